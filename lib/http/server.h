@@ -50,7 +50,7 @@ struct ServerLimits {
   std::size_t head_bytes = std::size_t{16} << 10;
   std::size_t body_bytes = std::size_t{64} << 10;  // bodies are read and dropped
   bool simulates = false;                          // a broker or bookie: takes DELETE, and bodies are kept
-  boost::asio::any_io_executor workers = {};       // none: bodies are made on the io thread, too
+  boost::asio::any_io_executor workers = {};       // join them before the io_context goes; none: the io thread
   Duration idle{60'000};  // a whole request must arrive within it, and each 64 KiB of an answer must leave within it
 };
 

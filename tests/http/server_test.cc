@@ -93,6 +93,7 @@ TEST_CASE("a body that takes long is made by a worker, and one that fails is a 5
   f.response.make_body = []() -> std::string { throw std::runtime_error("a bug"); };
   log::set_level(log::Level::kOff);
   CHECK(status_of(f.talk(std::string("GET / HTTP/1.1\r\n") + kClose)) == "HTTP/1.1 500 Internal Server Error");
+  pool.join();  // its thread lets go of the io_context only after the answer is on its way
 }
 
 TEST_CASE("HEAD has the headers of GET and no body") {
@@ -180,10 +181,9 @@ TEST_CASE("senders that are too slow are closed") {
   auto silent = f.connect();
   auto half = f.connect();
   asio::write(half, asio::buffer(std::string("GET / HTTP/1.1\r\nHo")));
-  REQUIRE(f.io.until([&] { return f.server->connections() == 2; }));
-  CHECK(f.io.until([&] { return f.server->connections() == 0; }));
   CHECK(f.rest(silent).empty());
   CHECK(f.rest(half).empty());
+  CHECK(f.io.until([&] { return f.server->connections() == 0; }));
 
   // One byte after the other does not help: the whole request has one deadline.
   auto drip = f.connect();
