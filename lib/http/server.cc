@@ -78,8 +78,10 @@ ServerResponse plain(int status, const std::string& text) {
   return response;
 }
 
-ServerResponse failed(const ServerRequest& request, const std::string& why) {
-  log::error("http", "handler of " + request.method + " " + request.path + " failed: " + why);
+// Within a catch.
+ServerResponse failed(const ServerRequest& request) {
+  log::error("http",
+             "handler of " + request.method + " " + request.path + " failed: " + reason_of(std::current_exception()));
   return plain(500, "internal error; see the log");
 }
 
@@ -178,7 +180,7 @@ struct Server::State : std::enable_shared_from_this<Server::State> {
   void stop();
   void close_all();
   ServerResponse answer(const ServerRequest& request) const;
-  asio::awaitable<std::string> make_body(ServerResponse& response);
+  asio::awaitable<void> make_body(const ServerRequest& request, ServerResponse& response);
 
   static asio::awaitable<void> accept_loop(std::shared_ptr<State> self);
   static asio::awaitable<void> serve(std::shared_ptr<State> self, std::shared_ptr<Session> session);
@@ -243,10 +245,7 @@ asio::awaitable<bool> Server::State::serve_one(std::shared_ptr<Session> session)
   const auto reader = std::make_shared<RequestReader>(limits);
   if (!co_await read_request(session, reader)) co_return false;
   auto response = answer(reader->request());
-  if (response.make_body) {
-    const auto problem = co_await make_body(response);
-    if (!problem.empty()) response = failed(reader->request(), problem);
-  }
+  if (response.make_body) co_await make_body(reader->request(), response);
   if (response.hang) {
     co_await session->stay_silent();
     co_return false;
@@ -284,23 +283,19 @@ ServerResponse Server::State::answer(const ServerRequest& request) const {
   if (!handler) return plain(503, "shutting down");
   try {
     return handler(request);
-  } catch (const std::exception& e) {
-    return failed(request, e.what());
   } catch (...) {
-    return failed(request, "no reason given");
+    return failed(request);
   }
 }
 
-// Empty, or why there is no body.
-asio::awaitable<std::string> Server::State::make_body(ServerResponse& response) {
+asio::awaitable<void> Server::State::make_body(const ServerRequest& request, ServerResponse& response) {
   auto job = call(std::move(response.make_body));
   const auto executor = limits.workers ? limits.workers : asio::any_io_executor(acceptor.get_executor());
   try {
     auto text = co_await asio::co_spawn(executor, std::move(job), asio::use_awaitable);
     response.body = std::make_shared<const std::string>(std::move(text));
-    co_return std::string();
-  } catch (const std::exception& e) {
-    co_return std::string(e.what());
+  } catch (...) {
+    response = failed(request);
   }
 }
 

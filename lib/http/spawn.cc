@@ -26,13 +26,7 @@ std::atomic<std::uint64_t> failures{0};
 void report(const std::string& name, const std::exception_ptr& thrown) {
   if (!thrown) return;
   ++failures;
-  try {
-    std::rethrow_exception(thrown);
-  } catch (const std::exception& e) {
-    log::error("http", "task '" + name + "' ended with an exception: " + e.what());
-  } catch (...) {
-    log::error("http", "task '" + name + "' ended with an exception of unknown type");
-  }
+  log::error("http", "task '" + name + "' ended with an exception: " + reason_of(thrown));
 }
 
 void start(const asio::any_io_executor& executor, std::string name, asio::awaitable<void> task,
@@ -75,6 +69,16 @@ class ListedTimer {
 // NOLINTNEXTLINE(performance-unnecessary-value-param): executors are passed by value, as Asio does it
 void spawn(asio::any_io_executor executor, std::string name, asio::awaitable<void> task) {
   start(executor, std::move(name), std::move(task), {});
+}
+
+std::string reason_of(const std::exception_ptr& thrown) {
+  try {
+    std::rethrow_exception(thrown);
+  } catch (const std::exception& e) {
+    return e.what();
+  } catch (...) {
+    return "no reason given";
+  }
 }
 
 std::uint64_t failed_tasks() { return failures; }

@@ -93,6 +93,10 @@ TEST_CASE("a body that takes long is made by a worker, and one that fails is a 5
   f.response.make_body = []() -> std::string { throw std::runtime_error("a bug"); };
   log::set_level(log::Level::kOff);
   CHECK(status_of(f.talk(std::string("GET / HTTP/1.1\r\n") + kClose)) == "HTTP/1.1 500 Internal Server Error");
+  f.response.make_body = []() -> std::string { throw std::runtime_error(""); };  // was an empty 200
+  CHECK(status_of(f.talk(std::string("GET / HTTP/1.1\r\n") + kClose)) == "HTTP/1.1 500 Internal Server Error");
+  f.response.make_body = []() -> std::string { throw 7; };
+  CHECK(status_of(f.talk(std::string("GET / HTTP/1.1\r\n") + kClose)) == "HTTP/1.1 500 Internal Server Error");
   pool.join();  // its thread lets go of the io_context only after the answer is on its way
 }
 
