@@ -38,7 +38,7 @@ stage() {
   grep -E '\*\*\*(Skipped|Not Run)' "$log" | sed 's/^/     /'
   ((bad == 0)) && return
   {
-    grep -nE '(error|FAIL(ED)?|Error)[: ]' "$log" | head -n 15
+    grep -nE -A 6 '(error|ERROR|FAIL(ED)?|Error|WRONG|SUMMARY|Assertion)[: ]' "$log" | head -n 80
     echo ...
     tail -n 25 "$log"
   } | cut -c1-300 | sed 's/^/     | /'
