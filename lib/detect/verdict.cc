@@ -203,6 +203,7 @@ void fill_verdict(const CursorCase& c, State state, model::CursorVerdict& verdic
   verdict.state = state;
   verdict.severity = model::word_of(state).severity;
   verdict.evidence_kind = evidence_kind(c);
+  verdict.handed_over = c.history.handed_over;
   verdict.created_ms = c.cursor.created_ms;
   // A healthy cursor's place is read now and then; an old one would be shown as if it were the present one.
   const bool outdated = state == State::kOk && !c.position_fresh;

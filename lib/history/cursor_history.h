@@ -193,6 +193,7 @@ struct CursorHistory {
   bool judged = false;
   TimeMs seen_ms = 0;                     // last poll that listed it
   bool passing = false;                   // there is no place: this poll judges it as just seen, then it is forgotten
+  bool handed_over = false;               // this poll found an export with a finding of it; not packed
   std::optional<TimeMs> removed_ms;       // first poll with its topic and without it
   std::optional<std::int64_t> pin_bytes;  // newest known
 

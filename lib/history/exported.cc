@@ -89,11 +89,16 @@ void take_exported(CursorHistory& history, const model::TopicView& topic, const 
   auto silent_since = std::min(known.latest.value_or(asked_ms), asked_ms);
   auto earliest = known.earliest;
   auto frozen_since = history.frozen_since_ms;
+  // Who did not read the place proves no silence, and may have seen a client.
+  for (const auto& exported : newest_first) {
+    if (!exported.mark_delete) earliest = std::max(earliest, exported.earliest);
+  }
   // Backwards in time, each exporter from where the one after it ends. One that saw it elsewhere ends the chain.
   for (const auto& exported : newest_first) {
+    if (!exported.mark_delete) continue;
     // Nor is one believed that another of the same time contradicts.
     const bool elsewhere = std::any_of(newest_first.begin(), newest_first.end(), [&](const auto& other) {
-      return other.at == exported.at && !stands_at(history, topic, other.mark_delete);
+      return other.at == exported.at && other.mark_delete && !stands_at(history, topic, *other.mark_delete);
     });
     if (elsewhere) break;
     if (earliest && exported.latest < *earliest) break;

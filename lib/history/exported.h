@@ -17,8 +17,8 @@ namespace tidemark::history {
 
 // The last words of one exporter on one cursor.
 struct Exported {
-  TimeMs at = 0;  // of its last sample, or a little earlier
-  model::Position mark_delete;
+  TimeMs at = 0;                                // of its last sample, or a little earlier
+  std::optional<model::Position> mark_delete;   // of one that is well it is seldom read
   std::optional<TimeMs> earliest;               // the last activity was not before this
   TimeMs latest = 0;                            // and from here to `at` there was none
   model::State state = model::State::kUnknown;  // that it was in, unknown where that is not told, ...

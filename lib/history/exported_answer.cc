@@ -171,13 +171,16 @@ Result<void> ExportedAnswers::take(ExportQuery query, std::string_view document,
 ExportedCursors ExportedAnswers::cursors(TimeMs now) const {
   ExportedCursors found;
   for (const auto& [key, part] : parts_) {
-    if (part.values.size() != 4) continue;  // its state may be missing
+    const auto has = [&](ExportQuery query) { return part.values.contains(query); };
+    if (!has(ExportQuery::kActivity) || !has(ExportQuery::kActivityTime)) continue;
     const auto value = [&](ExportQuery query) { return part.values.at(query); };
     Exported exported;
     exported.at = std::min(now, time_of(value(ExportQuery::kActivityTime)));
     exported.latest = std::min(exported.at, time_of(value(ExportQuery::kActivity)));
     if (part.earliest) exported.earliest = std::min(exported.latest, time_of(*part.earliest));
-    exported.mark_delete = {rounded(value(ExportQuery::kLedger)), rounded(value(ExportQuery::kEntry))};
+    if (has(ExportQuery::kLedger) && has(ExportQuery::kEntry)) {
+      exported.mark_delete = model::Position{rounded(value(ExportQuery::kLedger)), rounded(value(ExportQuery::kEntry))};
+    }
     exported.state = part.state;
     exported.state_since_ms = time_of(part.state_since);
     auto& topic = found.topics[part.topic];

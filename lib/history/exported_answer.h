@@ -35,7 +35,7 @@ class ExportedAnswers {
   // kMalformed, naming `document`, for what is no success with a vector.
   Result<void> take(ExportQuery query, std::string_view document, std::string_view json);
 
-  // All of the answers together; what is only in some of them is left out. `now`: no sample is younger.
+  // All of the answers together; what has no activity, or no time of it, is left out. `now`: no sample is younger.
   ExportedCursors cursors(TimeMs now) const;
 
  private:

@@ -148,8 +148,10 @@ void History::Walk::recognise(const model::TopicView& topic, const model::Cursor
     return;
   }
   auto& [asked_ms, cursors] = of_topic->second;
-  if (!history.mark_delete) return take_conclusion(history, cursors.at(cursor.name).front());
-  take_exported(history, topic, cursor, cursors.at(cursor.name), asked_ms);
+  const auto& exports = cursors.at(cursor.name);
+  history.handed_over = !exports.empty() && model::word_of(exports.front().state).is_finding;
+  if (!history.mark_delete) return take_conclusion(history, exports.front());
+  take_exported(history, topic, cursor, exports, asked_ms);
   cursors.erase(cursor.name);
   if (cursors.empty()) topics.erase(of_topic);
 }

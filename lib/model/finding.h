@@ -56,6 +56,7 @@ struct CursorVerdict {
   Origin origin = Origin::kNamed;
   EvidenceKind evidence_kind = EvidenceKind::kBounded;
   bool stale = false;
+  bool handed_over = false;  // this poll found series with a finding of it, by a sibling or a former self
   std::optional<int> consumers;
   std::string group;  // of a finding; empty for an `ok` one, which is a group of its own
   SharedOptional<std::string> owner;

@@ -52,6 +52,7 @@ SeriesKeeper::Selection SeriesKeeper::select(const model::Verdicts& verdicts, st
   std::vector<const Verdict*> kept;
   std::unordered_map<std::string, TimeMs> remembered;
   for (const auto& verdict : verdicts.cursors) {
+    if (verdict.handed_over) last_chosen_.try_emplace(key_of(verdict), now - 1);  // as chosen just before
     const auto found = last_chosen_.find(key_of(verdict));
     if (found == last_chosen_.end() || now - found->second >= kStayMs) continue;
     remembered.insert(*found);

@@ -1,6 +1,7 @@
 #pragma once
 // Which cursors have series of their own. Only the worst do, but a cursor that changes places at the edge of the list
-// would make its series flap and its alerts with them, so one that entered stays for 24 h.
+// would make its series flap and its alerts with them, so one that entered stays for 24 h. So does one that
+// another daemon exported: whoever has it next must hear when a client came back here.
 
 #include <cstddef>
 #include <string>

@@ -91,7 +91,8 @@ void Survey::believe(TopicFacts& facts, const std::string& broker, pulsar::Sweep
   if (options_.replay) return;
   if (facts.epoch != epoch) ++brokers_[broker].reloaded;
   plan_after_sweep(facts, ask_now, now_, times_);
-  if (fresh && facts.schedule.suspicion != Suspicion::kNone) ++newcomers_;
+  // What looks well may come from another sidecar, whose last word on it is then to be overruled.
+  if (fresh && (facts.schedule.suspicion != Suspicion::kNone || !options_.share.discovers())) ++newcomers_;
 }
 
 // Whoever had it last does not list it any more: it came back to whom it had before.

@@ -94,8 +94,8 @@ class Survey {
 
   std::shared_ptr<const model::Snapshot> end_poll();
 
-  // Topics with subscriptions that nobody is connected to, which came to us since the last call: somebody else may know
-  // their past.
+  // Topics with subscriptions that nobody is connected to (of a sidecar: all), which came to us since the last call:
+  // somebody else may know their past.
   std::size_t take_newcomers() { return std::exchange(newcomers_, 0); }
 
   const Topology& known() const { return topology_; }

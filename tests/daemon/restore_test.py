@@ -105,6 +105,29 @@ class FromPrometheus(unittest.TestCase):
         self.assertLess(cursor(ran.json())["age_seconds"]["low"], DAY, ran)
 
 
+class ThroughThreeHands(unittest.TestCase):
+    def test_a_client_that_the_one_in_between_saw(self):
+        """What is well had no series there, so the third daemon went on with the age of the first."""
+        exporters = f"count(max_over_time(timestamp({LATEST})[1h:15s]))"
+        with Folder() as folder, broker_with() as broker, broker_with() as between:
+            prometheus = Prometheus(folder.path, [])
+            restore = {"restore__prometheus_url": prometheus.url, "restore__interval": "300ms"}
+            between.topics.clear()
+            with Daemon(broker.url) as first, Daemon(between.url, url_settings="    mode: sidecar", **restore) as second:
+                prometheus.targets = [f"127.0.0.1:{daemon.port}" for daemon in (first, second)]
+                with prometheus:
+                    prometheus.wait_for(f"{exporters} == 1")
+                    first.end()
+                    forget(broker)
+                    self.assertEqual(cursor(scan(broker.url, **restore).json())["state"], "abandoned")
+                    between.topics.append(Topic("orders", Subscription("gone", consumers=1, backlog=0)))
+                    second.wait_states(gone="ok")
+                    prometheus.wait_for(f"{exporters} == 2")
+                    found = cursor(scan(broker.url, **restore).json())
+        self.assertEqual(found["state"], "idle")
+        self.assertLess(found["age_seconds"]["low"], DAY)
+
+
 class AWeekOfSamples(unittest.TestCase):
     """What a question costs Prometheus must not grow with all that it keeps: some are quadratic on 2.42."""
     CURSORS, SCRAPE, ENDED, LOADED = 4, 15, 3 * 3600, 2 * DAY

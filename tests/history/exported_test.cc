@@ -70,14 +70,14 @@ TEST_CASE("an exported age counts at the same place") {
 }
 
 TEST_CASE("the same place may be spelt otherwise") {
-  const auto known = after(standing().at(kStart, {102, -1}), {{kStart, {101, 99}, {}, kStart - 20 * kDay}});
+  const auto known = after(standing().at(kStart, {102, -1}), {{kStart, {{101, 99}}, {}, kStart - 20 * kDay}});
   CHECK(known.latest == kStart - 20 * kDay);
 }
 
 TEST_CASE("of two exporters of one moment at two places neither is believed, in whatever order") {
   const Exported here{kStart - kMinute, kPlace, kStart - 21 * kDay, kStart - 20 * kDay};
   auto there = here;
-  there.mark_delete.entry_id += 1;
+  there.mark_delete->entry_id += 1;
   const auto alone = after(standing(), {});
   CHECK(after(standing(), {here, there}).latest == alone.latest);
   CHECK(after(standing(), {there, here}).latest == alone.latest);
@@ -94,10 +94,23 @@ TEST_CASE("what is exported moves onto another clock as a whole") {
 }
 
 TEST_CASE("an exported age of another place says nothing, nor does what is older than that") {
-  CHECK(after(standing(), {{kStart - kMinute, {101, 18}, {}, kStart - 20 * kDay}}).latest == kStart);
-  CHECK(after(standing(), {{kStart - kMinute, {101, 18}, {}, kStart - kDay},
+  CHECK(after(standing(), {{kStart - kMinute, {{101, 18}}, {}, kStart - 20 * kDay}}).latest == kStart);
+  CHECK(after(standing(), {{kStart - kMinute, {{101, 18}}, {}, kStart - kDay},
                            {kStart - 2 * kMinute, kPlace, {}, kStart - 20 * kDay}})
             .latest == kStart);
+}
+
+TEST_CASE("who had the topic in between, and did not read the place") {
+  const Exported before{kStart - 10 * kMinute, kPlace, {}, kStart - 20 * kDay};
+  SECTION("saw a client") {
+    const Exported between{kStart - kMinute, {}, kStart - 2 * kMinute, kStart - 2 * kMinute};
+    CHECK(after(standing(), {between, before}).latest == kStart);
+  }
+  SECTION("saw nobody, which alone proves nothing") {
+    const Exported between{kStart - kMinute, {}, {}, kStart - 9 * kMinute};
+    CHECK(after(standing(), {between, before}).latest == kStart - 20 * kDay);
+    CHECK(after(standing(), {between}).latest == kStart);
+  }
 }
 
 TEST_CASE("a time that nobody watched is bridged by the broker's clocks only") {

@@ -55,6 +55,17 @@ TEST_CASE("one that entered stays for a day, also when it is well again") {
   CHECK(names(keeper.select(verdicts, 1, 25 * kHour)) == "b");
 }
 
+TEST_CASE("one that another daemon exported stays for a day, too") {
+  SeriesKeeper keeper;
+  model::Verdicts verdicts;
+  verdicts.cursors = {cursor("a", 0, State::kOk), cursor("b", 0, State::kOk)};
+  verdicts.cursors[0].handed_over = true;
+  CHECK(names(keeper.select(verdicts, 5, kHour)) == "a");
+  verdicts.cursors[0].handed_over = false;
+  CHECK(names(keeper.select(verdicts, 5, 24 * kHour)) == "a");
+  CHECK(names(keeper.select(verdicts, 5, 25 * kHour)).empty());
+}
+
 TEST_CASE("what was kept never takes the place of something worse, and is bounded") {
   SeriesKeeper keeper;
   model::Verdicts verdicts;
