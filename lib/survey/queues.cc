@@ -165,13 +165,13 @@ void Survey::queue_infos() {
   };
   for (const auto& [name, facts] : topics_) {
     const auto& schedule = facts.info_schedule;
-    const bool never = schedule.asked_ms == 0 && !is_quiet(facts.owner);
+    const bool rested = now_ - schedule.asked_ms >= schedule.reask.count();
     const bool unloaded = facts.missing_since_ms && (facts.listed_ms != 0 || !has_list(facts));
-    // Once since it went missing, then by the schedule; of a suspect once, for its creation and its ledgers' close
-    // times.
-    const bool again =
-        unloaded && (schedule.asked_ms < *facts.missing_since_ms || now_ - schedule.asked_ms >= schedule.reask.count());
-    if (again || (never && facts.schedule.suspicion != Suspicion::kNone)) {
+    // Once since it went missing, then by the schedule; of a suspect once, for creations and its ledgers' close times,
+    // and again for who was made since.
+    const bool again = unloaded && (schedule.asked_ms < *facts.missing_since_ms || rested);
+    const bool undated = schedule.asked_ms == 0 || (schedule.owed && rested);
+    if (again || (undated && facts.schedule.suspicion != Suspicion::kNone && !is_quiet(facts.owner))) {
       due.emplace_back(schedule.asked_ms, name);
     }
   }

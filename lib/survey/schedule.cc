@@ -130,6 +130,7 @@ void plan_after_info(TopicFacts& facts, TimeMs now, const ReaskTimes& times) {
   facts.info_schedule.asked_ms = now;
   facts.info_schedule.reask = times.info;
   facts.info_schedule.due_ms = 0;
+  facts.info_schedule.owed = false;
 }
 
 }  // namespace tidemark::survey

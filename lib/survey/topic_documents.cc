@@ -142,6 +142,7 @@ Result<void> Survey::take_stats(TopicFacts& facts, const model::Exchange& exchan
   if (!document) return document.error();
   if (pulsar::asks_for_earliest(exchange.path)) facts.earliest_ms = now_;
   facts.take_stats(std::move(*document), now_);
+  facts.info_schedule.owed = facts.lacks_creation();
   return {};
 }
 

@@ -143,6 +143,14 @@ bool TopicFacts::take_sweep(pulsar::SweepTopic document, const std::string& brok
   return ask;
 }
 
+bool TopicFacts::lacks_creation() const {
+  const auto lacks = [&](const pulsar::StatsSubscription& one) {
+    return one.durable && one.consumers.empty() &&
+           (!info.document || find_named(info.document->cursors, one.name) == nullptr);
+  };
+  return stats.document && std::ranges::any_of(stats.document->subscriptions, lacks);
+}
+
 void TopicFacts::take_name(const std::string& broker, TimeMs at) {
   if (missing_since_ms) elsewhere_since_ms = at;
   elsewhere_ms = at;

@@ -115,6 +115,9 @@ struct TopicFacts {
 
   // Some of what waits is not due yet, by the newest statistics.
   bool delays() const;
+  // The newest statistics have a durable subscription without a consumer that no metadata had: nothing else tells when
+  // it was made.
+  bool lacks_creation() const;
   // What changed between two sweeps that makes the positions worth asking for at once.
   // `age`: how old a sweep may be.
   bool take_sweep(pulsar::SweepTopic document, const std::string& broker, TimeMs at, Duration age = Duration{60000});

@@ -94,6 +94,29 @@ TEST_CASE("a topic that is not in this poll's sweep is never asked for what woul
   CHECK(info->path == pulsar::internal_info_path(kOrders));
 }
 
+// It was read once: who came later had no creation time for as long as the daemon ran, and was of no burst.
+TEST_CASE("metadata is read again for a subscription that it lacks, once an hour at most") {
+  survey::Survey survey(options());
+  const auto reads = [&](TimeMs at, const std::string& name) {
+    survey.begin_poll(at);
+    sweep(survey, at, sweep_of({{kOrders, {{name, 40, 0}}}}));
+    survey.end_sweeps();
+    if (const auto asks = survey.next_suspect(kBroker); !asks.empty()) {
+      CHECK(survey.take(from_broker(at, asks[0].path, internal_of("7:19"))).has_value());
+      CHECK(survey.take(from_broker(at, asks[1].path, stats_of({name, 40, 0}))).has_value());
+    }
+    const auto info = survey.next_info();
+    if (info) CHECK(survey.take(from_broker(at, info->path, info_of(9, name))).has_value());
+    survey.end_poll();
+    return info.has_value();
+  };
+  std::vector<int> minutes;
+  for (int minute = 0; minute < 600; ++minute) {
+    if (reads(kStart + minute * kMinute, minute < 10 ? "first" : "later")) minutes.push_back(minute);
+  }
+  CHECK(minutes == std::vector{0, 60});
+}
+
 TEST_CASE("a topic that the list and the sweep lost is dropped") {
   survey::Survey survey(options());
   survey.begin_poll(kStart);
