@@ -92,6 +92,10 @@ detect:
   rhythm_merge: 1h
   # A week holds a weekend, which is no growth.
   growth_window: 7d
+  # Subscriptions that were made together and that nobody used for this long are a `creation_burst`.
+  burst_after: 1d
+  # A bookie whose read-ahead cache is of no use for this long has `read_cache_thrash`.
+  thrash_after: 10m
   # Two weeks hold two weekends, so that what fills on workdays and empties on Sundays is no growth.
   disk_window: 14d
   disk_min_history: 3d

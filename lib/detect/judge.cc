@@ -164,9 +164,16 @@ class TopicJudge {
     }
     for (auto& verdict : verdicts) add_finding(verdict, out);
     scratch_.found.clear();
-    const rules::TopicCase whole{snapshot_,      topic_,   limits_,
-                                 scratch_.cases, verdicts, trims ? &scratch_.trim : nullptr,
-                                 past_,          figures_, out.held_by_namespace[topic_.ns]};
+    const rules::TopicCase whole{snapshot_,
+                                 topic_,
+                                 limits_,
+                                 patterns_,
+                                 scratch_.cases,
+                                 verdicts,
+                                 trims ? &scratch_.trim : nullptr,
+                                 past_,
+                                 figures_,
+                                 out.held_by_namespace[topic_.ns]};
     for (const auto rule : rules::kTopicRules) rule(whole, scratch_.found);
     keep_findings(topic_, verdicts, histories_, past_.whole, scratch_.found);
     for (auto& finding : scratch_.found) {

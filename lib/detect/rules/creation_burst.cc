@@ -4,7 +4,7 @@
 
 #include <algorithm>
 #include <map>
-#include <string_view>
+#include <string>
 #include <vector>
 
 #include "base/time.h"
@@ -15,13 +15,21 @@ namespace {
 
 constexpr std::size_t kLeast = 5;
 constexpr Duration kTogether{10LL * 60000};
-constexpr Duration kStill{24LL * 3600000};
+constexpr Duration kFirstDay{24LL * 3600000};
 
-// Nobody came back after the day on which it was made, and nobody was there for a day.
-bool is_still_unused(const CursorCase& one, const model::CursorVerdict& verdict) {
-  if (verdict.kind != model::CursorKind::kSubscription || verdict.exception || verdict.group.empty()) return false;
+// Nobody came back after the day on which it was made, and nobody was there for `burst_after`.
+bool is_still_unused(const CursorCase& one) {
+  if (one.cursor.kind != model::CursorKind::kSubscription) return false;
   if (!one.cursor.created_ms || !one.consumerless() || !one.activity.latest) return false;
-  return *one.activity.latest - *one.cursor.created_ms <= kStill.count() && one.silent_for(kStill);
+  return *one.activity.latest - *one.cursor.created_ms <= kFirstDay.count() && one.silent_for(one.limits.burst_after);
+}
+
+// Empty for one that is kept by contract. Where nothing waits it is still `ok`, and its verdict tells neither.
+std::string group_of(const CursorCase& one, const model::CursorVerdict& verdict, const Patterns& patterns) {
+  if (verdict.state != model::State::kOk) return verdict.exception ? std::string() : verdict.group;
+  const auto kept_by = one.history.contract ? one.history.contract->kept_by : std::string();
+  if (patterns.exceptions.find(kept_by, Subject(one.topic.name, one.cursor.name), one.now)) return {};
+  return patterns.origins.of(one.cursor.name).group;
 }
 
 struct Burst {
@@ -44,10 +52,13 @@ Burst largest_burst(const std::vector<TimeMs>& times) {
 }  // namespace
 
 void creation_burst(const TopicCase& c, Findings& out) {
-  std::map<std::string_view, std::vector<TimeMs>> groups;
+  if (c.cases.size() < kLeast) return;
+  std::map<std::string, std::vector<TimeMs>> groups;
   for (std::size_t i = 0; i < c.cases.size(); ++i) {
-    const auto& verdict = c.verdicts[i];
-    if (is_still_unused(c.cases[i], verdict)) groups[verdict.group].push_back(*c.cases[i].cursor.created_ms);
+    const auto& one = c.cases[i];
+    if (!is_still_unused(one)) continue;
+    const auto group = group_of(one, c.verdicts[i], c.patterns);
+    if (!group.empty()) groups[group].push_back(*one.cursor.created_ms);
   }
   for (auto& [group, times] : groups) {
     std::sort(times.begin(), times.end());
@@ -57,7 +68,7 @@ void creation_burst(const TopicCase& c, Findings& out) {
     finding.since_ms = burst.begin;
     finding.summary = fmt::format("{} subscriptions of {} were made at {} and are not used", burst.count, group,
                                   format_iso8601(burst.begin));
-    finding.evidence = {{"group", std::string(group)},
+    finding.evidence = {{"group", group},
                         {"subscriptions", static_cast<std::int64_t>(burst.count)},
                         {"first_created_ms", burst.begin},
                         {"last_created_ms", burst.end}};

@@ -7,7 +7,6 @@
 namespace tidemark::detect::rules {
 namespace {
 
-constexpr Duration kLasts{10LL * 60000};
 constexpr double kPercent = 100;
 
 double per(std::int64_t count, std::int64_t of) {
@@ -18,7 +17,7 @@ double per(std::int64_t count, std::int64_t of) {
 
 void read_cache_thrash(const ClusterCase& c, Findings& out) {
   for (const auto& use : c.verdicts.thrashing) {
-    if (c.snapshot.at_ms - use.since_ms < kLasts.count()) continue;
+    if (c.snapshot.at_ms - use.since_ms < c.limits.thrash_after.count()) continue;
     const auto misses_per_second = static_cast<double>(use.misses) / use.seconds;
     const auto batch = per(use.entries, use.fills);
     const auto used = per(use.hits, use.fills);

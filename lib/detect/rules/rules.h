@@ -13,6 +13,7 @@
 
 #include "detect/case.h"
 #include "detect/limits.h"
+#include "detect/patterns.h"
 #include "history/figures.h"
 #include "history/history.h"
 #include "model/finding.h"
@@ -37,6 +38,7 @@ struct TopicCase {
   const model::Snapshot& snapshot;
   const model::TopicView& topic;
   const Limits& limits;
+  const Patterns& patterns;
   std::span<const CursorCase> cases;
   std::span<const model::CursorVerdict> verdicts;
   const TrimView* trim;        // null unless the position of every durable cursor is known

@@ -66,3 +66,17 @@ TEST_CASE("those who were there for some hours of their first day and left are a
   auto bench = burst_of(6, kMinute);
   CHECK(after(bench, 40, [](int hour) { return hour < 5; }).size() == 1);
 }
+
+// On a real broker: they were `ok`, and so of no group.
+TEST_CASE("a burst on a topic where nothing waits") {
+  const bool kept = GENERATE(false, true);
+  auto bench = burst_of(6, kMinute);
+  bench.snapshot.interval = Duration{kHour};  // it is watched all the time
+  for (auto& cursor : bench.topic.cursors) {
+    cursor.mark_delete = model::Position{103, 49};
+    cursor.backlog_entries = 0;
+    if (kept) cursor.properties["tidemark.keep"] = "true";
+  }
+  CHECK(after(bench, 27, never).size() == (kept ? 0 : 1));
+  CHECK(bench.poll(kStart + 28 * kHour).cursors.at(0).state == model::State::kOk);
+}
