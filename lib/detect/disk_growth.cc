@@ -31,7 +31,6 @@ constexpr double kLeastRise = 0.02;  // of a disk, over the window
 constexpr double kExplains = 0.8;    // of the growth, beside what there was: so much more traffic does
 
 std::string live_name(std::string_view bookie) { return "live " + std::string(bookie); }
-std::string recovered_name(std::string_view bookie) { return "recovered " + std::string(bookie); }
 
 std::int64_t& of(ByCause& causes, GrowthCause cause) { return causes.at(static_cast<std::size_t>(cause)); }
 std::int64_t sum_of(const ByCause& causes) { return std::accumulate(causes.begin(), causes.end(), std::int64_t{0}); }
@@ -155,15 +154,6 @@ class Growths {
     return through ? rounded(through->rise()) : 0;
   }
 
-  // What counts a bookie's copies begins anew with each of its starts.
-  std::int64_t counted(const std::string& name, const DiskGrowth& growth) const {
-    const auto points = points_of(name, growth);
-    std::int64_t sum = 0;
-    for (std::size_t i = 1; i < points.size(); ++i)
-      sum += std::max<std::int64_t>(0, points[i].value - points[i - 1].value);
-    return sum;
-  }
-
   // False where it is not known.
   bool add_traffic(DiskGrowth& growth, double usage_start) const {
     const auto published = points_of(kPublished, growth);
@@ -265,7 +255,8 @@ class Growths {
   std::int64_t recovered(const DiskGrowth& growth) const {
     std::int64_t sum = 0;
     for (const auto& bookie : snapshot_.bookies) {
-      if (growth.bookie.empty() || bookie.name == growth.bookie) sum += counted(recovered_name(bookie.name), growth);
+      if (growth.bookie.empty() || bookie.name == growth.bookie)
+        sum += copied_bytes(points_of(recovered_name(bookie.name), growth));
     }
     return sum;
   }

@@ -64,11 +64,12 @@ bool still_rises(Points points, const Trend& trend) {
 }
 
 // Of the last `length`, where it leads to where the disk never was before, is no wave like those before and goes on.
-std::optional<Trend> steeper(Points points, Duration length, const Limits& limits) {
+// Of a disk that `fills` anyway a wave counts, too: one of them will be the last.
+std::optional<Trend> steeper(Points points, Duration length, bool fills, const Limits& limits) {
   const auto recent = from(points, points.back().at - length.count());
   const auto before = points.first(points.size() - recent.size());
   if (before.empty() || static_cast<double>(points.back().value - highest(before)) < kLeastRise) return std::nullopt;
-  if (is_wave(points, recent, highest(before), length)) return std::nullopt;
+  if (!fills && is_wave(points, recent, highest(before), length)) return std::nullopt;
   auto needs = needs_over(length, limits);
   needs.least_rise = kLeastRise;
   const auto trend = trend_of(recent, needs);
@@ -110,6 +111,7 @@ struct Known {
   const model::Snapshot& snapshot;
   const history::Figures& figures;
   const Limits& limits;
+  const model::BookieView& bookie;
   TimeMs read_ms;  // when the usage was; a bookie that is silent fills on
 };
 
@@ -170,25 +172,56 @@ TrendNeeds needs_of(const Limits& limits) {
   return needs;
 }
 
+// Most of what it rose by are a lost bookie's ledgers, which end within hours. Where no admin API tells the size of the
+// disks, they are taken to hold what is alive and no more.
+bool was_copied(Points points, const Known& known) {
+  const auto* copies = known.figures.find(recovered_name(known.bookie.name));
+  if (copies == nullptr) return false;
+  const auto usage = static_cast<double>(points.back().value);
+  const auto used = known.bookie.capacity_bytes ? static_cast<double>(*known.bookie.capacity_bytes) * usage / kMillion
+                                                : static_cast<double>(known.bookie.live_bytes.value_or(0));
+  const auto risen = used * (1 - static_cast<double>(lowest(points)) / usage);
+  return risen > 0 && 2 * static_cast<double>(copied_bytes(from(copies->points(), points.front().at))) > risen;
+}
+
+// Higher than ever in the earlier half, by more than a wave: no saw-tooth, though the later half may hold a trough.
+bool has_left_its_waves(Points points, const Limits& limits) {
+  if (points.empty()) return false;
+  const auto above = points.back().value - highest(points.first(points.size() / 2));
+  return above > highest_wave(points, limits.disk_window / 2);
+}
+
 // False: too little history.
 bool look_ahead(model::DiskOutlook& outlook, Points points, const Known& known) {
-  const auto whole = trend_of(points, needs_of(known.limits));
+  auto needs = needs_of(known.limits);
+  if (has_left_its_waves(points, known.limits)) needs.lows = -1;
+  const auto whole = trend_of(points, needs);
   if (!whole) return false;
   const auto blank = outlook;
   take(outlook, *whole, points, known);
+  const bool fills = is_in_sight(outlook);
   // The faster it fills, the shorter is the slope that tells in time. Fewer than 8 points tell nothing.
   for (auto length = known.limits.disk_min_history; needs_over(length, known.limits).points >= 8; length /= 2) {
-    const auto recent = steeper(points, length, known.limits);
-    if (!recent) continue;
+    const auto recent = steeper(points, length, fills, known.limits);
+    if (!recent || was_copied(from(points, recent->from_ms), known)) continue;
     auto present = blank;
     take(present, *recent, from(points, recent->from_ms), known);
-    const bool sooner = !is_in_sight(outlook) || *present.full_ms < *outlook.full_ms;
-    if (is_in_sight(present) && sooner) outlook = std::move(present);
+    if (is_in_sight(present) && (!is_in_sight(outlook) || present.full_ms < outlook.full_ms))
+      outlook = std::move(present);
   }
   return true;
 }
 
 }  // namespace
+
+std::string recovered_name(std::string_view bookie) { return "recovered " + std::string(bookie); }
+
+std::int64_t copied_bytes(Points points) {
+  std::int64_t sum = 0;
+  for (std::size_t i = 1; i < points.size(); ++i)
+    sum += std::max<std::int64_t>(0, points[i].value - points[i - 1].value);
+  return sum;
+}
 
 bool is_in_sight(const model::DiskOutlook& outlook) {
   return outlook.full_ms && *outlook.full_ms - outlook.to_ms <= outlook.to_ms - outlook.from_ms;
@@ -300,7 +333,7 @@ std::vector<model::DiskOutlook> disk_outlooks(const model::Snapshot& snapshot, c
       outlook.dir = dir;
       outlook.usage = ratio;
       outlook.limit = usage_limit_of(bookie);
-      if (look_ahead(outlook, series->points(), {snapshot, figures, limits, series->last_ms()}))
+      if (look_ahead(outlook, series->points(), {snapshot, figures, limits, bookie, series->last_ms()}))
         outlooks.push_back(std::move(outlook));
     }
   }

@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -16,6 +17,11 @@ namespace tidemark::detect {
 
 // The figure of how full all disks together are, in millionths: see observe_bookies().
 inline constexpr const char* kAllDisks = "disks";
+
+// The figure of the bytes that were copied to a bookie from others since its start, and how many it was over these
+// points of it, whatever starts lie between.
+std::string recovered_name(std::string_view bookie);
+std::int64_t copied_bytes(std::span<const history::Point> points);
 
 // Above it a ledger directory takes no writes; BookKeeper's default where the bookie does not tell.
 double usage_limit_of(const model::BookieView& bookie);
@@ -59,8 +65,8 @@ std::optional<TimeMs> first_full_ms(std::span<const model::BookieView> bookies,
 
 // Those that were watched for `limits.disk_min_history`. The present slope is that of the whole window, or of the last
 // disk_min_history, a half or a fourth of it, where that brings the disk to where it never was in the window, is no
-// wave like those before, did not come to rest and is in sight sooner; where it slows down, that of the later half, and
-// where it rests or falls, that of the last disk_min_history.
+// wave like those before, nor copies from other bookies, did not come to rest and is in sight sooner; where it slows
+// down, that of the later half, and where it rests or falls, that of the last disk_min_history.
 std::vector<model::DiskOutlook> disk_outlooks(const model::Snapshot& snapshot, const history::Figures& figures,
                                               const Limits& limits);
 

@@ -24,6 +24,7 @@
 #include "base/units.h"
 #include "disk_scene.h"
 #include "disk_watch.h"
+#include "pages.h"
 
 using namespace tidemark;
 using namespace tidemark::weeks;
@@ -61,11 +62,10 @@ struct KeepsFiring {
   Duration length;
 };
 constexpr Duration kHour{3'600'000};
-constexpr std::array<KeepsFiring, 14> kKeepsFiring{{
+constexpr std::array<KeepsFiring, 13> kKeepsFiring{{
     {"disk_full_forecast", model::Severity::kWarning, 96 * kHour},
     {"disk_growth_flat_traffic", model::Severity::kWarning, 96 * kHour},
     {"subscription_count_growth", model::Severity::kWarning, 24 * kHour},
-    {"disk_full_forecast", model::Severity::kCritical, 6 * kHour},
     {"writable_bookies_low", model::Severity::kWarning, 6 * kHour},
     {"quota_forecast", model::Severity::kWarning, 2 * kHour},
     {"creation_burst", model::Severity::kWarning, kHour / 2},
@@ -237,12 +237,14 @@ void run_leak(const Options& options, const Story& story, Judge& judge, Table& t
   Duration watched{0};
   std::map<std::pair<std::string, model::Severity>, Alerts> all;
   std::optional<model::DiskGrowth> newest;
+  Pages pages;
   TimeMs last = 0;
   watch.run(kLeakDay + story.days, [&](TimeMs at, const model::Verdicts& verdicts) {
     judge.healthy(at, verdicts, kLeakBegins);
     const auto before = std::exchange(last, at);
     if (!verdicts.growths.empty() && verdicts.growths.front().bookie.empty()) newest = verdicts.growths.front();
     if (at < kLeakBegins) return;
+    for (const auto& line : pages.take(watched, verdicts)) judge.wrong(at, story.name, line);
     for (const auto& finding : verdicts.findings) {
       for (std::size_t i = 0; i < alerts.size(); ++i) {
         if (!fulfils(finding, story.expected[i])) continue;
@@ -274,6 +276,10 @@ void run_leak(const Options& options, const Story& story, Judge& judge, Table& t
         last, story.name,
         fmt::format("{} {} falls silent for {}, its alert resolves after {}", one.rule, model::name_of(one.severity),
                     format_duration(spoke->second.worst().longest_gap - kLook), format_duration(one.length)));
+  }
+  if (const auto lead = pages.least_lead()) {
+    table.fired["disk_full_forecast"].push_back(
+        fmt::format("{}: each full disk paged {} before at least", story.name, format_duration(*lead)));
   }
   for (const auto& [rule, one] : all) {
     auto& paused = table.paused[rule];

@@ -23,6 +23,7 @@ struct DiskBench {
   std::function<double(double day)> stored = [](double) { return 100; };  // GiB, all of it acknowledged
   bool waits = false;                                                     // or none of it
   Usage other;                                                            // of a second directory, where there is one
+  Usage copied;                                                           // GiB from other bookies, where that is told
 
   DiskBench() {
     bookie.name = "bookie-1:8000";
@@ -35,11 +36,14 @@ struct DiskBench {
     if (other && other(day) > 0) bookie.dir_usage_ratio["_other"] = other(day) / 100;
     bench.topic.total_bytes = static_cast<std::int64_t>(stored(day) * kGiB);
     bench.topic.backlog_bytes = waits ? *bench.topic.total_bytes : 0;
+    bookie.live_bytes = static_cast<std::int64_t>(percent * kGiB);
+    if (copied) bookie.recovered_bytes = static_cast<std::int64_t>(copied(day) * kGiB);
     bench.snapshot.bookies = {bookie};
     bench.snapshot.at_ms = kStart + static_cast<TimeMs>(day * kDay);
     bench.snapshot.topics = {std::make_shared<model::TopicView>(bench.topic)};
     bench.snapshot.namespaces[bench.topic.ns] = bench.ns;
     detect::observe_disks(bench.snapshot, bench.limits, bench.history.figures());
+    if (copied) detect::observe_bookies(bench.snapshot, bench.limits, bench.history.figures());
     const std::vector<model::CursorVerdict> cursors(bench.topic.cursors.size());
     detect::observe_stored(bench.snapshot, cursors, bench.limits, bench.history.figures());
   }
@@ -97,6 +101,11 @@ TEST_CASE("a forecast for the disks that fill, and none for those that do not") 
        [&](double day) { return 50 + (day < 14 ? 22 : 28) * std::sin((day - 14) / 7 * 6.28); }, none},
       {"a leak in the middle of such waves", 20.7,
        [&](double day) { return 45 + 11 * std::sin((day - 14) / 7 * 6.28) + std::max(0.0, 7 * (day - 15)); }, warning},
+      {"a leak that began in the trough of the week before", 19.5,
+       [](double day) {
+         return day < 14.5 ? 34 - 6 * std::cos(day / 7 * 6.28) : std::min(29 + 12 * (day - 14.5), 60 + 4 * (day - 17));
+       },
+       warning},
       {"less is published at weekends", 14,
        [](double day) { return 40 + 3 * (5 * std::floor(day / 7) + std::min(5.0, std::fmod(day, 7))); }, warning},
       {"what filled it is removed", 13.5, [](double day) { return day < 12 ? 50 + 2.5 * day : 80 - 10 * (day - 12); },
@@ -122,6 +131,16 @@ TEST_CASE("a forecast for the disks that fill, and none for those that do not") 
     CHECK(found[0].subject == "bookie-1:8000");
     CHECK(found[0].level == model::Level::kBookie);
   }
+}
+
+// By its usage alone a disk that has just taken them is one that fills within a day.
+TEST_CASE("a lost bookie's ledgers page nobody, and hide no leak") {
+  const auto rise = [](double day) { return 20 * std::clamp((day - 14) * 2, 0.0, 1.0); };
+  const double share = GENERATE(1.0, 0.2, 0.0);  // of the rise that is copies
+  DiskBench bench;
+  if (GENERATE(true, false)) bench.bookie.capacity_bytes = 100 * kGiB;
+  bench.copied = [&](double day) { return share * rise(day); };
+  CHECK(bench.after(14.55, [&](double day) { return 65 + rise(day); }).size() == (share < 0.5 ? 1 : 0));
 }
 
 // There were too few points for a slope of disk_min_history, and a new leak was never told.
