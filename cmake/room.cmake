@@ -16,6 +16,7 @@ endif()
 if(TIDEMARK_SANITIZE)
   target_compile_options(tidemark_flags INTERFACE -fsanitize=${TIDEMARK_SANITIZE} -fno-omit-frame-pointer
                                                   -fno-sanitize-recover=all)
+  target_compile_definitions(tidemark_flags INTERFACE _GLIBCXX_ASSERTIONS)  # no sanitizer sees an empty optional being read
   target_link_options(tidemark_flags INTERFACE -fsanitize=${TIDEMARK_SANITIZE})
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")  # false alarms in the library's own <regex>; the sanitizers find the true ones
     target_compile_options(tidemark_flags INTERFACE -Wno-maybe-uninitialized)
