@@ -10,6 +10,7 @@ import sys
 import time
 
 import program
+import rules
 from alone import arguments, ended, names, told
 from checks import Checks
 from client import Admin
@@ -43,10 +44,12 @@ def check_comes_up(checks, binary, cluster):
                  "cluster: scan finds what is left behind on both brokers")
 
 
-# What each cluster is asked: its bookies' settings, what CI has time for, what comes with --all.
+ONE_SMALL_DISK = {"disks_mb": (272, 1024, 1024)}
+# Of each cluster: how it is made, what CI has time for, what comes with --all.
 CLUSTERS = [
-    ({}, [check_comes_up, check_parts, check_fill], [check_broker_frozen, check_bookie_killed]),
-    ({"isForceGCAllowWhenNoSpace": "true"}, [], [check_comes_back]),
+    (ONE_SMALL_DISK, [check_comes_up, check_parts, check_fill], [check_broker_frozen, check_bookie_killed]),
+    ({**ONE_SMALL_DISK, "bookie_config": {"isForceGCAllowWhenNoSpace": "true"}}, [], [check_comes_back]),
+    (rules.CLUSTER, [], [rules.check_rules]),
 ]
 
 
@@ -56,8 +59,8 @@ def chosen(options, usual, rest):
     return usual + rest if options.all else usual
 
 
-def run_on(checks, options, bookie_config, wanted):
-    with checks.section("cluster"), Cluster(options.version, options.jars, disks_mb=(272, 1024, 1024), bookie_config=bookie_config) as cluster:
+def run_on(checks, options, made, wanted):
+    with checks.section("cluster"), Cluster(options.version, options.jars, **made) as cluster:
         print(f"     a cluster of {options.version} is up after {cluster.start_seconds:.1f} s", flush=True)
         for check in wanted:
             began = time.monotonic()
@@ -73,9 +76,9 @@ def main():
     options = told(parser)
     checks = Checks(options.version)
     try:
-        for bookie_config, usual, rest in CLUSTERS:
+        for made, usual, rest in CLUSTERS:
             if wanted := chosen(options, usual, rest):
-                run_on(checks, options, bookie_config, wanted)
+                run_on(checks, options, made, wanted)
     except Skip as reason:
         checks.skip("cluster", reason)
     return ended(checks)

@@ -16,7 +16,7 @@ from states import ALL
 from waiting import wait_until
 
 WINDOWS = {"detect.stuck_after": "9s", "detect.lag_window": "6s", "detect.lag_floor": "2s", "poll.suspect_rate": 100}
-PATIENCE = {"patient": "1h", "short": "8s"}  # detect.abandoned_after
+PATIENCE = {"patient": "1h", "short": "8s"}
 
 
 class Watched(Background):
@@ -50,9 +50,15 @@ class Watched(Background):
 
 
 def check_states(checks, binary, broker, clients, only=None):
+    kinds = [kind for kind in ALL if not only or kind.__name__ in only]
+    play_all(checks, binary, broker, clients, kinds, {name: {**WINDOWS, "detect.abandoned_after": patience} for name, patience in PATIENCE.items()})
+
+
+def play_all(checks, binary, broker, clients, kinds, daemons):
+    """A scenario of each kind, all at once. `daemons`: the settings of each, by the name that wants call it."""
     began = time.monotonic()
     watched = {}
-    scenarios = [kind(checks, Admin(broker), clients, watched) for kind in ALL if not only or kind.__name__ in only]
+    scenarios = [kind(checks, Admin(broker), clients, watched) for kind in kinds]
     threads = [threading.Thread(target=one.run, daemon=True) for one in scenarios]
     with contextlib.ExitStack() as stack:
         for one in scenarios:
@@ -62,8 +68,8 @@ def check_states(checks, binary, broker, clients, only=None):
             thread.start()
         wait_until(lambda: all(one.made.is_set() for one in scenarios), 300, "every scenario is made")
         print(f"     {len(scenarios)} scenarios are made after {time.monotonic() - began:.1f} s", flush=True)
-        for name, patience in PATIENCE.items():
-            daemon = stack.enter_context(program.Daemon(binary, broker.url, abandoned_after=patience, settings=WINDOWS))
+        for name, settings in daemons.items():
+            daemon = stack.enter_context(program.Daemon(binary, broker.url, settings=settings))
             daemon.wait_ready()
             watched[name] = stack.enter_context(Watched(daemon))
         for one in scenarios:

@@ -5,7 +5,6 @@ from states.scenario import Found, Scenario, Want
 from waiting import wait_until
 
 QUOTA = {"limitSize": 5000, "limitTime": -1, "policy": "producer_exception"}
-TTL_SECONDS = 60
 
 
 class QuotaReached(Scenario):
@@ -21,11 +20,13 @@ class QuotaReached(Scenario):
 
 class DelayedBeyondTtl(Scenario):
     """First it is a risk, then a loss: the broker expires what nobody was ever sent."""
+    ttl_seconds = 60
+    waiter = None
 
     def play(self):
-        self.admin.set_policy(self.namespace, "messageTTL", TTL_SECONDS)
+        self.admin.set_policy(self.namespace, "messageTTL", self.ttl_seconds)
         topic = self.new_topic("later", ["waits"])
-        waiter = self.clients.live(topic, "waits")
+        self.waiter = self.clients.live(topic, "waits")
         producer = self.clients.producer(topic)
         for _ in range(10):
             producer.send(b"later", deliver_after=datetime.timedelta(hours=1))
@@ -33,4 +34,8 @@ class DelayedBeyondTtl(Scenario):
         wait_until(lambda: self.admin.stats(topic)["subscriptions"]["waits"]["msgDelayed"] == 10, 60, "the broker counts all of them as delayed")
         self.expect([Want(topic, "waits", "delayed", maybe=["delayed_outlives_ttl"])])
         self.expect([Found("delayed_outlives_ttl", topic)])
-        waiter.close()
+
+    def close(self):
+        waiter, self.waiter = self.waiter, None
+        if waiter:
+            waiter.close()

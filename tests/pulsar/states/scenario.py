@@ -12,7 +12,6 @@ from waiting import wait_until
 
 TENANT = "troubled"
 ACCUSATIONS = {"abandoned", "ack_hole", "unacked_blocked", "stalled"}
-DEADLINE = 150  # seconds for a want; on two quiet cores all come true within 40
 
 
 class Missed(Exception):
@@ -48,17 +47,17 @@ class Want:
 
 
 class Found:
-    """Findings of a rule about a topic are there, or not."""
+    """Findings of a rule with this evidence are there, or not. `about`: a topic, or their subject; without it, whatever they are about."""
 
-    def __init__(self, rule, topic, there=True, daemon="patient"):
-        self.rule, self.topic, self.there, self.daemon = rule, topic, there, daemon
+    def __init__(self, rule, about=None, there=True, daemon="patient", **evidence):
+        self.rule, self.about, self.there, self.daemon, self.evidence = rule, about, there, daemon, evidence
 
     def fault(self, watched):
-        found = [one for one in watched.report.findings if one["rule"] == self.rule and one["topic"] == self.topic]
-        return None if bool(found) == self.there else f"found {found}"
+        found = [one for one in watched.report.findings if one["rule"] == self.rule and self.about in (None, one["topic"], one["subject"])]
+        return None if any(self.evidence.items() <= one["evidence"].items() for one in found) == self.there else f"found {found}"
 
     def __str__(self):
-        return f"{short(self.topic)} has {'a' if self.there else 'no'} finding {self.rule}"
+        return f"{short(self.about or 'the cluster')} has {'a' if self.there else 'no'} finding {self.rule}"
 
 
 class Counted:
@@ -86,6 +85,8 @@ def member(document, path):
 
 
 class Scenario:
+    deadline = 150  # seconds for a want; on two quiet cores most come true within 40
+
     def __init__(self, checks, admin, clients, watched):
         self.checks, self.admin, self.clients = checks, admin, clients
         self.watched = watched  # daemon -> Watched, from the moment on that `watching` is set
@@ -131,10 +132,10 @@ class Scenario:
                 held = 0 if any(faults.values()) else held + 1
             return held >= polls
         try:
-            wait_until(look, DEADLINE, f"{self.name}: {polls} polls of what is wanted", every=0.2)
+            wait_until(look, self.deadline, f"{self.name}: {polls} polls of what is wanted", every=0.2)
         except TimeoutError:
             for want in wants:
-                self.checks.that(faults.get(want) is None, f"{self.name}: {want}", f"not within {DEADLINE} s: {faults.get(want)}")
+                self.checks.that(faults.get(want) is None, f"{self.name}: {want}", f"not within {self.deadline} s: {faults.get(want)}")
             if not any(faults.values()):
                 raise
             raise Missed from None
