@@ -589,6 +589,24 @@ groups:
             began since is not seen. Tidemark's log names the broker and the cause.
           runbook_url: docs/runbooks/daemon.md#tidemarkbrokerspartial
 
+      - alert: TidemarkBookiesUnreadable
+        # Of one that is known to be gone, TidemarkBookieUnregistered says so.
+        expr: |
+          count by (pulsar_cluster) (
+            max by (pulsar_cluster, bookie) (last_over_time(tidemark_bookie_up[5m])) == 0
+            unless on (pulsar_cluster, bookie)
+            last_over_time(tidemark_bookie_state[5m]) == -1
+          )
+        for: 30m # a rolling restart
+        keep_firing_for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Tidemark does not see all disks of {{ $labels.pulsar_cluster }}
+          description: >-
+            The metrics of {{ $value }} of its bookies cannot be read: they may fill or turn read-only without a page.
+          runbook_url: docs/runbooks/daemon.md#tidemarkbookiesunreadable
+
       - alert: TidemarkHistoryFull
         expr: |
           sum by (pulsar_cluster) (last_over_time(tidemark_history_refused[5m])) > 0

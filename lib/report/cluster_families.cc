@@ -181,6 +181,12 @@ void bookie_state(MetricsWriter& out, const Prepared& part) {
   }
 }
 
+void bookie_up(MetricsWriter& out, const Prepared& part) {
+  for (const auto& bookie : part.snapshot->bookies) {
+    out.sample(part.cluster.with("bookie", bookie.name), std::int64_t{bookie.reachable ? 1 : 0});
+  }
+}
+
 // Only where the cluster is split, or could be: sidecars are no shards.
 void shards(MetricsWriter& out, const Prepared& part) {
   const auto& share = part.snapshot->share;
@@ -249,6 +255,8 @@ constexpr auto kFamilies = std::to_array<MetricFamily>({
     {"tidemark_namespace_disk_growth_bytes_per_day", MetricKind::kGauge,
      "Of tidemark_disk_growth_bytes_per_day what a namespace that grew accounts for.", namespace_disk_growth},
     {"tidemark_bookie_state", MetricKind::kGauge, "1 writable, 0 read-only, -1 unregistered.", bookie_state},
+    {"tidemark_bookie_up", MetricKind::kGauge,
+     "1 when its metrics were read in the last poll; else its other series are as of when they were.", bookie_up},
     {"tidemark_shards", MetricKind::kGauge,
      "By the number of its shard, into how many this daemon takes the cluster to be split; not beside brokers.",
      shards},

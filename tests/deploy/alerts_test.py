@@ -54,6 +54,7 @@ FAULTS = {  # of the faulty cluster, all at once
     "TidemarkHeldWithoutCursor": "platform",
     "TidemarkExpirationIneffective": "platform",
     "TidemarkTopicsLoaded": "nobody",
+    "TidemarkBookiesUnreadable": "platform",
     "TidemarkDiskFullSoon": "pager",
     "TidemarkExpirationAtRisk": "platform",  # last of all: pauses are learnt for a minute and a half
 }

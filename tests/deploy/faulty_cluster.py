@@ -122,6 +122,7 @@ class FaultyCluster(contextlib.ExitStack):
             self.faulty.override(f"/admin/v2/namespaces/{ns}", body=json.dumps({"subscription_expiration_time_minutes": minutes}))
         self.healthy = self.enter_context(Broker([Topic("orders", Subscription("live", consumers=1))], cluster="healthy"))
         self.bookie = self.enter_context(Broker([]))
+        self.unreadable = self.enter_context(Broker([]))  # another bookie of `faulty`
         self.fills_since = time.time()
         self.lost_ledgers = {"7": metadata_of_ledger(f"{NAMESPACE}/persistent/orders")}  # which that topic does not list
         self.bookie.override("/metrics", content_type="text/plain", pieces=lambda _: [self.metrics().encode()])
@@ -140,6 +141,7 @@ class FaultyCluster(contextlib.ExitStack):
         self.faulty.topics = [mended(one) for one in self.faulty.topics]
         self.faulty.loaded = None
         self.fills_since = None
+        self.unreadable.override("/metrics", content_type="text/plain", body=self.metrics())
 
     def configure_half(self, shard, **history):
         """One of two daemons that share `healthy`; the file's name."""
@@ -156,7 +158,8 @@ class FaultyCluster(contextlib.ExitStack):
                                                                  poll__ledger_list_interval="1h")]
         return {
             "faulty": ["serve", self.faulty.url, *options(
-                clusters__0__bookies__urls__0=self.bookie.url, poll__interval="300ms", poll__topology_interval="1s", poll__suspect_rate=1000,
+                clusters__0__bookies__urls__0=self.bookie.url, clusters__0__bookies__urls__1=self.unreadable.url,
+                poll__interval="300ms", poll__topology_interval="1s", poll__suspect_rate=1000,
                 detect__abandoned_after="1m", detect__rhythm_merge="1s", detect__disk_window="2m", detect__disk_min_history="15s", detect__held_min_bytes=1)],
             "first half": ["serve", "--config", self.configure_half(0, max_figures=1)],
             "second half": ["serve", "--config", self.configure_half(1)],

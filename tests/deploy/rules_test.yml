@@ -909,6 +909,8 @@ tests:
         values: '0x11 stale 0x11 stale _x2 0x11 stale 0x10 stale _x2 0x19 stale 0x8 stale _x2 0x20'
       - series: tidemark_group_subscriptions{group="loader",state="abandoned"}
         values: '1x11 stale 1x11 stale _x2 1x11 stale 1x10 stale _x2 1x19 stale 1x8 stale _x2 1x20'
+      - series: tidemark_bookie_up{bookie:="silent:8000"}
+        values: '0x11 stale 0x11 stale _x2 0x11 stale 0x10 stale _x2 0x19 stale 0x8 stale _x2 0x20'
       - series: tidemark_brokers_partial
         values: '1x11 stale 1x11 stale _x2 1x11 stale 1x10 stale _x2 1x19 stale 1x8 stale _x2 1x20'
       - series: tidemark_history_refused{what="cursors"}
@@ -955,6 +957,7 @@ tests:
           - {labels: '{alertname="TidemarkQuotaForecast"}', value: 1}
           - {labels: '{alertname="TidemarkBookieUnregistered"}', value: 1}
           - {labels: '{alertname="TidemarkBrokersPartial"}', value: 1}
+          - {labels: '{alertname="TidemarkBookiesUnreadable"}', value: 1}
           - {labels: '{alertname="TidemarkHistoryFull"}', value: 1}
           - {labels: '{alertname="TidemarkStateNotWritten"}', value: 1}
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
@@ -1091,6 +1094,27 @@ tests:
           - labels: >-
               ALERTS{alertname="TidemarkSnapshotStale",alertstate="firing",severity="warning",job="tidemark",instance="localhost:10920",pulsar_cluster="other"}
             value: 1
+
+  - name: a bookie that cannot be read is told after half an hour, unless it is known to be gone
+    interval: 1m
+    input_series:
+      - series: tidemark_bookie_up{bookie:="silent:8000"}
+        values: '0x20 1x10 0x40 1x20 0x40'
+      - series: tidemark_bookie_state{bookie:="silent:8000"}
+        values: '1x93 -1x40'
+    alert_rule_test:
+      - {eval_time: 20m, alertname: TidemarkBookiesUnreadable, exp_alerts: []}
+      - eval_time: 70m
+        alertname: TidemarkBookiesUnreadable
+        exp_alerts:
+          - exp_labels: {severity: warning, pulsar_cluster: demo}
+            exp_annotations:
+              summary: Tidemark does not see all disks of demo
+              description: >-
+                The metrics of 1 of its bookies cannot be read: they may fill or turn read-only without a page.
+              runbook_url: docs/runbooks/daemon.md#tidemarkbookiesunreadable
+      - {eval_time: 90m, alertname: TidemarkBookiesUnreadable, exp_alerts: []}
+      - {eval_time: 132m, alertname: TidemarkBookiesUnreadable, exp_alerts: []}
 
   - name: a broker that tells nothing, or not of all its topics, is told after half an hour, unless none answers
     interval: 1m

@@ -25,6 +25,7 @@ class Oracle final : public prometheus::Collectable {
  public:
   Oracle(const model::Snapshot& snapshot, const model::Verdicts& verdicts) : cluster_(snapshot.cluster) {
     for (const auto& verdict : verdicts.cursors) add_cursor(verdict);
+    for (const auto& bookie : snapshot.bookies) add("bookie_up", {{"bookie", bookie.name}}, bookie.reachable ? 1 : 0);
     add_topics();
     add_namespaces();
     add_cluster();
