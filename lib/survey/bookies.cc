@@ -162,6 +162,7 @@ Result<void> Bookies::take_metrics(Bookie& bookie, const model::Exchange& exchan
     return decoded.error();
   }
   auto& view = decoded->view;
+  if (view.status.value_or(kUnregistered) != kUnregistered) registrations_.came_back(exchange.name);
   // A bookie that was started on a full disk says that it is writable until it has looked: that clears nothing.
   const bool blind = decoded->unchecked() && view.status == kWritable && before.status.value_or(kWritable) != kWritable;
   if (!blind) bookie.unchecked_since_ms = 0;

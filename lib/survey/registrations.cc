@@ -30,6 +30,8 @@ void Registrations::conclude(TimeMs now) {
   known_.merge(all);
 }
 
+void Registrations::came_back(std::string_view name) { missing_.erase(std::string(host_of(name))); }
+
 TimeMs Registrations::missing_since_ms(std::string_view name) const {
   const auto found = missing_.find(host_of(name));
   return found == missing_.end() ? 0 : found->second;

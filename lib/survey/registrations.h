@@ -21,6 +21,9 @@ class Registrations {
   // witness is in them itself: one that lost the metadata store knows of nobody.
   void take(TimeMs now, std::string_view witness, bool read_only, const std::vector<std::string>& registered);
 
+  // It says itself that it is registered: the next list may be an hour away.
+  void came_back(std::string_view name);
+
   // Since when `name` is in no list, after it was in one or was expected; 0 = it is, or never was, or nobody knows.
   TimeMs missing_since_ms(std::string_view name) const;
 

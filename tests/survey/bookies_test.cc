@@ -167,6 +167,11 @@ TEST_CASE("a bookie that is gone is unregistered once another one does not list 
   CHECK(poll(kStart + 6 * kMinute, "ac", all, c) == "aa");
   CHECK(poll(kStart + 7 * kMinute, "abc", all, c).empty());
   CHECK(status_of(1) == 1);
+  // Who came back was missing until the next list, and so unregistered as soon as nobody could be read.
+  CHECK(poll(kStart + 8 * kMinute, "ab", all, "{}") == "aa");
+  CHECK(poll(kStart + 9 * kMinute, "abc", all, c).empty());
+  CHECK(poll(kStart + 10 * kMinute, "", all, c).empty());
+  CHECK(status_of(2) == 1);
 }
 
 TEST_CASE("a bookie that was gone before we came is missing: the brokers list it, and no bookie does") {
