@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -72,6 +73,7 @@ void Poller::stop() {
 asio::awaitable<std::shared_ptr<const model::Snapshot>> Poller::poll(TimeMs at) {
   at_ = at;
   started_ms_ = steady_ms();
+  ends_ms_ = started_ms_ + options_.suspects_until.count();
   asked_ = 0;
   problems_now_.clear();
   asked_kinds_.clear();
@@ -255,6 +257,8 @@ asio::awaitable<void> Poller::ledger_list() {
 }
 
 asio::awaitable<void> Poller::suspects() {
+  // A broker or bookie that hangs may have taken all the time, poll after poll: the others' topics would go stale.
+  ends_ms_ = std::max(ends_ms_, steady_ms() + options_.suspects_until.count() / 4);
   http::Tasks tasks(executor_);
   for (const auto& broker : survey_.known().brokers()) {
     for (int i = 0; i < options_.requests_in_flight; ++i) tasks.spawn("suspects", suspects_of(broker));
@@ -296,9 +300,7 @@ asio::awaitable<bool> Poller::wait_turn(BrokerPace& pace) {
   co_return !stopped_;
 }
 
-bool Poller::time_is_up() const {
-  return stopped_ || (!options_.until_done && steady_ms() - started_ms_ >= options_.suspects_until.count());
-}
+bool Poller::time_is_up() const { return stopped_ || (!options_.until_done && steady_ms() >= ends_ms_); }
 
 // A daemon's poll ends in time, and the next one tries again; a single pass would wait for ever.
 bool Poller::is_in_vain(const BrokerPace& pace) const { return options_.until_done && pace.is_dead(); }

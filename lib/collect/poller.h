@@ -27,7 +27,7 @@ struct PollOptions {
   double internal_info_rate = 20;
   int requests_in_flight = 2;  // to one broker
   std::size_t max_topic_bytes = std::size_t{8} << 20;
-  Duration suspects_until{54000};  // after the poll's start; what is left waits for the next poll
+  Duration suspects_until{54000};  // after the poll's start, and for a fourth of it at least; the rest waits
   double time_scale = 1;           // of the clock that polls are told by, to the one that passes here
   bool until_done = false;         // scan: no end but an empty queue
 };
@@ -100,6 +100,7 @@ class Poller {
   std::set<std::string> asked_kinds_;
   TimeMs at_ = 0;
   std::int64_t started_ms_ = 0;
+  std::int64_t ends_ms_ = 0;  // by the same clock: no suspect is asked for after it
   std::size_t asked_ = 0;
   bool stopped_ = false;
 };

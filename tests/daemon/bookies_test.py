@@ -39,6 +39,12 @@ class Bookies(unittest.TestCase):
                     self.assertEqual(self.warnings(daemon), said)
                     self.assertIn("answers again", daemon.log_text())
 
+    def test_one_that_hangs_keeps_no_topic_from_being_asked(self):
+        """It took all the time of each poll."""
+        self.bookie.override(".*", hang=True)
+        with Daemon(self.broker.url, url_settings=self.ways["configured"], poll__interval="1s", poll__document_timeout="1s") as daemon:
+            daemon.wait_states(gone="abandoned", live="ok")
+
     def test_more_directories_than_any_bookie_has(self):
         text = METRICS + "".join(f"bookie_ledger_dir_{i}_usage 1.0\n" for i in range(300))
         self.bookie.override("/metrics", body=text, content_type="text/plain")

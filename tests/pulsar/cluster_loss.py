@@ -62,7 +62,8 @@ def check_broker_frozen(checks, binary, cluster):
         checks.equal(lost, [], f"loss: no verdict is lost through {len(seen)} polls of a frozen broker")
         checks.equal(still, counted, "loss: its leftovers are still counted, so no alert resolves")
         others = [topic for topic in topics if topic not in theirs]
-        checks.that(not any(verdicts(seen[-1])[topic]["stale"] for topic in others), "loss: the other broker's verdicts are fresh")
+        checks.that(not any(verdicts(seen[-1])[topic]["stale"] for topic in others), "loss: the other broker's verdicts are fresh",
+                    [verdicts(seen[-1])[topic] for topic in others])
         daemon.follow(all_fresh, 180, "all of them are fresh again")
         checks.that(True, "loss: once it goes on all of them are fresh again")
         daemon.follow(lambda report: not stalls(report), 120, "the stall is over")
