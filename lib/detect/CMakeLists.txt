@@ -1,5 +1,5 @@
 room(detect
-     SRCS judge.cc share.cc removed.cc case.cc trend.cc disks.cc bookie_status.cc filling.cc stored.cc traffic.cc disk_growth.cc quotas.cc garbage.cc read_caches.cc calls.cc counts.cc verdict.cc kept_findings.cc hole.cc origin.cc owner.cc exceptions.cc expiration.cc cursor_pattern.cc generated.cc
+     SRCS judge.cc share.cc removed.cc case.cc trend.cc disks.cc slopes.cc bookie_status.cc filling.cc stored.cc traffic.cc disk_growth.cc quotas.cc garbage.cc read_caches.cc calls.cc counts.cc verdict.cc kept_findings.cc hole.cc origin.cc owner.cc exceptions.cc expiration.cc cursor_pattern.cc generated.cc
           generated_hosts.cc generated_tokens.cc states/rewound.cc states/delayed.cc states/consumerless.cc
           states/lagging.cc states/stalled.cc states/stuck.cc states/unknown.cc rules/finding.cc
           rules/held_without_cursor.cc

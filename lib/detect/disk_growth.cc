@@ -12,6 +12,7 @@
 #include "base/rounded.h"
 #include "detect/disks.h"
 #include "detect/filling.h"
+#include "detect/slopes.h"
 #include "detect/stored.h"
 #include "detect/traffic.h"
 #include "detect/trend.h"

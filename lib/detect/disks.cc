@@ -10,14 +10,13 @@
 #include "base/rounded.h"
 #include "detect/filling.h"
 #include "detect/kept_figure.h"
-#include "detect/trend.h"
+#include "detect/slopes.h"
 
 namespace tidemark::detect {
 namespace {
 
 constexpr double kDefaultLimit = 0.95;  // BookKeeper's diskUsageThreshold
 constexpr double kMillion = 1e6;        // usage is kept in millionths
-constexpr double kLeastRise = 0.02 * kMillion;
 constexpr double kDayMs = 86400000;
 constexpr int kUnregistered = -1;
 
@@ -26,66 +25,6 @@ using Points = std::span<const history::Point>;
 std::string figure_name(std::string_view bookie, std::string_view dir) {
   return "disk " + std::string(bookie) + " " + std::string(dir);
 }
-
-Points from(Points points, TimeMs at) {
-  const auto first = std::find_if(points.begin(), points.end(), [&](const auto& point) { return point.at >= at; });
-  return points.subspan(static_cast<std::size_t>(first - points.begin()));
-}
-
-Points until(Points points, TimeMs at) {
-  const auto end = std::find_if(points.begin(), points.end(), [&](const auto& point) { return point.at > at; });
-  return points.first(static_cast<std::size_t>(end - points.begin()));
-}
-
-std::int64_t highest(Points points) {
-  std::int64_t most = 0;
-  for (const auto& point : points) most = std::max(most, point.value);
-  return most;
-}
-
-std::int64_t lowest(Points points) {
-  return std::min_element(points.begin(), points.end(), [](const auto& a, const auto& b) { return a.value < b.value; })
-      ->value;
-}
-
-// No week is quite like another: less than two waves is still one, and so is what ends less than one higher.
-bool is_wave(Points points, Points recent, std::int64_t highest_before, Duration length) {
-  const auto wave = highest_wave(points, length);
-  const auto rise = points.back().value - lowest(recent);
-  return rise < 2 * wave && points.back().value - highest_before < wave;
-}
-
-// A growth that ended within the window bends its slope for hours. By night and at weekends it may rise less.
-bool still_rises(Points points, const Trend& trend) {
-  TrendNeeds needs;
-  needs.points = 3;
-  const auto latest = trend_of(from(points, trend.to_ms - (trend.to_ms - trend.from_ms) / 3), needs);
-  return !latest || latest->per_day.middle >= trend.per_day.middle / 4;
-}
-
-// Of the last `length`, where it leads to where the disk never was before, is no wave like those before and goes on.
-// Of a disk that `fills` anyway a wave counts, too: one of them will be the last.
-std::optional<Trend> steeper(Points points, Duration length, bool fills, const Limits& limits) {
-  const auto recent = from(points, points.back().at - length.count());
-  const auto before = points.first(points.size() - recent.size());
-  if (before.empty() || static_cast<double>(points.back().value - highest(before)) < kLeastRise) return std::nullopt;
-  if (!fills && is_wave(points, recent, highest(before), length)) return std::nullopt;
-  auto needs = needs_over(length, limits);
-  needs.least_rise = kLeastRise;
-  const auto trend = trend_of(recent, needs);
-  return trend && trend->grows && still_rises(recent, *trend) ? trend : std::nullopt;
-}
-
-// What slows down does not go on as it was: where what came since `begin` rises by less than `less` a day, beyond what
-// chance explains, it is the present slope.
-void slow_down(Trend& trend, Points points, TimeMs begin, double less) {
-  TrendNeeds needs;
-  needs.points = 8;
-  const auto later = trend_of(from(points, begin), needs);
-  if (later && later->per_day.high < less) trend.per_day = later->per_day;
-}
-
-TimeMs middle_of(const Trend& trend) { return trend.from_ms + (trend.to_ms - trend.from_ms) / 2; }
 
 // When the usage at `from` reaches `limit` at `per_day`, of which each filling takes its share along when it ends.
 std::optional<TimeMs> full_at(double usage, double limit, double per_day, std::span<const Filling> fillings,
@@ -126,7 +65,7 @@ std::optional<Filling> levelling(const model::DiskOutlook& outlook, const Known&
   if (!all) return std::nullopt;
   const auto missing = all->start + all->rise - outlook.usage * kMillion;
   const auto beyond = outlook.per_day * kMillion - std::max(0.0, all->per_day.middle);
-  if (missing < -kLeastRise || beyond <= 0) return std::nullopt;
+  if (missing < -kLeastUsageRise || beyond <= 0) return std::nullopt;
   const auto lasts = std::max(0.0, missing) / beyond * kDayMs;
   return Filling{outlook.to_ms + rounded(lasts), beyond / (outlook.per_day * kMillion), {}, false};
 }
@@ -150,26 +89,14 @@ void add_forecast(model::DiskOutlook& outlook, const Known& known) {
   outlook.full_latest_ms = full(outlook.per_day_low);
 }
 
-void take(model::DiskOutlook& outlook, Trend trend, Points points, const Known& known) {
+void take(model::DiskOutlook& outlook, const Trend& trend, const Known& known) {
   outlook.from_ms = trend.from_ms;
   outlook.to_ms = trend.to_ms;
-  if (trend.grows) {
-    slow_down(trend, points, middle_of(trend), trend.per_day.middle);
-    // At a weekend it may rise less; what rested for longer than that, or falls, has turned.
-    slow_down(trend, points, outlook.to_ms - known.limits.disk_min_history.count(), trend.per_day.middle / 4);
-  }
   outlook.grows = trend.grows && trend.per_day.middle > 0;
   outlook.per_day_low = trend.per_day.low / kMillion;
   outlook.per_day = trend.per_day.middle / kMillion;
   outlook.per_day_high = trend.per_day.high / kMillion;
   if (outlook.grows) add_forecast(outlook, known);
-}
-
-TrendNeeds needs_of(const Limits& limits) {
-  auto needs = needs_over(limits.disk_min_history, limits);
-  needs.least_rise = kLeastRise;
-  needs.least_span = limits.disk_min_history;
-  return needs;
 }
 
 // Most of what it rose by are a lost bookie's ledgers, which end within hours. Where no admin API tells the size of the
@@ -184,28 +111,16 @@ bool was_copied(Points points, const Known& known) {
   return risen > 0 && 2 * static_cast<double>(copied_bytes(from(copies->points(), points.front().at))) > risen;
 }
 
-// Higher than ever in the earlier half, by more than a wave: no saw-tooth, though the later half may hold a trough.
-bool has_left_its_waves(Points points, const Limits& limits) {
-  if (points.empty()) return false;
-  const auto above = points.back().value - highest(points.first(points.size() / 2));
-  return above > highest_wave(points, limits.disk_window / 2);
-}
-
 // False: too little history.
 bool look_ahead(model::DiskOutlook& outlook, Points points, const Known& known) {
-  auto needs = needs_of(known.limits);
-  if (has_left_its_waves(points, known.limits)) needs.lows = -1;
-  const auto whole = trend_of(points, needs);
+  const auto whole = whole_slope(points, known.limits);
   if (!whole) return false;
   const auto blank = outlook;
-  take(outlook, *whole, points, known);
-  const bool fills = is_in_sight(outlook);
-  // The faster it fills, the shorter is the slope that tells in time. Fewer than 8 points tell nothing.
-  for (auto length = known.limits.disk_min_history; needs_over(length, known.limits).points >= 8; length /= 2) {
-    const auto recent = steeper(points, length, fills, known.limits);
-    if (!recent || was_copied(from(points, recent->from_ms), known)) continue;
+  take(outlook, *whole, known);
+  for (const auto& recent : recent_slopes(points, outlook.limit * kMillion, is_in_sight(outlook), known.limits)) {
+    if (was_copied(from(points, recent.from_ms), known)) continue;
     auto present = blank;
-    take(present, *recent, from(points, recent->from_ms), known);
+    take(present, recent, known);
     if (is_in_sight(present) && (!is_in_sight(outlook) || present.full_ms < outlook.full_ms))
       outlook = std::move(present);
   }
@@ -276,33 +191,6 @@ std::optional<double> usage_of(const model::BookieView& bookie) {
   std::optional<double> most;
   for (const auto& [dir, ratio] : bookie.dir_usage_ratio) most = std::max(most.value_or(0), ratio);
   return most;
-}
-
-std::int64_t highest_wave(Points points, Duration length) {
-  std::int64_t most = 0;
-  std::size_t first = 0;
-  for (std::size_t i = 0; i + 1 < points.size(); ++i) {
-    while (points[i].at - points[first].at > length.count()) ++first;
-    const auto rise = points[i].value - lowest(points.subspan(first, i - first + 1));
-    const auto fall = points[i].value - lowest(points.subspan(i + 1));
-    if (2 * fall >= rise) most = std::max(most, rise);
-  }
-  return most;
-}
-
-TrendNeeds needs_over(Duration length, const Limits& limits) {
-  const auto slots = length.count() * history::Series::kSlots / std::max<std::int64_t>(1, limits.disk_window.count());
-  TrendNeeds needs;
-  needs.points = std::min(needs.points, static_cast<std::size_t>(slots * 9 / 10));
-  needs.least_span = length * 5 / 6;  // the points are apart
-  return needs;
-}
-
-std::optional<Trend> usage_trend(std::span<const history::Point> points, const Limits& limits) {
-  auto trend = trend_of(points, needs_of(limits));
-  if (!trend || !trend->grows) return std::nullopt;
-  slow_down(*trend, points, middle_of(*trend), trend->per_day.middle);
-  return trend->per_day.middle > 0 ? trend : std::nullopt;
 }
 
 std::vector<history::Point> disk_points(const history::Figures& figures, std::string_view bookie,

@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "detect/limits.h"
-#include "detect/trend.h"
 #include "history/figures.h"
 #include "model/finding.h"
 #include "model/snapshot.h"
@@ -31,17 +30,6 @@ std::optional<double> usage_of(const model::BookieView& bookie);
 // Takes what bookies that answered say of their disks.
 void observe_disks(const model::Snapshot& snapshot, const Limits& limits, history::Figures& figures);
 
-// Of a trend over the last `length` of what is kept for disk_window, which is one point in each 192nd of that: 24
-// points as always, or nine in ten of as many as there are.
-TrendNeeds needs_over(Duration length, const Limits& limits);
-
-// The slope of a usage, in millionths, that grows and did so in the later half of what is known; empty where it does
-// not or is not known for long enough. Not by the last days alone, as a forecast: a week goes up and down.
-std::optional<Trend> usage_trend(std::span<const history::Point> points, const Limits& limits);
-
-// The most that a usage rose within `length` and lost again, half of it at least: what a week does to a disk.
-std::int64_t highest_wave(std::span<const history::Point> points, Duration length);
-
 // The usage of a ledger directory over time, in millionths.
 std::vector<history::Point> disk_points(const history::Figures& figures, std::string_view bookie, std::string_view dir);
 
@@ -63,10 +51,8 @@ const model::DiskOutlook* outlook_of(const model::BookieView& bookie, std::span<
 std::optional<TimeMs> first_full_ms(std::span<const model::BookieView> bookies,
                                     std::span<const model::DiskOutlook> outlooks);
 
-// Those that were watched for `limits.disk_min_history`. The present slope is that of the whole window, or of the last
-// disk_min_history, a half or a fourth of it, where that brings the disk to where it never was in the window, is no
-// wave like those before, nor copies from other bookies, did not come to rest and is in sight sooner; where it slows
-// down, that of the later half, and where it rests or falls, that of the last disk_min_history.
+// Those that were watched for `limits.disk_min_history`. The present slope is that of the whole window, or a recent one
+// (detect/slopes.h) that is in sight sooner and not made by copies from other bookies.
 std::vector<model::DiskOutlook> disk_outlooks(const model::Snapshot& snapshot, const history::Figures& figures,
                                               const Limits& limits);
 

@@ -8,11 +8,11 @@
 
 #include "base/rounded.h"
 #include "base/units.h"
-#include "detect/disks.h"
 #include "detect/message_age.h"
 #include "detect/quotas.h"
 #include "detect/rules/facts.h"
 #include "detect/rules/rules.h"
+#include "detect/slopes.h"
 #include "model/policies.h"
 
 namespace tidemark::detect::rules {
@@ -64,6 +64,17 @@ bool ttl_bounds(const TopicCase& c, double used) {
   return ttl && used * static_cast<double>(ttl->count()) < kMillion * age;
 }
 
+// The steepest that takes what is `left`. No forecast goes further ahead than its slope was watched.
+std::optional<Trend> slope_in_sight(std::span<const history::Point> points, double left, const Limits& limits) {
+  auto slopes = recent_slopes(points, kMillion, false, limits);
+  if (const auto whole = usage_trend(points, limits)) slopes.push_back(*whole);
+  std::erase_if(slopes, [&](const Trend& one) {
+    return one.per_day.middle * static_cast<double>(one.to_ms - one.from_ms) < left * kDayMs;
+  });
+  if (slopes.empty()) return std::nullopt;
+  return std::ranges::max(slopes, {}, [](const Trend& one) { return one.per_day.middle; });
+}
+
 void by_size(const TopicCase& c, Findings& out) {
   const auto now = c.snapshot.at_ms;
   if (c.topic.backlog_bytes.value_or(0) <= 0) return;
@@ -74,8 +85,7 @@ void by_size(const TopicCase& c, Findings& out) {
   const auto quota = producer_quota_of(c.snapshot, c.topic);
   if (!quota) return;
   const auto used = static_cast<double>(series->last_value());
-  const auto points = series->points();
-  const auto trend = usage_trend(points, c.limits);
+  const auto trend = slope_in_sight(series->points(), kMillion - used, c.limits);
   const bool reached = used >= kMillion;
   if (!trend && !reached) return;
   auto finding = topic_finding(model::Rule::kQuotaForecast, c.topic);
@@ -92,9 +102,8 @@ void by_size(const TopicCase& c, Findings& out) {
     return;
   }
   const auto at = reached_at(kMillion - used, trend->per_day.middle, now);
-  // No forecast goes further ahead than its slope was watched.
   const auto watched = trend->to_ms - trend->from_ms;
-  if (!at || *at - now > watched || ttl_bounds(c, used)) return;
+  if (!at || ttl_bounds(c, used)) return;
   finding.since_ms = trend->from_ms;
   finding.evidence.emplace_back("bytes_per_day_low", bytes_of(trend->per_day.low, quota->bytes));
   finding.evidence.emplace_back("bytes_per_day", bytes_of(trend->per_day.middle, quota->bytes));

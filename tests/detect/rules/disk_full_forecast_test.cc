@@ -108,6 +108,8 @@ TEST_CASE("a forecast for the disks that fill, and none for those that do not") 
        warning},
       {"less is published at weekends", 14,
        [](double day) { return 40 + 3 * (5 * std::floor(day / 7) + std::min(5.0, std::fmod(day, 7))); }, warning},
+      {"it fills again after a clean-up at the last moment", 21.3,
+       [](double day) { return day < 14 ? 24 + 5 * day : 55 + 5 * (day - 14); }, critical},
       {"what filled it is removed", 13.5, [](double day) { return day < 12 ? 50 + 2.5 * day : 80 - 10 * (day - 12); },
        none},
       {"what filled it was removed days ago", 15, [](double day) { return day < 12 ? 50 + 2.5 * day : 68; }, none},
@@ -172,6 +174,14 @@ TEST_CASE("the range of a forecast holds the day on which it is full") {
   CHECK(is_near(fact<double>(found[0], "percent_per_day").value_or(0), 2.5, 0.2));
   REQUIRE(bench.verdicts.disks.size() == 1);
   CHECK(bench.verdicts.disks[0].grows);
+}
+
+// It was told as full in ten days, by a slope of which most was the quiet before.
+TEST_CASE("the slope of a leak is that since it began") {
+  DiskBench bench;
+  const auto found = bench.after(19.5, [](double day) { return 50 + 5 * std::max(0.0, day - 14); });
+  REQUIRE(found.size() == 1);
+  CHECK(is_near(days_left(found[0], "full_ms", bench.verdicts.at_ms), 3.5, 0.2));
 }
 
 TEST_CASE("a bookie's own limit counts, and a read-only bookie is no forecast") {

@@ -58,6 +58,8 @@ TEST_CASE("a quota that will hold or fail producers, and those that will not") {
   const std::vector<Row> rows{
       {"full in six days", 8, [](double day) { return 20 + 7 * day; }, true},
       {"under waves of the day", 8, [](double day) { return 20 + 7 * day + 5 * std::sin(day * 6.28); }, true},
+      {"four days of it after two quiet weeks", 18, [](double day) { return 6 + 16 * std::max(0.0, day - 14); }, true},
+      {"a day of it after two quiet weeks", 15, [](double day) { return 6 + 60 * std::max(0.0, day - 14); }, true},
       {"reached", 0.2, [](double) { return 101; }, true},
       {"further away than was watched", 8, [](double day) { return 20 + 4 * day; }, false},
       {"two days of it", 2, [](double day) { return 40 + 20 * day; }, false},
