@@ -67,7 +67,8 @@ Result<void> Service::open_state() {
   if (!folder) return folder.error();
   state_.emplace(std::move(*folder));
   if (!state_->locked())
-    log::warning("state", settings_.state.path + ": cannot be locked; keep other daemons out of it yourself");
+    log::warning("state", settings_.state.path +
+                              ": cannot be made or locked; see to its disk, and keep other daemons out of it yourself");
   return {};
 }
 
@@ -183,7 +184,8 @@ void Service::note_limits(const Outcome& outcome, const std::string& cluster, co
   tell_full(cluster, "history.max_bytes", format_bytes(limits.max_bytes), use.refused_cursors + use.refused_topics,
             fmt::format("{} and {} that are new have no place and are judged as just seen",
                         counted(use.refused_cursors, "subscription"), counted(use.refused_topics, "topic")));
-  tell_full(cluster, "history.max_removed", std::to_string(limits.max_removed), use.forgotten,
+  const bool crowded = told_full_.contains(cluster + ": history.max_bytes");  // then they give way, however few
+  tell_full(cluster, "history.max_removed", std::to_string(limits.max_removed), crowded ? 0 : use.forgotten,
             "of those that are gone the longest gone are forgotten before their time");
   tell_full(cluster, "history.max_figures", std::to_string(limits.max_figures), use.refused_figures,
             counted(use.refused_figures, "topic, namespace or disk that is new is not followed",

@@ -34,6 +34,9 @@ Result<StateFolder> StateFolder::open(const std::string& path) {
   std::error_code failed;
   std::filesystem::create_directories(path, failed);
   const int folder = ::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  // A disk in trouble is no mistake in the configuration: each write tells of it, and monitoring goes on.
+  const bool by_disk = failed == std::errc::read_only_file_system || failed == std::errc::no_space_on_device;
+  if (folder < 0 && by_disk) return StateFolder(path, -1, false);
   if (folder < 0) {
     const auto why = failed ? failed.message() : std::generic_category().message(errno);
     return Error{

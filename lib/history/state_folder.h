@@ -11,7 +11,7 @@ namespace tidemark::history {
 class StateFolder {
  public:
   // Makes the folder where there is none. Held until this object goes, or the process, however it ends. kIo: it cannot
-  // be opened or made, or another process has it.
+  // be opened or made, unless its disk is full or read-only, or another process has it.
   static Result<StateFolder> open(const std::string& path);
   ~StateFolder();
   StateFolder(StateFolder&& other) noexcept;

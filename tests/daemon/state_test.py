@@ -7,6 +7,7 @@ import datetime
 import json
 import random
 import re
+import subprocess
 import sys
 import threading
 import time
@@ -196,6 +197,15 @@ class Trouble(State):
             self.assertEqual(len(ran.err.splitlines()), 1, ran)
             self.assertIn(f"{self.path}: another tidemark keeps its state there", ran.err)
             self.written(daemon)
+
+    def test_a_folder_that_a_read_only_disk_does_not_let_be_made(self):
+        """It ended the daemon: in a broker's pod, again and again."""
+        if subprocess.run(["mount", "-t", "tmpfs", "-o", "ro", "tmpfs", self.folder.path], capture_output=True, check=False).returncode != 0:
+            self.skipTest("nothing may be mounted here")
+        self.addCleanup(subprocess.run, ["umount", self.folder.path], check=True)
+        with self.daemon() as daemon:
+            daemon.wait_states(gone="abandoned")
+            wait_until(lambda: daemon.total("tidemark_state_write_errors_total"), "the alert has something to go by")
 
     def test_a_path_that_cannot_be(self):
         ran = run("serve", self.broker.url, "--set", "listen=127.0.0.1:0", "--set", f"state.path={self.folder.write('file', '')}/state")
