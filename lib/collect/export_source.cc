@@ -53,20 +53,35 @@ ExportSource::ExportSource(ExportOptions options, std::unique_ptr<http::Client> 
 
 asio::awaitable<Result<ExportSource::Answer>> ExportSource::ask(std::string cluster, TimeMs now) {
   const Task task{std::move(cluster), now, std::chrono::steady_clock::now() + options_.timeout};
-  auto exported = co_await ask_at(task, 0);
+  auto answer = co_await ask_until(task, 0);
+  if (!answer && failed_ms_ == 0) failed_ms_ = now;
+  if (!answer || failed_ms_ == 0) co_return answer;
+  // Since then we exported young ages ourselves, which hide those of a former self with the same labels.
+  auto missed = co_await ask_until(task, failed_ms_);
+  if (missed) {
+    failed_ms_ = 0;
+    answer->exported.add(std::move(missed->exported));
+  }
+  if (!answer->problem) answer->problem = missed ? missed->problem : missed.error();
+  co_return answer;
+}
+
+asio::awaitable<Result<ExportSource::Answer>> ExportSource::ask_until(const Task& task, TimeMs until) {
+  auto exported = co_await ask_at(task, until);
   if (!exported) co_return exported.error();
   Answer answer{std::move(*exported), {}};
   if (options_.lookback > history::kExportWindow) {
-    const auto earlier = co_await ask_earlier(task, answer.exported);
+    const auto earlier = co_await ask_earlier(task, until, answer.exported);
     if (!earlier) answer.problem = earlier.error();
   }
   co_return answer;
 }
 
-asio::awaitable<Result<void>> ExportSource::ask_earlier(const Task& task, history::ExportedCursors& exported) {
-  auto exporters = co_await put(history::exporters_query(task.cluster, options_.lookback), 0, task);
+asio::awaitable<Result<void>> ExportSource::ask_earlier(const Task& task, TimeMs until,
+                                                        history::ExportedCursors& exported) {
+  auto exporters = co_await put(history::exporters_query(task.cluster, options_.lookback), until, task);
   if (!exporters) co_return exporters.error();
-  const auto moments = history::exporters_gone("GET " + url(), *exporters, task.now);
+  const auto moments = history::exporters_gone("GET " + url(), *exporters, until != 0 ? until : task.now);
   if (!moments) co_return on_one_line(moments.error());
   for (const auto moment : *moments) {
     auto earlier = co_await ask_at(task, moment);

@@ -52,14 +52,16 @@ class ExportSource {
     std::chrono::steady_clock::time_point end;
   };
   std::string url() const { return options_.base.origin.url() + path_; }
-  boost::asio::awaitable<Result<void>> ask_earlier(const Task& task, history::ExportedCursors& exported);
-  // As Prometheus would have answered at `moment`; 0 = now.
+  // As Prometheus would have answered at `until` or `moment`; 0 = now.
+  boost::asio::awaitable<Result<Answer>> ask_until(const Task& task, TimeMs until);
+  boost::asio::awaitable<Result<void>> ask_earlier(const Task& task, TimeMs until, history::ExportedCursors& exported);
   boost::asio::awaitable<Result<history::ExportedCursors>> ask_at(const Task& task, TimeMs moment);
   boost::asio::awaitable<Result<std::string>> put(std::string query, TimeMs moment, const Task& task);
 
   ExportOptions options_;
   std::string path_;
   std::unique_ptr<http::Client> client_;
+  TimeMs failed_ms_ = 0;  // the first question of those that got no answer; 0 = none
 };
 
 }  // namespace tidemark::collect

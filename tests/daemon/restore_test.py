@@ -128,6 +128,24 @@ class ThroughThreeHands(unittest.TestCase):
         self.assertLess(found["age_seconds"]["low"], DAY)
 
 
+class UnderTheSameLabels(unittest.TestCase):
+    def test_a_first_question_that_fails(self):
+        """By the second one the newest samples were its own."""
+        with Folder() as folder, broker_with() as broker, Daemon(broker.url) as first, Prometheus(folder.path, [f"127.0.0.1:{first.port}"]) as prometheus:
+            prometheus.wait_for(f"max_over_time(timestamp({LATEST})[1h:15s] offset 2s)")
+            first.end()
+            prometheus.wait_for("up offset 2s == 0")
+            forget(broker)
+            second = Daemon(broker.url)
+            restore = {"prometheus_url": prometheus.url, "interval": "300ms", "auth": {"token_file": str(folder.path / "token")}}
+            second.text = second.config_text(f"restore: {json.dumps(restore)}").replace("127.0.0.1:0", f"127.0.0.1:{first.port}")
+            with second:
+                second.wait_states(gone="idle")
+                prometheus.wait_for(f"{LATEST} > time() - 3600")
+                folder.write("token", "from now on it can be asked")
+                second.wait_states(gone="abandoned")
+
+
 class AWeekOfSamples(unittest.TestCase):
     """What a question costs Prometheus must not grow with all that it keeps: some are quadratic on 2.42."""
     CURSORS, SCRAPE, ENDED, LOADED = 4, 15, 3 * 3600, 2 * DAY
