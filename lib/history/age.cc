@@ -88,7 +88,9 @@ LastActivity bounds_of_documents(const model::TopicView& topic, const model::Cur
 
 void keep_bounds(CursorHistory& history, const model::TopicView& topic, const model::CursorView& cursor) {
   const auto bounds = bounds_of_documents(topic, cursor);
-  if (bounds.latest)
+  const bool outdated =
+      cursor.position_at_ms != 0 && cursor.position_at_ms < history.first_position_ms;  // by lost_sight
+  if (bounds.latest && !outdated)
     history.no_activity_since_ms = std::min(*bounds.latest, history.no_activity_since_ms.value_or(*bounds.latest));
   if (bounds.earliest)
     history.activity_at_ms = std::max(*bounds.earliest, history.activity_at_ms.value_or(*bounds.earliest));

@@ -83,7 +83,7 @@ void take_conclusion(CursorHistory& history, const Exported& newest) {
 
 void take_exported(CursorHistory& history, const model::TopicView& topic, const model::CursorView& cursor,
                    std::span<const Exported> newest_first, TimeMs asked_ms) {
-  if (history.activity || !history.mark_delete) return;
+  if (!history.mark_delete) return;
   const auto known = last_activity(history, topic, cursor);
   // From here on nothing happened: by the documents, or because we watch.
   auto silent_since = std::min(known.latest.value_or(asked_ms), asked_ms);
@@ -108,6 +108,12 @@ void take_exported(CursorHistory& history, const model::TopicView& topic, const 
     frozen_since = std::min(frozen_since, exported.at);
   }
   if (silent_since >= known.latest.value_or(asked_ms)) return;
+  if (history.activity) {
+    // Only by an export, and by none from before it began.
+    if (silent_since < asked_ms && silent_since > history.activity->earliest)
+      history.activity = Interval{std::min(earliest.value_or(silent_since), silent_since), silent_since};
+    return;
+  }
   history.frozen_since_ms = frozen_since;
   history.no_activity_since_ms = silent_since;
   if (earliest) history.activity_at_ms = std::min(*earliest, silent_since);

@@ -60,7 +60,8 @@ inline constexpr Duration kExportGap{15LL * 60000};
 void take_conclusion(CursorHistory& history, const Exported& newest);
 
 // Takes what `newest_first` proves of the time before we looked. Call with the views that `history` has just observed,
-// once it has a position. Activity that was seen by ourselves is never overruled.
+// once it has a position. Activity that was seen by ourselves is never overruled, only narrowed: of a topic that was
+// away we know no more than that it happened meanwhile.
 void take_exported(CursorHistory& history, const model::TopicView& topic, const model::CursorView& cursor,
                    std::span<const Exported> newest_first, TimeMs asked_ms);
 

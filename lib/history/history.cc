@@ -30,6 +30,13 @@ std::size_t place_of(std::string_view name) { return 64 + name.size(); }
 
 bool by_topic(const PackedTopic& a, const PackedTopic& b) { return a.name() < b.name(); }
 
+void merge_into(std::vector<PackedTopic>& topics, std::vector<PackedTopic>& added) {
+  std::sort(added.begin(), added.end(), by_topic);
+  const auto known = static_cast<std::ptrdiff_t>(topics.size());
+  std::move(added.begin(), added.end(), std::back_inserter(topics));
+  std::inplace_merge(topics.begin(), topics.begin() + known, topics.end(), by_topic);
+}
+
 }  // namespace
 
 History::Walk::Walk(History& history, const model::Snapshot& snapshot) : history_(history), snapshot_(snapshot) {
@@ -70,11 +77,7 @@ void History::Walk::keep() {
 
 History::Walk::~Walk() {
   keep();
-  auto& topics = history_.store_->topics;
-  std::sort(added_.begin(), added_.end(), by_topic);
-  const auto known = static_cast<std::ptrdiff_t>(topics.size());
-  std::move(added_.begin(), added_.end(), std::back_inserter(topics));
-  std::inplace_merge(topics.begin(), topics.begin() + known, topics.end(), by_topic);
+  merge_into(history_.store_->topics, added_);
 }
 
 void History::Walk::find_cursors(const model::TopicView& topic) {
@@ -150,7 +153,8 @@ void History::Walk::recognise(const model::TopicView& topic, const model::Cursor
   auto& [asked_ms, cursors] = of_topic->second;
   const auto& exports = cursors.at(cursor.name);
   history.handed_over = !exports.empty() && model::word_of(exports.front().state).is_finding;
-  if (!history.mark_delete) return take_conclusion(history, exports.front());
+  // Of a topic that comes back the place that is remembered is not the present one.
+  if (!history.mark_delete || !cursor.mark_delete) return take_conclusion(history, exports.front());
   take_exported(history, topic, cursor, exports, asked_ms);
   cursors.erase(cursor.name);
   if (cursors.empty()) topics.erase(of_topic);
@@ -161,15 +165,19 @@ History::Seen History::Walk::observe(const model::TopicView& topic) {
   open(topic);
   auto& [cursors, whole] = open_;
   add_missing(topic);
+  const auto watched_ms = whole.watched_ms();
   whole.observe(topic, history_.tuning_.lag_window, 2 * snapshot_.interval);
   whole.seen_ms = snapshot_.at_ms;
   const auto drains = drains_of(snapshot_, topic);
   const auto sight = std::max(kExportGap, 2 * snapshot_.interval).count();
+  // Polls that its broker did not answer watched nothing.
+  const bool was_blind = watched_ms != 0 && whole.watched_ms() - watched_ms > sight + snapshot_.interval.count();
   for (std::size_t i = 0; i < topic.cursors.size(); ++i) {
     if (seen_[i] == nullptr) continue;
     auto& history = *seen_[i];
     const bool placed = history.mark_delete.has_value();
-    if (history.seen_ms != 0 && snapshot_.at_ms - history.seen_ms > sight) history.lost_sight(snapshot_.at_ms);
+    if (history.seen_ms != 0 && (was_blind || snapshot_.at_ms - history.seen_ms > sight))
+      history.lost_sight(snapshot_.at_ms);
     history.observe(topic, topic.cursors[i], history_.tuning_, snapshot_.at_ms, drains);
     keep_bounds(history, topic, topic.cursors[i]);
     recognise(topic, topic.cursors[i], placed, history);
@@ -308,6 +316,11 @@ void History::put_packed(PackedTopic topic) {
   }
   count(*at, -1);
   *at = std::move(topic);
+}
+
+void History::add_packed(std::vector<PackedTopic> topics) {
+  for (const auto& topic : topics) count(topic, 1);
+  merge_into(store_->topics, topics);
 }
 
 void History::count(const PackedTopic& topic, int sign) {

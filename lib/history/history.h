@@ -124,6 +124,9 @@ class History {
   // as it was kept, made of pieces(), instead of what is known of it.
   void each_packed(const std::function<void(PackedTopic&)>& visit);
   void put_packed(PackedTopic topic);
+  // Many that it does not know, at once: each alone would move all that come after it.
+  void add_packed(std::vector<PackedTopic> topics);
+  bool knows(std::string_view topic) const { return packed(topic) != nullptr; }
   Pieces& pieces() { return store_->pieces; }
 
   std::size_t topics() const { return store_->topics.size(); }

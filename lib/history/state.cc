@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <map>
 #include <utility>
+#include <vector>
 
 #include "base/units.h"
 #include "history/packing.h"
@@ -56,6 +58,9 @@ class Restoring final : public StateVisitor {
 
   // Whatever was seen once and not written again was seen in every poll up to the last.
   void settle() {
+    std::vector<PackedTopic> later;
+    for (auto& [name, topic] : std::exchange(later_, {})) later.push_back(std::move(topic));
+    history_.add_packed(std::move(later));
     history_.each_packed([this](PackedTopic& topic) {
       if (topic.saved() != PackedTopic::Saved::kSeen) return;
       if (topic.seen_ms() > last_ms_) topic.mark(PackedTopic::Saved::kNot);  // of a poll that is not whole
@@ -77,7 +82,8 @@ class Restoring final : public StateVisitor {
       return;
     }
     if (head.seen_ms == about.at_ms) topic.mark(PackedTopic::Saved::kSeen);
-    history_.put_packed(std::move(topic));
+    if (last_ms_ == 0 || history_.knows(record.key)) return history_.put_packed(std::move(topic));
+    later_.insert_or_assign(std::string(record.key), std::move(topic));
   }
 
   void put_clock(const Record& record) {
@@ -104,6 +110,7 @@ class Restoring final : public StateVisitor {
 
   History& history_;
   const Wanted& wanted_;
+  std::map<std::string, PackedTopic> later_;  // that the first poll lacks, until they are settled
   Topic open_;
   TimeMs last_ms_ = 0;
   std::size_t unreadable_ = 0;

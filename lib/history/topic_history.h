@@ -26,6 +26,9 @@ class TopicHistory {
   // First document of those in a row that show no producer and nothing published; empty while there are some.
   std::optional<TimeMs> no_producer_since() const { return no_producer_since_ms_; }
 
+  // The newest document that told who is connected, or that it is not loaded; 0 = none.
+  TimeMs watched_ms() const { return producers_ms_; }
+
   // When a ledger that is listed without a close time was seen closed first, at the latest. Empty when its closing was
   // not watched.
   std::optional<TimeMs> closed_ms(std::int64_t ledger) const;

@@ -37,7 +37,9 @@ double on_brokers_clock(const Prepared& part, TimeMs at) { return seconds(at + p
 // `since_ms` is the latest possible time. An age of 0 (caught up) says nothing of the activity, hence the smaller one.
 void last_activity(MetricsWriter& out, const Prepared& part) {
   for (const auto& [cursor, labels] : part.cursors) {
-    if (!cursor->since_ms) continue;
+    // To a successor a sample says that nobody came until now: unless we see it, only what waits proves that.
+    const bool unproven = cursor->state == model::State::kUnknown && cursor->pinned_bytes.value_or(1) == 0;
+    if (!cursor->since_ms || unproven) continue;
     const auto latest = *cursor->since_ms;
     if (cursor->age_high_ms) {
       const auto earliest = std::min(latest, part.verdicts->at_ms - *cursor->age_high_ms);

@@ -165,6 +165,20 @@ TEST_CASE("what we saw ourselves is stronger") {
   CHECK(after(standing().at(kStart, kPlace, 1), {{kStart, kPlace, {}, kStart - 20 * kDay}}).latest == kStart);
 }
 
+// It had moved since we saw it last, and so was as young as its return.
+TEST_CASE("who had a topic while it was away tells when it moved") {
+  history::History history;
+  auto seen = standing().at(kStart, {101, 5}, 1);
+  history.observe(snapshot_of(seen, kStart));
+  const auto back = kStart + 20 * kDay;
+  const auto place = GENERATE(kPlace, model::Position{101, 10});
+  history.expect(of_one({{back - kMinute, place, {}, kStart + kDay}}, back));
+  seen.at(back, kPlace).cursor.mark_delete.reset();  // a sweep comes first
+  history.observe(snapshot_of(seen, back));
+  history.observe(snapshot_of(seen.at(back + kMinute, kPlace), back + kMinute));
+  CHECK(activity_of(history, seen).latest == (place == kPlace ? kStart + kDay : back + kMinute));
+}
+
 TEST_CASE("a cursor may show its position long after Prometheus was asked") {
   auto seen = standing().at(kStart + kHour, kPlace);
   seen.topic.sweep_at_ms = kStart + kHour;

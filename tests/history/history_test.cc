@@ -52,6 +52,21 @@ TEST_CASE("a cursor that is there again after a long time is the one that it was
   CHECK(history.find("persistent://acme/shop/orders", "sub")->frozen_since_ms == kStart);
 }
 
+TEST_CASE("polls that the broker does not answer watch nothing") {
+  const auto back = kStart + GENERATE(10 * kMinute, kHour);
+  history::History history;
+  OneCursor seen;
+  seen.topic.publishers = 0;
+  seen.topic.sweep_at_ms = kStart;
+  seen.at(kStart, {103, 49}).cursor.flow_ms = kStart - 20 * kDay;
+  for (auto now = kStart; now < back; now += kMinute) history.observe(snapshot_of(seen, now));
+  history.observe(snapshot_of(seen, seen.topic.sweep_at_ms = back));  // beside its own documents of before
+  seen.at(back + kMinute, {103, 49}).cursor.flow_ms.reset();          // it was loaded anew meanwhile
+  history.observe(snapshot_of(seen, back + kMinute));
+  const auto known = history::last_activity(*history.find(seen.topic.name, "sub"), seen.topic, seen.cursor);
+  CHECK(known.latest == (back == kStart + kHour ? back : kStart - 20 * kDay));
+}
+
 // A topic that another sidecar had, or a daemon that was away: the broker's clocks are lost with the load since then.
 TEST_CASE("silence that nobody watched is proven by what waited, else not at all") {
   const auto pinned = GENERATE(0, 500);

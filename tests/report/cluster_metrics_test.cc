@@ -219,6 +219,18 @@ TEST_CASE("prometheus-cpp writes the same samples") {
   }
 }
 
+TEST_CASE("the age of a cursor that is out of sight is exported while something waits behind it") {
+  const std::int64_t pinned = GENERATE(0, 500);
+  model::Verdicts verdicts;
+  auto& cursor = verdicts.cursors.emplace_back(
+      report_samples::cursor("persistent://acme/orders/a", "left", model::State::kUnknown));
+  cursor.last_state = pinned > 0 ? model::State::kAbandoned : model::State::kUnused;
+  cursor.since_ms = kNow - 20 * kDay;
+  cursor.pinned_bytes = pinned;
+  const MetricsText metrics(rendered(report_samples::snapshot(), verdicts));
+  CHECK(metrics.has("tidemark_cursor_last_activity_timestamp_seconds") == (pinned > 0));
+}
+
 TEST_CASE("whatever names hold, a text has nothing but lines of text") {
   auto verdicts = sample_verdicts();
   verdicts.cursors.front().cursor = std::string("nul\0", 4);
