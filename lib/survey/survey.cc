@@ -87,7 +87,10 @@ void Survey::believe(TopicFacts& facts, const std::string& broker, pulsar::Sweep
   if (!has_place(facts, topic.subscriptions.size())) return facts.take_name(broker, now_);
   const auto epoch = facts.epoch;
   const bool fresh = !facts.sweep.document && facts.former_ms == 0;
-  const bool ask_now = facts.take_sweep(std::move(topic), broker, now_, stats_period());
+  // Long out of sight it may have been used, and loaded anew, which the counters of a silent topic do not show.
+  const auto sight = std::max<Duration>(std::chrono::minutes{15}, 3 * options_.interval);
+  const bool was_away = facts.schedule.suspicion != Suspicion::kNone && now_ - facts.sweep.at_ms > sight.count();
+  const bool ask_now = facts.take_sweep(std::move(topic), broker, now_, stats_period()) || was_away;
   if (options_.replay) return;
   if (facts.epoch != epoch) ++brokers_[broker].reloaded;
   plan_after_sweep(facts, ask_now, now_, times_);

@@ -38,6 +38,14 @@ std::set<std::string> poll(survey::Survey& survey, TimeMs at, const Listed& topi
 
 }  // namespace
 
+TEST_CASE("a suspect that was long out of sight is asked again at once") {
+  const int minutes = GENERATE(10, 20);
+  survey::Survey survey(options());
+  const auto never = [](const std::string&) { return false; };
+  CHECK(poll(survey, kStart, abandoned(1), never).size() == 1);
+  CHECK(poll(survey, kStart + minutes * kMinute, abandoned(1), never).size() == (minutes == 20 ? 1 : 0));
+}
+
 TEST_CASE("a topic that is broken for ever is asked for now and then, and its neighbours as ever") {
   survey::Survey survey(options());
   const auto topics = abandoned(4);
