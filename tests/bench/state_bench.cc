@@ -236,11 +236,11 @@ void must(const Result<void>& done) {
 
 Measured state_file(const Arguments& arguments, bool whole) {
   const history::StateFile::Options options{fresh(arguments, "x.state"), "bench", "0", 1LL << 40};
-  auto file = std::make_unique<history::StateFile>(options);
+  history::StateFile file(options);
   const Way way{"state file",
                 [&](history::History& history, TimeMs at) {
-                  if (whole) file = std::make_unique<history::StateFile>(options);
-                  must(history::save(*file, history, at));
+                  if (whole) fs::remove(options.path);  // then everything is written anew
+                  must(history::save(file, history, at));
                 },
                 [&](history::History& history) {
                   history::StateFile reader(options);
