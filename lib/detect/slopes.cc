@@ -51,7 +51,9 @@ std::vector<Duration> recent_lengths(Points points, const Limits& limits) {
   const auto low = lowest(points) + (points.back().value - lowest(points)) / 20;
   const auto began =
       std::find_if(points.rbegin(), points.rend(), [&](const auto& point) { return point.value <= low; });
-  if (const Duration rises{points.back().at - began->at}; rises > limits.disk_min_history) lengths.push_back(rises);
+  // No longer than five workdays, from a deep trough, it may be a busy week.
+  const Duration rises{points.back().at - began->at};
+  if (rises > limits.disk_min_history * 5 / 3) lengths.push_back(rises);
   for (auto length = limits.disk_min_history; needs_over(length, limits).points >= 8; length /= 2)
     lengths.push_back(length);
   return lengths;
