@@ -307,7 +307,7 @@ def unshare_command():
 def enter_command(pid):
     """What starts a process among the mounts of that one, which unshare_command() made."""
     more = [] if os.geteuid() == 0 else ["--user", "--preserve-credentials"]
-    return ["nsenter", "--target", str(pid), "--mount", *more, "--wdns=/", "--"]
+    return ["nsenter", "--target", str(pid), "--mount", *more, "--root", "--wd", "--"]  # in a chroot its root is not the namespace's
 
 
 def listens(port):
