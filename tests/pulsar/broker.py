@@ -93,6 +93,8 @@ class Broker:
         self.binary_url = f"pulsar://127.0.0.1:{binary}"
 
         settings = dict(CONFIG, webServicePort=web, brokerServicePort=binary)
+        if number(self.version) < (3,):  # they trim by the position that was saved, and save the last of quick acknowledgements a minute later
+            settings["managedLedgerCursorPositionFlushSeconds"] = 1
         if self.auth:
             settings.update(self._auth_settings())
         settings.update(self.config)
