@@ -1,10 +1,7 @@
 # Everything but main() is a library, so that tests can link it.
-add_library(tidemark_daemon STATIC cluster_watch.cc from_settings.cc kept_state.cc one_pass.cc options.cc output.cc output_file.cc page_cache.cc recording_player.cc routes.cc service.cc
-                                   watch_observer.cc written_state.cc commands/check.cc commands/demo.cc commands/plan.cc commands/record.cc
-                                   commands/replay.cc commands/scan.cc commands/serve.cc)
-target_include_directories(tidemark_daemon PUBLIC ${PROJECT_SOURCE_DIR})
-target_link_libraries(tidemark_daemon PUBLIC tidemark_collect tidemark_report tidemark_detect tidemark_settings tidemark_sim
-                                             CLI11::CLI11 PRIVATE tidemark_flags)
+file(GLOB_RECURSE sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cc)
+list(REMOVE_ITEM sources main.cc)
+tidemark_library(daemon PCH asio SRCS ${sources} DEPS collect report detect settings sim LIBS CLI11::CLI11)
 target_compile_definitions(tidemark_daemon PUBLIC TIDEMARK_VERSION="${PROJECT_VERSION}")
 
 add_executable(tidemark main.cc)

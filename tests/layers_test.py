@@ -73,7 +73,7 @@ COROUTINE_FILES = {"lib/sim/http_front.cc", "lib/sim/http_front.h"}  # these may
 LEVEL_OF = {room: level for level, rooms in enumerate(LEVELS) for room in rooms}
 INCLUDE = re.compile(r'^\s*#\s*include\s*([<"])([^>"]+)[>"]')
 KEYWORD = re.compile(r"\bco_(await|return|yield)\b")
-ROOM_CALL = re.compile(r"\broom\s*\(([^)]*)\)")
+ROOM_CALL = re.compile(r"\btidemark_library\s*\(([^)]*)\)")
 LINK_CALL = re.compile(r"\btarget_link_libraries\s*\(([^)]*)\)")
 
 
@@ -124,7 +124,7 @@ def check_source(path, room, text):
 
 
 def arguments(call):
-    """room(name SRCS a DEPS b c LIBS d) -> {'': [name], 'SRCS': [a], 'DEPS': [b, c], 'LIBS': [d]}"""
+    """tidemark_library(name SRCS a DEPS b c LIBS d) -> {'': [name], 'SRCS': [a], 'DEPS': [b, c], 'LIBS': [d]}"""
     lists, current = {"": []}, ""
     for word in re.sub(r"#[^\n]*", "", call).split():
         if word in ("SRCS", "DEPS", "LIBS", "PUBLIC", "PRIVATE", "INTERFACE"):
@@ -196,15 +196,15 @@ def check_tree(root):
 
 
 SOUND = {
-    "lib/base/CMakeLists.txt": "room(base SRCS a.cc LIBS tidemark_boost fmt::fmt spdlog::spdlog)",
+    "lib/base/CMakeLists.txt": "tidemark_library(base SRCS a.cc LIBS tidemark_boost fmt::fmt spdlog::spdlog)",
     "lib/base/a.h": "#include <string>\n#include <boost/system/result.hpp>\n",
-    "lib/model/CMakeLists.txt": "room(model SRCS m.cc DEPS base)",
+    "lib/model/CMakeLists.txt": "tidemark_library(model SRCS m.cc DEPS base)",
     "lib/model/m.cc": '#include "model/m.h"\n#include "base/a.h"\n// co_await is only a word here\nauto s = "co_return";\n',
-    "lib/http/CMakeLists.txt": "room(http SRCS c.cc\n     DEPS base\n     LIBS tidemark_asio)",
+    "lib/http/CMakeLists.txt": "tidemark_library(http SRCS c.cc\n     DEPS base\n     LIBS tidemark_asio)",
     "lib/http/c.cc": '#include <boost/beast/http.hpp>\n#include "base/a.h"\nvoid f() { co_await g(); }\n',
-    "lib/sim/CMakeLists.txt": "room(sim SRCS http_front.cc DEPS base http LIBS tidemark_asio)",
+    "lib/sim/CMakeLists.txt": "tidemark_library(sim SRCS http_front.cc DEPS base http LIBS tidemark_asio)",
     "lib/sim/http_front.cc": '#include <boost/asio/awaitable.hpp>\n#include "http/c.h"\nvoid f() { co_return; }\n',
-    "lib/detect/CMakeLists.txt": "room(detect SRCS d.cc DEPS base model)",
+    "lib/detect/CMakeLists.txt": "tidemark_library(detect SRCS d.cc DEPS base model)",
     "lib/detect/d.cc": '#include "model/m.h"\n',
     "daemon/CMakeLists.txt": "add_executable(tidemark main.cc)\n"
     "target_link_libraries(tidemark PRIVATE tidemark_flags tidemark_sim CLI11::CLI11)",
@@ -223,12 +223,12 @@ FAULTS = [  # file, its text, what must be said
     ("lib/model/n.h", "#include <sqlite/sqlite3.h>\n", "in no line of LIBRARIES"),
     ("lib/model/n.h", "#include <zlib.h>\n", "belongs to formats, http"),
     ("lib/sim/e.cc", "int f() { co_return 1; }\n", "co_return outside"),
-    ("lib/model/CMakeLists.txt", "room(model SRCS m.cc DEPS base http)", "model may not link http"),
-    ("lib/model/CMakeLists.txt", "room(model SRCS m.cc)", "does not name in DEPS"),
-    ("lib/model/CMakeLists.txt", "room(model SRCS m.cc DEPS base LIBS yaml-cpp::yaml-cpp)", "belongs to settings"),
+    ("lib/model/CMakeLists.txt", "tidemark_library(model SRCS m.cc DEPS base http)", "model may not link http"),
+    ("lib/model/CMakeLists.txt", "tidemark_library(model SRCS m.cc)", "does not name in DEPS"),
+    ("lib/model/CMakeLists.txt", "tidemark_library(model SRCS m.cc DEPS base LIBS yaml-cpp::yaml-cpp)", "belongs to settings"),
     (
         "lib/model/CMakeLists.txt",
-        "room(model DEPS base)\ntarget_link_libraries(tidemark_model PRIVATE tidemark_sim)",
+        "tidemark_library(model DEPS base)\ntarget_link_libraries(tidemark_model PRIVATE tidemark_sim)",
         "may not link sim",
     ),
     ("lib/attic/x.h", "\n", "lib/attic: is in no line of LEVELS"),

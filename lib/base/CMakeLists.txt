@@ -1,3 +1,1 @@
-room(base
-     SRCS error.cc log.cc pattern.cc time.cc units.cc
-     LIBS tidemark_boost fmt::fmt spdlog::spdlog re2::re2)
+tidemark_library(base LIBS tidemark_boost fmt::fmt spdlog::spdlog re2::re2)

@@ -1,4 +1,1 @@
-room(collect
-     SRCS broker_pace.cc export_source.cc fetch.cc one_line.cc poller.cc
-     DEPS base formats history http model pulsar survey
-     LIBS fmt::fmt)
+tidemark_library(collect PCH asio DEPS base formats history http model pulsar survey LIBS fmt::fmt)

@@ -1,3 +1,1 @@
-room(model
-     SRCS position.cc names.cc ledgers.cc vocabulary.cc lookup.cc policies.cc version.cc share.cc
-     DEPS base)
+tidemark_library(model DEPS base)

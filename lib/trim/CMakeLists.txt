@@ -1,3 +1,1 @@
-room(trim
-     SRCS pins.cc reclaim.cc view.cc broker_habits.cc
-     DEPS base model)
+tidemark_library(trim DEPS base model)

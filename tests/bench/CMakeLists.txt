@@ -1,13 +1,7 @@
 # Not measured in ctest, only tried: measure with a release build,
 #   make_broker_stats --mb 220 --out FILE && sweep_bench FILE
 function(bench_program name)
-  cmake_parse_arguments(ARG "" "" "DEPS" ${ARGN})
-  add_executable(${name} ${name}.cc)
-  target_link_libraries(${name} PRIVATE tidemark_flags)
-  target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR}/tests)
-  foreach(dep ${ARG_DEPS})
-    target_link_libraries(${name} PRIVATE tidemark_${dep})
-  endforeach()
+  tidemark_test_program(${name} SRCS ${name}.cc ${ARGN})
 endfunction()
 
 bench_program(make_broker_stats)

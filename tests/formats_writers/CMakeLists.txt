@@ -1,2 +1,1 @@
-room_test(formats_writers SRCS json_writer_test.cc metrics_writer_test.cc utf8_test.cc visible_test.cc DEPS formats
-          LIBS tidemark_rapidjson)
+tidemark_unit_test(formats_writers DEPS formats LIBS tidemark_rapidjson)

@@ -1,6 +1,5 @@
 # One process of the soak: the simulated cluster, or a daemon. Before a release, by hand: run.py soak_node --for 2h
-add_executable(soak_node soak_node.cc)
-target_link_libraries(soak_node PRIVATE tidemark_daemon tidemark_flags)
+tidemark_test_program(soak_node PCH asio SRCS soak_node.cc DEPS daemon)
 find_program(TIDEMARK_PYTHON python3)
 if(NOT TIDEMARK_PYTHON)
   return()

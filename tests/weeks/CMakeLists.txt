@@ -1,8 +1,6 @@
-add_executable(weeks main.cc by_documents.cc by_snapshots.cc referee.cc weather.cc)
-target_link_libraries(weeks PRIVATE tidemark_flags tidemark_sim tidemark_survey tidemark_detect fmt::fmt)
+tidemark_test_program(weeks SRCS main.cc by_documents.cc by_snapshots.cc referee.cc weather.cc DEPS sim survey detect)
 
-add_executable(year year.cc disk_watch.cc disk_scene.cc by_snapshots.cc weather.cc)
-target_link_libraries(year PRIVATE tidemark_flags tidemark_sim tidemark_survey tidemark_detect fmt::fmt)
+tidemark_test_program(year SRCS year.cc disk_watch.cc disk_scene.cc by_snapshots.cc weather.cc DEPS sim survey detect)
 
 # 10 cluster-weeks through documents and 90 through snapshots in an optimised build; the others are five to ten times slower
 # and run the first days of the same seeds. Before a release, by hand (hours):

@@ -1,0 +1,93 @@
+# Compiler flags, precompiled headers and the functions that declare Tidemark's targets.
+
+add_library(tidemark_flags INTERFACE)
+target_compile_options(
+  tidemark_flags
+  INTERFACE -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wold-style-cast -Wnon-virtual-dtor
+            -Woverloaded-virtual -Wextra-semi -Wundef -Wformat=2)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  # In a unity build GCC treats every source file as a header, and warns about members that have file-local types.
+  target_compile_options(tidemark_flags INTERFACE -Wno-subobject-linkage)
+  # GCC 12 inlines only one of a coroutine frame's allocation operators and then reports them as mismatched.
+  if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
+    target_compile_options(tidemark_flags INTERFACE -Wno-mismatched-new-delete)
+  endif()
+else()
+  # Without a timestamp, ccache can reuse a precompiled header.
+  target_compile_options(tidemark_flags INTERFACE "SHELL:-Xclang -fno-pch-timestamp")
+endif()
+if(TIDEMARK_WERROR)
+  target_compile_options(tidemark_flags INTERFACE -Werror)
+endif()
+if(TIDEMARK_SANITIZE)
+  target_compile_options(tidemark_flags INTERFACE -fsanitize=${TIDEMARK_SANITIZE} -fno-omit-frame-pointer
+                                                  -fno-sanitize-recover=all)
+  # Sanitizers do not detect a read from an empty std::optional; the library's assertions do.
+  target_compile_definitions(tidemark_flags INTERFACE _GLIBCXX_ASSERTIONS)
+  target_link_options(tidemark_flags INTERFACE -fsanitize=${TIDEMARK_SANITIZE})
+endif()
+# A precompiled header is valid only with the definitions that it was built with, so every target gets fmt's.
+target_link_libraries(tidemark_flags INTERFACE Boost::headers fmt::fmt)
+
+# tidemark_precompiled_header(NAME [LIBRARY...]) compiles cmake/pch/NAME.h once for all targets that use it.
+function(tidemark_precompiled_header name)
+  file(CONFIGURE OUTPUT pch_${name}.cc CONTENT "")
+  add_library(tidemark_pch_${name} OBJECT ${CMAKE_CURRENT_BINARY_DIR}/pch_${name}.cc)
+  target_link_libraries(tidemark_pch_${name} PRIVATE tidemark_flags ${ARGN})
+  target_precompile_headers(tidemark_pch_${name} PRIVATE ${PROJECT_SOURCE_DIR}/cmake/pch/${name}.h)
+endfunction()
+
+# Sets up a target from the arguments that the functions below share:
+#   SRCS  source files; by default every .cc file in and below the current folder
+#   DEPS  Tidemark modules whose headers the target includes
+#   LIBS  third-party targets
+#   PCH   precompiled header in cmake/pch; by default "common"
+# A unity build compiles each folder as one unit, so file-local names must be unique within a folder.
+function(tidemark_configure_target target)
+  cmake_parse_arguments(ARG "" "PCH" "SRCS;DEPS;LIBS" PCH common ${ARGN})
+  if(NOT ARG_SRCS)
+    file(GLOB_RECURSE ARG_SRCS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cc)
+  endif()
+  target_sources(${target} PRIVATE ${ARG_SRCS})
+  set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
+  foreach(source ${ARG_SRCS})
+    cmake_path(GET source PARENT_PATH folder)
+    string(MAKE_C_IDENTIFIER "dir_${folder}" group)
+    set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
+  endforeach()
+  list(TRANSFORM ARG_DEPS PREPEND tidemark_)
+  target_link_libraries(${target} PUBLIC ${ARG_DEPS} ${ARG_LIBS} PRIVATE tidemark_flags)
+  if(NOT CMAKE_DISABLE_PRECOMPILE_HEADERS)
+    target_precompile_headers(${target} REUSE_FROM tidemark_pch_${ARG_PCH})
+  endif()
+endfunction()
+
+# tidemark_library(NAME ...) declares a module: the static library tidemark_NAME, included as "NAME/file.h".
+function(tidemark_library name)
+  add_library(tidemark_${name} STATIC)
+  cmake_path(GET CMAKE_CURRENT_SOURCE_DIR PARENT_PATH parent)
+  target_include_directories(tidemark_${name} PUBLIC ${parent})
+  tidemark_configure_target(tidemark_${name} ${ARGN})
+endfunction()
+
+# tidemark_test_program(NAME ...) declares a helper program for tests, built as bin/NAME.
+function(tidemark_test_program name)
+  add_executable(${name})
+  set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
+  target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR}/tests)
+  tidemark_configure_target(${name} ${ARGN})
+endfunction()
+
+# tidemark_unit_test(NAME ...) declares the Catch2 program bin/NAME_test, which runs in the project's root folder.
+# Test code is not optimized, because that takes much longer than running it.
+function(tidemark_unit_test name)
+  tidemark_test_program(${name}_test PCH catch ${ARGN})
+  target_compile_options(${name}_test PRIVATE -O0)
+  target_compile_definitions(${name}_test PRIVATE TIDEMARK_TEST_DATA="tests/data" TIDEMARK_SOURCE_DIR=".")
+  target_link_libraries(${name}_test PRIVATE Catch2::Catch2WithMain)
+  add_test(NAME ${name} COMMAND ${name}_test WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+  set_tests_properties(${name} PROPERTIES LABELS unit)
+endfunction()
+
+tidemark_precompiled_header(common)
+tidemark_precompiled_header(asio tidemark_asio)
