@@ -5,8 +5,8 @@
 #include <string>
 
 #include "daemon/commands/commands.h"
-#include "daemon/options.h"
-#include "daemon/output.h"
+#include "daemon/cli/options.h"
+#include "daemon/cli/output.h"
 
 int main(int argc, char** argv) {
   using namespace tidemark::daemon;

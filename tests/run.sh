@@ -69,13 +69,13 @@ else
   build release
   build asan
   [[ $mode == --all ]] && build tsan
-  stage "kubernetes manifests" tests/deploy/kubernetes_test.sh
-  stage "container image" tests/deploy/image_test.sh
+  stage "kubernetes manifests" tests/integration/deploy/kubernetes_test.sh
+  stage "container image" tests/integration/deploy/image_test.sh
   beside env TIDY_ALL="$([[ $mode == --all ]] && echo 1 || echo 0)" tests/lint.sh tidy build/release
-  stage "alerts end to end" tests/deploy/alerts_test.py --tidemark build/release/daemon/tidemark
+  stage "alerts end to end" tests/integration/deploy/alerts_test.py --tidemark build/release/daemon/tidemark
   all=()
   [[ $mode == --all ]] && all=(--all)
-  stage "real Pulsar" tests/pulsar/run.sh --tidemark build/release/daemon/tidemark "${all[@]}"
+  stage "real Pulsar" tests/e2e/run.sh --tidemark build/release/daemon/tidemark "${all[@]}"
   stage "clang-tidy" joined
 fi
 

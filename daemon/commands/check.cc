@@ -10,10 +10,10 @@
 #include <vector>
 
 #include "base/units.h"
-#include "daemon/cluster_watch.h"
+#include "daemon/monitor/cluster_monitor.h"
 #include "daemon/commands/commands.h"
-#include "daemon/one_poll.h"
-#include "daemon/options.h"
+#include "daemon/cli/run_blocking.h"
+#include "daemon/cli/options.h"
 
 namespace tidemark::daemon {
 namespace {

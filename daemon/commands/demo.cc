@@ -14,12 +14,12 @@
 #include "base/log.h"
 #include "base/units.h"
 #include "daemon/commands/commands.h"
-#include "daemon/options.h"
-#include "daemon/output.h"
-#include "daemon/service.h"
+#include "daemon/cli/options.h"
+#include "daemon/cli/output.h"
+#include "daemon/server/service.h"
 #include "sim/clock.h"
 #include "sim/http_front.h"
-#include "sim/stories.h"
+#include "sim/scenarios/scenarios.h"
 
 namespace tidemark::daemon {
 namespace {

@@ -12,16 +12,16 @@
 #include "base/log.h"
 #include "base/units.h"
 #include "daemon/commands/commands.h"
-#include "daemon/from_settings.h"
-#include "daemon/one_pass.h"
-#include "daemon/options.h"
-#include "daemon/output.h"
-#include "daemon/output_file.h"
-#include "daemon/recording_player.h"
+#include "daemon/monitor/from_settings.h"
+#include "daemon/cli/single_scan.h"
+#include "daemon/cli/options.h"
+#include "daemon/cli/output.h"
+#include "daemon/cli/output_file.h"
+#include "daemon/cli/recording_player.h"
 #include "http/url.h"
-#include "report/plan_script.h"
-#include "report/visible_text.h"
-#include "report/what_if.h"
+#include "cleanup/plan_script.h"
+#include "report/text/display_text.h"
+#include "cleanup/what_if.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -43,7 +43,7 @@ struct Known {
 };
 
 Result<Known> known_by_asking(const PlanCommand& command, const settings::Settings& settings,
-                              const survey::Filter& filter) {
+                              const inventory::Filter& filter) {
   const auto cluster = chosen_cluster(settings, command.common);
   if (!cluster) return cluster.error();
   const auto outcome = one_pass(settings, *cluster, filter);
@@ -53,7 +53,7 @@ Result<Known> known_by_asking(const PlanCommand& command, const settings::Settin
 }
 
 Result<Known> known_by_recording(const PlanCommand& command, const settings::Settings& settings,
-                                 const survey::Filter& filter) {
+                                 const inventory::Filter& filter) {
   auto played = play(command.from, settings, filter);
   if (!played) return played.error();
   return Known{played->snapshot, std::make_shared<const model::Verdicts>(std::move(played->verdicts))};

@@ -7,14 +7,14 @@
 
 #include "base/log.h"
 #include "base/units.h"
-#include "daemon/cluster_watch.h"
+#include "daemon/monitor/cluster_monitor.h"
 #include "daemon/commands/commands.h"
-#include "daemon/one_poll.h"
-#include "daemon/options.h"
-#include "daemon/output_file.h"
-#include "http/spawn.h"
-#include "survey/anonymizer.h"
-#include "survey/recording.h"
+#include "daemon/cli/run_blocking.h"
+#include "daemon/cli/options.h"
+#include "daemon/cli/output_file.h"
+#include "async/spawn.h"
+#include "recording/anonymizer.h"
+#include "recording/recording.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -32,9 +32,9 @@ struct Record {
 
 class Tee final : public collect::Observer {
  public:
-  Tee(std::ostream& out, survey::Anonymizer* anonymizer) : writer_(out, anonymizer) {}
+  Tee(std::ostream& out, inventory::Anonymizer* anonymizer) : writer_(out, anonymizer) {}
 
-  survey::RecordingWriter& writer() { return writer_; }
+  inventory::RecordingWriter& writer() { return writer_; }
 
   void exchange(const model::Exchange& exchange) override { writer_.write(exchange); }
   void sweep_begins(const model::Exchange& exchange) override { writer_.begin_sweep(exchange); }
@@ -45,7 +45,7 @@ class Tee final : public collect::Observer {
   bool records() const override { return true; }
 
  private:
-  survey::RecordingWriter writer_;
+  inventory::RecordingWriter writer_;
 };
 
 struct Job {
@@ -85,7 +85,7 @@ struct Introduction {
 
 // Asks once for name and version, so that the head of the file can be written before the first line.
 asio::awaitable<Introduction> introduce(ClusterWatch* watch) {
-  survey::Survey& survey = watch->survey();
+  inventory::Survey& survey = watch->survey();
   Introduction made;
   survey.begin_poll(0);
   for (const auto& ask : survey.topology()) {
@@ -104,15 +104,15 @@ asio::awaitable<Introduction> introduce(ClusterWatch* watch) {
 int copy(const Record& options) {
   if (auto writable = OutputFile::check(options.out, {options.from}); !writable) return fail(writable.error());
   OutputFile file;
-  std::unique_ptr<survey::RecordingWriter> writer;
-  survey::Anonymizer anonymizer;
+  std::unique_ptr<inventory::RecordingWriter> writer;
+  inventory::Anonymizer anonymizer;
   std::int64_t lines = 0;
-  auto done = survey::RecordingReader::read_file(
+  auto done = inventory::RecordingReader::read_file(
       options.from,
-      [&](const survey::RecordingHead& head) -> Result<void> {
+      [&](const inventory::RecordingHead& head) -> Result<void> {
         // Only now is it known to be a recording, so that a slip of the pen costs no file.
         if (auto opened = file.open(options.out, OutputFile::Way::kWhole); !opened) return opened.error();
-        writer = std::make_unique<survey::RecordingWriter>(file.stream(), options.anonymize ? &anonymizer : nullptr);
+        writer = std::make_unique<inventory::RecordingWriter>(file.stream(), options.anonymize ? &anonymizer : nullptr);
         writer->head(head.cluster, head.version);
         return {};
       },
@@ -159,7 +159,7 @@ int run(const Record& record_options) {
   if (auto opened = file.open(record_options.out, OutputFile::Way::kAsItComes); !opened) return fail(opened.error());
   io.restart();
 
-  survey::Anonymizer anonymizer;
+  inventory::Anonymizer anonymizer;
   Tee tee(file.stream(), record_options.anonymize ? &anonymizer : nullptr);
   WatchOptions options;
   options.filter = *filter;

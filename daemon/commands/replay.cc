@@ -3,10 +3,10 @@
 #include <optional>
 
 #include "daemon/commands/commands.h"
-#include "daemon/from_settings.h"
-#include "daemon/options.h"
-#include "daemon/output.h"
-#include "daemon/recording_player.h"
+#include "daemon/monitor/from_settings.h"
+#include "daemon/cli/options.h"
+#include "daemon/cli/output.h"
+#include "daemon/cli/recording_player.h"
 
 namespace tidemark::daemon {
 namespace {

@@ -4,10 +4,10 @@
 
 #include "base/log.h"
 #include "daemon/commands/commands.h"
-#include "daemon/one_pass.h"
-#include "daemon/options.h"
-#include "daemon/output.h"
-#include "report/visible_text.h"
+#include "daemon/cli/single_scan.h"
+#include "daemon/cli/options.h"
+#include "daemon/cli/output.h"
+#include "report/text/display_text.h"
 
 namespace tidemark::daemon {
 namespace {

@@ -6,8 +6,8 @@
 
 #include "base/log.h"
 #include "daemon/commands/commands.h"
-#include "daemon/options.h"
-#include "daemon/service.h"
+#include "daemon/cli/options.h"
+#include "daemon/server/service.h"
 
 namespace tidemark::daemon {
 namespace {

@@ -1,5 +1,5 @@
 # How Alertmanager may treat Tidemark's alerts: what belongs to a tenant goes to its people, one message for each group of names and owner; disks and
-# bookies go to who runs the cluster, and only what threatens writes wakes somebody. Put your receivers in. Tried by tests/deploy/alertmanager_test.sh.
+# bookies go to who runs the cluster, and only what threatens writes wakes somebody. Put your receivers in. Tried by tests/integration/deploy/alertmanager_test.sh.
 route:
   receiver: platform
   group_by: [alertname, pulsar_cluster]

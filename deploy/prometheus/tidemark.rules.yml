@@ -1,6 +1,6 @@
 # Alerts on Tidemark's own series, and one view of a cluster that several daemons watch (docs/scale.md). Load with `rule_files:` (see prometheus.example.yml); the job must be called `tidemark`.
 # runbook_url is a path in Tidemark's repository: put the address in front of it under which your people can read it.
-# Unit tests: tests/deploy/rules_test.yml.
+# Unit tests: tests/integration/deploy/rules_test.yml.
 groups:
   # Each daemon exports its part, and these join them; of one daemon that watches all they are its own figures. While a topic changes hands two
   # daemons have it for some minutes, and sums count it twice; what is counted by name or is a `max` does not.

@@ -3,7 +3,7 @@
 #include <charconv>
 
 #include "bookie/flag.h"
-#include "formats/shape.h"
+#include "formats/json/shape.h"
 
 namespace tidemark::bookie {
 namespace {

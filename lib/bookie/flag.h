@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "formats/shape.h"
+#include "formats/json/shape.h"
 
 namespace tidemark::bookie {
 

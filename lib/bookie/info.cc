@@ -1,6 +1,6 @@
 #include "bookie/info.h"
 
-#include "formats/shape.h"
+#include "formats/json/shape.h"
 
 namespace tidemark::bookie {
 namespace {

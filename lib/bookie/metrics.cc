@@ -10,7 +10,7 @@
 #include <string>
 
 #include "base/rounded.h"
-#include "formats/metrics_reader.h"
+#include "formats/prometheus/metrics_reader.h"
 
 namespace tidemark::bookie {
 namespace {

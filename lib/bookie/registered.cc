@@ -1,6 +1,6 @@
 #include "bookie/registered.h"
 
-#include "formats/sax_reader.h"
+#include "formats/json/sax_reader.h"
 
 namespace tidemark::bookie {
 namespace {

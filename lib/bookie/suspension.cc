@@ -1,7 +1,7 @@
 #include "bookie/suspension.h"
 
 #include "bookie/flag.h"
-#include "formats/shape.h"
+#include "formats/json/shape.h"
 
 namespace tidemark::bookie {
 namespace {

@@ -1,1 +1,1 @@
-tidemark_library(collect PCH asio DEPS base formats history http model pulsar survey LIBS fmt::fmt)
+tidemark_library(collect PCH asio DEPS async base formats http inventory model pulsar)

@@ -9,10 +9,10 @@
 #include <vector>
 
 #include "base/result.h"
-#include "http/client.h"
-#include "http/credentials.h"
+#include "http/client/client.h"
+#include "http/client/credentials.h"
 #include "http/url.h"
-#include "survey/ask.h"
+#include "inventory/schedule/request.h"
 
 namespace tidemark::collect {
 
@@ -34,17 +34,17 @@ class Fetcher {
   void know_brokers(const std::vector<std::string>& brokers) { brokers_ = brokers; }
 
   // Where a question goes, without its query: the part of a URL where secrets are put.
-  std::string url_of(const survey::Ask& ask) const;
+  std::string url_of(const inventory::Ask& ask) const;
 
-  boost::asio::awaitable<Result<http::Response>> get(survey::Ask ask);
+  boost::asio::awaitable<Result<http::Response>> get(inventory::Ask ask);
   // Streams a 200 body into `sink`; other statuses have a Head only.
-  boost::asio::awaitable<Result<http::Head>> stream(survey::Ask ask, http::BodySink sink);
+  boost::asio::awaitable<Result<http::Head>> stream(inventory::Ask ask, http::BodySink sink);
 
  private:
-  http::Origin origin_of(const survey::Ask& ask) const;
+  http::Origin origin_of(const inventory::Ask& ask) const;
   Result<http::Url> redirected(const http::Origin& from, const http::Head& head) const;
   bool is_known(const http::Origin& origin) const;
-  http::GetOptions options_for(const survey::Ask& ask) const;
+  http::GetOptions options_for(const inventory::Ask& ask) const;
 
   http::Client& client_;
   http::Credentials credentials_;

@@ -1,6 +1,6 @@
 #include "collect/one_line.h"
 
-#include "formats/visible.h"
+#include "formats/text/escape.h"
 
 namespace tidemark::collect {
 

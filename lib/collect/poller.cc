@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "collect/one_line.h"
-#include "pulsar/cluster_documents.h"
-#include "pulsar/sweep_reader.h"
+#include "pulsar/cluster_responses.h"
+#include "pulsar/broker_stats_reader.h"
 
 namespace tidemark::collect {
 namespace {
@@ -40,21 +40,21 @@ bool is_metadata(pulsar::Endpoint endpoint) {
 }
 
 // Of whom which kind of question was asked.
-std::string kind_of(const survey::Ask& ask) {
+std::string kind_of(const inventory::Ask& ask) {
   return fmt::format("{} {}", one_line(ask.name), pulsar::name_of(ask.endpoint));
 }
 
 // Who cannot be reached at all says so once, not once for each kind of question.
-std::string reaching(const survey::Ask& ask) { return one_line(ask.name) + " connection"; }
+std::string reaching(const inventory::Ask& ask) { return one_line(ask.name) + " connection"; }
 
-std::string kind_of(const survey::Ask& ask, const Error& error) {
+std::string kind_of(const inventory::Ask& ask, const Error& error) {
   const bool unreached = error.code() == Errc::kNetwork || error.code() == Errc::kTls;
   return unreached ? reaching(ask) : kind_of(ask);
 }
 
 }  // namespace
 
-Poller::Poller(asio::any_io_executor executor, Fetcher& fetcher, survey::Survey& survey, Observer& observer,
+Poller::Poller(asio::any_io_executor executor, Fetcher& fetcher, inventory::Survey& survey, Observer& observer,
                PollOptions options)
     : executor_(executor),
       fetcher_(fetcher),
@@ -96,15 +96,15 @@ asio::awaitable<void> Poller::topology() {
   }
 }
 
-asio::awaitable<void> Poller::all(std::vector<survey::Ask> asks) {
+asio::awaitable<void> Poller::all(std::vector<inventory::Ask> asks) {
   http::Tasks tasks(executor_);
-  auto shared = std::make_shared<std::vector<survey::Ask>>(std::move(asks));
+  auto shared = std::make_shared<std::vector<inventory::Ask>>(std::move(asks));
   auto next = std::make_shared<std::size_t>(0);
   for (int i = 0; i < options_.requests_in_flight; ++i) tasks.spawn("ask", ask_from(shared, next));
   co_await tasks.idle(kForever);
 }
 
-asio::awaitable<void> Poller::ask_from(std::shared_ptr<std::vector<survey::Ask>> asks,
+asio::awaitable<void> Poller::ask_from(std::shared_ptr<std::vector<inventory::Ask>> asks,
                                        std::shared_ptr<std::size_t> next) {
   while (*next < asks->size() && !stopped_) {
     auto mine = (*asks)[(*next)++];
@@ -116,7 +116,7 @@ asio::awaitable<void> Poller::ask_from(std::shared_ptr<std::vector<survey::Ask>>
   }
 }
 
-asio::awaitable<void> Poller::ask(survey::Ask ask) {
+asio::awaitable<void> Poller::ask(inventory::Ask ask) {
   const auto underway = begin(ask);
   const auto before = steady_ms();
   survey_.asks(ask, at_ + static_cast<TimeMs>(static_cast<double>(before - started_ms_) * options_.time_scale));
@@ -148,13 +148,13 @@ asio::awaitable<void> Poller::ask(survey::Ask ask) {
 }
 
 // Our own clock at `at_`, and how far it went since by the one that nobody sets.
-void Poller::note_clock(const survey::Ask& ask, const http::Head& head, TimeMs before, Duration took) {
+void Poller::note_clock(const inventory::Ask& ask, const http::Head& head, TimeMs before, Duration took) {
   if (ask.target != model::Target::kBroker || !head.date) return;
   const auto sent = at_ + before - started_ms_;
   survey_.saw_clock(ask.name, *head.date, sent, sent + took.count());
 }
 
-asio::awaitable<void> Poller::list(survey::Ask ask) {
+asio::awaitable<void> Poller::list(inventory::Ask ask) {
   const auto underway = begin(ask);
   const auto before = steady_ms();
   const auto ns = pulsar::parse_path(ask.path).ns;
@@ -201,7 +201,7 @@ asio::awaitable<void> Poller::sweeps() {
   co_await tasks.idle(kForever);
 }
 
-asio::awaitable<void> Poller::sweep(survey::Ask ask) {
+asio::awaitable<void> Poller::sweep(inventory::Ask ask) {
   const auto underway = begin(ask);
   const auto before = steady_ms();
   const model::Exchange line{at_, ask.target, ask.name, ask.path, 200, {}};
@@ -309,12 +309,12 @@ BrokerPace& Poller::pace_of(const std::string& name, double rate) {
   return paces_.try_emplace(name, rate, std::hash<std::string>{}(name)).first->second;
 }
 
-Poller::Underway Poller::begin(const survey::Ask& ask) {
+Poller::Underway Poller::begin(const inventory::Ask& ask) {
   asked_kinds_.insert({kind_of(ask), reaching(ask)});
   return Underway(observer_, ask);
 }
 
-void Poller::failed(const survey::Ask& ask, const Error& error, Duration took) {
+void Poller::failed(const inventory::Ask& ask, const Error& error, Duration took) {
   observer_.failed(ask.endpoint, error, took);
   if (is_damage(error)) observer_.rejected(ask.endpoint, error, 1);
   note(ask, error);
@@ -335,7 +335,7 @@ void Poller::conclude_problems() {
   std::erase_if(paces_, [&](const auto& item) { return item.first != kInfoPace && !present.contains(item.first); });
 }
 
-void Poller::note(const survey::Ask& ask, const Error& error) {
+void Poller::note(const inventory::Ask& ask, const Error& error) {
   // Bookies that nobody configured are tried at the usual port; that they do not answer there is no news, but that
   // somebody else does is. Their list of ledgers was asked for.
   const bool unasked = survey_.options().bookies.empty() && ask.endpoint != pulsar::Endpoint::kLedgerList;
@@ -343,7 +343,7 @@ void Poller::note(const survey::Ask& ask, const Error& error) {
   problems_now_.try_emplace(kind_of(ask, error), one_line(error.text()));
 }
 
-void Poller::note_status(const survey::Ask& ask, int status) {
+void Poller::note_status(const inventory::Ask& ask, int status) {
   // A topic may be gone between two questions; everything else that is refused is worth a line.
   const bool of_topic = ask.endpoint == pulsar::Endpoint::kStats || ask.endpoint == pulsar::Endpoint::kInternalStats ||
                         is_metadata(ask.endpoint);

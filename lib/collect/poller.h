@@ -13,12 +13,12 @@
 #include <string>
 
 #include "base/result.h"
-#include "collect/broker_pace.h"
+#include "collect/adaptive_rate_limiter.h"
 #include "collect/fetch.h"
 #include "collect/observer.h"
-#include "http/spawn.h"
+#include "async/spawn.h"
 #include "model/snapshot.h"
-#include "survey/survey.h"
+#include "inventory/inventory.h"
 
 namespace tidemark::collect {
 
@@ -35,7 +35,7 @@ struct PollOptions {
 // io thread only. All references must outlive the poller, and the poller every poll() that runs.
 class Poller {
  public:
-  Poller(boost::asio::any_io_executor executor, Fetcher& fetcher, survey::Survey& survey, Observer& observer,
+  Poller(boost::asio::any_io_executor executor, Fetcher& fetcher, inventory::Survey& survey, Observer& observer,
          PollOptions options);
   ~Poller();
 
@@ -52,11 +52,11 @@ class Poller {
  private:
   boost::asio::awaitable<void> topology();
   boost::asio::awaitable<void> sweeps();
-  boost::asio::awaitable<void> sweep(survey::Ask ask);
-  boost::asio::awaitable<void> list(survey::Ask ask);
-  boost::asio::awaitable<void> ask(survey::Ask ask);
-  boost::asio::awaitable<void> all(std::vector<survey::Ask> asks);
-  boost::asio::awaitable<void> ask_from(std::shared_ptr<std::vector<survey::Ask>> asks,
+  boost::asio::awaitable<void> sweep(inventory::Ask ask);
+  boost::asio::awaitable<void> list(inventory::Ask ask);
+  boost::asio::awaitable<void> ask(inventory::Ask ask);
+  boost::asio::awaitable<void> all(std::vector<inventory::Ask> asks);
+  boost::asio::awaitable<void> ask_from(std::shared_ptr<std::vector<inventory::Ask>> asks,
                                         std::shared_ptr<std::size_t> next);
   boost::asio::awaitable<void> ledger_list();
   boost::asio::awaitable<void> suspects();
@@ -68,7 +68,7 @@ class Poller {
   // For the time of a request; `ask` lives as long.
   class Underway {
    public:
-    Underway(Observer& observer, const survey::Ask& ask) : observer_(observer), ask_(ask) {
+    Underway(Observer& observer, const inventory::Ask& ask) : observer_(observer), ask_(ask) {
       observer_.begins(ask_.endpoint, ask_.name);
     }
     ~Underway() { observer_.ends(ask_.endpoint, ask_.name); }
@@ -77,20 +77,20 @@ class Poller {
 
    private:
     Observer& observer_;
-    const survey::Ask& ask_;
+    const inventory::Ask& ask_;
   };
 
-  Underway begin(const survey::Ask& ask);
-  void failed(const survey::Ask& ask, const Error& error, Duration took);
+  Underway begin(const inventory::Ask& ask);
+  void failed(const inventory::Ask& ask, const Error& error, Duration took);
   void conclude_problems();
-  void note(const survey::Ask& ask, const Error& error);
-  void note_clock(const survey::Ask& ask, const http::Head& head, TimeMs before, Duration took);
-  void note_status(const survey::Ask& ask, int status);
+  void note(const inventory::Ask& ask, const Error& error);
+  void note_clock(const inventory::Ask& ask, const http::Head& head, TimeMs before, Duration took);
+  void note_status(const inventory::Ask& ask, int status);
   BrokerPace& pace_of(const std::string& name, double rate);
 
   boost::asio::any_io_executor executor_;
   Fetcher& fetcher_;
-  survey::Survey& survey_;
+  inventory::Survey& survey_;
   Observer& observer_;
   PollOptions options_;
   http::Timers timers_;

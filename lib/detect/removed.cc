@@ -38,8 +38,8 @@ void follow_leftovers(const Leftovers& c, std::span<history::CursorHistory* cons
   if (!past.receipt) past.receipt.emplace();
   auto& receipt = *past.receipt;
   const auto& trim = c.trim.topic;
-  receipt.follow(c.topic, trim::bound_without(trim, c.leftovers), trim::reclaimable_together(trim, c.leftovers));
-  const auto behind = trim::freed_behind(trim, c.leftovers);
+  receipt.follow(c.topic, retention::bound_without(trim, c.leftovers), retention::reclaimable_together(trim, c.leftovers));
+  const auto behind = retention::freed_behind(trim, c.leftovers);
   for (std::size_t i = 0; i < c.leftovers.size(); ++i) {
     const auto at = c.trim.cursor_of[c.leftovers[i]];
     if (!c.cases[at].position_fresh) continue;

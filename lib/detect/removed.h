@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "base/time.h"
-#include "detect/case.h"
+#include "detect/cursor/cursor_context.h"
 #include "detect/rules/rules.h"
-#include "history/gone.h"
-#include "history/topic_memory.h"
+#include "history/tombstone_evictor.h"
+#include "history/encoding/topic_memory.h"
 #include "model/finding.h"
 
 namespace tidemark::detect {

@@ -1,1 +1,1 @@
-tidemark_library(history DEPS base model formats LIBS zstd::libzstd_shared)
+tidemark_library(history DEPS base model)

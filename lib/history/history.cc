@@ -5,7 +5,7 @@
 #include <tuple>
 #include <utility>
 
-#include "history/age.h"
+#include "history/cursor/age.h"
 #include "model/policies.h"
 
 namespace tidemark::history {

@@ -16,12 +16,12 @@
 #include <vector>
 
 #include "history/clock.h"
-#include "history/cursor_history.h"
-#include "history/exported.h"
-#include "history/figures.h"
-#include "history/gone.h"
-#include "history/topic_history.h"
-#include "history/topic_memory.h"
+#include "history/cursor/cursor_history.h"
+#include "history/cursor/exported.h"
+#include "history/series/time_series_store.h"
+#include "history/tombstone_evictor.h"
+#include "history/topic/topic_history.h"
+#include "history/encoding/topic_memory.h"
 #include "model/snapshot.h"
 
 namespace tidemark::history {
@@ -120,7 +120,7 @@ class History {
   // Tuning::keep_removed, and what is too much.
   void forget_unseen(TimeMs now);
 
-  // For who saves and restores it (history/state.h): every topic as it is kept, whose bytes stay as they are; and one
+  // For who saves and restores it (storage/state.h): every topic as it is kept, whose bytes stay as they are; and one
   // as it was kept, made of pieces(), instead of what is known of it.
   void each_packed(const std::function<void(PackedTopic&)>& visit);
   void put_packed(PackedTopic topic);

@@ -1,3 +1,1 @@
-tidemark_library(http PCH asio DEPS base LIBS tidemark_asio ZLIB::ZLIB fmt::fmt)
-# This file holds the implementation of Asio and Beast, and must be the first to include their headers.
-set_source_files_properties(impl_src.cc PROPERTIES SKIP_PRECOMPILE_HEADERS ON SKIP_UNITY_BUILD_INCLUSION ON)
+tidemark_library(http PCH asio DEPS async base LIBS tidemark_asio ZLIB::ZLIB fmt::fmt)

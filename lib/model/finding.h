@@ -14,13 +14,13 @@
 
 #include "base/time.h"
 #include "model/evidence.h"
-#include "model/figure.h"
+#include "model/optional_int64.h"
 #include "model/names.h"
 #include "model/position.h"
 #include "model/shared_name.h"
 #include "model/shared_optional.h"
 #include "model/snapshot.h"
-#include "model/vocabulary.h"
+#include "model/rule_catalog.h"
 
 namespace tidemark::model {
 

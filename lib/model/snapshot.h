@@ -15,7 +15,7 @@
 #include "model/listed_topics.h"
 #include "model/names.h"
 #include "model/position.h"
-#include "model/share.h"
+#include "model/monitoring_scope.h"
 #include "model/stored_ledgers.h"
 
 namespace tidemark::model {

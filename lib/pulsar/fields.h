@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "base/time.h"
-#include "formats/shape.h"
+#include "formats/json/shape.h"
 #include "model/ledgers.h"
 #include "model/names.h"
 #include "model/position.h"

@@ -2,7 +2,7 @@
 
 #include <optional>
 
-#include "formats/shape.h"
+#include "formats/json/shape.h"
 
 namespace tidemark::pulsar {
 namespace {

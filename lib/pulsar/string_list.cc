@@ -1,7 +1,7 @@
 // A list of a million topic names, read as it arrives.
 
-#include "formats/sax_reader.h"
-#include "pulsar/cluster_documents.h"
+#include "formats/json/sax_reader.h"
+#include "pulsar/cluster_responses.h"
 
 namespace tidemark::pulsar {
 namespace {

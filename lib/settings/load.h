@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "settings/mistakes.h"
+#include "settings/validation_errors.h"
 #include "settings/settings.h"
 
 namespace tidemark::settings {

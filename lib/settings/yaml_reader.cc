@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "settings/keys.h"
-#include "settings/mistakes.h"
+#include "settings/validation_errors.h"
 
 namespace tidemark::settings {
 namespace {

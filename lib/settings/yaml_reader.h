@@ -4,7 +4,7 @@
 #include <string>
 
 #include "base/result.h"
-#include "settings/mistakes.h"
+#include "settings/validation_errors.h"
 #include "settings/settings.h"
 
 namespace tidemark::settings {

@@ -11,9 +11,9 @@
 
 #include "base/time.h"
 #include "model/exchange.h"
-#include "sim/answers.h"
+#include "sim/responses/request_handler.h"
 #include "sim/faults.h"
-#include "sim/stories.h"
+#include "sim/scenarios/scenarios.h"
 #include "sim/world.h"
 
 namespace tidemark::sim {

@@ -1,7 +1,7 @@
 // The first rule that hits wins; chance is a hash of the seed and the number of the request.
 #include "sim/faults.h"
 
-#include "sim/documents.h"
+#include "sim/responses/responses.h"
 #include "sim/random.h"
 
 namespace tidemark::sim {

@@ -11,7 +11,7 @@
 
 #include "base/time.h"
 #include "model/exchange.h"
-#include "sim/answers.h"
+#include "sim/responses/request_handler.h"
 
 namespace tidemark::sim {
 

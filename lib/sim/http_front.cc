@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "base/log.h"
-#include "formats/gzip.h"
-#include "sim/documents.h"
+#include "formats/text/gzip.h"
+#include "sim/responses/responses.h"
 
 namespace tidemark::sim {
 namespace {

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "http/server.h"
+#include "http/server/server.h"
 #include "sim/clock.h"
 #include "sim/cluster.h"
 

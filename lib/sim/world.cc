@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "model/names.h"
-#include "sim/documents.h"
+#include "sim/responses/responses.h"
 #include "sim/random.h"
 
 namespace tidemark::sim {

@@ -13,12 +13,12 @@
 #include <vector>
 
 #include "base/time.h"
-#include "sim/bookies.h"
-#include "sim/broker.h"
-#include "sim/broker_settings.h"
+#include "sim/broker/bookies.h"
+#include "sim/broker/broker.h"
+#include "sim/broker/broker_settings.h"
 #include "sim/clients/client.h"
-#include "sim/topic.h"
-#include "sim/trouble.h"
+#include "sim/broker/topic.h"
+#include "sim/scenarios/expected_finding.h"
 
 namespace tidemark::sim {
 

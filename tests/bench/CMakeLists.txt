@@ -10,7 +10,7 @@ bench_program(judge_bench DEPS detect)
 bench_program(history_bench DEPS detect)
 
 find_package(SQLite3 REQUIRED)
-bench_program(state_bench DEPS history)
+bench_program(state_bench DEPS storage)
 target_link_libraries(state_bench PRIVATE SQLite::SQLite3)
 
 set(document ${CMAKE_CURRENT_BINARY_DIR}/smoke.json)

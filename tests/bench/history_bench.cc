@@ -14,7 +14,7 @@
 #include <unordered_map>
 
 #include "bench/cluster.h"
-#include "detect/judge.h"
+#include "detect/evaluate.h"
 #include "history/history.h"
 
 namespace {

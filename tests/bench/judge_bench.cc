@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "bench/cluster.h"
-#include "detect/judge.h"
+#include "detect/evaluate.h"
 #include "history/history.h"
 
 namespace {

@@ -21,7 +21,7 @@
 #include <string_view>
 #include <utility>
 
-#include "history/state.h"
+#include "storage/state.h"
 
 namespace {
 

@@ -18,7 +18,7 @@
 #include <ctime>
 #include <string>
 
-#include "pulsar/topic_sweep.h"
+#include "pulsar/broker_stats.h"
 
 namespace {
 

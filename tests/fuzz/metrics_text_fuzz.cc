@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "bookie/metrics.h"
-#include "formats/metrics_reader.h"
+#include "formats/prometheus/metrics_reader.h"
 #include "fuzz/fuzz.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -1,6 +1,6 @@
 // Any cutting gives the same items, the same count of lost ones and the same error. The first three bytes of the input
 // choose depth, resync, cap and cutting.
-#include "formats/split.h"
+#include "unit/formats/split.h"
 #include "fuzz/fuzz.h"
 
 namespace formats = tidemark::formats;

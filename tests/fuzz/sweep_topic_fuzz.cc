@@ -1,6 +1,6 @@
 // A topic of a sweep, name and object: the input up to the first line feed is the raw name. Also as a whole document.
 #include "fuzz/fuzz.h"
-#include "pulsar/topic_sweep.h"
+#include "pulsar/broker_stats.h"
 
 namespace pulsar = tidemark::pulsar;
 

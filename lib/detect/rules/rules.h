@@ -11,14 +11,14 @@
 #include <string>
 #include <vector>
 
-#include "detect/case.h"
-#include "detect/limits.h"
-#include "detect/patterns.h"
-#include "history/figures.h"
+#include "detect/cursor/cursor_context.h"
+#include "detect/thresholds.h"
+#include "detect/naming/patterns.h"
+#include "history/series/time_series_store.h"
 #include "history/history.h"
 #include "model/finding.h"
 #include "model/snapshot.h"
-#include "trim/reclaim.h"
+#include "retention/reclaim.h"
 
 namespace tidemark::detect::rules {
 
@@ -28,7 +28,7 @@ using Findings = std::vector<model::Finding>;
 struct TrimView {
   std::unique_ptr<model::Ledgers>
       dated;  // behind topic.ledgers where the documents tell no close times and we saw them
-  trim::Topic topic;
+  retention::Topic topic;
   std::vector<std::size_t> cursor_of;  // index into TopicView::cursors of each durable position
 };
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "sim/clients/people.h"
-#include "sim/topic.h"
+#include "sim/broker/topic.h"
 #include "sim/world.h"
 
 namespace tidemark::sim {

@@ -9,7 +9,7 @@
 
 #include "sim/clients/client.h"
 #include "sim/random.h"
-#include "sim/subscription.h"
+#include "sim/broker/subscription.h"
 
 namespace tidemark::sim {
 

@@ -3,7 +3,7 @@
 
 #include "sim/clients/archetypes.h"
 #include "sim/clients/people.h"
-#include "sim/topic.h"
+#include "sim/broker/topic.h"
 #include "sim/world.h"
 
 namespace tidemark::sim {

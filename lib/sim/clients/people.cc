@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "sim/topic.h"
+#include "sim/broker/topic.h"
 #include "sim/world.h"
 
 namespace tidemark::sim {

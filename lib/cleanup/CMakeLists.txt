@@ -1,0 +1,1 @@
+tidemark_library(cleanup DEPS base detect formats model report retention)

@@ -1,0 +1,60 @@
+#include "detect/cursor/message_age.h"
+
+#include "model/policies.h"
+
+namespace tidemark::detect {
+namespace {
+
+// Who is not loaded stands where it stood, once it was read since: before it was unloaded it may have moved.
+TimeMs place_seen_ms(const CursorCase& c) {
+  const bool stands = c.topic.loaded == model::Loaded::kNo && c.topic.read_since_absent;
+  return stands ? c.now : c.cursor.position_at_ms;
+}
+
+// The broker told it for the place that is still the present one. Asked for once a day, that does.
+std::optional<Oldest> by_broker(const CursorCase& c) {
+  const auto told = c.history.expiry ? c.history.expiry->oldest() : std::nullopt;
+  if (!told) return std::nullopt;
+  const auto stands = c.history.frozen_since_ms;
+  const bool same_place = c.position_fresh && stands != 0 && stands <= told->at;
+  if (!same_place && told->at != c.now) return std::nullopt;
+  return Oldest{told->publish_ms, "earliestMsgPublishTimeInBacklog", same_place ? place_seen_ms(c) : told->at};
+}
+
+// When the last consumer had left at the latest: by the first look without one. Empty where none was ever seen.
+std::optional<TimeMs> had_left_ms(const history::CursorHistory& history) {
+  const auto seen = history.consumer_seen_ms;
+  const auto& last = history.activity;
+  return seen && last && last->earliest == *seen ? last->latest : seen;
+}
+
+}  // namespace
+
+std::optional<Oldest> closed_by(const model::TopicView& topic, const history::TopicHistory& past,
+                                const model::Ledger& ledger) {
+  if (ledger.id == topic.ledgers.list().back().id) return std::nullopt;
+  if (ledger.closed_ms) return Oldest{*ledger.closed_ms, "ledger close time"};
+  const auto seen = past.closed_ms(ledger.id);
+  return seen ? std::optional(Oldest{*seen, history::kObserved}) : std::nullopt;
+}
+
+std::optional<Oldest> oldest_unacknowledged(const CursorCase& c, const history::TopicHistory& past) {
+  if (c.has_backlog() != true) return std::nullopt;
+  if (const auto told = by_broker(c)) return told;
+  if (!c.position_fresh) return std::nullopt;
+  // The ledger of the first entry that waits was closed after that entry was written.
+  const auto* ledger = c.topic.ledgers.find(c.topic.ledgers.normalise(*c.cursor.mark_delete).ledger_id);
+  auto closed = ledger != nullptr ? closed_by(c.topic, past, *ledger) : std::nullopt;
+  if (closed) closed->seen_ms = place_seen_ms(c);
+  return closed;
+}
+
+Duration expiry_patience(const CursorCase& c, std::chrono::seconds ttl, TimeMs until) {
+  constexpr std::int64_t kFewEntries = 1000;
+  const auto left = had_left_ms(c.history);
+  const bool attended = !c.consumerless() || (left && until - *left < model::expiry_check(c.snapshot.defaults).count());
+  const bool patient = attended && c.cursor.backlog_entries.value_or(0) < kFewEntries;
+  return patient ? Duration{ttl} / 2 : Duration{0};
+}
+
+}  // namespace tidemark::detect

@@ -1,0 +1,139 @@
+#include "formats/text/escape.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <iterator>
+#include <optional>
+
+#include "formats/text/utf8.h"
+
+namespace tidemark::formats {
+namespace {
+
+struct Range {
+  char32_t first;
+  char32_t last;
+};
+
+// Seen by nobody, or changing how the rest of the line is seen.
+constexpr std::array<Range, 14> kHidden{{{0x00, 0x1F},
+                                         {0x7F, 0x9F},
+                                         {0xAD, 0xAD},
+                                         {0x61C, 0x61C},
+                                         {0x115F, 0x1160},
+                                         {0x180E, 0x180E},
+                                         {0x200B, 0x200F},
+                                         {0x2028, 0x202E},
+                                         {0x2060, 0x206F},
+                                         {0x3164, 0x3164},
+                                         {0xFEFF, 0xFEFF},
+                                         {0xFFF9, 0xFFFB},
+                                         {0xE0000, 0xE0FFF},
+                                         {0xF0000, 0x10FFFF}}};
+
+bool is_hidden(char32_t value) {
+  return std::ranges::any_of(kHidden,
+                             [value](const Range& range) { return range.first <= value && value <= range.last; });
+}
+
+void append_named(std::string& out, char32_t value) {
+  const auto number = static_cast<std::uint32_t>(value);
+  if (value == '\n') {
+    out += "\\n";
+  } else if (value == '\r') {
+    out += "\\r";
+  } else if (value == '\t') {
+    out += "\\t";
+  } else if (value < 0x80) {
+    fmt::format_to(std::back_inserter(out), "\\x{:02x}", number);
+  } else if (value <= 0xFFFF) {
+    fmt::format_to(std::back_inserter(out), "\\u{:04x}", number);
+  } else {
+    fmt::format_to(std::back_inserter(out), "\\U{:08x}", number);
+  }
+}
+
+// The hexadecimal number that `text` begins with, of so many digits.
+std::optional<std::uint32_t> hex_of(std::string_view text, std::size_t digits) {
+  if (text.size() < digits) return std::nullopt;
+  std::uint32_t value = 0;
+  const auto [end, bad] = std::from_chars(text.data(), text.data() + digits, value, 16);
+  return bad == std::errc{} && end == text.data() + digits ? std::optional(value) : std::nullopt;
+}
+
+// Appends what the escape behind a backslash stands for and takes it off; one that visible_name() does not make stands
+// for itself.
+void append_unescaped(std::string& out, std::string_view& escape) {
+  const auto letter = escape.empty() ? '\0' : escape[0];
+  const auto digits = letter == 'x' ? 2U : letter == 'u' ? 4U : letter == 'U' ? 8U : 0U;
+  const auto number = digits > 0 ? hex_of(escape.substr(1), digits) : std::nullopt;
+  const std::string_view letters = "\\nrt";
+  const auto plain = escape.empty() ? std::string_view::npos : letters.find(letter);
+  if (number && letter == 'x') {
+    out += static_cast<char>(*number);
+  } else if (number && *number <= 0x10FFFF) {
+    append_utf8(out, *number);
+  } else if (plain != std::string_view::npos) {
+    out += "\\\n\r\t"[plain];
+  } else {
+    out += '\\';
+    return;
+  }
+  escape.remove_prefix(1 + digits);
+}
+
+}  // namespace
+
+std::string visible(std::string_view text) {
+  std::string out;
+  out.reserve(text.size());
+  while (!text.empty()) {
+    const auto point = first_code_point(text);
+    if (is_hidden(point.value)) {
+      append_named(out, point.value);
+    } else {
+      append_utf8(out, point.value);
+    }
+    text.remove_prefix(point.bytes);
+  }
+  return out;
+}
+
+std::string visible_name(std::string_view name) {
+  std::string out;
+  out.reserve(name.size());
+  while (!name.empty()) {
+    const auto point = first_code_point(name);
+    if (!point.valid) {
+      fmt::format_to(std::back_inserter(out), "\\x{:02x}", static_cast<unsigned char>(name[0]));
+    } else if (point.value == '\\') {
+      out += "\\\\";
+    } else if (is_hidden(point.value)) {
+      append_named(out, point.value);
+    } else {
+      out += name.substr(0, point.bytes);
+    }
+    name.remove_prefix(point.bytes);
+  }
+  return out;
+}
+
+std::string name_of_visible(std::string_view text) {
+  std::string name;
+  name.reserve(text.size());
+  while (!text.empty()) {
+    const char c = text[0];
+    text.remove_prefix(1);
+    if (c == '\\') {
+      append_unescaped(name, text);
+    } else {
+      name += c;
+    }
+  }
+  return name;
+}
+
+}  // namespace tidemark::formats

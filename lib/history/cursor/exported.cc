@@ -1,0 +1,123 @@
+#include "history/cursor/exported.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "history/cursor/age.h"
+
+namespace tidemark::history {
+namespace {
+
+bool stands_at(const CursorHistory& history, const model::TopicView& topic, const model::Position& exported) {
+  return exported == *history.mark_delete ||
+         topic.ledgers.normalise(exported) == topic.ledgers.normalise(*history.mark_delete);
+}
+
+bool has_cursor(const model::TopicView& topic, const std::string& name) {
+  return std::any_of(topic.cursors.begin(), topic.cursors.end(),
+                     [&](const auto& cursor) { return cursor.name == name; });
+}
+
+}  // namespace
+
+std::size_t ExportedCursors::cursors() const {
+  std::size_t count = 0;
+  for (const auto& [name, topic] : topics) count += topic.cursors.size();
+  return count;
+}
+
+void ExportedCursors::add(ExportedCursors others) {
+  for (auto& [name, topic] : others.topics) {
+    auto& known = topics[name];
+    known.asked_ms = topic.asked_ms;
+    for (auto& [cursor, exports] : topic.cursors) {
+      auto& all = known.cursors[cursor];
+      all.insert(all.end(), exports.begin(), exports.end());
+      std::stable_sort(all.begin(), all.end(), [](const Exported& a, const Exported& b) { return a.at > b.at; });
+    }
+  }
+}
+
+void ExportedCursors::shift(Duration by) {
+  for (auto& [name, topic] : topics) {
+    topic.asked_ms += by.count();
+    for (auto& [cursor, exports] : topic.cursors) {
+      for (auto& one : exports) {
+        one.at += by.count();
+        one.latest += by.count();
+        if (one.earliest) *one.earliest += by.count();
+        if (one.state != model::State::kUnknown) one.state_since_ms += by.count();
+      }
+    }
+  }
+}
+
+TimeMs newest_list(const model::TopicView& topic) {
+  return std::max({topic.sweep_at_ms, topic.stats_at_ms, topic.internal_at_ms, topic.info_at_ms});
+}
+
+void ExportedCursors::keep_watched(const model::Snapshot& snapshot) {
+  if (topics.empty()) return;
+  decltype(topics) kept;
+  for (const auto& topic : snapshot.topics) {
+    const auto known = topics.find(topic->name);
+    if (known == topics.end()) continue;
+    auto& [asked_ms, cursors] = known->second;
+    const auto told_ms = newest_list(*topic);
+    const auto watched_ms = std::max({asked_ms, told_ms, topic->absent_at_ms});
+    if (snapshot.at_ms - watched_ms > kExportGap.count()) continue;
+    // Who is not there now and comes later was made anew.
+    if (told_ms != 0) std::erase_if(cursors, [&](const auto& cursor) { return !has_cursor(*topic, cursor.first); });
+    if (!cursors.empty()) kept.insert(topics.extract(known));
+  }
+  topics = std::move(kept);
+}
+
+void take_conclusion(CursorHistory& history, const Exported& newest) {
+  if (history.judged || !model::is_leftover(newest.state)) return;
+  history.judged = true;
+  history.state = newest.state;
+  history.severity = model::word_of(newest.state).severity;
+  history.state_since_ms = newest.state_since_ms;
+}
+
+void take_exported(CursorHistory& history, const model::TopicView& topic, const model::CursorView& cursor,
+                   std::span<const Exported> newest_first, TimeMs asked_ms) {
+  if (!history.mark_delete) return;
+  const auto known = last_activity(history, topic, cursor);
+  // From here on nothing happened: by the documents, or because we watch.
+  auto silent_since = std::min(known.latest.value_or(asked_ms), asked_ms);
+  auto earliest = known.earliest;
+  auto frozen_since = history.frozen_since_ms;
+  // Who did not read the place proves no silence, and may have seen a client.
+  for (const auto& exported : newest_first) {
+    if (!exported.mark_delete) earliest = std::max(earliest, exported.earliest);
+  }
+  // Backwards in time, each exporter from where the one after it ends. One that saw it elsewhere ends the chain.
+  for (const auto& exported : newest_first) {
+    if (!exported.mark_delete) continue;
+    // Nor is one believed that another of the same time contradicts.
+    const bool elsewhere = std::any_of(newest_first.begin(), newest_first.end(), [&](const auto& other) {
+      return other.at == exported.at && other.mark_delete && !stands_at(history, topic, *other.mark_delete);
+    });
+    if (elsewhere) break;
+    if (earliest && exported.latest < *earliest) break;
+    if (exported.earliest) earliest = std::max(*exported.earliest, earliest.value_or(*exported.earliest));
+    if (exported.at + kExportGap.count() < silent_since) break;
+    silent_since = std::min(silent_since, exported.latest);
+    frozen_since = std::min(frozen_since, exported.at);
+  }
+  if (silent_since >= known.latest.value_or(asked_ms)) return;
+  if (history.activity) {
+    // Only by an export, and by none from before it began.
+    if (silent_since < asked_ms && silent_since > history.activity->earliest)
+      history.activity = Interval{std::min(earliest.value_or(silent_since), silent_since), silent_since};
+    return;
+  }
+  history.frozen_since_ms = frozen_since;
+  history.no_activity_since_ms = silent_since;
+  if (earliest) history.activity_at_ms = std::min(*earliest, silent_since);
+  history.from_export = true;
+}
+
+}  // namespace tidemark::history

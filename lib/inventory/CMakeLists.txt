@@ -1,0 +1,1 @@
+tidemark_library(inventory DEPS base formats model pulsar bookie LIBS fmt::fmt)

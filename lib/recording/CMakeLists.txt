@@ -1,0 +1,1 @@
+tidemark_library(recording DEPS base bookie formats model pulsar)

@@ -1,0 +1,1 @@
+tidemark_library(restore PCH asio DEPS base collect formats history http)

@@ -1,0 +1,197 @@
+#include "restore/history_query.h"
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+#include <functional>
+#include <optional>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "base/rounded.h"
+#include "formats/json/shape.h"
+#include "formats/text/escape.h"
+
+namespace tidemark::history {
+namespace {
+
+struct Row {
+  std::map<std::string, std::string> labels;
+  std::vector<std::string> value;  // [time, "value"]; the time is a number and left out
+};
+
+struct Answer {
+  std::string status;
+  std::string error;
+  std::string type;
+  std::vector<Row> rows;
+};
+
+const formats::Shape<Answer>& answer_shape() {
+  static const auto row = [] {
+    formats::Shape<Row> made;
+    made.texts<&Row::labels>("metric").strings<&Row::value>("value");
+    return made;
+  }();
+  static const auto data = [] {
+    formats::Shape<Answer> made;
+    made.value<&Answer::type>("resultType").list<&Answer::rows>("result", row);
+    return made;
+  }();
+  static const auto answer = [] {
+    formats::Shape<Answer> made;
+    made.value<&Answer::status>("status").value<&Answer::error>("error").flat("data", data);
+    return made;
+  }();
+  return answer;
+}
+
+Result<Answer> read_answer(std::string_view document, std::string_view json) {
+  Answer answer;
+  if (auto read = formats::read_shape(document, json, answer_shape(), answer); !read) return read.error();
+  if (answer.status != "success" || answer.type != "vector") {
+    return Error{Errc::kMalformed,
+                 std::string(document) + ": " +
+                     (answer.error.empty() ? "not an answer of Prometheus' query API" : answer.error)};
+  }
+  return answer;
+}
+
+std::string in_promql(std::string_view text) {
+  std::string quoted = "\"";
+  for (const char c : text) {
+    if (c == '"' || c == '\\') quoted += '\\';
+    if (c == '\n') {
+      quoted += "\\n";
+    } else {
+      quoted += c;
+    }
+  }
+  return quoted + '"';
+}
+
+// Open, for further labels.
+std::string of_cluster(std::string_view cluster) {
+  return "{pulsar_cluster=" + in_promql(formats::visible_name(cluster));
+}
+
+std::string in_seconds(Duration length) {
+  return std::to_string(std::max<std::int64_t>(1, length.count() / 1000)) + "s";
+}
+
+std::optional<double> number(const Row& row) {
+  if (row.value.size() != 1) return std::nullopt;
+  const auto& text = row.value.front();
+  double value = 0;
+  const auto [end, bad] = std::from_chars(text.data(), text.data() + text.size(), value);
+  const bool whole = bad == std::errc{} && end == text.data() + text.size();
+  constexpr double kMost = 9e15;  // a double counts to there
+  return whole && std::abs(value) < kMost ? std::optional(value) : std::nullopt;
+}
+
+// An instant sees as far back, so that no exporter is missed between two steps, and one may have ended up to a step
+// after the last that shows it.
+constexpr Duration kExporterStep{5LL * 60000};
+
+TimeMs time_of(double seconds) { return rounded(seconds * 1000); }
+
+// What is left tells exporters and cursors apart, in all answers alike.
+std::string key_of(std::map<std::string, std::string> labels) {
+  labels.erase("__name__");
+  labels.erase("bound");
+  labels.erase("state");
+  std::string key;
+  for (const auto& [name, value] : labels) {
+    for (const auto& text : {name, value}) key += std::to_string(text.size()) + ':' + text;
+  }
+  return key;
+}
+
+}  // namespace
+
+std::array<std::string, 5> export_queries(std::string_view cluster, Duration window) {
+  const auto of = of_cluster(cluster);
+  const auto range = in_seconds(window);
+  const auto last = [&](const std::string& name) { return "last_over_time(" + name + of + "}[" + range + "])"; };
+  const std::string activity = "tidemark_cursor_last_activity_timestamp_seconds";
+  const auto when = "max_over_time(timestamp(" + activity + of + ",bound=\"latest\"})[" + range + ":15s])";
+  return {last(activity), when, last("tidemark_cursor_mark_delete_ledger_id"),
+          last("tidemark_cursor_mark_delete_entry_id"), last("tidemark_cursor_state_since_timestamp_seconds")};
+}
+
+std::string exporters_query(std::string_view cluster, Duration lookback) {
+  const auto exporter = "tidemark_snapshot_timestamp_seconds" + of_cluster(cluster) + "}";
+  return "max_over_time((time() + 0 * " + exporter + ")[" + in_seconds(lookback) + ":5m])";
+}
+
+Result<std::vector<TimeMs>> exporters_gone(std::string_view document, std::string_view json, TimeMs now) {
+  const auto answer = read_answer(document, json);
+  if (!answer) return answer.error();
+  std::vector<TimeMs> ends;
+  for (const auto& row : answer->rows) {
+    if (const auto seconds = number(row)) ends.push_back(time_of(*seconds));
+  }
+  std::sort(ends.begin(), ends.end(), std::greater<>());
+  std::vector<TimeMs> moments;
+  auto asked = now;
+  for (const auto end : ends) {
+    if (end - kExporterStep.count() > asked - kExportWindow.count()) continue;
+    asked = end + kExporterStep.count();
+    moments.push_back(asked);
+  }
+  return moments;
+}
+
+Result<void> ExportedAnswers::take(ExportQuery query, std::string_view document, std::string_view json) {
+  const auto answer = read_answer(document, json);
+  if (!answer) return answer.error();
+  for (const auto& row : answer->rows) {
+    const auto value = number(row);
+    const auto topic = row.labels.find("topic");
+    const auto cursor = row.labels.find("subscription");
+    if (!value || topic == row.labels.end() || cursor == row.labels.end()) continue;
+    auto& part = parts_[key_of(row.labels)];
+    part.topic = formats::name_of_visible(topic->second);
+    part.cursor = formats::name_of_visible(cursor->second);
+    const auto bound = row.labels.find("bound");
+    if (query == ExportQuery::kState) {
+      const auto state = row.labels.find("state");
+      const auto known = state == row.labels.end() ? std::nullopt : model::state_named(state->second);
+      if (known && *value >= part.state_since) std::tie(part.state, part.state_since) = std::pair(*known, *value);
+    } else if (bound != row.labels.end() && bound->second == "earliest") {
+      part.earliest = value;
+    } else {
+      part.values[query] = *value;
+    }
+  }
+  return {};
+}
+
+ExportedCursors ExportedAnswers::cursors(TimeMs now) const {
+  ExportedCursors found;
+  for (const auto& [key, part] : parts_) {
+    const auto has = [&](ExportQuery query) { return part.values.contains(query); };
+    if (!has(ExportQuery::kActivity) || !has(ExportQuery::kActivityTime)) continue;
+    const auto value = [&](ExportQuery query) { return part.values.at(query); };
+    Exported exported;
+    exported.at = std::min(now, time_of(value(ExportQuery::kActivityTime)));
+    exported.latest = std::min(exported.at, time_of(value(ExportQuery::kActivity)));
+    if (part.earliest) exported.earliest = std::min(exported.latest, time_of(*part.earliest));
+    if (has(ExportQuery::kLedger) && has(ExportQuery::kEntry)) {
+      exported.mark_delete = model::Position{rounded(value(ExportQuery::kLedger)), rounded(value(ExportQuery::kEntry))};
+    }
+    exported.state = part.state;
+    exported.state_since_ms = time_of(part.state_since);
+    auto& topic = found.topics[part.topic];
+    topic.asked_ms = now;
+    topic.cursors[part.cursor].push_back(exported);
+  }
+  const auto newer = [](const Exported& a, const Exported& b) { return a.at > b.at; };
+  for (auto& [name, topic] : found.topics) {
+    for (auto& [cursor, exporters] : topic.cursors) std::stable_sort(exporters.begin(), exporters.end(), newer);
+  }
+  return found;
+}
+
+}  // namespace tidemark::history

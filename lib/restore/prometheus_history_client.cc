@@ -1,0 +1,123 @@
+#include "restore/prometheus_history_client.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "collect/one_line.h"
+#include "restore/history_query.h"
+
+namespace tidemark::collect {
+namespace {
+
+namespace asio = boost::asio;
+
+// Some 160,000 series: of thousands of cursors, by as many exporters as there may have been within the lookback.
+constexpr std::size_t kMostBytes = std::size_t{64} << 20;
+
+Error on_one_line(const Error& error) { return {error.code(), one_line(error.text())}; }
+
+Error advised(const Error& error) {
+  if (error.code() == Errc::kTimeout) {
+    return {error.code(), error.text() + "; a shorter restore.lookback asks for less, a longer restore.timeout waits"};
+  }
+  if (error.code() != Errc::kTooLarge) return error;
+  return {error.code(), error.text() +
+                            "; a shorter restore.lookback finds fewer series, and so does a smaller "
+                            "metrics.max_cursor_series of the daemons that export them"};
+}
+
+Error refusal(const std::string& url, const http::Head& head) {
+  const bool gave_up = head.status == 422 || head.status == 503;
+  // Its own words are not repeated: they may quote the request with its credentials.
+  return Error{Errc::kHttpStatus,
+               "GET " + url + ": status " + std::to_string(head.status) +
+                   (gave_up ? "; it is starting, or its query.max-samples or query.timeout allow less: raise them, or "
+                              "shorten restore.lookback"
+                            : "; restore.prometheus_url must be what /api/v1/query stands behind")};
+}
+
+}  // namespace
+
+Result<std::unique_ptr<ExportSource>> ExportSource::create(asio::any_io_executor io, ExportOptions options) {
+  auto client = http::Client::create(std::move(io), options.tls);
+  if (!client) return client.error().at("restore");
+  return std::unique_ptr<ExportSource>(new ExportSource(std::move(options), std::move(*client)));
+}
+
+ExportSource::ExportSource(ExportOptions options, std::unique_ptr<http::Client> client)
+    : options_(std::move(options)), path_(options_.base.path), client_(std::move(client)) {
+  if (path_.ends_with('/')) path_.pop_back();
+  path_ += "/api/v1/query";
+}
+
+asio::awaitable<Result<ExportSource::Answer>> ExportSource::ask(std::string cluster, TimeMs now) {
+  const Task task{std::move(cluster), now, std::chrono::steady_clock::now() + options_.timeout};
+  auto answer = co_await ask_until(task, 0);
+  if (!answer && failed_ms_ == 0) failed_ms_ = now;
+  if (!answer || failed_ms_ == 0) co_return answer;
+  // Since then we exported young ages ourselves, which hide those of a former self with the same labels.
+  auto missed = co_await ask_until(task, failed_ms_);
+  if (missed) {
+    failed_ms_ = 0;
+    answer->exported.add(std::move(missed->exported));
+  }
+  if (!answer->problem) answer->problem = missed ? missed->problem : missed.error();
+  co_return answer;
+}
+
+asio::awaitable<Result<ExportSource::Answer>> ExportSource::ask_until(const Task& task, TimeMs until) {
+  auto exported = co_await ask_at(task, until);
+  if (!exported) co_return exported.error();
+  Answer answer{std::move(*exported), {}};
+  if (options_.lookback > history::kExportWindow) {
+    const auto earlier = co_await ask_earlier(task, until, answer.exported);
+    if (!earlier) answer.problem = earlier.error();
+  }
+  co_return answer;
+}
+
+asio::awaitable<Result<void>> ExportSource::ask_earlier(const Task& task, TimeMs until,
+                                                        history::ExportedCursors& exported) {
+  auto exporters = co_await put(history::exporters_query(task.cluster, options_.lookback), until, task);
+  if (!exporters) co_return exporters.error();
+  const auto moments = history::exporters_gone("GET " + url(), *exporters, until != 0 ? until : task.now);
+  if (!moments) co_return on_one_line(moments.error());
+  for (const auto moment : *moments) {
+    auto earlier = co_await ask_at(task, moment);
+    if (!earlier) co_return earlier.error();
+    exported.add(std::move(*earlier));
+  }
+  co_return Result<void>{};
+}
+
+asio::awaitable<Result<history::ExportedCursors>> ExportSource::ask_at(const Task& task, TimeMs moment) {
+  history::ExportedAnswers answers;
+  const auto queries = history::export_queries(task.cluster, std::min(options_.lookback, history::kExportWindow));
+  for (std::size_t i = 0; i < queries.size(); ++i) {
+    auto body = co_await put(queries[i], moment, task);
+    if (!body) co_return body.error();
+    const auto query = static_cast<history::ExportQuery>(i);
+    if (auto taken = answers.take(query, "GET " + url(), *body); !taken) co_return on_one_line(taken.error());
+  }
+  co_return answers.cursors(task.now);
+}
+
+asio::awaitable<Result<std::string>> ExportSource::put(std::string query, TimeMs moment, const Task& task) {
+  auto authorization = options_.credentials.authorization();
+  if (!authorization) co_return authorization.error();
+  http::GetOptions get;
+  get.authorization = *authorization;
+  get.max_body = kMostBytes;
+  get.total = get.idle = std::chrono::duration_cast<Duration>(task.end - std::chrono::steady_clock::now());
+  get.connect = std::min(get.connect, get.total);
+  if (get.total.count() <= 0) co_return advised({Errc::kTimeout, "GET " + url() + ": not answered in time"});
+  auto asked = path_ + "?query=" + http::percent_encode(query);
+  if (moment != 0) asked += "&time=" + std::to_string(moment / 1000);
+  auto response = co_await client_->get(options_.base.origin, std::move(asked), get);
+  if (!response) co_return advised(response.error());
+  if (response->head.status != 200) co_return refusal(url(), response->head);
+  co_return std::move(response->body);
+}
+
+}  // namespace tidemark::collect

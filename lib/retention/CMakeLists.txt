@@ -1,0 +1,1 @@
+tidemark_library(retention DEPS base model)

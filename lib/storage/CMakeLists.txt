@@ -1,0 +1,1 @@
+tidemark_library(storage DEPS base history LIBS zstd::libzstd_shared)

@@ -1,0 +1,195 @@
+#include "storage/state.h"
+
+#include <fmt/format.h>
+
+#include <map>
+#include <utility>
+#include <vector>
+
+#include "base/units.h"
+#include "history/encoding/packing.h"
+
+namespace tidemark::history {
+namespace {
+
+// A topic's value: a record of these, then its packed memory.
+struct TopicHead {
+  TimeMs seen_ms = 0;
+  std::uint64_t cursors = 0;
+
+  template <class Archive>
+  void fields(Archive& archive) {
+    archive.time(seen_ms);
+    archive.count(cursors);
+  }
+};
+
+template <class Archive>
+void clock_fields(ClockLook& clock, Archive& archive) {
+  auto ahead = clock.ahead.count();
+  archive.time(clock.at_ms);
+  archive.number(ahead);
+  clock.ahead = Duration{ahead};
+}
+
+PackedTopic::Saved as_of(const PackedTopic& topic, TimeMs at) {
+  return topic.seen_ms() == at ? PackedTopic::Saved::kSeen : PackedTopic::Saved::kMissed;
+}
+
+class Restoring final : public StateVisitor {
+ public:
+  Restoring(History& history, const Wanted& wanted) : history_(history), wanted_(wanted) {}
+
+  void record(const FrameAbout& about, const Record& record) override {
+    if (record.kind == Record::kFigure && !wanted_) put_figure(record);
+    if (record.kind == Record::kTopic && (!wanted_ || wanted_(record.key))) put_topic(about, record);
+    if (record.kind == Record::kClock) put_clock(record);
+  }
+
+  void end_of_poll(const FrameAbout& about) override { last_ms_ = about.at_ms; }
+
+  // What was not changed before the gap may have been changed in it.
+  void gap() override {
+    settle();
+    history_.each_packed([](PackedTopic& topic) { topic.mark(PackedTopic::Saved::kNot); });
+  }
+
+  std::size_t unreadable() const { return unreadable_; }
+
+  // Whatever was seen once and not written again was seen in every poll up to the last.
+  void settle() {
+    std::vector<PackedTopic> later;
+    for (auto& [name, topic] : std::exchange(later_, {})) later.push_back(std::move(topic));
+    history_.add_packed(std::move(later));
+    history_.each_packed([this](PackedTopic& topic) {
+      if (topic.saved() != PackedTopic::Saved::kSeen) return;
+      if (topic.seen_ms() > last_ms_) topic.mark(PackedTopic::Saved::kNot);  // of a poll that is not whole
+      if (topic.seen_ms() < last_ms_) topic.seen_again(last_ms_);
+    });
+  }
+
+ private:
+  void put_topic(const FrameAbout& about, const Record& record) {
+    Unpacker unpacker(record.value);
+    unpacker.start(about.at_ms);
+    unpacker.begin();
+    TopicHead head;
+    head.fields(unpacker);
+    const auto packed = unpacker.rest();
+    PackedTopic topic(history_.pieces(), record.key, head.seen_ms, head.cursors, packed);
+    if (unpacker.failed() || !topic.unpack(open_)) {  // another program's, which should have another format
+      ++unreadable_;
+      return;
+    }
+    if (head.seen_ms == about.at_ms) topic.mark(PackedTopic::Saved::kSeen);
+    if (last_ms_ == 0 || history_.knows(record.key)) return history_.put_packed(std::move(topic));
+    later_.insert_or_assign(std::string(record.key), std::move(topic));
+  }
+
+  void put_clock(const Record& record) {
+    Unpacker unpacker(record.value);
+    unpacker.start(0);
+    unpacker.begin();
+    ClockLook clock;
+    clock_fields(clock, unpacker);
+    if (unpacker.failed()) {
+      ++unreadable_;
+      return;
+    }
+    history_.put_clock(clock);
+  }
+
+  void put_figure(const Record& record) {
+    Series series;
+    if (!series.unpack(record.value)) {
+      ++unreadable_;
+      return;
+    }
+    history_.figures().put(record.key, std::move(series));
+  }
+
+  History& history_;
+  const Wanted& wanted_;
+  std::map<std::string, PackedTopic> later_;  // that the first poll lacks, until they are settled
+  Topic open_;
+  TimeMs last_ms_ = 0;
+  std::size_t unreadable_ = 0;
+};
+
+void put_topic(const PackedTopic& topic, TimeMs at, Packer& packer, std::string& value, StateSink& sink) {
+  TopicHead head{topic.seen_ms(), topic.cursors()};
+  value.clear();
+  packer.start(at);
+  packer.begin();
+  head.fields(packer);
+  packer.end(value);
+  value += topic.packed();
+  sink.put({Record::kTopic, topic.name(), value});
+}
+
+void put_clock(ClockLook clock, StateSink& sink) {
+  std::string value;
+  Packer packer;
+  packer.start(0);
+  packer.begin();
+  clock_fields(clock, packer);
+  packer.end(value);
+  sink.put({Record::kClock, "", value});
+}
+
+// Figures are few, and each of them moves with every poll.
+void put_figures(const Figures& figures, StateSink& sink) {
+  std::string value;
+  figures.each([&](std::string_view name, const Series& series) {
+    value.clear();
+    series.pack(value);
+    sink.put({Record::kFigure, name, value});
+  });
+}
+
+}  // namespace
+
+Result<Restored> restore(StateFile& file, History& history, const Wanted& wanted) {
+  Restoring restoring(history, wanted);
+  auto found = file.read(restoring);
+  if (!found) return found.error();
+  restoring.settle();
+  Restored restored;
+  restored.topics = history.topics();
+  restored.cursors = history.cursors();
+  if (!wanted && found->topics > restored.topics) restored.lost = found->topics - restored.topics;
+  restored.written_ms = found->any ? found->written_ms : 0;
+  restored.torn = found->torn;
+  restored.problem = std::move(found->problem);
+  restored.set_aside = std::move(found->set_aside);
+  if (!restored.problem && restoring.unreadable() != 0) {
+    restored.problem = fmt::format("has {} that cannot be read", counted(restoring.unreadable(), "record"));
+    restored.set_aside = file.set_aside("damaged");
+  }
+  return restored;
+}
+
+Result<void> pack(StateFile& file, History& history, TimeMs at) {
+  const auto fill = [&](bool all) {
+    return [&history, at, all](StateSink& sink) {
+      put_clock(history.clock(), sink);
+      put_figures(history.figures(), sink);
+      Packer packer;
+      std::string value;
+      history.each_packed([&](PackedTopic& topic) {
+        if (all || topic.saved() != as_of(topic, at)) put_topic(topic, at, packer, value, sink);
+      });
+    };
+  };
+  auto packed = file.pack(at, history.topics(), fill(false), fill(true));
+  if (packed) history.each_packed([at](PackedTopic& topic) { topic.mark(as_of(topic, at)); });
+  return packed;
+}
+
+Result<void> save(StateFile& file, History& history, TimeMs at) {
+  if (auto ours = file.look(); !ours) return ours;
+  auto packed = pack(file, history, at);
+  return packed ? file.flush() : packed;
+}
+
+}  // namespace tidemark::history

@@ -1,0 +1,384 @@
+#include "storage/state_file.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <system_error>
+#include <utility>
+
+#include "base/units.h"
+
+namespace tidemark::history {
+namespace {
+
+constexpr std::size_t kFrameRecords = 2 << 20;  // what a damaged place costs
+constexpr std::size_t kStride = 1 << 20;        // of the search for the next frame
+constexpr std::int64_t kLeastAppended = 1 << 20;
+
+std::string last_error() { return std::generic_category().message(errno); }
+
+Error io_error(const std::string& path, const char* what) {
+  return {Errc::kIo, fmt::format("{}: cannot be {}: {}", path, what, last_error())};
+}
+
+class Descriptor {
+ public:
+  explicit Descriptor(int descriptor) : descriptor_(descriptor) {}
+  ~Descriptor() {
+    if (descriptor_ >= 0) ::close(descriptor_);
+  }
+  Descriptor(const Descriptor&) = delete;
+  Descriptor& operator=(const Descriptor&) = delete;
+
+  int get() const { return descriptor_; }
+  int release() { return std::exchange(descriptor_, -1); }
+
+ private:
+  int descriptor_;
+};
+
+bool write_at(int file, std::int64_t at, std::string_view bytes) {
+  while (!bytes.empty()) {
+    const auto wrote = ::pwrite(file, bytes.data(), bytes.size(), at);
+    if (wrote < 0 && errno == EINTR) continue;
+    if (wrote < 0) return false;
+    bytes.remove_prefix(static_cast<std::size_t>(wrote));
+    at += wrote;
+  }
+  return true;
+}
+
+// Fewer bytes than asked for at the end of the file; empty at an error.
+std::optional<std::string> read_at(int file, std::int64_t at, std::size_t size) {
+  std::string bytes(size, '\0');
+  std::size_t have = 0;
+  while (have < size) {
+    const auto got = ::pread(file, bytes.data() + have, size - have, at + static_cast<std::int64_t>(have));
+    if (got < 0 && errno == EINTR) continue;
+    if (got < 0) return std::nullopt;
+    if (got == 0) break;
+    have += static_cast<std::size_t>(got);
+  }
+  bytes.resize(have);
+  return bytes;
+}
+
+bool sync_folder_of(const std::string& path) {
+  const auto slash = path.rfind('/');
+  const auto folder = slash == std::string::npos ? "." : path.substr(0, slash + 1);
+  const Descriptor opened(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  return opened.get() >= 0 && ::fsync(opened.get()) == 0;
+}
+
+}  // namespace
+
+// Frame after frame, from one that is good to the next.
+struct StateFile::Reading {
+  Reading(int descriptor, std::int64_t length, StateVisitor& to) : file(descriptor), size(length), visitor(to) {}
+
+  // False: it cannot be read.
+  bool run() {
+    while (at < size && newer == 0) {
+      const auto bytes = read(at, kFrameHead);
+      if (!bytes) return false;
+      const auto head = read_frame_head(*bytes);
+      if (head && head->format > kStateFormat) newer = head->format;
+      if (newer != 0) break;
+      if (!head || head->format == 0) {
+        if (!skip(bytes->size() < kFrameHead && kFrameMark.starts_with(bytes->substr(0, kFrameMark.size()))))
+          return false;
+        continue;
+      }
+      if (!take(*head)) return false;
+    }
+    return true;
+  }
+
+  int file;
+  std::int64_t size;
+  StateVisitor& visitor;
+  FrameReader frames;
+  std::int64_t at = 0;
+  std::int64_t good = 0;   // end of the last whole poll, as long as nothing before it is damaged
+  std::int64_t first = 0;  // end of the first one
+  std::uint64_t next = 0;  // number of the next frame
+  std::uint64_t next_good = 0;
+  std::uint32_t newer = 0;
+  int damaged = 0;    // places
+  bool torn = false;  // the last one of them is a frame that goes on behind the end
+  Found found;
+
+ private:
+  // Nothing behind the end that it had: somebody may be writing there.
+  std::optional<std::string> read(std::int64_t from, std::size_t most) const {
+    return read_at(file, from, std::min(most, static_cast<std::size_t>(size - from)));
+  }
+
+  bool skipped_ = false;  // to this frame
+
+  void note_gap() {
+    ++damaged;
+    visitor.gap();
+  }
+
+  // To the next mark behind this place. `cut`: what is here may be the begin of a frame, up to the end of the file.
+  bool skip(bool cut) {
+    note_gap();
+    skipped_ = true;
+    torn = cut;
+    for (auto from = at + 1; from < size; from += static_cast<std::int64_t>(kStride)) {
+      const auto bytes = read(from, kStride + kFrameMark.size() - 1);
+      if (!bytes) return false;
+      const auto mark = bytes->find(kFrameMark);
+      if (mark == std::string::npos) continue;
+      at = from + static_cast<std::int64_t>(mark);
+      torn = false;
+      return true;
+    }
+    at = size;
+    return true;
+  }
+
+  bool take(const FrameHead& head) {
+    const auto body = read(at + static_cast<std::int64_t>(kFrameHead), head.size);
+    if (!body) return false;
+    const auto about = frames.read(*body, [this](const FrameAbout& of, const Record& record) {
+      found.any = true;
+      visitor.record(of, record);
+    });
+    if (!about) return skip(body->size() < head.size);
+    if (!std::exchange(skipped_, false) && about->number != next) note_gap();
+    next = about->number + 1;
+    at += static_cast<std::int64_t>(kFrameHead + head.size);
+    found.written_ms = std::max(found.written_ms, about->at_ms);
+    if (about->last) end_poll(*about);
+    return true;
+  }
+
+  void end_poll(const FrameAbout& about) {
+    found.topics = about.topics;
+    visitor.end_of_poll(about);
+    if (damaged != 0) return;
+    good = at;
+    next_good = next;
+    if (first == 0) first = at;
+  }
+};
+
+StateFile::~StateFile() { close(); }
+
+void StateFile::close() {
+  if (file_ >= 0) ::close(std::exchange(file_, -1));
+}
+
+Result<StateFile::Found> StateFile::read(StateVisitor& visitor) {
+  close();
+  const int flags = O_NONBLOCK | O_CLOEXEC;  // a pipe has no end
+  file_ = ::open(options_.path.c_str(), flags | (options_.read_only ? O_RDONLY : O_RDWR));
+  if (file_ < 0 && errno == ENOENT) return Found{};
+  if (file_ < 0) {
+    // Somebody else's, as one that root put back: a new one can take its place where the folder is ours.
+    lost_ = true;
+    file_ = ::open(options_.path.c_str(), flags | O_RDONLY);
+  }
+  struct stat about{};
+  if (file_ < 0 || ::fstat(file_, &about) != 0) return io_error(options_.path, "read");
+  if (!S_ISREG(about.st_mode)) {
+    errno = S_ISDIR(about.st_mode) ? EISDIR : EINVAL;
+    return io_error(options_.path, "read");
+  }
+  Reading reading(file_, about.st_size, visitor);
+  if (!reading.run()) return io_error(options_.path, "read");
+  auto found = std::move(reading.found);
+  // A poll whose end is missing and nothing else: what a crash leaves.
+  found.torn = reading.newer == 0 && reading.good != 0 && reading.good != about.st_size &&
+               (reading.damaged == 0 || (reading.damaged == 1 && reading.torn));
+  if (reading.newer != 0) {
+    found.set_aside = set_aside("newer");
+    found.problem = fmt::format("is of format {}, this Tidemark {} knows {} and older", reading.newer, options_.version,
+                                kStateFormat);
+  } else if (!found.torn && (reading.damaged != 0 || reading.good == 0)) {
+    found.set_aside = set_aside("damaged");
+    found.problem = reading.damaged != 0 ? "is damaged in " + counted(reading.damaged, "place") : "ends too early";
+  } else {
+    owed_.clear();
+    left_ = about.st_size;
+    end_ = reading.good;
+    whole_ = reading.first;
+    frames_ = reading.next_good;
+    last_ms_ = found.written_ms;
+  }
+  return found;
+}
+
+void StateFile::follow(StateFile& before) {
+  if (before.path() != path()) return;
+  owed_ = before.owed_;
+  file_ = std::exchange(before.file_, -1);
+  left_ = before.left_;
+  lost_ = before.lost_ || before.anew_;
+}
+
+std::string StateFile::set_aside(const char* why) {
+  if (options_.read_only) return {};
+  close();
+  end_ = 0;
+  lost_ = true;
+  owed_ = why;
+  return keep();
+}
+
+// A second name, so that the file stays when the next write takes the first one, and is still there when that does not
+// come. By the file's own time: one that is met again gets the same name, another one of that time the next.
+std::string StateFile::keep() {
+  struct stat about{};
+  if (::stat(path().c_str(), &about) != 0) {
+    if (errno == ENOENT) owed_.clear();
+    return {};
+  }
+  auto stamp = format_iso8601(static_cast<TimeMs>(about.st_mtim.tv_sec) * 1000);
+  std::erase_if(stamp, [](char c) { return c == ':' || c == '-'; });
+  const auto front = fmt::format("{}.{}-{}", path(), owed_, stamp);
+  auto name = front;
+  for (int other = 2; ::link(path().c_str(), name.c_str()) != 0; ++other) {
+    struct stat there{};
+    if (errno != EEXIST) {
+      if (::rename(path().c_str(), name.c_str()) != 0) return {};
+      break;
+    }
+    if (::stat(name.c_str(), &there) == 0 && there.st_ino == about.st_ino) break;
+    name = fmt::format("{}-{}", front, other);
+  }
+  owed_.clear();
+  return name;
+}
+
+// Collects records to frames.
+class StateFile::Packing final : public StateSink {
+ public:
+  Packing(FrameAbout about, std::size_t room, std::string& out) : about_(std::move(about)), room_(room), out_(out) {}
+
+  void put(const Record& record) override {
+    put_record(record, records_);
+    if (records_.size() >= kFrameRecords) end_frame();
+  }
+
+  // The poll is whole. False: there is no room for it.
+  bool end(std::uint64_t topics) {
+    about_.last = true;
+    about_.topics = topics;
+    end_frame();
+    return out_.size() <= room_;
+  }
+
+  std::uint64_t next() const { return about_.number; }
+
+ private:
+  void end_frame() {
+    if (out_.size() <= room_) frames_.add(about_, records_, out_);
+    ++about_.number;
+    records_.clear();
+  }
+
+  FrameAbout about_;
+  std::size_t room_;
+  std::string& out_;
+  FrameWriter frames_;
+  std::string records_;
+};
+
+// Whoever removed the file wants it written anew. One that is another's, or grew, is written by somebody whom no lock
+// kept out: two who take turns would leave each other's half.
+Result<void> StateFile::look() {
+  struct stat there{};
+  struct stat ours{};
+  const bool is_there = ::stat(path().c_str(), &there) == 0;
+  const bool have = file_ >= 0 && ::fstat(file_, &ours) == 0;
+  const bool as_we_left_it = !anew_ && !lost_;
+  if (is_there && have && (there.st_ino != ours.st_ino || (as_we_left_it && there.st_size > left_)))
+    return Error{Errc::kIo, path() +
+                                ": is written by somebody else, too, as by another tidemark with this state.path; "
+                                "this one writes again once the file is removed, or after a restart"};
+  if (as_we_left_it && (!is_there || there.st_size < end_)) lost_ = true;
+  return {};
+}
+
+// Polls are in the order of their times, whatever becomes of the clock.
+bool StateFile::wants_all(TimeMs at) const {
+  return lost_ || size() == 0 || at <= last_ms_ || size() - whole_ >= std::max(whole_, kLeastAppended);
+}
+
+Result<void> StateFile::pack(TimeMs at, std::uint64_t topics, const Fill& changes, const Fill& all) {
+  lost_ = wants_all(at) || !add(at, topics, changes);
+  if (lost_) {
+    packed_.clear();
+    anew_ = true;
+    frames_ = 0;
+    lost_ = !add(at, topics, all);
+    whole_ = size();
+  }
+  if (lost_) {
+    packed_ = {};
+    anew_ = false;
+    return Error{Errc::kTooLarge, fmt::format("{}: needs more than state.max_bytes ({})", options_.path,
+                                              format_bytes(options_.max_bytes))};
+  }
+  last_ms_ = at;
+  return {};
+}
+
+// False: it needs more than there may be.
+bool StateFile::add(TimeMs at, std::uint64_t topics, const Fill& fill) {
+  const auto room = options_.max_bytes - (anew_ ? 0 : end_);
+  Packing packing({at, frames_, options_.cluster, options_.version}, room > 0 ? static_cast<std::size_t>(room) : 0,
+                  packed_);
+  fill(packing);
+  const bool fits = packing.end(topics);
+  frames_ = packing.next();
+  return fits;
+}
+
+Result<void> StateFile::flush() {
+  auto written = anew_ ? replace() : append();
+  if (!written) return written;
+  end_ = left_ = size();
+  written_ += static_cast<std::int64_t>(packed_.size());
+  packed_ = {};
+  if (std::exchange(anew_, false) && !sync_folder_of(options_.path)) return io_error(options_.path, "written");
+  return {};
+}
+
+Result<void> StateFile::append() {
+  // What a crash left behind the last whole poll goes first.
+  if (::ftruncate(file_, end_) != 0) return io_error(options_.path, "written");
+  if (write_at(file_, end_, packed_) && ::fdatasync(file_) == 0) return {};
+  auto error = io_error(options_.path, "written");
+  if (::ftruncate(file_, end_) != 0) lost_ = true;
+  return error;
+}
+
+Result<void> StateFile::replace() {
+  const auto fresh = options_.path + ".new";
+  Descriptor file(::open(fresh.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0640));
+  if (file.get() < 0) return io_error(options_.path, "written");
+  Result<void> done;
+  if (!write_at(file.get(), 0, packed_) || ::fdatasync(file.get()) != 0) done = io_error(options_.path, "written");
+  if (done && !owed_.empty()) {
+    kept_ = keep();
+    if (!owed_.empty()) done = io_error(options_.path, "kept under another name, and stays");
+  }
+  if (done && ::rename(fresh.c_str(), options_.path.c_str()) != 0) done = io_error(options_.path, "written");
+  if (!done) {
+    ::unlink(fresh.c_str());
+    return done;
+  }
+  close();
+  file_ = file.release();
+  return {};
+}
+
+}  // namespace tidemark::history

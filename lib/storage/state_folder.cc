@@ -1,0 +1,77 @@
+#include "storage/state_folder.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+#include <boost/crc.hpp>
+#include <cerrno>
+#include <filesystem>
+#include <system_error>
+#include <utility>
+
+namespace tidemark::history {
+namespace {
+
+bool is_plain(char c) {
+  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '_' || c == '.';
+}
+
+// Names of files end at 255 bytes, and others are made of this one: those that are set aside.
+constexpr std::size_t kLongest = 160;
+
+// What tells it from others that begin as it does.
+std::string check_of(std::string_view name) {
+  boost::crc_32_type check;
+  check.process_bytes(name.data(), name.size());
+  return fmt::format("~{:08x}", check.checksum());
+}
+
+}  // namespace
+
+Result<StateFolder> StateFolder::open(const std::string& path) {
+  std::error_code failed;
+  std::filesystem::create_directories(path, failed);
+  const int folder = ::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  // A disk in trouble is no mistake in the configuration: each write tells of it, and monitoring goes on.
+  const bool by_disk = failed == std::errc::read_only_file_system || failed == std::errc::no_space_on_device;
+  if (folder < 0 && by_disk) return StateFolder(path, -1, false);
+  if (folder < 0) {
+    const auto why = failed ? failed.message() : std::generic_category().message(errno);
+    return Error{
+        Errc::kIo,
+        fmt::format("{}: cannot be used as state.path: {}; it is a folder that the daemon may write", path, why)};
+  }
+  // Not the folder itself: over NFS nobody but its own machine knows of such a lock.
+  const int lock = ::openat(folder, "lock", O_RDWR | O_CREAT | O_CLOEXEC, 0640);
+  ::close(folder);
+  const bool locked = lock >= 0 && ::flock(lock, LOCK_EX | LOCK_NB) == 0;
+  if (lock >= 0 && !locked && errno == EWOULDBLOCK) {
+    ::close(lock);
+    return Error{
+        Errc::kIo,
+        fmt::format("{}: another tidemark keeps its state there; give each one a state.path of its own", path)};
+  }
+  return StateFolder(path, lock, locked);
+}
+
+StateFolder::~StateFolder() {
+  if (lock_ >= 0) ::close(lock_);
+}
+
+StateFolder::StateFolder(StateFolder&& other) noexcept
+    : path_(std::move(other.path_)), lock_(std::exchange(other.lock_, -1)), locked_(other.locked_) {}
+
+// Whatever a name may hold, and "..", stays a file in this folder.
+std::string StateFolder::file_in(const std::string& folder, std::string_view cluster) {
+  std::string name;
+  for (const char c : cluster) {
+    const bool plain = is_plain(c) && (c != '.' || !name.empty());
+    name += plain ? std::string(1, c) : fmt::format("%{:02X}", static_cast<unsigned char>(c));
+  }
+  if (name.size() > kLongest) name = name.substr(0, kLongest) + check_of(cluster);
+  return fmt::format("{}/{}.state", folder, name);
+}
+
+}  // namespace tidemark::history

@@ -1,1 +1,0 @@
-tidemark_library(trim DEPS base model)

@@ -1,1 +1,0 @@
-tidemark_unit_test(formats_writers DEPS formats LIBS tidemark_rapidjson)

@@ -1,0 +1,185 @@
+#include <algorithm>
+#include <cmath>
+#include <functional>
+
+#include "detect/rules/disk/disks.h"
+#include "unit/detect/rules/topic_bench.h"
+
+using namespace tidemark;
+using namespace tidemark::testing;
+
+namespace {
+
+constexpr int kSilent = 100;
+constexpr int kNeverSeen = 101;
+constexpr int kStarts = 102;
+
+model::BookieView bookie(int number, int state) {
+  model::BookieView view;
+  view.name = "bookie-" + std::to_string(number) + ":8000";
+  view.reachable = state != kSilent && state != kNeverSeen;
+  view.status_since_ms = kStart - (state == kStarts ? kMinute : kHour);
+  if (state == kSilent) view.status = 1;
+  if (state == kStarts) view.status = -1;
+  if (state <= 1) view.status = state;
+  return view;
+}
+
+std::vector<model::Finding> judged(TopicBench& bench, const std::vector<int>& states,
+                                   std::optional<std::int64_t> ensemble) {
+  bench.snapshot.bookies.clear();
+  for (const auto state : states) {
+    bench.snapshot.bookies.push_back(bookie(static_cast<int>(bench.snapshot.bookies.size()), state));
+  }
+  bench.snapshot.cluster = "west";
+  bench.snapshot.defaults.ensemble = ensemble;
+  return findings_of(bench.poll(kStart), "writable_bookies_low");
+}
+
+}  // namespace
+
+TEST_CASE("bookies that take writes against what a ledger needs") {
+  const auto none = std::optional<model::Severity>();
+  const auto warning = std::optional(model::Severity::kWarning);
+  const auto critical = std::optional(model::Severity::kCritical);
+  struct Row {
+    const char* why;
+    std::vector<int> states;
+    std::optional<std::int64_t> ensemble;
+    std::optional<model::Severity> severity;
+  };
+  const std::vector<Row> rows{
+      {"all of a small cluster are needed always", {1, 1, 1}, 3, none},
+      {"one read-only of three", {1, 1, 0}, 3, critical},
+      {"one read-only of four: one more would", {1, 1, 1, 0}, 3, warning},
+      {"one unregistered of four: likewise", {1, 1, 1, -1}, 3, warning},
+      {"one that starts, of four", {1, 1, 1, kStarts}, 3, none},
+      {"one read-only of five", {1, 1, 1, 1, 0}, 3, none},
+      {"one unregistered of three", {1, 1, -1}, 3, critical},
+      {"one that starts, of three", {1, 1, kStarts}, 3, none},
+      {"one is replaced, of four", {1, 1, 1, kSilent}, 3, none},
+      {"metrics of no bookie can be read", {kNeverSeen, kNeverSeen, kNeverSeen}, 3, none},
+      {"the configuration names one bookie of many", {1}, 3, none},
+      {"the configuration names one bookie of many, and that is full", {0}, 3, none},
+      {"how many a ledger needs is not known", {0, 0, 1}, {}, none},
+      {"all are full, one is enough", {0, 0, 0}, 1, critical},
+      {"no bookies are known", {}, 2, none},
+  };
+  for (const auto& row : rows) {
+    INFO(row.why);
+    TopicBench bench;
+    const auto found = judged(bench, row.states, row.ensemble);
+    REQUIRE(found.size() == (row.severity ? 1 : 0));
+    if (!row.severity) continue;
+    CHECK(found[0].severity == *row.severity);
+    CHECK(found[0].level == model::Level::kCluster);
+    CHECK(found[0].subject == "west");
+  }
+}
+
+TEST_CASE("the largest ensemble is some namespace's own") {
+  TopicBench bench;
+  bench.ns.ensemble = 4;
+  const auto found = judged(bench, {1, 1, 1, 0}, 2);
+  REQUIRE(found.size() == 1);
+  CHECK(fact<std::int64_t>(found[0], "ensemble_size") == 4);
+  CHECK(fact<std::int64_t>(found[0], "writable") == 3);
+}
+
+TEST_CASE("a namespace that wants more bookies than there are hides nobody else's trouble") {
+  TopicBench bench;
+  bench.ns.ensemble = 5;
+  const auto found = judged(bench, {1, 0, 0}, 2);
+  REQUIRE(found.size() == 1);
+  CHECK(found[0].severity == model::Severity::kCritical);
+  CHECK(fact<std::int64_t>(found[0], "ensemble_size") == 2);
+  CHECK(fact<std::string>(found[0], "ensemble_too_large") == bench.topic.ns);
+}
+
+TEST_CASE("a topic that cannot begin a ledger says that writes fail, whatever the bookies say") {
+  TopicBench bench;
+  bench.topic.last_ledger_failed = true;
+  const auto found = judged(bench, {}, {});
+  REQUIRE(found.size() == 1);
+  CHECK(found[0].severity == model::Severity::kCritical);
+  CHECK(fact<std::int64_t>(found[0], "topics_without_ledger") == 1);
+  bench.topic.loaded = model::Loaded::kNo;
+  CHECK(judged(bench, {}, {}).empty());
+}
+
+namespace {
+
+using Usage = std::function<double(double day)>;  // percent
+
+double fills_slowly(double day) { return 50 + 2.5 * day; }
+
+// A disk as it was for `days` until kStart, as one of three bookies that are all needed.
+struct FillingBench : TopicBench {
+  explicit FillingBench(double days = 14, const Usage& usage = fills_slowly) {
+    const auto hours = static_cast<int>(days * 24);
+    for (int hour = 0; hour < hours; ++hour) {
+      auto view = bookie(0, 1);
+      view.dir_usage_ratio["_data"] = usage(hour / 24.0) / 100;
+      model::Snapshot seen;
+      seen.at_ms = kStart - (hours - hour) * kHour;
+      seen.bookies = {view};
+      detect::observe_disks(seen, limits, history.figures());
+    }
+    snapshot.defaults.ensemble = 3;
+  }
+  FillingBench(const FillingBench&) = delete;
+  FillingBench& operator=(const FillingBench&) = delete;
+
+  model::Verdicts with(double usage, TimeMs now) {
+    snapshot.bookies = {bookie(0, 1), bookie(1, 1), bookie(2, 1)};
+    snapshot.bookies[0].dir_usage_ratio["_data"] = usage;
+    return poll(now);
+  }
+};
+
+}  // namespace
+
+TEST_CASE("a disk that was full in sight counts over a weekend, until it is clearly not") {
+  const auto rose = [](double day) { return 15 + std::clamp(day - 11, 0.0, 3.0) * 70 / 3; };
+  const auto steps = [&](double day) { return std::max(15.0, 85 - 35 * std::ceil(4 * (day - 14))); };
+  const auto wave = [](double day) { return 45 + 11 * std::sin((day - 14) / 7 * 6.28); };
+  const auto copied = [](double day) { return 55 + 25 * std::clamp((day - 14) * 24 / 14, 0.0, 1.0); };
+  struct Row {
+    const char* why;
+    double from, until;  // the days, hour by hour, on which it is looked at
+    Usage usage;
+    bool warns;
+  };
+  const std::vector<Row> rows{
+      {"it rests over a weekend", 14, 17, [](double day) { return fills_slowly(std::min(day, 14.0)); }, true},
+      {"it rests for longer", 14, 23, [](double day) { return fills_slowly(std::min(day, 14.0)); }, false},
+      {"space was made", 14, 17, [](double day) { return day < 14 ? fills_slowly(day) : 85 - 10 * (day - 14); }, false},
+      {"it rose in three days and was cleaned", 13.5, 14.2, [&](double day) { return day < 14 ? rose(day) : 15; },
+       false},
+      {"the same in steps", 13.5, 14.6, [&](double day) { return day <= 14 ? rose(day) : steps(day); }, false},
+      {"a lost bookie's ledgers were copied within 14 hours", 14.5, 15, copied, false},
+      {"as it falls each week", 22.5, 26, [&](double day) { return wave(day) + 3 * std::max(0.0, day - 15); }, true},
+  };
+  for (const auto& row : rows) {
+    INFO(row.why);
+    FillingBench bench(row.from, row.usage);
+    const auto look = [&](double day) {
+      return bench.with(row.usage(day) / 100, kStart + std::llround((day - row.from) * kDay));
+    };
+    CHECK(findings_of(look(row.from), "writable_bookies_low").size() == 1);
+    model::Verdicts verdicts;
+    for (double day = row.from + 1.0 / 24; day <= row.until; day += 1.0 / 24) verdicts = look(day);
+    CHECK(findings_of(verdicts, "disk_full_forecast").empty());
+    CHECK(findings_of(verdicts, "writable_bookies_low").empty() != row.warns);
+  }
+}
+
+TEST_CASE("with the next disk that is full writes fail") {
+  FillingBench bench;
+  const auto verdicts = bench.with(0.85, kStart);
+  REQUIRE(findings_of(verdicts, "disk_full_forecast").size() == 1);
+  const auto found = findings_of(verdicts, "writable_bookies_low");
+  REQUIRE(found.size() == 1);
+  CHECK(found[0].severity == model::Severity::kWarning);
+  CHECK(fact<std::int64_t>(found[0], "disks_will_be_full") == 1);
+}

@@ -1,0 +1,82 @@
+// When a clock was set between two polls: by how much what is remembered moves.
+#include "history/clock.h"
+
+#include "unit/history/documents.h"
+#include "history/history.h"
+#include "history/encoding/packing.h"
+#include "unit/history/topics.h"
+#include "support/catch.h"
+
+using namespace tidemark;
+using namespace tidemark::testing;
+using history::clock_shift;
+
+TEST_CASE("whose clock was set is told by what is possible, and the shorter age is believed") {
+  struct Row {
+    const char* name;
+    Duration passed;  // by our clock
+    Duration was;     // of the brokers' clock ahead of ours
+    Duration is;
+    Duration shift;
+  };
+  const Duration day{kDay};
+  const Duration minute{kMinute};
+  const Duration none{0};
+  const Row rows[] = {
+      {"nobody's", minute, none, none, none},
+      {"nobody's, ours is ten days behind all the time", minute, 10 * day, 10 * day, none},
+      {"ours was ten days behind", 10 * day + minute, 10 * day, none, 10 * day},
+      {"ours was ten days behind, and the measured time is a little off", 10 * day, 10 * day, Duration{-1500},
+       10 * day},
+      {"ours was ahead", minute - 10 * day, -10 * day, none, -10 * day},
+      {"ours was ahead, and nothing ran since then", 11 * day, -10 * day, none, none},
+      {"the brokers' was ahead", minute, 10 * day, none, none},
+      {"the brokers' was behind", minute, -10 * day, none, none},
+      {"all were ahead: some time must have passed", -10 * day, none, none, -10 * day},
+      {"the brokers' was set forward, and ours a little back", Duration{-2000}, none, 30 * day, none},
+      {"within what clocks do", Duration{-1000}, Duration{2000}, none, none},
+  };
+  for (const auto& row : rows) {
+    INFO(row.name);
+    CHECK(clock_shift({kStart, row.was}, {kStart + row.passed.count(), row.is}) == row.shift);
+  }
+  CHECK(clock_shift({}, {kStart, day}) == none);
+}
+
+TEST_CASE("all that is remembered moves along when our clock was behind") {
+  constexpr auto kBehind = 10 * kDay;
+  history::History right;
+  history::History set;  // lived with a clock that was behind
+  right.follow_clock({kStart, Duration{0}});
+  set.follow_clock({kStart - kBehind, Duration{kBehind}});
+  for (const auto& [history, from] : {std::pair{&right, kStart}, std::pair{&set, kStart - kBehind}}) {
+    Documents documents(5);
+    for (int poll = 0; poll < 50; ++poll) {
+      model::Snapshot snapshot;
+      snapshot.at_ms = from + poll * kMinute;
+      snapshot.topics = {documents.at(snapshot.at_ms)};
+      history->observe(snapshot);
+      history->figures().add("disk", snapshot.at_ms, poll, Duration{kDay});
+    }
+  }
+  const auto now = kStart + kHour;
+  right.follow_clock({now, Duration{0}});
+  set.follow_clock({now, Duration{0}});
+  CHECK(right.take_clock_shift() == Duration{0});
+  CHECK(set.take_clock_shift() == Duration{kBehind});
+  CHECK(set.take_clock_shift() == Duration{0});
+  int topics = 0;
+  right.each_packed([&](const history::PackedTopic& topic) {
+    ++topics;
+    history::Topic one;
+    REQUIRE(topic.unpack(one));
+    const auto other = set.all_of(topic.name());
+    REQUIRE(other.has_value());
+    CHECK(other->whole.seen_ms == one.whole.seen_ms);
+    CHECK(other->whole == one.whole);
+    CHECK(other->cursors == one.cursors);
+  });
+  CHECK(topics == 1);
+  CHECK(set.figures().find("disk")->last_ms() == right.figures().find("disk")->last_ms());
+  CHECK(set.cursors() == right.cursors());
+}

@@ -1,0 +1,390 @@
+#include "history/cursor/exported.h"
+
+#include <fstream>
+#include <iterator>
+#include <string>
+
+#include "history/cursor/age.h"
+#include "restore/history_query.h"
+#include "history/history.h"
+#include "unit/history/topics.h"
+#include "support/catch.h"
+
+using namespace tidemark;
+using namespace tidemark::testing;
+using history::Exported;
+
+namespace {
+
+std::string read_data(const std::string& name) {
+  std::ifstream in(std::string(TIDEMARK_TEST_DATA) + "/" + name);
+  std::string text{std::istreambuf_iterator<char>(in), {}};
+  INFO(name);
+  REQUIRE_FALSE(text.empty());
+  return text;
+}
+
+constexpr model::Position kPlace{101, 19};
+
+history::ExportedCursors of_one(std::vector<Exported> claims, TimeMs asked) {
+  history::ExportedCursors exported;
+  exported.topics["persistent://acme/shop/orders"] = {asked, {{"sub", std::move(claims)}}};
+  return exported;
+}
+
+history::LastActivity activity_of(const history::History& history, const OneCursor& seen) {
+  return history::last_activity(*history.find(seen.topic.name, "sub"), seen.topic, seen.cursor);
+}
+
+model::Snapshot snapshot_of(const OneCursor& seen, TimeMs now) {
+  model::Snapshot snapshot;
+  snapshot.at_ms = now;
+  auto topic = std::make_shared<model::TopicView>(seen.topic);
+  topic->cursors = {seen.cursor};
+  snapshot.topics = {topic};
+  return snapshot;
+}
+
+// The latest time of its last activity, once `claims` were taken in with its first position.
+history::LastActivity after(const OneCursor& seen, std::vector<Exported> claims) {
+  history::History history;
+  history.expect(of_one(std::move(claims), kStart));
+  history.observe(snapshot_of(seen, seen.cursor.position_at_ms));
+  return activity_of(history, seen);
+}
+
+OneCursor standing() {
+  OneCursor seen;
+  seen.at(kStart, kPlace);
+  seen.cursor.cursor_ledger_last_entry = 5;  // no document bounds its age
+  return seen;
+}
+
+}  // namespace
+
+TEST_CASE("an exported age counts at the same place") {
+  const auto known = after(standing(), {{kStart - kMinute, kPlace, kStart - 21 * kDay, kStart - 20 * kDay}});
+  CHECK(known.latest == kStart - 20 * kDay);
+  CHECK(known.latest_source == "an earlier export");
+  CHECK(known.earliest == kStart - 21 * kDay);
+}
+
+TEST_CASE("the same place may be spelt otherwise") {
+  const auto known = after(standing().at(kStart, {102, -1}), {{kStart, {{101, 99}}, {}, kStart - 20 * kDay}});
+  CHECK(known.latest == kStart - 20 * kDay);
+}
+
+TEST_CASE("of two exporters of one moment at two places neither is believed, in whatever order") {
+  const Exported here{kStart - kMinute, kPlace, kStart - 21 * kDay, kStart - 20 * kDay};
+  auto there = here;
+  there.mark_delete->entry_id += 1;
+  const auto alone = after(standing(), {});
+  CHECK(after(standing(), {here, there}).latest == alone.latest);
+  CHECK(after(standing(), {there, here}).latest == alone.latest);
+}
+
+TEST_CASE("what is exported moves onto another clock as a whole") {
+  auto all =
+      of_one({{kStart, kPlace, kStart - 2 * kDay, kStart - kDay}, {kStart - kDay, kPlace, {}, kStart - kDay}}, kStart);
+  auto later = of_one({{kStart + kHour, kPlace, kStart - 2 * kDay + kHour, kStart - kDay + kHour},
+                       {kStart - kDay + kHour, kPlace, {}, kStart - kDay + kHour}},
+                      kStart + kHour);
+  all.shift(Duration{kHour});
+  CHECK(all.topics == later.topics);
+}
+
+TEST_CASE("an exported age of another place says nothing, nor does what is older than that") {
+  CHECK(after(standing(), {{kStart - kMinute, {{101, 18}}, {}, kStart - 20 * kDay}}).latest == kStart);
+  CHECK(after(standing(), {{kStart - kMinute, {{101, 18}}, {}, kStart - kDay},
+                           {kStart - 2 * kMinute, kPlace, {}, kStart - 20 * kDay}})
+            .latest == kStart);
+}
+
+TEST_CASE("who had the topic in between, and did not read the place") {
+  const Exported before{kStart - 10 * kMinute, kPlace, {}, kStart - 20 * kDay};
+  SECTION("saw a client") {
+    const Exported between{kStart - kMinute, {}, kStart - 2 * kMinute, kStart - 2 * kMinute};
+    CHECK(after(standing(), {between, before}).latest == kStart);
+  }
+  SECTION("saw nobody, which alone proves nothing") {
+    const Exported between{kStart - kMinute, {}, {}, kStart - 9 * kMinute};
+    CHECK(after(standing(), {between, before}).latest == kStart - 20 * kDay);
+    CHECK(after(standing(), {between}).latest == kStart);
+  }
+}
+
+TEST_CASE("a time that nobody watched is bridged by the broker's clocks only") {
+  const std::vector<Exported> claims{{kStart - 3 * kDay, kPlace, {}, kStart - 20 * kDay}};
+  auto seen = standing();
+  CHECK(after(seen, claims).latest == kStart);
+  SECTION("which saw nobody since") {
+    seen.cursor.flow_ms = kStart - 20 * kDay;
+    CHECK(after(seen, claims).latest == kStart - 20 * kDay);
+  }
+  SECTION("which saw somebody since") {
+    seen.cursor.flow_ms = kStart - kDay;
+    CHECK(after(seen, claims).latest == kStart - kDay);
+  }
+  SECTION("of a load from before the last export") {
+    seen.cursor.cursor_state = "NoLedger";
+    seen.topic.epoch_started_ms = kStart - 4 * kDay;
+    CHECK(after(seen, claims).latest == kStart - 20 * kDay);
+  }
+  SECTION("of a load since") {
+    seen.cursor.cursor_state = "NoLedger";
+    seen.topic.epoch_started_ms = kStart - 2 * kDay;
+    CHECK(after(seen, claims).latest == kStart - 2 * kDay);
+  }
+}
+
+TEST_CASE("exporters that follow each other are one") {
+  const std::vector<Exported> claims{{kStart, kPlace, {}, kStart - 2 * kDay},
+                                     {kStart - 2 * kDay, kPlace, {}, kStart - 20 * kDay}};
+  CHECK(after(standing(), claims).latest == kStart - 20 * kDay);
+}
+
+TEST_CASE("somebody who came right after an exporter had ended is no gap between two") {
+  const auto came = kStart - 2 * kDay + 5 * kMinute;
+  const std::vector<Exported> claims{{kStart, kPlace, came, came}, {kStart - 2 * kDay, kPlace, {}, kStart - 20 * kDay}};
+  CHECK(after(standing(), claims).latest == came);
+}
+
+TEST_CASE("a stale sibling does not make a cursor older than one that went on watching") {
+  const std::vector<Exported> claims{{kStart, kPlace, {}, kStart - kDay},
+                                     {kStart - 2 * kDay, kPlace, {}, kStart - 20 * kDay}};
+  CHECK(after(standing(), claims).latest == kStart - kDay);
+}
+
+TEST_CASE("one of the same name that was made anew has no past") {
+  auto seen = standing();
+  seen.cursor.created_ms = kStart - kDay;
+  CHECK(after(seen, {{kStart, kPlace, {}, kStart - 20 * kDay}}).latest == kStart);
+}
+
+TEST_CASE("what we saw ourselves is stronger") {
+  CHECK(after(standing().at(kStart, kPlace, 1), {{kStart, kPlace, {}, kStart - 20 * kDay}}).latest == kStart);
+}
+
+// It had moved since we saw it last, and so was as young as its return.
+TEST_CASE("who had a topic while it was away tells when it moved") {
+  history::History history;
+  auto seen = standing().at(kStart, {101, 5}, 1);
+  history.observe(snapshot_of(seen, kStart));
+  const auto back = kStart + 20 * kDay;
+  const auto place = GENERATE(kPlace, model::Position{101, 10});
+  history.expect(of_one({{back - kMinute, place, {}, kStart + kDay}}, back));
+  seen.at(back, kPlace).cursor.mark_delete.reset();  // a sweep comes first
+  history.observe(snapshot_of(seen, back));
+  history.observe(snapshot_of(seen.at(back + kMinute, kPlace), back + kMinute));
+  CHECK(activity_of(history, seen).latest == (place == kPlace ? kStart + kDay : back + kMinute));
+}
+
+TEST_CASE("a cursor may show its position long after Prometheus was asked") {
+  auto seen = standing().at(kStart + kHour, kPlace);
+  seen.topic.sweep_at_ms = kStart + kHour;
+  CHECK(after(seen, {{kStart, kPlace, {}, kStart - 20 * kDay}}).latest == kStart - 20 * kDay);
+}
+
+TEST_CASE("what was exported before a topic came here says nothing of who was there until then") {
+  history::History history;
+  history.expect(of_one({{kStart, kPlace, {}, kStart - 20 * kDay}}, kStart));
+  model::Snapshot elsewhere;
+  elsewhere.at_ms = kStart;
+  history.observe(elsewhere);
+  const auto came = kStart + 5 * kMinute;
+  const auto seen = standing().at(came, kPlace);
+  history.observe(snapshot_of(seen, came));
+  CHECK(activity_of(history, seen).latest == came);
+  CHECK(history.take_strangers() == 1);
+  // Asked for now it is what the other daemon said last: a client had been there.
+  history.expect(of_one({{came, kPlace, {}, came - kMinute}}, came + kMinute));
+  history.observe(snapshot_of(seen, came + kMinute));
+  CHECK(activity_of(history, seen).latest == came - kMinute);
+}
+
+TEST_CASE("an exported age waits for a position only as long as its topic is watched") {
+  history::History history;
+  history.expect(of_one({{kStart, kPlace, {}, kStart - 20 * kDay}}, kStart));
+  auto seen = standing();
+  seen.cursor.mark_delete.reset();
+  const auto look = [&](TimeMs now) { history.observe(snapshot_of(seen, now)); };
+  SECTION("its broker answers") {
+    for (auto now = kStart; now < kStart + kHour; now += kMinute) look(seen.topic.sweep_at_ms = now);
+    seen.at(kStart + kHour, kPlace);
+    look(kStart + kHour);
+    CHECK(activity_of(history, seen).latest == kStart - 20 * kDay);
+  }
+  SECTION("no broker has it") {
+    for (auto now = kStart; now < kStart + kHour; now += kMinute) look(seen.topic.absent_at_ms = now);
+    seen.at(kStart + kHour, kPlace);
+    look(kStart + kHour);
+    CHECK(activity_of(history, seen).latest == kStart - 20 * kDay);
+  }
+  SECTION("its broker is away for an hour") {
+    for (auto now = kStart; now < kStart + kHour; now += kMinute) look(now);
+    seen.at(kStart + kHour, kPlace);
+    look(seen.topic.sweep_at_ms = kStart + kHour);
+    CHECK(activity_of(history, seen).latest == kStart + kHour);
+  }
+  SECTION("it goes and one of its name is made") {
+    auto without = snapshot_of(seen, kStart);
+    auto topic = std::make_shared<model::TopicView>(seen.topic);
+    topic->sweep_at_ms = kStart;
+    without.topics = {topic};
+    history.observe(without);
+    seen.at(kStart + kMinute, kPlace);
+    look(seen.topic.sweep_at_ms = kStart + kMinute);
+    CHECK(activity_of(history, seen).latest == kStart + kMinute);
+  }
+}
+
+TEST_CASE("a later answer does not shorten the time that a topic was watched") {
+  history::History history;
+  auto seen = standing();
+  seen.cursor.mark_delete.reset();
+  for (const auto now : {kStart, kStart + kHour}) {
+    history.expect(of_one({{kStart, kPlace, {}, kStart - 20 * kDay}}, now));
+    history.observe(snapshot_of(seen, seen.topic.sweep_at_ms = now));
+  }
+  seen.at(kStart + kHour + kMinute, kPlace);
+  history.observe(snapshot_of(seen, kStart + kHour + kMinute));
+  CHECK(activity_of(history, seen).latest == kStart - 20 * kDay);
+}
+
+TEST_CASE("what was exported is not taken by a clock that was wrong when it was asked for") {
+  history::History history;
+  auto seen = standing();
+  seen.cursor.mark_delete.reset();
+  history.follow_clock({kStart - 30 * kDay, Duration{30 * kDay}});
+  history.expect(of_one({{kStart - 30 * kDay, kPlace, {}, kStart - 31 * kDay}}, kStart - 30 * kDay));
+  history.observe(snapshot_of(seen, seen.topic.sweep_at_ms = kStart - 30 * kDay));
+  history.follow_clock({kStart, Duration{0}});
+  seen.at(kStart, kPlace);
+  history.observe(snapshot_of(seen, seen.topic.sweep_at_ms = kStart));
+  CHECK(activity_of(history, seen).latest == kStart);
+}
+
+TEST_CASE("cursors without consumer and past are counted, once") {
+  history::History history;
+  const auto seen = standing();
+  const auto snapshot = snapshot_of(seen, kStart);
+  history.observe(snapshot);
+  CHECK(history.take_strangers() == 1);
+  history.observe(snapshot);
+  CHECK(history.take_strangers() == 0);
+  // Asked for now, it is recognised although its position is known already.
+  history.expect(of_one({{kStart, kPlace, {}, kStart - 20 * kDay}}, kStart + kMinute));
+  history.observe(snapshot);
+  CHECK(history.find(seen.topic.name, "sub")->no_activity_since_ms == kStart - 20 * kDay);
+}
+
+TEST_CASE("a leftover that comes is one until its place is read") {
+  auto seen = standing();
+  seen.cursor.mark_delete.reset();
+  const auto state = GENERATE(model::State::kAbandoned, model::State::kIdle, model::State::kUnknown);
+  history::History history;
+  history.expect(of_one({{kStart, kPlace, {}, kStart - 20 * kDay, state, kStart - 12 * kDay}}, kStart));
+  history.observe(snapshot_of(seen, kStart));
+  auto known = *history.find(seen.topic.name, "sub");
+  CHECK(known.judged == (state == model::State::kAbandoned));
+  if (known.judged) {
+    CHECK(known.state == state);
+    CHECK(known.severity == model::Severity::kWarning);
+    CHECK(known.state_since_ms == kStart - 12 * kDay);
+  }
+  // Its age is taken with the place.
+  seen.at(kStart + kMinute, kPlace);
+  history.observe(snapshot_of(seen, kStart + kMinute));
+  CHECK(activity_of(history, seen).latest == kStart - 20 * kDay);
+}
+
+TEST_CASE("a cluster's name cannot break the questions") {
+  const auto queries = history::export_queries("a\"b\\c\nd", Duration{90000});
+  CHECK(queries[2] ==
+        "last_over_time(tidemark_cursor_mark_delete_ledger_id{pulsar_cluster=\"a\\\"b\\\\\\\\c\\\\nd\"}[90s])");
+}
+
+TEST_CASE("what exporters that are gone said last is asked for once a time") {
+  CHECK(history::exporters_query("blue", Duration{7 * kDay}) ==
+        "max_over_time((time() + 0 * tidemark_snapshot_timestamp_seconds{pulsar_cluster=\"blue\"})[604800s:5m])");
+  std::string rows;
+  const auto ended = [&](TimeMs at) {
+    rows += rows.empty() ? "" : ",";
+    rows += R"({"metric":{"instance":"a"},"value":[1,")" + std::to_string(at / 1000) + R"("]})";
+  };
+  ended(kStart - 3 * kDay);
+  ended(kStart - kMinute);  // still there
+  ended(kStart - 2 * kHour - 10 * kMinute);
+  ended(kStart - 2 * kHour);
+  const auto answer = R"({"status":"success","data":{"resultType":"vector","result":[)" + rows + "]}}";
+  const auto moments = history::exporters_gone("p", answer, kStart);
+  REQUIRE(moments.has_value());
+  CHECK(*moments == std::vector<TimeMs>{kStart - 2 * kHour + 5 * kMinute, kStart - 3 * kDay + 5 * kMinute});
+  CHECK(history::exporters_gone("p", "{}", kStart).has_error());
+}
+
+TEST_CASE("answers as of several moments are one, the newest first") {
+  auto all = of_one({{kStart, kPlace, {}, kStart - kHour}}, kStart);
+  all.add(of_one({{kStart - kDay, kPlace, {}, kStart - 20 * kDay}}, kStart));
+  CHECK(all.topics ==
+        of_one({{kStart, kPlace, {}, kStart - kHour}, {kStart - kDay, kPlace, {}, kStart - 20 * kDay}}, kStart).topics);
+}
+
+TEST_CASE("the answers of a real Prometheus make one past a cursor and exporter") {
+  history::ExportedAnswers answers;
+  using Query = history::ExportQuery;
+  const auto take = [&](Query query, const std::string& name) {
+    return answers.take(query, name, read_data("prometheus-2.42.0/" + name));
+  };
+  REQUIRE(take(Query::kActivity, "activity.json").has_value());
+  REQUIRE(take(Query::kActivityTime, "activity_time.json").has_value());
+  REQUIRE(take(Query::kLedger, "ledger.json").has_value());
+  REQUIRE(take(Query::kEntry, "entry.json").has_value());
+  const auto exported = answers.cursors(1796031300000);
+  REQUIRE(exported.topics.size() == 1);
+  const auto& cursors = exported.topics.at("persistent://acme/shop/orders").cursors;
+  REQUIRE(cursors.size() == 1);
+  const model::Position place{10, 79};
+  CHECK(cursors.at("gone") == std::vector<Exported>{{1796031239889, place, 1793439225591, 1793439225591},
+                                                    {1796031239545, place, 1793439225542, 1793439225542}});
+}
+
+TEST_CASE("names come back as they were before they were made visible") {
+  history::ExportedAnswers answers;
+  const auto row = [](const char* bound, const char* value) {
+    return std::string(R"({"metric":{)") + bound +
+           R"("topic":"persistent://acme/shop/a\\\\b","subscription":"c\\x00d"},"value":[1,")" + value + R"("]})";
+  };
+  const auto answer = [](const std::string& rows) {
+    return R"({"status":"success","data":{"resultType":"vector","result":[)" + rows + "]}}";
+  };
+  using history::ExportQuery;
+  const auto latest = answer(row(R"("bound":"latest",)", "1735776000"));
+  REQUIRE(answers.take(ExportQuery::kActivity, "p", latest).has_value());
+  REQUIRE(answers.take(ExportQuery::kActivityTime, "p", latest).has_value());
+  REQUIRE(answers.take(ExportQuery::kLedger, "p", answer(row("", "101"))).has_value());
+  REQUIRE(answers.take(ExportQuery::kEntry, "p", answer(row("", "19"))).has_value());
+  // Both within what is asked for: the newer one is its state.
+  const auto states =
+      answer(row(R"("state":"abandoned",)", "1735775000") + "," + row(R"("state":"idle",)", "1735000000"));
+  REQUIRE(answers.take(ExportQuery::kState, "p", states).has_value());
+  const auto found = answers.cursors(kStart);
+  REQUIRE(found.topics.contains("persistent://acme/shop/a\\b"));
+  const auto& cursors = found.topics.at("persistent://acme/shop/a\\b").cursors;
+  REQUIRE(cursors.contains(std::string("c\0d", 3)));
+  const auto& exported = cursors.at(std::string("c\0d", 3)).front();
+  CHECK(exported.state == model::State::kAbandoned);
+  CHECK(exported.state_since_ms == 1735775000000);
+}
+
+TEST_CASE("what is no answer of Prometheus is one clear error") {
+  history::ExportedAnswers answers;
+  const auto error = [&](std::string_view json) {
+    return answers.take(history::ExportQuery::kLedger, "GET http://prom:9090/api/v1/query", json).error().text();
+  };
+  CHECK(error("{}") == "GET http://prom:9090/api/v1/query: not an answer of Prometheus' query API");
+  CHECK(error(R"({"status":"error","errorType":"execution","error":"too many samples"})") ==
+        "GET http://prom:9090/api/v1/query: too many samples");
+  CHECK(error("<html>").starts_with("GET http://prom:9090/api/v1/query: byte 0"));
+  CHECK(answers.cursors(kStart).topics.empty());
+}

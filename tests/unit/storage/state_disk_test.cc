@@ -1,0 +1,306 @@
+// What the disk and other daemons do to a state file: limits, a full disk, a folder that cannot be written.
+#include <fcntl.h>
+#include <sys/file.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <csignal>
+#include <filesystem>
+#include <memory>
+#include <set>
+#include <string>
+
+#include "storage/state.h"
+#include "unit/storage/state_files.h"
+#include "storage/state_folder.h"
+#include "support/catch.h"
+
+using namespace tidemark;
+using namespace tidemark::testing;
+namespace fs = std::filesystem;
+
+TEST_CASE("a limit keeps the file as it was") {
+  const Folder folder;
+  const auto path = folder / "blue.state";
+  history::History history;
+  history.observe(frozen(50, kStart));
+  history::StateFile file(options(path));
+  REQUIRE(history::save(file, history, kStart).has_value());
+  const auto good = bytes_of(path);
+  history::History larger;
+  history::StateFile limited(options(path, static_cast<std::int64_t>(good.size()) + 100));
+  REQUIRE(history::restore(limited, larger).has_value());
+  Cluster cluster(1, 300);
+  larger.observe(cluster.poll(kStart + kMinute));
+  const auto written = history::save(limited, larger, kStart + kMinute);
+  REQUIRE_FALSE(written.has_value());
+  CHECK(written.error().code() == Errc::kTooLarge);
+  CHECK(written.error().text().find("state.max_bytes") != std::string::npos);
+  CHECK(bytes_of(path) == good);
+  CHECK(folder.files() == std::set<std::string>{"blue.state"});
+}
+
+TEST_CASE("a disk that is full for a while costs nothing but that while") {
+  const Folder folder;
+  const auto path = folder / "blue.state";
+  Cluster cluster(4, 200);
+  history::History history;
+  history::StateFile file(options(path));
+  history.observe(cluster.poll(kStart));
+  REQUIRE(history::save(file, history, kStart).has_value());
+  const auto good = bytes_of(path);
+  history.observe(cluster.poll(kStart + kMinute));
+  {
+    // Nothing may be written beyond this size: what a full disk comes to, for a process that may be root.
+    struct rlimit before{};
+    REQUIRE(::getrlimit(RLIMIT_FSIZE, &before) == 0);
+    const auto old = std::signal(SIGXFSZ, SIG_IGN);
+    const struct rlimit tight{good.size() + 100, before.rlim_max};
+    REQUIRE(::setrlimit(RLIMIT_FSIZE, &tight) == 0);
+    const auto failed = history::save(file, history, kStart + kMinute);
+    REQUIRE(::setrlimit(RLIMIT_FSIZE, &before) == 0);
+    std::signal(SIGXFSZ, old);
+    REQUIRE_FALSE(failed.has_value());
+    CHECK(failed.error().text().starts_with(path + ": cannot be written: "));
+  }
+  CHECK(bytes_of(path) == good);
+  history.observe(cluster.poll(kStart + 2 * kMinute));
+  REQUIRE(history::save(file, history, kStart + 2 * kMinute).has_value());
+  history::History again;
+  history::StateFile reader(options(path));
+  REQUIRE(history::restore(reader, again).has_value());
+  check_same(history, again);
+}
+
+TEST_CASE("a folder that cannot be written is an error with its name") {
+  history::History history;
+  history.observe(frozen(1, kStart));
+  history::StateFile file(options("/proc/tidemark/blue.state"));
+  const auto written = history::save(file, history, kStart);
+  REQUIRE_FALSE(written.has_value());
+  CHECK(written.error().text().find("/proc/tidemark/blue.state: cannot be written: ") == 0);
+  const auto folder = history::StateFolder::open("/proc/tidemark");
+  REQUIRE_FALSE(folder.has_value());
+  CHECK(folder.error().text().find("/proc/tidemark: cannot be used as state.path: ") == 0);
+}
+
+TEST_CASE("polls that could not be written come with the first that can") {
+  const Folder folder;
+  const auto path = folder / "later/blue.state";
+  Cluster cluster(5, 50);
+  history::History history;
+  history::StateFile file(options(path));
+  for (int poll = 0; poll < 4; ++poll) {
+    history.observe(cluster.poll(kStart + poll * kMinute));
+    if (poll == 3) fs::create_directory(folder / "later");
+    CHECK(history::save(file, history, kStart + poll * kMinute).has_value() == (poll == 3));
+  }
+  history::History again;
+  history::StateFile reader(options(path));
+  REQUIRE(history::restore(reader, again).has_value());
+  check_same(history, again);
+}
+
+// Once the disk could be written again, the file of a newer version was written over.
+TEST_CASE("a file that cannot be read stays until it has another name") {
+  const Folder folder;
+  const auto path = folder / std::string(250, 'b');  // too long for one more
+  write_bytes(path, "something else");
+  history::History history;
+  history::StateFile file(options(path));
+  const auto restored = history::restore(file, history);
+  REQUIRE(restored.has_value());
+  CHECK(restored->problem.has_value());
+  CHECK(restored->set_aside.empty());
+  history.observe(frozen(5, kStart));
+  history::StateFile next(options(path));  // after a reload
+  next.follow(file);
+  for (auto* one : {&file, &next}) {
+    const auto saved = history::save(*one, history, kStart);
+    REQUIRE_FALSE(saved.has_value());
+    CHECK(saved.error().text().starts_with(path + ": cannot be kept under another name, and stays: "));
+    CHECK(bytes_of(path) == "something else");
+  }
+  fs::remove(path);
+  CHECK(history::save(next, history, kStart).has_value());
+}
+
+// Under a new name a cluster wrote over the file of the one that had it before.
+TEST_CASE("a file that nobody read is kept when its place is taken") {
+  const Folder folder;
+  const auto path = folder / "green.state";
+  write_bytes(path, "green's");
+  history::History history;
+  history::StateFile blue(options(folder / "blue.state"));
+  history.observe(frozen(5, kStart));
+  REQUIRE(history::save(blue, history, kStart).has_value());
+  CHECK(blue.take_kept().empty());
+  history::StateFile green(options(path));
+  green.follow(blue);
+  REQUIRE(history::save(green, history, kStart + kMinute).has_value());
+  const auto kept = green.take_kept();
+  CHECK(kept.starts_with(path + ".replaced-2"));
+  CHECK(bytes_of(kept) == "green's");
+  history::StateFile next(options(path));  // after a reload that changed nothing
+  next.follow(green);
+  REQUIRE(history::save(next, history, kStart + 2 * kMinute).has_value());
+  CHECK(folder.files().size() == 3);
+}
+
+// Every write failed for as long as the daemon ran, in a folder of its own.
+TEST_CASE("a file that may only be read, as one that root put back, is replaced") {
+  const Recorded recorded(3);
+  REQUIRE(::chmod(recorded.path.c_str(), 0444) == 0);
+  constexpr uid_t kNobody = 65534;
+  const bool root = ::geteuid() == 0;  // who may write everything
+  if (root) REQUIRE(::chown(fs::path(recorded.path).parent_path().c_str(), kNobody, kNobody) == 0);
+  if (root) REQUIRE(::seteuid(kNobody) == 0);
+  check_goes_on(recorded);
+  if (root) REQUIRE(::seteuid(0) == 0);
+  CHECK(recorded.folder.files() == std::set<std::string>{"blue.state"});
+}
+
+TEST_CASE("who only reads a file leaves it as it is") {
+  const Folder folder;
+  const auto path = folder / "blue.state";
+  for (const std::string bytes : {"", "something else"}) {
+    write_bytes(path, bytes);
+    auto reading = options(path);
+    reading.read_only = true;
+    history::StateFile file(reading);
+    history::History history;
+    const auto restored = history::restore(file, history);
+    REQUIRE(restored.has_value());
+    CHECK(restored->problem.has_value());
+    CHECK(restored->set_aside.empty());
+    CHECK(bytes_of(path) == bytes);
+    CHECK(folder.files() == std::set<std::string>{"blue.state"});
+  }
+}
+
+// The rest of a poll, and the next one, came while the end was looked for: that was taken for damage.
+TEST_CASE("a file that grows while it is read is as it was at the start") {
+  const Recorded recorded(4);
+  const auto bytes = bytes_of(recorded.path);
+  const auto third = bytes.find(history::kFrameMark, bytes.find(history::kFrameMark, 1) + 1);
+  write_bytes(recorded.path, bytes.substr(0, third + 60));
+  class Growing : public history::StateVisitor {
+   public:
+    Growing(const std::string& path, const std::string& whole) : path_(path), whole_(whole) {}
+    void record(const history::FrameAbout&, const history::Record&) override {}
+    void end_of_poll(const history::FrameAbout&) override { ++polls; }
+    void gap() override { write_bytes(path_, whole_); }
+    int polls = 0;
+
+   private:
+    const std::string& path_;
+    const std::string& whole_;
+  } visitor(recorded.path, bytes);
+  history::StateFile file(options(recorded.path));
+  const auto found = file.read(visitor);
+  REQUIRE(found.has_value());
+  CHECK_FALSE(found->problem.has_value());
+  CHECK(found->torn);
+  CHECK(visitor.polls == 2);
+}
+
+TEST_CASE("of a part of the topics only they come back, and no figures") {
+  const Recorded recorded(3);
+  const auto& whole = recorded.after.back();
+  history::History history;
+  history::StateFile file(options(recorded.path));
+  const auto restored = history::restore(file, history, [](std::string_view topic) { return topic.ends_with("-1"); });
+  REQUIRE(restored.has_value());
+  CHECK(restored->lost == 0);
+  const auto all = all_of(history);
+  REQUIRE(all.size() == 1);
+  const auto& [name, topic] = *all.begin();
+  CHECK(name.ends_with("-1"));
+  CHECK(topic.cursors == whole.all_of(name)->cursors);
+  CHECK(history.figures().size() == 0);
+}
+
+TEST_CASE("a file that was removed while the daemon runs is written anew") {
+  const Folder folder;
+  const auto path = folder / "blue.state";
+  history::History history;
+  history::StateFile file(options(path));
+  history.observe(frozen(5, kStart));
+  REQUIRE(history::save(file, history, kStart).has_value());
+  fs::remove(path);
+  history.observe(frozen(5, kStart + kMinute));
+  REQUIRE(history::save(file, history, kStart + kMinute).has_value());
+  history::History again;
+  history::StateFile reader(options(path));
+  REQUIRE(history::restore(reader, again).has_value());
+  check_same(history, again);
+}
+
+// Where there are no locks: each wrote on in its own file, and all but one of these had no name any more.
+TEST_CASE("who finds that somebody else writes the file leaves it alone") {
+  const Folder folder;
+  const auto path = folder / "blue.state";
+  Cluster cluster(6, 50);
+  history::History history;
+  history::History other;
+  history::StateFile ours(options(path));
+  history.observe(cluster.poll(kStart));
+  REQUIRE(history::save(ours, history, kStart).has_value());
+  history::StateFile theirs(options(path));
+  REQUIRE(history::restore(theirs, other).has_value());
+  const bool anew = GENERATE(false, true);
+  if (anew) fs::remove(path);
+  other.observe(cluster.poll(kStart + kMinute));
+  REQUIRE(history::save(theirs, other, kStart + kMinute).has_value());
+  const auto good = bytes_of(path);
+  history::StateFile next(options(path));  // after a reload
+  history.observe(cluster.poll(kStart + kMinute));
+  for (auto* one : {&ours, &next}) {
+    const auto saved = history::save(*one, history, kStart + kMinute);
+    REQUIRE_FALSE(saved.has_value());
+    CHECK(saved.error().text().starts_with(path + ": is written by somebody else, too"));
+    CHECK(bytes_of(path) == good);
+    if (one == &ours) next.follow(ours);
+  }
+  CHECK(history::save(theirs, other, kStart + 2 * kMinute).has_value());
+  fs::remove(path);
+  CHECK(history::save(next, history, kStart + 2 * kMinute).has_value());
+}
+
+TEST_CASE("no two daemons have one folder") {
+  const Folder folder;
+  const auto path = folder / "made/here";
+  auto first = std::make_unique<history::StateFolder>(std::move(history::StateFolder::open(path).value()));
+  CHECK(first->locked());
+  // Over NFS a lock of the folder was known to one machine only.
+  const int lock = ::open((path + "/lock").c_str(), O_RDWR);
+  CHECK(::flock(lock, LOCK_EX | LOCK_NB) != 0);
+  ::close(lock);
+  const auto second = history::StateFolder::open(path);
+  REQUIRE_FALSE(second.has_value());
+  CHECK(second.error().text() ==
+        path + ": another tidemark keeps its state there; give each one a state.path of its own");
+  first.reset();
+  CHECK(history::StateFolder::open(path).has_value());
+}
+
+TEST_CASE("a cluster's name is a file's name, whatever is in it") {
+  const Folder folder;
+  const auto state = history::StateFolder::open(folder / "s");
+  REQUIRE(state.has_value());
+  CHECK(state->file_of("blue") == (folder / "s/blue.state"));
+  CHECK(state->file_of("broker-0:8080") == (folder / "s/broker-0%3A8080.state"));
+  CHECK(state->file_of("../x") == (folder / "s/%2E.%2Fx.state"));
+  CHECK(state->file_of("%") == (folder / "s/%25.state"));
+  const std::string all(250, 'x');
+  CHECK(state->file_of(all + "1") != state->file_of(all + "2"));
+  CHECK(state->file_of(all + "1") == state->file_of(all + "1"));
+  for (const auto* letter : {"x", "é"}) {
+    std::string name;
+    for (int i = 0; i < 300; ++i) name += letter;
+    const auto path = state->file_of(name);
+    write_bytes(path + ".unreadable-20261201T000000Z-2", "kept");
+    CHECK(bytes_of(path + ".unreadable-20261201T000000Z-2") == "kept");
+  }
+}
