@@ -40,7 +40,7 @@ bool is_meant(const settings::Cluster& cluster, const Common& common) {
 
 // Which part of a cluster this daemon is may be told by its host.
 template <class Add>
-void add_shards(const settings::Settings& settings, const Common& common, const settings::Mistakes& mistakes,
+void add_shards(const settings::Settings& settings, const Common& common, const settings::ValidationErrors& mistakes,
                 const Add& add) {
   for (std::size_t i = 0; i < settings.clusters.size(); ++i) {
     const auto& cluster = settings.clusters[i];
@@ -97,7 +97,7 @@ bool asks_for_check(int count, const char* const* arguments) {
 
 Result<settings::Settings> load_settings(const Common& common, bool need_cluster) {
   settings::Settings settings;
-  settings::Mistakes mistakes;
+  settings::ValidationErrors mistakes;
   if (!common.config.empty()) {
     auto loaded = settings::load_file(common.config, mistakes);
     if (!loaded) return loaded.error();

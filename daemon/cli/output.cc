@@ -27,12 +27,12 @@ report::TableOptions terminal_options() {
 std::string table(const Shown& shown) {
   auto options = terminal_options();
   options.problems = shown.problems;
-  return (shown.follows ? "\n" : "") + report::findings_table(shown.verdicts, options);
+  return (shown.follows ? "\n" : "") + report::findings_table(shown.evaluation, options);
 }
 
 std::string metrics(const Shown& shown) {
-  report::SeriesKeeper keeper;
-  return report::render_cluster_metrics(shown.snapshot, shown.verdicts, shown.limits, keeper);
+  report::CardinalityLimiter keeper;
+  return report::render_cluster_metrics(shown.snapshot, shown.evaluation, shown.limits, keeper);
 }
 
 report::CheckOptions check_options(const Shown& shown, const Printing& printing) {
@@ -48,13 +48,13 @@ int unknown(const Error& error) {
 
 void print_verdicts(const Shown& shown, const Printing& printing) {
   if (printing.format == "json") {
-    std::cout << report::findings_json(shown.verdicts) << "\n";
+    std::cout << report::findings_json(shown.evaluation) << "\n";
   } else if (printing.format == "csv") {
-    std::cout << (shown.follows ? "" : report::csv_header()) << report::csv_rows(shown.verdicts);
+    std::cout << (shown.follows ? "" : report::csv_header()) << report::csv_rows(shown.evaluation);
   } else if (printing.format == "prometheus") {
     std::cout << metrics(shown);
   } else if (printing.format == "nagios") {
-    std::cout << report::check_text(shown.verdicts, check_options(shown, printing));
+    std::cout << report::check_text(shown.evaluation, check_options(shown, printing));
   } else {
     std::cout << table(shown);
   }
@@ -63,9 +63,9 @@ void print_verdicts(const Shown& shown, const Printing& printing) {
 
 int exit_status(const Shown& shown, const Printing& printing) {
   if (!std::cout) return fail(Error{Errc::kIo, "standard output: writing failed, is the disk full?"}, printing);
-  if (printing.is_check()) return static_cast<int>(check_status(shown.verdicts, check_options(shown, printing)));
+  if (printing.is_check()) return static_cast<int>(check_status(shown.evaluation, check_options(shown, printing)));
   const auto least = model::severity_named(printing.fail_on);  // empty: never
-  const bool found = least && std::any_of(shown.verdicts.findings.begin(), shown.verdicts.findings.end(),
+  const bool found = least && std::any_of(shown.evaluation.findings.begin(), shown.evaluation.findings.end(),
                                           [&](const auto& finding) { return finding.severity >= *least; });
   if (found) return kFindings;
   return printing.strict && shown.partial ? kPartial : kClean;

@@ -14,7 +14,7 @@ namespace tidemark::daemon {
 // What one poll came to, for printing.
 struct Shown {
   const model::Snapshot& snapshot;
-  const model::Verdicts& verdicts;
+  const model::Evaluation& evaluation;
   std::vector<std::string> problems;  // lines about what could not be had, beside the coverage
   bool partial = false;               // something could not be judged
   bool follows = false;               // another poll was printed before: no second header

@@ -34,9 +34,9 @@ class Player {
 
   Result<void> head(const inventory::RecordingHead& head) {
     options_.cluster = head.cluster;
-    survey_ = std::make_unique<inventory::Survey>(options_);
+    inventory_ = std::make_unique<inventory::Inventory>(options_);
     model::Exchange version{0, model::Target::kBroker, "recording", "/admin/v2/brokers/version", 200, head.version};
-    (void)survey_->take(version);
+    (void)inventory_->take(version);
     return {};
   }
 
@@ -48,10 +48,10 @@ class Player {
     if (at_ != exchange.at_ms) {
       end_poll();
       at_ = exchange.at_ms;
-      survey_->begin_poll(*at_);
+      inventory_->begin_poll(*at_);
     }
     // A damaged document is part of what happened: it is said and the rest goes on.
-    if (auto taken = survey_->take(exchange); !taken) {
+    if (auto taken = inventory_->take(exchange); !taken) {
       std::cerr << "tidemark: " << report::visible(exchange.name + exchange.path + ": " + taken.error().text()) << "\n";
       played_.damaged = true;
     }
@@ -79,10 +79,10 @@ class Player {
  private:
   void end_poll() {
     if (!at_) return;
-    played_.snapshot = survey_->end_poll();
+    played_.snapshot = inventory_->end_poll();
     const auto& snapshot = *played_.snapshot;
     answered_ = answered_ || snapshot.reached_ms != 0 || !snapshot.topics.empty() || !snapshot.bookies.empty();
-    played_.verdicts = detect::judge(snapshot, history_, patterns_, limits_);
+    played_.evaluation = detect::evaluate(snapshot, history_, patterns_, limits_);
     ++played_.polls;
     if (each_) each_(played_);
   }
@@ -109,11 +109,11 @@ class Player {
 
   const Recording& recording_;
   const std::function<void(const Played&)>& each_;
-  detect::Limits limits_;
+  detect::Thresholds limits_;
   detect::Patterns patterns_;
   history::History history_;
   inventory::Options options_;
-  std::unique_ptr<inventory::Survey> survey_;
+  std::unique_ptr<inventory::Inventory> inventory_;
   std::optional<TimeMs> first_;  // of the recording
   std::optional<TimeMs> at_;     // of the running poll
   Played played_;

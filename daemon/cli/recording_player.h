@@ -28,11 +28,11 @@ struct Recording {
 // The last poll of a recording.
 struct Played {
   std::shared_ptr<const model::Snapshot> snapshot;
-  model::Verdicts verdicts;
+  model::Evaluation evaluation;
   std::size_t polls = 0;  // judged so far
   bool damaged = false;   // a document in it could not be used, which was said on stderr
 
-  bool partial() const { return damaged || verdicts.coverage.unknown > 0; }
+  bool partial() const { return damaged || evaluation.coverage.unknown > 0; }
 };
 
 // `each` is called after every poll. The error is of the file (kMalformed, kIo), of a filter that nothing in it bears

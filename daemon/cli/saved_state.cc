@@ -25,14 +25,14 @@ std::string without_it(const settings::Settings& settings) {
 
 }  // namespace
 
-std::string take_up_state(const settings::Settings& settings, ClusterWatch& watch, TimeMs now) {
+std::string take_up_state(const settings::Settings& settings, ClusterMonitor& watch, TimeMs now) {
   if (settings.state.path.empty()) return {};
   history::StateFile::Options options;
   options.path = history::StateFolder::file_in(settings.state.path, watch.name());
   options.version = TIDEMARK_VERSION;
   options.read_only = true;
   history::StateFile file(options);
-  const auto read = history::restore(file, watch.history(), wanted_by(watch.survey().options().filter));
+  const auto read = history::restore(file, watch.history(), wanted_by(watch.inventory().options().filter));
   if (!read) return read.error().text() + "; " + without_it(settings);
   const auto problem = read->problem ? *read->problem + "; " : std::string();
   if (read->written_ms == 0)

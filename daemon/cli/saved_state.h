@@ -13,6 +13,6 @@ namespace tidemark::daemon {
 // Into the watch's empty history, before recall(); where that has a filter only what is about its topics, since sums
 // over more of them would seem to fall. Returns one line: how old it is, or what is missing without it. Empty without
 // state.path.
-std::string take_up_state(const settings::Settings& settings, ClusterWatch& watch, TimeMs now);
+std::string take_up_state(const settings::Settings& settings, ClusterMonitor& watch, TimeMs now);
 
 }  // namespace tidemark::daemon

@@ -57,7 +57,7 @@ class Progress final : public collect::Observer {
   std::vector<std::pair<pulsar::Endpoint, std::string>> underway_;
 };
 
-std::string first_problem(const Outcome& outcome) {
+std::string first_problem(const PollResult& outcome) {
   for (const auto& broker : outcome.snapshot->brokers) {
     if (!broker.problem.empty()) return broker.problem;
   }
@@ -65,11 +65,11 @@ std::string first_problem(const Outcome& outcome) {
 }
 
 // Of whatever tells which topics there are: the first line about what could not be read.
-std::optional<std::string> unread_list(const Outcome& outcome) {
+std::optional<std::string> unread_list(const PollResult& outcome) {
   using pulsar::Endpoint;
   for (const auto& [key, text] : outcome.problems) {
     const auto kind = key.substr(key.rfind(' ') + 1);
-    for (const auto list : {Endpoint::kTenants, Endpoint::kNamespaces, Endpoint::kTopics, Endpoint::kSweep}) {
+    for (const auto list : {Endpoint::kTenants, Endpoint::kNamespaces, Endpoint::kTopics, Endpoint::kBrokerStats}) {
       if (kind == pulsar::name_of(list) || kind == "connection") return text;
     }
   }
@@ -78,7 +78,7 @@ std::optional<std::string> unread_list(const Outcome& outcome) {
 
 // Without a topic there are no findings, which is no all-clear where the lists were not read whole; and where they
 // were, a name that nothing bears is a slip of the pen.
-std::optional<Error> nothing_seen(const inventory::Filter& filter, const Outcome& outcome) {
+std::optional<Error> nothing_seen(const inventory::Filter& filter, const PollResult& outcome) {
   const auto& snapshot = *outcome.snapshot;
   const auto is_there = [](const auto& topic) { return topic->listed || topic->sweep_at_ms != 0; };  // not only was
   if (std::any_of(snapshot.topics.begin(), snapshot.topics.end(), is_there)) return std::nullopt;
@@ -98,7 +98,7 @@ std::optional<Error> nothing_seen(const inventory::Filter& filter, const Outcome
   return std::nullopt;
 }
 
-boost::asio::awaitable<Outcome> look(ClusterWatch* watch) {
+boost::asio::awaitable<PollResult> look(ClusterMonitor* watch) {
   co_await watch->recall();
   auto outcome = co_await watch->poll(SystemClock{}.now());
   co_return outcome;
@@ -106,7 +106,7 @@ boost::asio::awaitable<Outcome> look(ClusterWatch* watch) {
 
 }  // namespace
 
-Result<Outcome> one_pass(const settings::Settings& settings, const settings::Cluster& cluster,
+Result<PollResult> one_pass(const settings::Settings& settings, const settings::Cluster& cluster,
                          const inventory::Filter& filter) {
   boost::asio::io_context io(1);
   boost::asio::thread_pool pool(1);
@@ -116,7 +116,7 @@ Result<Outcome> one_pass(const settings::Settings& settings, const settings::Clu
   options.one_pass = true;
   options.filter = filter;
   options.tee = &progress;
-  auto watch = ClusterWatch::create(io.get_executor(), pool, settings, cluster, metrics, options);
+  auto watch = ClusterMonitor::create(io.get_executor(), pool, settings, cluster, metrics, options);
   if (!watch) return watch.error();
   auto* running = watch->get();
   const auto state = take_up_state(settings, *running, SystemClock{}.now());

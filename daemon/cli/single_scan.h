@@ -12,7 +12,7 @@ namespace tidemark::daemon {
 // daemon of the same configuration has written, of which stderr has a line, too. The error says why there are no
 // verdicts: nobody answered, nothing that lists topics could be read, an interrupt, or a filter that nothing in the
 // cluster bears.
-Result<Outcome> one_pass(const settings::Settings& settings, const settings::Cluster& cluster,
+Result<PollResult> one_pass(const settings::Settings& settings, const settings::Cluster& cluster,
                          const inventory::Filter& filter);
 
 }  // namespace tidemark::daemon

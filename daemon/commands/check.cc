@@ -34,7 +34,7 @@ constexpr std::array<Kind, 15> kKinds{{
      "the brokers' own retention, TTL and expiration defaults stay unknown"},
     {Endpoint::kClusters, "cluster list", "the cluster's name is taken from the URL"},
     {Endpoint::kBrokers, "broker list", "only the broker of the URL is watched"},
-    {Endpoint::kSweep, "bulk statistics of a broker", "nothing is known of consumers: no subscription can be judged"},
+    {Endpoint::kBrokerStats, "bulk statistics of a broker", "nothing is known of consumers: no subscription can be judged"},
     {Endpoint::kLoadedTopics, "loaded topics of a broker",
      "unloaded topics cannot be told from others: none is judged"},
     {Endpoint::kTenants, "tenant list", "unloaded topics are not found"},
@@ -109,7 +109,7 @@ void print_kind(const Kind& kind, const Witness& witness, Tally& tally) {
   std::cout << fmt::format("  FAIL  {:<30} {}\n        without it: {}\n", kind.title, say(*seen), kind.lost);
 }
 
-void print_restore(const ClusterWatch& watch, const Outcome& outcome, Tally& tally) {
+void print_restore(const ClusterMonitor& watch, const PollResult& outcome, Tally& tally) {
   if (const auto problem = outcome.problems.find(kRestoreProblem); problem != outcome.problems.end()) {
     ++tally.refused;
     std::cout << fmt::format("  FAIL  {:<30} {}\n        without it: ages begin anew with each start\n",
@@ -125,7 +125,7 @@ struct Trial {
   asio::thread_pool pool{1};
   report::SelfMetrics metrics{TIDEMARK_VERSION, ""};
   Witness witness;
-  std::unique_ptr<ClusterWatch> watch;
+  std::unique_ptr<ClusterMonitor> watch;
 };
 
 // An error is one of the configuration: a file that it names cannot be used.
@@ -136,7 +136,7 @@ Result<std::unique_ptr<Trial>> prepare(const settings::Settings& settings, const
   options.tee = &trial->witness;
   auto hurried = settings;
   hurried.poll.interval = std::min(settings.poll.interval, Duration{10000});
-  auto watch = ClusterWatch::create(trial->io.get_executor(), trial->pool, hurried, cluster, trial->metrics, options);
+  auto watch = ClusterMonitor::create(trial->io.get_executor(), trial->pool, hurried, cluster, trial->metrics, options);
   if (!watch) return watch.error();
   trial->watch = std::move(*watch);
   return trial;
@@ -148,8 +148,8 @@ int check_cluster(const settings::Cluster& cluster, Trial& trial) {
   std::cout << cluster.url << " is cluster " << outcome.snapshot->cluster << ", Pulsar "
             << (outcome.snapshot->version.empty() ? "of unknown version" : outcome.snapshot->version) << "\n";
   Tally tally;
-  const bool sweeps = running->survey().options().share.sees_loaded_topics();
-  const auto instead = sweeps ? Endpoint::kLoadedTopics : Endpoint::kSweep;  // is not asked for
+  const bool sweeps = running->inventory().options().share.sees_loaded_topics();
+  const auto instead = sweeps ? Endpoint::kLoadedTopics : Endpoint::kBrokerStats;  // is not asked for
   for (const auto& kind : kKinds) {
     if (kind.endpoint != instead) print_kind(kind, trial.witness, tally);
   }

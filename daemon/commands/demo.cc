@@ -42,10 +42,10 @@ class Reporter {
  public:
   explicit Reporter(const Clock& clock) : clock_(clock) {}
 
-  void take(const Outcome& outcome) {
+  void take(const PollResult& outcome) {
     latest_ = outcome;
     const auto at = outcome.snapshot->at_ms;
-    for (const auto& finding : outcome.verdicts->findings) {
+    for (const auto& finding : outcome.evaluation->findings) {
       found_.try_emplace({finding.rule, finding.subject}, std::pair(clock_.now(), finding.summary));
       if (finding.severity == model::Severity::kInfo) continue;
       const auto key = finding.rule + " " + finding.subject;
@@ -60,7 +60,7 @@ class Reporter {
     });
   }
 
-  const Outcome& latest() const { return latest_; }
+  const PollResult& latest() const { return latest_; }
   const Found& found() const { return found_; }
 
  private:
@@ -69,15 +69,15 @@ class Reporter {
   }
 
   const Clock& clock_;
-  Outcome latest_;
+  PollResult latest_;
   std::map<std::string, TimeMs> known_;  // and when last
   Found found_;
 };
 
 // How many of the subscriptions whose clients will never return were found, and whether any that will was accused.
-void print_truth(const model::Verdicts& verdicts, const std::vector<sim::GroundTruth>& truth) {
+void print_truth(const model::Evaluation& evaluation, const std::vector<sim::GroundTruth>& truth) {
   std::set<std::pair<std::string, std::string>> accused;
-  for (const auto& cursor : verdicts.cursors) {
+  for (const auto& cursor : evaluation.cursors) {
     const auto state = cursor.last_state.value_or(cursor.state);
     if (state == model::State::kAbandoned || state == model::State::kUnused)
       accused.insert({cursor.topic.str(), cursor.cursor.str()});
@@ -91,7 +91,7 @@ void print_truth(const model::Verdicts& verdicts, const std::vector<sim::GroundT
     if (one.will_return) {
       wronged += is_accused ? 1 : 0;
       if (is_accused) missed += fmt::format("  accused: {} [{}], {}\n", one.topic, one.subscription, one.story);
-    } else if (one.abandoned_since && verdicts.at_ms - *one.abandoned_since > 9 * kDay) {
+    } else if (one.abandoned_since && evaluation.at_ms - *one.abandoned_since > 9 * kDay) {
       ++gone;
       found += is_accused ? 1 : 0;
       if (!is_accused) missed += fmt::format("  missed: {} [{}], {}\n", one.topic, one.subscription, one.story);
@@ -178,7 +178,7 @@ int run(const Demo& demo) {
   ServiceOptions options;
   options.time_scale = factor;
   options.run_for = length;
-  options.on_outcome = [&](const std::string&, const Outcome& outcome) { reporter.take(outcome); };
+  options.on_outcome = [&](const std::string&, const PollResult& outcome) { reporter.take(outcome); };
   options.on_listening = [&](std::uint16_t port) {
     std::cout << fmt::format("a simulated cluster at {}, {} {} a second; findings at http://127.0.0.1:{}/\n",
                              (*front)->url(), demo.days_per_second, demo.days_per_second == 1 ? "day" : "days", port)
@@ -195,11 +195,11 @@ int run(const Demo& demo) {
   if (!started) return fail(started.error());
   io.run();
   (*front)->stop();
-  if (!reporter.latest().verdicts) return fail(Error{Errc::kCancelled, "ended before the first poll did"});
+  if (!reporter.latest().evaluation) return fail(Error{Errc::kCancelled, "ended before the first poll did"});
   std::cout << "\n";
   const auto& latest = reporter.latest();
-  print_verdicts({*latest.snapshot, *latest.verdicts, latest.problem_lines(), false, false, {}}, Printing{});
-  print_truth(*reporter.latest().verdicts, cluster.truth());
+  print_verdicts({*latest.snapshot, *latest.evaluation, latest.problem_lines(), false, false, {}}, Printing{});
+  print_truth(*reporter.latest().evaluation, cluster.truth());
   print_troubles(reporter.found(), cluster.world());
   return kClean;
 }

@@ -39,7 +39,7 @@ struct PlanCommand {
 // What is planned from, wherever it comes from.
 struct Known {
   std::shared_ptr<const model::Snapshot> snapshot;
-  std::shared_ptr<const model::Verdicts> verdicts;
+  std::shared_ptr<const model::Evaluation> evaluation;
 };
 
 Result<Known> known_by_asking(const PlanCommand& command, const settings::Settings& settings,
@@ -49,14 +49,14 @@ Result<Known> known_by_asking(const PlanCommand& command, const settings::Settin
   const auto outcome = one_pass(settings, *cluster, filter);
   if (!outcome) return outcome.error();
   for (const auto& line : outcome->problem_lines()) std::cerr << "tidemark: " << report::visible(line) << "\n";
-  return Known{outcome->snapshot, outcome->verdicts};
+  return Known{outcome->snapshot, outcome->evaluation};
 }
 
 Result<Known> known_by_recording(const PlanCommand& command, const settings::Settings& settings,
                                  const inventory::Filter& filter) {
   auto played = play(command.from, settings, filter);
   if (!played) return played.error();
-  return Known{played->snapshot, std::make_shared<const model::Verdicts>(std::move(played->verdicts))};
+  return Known{played->snapshot, std::make_shared<const model::Evaluation>(std::move(played->evaluation))};
 }
 
 // Without user and password, should they be in it: the script is kept and passed on.
@@ -80,8 +80,8 @@ std::string told(const report::Plan& plan) {
 }
 
 // Some of them may be leftovers, of which only who watches knows for how long.
-std::string told_of_idle(const model::Verdicts& verdicts, bool remembers) {
-  const auto idle = std::count_if(verdicts.cursors.begin(), verdicts.cursors.end(),
+std::string told_of_idle(const model::Evaluation& evaluation, bool remembers) {
+  const auto idle = std::count_if(evaluation.cursors.begin(), evaluation.cursors.end(),
                                   [](const auto& one) { return one.state == model::State::kIdle; });
   if (idle == 0) return {};
   return fmt::format("; {} idle and not in it{}", idle,
@@ -119,12 +119,12 @@ int run(const PlanCommand& command) {
   if (!known) return recorded ? fail_recording(known.error()) : fail(known.error());
 
   if (*expire) {
-    const auto what = report::what_if(*known->snapshot, *known->verdicts, **expire);
+    const auto what = report::what_if(*known->snapshot, *known->evaluation, **expire);
     const auto written =
         write(command.json ? report::what_if_json(what) + "\n" : report::what_if_text(what), command.out);
     return written ? static_cast<int>(kClean) : fail(written.error());
   }
-  const auto plan = report::plan_of(*known->snapshot, *known->verdicts, command.via == "curl");
+  const auto plan = report::plan_of(*known->snapshot, *known->evaluation, command.via == "curl");
   report::ScriptOptions options;
   options.by_curl = command.via == "curl";
   options.url = recorded ? std::string() : web_service(command, *settings);
@@ -133,7 +133,7 @@ int run(const PlanCommand& command) {
   if (const auto written = write(report::plan_script(plan, options), command.out); !written)
     return fail(written.error());
   const bool remembers = recorded || !settings->state.path.empty();
-  std::cerr << "tidemark: " << told(plan) << told_of_idle(*known->verdicts, remembers) << "\n";
+  std::cerr << "tidemark: " << told(plan) << told_of_idle(*known->evaluation, remembers) << "\n";
   return kClean;
 }
 

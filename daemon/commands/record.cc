@@ -49,7 +49,7 @@ class Tee final : public collect::Observer {
 };
 
 struct Job {
-  ClusterWatch* watch = nullptr;
+  ClusterMonitor* watch = nullptr;
   std::ostream* out = nullptr;
   http::Timers* timers = nullptr;
   Duration interval{0};
@@ -84,20 +84,20 @@ struct Introduction {
 };
 
 // Asks once for name and version, so that the head of the file can be written before the first line.
-asio::awaitable<Introduction> introduce(ClusterWatch* watch) {
-  inventory::Survey& survey = watch->survey();
+asio::awaitable<Introduction> introduce(ClusterMonitor* watch) {
+  inventory::Inventory& inventory = watch->inventory();
   Introduction made;
-  survey.begin_poll(0);
-  for (const auto& ask : survey.topology()) {
+  inventory.begin_poll(0);
+  for (const auto& ask : inventory.topology()) {
     auto response = co_await watch->fetcher().get(ask);
     if (!response && made.problem.empty()) made.problem = response.error().text();
     if (!response) continue;
     made.reached = true;
     model::Exchange exchange{0, ask.target, ask.name, ask.path, response->head.status, std::move(response->body)};
-    (void)survey.take(exchange);
+    (void)inventory.take(exchange);
   }
-  made.name = survey.known().cluster();
-  made.version = survey.known().version();
+  made.name = inventory.known().cluster();
+  made.version = inventory.known().version();
   co_return made;
 }
 
@@ -145,7 +145,7 @@ int run(const Record& record_options) {
   asio::io_context io(1);
   asio::thread_pool pool(1);
   report::SelfMetrics metrics(TIDEMARK_VERSION, "");
-  auto introduction = ClusterWatch::create(io.get_executor(), pool, *settings, *cluster, metrics, WatchOptions{});
+  auto introduction = ClusterMonitor::create(io.get_executor(), pool, *settings, *cluster, metrics, WatchOptions{});
   if (!introduction) return fail(introduction.error());
   bool interrupted = false;
   const auto known = run_to_end(io, introduce(introduction->get()), [&] {
@@ -165,7 +165,7 @@ int run(const Record& record_options) {
   options.filter = *filter;
   options.tee = &tee;
   options.one_pass = length->count() == 0;
-  auto watch = ClusterWatch::create(io.get_executor(), pool, *settings, *cluster, metrics, options);
+  auto watch = ClusterMonitor::create(io.get_executor(), pool, *settings, *cluster, metrics, options);
   if (!watch) return fail(watch.error());
   tee.writer().head(known.name, known.version);
 

@@ -34,7 +34,7 @@ int run(const Replay& replay) {
   auto filter = parse_filter(replay.filter);
   if (!filter) return fail(filter.error(), printing);
   const auto shown = [&](const Played& played) {
-    return Shown{*played.snapshot,           played.verdicts, {}, played.partial(), replay.each && played.polls > 1,
+    return Shown{*played.snapshot,           played.evaluation, {}, played.partial(), replay.each && played.polls > 1,
                  metric_limits_of(*settings)};
   };
   const auto played = play(replay.recording, *settings, *filter, [&](const Played& poll) {

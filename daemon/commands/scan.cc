@@ -33,7 +33,7 @@ int run(const Scan& scan) {
     for (const auto& line : problems) std::cerr << "tidemark: " << report::visible(line) << "\n";
   }
   const Shown shown{
-      *outcome->snapshot,         *outcome->verdicts, problems, outcome->partial() || !problems.empty(), false,
+      *outcome->snapshot,         *outcome->evaluation, problems, outcome->partial() || !problems.empty(), false,
       metric_limits_of(*settings)};
   print_verdicts(shown, scan.printing);
   return exit_status(shown, scan.printing);

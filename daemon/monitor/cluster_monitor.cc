@@ -16,27 +16,27 @@ namespace {
 
 namespace asio = boost::asio;
 
-struct JudgeInput {
-  JudgeInput(std::shared_ptr<const model::Snapshot> s, history::History& h, const detect::Patterns& p,
-             const detect::Limits& l)
+struct EvaluationInput {
+  EvaluationInput(std::shared_ptr<const model::Snapshot> s, history::History& h, const detect::Patterns& p,
+             const detect::Thresholds& l)
       : snapshot(std::move(s)), history(&h), patterns(&p), limits(&l) {}
 
   std::shared_ptr<const model::Snapshot> snapshot;
   history::History* history;
   const detect::Patterns* patterns;
-  const detect::Limits* limits;
+  const detect::Thresholds* limits;
 };
 
 // Runs on the pool.
-asio::awaitable<std::shared_ptr<const model::Verdicts>> judge(JudgeInput input) {
-  auto verdicts = detect::judge(*input.snapshot, *input.history, *input.patterns, *input.limits);
+asio::awaitable<std::shared_ptr<const model::Evaluation>> evaluate(EvaluationInput input) {
+  auto evaluation = detect::evaluate(*input.snapshot, *input.history, *input.patterns, *input.limits);
   input.history->forget_unseen(input.snapshot->at_ms);
-  co_return std::make_shared<const model::Verdicts>(std::move(verdicts));
+  co_return std::make_shared<const model::Evaluation>(std::move(evaluation));
 }
 
 // Those that were there in the last poll, or within `lately` of it: a poll may be torn. Runs on the pool.
-asio::awaitable<std::vector<inventory::FormerTopic>> former_topics(history::History* history, Duration lately) {
-  std::vector<inventory::FormerTopic> topics;
+asio::awaitable<std::vector<inventory::RestoredTopic>> former_topics(history::History* history, Duration lately) {
+  std::vector<inventory::RestoredTopic> topics;
   TimeMs newest_ms = 0;
   history->each_packed([&](const history::PackedTopic& topic) { newest_ms = std::max(newest_ms, topic.seen_ms()); });
   history::Topic open;
@@ -88,21 +88,21 @@ collect::PollOptions hurried(collect::PollOptions options, const WatchOptions& w
 
 }  // namespace
 
-bool Outcome::reached() const {
+bool PollResult::reached() const {
   for (const auto& broker : snapshot->brokers) {
     if (broker.reachable) return true;
   }
   return false;
 }
 
-bool Outcome::partial() const {
+bool PollResult::partial() const {
   for (const auto& broker : snapshot->brokers) {
     if (broker.partial || !broker.reachable) return true;
   }
-  return verdicts->coverage.unknown > 0;
+  return evaluation->coverage.unknown > 0;
 }
 
-std::vector<std::string> Outcome::problem_lines() const {
+std::vector<std::string> PollResult::problem_lines() const {
   std::vector<std::string> lines;
   for (const auto& [key, text] : problems) lines.push_back(text);
   for (const auto& broker : snapshot->brokers) {
@@ -113,7 +113,7 @@ std::vector<std::string> Outcome::problem_lines() const {
   return lines;
 }
 
-Result<std::unique_ptr<ClusterWatch>> ClusterWatch::create(asio::any_io_executor io, asio::thread_pool& pool,
+Result<std::unique_ptr<ClusterMonitor>> ClusterMonitor::create(asio::any_io_executor io, asio::thread_pool& pool,
                                                            const settings::Settings& settings,
                                                            const settings::Cluster& cluster,
                                                            report::SelfMetrics& metrics, const WatchOptions& options) {
@@ -129,11 +129,11 @@ Result<std::unique_ptr<ClusterWatch>> ClusterWatch::create(asio::any_io_executor
   auto patterns = detect::Patterns::compile(limits_of(settings));
   if (!patterns) return patterns.error();
   Parts parts{std::move(*client), std::move(*exports)};
-  return std::unique_ptr<ClusterWatch>(new ClusterWatch(
+  return std::unique_ptr<ClusterMonitor>(new ClusterMonitor(
       io, pool, settings, cluster, metrics, options, std::move(*connection), std::move(parts), std::move(*patterns)));
 }
 
-ClusterWatch::ClusterWatch(asio::any_io_executor io, asio::thread_pool& pool, const settings::Settings& settings,
+ClusterMonitor::ClusterMonitor(asio::any_io_executor io, asio::thread_pool& pool, const settings::Settings& settings,
                            const settings::Cluster& cluster, report::SelfMetrics& metrics, const WatchOptions& options,
                            Connection connection, Parts parts, detect::Patterns patterns)
     : pool_(pool),
@@ -146,22 +146,22 @@ ClusterWatch::ClusterWatch(asio::any_io_executor io, asio::thread_pool& pool, co
       exports_(std::move(parts.exports)),
       export_interval_(settings.restore.interval),
       fetcher_(*client_, connection.credentials, connection.seed, connection.bookies, connection.fetch),
-      survey_(stretched(survey_options_of(settings, cluster, connection), options)),
+      inventory_(stretched(survey_options_of(settings, cluster, connection), options)),
       observer_(metrics, options.tee),
-      poller_(io, fetcher_, survey_, observer_, hurried(poll_options_of(settings, cluster), options)) {
+      poller_(io, fetcher_, inventory_, observer_, hurried(poll_options_of(settings, cluster), options)) {
   if (!cluster.name.empty()) observer_.name_cluster(cluster.name);
 }
 
-void ClusterWatch::add_bookies_problem(std::map<std::string, std::string>& problems) const {
-  const auto& host = survey_.known().crowded_host();
+void ClusterMonitor::add_bookies_problem(std::map<std::string, std::string>& problems) const {
+  const auto& host = inventory_.known().crowded_host();
   if (host.empty()) return;
   problems[kBookiesProblem] = fmt::format(
       "several bookies run at {}, and only the one with its metrics at port {} is watched: name all bookies in "
       "clusters[].bookies.urls",
-      host, survey_.options().bookie_metrics_port);
+      host, inventory_.options().bookie_metrics_port);
 }
 
-asio::awaitable<void> ClusterWatch::restore(const model::Snapshot& snapshot,
+asio::awaitable<void> ClusterMonitor::restore(const model::Snapshot& snapshot,
                                             std::map<std::string, std::string>& problems) {
   const auto at = snapshot.at_ms;
   const bool due = !asked_exports_ms_ || at - *asked_exports_ms_ >= export_interval_.count();
@@ -182,26 +182,26 @@ asio::awaitable<void> ClusterWatch::restore(const model::Snapshot& snapshot,
   if (!exports_problem_.empty()) problems[kRestoreProblem] = exports_problem_;
 }
 
-asio::awaitable<void> ClusterWatch::recall() {
-  auto job = former_topics(&history_, 2 * survey_.options().interval);
+asio::awaitable<void> ClusterMonitor::recall() {
+  auto job = former_topics(&history_, 2 * inventory_.options().interval);
   auto topics = co_await asio::co_spawn(pool_, std::move(job), asio::use_awaitable);
-  for (auto& topic : topics) survey_.remember(std::move(topic));
+  for (auto& topic : topics) inventory_.remember(std::move(topic));
   for (const auto& one : detect::known_bookies(history_.figures())) {
-    survey_.remember_bookie(one.name, one.status, one.since_ms);
+    inventory_.remember_bookie(one.name, one.status, one.since_ms);
   }
 }
 
-asio::awaitable<Outcome> ClusterWatch::poll(TimeMs at) {
+asio::awaitable<PollResult> ClusterMonitor::poll(TimeMs at) {
   const auto before = std::chrono::steady_clock::now();
-  Outcome outcome;
+  PollResult outcome;
   outcome.snapshot = co_await poller_.poll(at);
   observer_.name_cluster(outcome.snapshot->cluster);
   outcome.problems = poller_.problems();
   add_bookies_problem(outcome.problems);
-  if (survey_.take_newcomers() > 0) strangers_ = true;
+  if (inventory_.take_newcomers() > 0) strangers_ = true;
   co_await restore(*outcome.snapshot, outcome.problems);
-  JudgeInput input(outcome.snapshot, history_, patterns_, limits_);
-  outcome.verdicts = co_await asio::co_spawn(pool_, judge(std::move(input)), asio::use_awaitable);
+  EvaluationInput input(outcome.snapshot, history_, patterns_, limits_);
+  outcome.evaluation = co_await asio::co_spawn(pool_, evaluate(std::move(input)), asio::use_awaitable);
   if (history_.take_strangers() > 0) strangers_ = true;
   history_use_ = use_of(history_);
   outcome.clock_shift = history_.take_clock_shift();
@@ -209,7 +209,7 @@ asio::awaitable<Outcome> ClusterWatch::poll(TimeMs at) {
   co_return outcome;
 }
 
-void ClusterWatch::stop() {
+void ClusterMonitor::stop() {
   poller_.stop();
   client_->close();
   if (exports_) exports_->stop();

@@ -30,9 +30,9 @@ inline constexpr const char* kBookiesProblem = "bookies";
 inline constexpr const char* kRestoreProblem = "restore";
 
 // What one poll came to. Shared and immutable from here on.
-struct Outcome {
+struct PollResult {
   std::shared_ptr<const model::Snapshot> snapshot;
-  std::shared_ptr<const model::Verdicts> verdicts;
+  std::shared_ptr<const model::Evaluation> evaluation;
   std::map<std::string, std::string> problems;  // by broker and question
   Duration took{0};
   Duration clock_shift{0};  // that what is remembered moved by, because our clock was set
@@ -54,10 +54,10 @@ struct WatchOptions {
   double time_scale = 1;
 };
 
-class ClusterWatch {
+class ClusterMonitor {
  public:
   // References must outlive the watch. kConfig for what cannot work (TLS files, patterns, URLs).
-  static Result<std::unique_ptr<ClusterWatch>> create(boost::asio::any_io_executor io, boost::asio::thread_pool& pool,
+  static Result<std::unique_ptr<ClusterMonitor>> create(boost::asio::any_io_executor io, boost::asio::thread_pool& pool,
                                                       const settings::Settings& settings,
                                                       const settings::Cluster& cluster, report::SelfMetrics& metrics,
                                                       const WatchOptions& options);
@@ -65,14 +65,14 @@ class ClusterWatch {
   // Before the first poll, of a watch with a history: the survey takes up the topics that the history knows.
   boost::asio::awaitable<void> recall();
 
-  boost::asio::awaitable<Outcome> poll(TimeMs at);
+  boost::asio::awaitable<PollResult> poll(TimeMs at);
 
   // Ends a running poll soon: closes its connections.
   void stop();
 
   // The cluster's label; before the end of the first poll the configured name or the URL's host and port.
   const std::string& name() const { return observer_.cluster().empty() ? address_ : observer_.cluster(); }
-  inventory::Survey& survey() { return survey_; }
+  inventory::Inventory& inventory() { return inventory_; }
   collect::Fetcher& fetcher() { return fetcher_; }
   // Not while a poll runs.
   history::History& history() { return history_; }
@@ -81,7 +81,7 @@ class ClusterWatch {
     history_ = std::move(history);
     history_.retune(tuning_);
   }
-  const history::Tuning& tuning() const { return tuning_; }
+  const history::HistoryOptions& tuning() const { return tuning_; }
   // What Prometheus knew of when it was last asked; empty when it never answered.
   std::optional<std::size_t> exported_cursors() const { return exported_cursors_; }
   // Exceptions of the configuration that do not hold any more: one line each.
@@ -92,9 +92,9 @@ class ClusterWatch {
  private:
   struct Parts {
     std::unique_ptr<http::Client> client;
-    std::unique_ptr<collect::ExportSource> exports;  // null: ages are restored from nowhere
+    std::unique_ptr<collect::PrometheusHistoryClient> exports;  // null: ages are restored from nowhere
   };
-  ClusterWatch(boost::asio::any_io_executor io, boost::asio::thread_pool& pool, const settings::Settings& settings,
+  ClusterMonitor(boost::asio::any_io_executor io, boost::asio::thread_pool& pool, const settings::Settings& settings,
                const settings::Cluster& cluster, report::SelfMetrics& metrics, const WatchOptions& options,
                Connection connection, Parts parts, detect::Patterns patterns);
 
@@ -105,21 +105,21 @@ class ClusterWatch {
 
   boost::asio::thread_pool& pool_;
   std::string address_;
-  detect::Limits limits_;
-  history::Tuning tuning_;
+  detect::Thresholds limits_;
+  history::HistoryOptions tuning_;
   detect::Patterns patterns_;
   history::History history_;
   report::HistoryUse history_use_;
   std::unique_ptr<http::Client> client_;
-  std::unique_ptr<collect::ExportSource> exports_;
+  std::unique_ptr<collect::PrometheusHistoryClient> exports_;
   Duration export_interval_;
   bool strangers_ = true;  // at the start all are
   std::optional<TimeMs> asked_exports_ms_;
   std::optional<std::size_t> exported_cursors_;
   std::string exports_problem_;
   collect::Fetcher fetcher_;
-  inventory::Survey survey_;
-  WatchObserver observer_;
+  inventory::Inventory inventory_;
+  MetricsObserver observer_;
   collect::Poller poller_;
 };
 

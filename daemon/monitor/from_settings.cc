@@ -36,8 +36,8 @@ std::string broker_beside(const http::Origin& seed) {
   return host.empty() ? seed.authority() : http::Origin(seed.tls, host, seed.port).authority();
 }
 
-Result<model::Share> share_of(const settings::Cluster& cluster, const http::Origin& seed) {
-  model::Share share;
+Result<model::MonitoringScope> share_of(const settings::Cluster& cluster, const http::Origin& seed) {
+  model::MonitoringScope share;
   auto shard = shard_of(cluster, host_name());
   if (!shard) return shard.error().at(cluster.url);
   share.shard = *shard;
@@ -45,11 +45,11 @@ Result<model::Share> share_of(const settings::Cluster& cluster, const http::Orig
     case settings::Mode::kCluster:
       break;
     case settings::Mode::kSidecar:
-      share.watch = model::Watch::kSidecar;
+      share.watch = model::DeploymentMode::kSidecar;
       share.broker = broker_beside(seed);
       break;
-    case settings::Mode::kBesideSidecars:
-      share.watch = model::Watch::kBesideSidecars;
+    case settings::Mode::kSidecarCompanion:
+      share.watch = model::DeploymentMode::kSidecarCompanion;
       break;
   }
   return share;
@@ -63,8 +63,8 @@ std::optional<TimeMs> end_of_day(const std::string& date) {
 
 }  // namespace
 
-detect::Limits limits_of(const settings::Settings& settings) {
-  detect::Limits limits;
+detect::Thresholds limits_of(const settings::Settings& settings) {
+  detect::Thresholds limits;
   limits.abandoned_after = settings.detect.abandoned_after;
   limits.stuck_after = settings.detect.stuck_after;
   limits.internal_stuck_after = settings.detect.internal_stuck_after;
@@ -86,8 +86,8 @@ detect::Limits limits_of(const settings::Settings& settings) {
   return limits;
 }
 
-history::Tuning tuning_of(const settings::Settings& settings) {
-  history::Tuning tuning;
+history::HistoryOptions tuning_of(const settings::Settings& settings) {
+  history::HistoryOptions tuning;
   tuning.rhythm_merge = settings.detect.rhythm_merge;
   tuning.lag_window = settings.detect.lag_window;
   tuning.max_bytes = static_cast<std::size_t>(settings.history.max_bytes);
@@ -147,9 +147,9 @@ Result<Connection> connection_of(const settings::Settings& settings, const setti
   return made;
 }
 
-Result<std::unique_ptr<collect::ExportSource>> export_source_of(boost::asio::any_io_executor io,
+Result<std::unique_ptr<collect::PrometheusHistoryClient>> export_source_of(boost::asio::any_io_executor io,
                                                                 const settings::Restore& restore) {
-  if (restore.prometheus_url.empty()) return std::unique_ptr<collect::ExportSource>{};
+  if (restore.prometheus_url.empty()) return std::unique_ptr<collect::PrometheusHistoryClient>{};
   auto base = http::parse_url(restore.prometheus_url);
   if (!base) return base.error().at("restore.prometheus_url");
   collect::ExportOptions options;
@@ -158,7 +158,7 @@ Result<std::unique_ptr<collect::ExportSource>> export_source_of(boost::asio::any
   options.tls = tls_of(restore.tls);
   options.lookback = restore.lookback;
   options.timeout = restore.timeout;
-  return collect::ExportSource::create(std::move(io), std::move(options));
+  return collect::PrometheusHistoryClient::create(std::move(io), std::move(options));
 }
 
 inventory::Options survey_options_of(const settings::Settings& settings, const settings::Cluster& cluster,

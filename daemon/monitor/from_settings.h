@@ -16,13 +16,13 @@
 
 namespace tidemark::daemon {
 
-detect::Limits limits_of(const settings::Settings& settings);
-history::Tuning tuning_of(const settings::Settings& settings);
+detect::Thresholds limits_of(const settings::Settings& settings);
+history::HistoryOptions tuning_of(const settings::Settings& settings);
 report::MetricLimits metric_limits_of(const settings::Settings& settings);
 
 struct Connection {
   http::Origin seed;
-  model::Share share;                           // of the cluster
+  model::MonitoringScope share;                           // of the cluster
   std::map<std::string, http::Origin> bookies;  // by authority
   http::Credentials credentials;
   http::TlsOptions tls;
@@ -34,7 +34,7 @@ Result<model::Shard> shard_of(const settings::Cluster& cluster, std::string_view
 Result<Connection> connection_of(const settings::Settings& settings, const settings::Cluster& cluster);
 
 // Null: ages are restored from nowhere.
-Result<std::unique_ptr<collect::ExportSource>> export_source_of(boost::asio::any_io_executor io,
+Result<std::unique_ptr<collect::PrometheusHistoryClient>> export_source_of(boost::asio::any_io_executor io,
                                                                 const settings::Restore& restore);
 
 inventory::Options survey_options_of(const settings::Settings& settings, const settings::Cluster& cluster,

@@ -12,11 +12,11 @@
 
 namespace tidemark::daemon {
 
-class WatchObserver final : public collect::Observer {
+class MetricsObserver final : public collect::Observer {
  public:
   // References must outlive the observer; `next` may be null. What is told before the cluster has a name is kept until
   // then.
-  WatchObserver(report::SelfMetrics& metrics, collect::Observer* next) : metrics_(metrics), next_(next) {}
+  MetricsObserver(report::SelfMetrics& metrics, collect::Observer* next) : metrics_(metrics), next_(next) {}
 
   void name_cluster(std::string cluster);
   const std::string& cluster() const { return cluster_; }  // empty before it has a name

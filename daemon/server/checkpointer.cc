@@ -47,7 +47,7 @@ std::string file_beside(const std::string& path) {
 }
 
 // The others wait for the disk.
-asio::awaitable<Read> read_job(File file, history::Tuning tuning) {
+asio::awaitable<Read> read_job(File file, history::HistoryOptions tuning) {
   Read read;
   read.history = history::History(tuning);
   auto restored = history::restore(*file, read.history);
@@ -108,26 +108,26 @@ void tell(const std::string& path, bool named, const Read& read, TimeMs now) {
 
 }  // namespace
 
-asio::awaitable<void> KeptState::restore(ClusterWatch& watch) {
+asio::awaitable<void> Checkpointer::restore(ClusterMonitor& watch) {
   if (restored_) co_return;
   on_disk_.spawn("state", read(shared_from_this(), watch.tuning()));
   co_await disk_is_done(kBegins);
   take_up(watch);
 }
 
-bool KeptState::take_up(ClusterWatch& watch) {
+bool Checkpointer::take_up(ClusterMonitor& watch) {
   if (!found_) return false;
   watch.give_history(std::move(*found_));
   found_.reset();
   return true;
 }
 
-void KeptState::follow(const KeptState& before) {
+void Checkpointer::follow(const Checkpointer& before) {
   restored_ = before.restored_;
   if (restored_) before_ = before.before_ ? before.before_ : before.file_;  // who never wrote knows nothing of the file
 }
 
-asio::awaitable<void> KeptState::save(ClusterWatch& watch, TimeMs at) {
+asio::awaitable<void> Checkpointer::save(ClusterMonitor& watch, TimeMs at) {
   if (found_) co_return;  // it was read during this poll, and is worth more than what was seen since the start
   bool done = on_disk_.running() == 0;
   if (done) {
@@ -150,13 +150,13 @@ asio::awaitable<void> KeptState::save(ClusterWatch& watch, TimeMs at) {
   co_await disk_is_done(kGoesOn);
 }
 
-asio::awaitable<void> KeptState::finish(ClusterWatch& watch, TimeMs at) {
+asio::awaitable<void> Checkpointer::finish(ClusterMonitor& watch, TimeMs at) {
   const bool done = co_await disk_is_done(kGoesOn);
   const bool missing = done && at != packed_ms_;
   if (missing) co_await save(watch, at);
 }
 
-asio::awaitable<void> KeptState::read(Self self, history::Tuning tuning) {
+asio::awaitable<void> Checkpointer::read(Self self, history::HistoryOptions tuning) {
   auto job = read_job(self->file_, tuning);
   auto read = co_await asio::co_spawn(self->context_.disk, std::move(job), asio::use_awaitable);
   self->restored_ = true;
@@ -165,7 +165,7 @@ asio::awaitable<void> KeptState::read(Self self, history::Tuning tuning) {
   tell(self->file_->path(), self->named_, read, self->context_.clock.now());
 }
 
-asio::awaitable<void> KeptState::look(Self self, std::string cluster) {
+asio::awaitable<void> Checkpointer::look(Self self, std::string cluster) {
   auto job = look_job(self->file_, std::exchange(self->before_, nullptr));
   const auto looked = co_await asio::co_spawn(self->context_.disk, std::move(job), asio::use_awaitable);
   self->disk_answered();
@@ -173,7 +173,7 @@ asio::awaitable<void> KeptState::look(Self self, std::string cluster) {
   if (!looked) self->note(cluster, looked);
 }
 
-asio::awaitable<void> KeptState::flush(Self self, std::string cluster) {
+asio::awaitable<void> Checkpointer::flush(Self self, std::string cluster) {
   auto job = flush_job(self->file_);
   const auto flushed = co_await asio::co_spawn(self->context_.disk, std::move(job), asio::use_awaitable);
   self->disk_answered();
@@ -181,7 +181,7 @@ asio::awaitable<void> KeptState::flush(Self self, std::string cluster) {
 }
 
 // False: it takes longer than we have patience, which is said once.
-asio::awaitable<bool> KeptState::disk_is_done(const char* meanwhile) {
+asio::awaitable<bool> Checkpointer::disk_is_done(const char* meanwhile) {
   const bool done = co_await on_disk_.idle(patience_);
   if (!done && !std::exchange(told_slow_, true)) {
     log::warning("state", fmt::format("{}: the disk did not answer within {}; {}", file_->path(),
@@ -190,11 +190,11 @@ asio::awaitable<bool> KeptState::disk_is_done(const char* meanwhile) {
   co_return done;
 }
 
-void KeptState::disk_answered() {
+void Checkpointer::disk_answered() {
   if (std::exchange(told_slow_, false)) log::info("state", file_->path() + ": the disk answers again");
 }
 
-void KeptState::note(const std::string& cluster, const Result<void>& saved) {
+void Checkpointer::note(const std::string& cluster, const Result<void>& saved) {
   if (saved) {
     context_.metrics.state_written(cluster, file_->bytes(), context_.clock.now());
     if (const auto kept = file_->take_kept(); !kept.empty())

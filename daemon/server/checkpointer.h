@@ -28,10 +28,10 @@ struct StateContext {
   const Clock& clock;
 };
 
-class KeptState : public std::enable_shared_from_this<KeptState> {
+class Checkpointer : public std::enable_shared_from_this<Checkpointer> {
  public:
   // `named`: the file is, by the cluster's name; else by its URL. `patience`: so long a poll waits for the disk.
-  KeptState(history::StateFile::Options options, bool named, StateContext context, Duration patience)
+  Checkpointer(history::StateFile::Options options, bool named, StateContext context, Duration patience)
       : file_(std::make_shared<history::StateFile>(std::move(options))),
         named_(named),
         context_(std::move(context)),
@@ -40,22 +40,22 @@ class KeptState : public std::enable_shared_from_this<KeptState> {
 
   // Before the first poll; nothing when the watch was given a history. What takes longer to be read than we have
   // patience comes with take_up().
-  boost::asio::awaitable<void> restore(ClusterWatch& watch);
+  boost::asio::awaitable<void> restore(ClusterMonitor& watch);
   // Between two polls. True: the watch was given what was read meanwhile, instead of what it saw until now, and begins
   // anew, as a restart does.
-  bool take_up(ClusterWatch& watch);
+  bool take_up(ClusterMonitor& watch);
   // The watch was given the history of the one that `before` was of.
-  void follow(const KeptState& before);
+  void follow(const Checkpointer& before);
 
   // After the poll of `at`, while no other one runs. When the disk takes longer than we have patience the write goes on
   // by itself; until it has ended nothing else is written, and what changed comes with the next one.
-  boost::asio::awaitable<void> save(ClusterWatch& watch, TimeMs at);
+  boost::asio::awaitable<void> save(ClusterMonitor& watch, TimeMs at);
   // Before the end: waits for what is being written, and writes the poll of `at` where it is not in that.
-  boost::asio::awaitable<void> finish(ClusterWatch& watch, TimeMs at);
+  boost::asio::awaitable<void> finish(ClusterMonitor& watch, TimeMs at);
 
  private:
-  using Self = std::shared_ptr<KeptState>;  // of what may still run when the watch is gone
-  static boost::asio::awaitable<void> read(Self self, history::Tuning tuning);
+  using Self = std::shared_ptr<Checkpointer>;  // of what may still run when the watch is gone
+  static boost::asio::awaitable<void> read(Self self, history::HistoryOptions tuning);
   static boost::asio::awaitable<void> look(Self self, std::string cluster);
   static boost::asio::awaitable<void> flush(Self self, std::string cluster);
   boost::asio::awaitable<bool> disk_is_done(const char* meanwhile);

@@ -12,7 +12,7 @@ std::shared_ptr<const Pages> render(const std::vector<RenderPart>& parts, report
   std::vector<report::ClusterPart> clusters;
   for (const auto& part : parts) {
     const auto& snapshot = *part.outcome.snapshot;
-    clusters.push_back({&snapshot, part.outcome.verdicts.get(), part.keeper});
+    clusters.push_back({&snapshot, part.outcome.evaluation.get(), part.keeper});
     pages->at_ms = std::max(pages->at_ms, snapshot.at_ms);
     pages->good_until_ms =
         std::max(pages->good_until_ms, snapshot.at_ms + kPollsUntilStale * snapshot.interval.count());

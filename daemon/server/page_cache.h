@@ -14,7 +14,7 @@ namespace tidemark::daemon {
 
 struct ClusterPages {
   std::string name;
-  Outcome outcome;
+  PollResult outcome;
 };
 
 struct Pages {
@@ -27,8 +27,8 @@ struct Pages {
 
 struct RenderPart {
   std::string name;
-  Outcome outcome;
-  report::SeriesKeeper* keeper = nullptr;
+  PollResult outcome;
+  report::CardinalityLimiter* keeper = nullptr;
 };
 
 // On the pool. `keepers` are touched by nobody else meanwhile.

@@ -100,13 +100,13 @@ http::ServerResponse metrics(const RouteContext& context, const http::ServerRequ
   return response;
 }
 
-http::ServerResponse what_if(const Outcome& outcome, const Query& query) {
+http::ServerResponse what_if(const PollResult& outcome, const Query& query) {
   if (query.size() != 1 || query.front().first != "expire")
     return refuse(400, "/api/v1/what-if takes expire=TIME and nothing else, e.g. expire=7d");
   const auto expire = report::parse_expiration(query.front().second);
   if (!expire) return refuse(400, expire.error().at("expire").text());
   return answer_later(kJsonType, [outcome, after = *expire] {
-    return report::what_if_json(report::what_if(*outcome.snapshot, *outcome.verdicts, after));
+    return report::what_if_json(report::what_if(*outcome.snapshot, *outcome.evaluation, after));
   });
 }
 
@@ -117,16 +117,16 @@ http::ServerResponse api(const Pages* pages, const std::string& path, const std:
   std::string why;
   const auto* cluster = choose_cluster(*pages, query, why);
   if (cluster == nullptr) return refuse(400, why);
-  const auto verdicts = cluster->outcome.verdicts;
+  const auto evaluation = cluster->outcome.evaluation;
   if (path == "/api/v1/findings") {
     if (!query.empty())
       return refuse(400, "unknown parameter '" + query.front().first + "'; /api/v1/cursors takes filters");
-    return answer_later(kJsonType, [verdicts] { return report::findings_json(*verdicts); });
+    return answer_later(kJsonType, [evaluation] { return report::findings_json(*evaluation); });
   }
   if (path == "/api/v1/what-if") return what_if(cluster->outcome, query);
   const auto filter = report::parse_cursor_filter(query);
   if (!filter) return refuse(400, filter.error().text());
-  return answer_later(kJsonType, [verdicts, wanted = *filter] { return report::cursors_json(*verdicts, wanted); });
+  return answer_later(kJsonType, [evaluation, wanted = *filter] { return report::cursors_json(*evaluation, wanted); });
 }
 
 http::ServerResponse page(std::shared_ptr<const Pages> pages) {
@@ -134,7 +134,7 @@ http::ServerResponse page(std::shared_ptr<const Pages> pages) {
     std::vector<report::PagePart> parts;
     if (pages) {
       for (const auto& cluster : pages->clusters) {
-        parts.push_back({cluster.name, cluster.outcome.verdicts.get(), cluster.outcome.problem_lines()});
+        parts.push_back({cluster.name, cluster.outcome.evaluation.get(), cluster.outcome.problem_lines()});
       }
     }
     return report::landing_page(parts, TIDEMARK_VERSION);

@@ -72,12 +72,12 @@ Result<void> Service::open_state() {
   return {};
 }
 
-std::shared_ptr<KeptState> Service::state_of(const settings::Settings& settings, const settings::Cluster& cluster,
-                                             const ClusterWatch& watch) {
+std::shared_ptr<Checkpointer> Service::state_of(const settings::Settings& settings, const settings::Cluster& cluster,
+                                             const ClusterMonitor& watch) {
   if (!state_) return nullptr;
   const auto& name = cluster.name.empty() ? watch.name() : cluster.name;
   history::StateFile::Options options{state_->file_of(name), name, TIDEMARK_VERSION, settings.state.max_bytes};
-  return std::make_shared<KeptState>(std::move(options), !cluster.name.empty(),
+  return std::make_shared<Checkpointer>(std::move(options), !cluster.name.empty(),
                                      StateContext{io_.get_executor(), pool_, disk_, metrics_, clock_},
                                      std::max(settings.poll.interval, kSlowDisk));
 }
@@ -88,7 +88,7 @@ Result<std::map<std::string, Service::Watched>> Service::make_watches(const sett
     WatchOptions options;
     options.time_scale = options_.time_scale;
     options.need_credentials = false;
-    auto watch = ClusterWatch::create(io_.get_executor(), pool_, settings, cluster, metrics_, options);
+    auto watch = ClusterMonitor::create(io_.get_executor(), pool_, settings, cluster, metrics_, options);
     if (!watch) return watch.error();
     auto& watched = watches[cluster.url];
     watched.watch = std::move(*watch);
@@ -165,7 +165,7 @@ asio::awaitable<void> Service::watch(std::string key, std::uint64_t generation) 
   if (ended.state) co_await ended.state->finish(*ended.watch, at);
 }
 
-void Service::note(const ClusterWatch& watch, const Outcome& outcome) {
+void Service::note(const ClusterMonitor& watch, const PollResult& outcome) {
   metrics_.poll_done(watch.name(), outcome.took, outcome.reached(), clock_.now());
   std::int64_t partial = 0;
   for (const auto& broker : outcome.snapshot->brokers) partial += broker.partial ? 1 : 0;
@@ -178,7 +178,7 @@ void Service::note(const ClusterWatch& watch, const Outcome& outcome) {
   }
 }
 
-void Service::note_limits(const Outcome& outcome, const std::string& cluster, const report::HistoryUse& use) {
+void Service::note_limits(const PollResult& outcome, const std::string& cluster, const report::HistoryUse& use) {
   metrics_.history_used(cluster, use);
   const auto& limits = settings_.history;
   tell_full(cluster, "history.max_bytes", format_bytes(limits.max_bytes), use.refused_cursors + use.refused_topics,
@@ -226,7 +226,7 @@ void Service::tell_problems(const std::string& cluster, const std::map<std::stri
 }
 
 // That clocks differ is said once when it begins and once when it ends.
-void Service::tell_clock(const std::string& cluster, const Outcome& outcome) {
+void Service::tell_clock(const std::string& cluster, const PollResult& outcome) {
   const auto shift = outcome.clock_shift;
   if (shift != Duration{0}) {
     log::warning("clock",

@@ -29,7 +29,7 @@ struct ServiceOptions {
   // Reads the configuration again; empty = there is nothing to reload.
   std::function<Result<settings::Settings>()> reload;
   // After each poll of a cluster, on the io thread.
-  std::function<void(const std::string& cluster, const Outcome& outcome)> on_outcome;
+  std::function<void(const std::string& cluster, const PollResult& outcome)> on_outcome;
   std::function<void(std::uint16_t port)> on_listening;
   double time_scale = 1;
   // How long to wait for the next poll instead of `rest`, the rest of the interval: for whoever sets the clock.
@@ -50,15 +50,15 @@ class Service {
 
  private:
   struct Watched {
-    std::unique_ptr<ClusterWatch> watch;
-    std::shared_ptr<KeptState> state;  // null without state.path
-    report::SeriesKeeper keeper;
-    Outcome outcome;  // newest; empty snapshot before the first
+    std::unique_ptr<ClusterMonitor> watch;
+    std::shared_ptr<Checkpointer> state;  // null without state.path
+    report::CardinalityLimiter keeper;
+    PollResult outcome;  // newest; empty snapshot before the first
   };
 
   Result<void> open_state();
-  std::shared_ptr<KeptState> state_of(const settings::Settings& settings, const settings::Cluster& cluster,
-                                      const ClusterWatch& watch);
+  std::shared_ptr<Checkpointer> state_of(const settings::Settings& settings, const settings::Cluster& cluster,
+                                      const ClusterMonitor& watch);
   Result<std::map<std::string, Watched>> make_watches(const settings::Settings& settings);
   void start_watches();
   boost::asio::awaitable<void> watch(std::string key, std::uint64_t generation);
@@ -68,12 +68,12 @@ class Service {
   boost::asio::awaitable<void> finish();
   boost::asio::awaitable<void> reload();
   boost::asio::awaitable<void> reload_once();
-  void note(const ClusterWatch& watch, const Outcome& outcome);
-  void note_limits(const Outcome& outcome, const std::string& cluster, const report::HistoryUse& use);
+  void note(const ClusterMonitor& watch, const PollResult& outcome);
+  void note_limits(const PollResult& outcome, const std::string& cluster, const report::HistoryUse& use);
   void tell_full(const std::string& cluster, const char* key, const std::string& limit, std::int64_t refused,
                  const std::string& meaning);
   void tell_problems(const std::string& cluster, const std::map<std::string, std::string>& problems);
-  void tell_clock(const std::string& cluster, const Outcome& outcome);
+  void tell_clock(const std::string& cluster, const PollResult& outcome);
   bool clock_was_set();
   boost::asio::awaitable<void> replace(std::map<std::string, Watched>& watches);
   void take_over(std::map<std::string, Watched>& watches);

@@ -102,15 +102,15 @@ void fill_figures(Plan& plan, const model::Snapshot& snapshot) {
   }
 }
 
-void add_namespaces(Plan& plan, const model::Snapshot& snapshot, const model::Verdicts& verdicts,
+void add_namespaces(Plan& plan, const model::Snapshot& snapshot, const model::Evaluation& evaluation,
                     const std::set<std::string>& names) {
   std::map<std::string_view, Duration> longest;
-  for (const auto& pause : verdicts.pauses) {
+  for (const auto& pause : evaluation.pauses) {
     auto& of_namespace = longest[place_of(pause.topic).ns];
     of_namespace = std::max(of_namespace, pause.longest);
   }
   std::map<std::string_view, std::vector<LeftOut>> kept;
-  for (const auto& one : verdicts.cursors) {
+  for (const auto& one : evaluation.cursors) {
     if (one.kind != model::CursorKind::kSubscription || !one.exception) continue;
     kept[place_of(one.topic).ns].push_back({one.topic.str(), one.cursor.str(), one.exception->reason});
   }
@@ -128,17 +128,17 @@ void add_namespaces(Plan& plan, const model::Snapshot& snapshot, const model::Ve
 
 }  // namespace
 
-Plan plan_of(const model::Snapshot& snapshot, const model::Verdicts& verdicts, bool by_curl) {
+Plan plan_of(const model::Snapshot& snapshot, const model::Evaluation& evaluation, bool by_curl) {
   Plan plan;
-  plan.at_ms = verdicts.at_ms;
-  plan.broker_at_ms = verdicts.at_ms + snapshot.clock_offset.count();
+  plan.at_ms = evaluation.at_ms;
+  plan.broker_at_ms = evaluation.at_ms + snapshot.clock_offset.count();
   plan.cluster = snapshot.cluster;
   plan.pulsar_cluster = snapshot.defaults.cluster;
   for (const auto& broker : snapshot.brokers) plan.brokers.push_back(broker.name);
 
   std::vector<const CursorVerdict*> leftovers;
   std::set<std::string> namespaces;
-  for (const auto& subscription : logical_subscriptions(verdicts)) {
+  for (const auto& subscription : logical_subscriptions(evaluation)) {
     const auto alive = life_elsewhere(subscription);
     for (const auto* one : subscription.partitions) {
       if (one->kind != model::CursorKind::kSubscription || !is_leftover(counted_state(*one))) continue;
@@ -153,7 +153,7 @@ Plan plan_of(const model::Snapshot& snapshot, const model::Verdicts& verdicts, b
     }
   }
   sort_worst_first(leftovers);
-  const auto summaries = state_summaries(verdicts);
+  const auto summaries = state_summaries(evaluation);
   for (const auto* one : leftovers) {
     const bool goes_on = !plan.sections.empty() && plan.sections.back().owner == owner_of(*one) &&
                          plan.sections.back().group == std::string_view(one->group);
@@ -168,8 +168,8 @@ Plan plan_of(const model::Snapshot& snapshot, const model::Verdicts& verdicts, b
       plan.all_told = plan.all_told && removal.frees_bytes.has_value();
     }
   }
-  add_namespaces(plan, snapshot, verdicts, namespaces);
-  for (const auto& finding : verdicts.findings) {
+  add_namespaces(plan, snapshot, evaluation, namespaces);
+  for (const auto& finding : evaluation.findings) {
     if (finding.rule == model::name_of(model::Rule::kStaleTopicMetadata))
       plan.stale.push_back(finding.subject + ": " + finding.summary);
   }

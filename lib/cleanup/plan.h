@@ -65,6 +65,6 @@ struct Plan {
 };
 
 // `by_curl`: the script can name any subscription; pulsar-admin cannot.
-Plan plan_of(const model::Snapshot& snapshot, const model::Verdicts& verdicts, bool by_curl);
+Plan plan_of(const model::Snapshot& snapshot, const model::Evaluation& evaluation, bool by_curl);
 
 }  // namespace tidemark::report

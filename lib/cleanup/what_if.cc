@@ -99,15 +99,15 @@ Result<Duration> parse_expiration(std::string_view text) {
   return length;
 }
 
-WhatIf what_if(const model::Snapshot& snapshot, const model::Verdicts& verdicts, Duration expire) {
+WhatIf what_if(const model::Snapshot& snapshot, const model::Evaluation& evaluation, Duration expire) {
   WhatIf what;
   what.expire = expire;
   std::map<Key, Duration> pauses;
-  for (const auto& one : verdicts.pauses) pauses[{one.topic, one.cursor}] = one.longest;
-  for (const auto& verdict : verdicts.cursors) {
+  for (const auto& one : evaluation.pauses) pauses[{one.topic, one.cursor}] = one.longest;
+  for (const auto& verdict : evaluation.cursors) {
     if (verdict.kind != model::CursorKind::kSubscription) continue;
     ++what.subscriptions;
-    const auto absence = absence_of(verdict, verdicts.at_ms, pauses);
+    const auto absence = absence_of(verdict, evaluation.at_ms, pauses);
     if (absence.longest) ++what.with_rhythm;
     auto fate = detect::under_expiration(absence, expire);
     const bool at_risk = fate == detect::Expiry{} && detect::may_come_back_too_late(absence, expire);

@@ -45,7 +45,7 @@ struct WhatIf {
 // "7d" as asked for. kConfig for what Pulsar cannot be told.
 Result<Duration> parse_expiration(std::string_view text);
 
-WhatIf what_if(const model::Snapshot& snapshot, const model::Verdicts& verdicts, Duration expire);
+WhatIf what_if(const model::Snapshot& snapshot, const model::Evaluation& evaluation, Duration expire);
 
 // For a person, names escaped.
 std::string what_if_text(const WhatIf& what);

@@ -16,10 +16,10 @@ bool is_trouble(int status) { return status == 0 || status == 429 || status == 4
 
 }  // namespace
 
-BrokerPace::BrokerPace(double calls_per_second, std::uint64_t seed)
+AdaptiveRateLimiter::AdaptiveRateLimiter(double calls_per_second, std::uint64_t seed)
     : spacing_ms_(calls_per_second > 0 ? 1000 / calls_per_second : 0), random_(static_cast<std::uint32_t>(seed)) {}
 
-std::int64_t BrokerPace::next_slot(std::int64_t now) {
+std::int64_t AdaptiveRateLimiter::next_slot(std::int64_t now) {
   const auto at = std::max(next_ms_, static_cast<double>(now));
   std::uniform_real_distribution<double> jitter(1 - kJitter, 1 + kJitter);
   // Without a rate there is still a pause once the broker is in trouble.
@@ -28,9 +28,9 @@ std::int64_t BrokerPace::next_slot(std::int64_t now) {
   return static_cast<std::int64_t>(at);
 }
 
-bool BrokerPace::is_dead() const { return unanswered_ >= kMostUnanswered; }
+bool AdaptiveRateLimiter::is_dead() const { return unanswered_ >= kMostUnanswered; }
 
-void BrokerPace::answered(int status, Duration took) {
+void AdaptiveRateLimiter::answered(int status, Duration took) {
   unanswered_ = status == 0 ? unanswered_ + 1 : 0;
   const auto ms = static_cast<double>(took.count());
   const bool slow = usual_ms_ > 0 && ms > kNoticeableMs && ms > kMuchSlower * usual_ms_;

@@ -9,9 +9,9 @@
 
 namespace tidemark::collect {
 
-class BrokerPace {
+class AdaptiveRateLimiter {
  public:
-  explicit BrokerPace(double calls_per_second, std::uint64_t seed);
+  explicit AdaptiveRateLimiter(double calls_per_second, std::uint64_t seed);
 
   // Takes the next slot: when, at or after `now`, the next call may start.
   std::int64_t next_slot(std::int64_t now);

@@ -16,16 +16,16 @@ constexpr std::size_t kMaxListBytes = std::size_t{1} << 40;  // streamed, so the
 bool is_redirect(int status) { return status == 301 || status == 302 || status == 307 || status == 308; }
 
 bool is_streamed(pulsar::Endpoint endpoint) {
-  return endpoint == pulsar::Endpoint::kSweep || endpoint == pulsar::Endpoint::kLoadedTopics ||
+  return endpoint == pulsar::Endpoint::kBrokerStats || endpoint == pulsar::Endpoint::kLoadedTopics ||
          endpoint == pulsar::Endpoint::kTopics;
 }
 
-std::string where(const http::Origin& origin, const inventory::Ask& ask) {
+std::string where(const http::Origin& origin, const inventory::Request& ask) {
   return "GET " + origin.url() + ask.path.substr(0, ask.path.find('?'));
 }
 
 // What to do about what is too large.
-Error advised(const inventory::Ask& ask, const Error& error) {
+Error advised(const inventory::Request& ask, const Error& error) {
   if (error.code() != Errc::kTooLarge) return error;
   auto text = error.text() + "; if that is no mistake, a larger poll.max_document_bytes takes it";
   if (ask.target == model::Target::kBookie) {
@@ -36,7 +36,7 @@ Error advised(const inventory::Ask& ask, const Error& error) {
   return {error.code(), std::move(text)};
 }
 
-Error circle(const http::Origin& origin, const inventory::Ask& ask) {
+Error circle(const http::Origin& origin, const inventory::Request& ask) {
   return {Errc::kHttpStatus, where(origin, ask) + ": redirected in a circle"};
 }
 
@@ -50,7 +50,7 @@ Fetcher::Fetcher(http::Client& client, http::Credentials credentials, http::Orig
       bookies_(std::move(bookies)),
       options_(options) {}
 
-http::Origin Fetcher::origin_of(const inventory::Ask& ask) const {
+http::Origin Fetcher::origin_of(const inventory::Request& ask) const {
   if (ask.target == model::Target::kBookie) {
     const auto at = bookies_.find(ask.name);
     if (at != bookies_.end()) return at->second;
@@ -63,7 +63,7 @@ http::Origin Fetcher::origin_of(const inventory::Ask& ask) const {
   return parsed ? parsed->origin : seed_;
 }
 
-std::string Fetcher::url_of(const inventory::Ask& ask) const {
+std::string Fetcher::url_of(const inventory::Request& ask) const {
   return origin_of(ask).url() + ask.path.substr(0, ask.path.find('?'));
 }
 
@@ -83,7 +83,7 @@ Result<http::Url> Fetcher::redirected(const http::Origin& from, const http::Head
   return *url;
 }
 
-http::GetOptions Fetcher::options_for(const inventory::Ask& ask) const {
+http::GetOptions Fetcher::options_for(const inventory::Request& ask) const {
   http::GetOptions options;
   options.total = options.idle = options_.document_timeout;
   options.connect = std::min(options.connect, options_.document_timeout);
@@ -97,7 +97,7 @@ http::GetOptions Fetcher::options_for(const inventory::Ask& ask) const {
   return options;
 }
 
-asio::awaitable<Result<http::Response>> Fetcher::get(inventory::Ask ask) {
+asio::awaitable<Result<http::Response>> Fetcher::get(inventory::Request ask) {
   auto options = options_for(ask);
   auto authorization =
       ask.target == model::Target::kBroker ? credentials_.authorization() : Result<std::string>(std::string{});
@@ -117,7 +117,7 @@ asio::awaitable<Result<http::Response>> Fetcher::get(inventory::Ask ask) {
   co_return circle(origin, ask);
 }
 
-asio::awaitable<Result<http::Head>> Fetcher::stream(inventory::Ask ask, http::BodySink sink) {
+asio::awaitable<Result<http::Head>> Fetcher::stream(inventory::Request ask, http::BodySink sink) {
   auto options = options_for(ask);
   auto authorization = credentials_.authorization();
   if (!authorization) co_return authorization.error();
@@ -128,7 +128,7 @@ asio::awaitable<Result<http::Head>> Fetcher::stream(inventory::Ask ask, http::Bo
     auto head = co_await client_.stream(origin, path, options, sink);  // a redirect's body goes to no sink
     if (!head || !is_redirect(head->status)) co_return head;
     auto next = redirected(origin, *head);
-    if (next && ask.endpoint == pulsar::Endpoint::kSweep && next->origin != origin) {
+    if (next && ask.endpoint == pulsar::Endpoint::kBrokerStats && next->origin != origin) {
       next =
           Error{Errc::kHttpStatus, "redirected to " + next->origin.url() + ", whose topics are others; not followed"};
     }

@@ -34,17 +34,17 @@ class Fetcher {
   void know_brokers(const std::vector<std::string>& brokers) { brokers_ = brokers; }
 
   // Where a question goes, without its query: the part of a URL where secrets are put.
-  std::string url_of(const inventory::Ask& ask) const;
+  std::string url_of(const inventory::Request& ask) const;
 
-  boost::asio::awaitable<Result<http::Response>> get(inventory::Ask ask);
+  boost::asio::awaitable<Result<http::Response>> get(inventory::Request ask);
   // Streams a 200 body into `sink`; other statuses have a Head only.
-  boost::asio::awaitable<Result<http::Head>> stream(inventory::Ask ask, http::BodySink sink);
+  boost::asio::awaitable<Result<http::Head>> stream(inventory::Request ask, http::BodySink sink);
 
  private:
-  http::Origin origin_of(const inventory::Ask& ask) const;
+  http::Origin origin_of(const inventory::Request& ask) const;
   Result<http::Url> redirected(const http::Origin& from, const http::Head& head) const;
   bool is_known(const http::Origin& origin) const;
-  http::GetOptions options_for(const inventory::Ask& ask) const;
+  http::GetOptions options_for(const inventory::Request& ask) const;
 
   http::Client& client_;
   http::Credentials credentials_;

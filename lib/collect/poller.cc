@@ -40,25 +40,25 @@ bool is_metadata(pulsar::Endpoint endpoint) {
 }
 
 // Of whom which kind of question was asked.
-std::string kind_of(const inventory::Ask& ask) {
+std::string kind_of(const inventory::Request& ask) {
   return fmt::format("{} {}", one_line(ask.name), pulsar::name_of(ask.endpoint));
 }
 
 // Who cannot be reached at all says so once, not once for each kind of question.
-std::string reaching(const inventory::Ask& ask) { return one_line(ask.name) + " connection"; }
+std::string reaching(const inventory::Request& ask) { return one_line(ask.name) + " connection"; }
 
-std::string kind_of(const inventory::Ask& ask, const Error& error) {
+std::string kind_of(const inventory::Request& ask, const Error& error) {
   const bool unreached = error.code() == Errc::kNetwork || error.code() == Errc::kTls;
   return unreached ? reaching(ask) : kind_of(ask);
 }
 
 }  // namespace
 
-Poller::Poller(asio::any_io_executor executor, Fetcher& fetcher, inventory::Survey& survey, Observer& observer,
+Poller::Poller(asio::any_io_executor executor, Fetcher& fetcher, inventory::Inventory& inventory, Observer& observer,
                PollOptions options)
     : executor_(executor),
       fetcher_(fetcher),
-      survey_(survey),
+      inventory_(inventory),
       observer_(observer),
       options_(options),
       timers_(executor) {}
@@ -77,34 +77,34 @@ asio::awaitable<std::shared_ptr<const model::Snapshot>> Poller::poll(TimeMs at) 
   asked_ = 0;
   problems_now_.clear();
   asked_kinds_.clear();
-  survey_.begin_poll(at);
+  inventory_.begin_poll(at);
   co_await topology();
   co_await sweeps();
-  survey_.end_sweeps();
+  inventory_.end_sweeps();
   co_await topology();  // what the sweeps brought up: namespaces of a broker that is watched alone
-  for (auto asks = survey_.bookies(); !asks.empty() && !stopped_; asks = survey_.bookies()) co_await all(asks);
+  for (auto asks = inventory_.bookies(); !asks.empty() && !stopped_; asks = inventory_.bookies()) co_await all(asks);
   co_await ledger_list();
   co_await suspects();
   conclude_problems();
-  co_return survey_.end_poll();
+  co_return inventory_.end_poll();
 }
 
 asio::awaitable<void> Poller::topology() {
-  for (auto asks = survey_.topology(); !asks.empty() && !stopped_; asks = survey_.topology()) {
+  for (auto asks = inventory_.topology(); !asks.empty() && !stopped_; asks = inventory_.topology()) {
     co_await all(std::move(asks));
-    fetcher_.know_brokers(survey_.known().brokers());  // whom what comes next may be redirected to
+    fetcher_.know_brokers(inventory_.known().brokers());  // whom what comes next may be redirected to
   }
 }
 
-asio::awaitable<void> Poller::all(std::vector<inventory::Ask> asks) {
+asio::awaitable<void> Poller::all(std::vector<inventory::Request> asks) {
   http::Tasks tasks(executor_);
-  auto shared = std::make_shared<std::vector<inventory::Ask>>(std::move(asks));
+  auto shared = std::make_shared<std::vector<inventory::Request>>(std::move(asks));
   auto next = std::make_shared<std::size_t>(0);
   for (int i = 0; i < options_.requests_in_flight; ++i) tasks.spawn("ask", ask_from(shared, next));
   co_await tasks.idle(kForever);
 }
 
-asio::awaitable<void> Poller::ask_from(std::shared_ptr<std::vector<inventory::Ask>> asks,
+asio::awaitable<void> Poller::ask_from(std::shared_ptr<std::vector<inventory::Request>> asks,
                                        std::shared_ptr<std::size_t> next) {
   while (*next < asks->size() && !stopped_) {
     auto mine = (*asks)[(*next)++];
@@ -116,10 +116,10 @@ asio::awaitable<void> Poller::ask_from(std::shared_ptr<std::vector<inventory::As
   }
 }
 
-asio::awaitable<void> Poller::ask(inventory::Ask ask) {
+asio::awaitable<void> Poller::ask(inventory::Request ask) {
   const auto underway = begin(ask);
   const auto before = steady_ms();
-  survey_.asks(ask, at_ + static_cast<TimeMs>(static_cast<double>(before - started_ms_) * options_.time_scale));
+  inventory_.asks(ask, at_ + static_cast<TimeMs>(static_cast<double>(before - started_ms_) * options_.time_scale));
   auto response = co_await fetcher_.get(ask);
   const Duration took{steady_ms() - before};
   model::Exchange exchange{at_, ask.target, ask.name, ask.path, 0, {}};
@@ -140,7 +140,7 @@ asio::awaitable<void> Poller::ask(inventory::Ask ask) {
                                          : pace_of(ask.name, options_.suspect_rate);
   pace.answered(gone ? 404 : exchange.status, took);
   observer_.exchange(exchange);
-  if (auto taken = survey_.take(exchange); !taken) {
+  if (auto taken = inventory_.take(exchange); !taken) {
     const auto error = taken.error().at("GET " + fetcher_.url_of(ask));
     observer_.rejected(ask.endpoint, error, 1);
     note(ask, error);
@@ -148,18 +148,18 @@ asio::awaitable<void> Poller::ask(inventory::Ask ask) {
 }
 
 // Our own clock at `at_`, and how far it went since by the one that nobody sets.
-void Poller::note_clock(const inventory::Ask& ask, const http::Head& head, TimeMs before, Duration took) {
+void Poller::note_clock(const inventory::Request& ask, const http::Head& head, TimeMs before, Duration took) {
   if (ask.target != model::Target::kBroker || !head.date) return;
   const auto sent = at_ + before - started_ms_;
-  survey_.saw_clock(ask.name, *head.date, sent, sent + took.count());
+  inventory_.saw_clock(ask.name, *head.date, sent, sent + took.count());
 }
 
-asio::awaitable<void> Poller::list(inventory::Ask ask) {
+asio::awaitable<void> Poller::list(inventory::Request ask) {
   const auto underway = begin(ask);
   const auto before = steady_ms();
   const auto ns = pulsar::parse_path(ask.path).ns;
-  auto* survey = &survey_;
-  auto reader = std::make_shared<pulsar::StringListReader>([survey](std::string topic) { survey->list_topic(topic); });
+  auto* inventory = &inventory_;
+  auto reader = std::make_shared<pulsar::StringListReader>([inventory](std::string topic) { inventory->list_topic(topic); });
   std::string recorded;
   auto* tee = observer_.records() ? &recorded : nullptr;
   http::BodySink sink = [reader, tee](std::string_view chunk) {
@@ -170,8 +170,8 @@ asio::awaitable<void> Poller::list(inventory::Ask ask) {
   const Duration took{steady_ms() - before};
   if (!head) {
     failed(ask, head.error(), took);
-    survey_.topology_answered(ask.path, 0, false);
-    if (head.error().code() == Errc::kTimeout) survey_.saw_timeout(ask.name);
+    inventory_.topology_answered(ask.path, 0, false);
+    if (head.error().code() == Errc::kTimeout) inventory_.saw_timeout(ask.name);
     co_return;
   }
   observer_.answered(ask.endpoint, head->status, took);
@@ -184,14 +184,14 @@ asio::awaitable<void> Poller::list(inventory::Ask ask) {
     observer_.rejected(ask.endpoint, error, 1);
     note(ask, error);
   }
-  survey_.end_list(ns, head->status == 200 && whole.has_value());
-  survey_.topology_answered(ask.path, head->status, whole.has_value());
+  inventory_.end_list(ns, head->status == 200 && whole.has_value());
+  inventory_.topology_answered(ask.path, head->status, whole.has_value());
   const model::Exchange exchange{at_, ask.target, ask.name, ask.path, head->status, std::move(recorded)};
   observer_.exchange(exchange);
 }
 
 asio::awaitable<void> Poller::sweeps() {
-  auto asks = survey_.sweeps();
+  auto asks = inventory_.sweeps();
   if (observer_.records()) {
     for (auto& one : asks) co_await sweep(std::move(one));
     co_return;
@@ -201,20 +201,20 @@ asio::awaitable<void> Poller::sweeps() {
   co_await tasks.idle(kForever);
 }
 
-asio::awaitable<void> Poller::sweep(inventory::Ask ask) {
+asio::awaitable<void> Poller::sweep(inventory::Request ask) {
   const auto underway = begin(ask);
   const auto before = steady_ms();
   const model::Exchange line{at_, ask.target, ask.name, ask.path, 200, {}};
-  survey_.begin_sweep(ask.name);
-  auto* survey = &survey_;
+  inventory_.begin_sweep(ask.name);
+  auto* inventory = &inventory_;
   auto* observer = &observer_;
-  const auto* filter = &survey_.options().filter;
+  const auto* filter = &inventory_.options().filter;
   const auto broker = ask.name;
-  const bool tees = ask.endpoint == pulsar::Endpoint::kSweep;
+  const bool tees = ask.endpoint == pulsar::Endpoint::kBrokerStats;
   bool teed = false;
-  pulsar::SweepReader reader(
+  pulsar::BrokerStatsReader reader(
       options_.max_topic_bytes,
-      [survey, broker](pulsar::SweepTopic topic) { survey->sweep_topic(broker, std::move(topic)); },
+      [inventory, broker](pulsar::BrokerStatsTopic topic) { inventory->sweep_topic(broker, std::move(topic)); },
       [observer, filter](std::span<const std::string> path, std::string_view object, const std::string& topic) {
         if (filter->lets_topic(topic)) observer->sweep_topic(path, object);
       },
@@ -229,7 +229,7 @@ asio::awaitable<void> Poller::sweep(inventory::Ask ask) {
   if (!head) {
     problem = head.error();
     observer_.failed(ask.endpoint, *problem, took);
-    if (problem->code() == Errc::kTimeout) survey_.saw_timeout(ask.name);
+    if (problem->code() == Errc::kTimeout) inventory_.saw_timeout(ask.name);
   } else {
     observer_.answered(ask.endpoint, head->status, took);
     note_clock(ask, *head, before, took);
@@ -244,13 +244,13 @@ asio::awaitable<void> Poller::sweep(inventory::Ask ask) {
     note(ask, *problem);
     if (is_damage(*problem)) observer_.rejected(ask.endpoint, *problem, std::max<std::int64_t>(1, reader.rejected()));
   }
-  survey_.end_sweep(ask.name, std::move(problem), reader.left_out());
+  inventory_.end_sweep(ask.name, std::move(problem), reader.left_out());
 }
 
 // One page after the other: a bookie's admin port answers its probes, too.
 asio::awaitable<void> Poller::ledger_list() {
   while (!time_is_up()) {
-    auto next = survey_.next_ledger_page();
+    auto next = inventory_.next_ledger_page();
     if (!next) co_return;
     co_await ask(std::move(*next));
   }
@@ -260,7 +260,7 @@ asio::awaitable<void> Poller::suspects() {
   // A broker or bookie that hangs may have taken all the time, poll after poll: the others' topics would go stale.
   ends_ms_ = std::max(ends_ms_, steady_ms() + options_.suspects_until.count() / 4);
   http::Tasks tasks(executor_);
-  for (const auto& broker : survey_.known().brokers()) {
+  for (const auto& broker : inventory_.known().brokers()) {
     for (int i = 0; i < options_.requests_in_flight; ++i) tasks.spawn("suspects", suspects_of(broker));
   }
   tasks.spawn("internal-info", infos());
@@ -270,30 +270,30 @@ asio::awaitable<void> Poller::suspects() {
 asio::awaitable<void> Poller::suspects_of(std::string broker) {
   auto& pace = pace_of(broker, options_.suspect_rate);
   while (!time_is_up() && !is_in_vain(pace)) {
-    auto asks = survey_.next_suspect(broker);
+    auto asks = inventory_.next_suspect(broker);
     if (asks.empty()) co_return;
     for (auto& one : asks) {
       const bool mine = co_await wait_turn(pace);
       if (!mine) co_return;
       co_await ask(std::move(one));
     }
-    observer_.progress(++asked_, survey_.suspects_waiting() + survey_.infos_waiting());
+    observer_.progress(++asked_, inventory_.suspects_waiting() + inventory_.infos_waiting());
   }
 }
 
 asio::awaitable<void> Poller::infos() {
   auto& pace = pace_of(kInfoPace, options_.internal_info_rate);
   while (!time_is_up() && !is_in_vain(pace)) {
-    auto next = survey_.next_info();
+    auto next = inventory_.next_info();
     if (!next) co_return;
     const bool mine = co_await wait_turn(pace);
     if (!mine) co_return;
     co_await ask(std::move(*next));
-    observer_.progress(++asked_, survey_.suspects_waiting() + survey_.infos_waiting());
+    observer_.progress(++asked_, inventory_.suspects_waiting() + inventory_.infos_waiting());
   }
 }
 
-asio::awaitable<bool> Poller::wait_turn(BrokerPace& pace) {
+asio::awaitable<bool> Poller::wait_turn(AdaptiveRateLimiter& pace) {
   const auto now = steady_ms();
   const auto slot = pace.next_slot(now);
   if (slot > now) co_return co_await timers_.sleep_for(Duration{slot - now});
@@ -303,18 +303,18 @@ asio::awaitable<bool> Poller::wait_turn(BrokerPace& pace) {
 bool Poller::time_is_up() const { return stopped_ || (!options_.until_done && steady_ms() >= ends_ms_); }
 
 // A daemon's poll ends in time, and the next one tries again; a single pass would wait for ever.
-bool Poller::is_in_vain(const BrokerPace& pace) const { return options_.until_done && pace.is_dead(); }
+bool Poller::is_in_vain(const AdaptiveRateLimiter& pace) const { return options_.until_done && pace.is_dead(); }
 
-BrokerPace& Poller::pace_of(const std::string& name, double rate) {
+AdaptiveRateLimiter& Poller::pace_of(const std::string& name, double rate) {
   return paces_.try_emplace(name, rate, std::hash<std::string>{}(name)).first->second;
 }
 
-Poller::Underway Poller::begin(const inventory::Ask& ask) {
+Poller::Underway Poller::begin(const inventory::Request& ask) {
   asked_kinds_.insert({kind_of(ask), reaching(ask)});
   return Underway(observer_, ask);
 }
 
-void Poller::failed(const inventory::Ask& ask, const Error& error, Duration took) {
+void Poller::failed(const inventory::Request& ask, const Error& error, Duration took) {
   observer_.failed(ask.endpoint, error, took);
   if (is_damage(error)) observer_.rejected(ask.endpoint, error, 1);
   note(ask, error);
@@ -322,8 +322,8 @@ void Poller::failed(const inventory::Ask& ask, const Error& error, Duration took
 
 // What was asked in this poll counts anew, what was not asked stays as it was, unless nobody asks that one any more.
 void Poller::conclude_problems() {
-  std::set<std::string> present{survey_.options().seed};
-  for (const auto* names : {&survey_.known().brokers(), &survey_.known().bookies()}) {
+  std::set<std::string> present{inventory_.options().seed};
+  for (const auto* names : {&inventory_.known().brokers(), &inventory_.known().bookies()}) {
     present.insert(names->begin(), names->end());
   }
   std::set<std::string> lines;
@@ -335,15 +335,15 @@ void Poller::conclude_problems() {
   std::erase_if(paces_, [&](const auto& item) { return item.first != kInfoPace && !present.contains(item.first); });
 }
 
-void Poller::note(const inventory::Ask& ask, const Error& error) {
+void Poller::note(const inventory::Request& ask, const Error& error) {
   // Bookies that nobody configured are tried at the usual port; that they do not answer there is no news, but that
   // somebody else does is. Their list of ledgers was asked for.
-  const bool unasked = survey_.options().bookies.empty() && ask.endpoint != pulsar::Endpoint::kLedgerList;
+  const bool unasked = inventory_.options().bookies.empty() && ask.endpoint != pulsar::Endpoint::kLedgerList;
   if (ask.target == model::Target::kBookie && unasked && !is_damage(error)) return;
   problems_now_.try_emplace(kind_of(ask, error), one_line(error.text()));
 }
 
-void Poller::note_status(const inventory::Ask& ask, int status) {
+void Poller::note_status(const inventory::Request& ask, int status) {
   // A topic may be gone between two questions; everything else that is refused is worth a line.
   const bool of_topic = ask.endpoint == pulsar::Endpoint::kStats || ask.endpoint == pulsar::Endpoint::kInternalStats ||
                         is_metadata(ask.endpoint);

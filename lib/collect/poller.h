@@ -35,7 +35,7 @@ struct PollOptions {
 // io thread only. All references must outlive the poller, and the poller every poll() that runs.
 class Poller {
  public:
-  Poller(boost::asio::any_io_executor executor, Fetcher& fetcher, inventory::Survey& survey, Observer& observer,
+  Poller(boost::asio::any_io_executor executor, Fetcher& fetcher, inventory::Inventory& inventory, Observer& observer,
          PollOptions options);
   ~Poller();
 
@@ -52,23 +52,23 @@ class Poller {
  private:
   boost::asio::awaitable<void> topology();
   boost::asio::awaitable<void> sweeps();
-  boost::asio::awaitable<void> sweep(inventory::Ask ask);
-  boost::asio::awaitable<void> list(inventory::Ask ask);
-  boost::asio::awaitable<void> ask(inventory::Ask ask);
-  boost::asio::awaitable<void> all(std::vector<inventory::Ask> asks);
-  boost::asio::awaitable<void> ask_from(std::shared_ptr<std::vector<inventory::Ask>> asks,
+  boost::asio::awaitable<void> sweep(inventory::Request ask);
+  boost::asio::awaitable<void> list(inventory::Request ask);
+  boost::asio::awaitable<void> ask(inventory::Request ask);
+  boost::asio::awaitable<void> all(std::vector<inventory::Request> asks);
+  boost::asio::awaitable<void> ask_from(std::shared_ptr<std::vector<inventory::Request>> asks,
                                         std::shared_ptr<std::size_t> next);
   boost::asio::awaitable<void> ledger_list();
   boost::asio::awaitable<void> suspects();
   boost::asio::awaitable<void> suspects_of(std::string broker);
   boost::asio::awaitable<void> infos();
-  boost::asio::awaitable<bool> wait_turn(BrokerPace& pace);
+  boost::asio::awaitable<bool> wait_turn(AdaptiveRateLimiter& pace);
   bool time_is_up() const;
-  bool is_in_vain(const BrokerPace& pace) const;
+  bool is_in_vain(const AdaptiveRateLimiter& pace) const;
   // For the time of a request; `ask` lives as long.
   class Underway {
    public:
-    Underway(Observer& observer, const inventory::Ask& ask) : observer_(observer), ask_(ask) {
+    Underway(Observer& observer, const inventory::Request& ask) : observer_(observer), ask_(ask) {
       observer_.begins(ask_.endpoint, ask_.name);
     }
     ~Underway() { observer_.ends(ask_.endpoint, ask_.name); }
@@ -77,24 +77,24 @@ class Poller {
 
    private:
     Observer& observer_;
-    const inventory::Ask& ask_;
+    const inventory::Request& ask_;
   };
 
-  Underway begin(const inventory::Ask& ask);
-  void failed(const inventory::Ask& ask, const Error& error, Duration took);
+  Underway begin(const inventory::Request& ask);
+  void failed(const inventory::Request& ask, const Error& error, Duration took);
   void conclude_problems();
-  void note(const inventory::Ask& ask, const Error& error);
-  void note_clock(const inventory::Ask& ask, const http::Head& head, TimeMs before, Duration took);
-  void note_status(const inventory::Ask& ask, int status);
-  BrokerPace& pace_of(const std::string& name, double rate);
+  void note(const inventory::Request& ask, const Error& error);
+  void note_clock(const inventory::Request& ask, const http::Head& head, TimeMs before, Duration took);
+  void note_status(const inventory::Request& ask, int status);
+  AdaptiveRateLimiter& pace_of(const std::string& name, double rate);
 
   boost::asio::any_io_executor executor_;
   Fetcher& fetcher_;
-  inventory::Survey& survey_;
+  inventory::Inventory& inventory_;
   Observer& observer_;
   PollOptions options_;
   http::Timers timers_;
-  std::map<std::string, BrokerPace> paces_;
+  std::map<std::string, AdaptiveRateLimiter> paces_;
   std::map<std::string, std::string> problems_;
   std::map<std::string, std::string> problems_now_;  // of the poll that runs
   std::set<std::string> asked_kinds_;

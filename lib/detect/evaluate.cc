@@ -38,7 +38,7 @@ using model::State;
 
 const history::CursorHistory kNoHistory;  // readers have none
 
-constexpr std::array<std::pair<State, bool (*)(const CursorCase&)>, 10> kQuestions{{
+constexpr std::array<std::pair<State, bool (*)(const CursorContext&)>, 10> kQuestions{{
     {State::kUnknown, states::is_unknown},
     {State::kRewound, states::is_rewound},
     {State::kDelayed, states::is_delayed},
@@ -51,7 +51,7 @@ constexpr std::array<std::pair<State, bool (*)(const CursorCase&)>, 10> kQuestio
     {State::kLagging, states::is_lagging},
 }};
 
-State state_of(const CursorCase& c) {
+State state_of(const CursorContext& c) {
   for (const auto& [state, holds] : kQuestions) {
     if (holds(c)) return state;
   }
@@ -80,7 +80,7 @@ bool see_trim(const model::Snapshot& snapshot, const model::TopicView& topic, co
 }
 
 // The broker's count of what waits beside the one by positions.
-void remember_counter(const CursorCase& c, history::CursorHistory& history) {
+void remember_counter(const CursorContext& c, history::CursorHistory& history) {
   const auto& cursor = c.cursor;
   const auto at = cursor.position_at_ms;
   const bool one_poll = at != 0 && cursor.stats_at_ms == at && cursor.backlog_at_ms == at;
@@ -98,20 +98,20 @@ void remember_bound(const model::Snapshot& snapshot, std::int64_t bound, history
 }
 
 std::shared_ptr<const model::Tie> tie_of(const rules::TrimView& trim, const std::vector<std::size_t>& tied,
-                                         std::span<const model::CursorVerdict> verdicts) {
+                                         std::span<const model::CursorVerdict> evaluation) {
   constexpr std::size_t kMostNames = 100;
   if (tied.size() < 2) return nullptr;
   auto tie = std::make_shared<model::Tie>();
   tie->count = tied.size();
   for (const auto i : tied) {
-    if (tie->cursors.size() < kMostNames) tie->cursors.push_back(verdicts[trim.cursor_of[i]].cursor);
+    if (tie->cursors.size() < kMostNames) tie->cursors.push_back(evaluation[trim.cursor_of[i]].cursor);
   }
   return tie;
 }
 
 // What one topic's judgement needs and the next one's can use again.
 struct Scratch {
-  std::vector<CursorCase> cases;
+  std::vector<CursorContext> cases;
   rules::TrimView trim;
   std::vector<std::size_t> leftovers;  // but the silenced ones
   std::vector<std::size_t> followed;   // those too
@@ -120,11 +120,11 @@ struct Scratch {
 };
 
 // The cursors of one topic, judged together because what one frees depends on the others.
-class TopicJudge {
+class TopicEvaluator {
  public:
-  TopicJudge(const model::Snapshot& snapshot, const std::shared_ptr<const model::TopicView>& topic,
-             const history::History::Seen& seen, const history::Figures& figures, const Patterns& patterns,
-             const Limits& limits, Scratch& scratch)
+  TopicEvaluator(const model::Snapshot& snapshot, const std::shared_ptr<const model::TopicView>& topic,
+             const history::History::Seen& seen, const history::TimeSeriesStore& figures, const Patterns& patterns,
+             const Thresholds& limits, Scratch& scratch)
       : snapshot_(snapshot),
         owner_(topic),
         topic_(*topic),
@@ -139,7 +139,7 @@ class TopicJudge {
   }
 
   // Whether all of it is known. `out.cursors` has room for every cursor.
-  bool run(model::Verdicts& out) {
+  bool run(model::Evaluation& out) {
     const auto first = out.cursors.size();
     scratch_.cases.clear();
     scratch_.cases.reserve(topic_.cursors.size());
@@ -151,49 +151,49 @@ class TopicJudge {
       const auto pause = history != nullptr ? history->rhythm.longest_gap() : std::nullopt;
       if (pause) out.pauses.push_back({out.cursors.back().topic, out.cursors.back().cursor, *pause});
     }
-    const auto verdicts = std::span(out.cursors).subspan(first);
+    const auto evaluation = std::span(out.cursors).subspan(first);
     scratch_.leftovers.clear();
     scratch_.followed.clear();
     settle(past_, snapshot_.at_ms);
     const bool trims = see_trim(snapshot_, topic_, past_.whole, scratch_.trim);
     if (trims) {
       const auto slowest = retention::slowest(scratch_.trim.topic);
-      fill_reclaimable(scratch_.trim, slowest, verdicts);
-      follow_leftovers({topic_, scratch_.trim, scratch_.followed, scratch_.cases, verdicts}, histories_, past_.whole);
+      fill_reclaimable(scratch_.trim, slowest, evaluation);
+      follow_leftovers({topic_, scratch_.trim, scratch_.followed, scratch_.cases, evaluation}, histories_, past_.whole);
       remember_bound(snapshot_, slowest.bound, past_.whole);
     }
-    for (auto& verdict : verdicts) add_finding(verdict, out);
+    for (auto& verdict : evaluation) add_finding(verdict, out);
     scratch_.found.clear();
-    const rules::TopicCase whole{snapshot_,
+    const rules::TopicContext whole{snapshot_,
                                  topic_,
                                  limits_,
                                  patterns_,
                                  scratch_.cases,
-                                 verdicts,
+                                 evaluation,
                                  trims ? &scratch_.trim : nullptr,
                                  past_,
                                  figures_,
                                  out.held_by_namespace[topic_.ns]};
     for (const auto rule : rules::kTopicRules) rule(whole, scratch_.found);
-    keep_findings(topic_, verdicts, histories_, past_.whole, scratch_.found);
+    keep_findings(topic_, evaluation, histories_, past_.whole, scratch_.found);
     for (auto& finding : scratch_.found) {
       apply_contract(finding);
       out.findings.push_back(std::move(finding));
     }
     const bool removed = add_removed(topic_.name, past_, snapshot_.at_ms, out);
     if (trims && !removed && scratch_.followed.empty()) end_receipt(past_);
-    return is_known(verdicts);
+    return is_known(evaluation);
   }
 
  private:
-  bool is_known(std::span<const model::CursorVerdict> verdicts) const {
+  bool is_known(std::span<const model::CursorVerdict> evaluation) const {
     const bool documents =
         topic_.sweep_at_ms != 0 || topic_.stats_at_ms != 0 || topic_.internal_at_ms != 0 || topic_.info_at_ms != 0;
-    return documents && std::none_of(verdicts.begin(), verdicts.end(),
+    return documents && std::none_of(evaluation.begin(), evaluation.end(),
                                      [](const auto& verdict) { return verdict.state == State::kUnknown; });
   }
 
-  void judge_cursor(const CursorCase& c, history::CursorHistory* history, model::CursorVerdict& verdict) {
+  void judge_cursor(const CursorContext& c, history::CursorHistory* history, model::CursorVerdict& verdict) {
     const auto& cursor = c.cursor;
     const auto state = cursor.kind == model::CursorKind::kReader ? State::kOk : state_of(c);
     verdict.topic = {owner_, topic_.name};
@@ -208,19 +208,19 @@ class TopicJudge {
     if (history != nullptr) remember(*history, cursor, state, verdict);
     const auto contract = contract_of(cursor, history);
     if (history != nullptr)
-      history->contract = contract == history::Contract{} ? std::nullopt : std::optional(contract);
+      history->contract = contract == history::SubscriptionAnnotations{} ? std::nullopt : std::optional(contract);
     if (!contract.owner.empty()) verdict.owner = contract.owner;
     if (state != State::kOk) match_patterns(cursor, contract, verdict);
   }
 
   // After a restart nobody has told the properties yet: then those of before stand.
-  history::Contract contract_of(const model::CursorView& cursor, const history::CursorHistory* history) const {
+  history::SubscriptionAnnotations contract_of(const model::CursorView& cursor, const history::CursorHistory* history) const {
     if (cursor.stats_at_ms == 0 && history != nullptr && history->contract) return *history->contract;
-    return {Exceptions::kept_by(cursor.properties),
+    return {Silences::kept_by(cursor.properties),
             Owners::by_property(&cursor.properties, ns_properties_).value_or("")};
   }
 
-  void match_patterns(const model::CursorView& cursor, const history::Contract& contract,
+  void match_patterns(const model::CursorView& cursor, const history::SubscriptionAnnotations& contract,
                       model::CursorVerdict& verdict) const {
     auto origin = patterns_.origins.of(cursor.name);
     verdict.origin = origin.origin;
@@ -279,35 +279,35 @@ class TopicJudge {
   }
 
   void fill_reclaimable(const rules::TrimView& trim, const retention::Slowest& slowest,
-                        std::span<model::CursorVerdict> verdicts) const {
+                        std::span<model::CursorVerdict> evaluation) const {
     auto& leftovers = scratch_.leftovers;
     for (std::size_t i = 0; i < trim.cursor_of.size(); ++i) {
-      auto& verdict = verdicts[trim.cursor_of[i]];
+      auto& verdict = evaluation[trim.cursor_of[i]];
       if (verdict.mark_delete) verdict.reclaimable_bytes = 0;
       if (!is_leftover(counted_state(verdict))) continue;
       scratch_.followed.push_back(i);
       if (!verdict.exception) leftovers.push_back(i);
     }
-    const auto tie = tie_of(trim, slowest.cursors, verdicts);
+    const auto tie = tie_of(trim, slowest.cursors, evaluation);
     for (const auto i : slowest.cursors) {
-      auto& verdict = verdicts[trim.cursor_of[i]];
+      auto& verdict = evaluation[trim.cursor_of[i]];
       if (verdict.mark_delete) verdict.reclaimable_bytes = slowest.bytes;
       verdict.tie = tie;
     }
     const auto together = retention::reclaimable_together(trim.topic, leftovers);
-    for (auto& verdict : verdicts) verdict.topic_reclaimable_bytes = together;
+    for (auto& verdict : evaluation) verdict.topic_reclaimable_bytes = together;
     if (leftovers.empty()) return;
     const auto copies = model::write_quorum_of(snapshot_, topic_).value;
     if (!copies || *copies < 1) return;
     const auto on_disks = retention::reclaimable_together(trim.topic, leftovers, *copies);
     if (!on_disks) return;
     for (const auto i : leftovers) {
-      verdicts[trim.cursor_of[i]].evidence.emplace_back("topic_reclaimable_physical_bytes", *on_disks);
+      evaluation[trim.cursor_of[i]].evidence.emplace_back("topic_reclaimable_physical_bytes", *on_disks);
     }
   }
 
   // `unknown` itself is no finding, but what was found before it does not clear by silence.
-  void add_finding(model::CursorVerdict& verdict, model::Verdicts& out) const {
+  void add_finding(model::CursorVerdict& verdict, model::Evaluation& out) const {
     const auto state = counted_state(verdict);
     if (!model::word_of(state).is_finding) return;
     add_figures(verdict);
@@ -321,9 +321,9 @@ class TopicJudge {
   const model::TopicView& topic_;
   history::Topic& past_;
   std::span<history::CursorHistory* const> histories_;
-  const history::Figures& figures_;
+  const history::TimeSeriesStore& figures_;
   const Patterns& patterns_;
-  const Limits& limits_;
+  const Thresholds& limits_;
   Scratch& scratch_;
   const Properties* ns_properties_ = nullptr;
 };
@@ -335,31 +335,31 @@ std::size_t cursors_in(const model::Snapshot& snapshot) {
 }
 
 void judge_topics(const model::Snapshot& snapshot, history::History& history, const Patterns& patterns,
-                  const Limits& limits, model::Verdicts& verdicts) {
+                  const Thresholds& limits, model::Evaluation& evaluation) {
   history::History::Walk walk(history, snapshot);
   Scratch scratch;
   scratch.trim.topic.habits = retention::habits_of(snapshot.version);
-  scratch.disk_full_ms = first_full_ms(snapshot.bookies, verdicts.disks);
+  scratch.disk_full_ms = first_full_ms(snapshot.bookies, evaluation.disks);
   for (const auto& [name, ns] : snapshot.namespaces) {
     if (ns.refused == 0) continue;
     const model::Coverage refused{ns.refused, 0, ns.refused};
-    verdicts.coverage += refused;
-    verdicts.coverage_by_namespace[name] += refused;
+    evaluation.coverage += refused;
+    evaluation.coverage_by_namespace[name] += refused;
   }
   for (const auto& topic : snapshot.topics) {
     const auto seen = walk.observe(*topic);
-    const bool known = TopicJudge(snapshot, topic, seen, history.figures(), patterns, limits, scratch).run(verdicts);
+    const bool known = TopicEvaluator(snapshot, topic, seen, history.figures(), patterns, limits, scratch).run(evaluation);
     const model::Coverage one{1, known ? 1 : 0, known ? 0 : 1};
-    verdicts.coverage += one;
-    verdicts.coverage_by_namespace[topic->ns] += one;
+    evaluation.coverage += one;
+    evaluation.coverage_by_namespace[topic->ns] += one;
   }
 }
 
-void judge_cluster(const rules::ClusterCase& c, model::Verdicts& verdicts) {
+void judge_cluster(const rules::ClusterCase& c, model::Evaluation& evaluation) {
   rules::Findings found;
   for (const auto rule : rules::kClusterRules) rule(c, found);
   keep_ours(c.snapshot.share, found);
-  std::move(found.begin(), found.end(), std::back_inserter(verdicts.findings));
+  std::move(found.begin(), found.end(), std::back_inserter(evaluation.findings));
 }
 
 // Within a severity they stay in the order of topics.
@@ -376,39 +376,39 @@ void sort_worst_first(std::vector<model::Finding>& findings) {
 
 }  // namespace
 
-model::Verdicts judge(const model::Snapshot& snapshot, history::History& history, const Patterns& patterns,
-                      const Limits& limits) {
+model::Evaluation evaluate(const model::Snapshot& snapshot, history::History& history, const Patterns& patterns,
+                      const Thresholds& limits) {
   if (snapshot.clock_measured) history.follow_clock({snapshot.at_ms, snapshot.clock_offset});
-  model::Verdicts verdicts;
-  verdicts.at_ms = snapshot.at_ms;
-  verdicts.cursors.reserve(cursors_in(snapshot));
+  model::Evaluation evaluation;
+  evaluation.at_ms = snapshot.at_ms;
+  evaluation.cursors.reserve(cursors_in(snapshot));
   observe_quotas(snapshot, limits, history.figures());
   // Before the topics, whose weight depends on it; what they store is then that of the poll before.
   observe_disks(snapshot, limits, history.figures());
   observe_bookie_status(snapshot, history.figures());
-  verdicts.disks = disk_outlooks(snapshot, history.figures(), limits);
-  keep_in_sight(verdicts.disks, snapshot, limits, history.figures());
-  judge_topics(snapshot, history, patterns, limits, verdicts);
+  evaluation.disks = disk_outlooks(snapshot, history.figures(), limits);
+  keep_in_sight(evaluation.disks, snapshot, limits, history.figures());
+  judge_topics(snapshot, history, patterns, limits, evaluation);
   history.each_missing(snapshot.at_ms, [&](std::string_view topic, history::Topic& past) {
     if (snapshot.share.knows_gone(topic)) {
-      take_leave(topic, past, snapshot.at_ms, verdicts);
+      mark_removed(topic, past, snapshot.at_ms, evaluation);
     } else {
-      add_removed(topic, past, snapshot.at_ms, verdicts);
+      add_removed(topic, past, snapshot.at_ms, evaluation);
     }
   });
   observe_counts(snapshot, limits, history.figures());
   observe_bookies(snapshot, limits, history.figures());
-  observe_stored(snapshot, verdicts.cursors, limits, history.figures());
+  observe_stored(snapshot, evaluation.cursors, limits, history.figures());
   observe_traffic(snapshot, limits, history.figures());
-  verdicts.growths = disk_growths(snapshot, verdicts.disks, history.figures(), limits);
-  verdicts.counts = count_growths(snapshot, history.figures(), limits);
-  verdicts.thrashing = observe_read_caches(snapshot, limits, history.figures());
-  verdicts.slow_calls = observe_calls(snapshot, history.figures());
-  verdicts.garbage = observe_garbage(snapshot, limits, history.figures());
-  verdicts.unattributed_ledgers = rules::unattributed_ledgers(snapshot);
-  judge_cluster({snapshot, verdicts, history, limits}, verdicts);
-  sort_worst_first(verdicts.findings);
-  return verdicts;
+  evaluation.growths = disk_growths(snapshot, evaluation.disks, history.figures(), limits);
+  evaluation.counts = count_growths(snapshot, history.figures(), limits);
+  evaluation.thrashing = observe_read_caches(snapshot, limits, history.figures());
+  evaluation.slow_calls = observe_calls(snapshot, history.figures());
+  evaluation.garbage = observe_garbage(snapshot, limits, history.figures());
+  evaluation.unattributed_ledgers = rules::unattributed_ledgers(snapshot);
+  judge_cluster({snapshot, evaluation, history, limits}, evaluation);
+  sort_worst_first(evaluation.findings);
+  return evaluation;
 }
 
 }  // namespace tidemark::detect

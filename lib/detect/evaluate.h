@@ -11,7 +11,7 @@
 namespace tidemark::detect {
 
 // Observes `snapshot` and judges every cursor in it. Snapshots must come in the order of their times.
-model::Verdicts judge(const model::Snapshot& snapshot, history::History& history, const Patterns& patterns,
-                      const Limits& limits);
+model::Evaluation evaluate(const model::Snapshot& snapshot, history::History& history, const Patterns& patterns,
+                      const Thresholds& limits);
 
 }  // namespace tidemark::detect

@@ -20,7 +20,7 @@ void forget_returned(const Leftovers& c, std::span<history::CursorHistory* const
   }
 }
 
-void add_receipt(const history::Leftover& leftover, const history::Receipt& receipt, model::RemovedCursor& removed) {
+void add_receipt(const history::Leftover& leftover, const history::ReclaimTracker& receipt, model::RemovedCursor& removed) {
   removed.reclaimable_bytes = leftover.reclaimable_bytes;
   removed.topic_reclaimable_bytes = leftover.topic_reclaimable_bytes;
   if (const auto due = receipt.due_bytes()) removed.removed_reclaimable_bytes = *due - leftover.due_before;
@@ -43,7 +43,7 @@ void follow_leftovers(const Leftovers& c, std::span<history::CursorHistory* cons
   for (std::size_t i = 0; i < c.leftovers.size(); ++i) {
     const auto at = c.trim.cursor_of[c.leftovers[i]];
     if (!c.cases[at].position_fresh) continue;
-    const auto& verdict = c.verdicts[at];
+    const auto& verdict = c.evaluation[at];
     cursors[at]->leftover = {verdict.reclaimable_bytes, verdict.topic_reclaimable_bytes, behind[i],
                              receipt.due_bytes().value_or(0), receipt.settled_bytes()};
   }
@@ -79,7 +79,7 @@ void end_receipt(history::Topic& past) {
   for (auto& [name, history] : past.cursors) history.leftover.reset();
 }
 
-bool add_removed(std::string_view topic, const history::Topic& past, TimeMs now, model::Verdicts& out) {
+bool add_removed(std::string_view topic, const history::Topic& past, TimeMs now, model::Evaluation& out) {
   bool any = false;
   for (const auto& [name, history] : past.cursors) {
     const bool shown = history.removed_ms && now - *history.removed_ms < kShowRemoved.count();
@@ -98,7 +98,7 @@ bool add_removed(std::string_view topic, const history::Topic& past, TimeMs now,
   return any;
 }
 
-void take_leave(std::string_view topic, history::Topic& past, TimeMs now, model::Verdicts& out) {
+void mark_removed(std::string_view topic, history::Topic& past, TimeMs now, model::Evaluation& out) {
   for (auto& [name, history] : past.cursors) {
     if (!history.removed_ms) history.removed_ms = now;
   }

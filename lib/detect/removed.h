@@ -23,8 +23,8 @@ struct Leftovers {
   const model::TopicView& topic;
   const rules::TrimView& trim;
   const std::vector<std::size_t>& leftovers;
-  std::span<const CursorCase> cases;
-  std::span<const model::CursorVerdict> verdicts;
+  std::span<const CursorContext> cases;
+  std::span<const model::CursorVerdict> evaluation;
 };
 
 // What those that went in this poll were to free falls due: what the slowest leftover that stayed, or else somebody
@@ -39,9 +39,9 @@ void follow_leftovers(const Leftovers& c, std::span<history::CursorHistory* cons
 void end_receipt(history::Topic& past);
 
 // Those that had a finding and went within kShowRemoved; false if there are none.
-bool add_removed(std::string_view topic, const history::Topic& past, TimeMs now, model::Verdicts& out);
+bool add_removed(std::string_view topic, const history::Topic& past, TimeMs now, model::Evaluation& out);
 
 // For a topic that is there no more: where nobody publishes, the broker deletes it with its last subscription.
-void take_leave(std::string_view topic, history::Topic& past, TimeMs now, model::Verdicts& out);
+void mark_removed(std::string_view topic, history::Topic& past, TimeMs now, model::Evaluation& out);
 
 }  // namespace tidemark::detect

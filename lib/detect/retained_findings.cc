@@ -9,12 +9,12 @@
 namespace tidemark::detect {
 namespace {
 
-using Kept = std::vector<history::Concluded>;
+using Kept = std::vector<history::LastFinding>;
 using RuleOf = std::pair<std::string_view, std::string_view>;  // cursor, empty of the topic; rule
 
 constexpr const char* kStandsAsFound = "stands as found last; no document is new enough to tell";
 
-const model::RuleWord* word_of(std::string_view rule) {
+const model::RuleDescriptor* word_of(std::string_view rule) {
   const auto found =
       std::find_if(model::kRules.begin(), model::kRules.end(), [rule](const auto& word) { return word.name == rule; });
   return found != model::kRules.end() ? &*found : nullptr;
@@ -22,7 +22,7 @@ const model::RuleWord* word_of(std::string_view rule) {
 
 bool is_unknown(const model::CursorVerdict& verdict) { return verdict.state == model::State::kUnknown; }
 
-bool reads_documents(const model::RuleWord& word) { return (word.needs & model::kNeedsInternalStats) != 0; }
+bool reads_documents(const model::RuleDescriptor& word) { return (word.needs & model::kNeedsInternalStats) != 0; }
 
 class Keeper {
  public:
@@ -32,15 +32,15 @@ class Keeper {
     for (const auto& finding : found) told_.emplace(cursor_of(finding), finding.rule);
   }
 
-  void add_untold(std::span<const model::CursorVerdict> verdicts) {
+  void add_untold(std::span<const model::CursorVerdict> evaluation) {
     // What rules say of counters and of what a broker does ends with the load, and its cursors may be unknown for ever.
     if (topic_.loaded == model::Loaded::kNo) return told_.clear();
     rules::Findings untold;
     for (std::size_t i = 0; i < histories_.size(); ++i) {
-      if (histories_[i] != nullptr && is_unknown(verdicts[i]))
+      if (histories_[i] != nullptr && is_unknown(evaluation[i]))
         keep(histories_[i]->concluded, &topic_.cursors[i], untold);
     }
-    if (!verdicts.empty() && std::all_of(verdicts.begin(), verdicts.end(), is_unknown))
+    if (!evaluation.empty() && std::all_of(evaluation.begin(), evaluation.end(), is_unknown))
       keep(past_.concluded, nullptr, untold);
     told_.clear();
     std::move(untold.begin(), untold.end(), std::back_inserter(found_));
@@ -72,7 +72,7 @@ class Keeper {
     }
   }
 
-  model::Finding finding_of(const history::Concluded& one, const model::RuleWord& word,
+  model::Finding finding_of(const history::LastFinding& one, const model::RuleDescriptor& word,
                             const model::CursorView* cursor) const {
     auto finding =
         cursor != nullptr ? rules::cursor_finding(word.rule, topic_, *cursor) : rules::topic_finding(word.rule, topic_);
@@ -107,12 +107,12 @@ bool is_any_kept(std::span<history::CursorHistory* const> histories, const histo
 
 }  // namespace
 
-void keep_findings(const model::TopicView& topic, std::span<const model::CursorVerdict> verdicts,
+void keep_findings(const model::TopicView& topic, std::span<const model::CursorVerdict> evaluation,
                    std::span<history::CursorHistory* const> histories, history::TopicHistory& past,
                    rules::Findings& found) {
   if (found.empty() && !is_any_kept(histories, past)) return;
   Keeper keeper(topic, histories, past, found);
-  keeper.add_untold(verdicts);
+  keeper.add_untold(evaluation);
   keeper.remember();
 }
 

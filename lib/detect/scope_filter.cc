@@ -9,7 +9,7 @@ namespace {
 
 using model::Finding;
 using model::Level;
-using model::Share;
+using model::MonitoringScope;
 
 unsigned needs_of(const Finding& finding) {
   const auto* word = std::find_if(model::kRules.begin(), model::kRules.end(),
@@ -30,11 +30,11 @@ bool weighs_topics(const Finding& finding) {
   return (needs_of(finding) & kOfTopics) != 0;
 }
 
-bool is_ours(const Share& share, const Finding& finding) {
+bool is_ours(const MonitoringScope& share, const Finding& finding) {
   switch (finding.level) {
     case Level::kBookie:
     case Level::kCluster:
-      return share.speaks_for_cluster() && (share == Share{} || !weighs_topics(finding));
+      return share.speaks_for_cluster() && (share == MonitoringScope{} || !weighs_topics(finding));
     case Level::kBroker:
       return share.speaks_for_brokers();
     case Level::kNamespace:
@@ -49,7 +49,7 @@ bool is_ours(const Share& share, const Finding& finding) {
   return true;
 }
 
-std::string part_of(const Share& share, const Finding& finding) {
+std::string part_of(const MonitoringScope& share, const Finding& finding) {
   if (finding.level == Level::kTenant) return share.part_of_tenant();
   const bool in_part = finding.level == Level::kNamespace && !rests_on_policies(finding);
   return in_part ? share.part_of_namespace() : std::string{};
@@ -57,7 +57,7 @@ std::string part_of(const Share& share, const Finding& finding) {
 
 }  // namespace
 
-void keep_ours(const Share& share, std::vector<Finding>& findings) {
+void keep_ours(const MonitoringScope& share, std::vector<Finding>& findings) {
   std::erase_if(findings, [&](const auto& finding) { return !is_ours(share, finding); });
   for (auto& finding : findings) {
     auto part = part_of(share, finding);

@@ -9,6 +9,6 @@
 
 namespace tidemark::detect {
 
-void keep_ours(const model::Share& share, std::vector<model::Finding>& findings);
+void keep_ours(const model::MonitoringScope& share, std::vector<model::Finding>& findings);
 
 }  // namespace tidemark::detect

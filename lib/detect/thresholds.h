@@ -25,10 +25,10 @@ struct OwnerPattern {
 
 struct ExceptionPattern {
   std::string pattern;
-  model::Exception exception;
+  model::Silence exception;
 };
 
-struct Limits {
+struct Thresholds {
   Duration abandoned_after{8LL * 86400000};  // a weekly job is not a leak
   Duration stuck_after{30LL * 60000};
   Duration internal_stuck_after{24LL * 3600000};  // internal cursors that have no measure of their own

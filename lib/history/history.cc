@@ -133,7 +133,7 @@ void History::Walk::refuse(const model::TopicView& topic) {
 }
 
 // After a start no document may have come yet, and then nothing says that a cursor is gone.
-void History::Walk::take_leave(const model::TopicView& topic) {
+void History::Walk::mark_removed(const model::TopicView& topic) {
   if (topic.cursors.empty() && newest_list(topic) == 0) return;
   for (auto& [name, history] : open_.cursors) {
     if (history.seen_ms != snapshot_.at_ms && !history.removed_ms) history.removed_ms = snapshot_.at_ms;
@@ -182,7 +182,7 @@ History::Seen History::Walk::observe(const model::TopicView& topic) {
     keep_bounds(history, topic, topic.cursors[i]);
     recognise(topic, topic.cursors[i], placed, history);
   }
-  take_leave(topic);
+  mark_removed(topic);
   return {open_, seen_};
 }
 
@@ -252,7 +252,7 @@ void History::drop_cursors(std::vector<Named>& cursors, TimeMs now) {
     const auto& [name, history] = cursor;
     if (!history.removed_ms) return history.passing;
     return now - *history.removed_ms > tuning_.keep_removed.count() ||
-           !gone_.stays(Gone::rank_of(history, now), Gone::weight_of(name));
+           !gone_.stays(TombstoneEvictor::rank_of(history, now), TombstoneEvictor::weight_of(name));
   });
 }
 
@@ -287,7 +287,7 @@ bool History::drops(const PackedTopic& topic, TimeMs now) {
   const auto missing_ms = now - topic.seen_ms();
   if (missing_ms > tuning_.keep_removed.count()) return true;
   if (missing_ms < kShowRemoved.count() && topic.cursors() != 0) return false;
-  return !gone_.stays({Gone::Rank::Worth::kNothing, topic.seen_ms()}, topic.cursors() + Gone::weight_of(topic.name()));
+  return !gone_.stays({TombstoneEvictor::Rank::Worth::kNothing, topic.seen_ms()}, topic.cursors() + TombstoneEvictor::weight_of(topic.name()));
 }
 
 // Topics that grow leave pieces behind that smaller ones do not take up again.

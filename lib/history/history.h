@@ -28,11 +28,11 @@ namespace tidemark::history {
 
 class History {
  public:
-  explicit History(Tuning tuning = {})
+  explicit History(HistoryOptions tuning = {})
       : tuning_(tuning), store_(std::make_unique<Store>()), figures_(tuning.max_figures) {}
 
   // From the next observe() on.
-  void retune(Tuning tuning) {
+  void retune(HistoryOptions tuning) {
     tuning_ = tuning;
     figures_.limit(tuning.max_figures);
   }
@@ -71,7 +71,7 @@ class History {
     void find_cursors(const model::TopicView& topic);
     void add_missing(const model::TopicView& topic);
     void refuse(const model::TopicView& topic);
-    void take_leave(const model::TopicView& topic);
+    void mark_removed(const model::TopicView& topic);
     void recognise(const model::TopicView& topic, const model::CursorView& cursor, bool placed, CursorHistory& history);
 
     History& history_;
@@ -113,8 +113,8 @@ class History {
   void each_missing(TimeMs now, const std::function<void(std::string_view, Topic&)>& visit);
 
   // Of what is neither a topic nor a cursor. Whoever judges adds to them.
-  Figures& figures() { return figures_; }
-  const Figures& figures() const { return figures_; }
+  TimeSeriesStore& figures() { return figures_; }
+  const TimeSeriesStore& figures() const { return figures_; }
 
   // Ends the poll of `now`. Drops the topics that were in no snapshot, and the figures that had no look, for
   // Tuning::keep_removed, and what is too much.
@@ -127,7 +127,7 @@ class History {
   // Many that it does not know, at once: each alone would move all that come after it.
   void add_packed(std::vector<PackedTopic> topics);
   bool knows(std::string_view topic) const { return packed(topic) != nullptr; }
-  Pieces& pieces() { return store_->pieces; }
+  SizeClassPool& pieces() { return store_->pieces; }
 
   std::size_t topics() const { return store_->topics.size(); }
   std::size_t cursors() const { return cursors_; }
@@ -135,7 +135,7 @@ class History {
 
  private:
   struct Store {
-    Pieces pieces;
+    SizeClassPool pieces;
     std::vector<PackedTopic> topics;  // by name, ascending
   };
 
@@ -147,7 +147,7 @@ class History {
   void drop_cursors(std::vector<std::pair<std::string, CursorHistory>>& cursors, TimeMs now);
   bool drops(const PackedTopic& topic, TimeMs now);
 
-  Tuning tuning_;
+  HistoryOptions tuning_;
   ClockLook clock_;
   Duration clock_shift_{0};
   std::unique_ptr<Store> store_;
@@ -155,8 +155,8 @@ class History {
   std::size_t strangers_ = 0;
   Overflow overflow_;
   bool crowded_ = false;  // somebody of this poll had no place
-  Gone gone_;
-  Figures figures_;
+  TombstoneEvictor gone_;
+  TimeSeriesStore figures_;
   std::size_t cursors_ = 0;
   std::size_t bytes_ = 0;
 };

@@ -4,7 +4,7 @@
 
 namespace tidemark::history {
 
-Gone::Rank Gone::rank_of(const CursorHistory& removed, TimeMs now) {
+TombstoneEvictor::Rank TombstoneEvictor::rank_of(const CursorHistory& removed, TimeMs now) {
   const auto at = removed.removed_ms.value_or(now);
   if (now - at >= kShowRemoved.count()) return {Rank::Worth::kNothing, at};
   if (removed.leftover) return {Rank::Worth::kReceipt, at};
@@ -12,7 +12,7 @@ Gone::Rank Gone::rank_of(const CursorHistory& removed, TimeMs now) {
   return {finding ? Rank::Worth::kFinding : Rank::Worth::kNothing, at};
 }
 
-bool Gone::stays(Rank rank, std::size_t weight) {
+bool TombstoneEvictor::stays(Rank rank, std::size_t weight) {
   const bool goes = cut_ && (rank < cut_->rank || (rank == cut_->rank && cut_->weight > 0));
   if (goes) {
     if (rank == cut_->rank) cut_->weight -= std::min(cut_->weight, weight);
@@ -24,7 +24,7 @@ bool Gone::stays(Rank rank, std::size_t weight) {
   return true;
 }
 
-void Gone::end_poll(std::size_t most, bool crowded) {
+void TombstoneEvictor::end_poll(std::size_t most, bool crowded) {
   cut_.reset();
   if (crowded) {
     std::size_t receipts = 0;

@@ -18,7 +18,7 @@ namespace tidemark::history {
 // For so long somebody who had a finding is told as removed.
 inline constexpr Duration kShowRemoved{24LL * 3600000};
 
-class Gone {
+class TombstoneEvictor {
  public:
   // Who is less is forgotten first: of whom nothing is told any more, then who had a finding, then leftovers with a
   // receipt; each the longest gone first.

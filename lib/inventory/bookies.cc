@@ -96,8 +96,8 @@ bool Bookies::is_due(const Bookie& bookie, Endpoint endpoint) const {
   return endpoint == Endpoint::kBookieMetrics || now_ - asked->second >= kSlow.count();
 }
 
-std::vector<Ask> Bookies::due(const std::vector<std::string>& names) {
-  std::vector<Ask> asks;
+std::vector<Request> Bookies::due(const std::vector<std::string>& names) {
+  std::vector<Request> asks;
   for (const auto& name : names) {
     auto& bookie = bookies_[name];
     bookie.view.name = name;
@@ -113,7 +113,7 @@ std::vector<Ask> Bookies::due(const std::vector<std::string>& names) {
 }
 
 // Once all others have answered or not: hourly, and in each poll in which one is silent. The first with an admin API.
-void Bookies::add_registrations(std::vector<Ask>& asks, const std::vector<std::string>& names) {
+void Bookies::add_registrations(std::vector<Request>& asks, const std::vector<std::string>& names) {
   if (registrations_asked_ms_ == now_) return;
   const auto is_silent = [&](const std::string& name) { return !bookies_.at(name).view.reachable; };
   const bool due = registrations_asked_ms_ == 0 || now_ - registrations_asked_ms_ >= kSlow.count();

@@ -29,7 +29,7 @@ class Bookies {
   void expect(const std::vector<std::string>& names) { registrations_.expect(names); }
 
   // What to ask next of those in `names`, "host:port", each question once in a poll.
-  std::vector<Ask> due(const std::vector<std::string>& names);
+  std::vector<Request> due(const std::vector<std::string>& names);
 
   Result<void> take(const model::Exchange& exchange, pulsar::Endpoint endpoint);
 
@@ -50,7 +50,7 @@ class Bookies {
   };
 
   bool is_due(const Bookie& bookie, pulsar::Endpoint endpoint) const;
-  void add_registrations(std::vector<Ask>& asks, const std::vector<std::string>& names);
+  void add_registrations(std::vector<Request>& asks, const std::vector<std::string>& names);
   bool is_alone_at_its_host(std::string_view name) const;
   Result<void> take_registered(const model::Exchange& exchange);
   Result<void> take_metrics(Bookie& bookie, const model::Exchange& exchange);

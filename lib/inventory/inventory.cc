@@ -21,25 +21,25 @@ bool is_disturbance(std::int64_t count, std::int64_t topics, std::int64_t one_in
 
 }  // namespace
 
-Survey::Survey(Options options)
+Inventory::Inventory(Options options)
     : options_(std::move(options)),
       times_(options_.abandoned_after, options_.stuck_after),
       topology_(options_),
       census_(options_) {}
 
-Duration Survey::stats_period() const {
+Duration Inventory::stats_period() const {
   const auto seconds = topology_.defaults().stats_period_seconds;
   return seconds ? std::chrono::seconds{*seconds} : kDefaultStatsPeriod;
 }
 
-AssembleContext Survey::context() const {
+AssembleContext Inventory::context() const {
   AssembleContext made{
       now_, stats_period(), &clocks_, !brokers_.empty(), sweeps_exist_, topology_.defaults().cursor_names};
   for (const auto& [name, broker] : brokers_) made.sweeps_conclusive = made.sweeps_conclusive && broker.conclusive;
   return made;
 }
 
-void Survey::begin_poll(TimeMs now) {
+void Inventory::begin_poll(TimeMs now) {
   before_ = now_;
   now_ = now;
   sweeps_ended_ = false;
@@ -57,20 +57,20 @@ void Survey::begin_poll(TimeMs now) {
   census_.begin_poll(now);
 }
 
-std::vector<Ask> Survey::sweeps() const {
-  std::vector<Ask> asks;
+std::vector<Request> Inventory::sweeps() const {
+  std::vector<Request> asks;
   const bool whole = options_.share.sees_loaded_topics();
-  const auto endpoint = whole ? pulsar::Endpoint::kSweep : pulsar::Endpoint::kLoadedTopics;
+  const auto endpoint = whole ? pulsar::Endpoint::kBrokerStats : pulsar::Endpoint::kLoadedTopics;
   for (const auto& broker : topology_.brokers()) {
     asks.push_back(
-        {endpoint, model::Target::kBroker, broker, whole ? pulsar::sweep_path() : pulsar::loaded_topics_path()});
+        {endpoint, model::Target::kBroker, broker, whole ? pulsar::broker_stats_path() : pulsar::loaded_topics_path()});
   }
   return asks;
 }
 
-void Survey::begin_sweep(const std::string& broker) { brokers_[broker].topics = 0; }
+void Inventory::begin_sweep(const std::string& broker) { brokers_[broker].topics = 0; }
 
-void Survey::sweep_topic(const std::string& broker, pulsar::SweepTopic topic) {
+void Inventory::sweep_topic(const std::string& broker, pulsar::BrokerStatsTopic topic) {
   sweeps_exist_ = true;
   ++brokers_[broker].topics;
   auto* facts = facts_for(topic.name, &Refused::swept);
@@ -83,7 +83,7 @@ void Survey::sweep_topic(const std::string& broker, pulsar::SweepTopic topic) {
   }
 }
 
-void Survey::believe(TopicFacts& facts, const std::string& broker, pulsar::SweepTopic topic) {
+void Inventory::believe(TopicCacheEntry& facts, const std::string& broker, pulsar::BrokerStatsTopic topic) {
   if (!has_place(facts, topic.subscriptions.size())) return facts.take_name(broker, now_);
   const auto epoch = facts.epoch;
   const bool fresh = !facts.sweep.document && facts.former_ms == 0;
@@ -99,14 +99,14 @@ void Survey::believe(TopicFacts& facts, const std::string& broker, pulsar::Sweep
 }
 
 // Whoever had it last does not list it any more: it came back to whom it had before.
-void Survey::take_held() {
+void Inventory::take_held() {
   for (auto& [facts, broker, topic] : std::exchange(held_, {})) {
     if (facts->sweep.at_ms != now_) believe(*facts, broker, std::move(topic));
   }
 }
 
 // What could not be used is loaded there all the same.
-void Survey::end_sweep(const std::string& broker, std::optional<Error> problem, const pulsar::LeftOut& left_out) {
+void Inventory::end_sweep(const std::string& broker, std::optional<Error> problem, const pulsar::LeftOut& left_out) {
   sweeps_exist_ = true;
   auto& from = brokers_[broker];
   for (const auto& name : left_out.names) {
@@ -123,7 +123,7 @@ void Survey::end_sweep(const std::string& broker, std::optional<Error> problem, 
   judge_sweep(from, left_out.all_named());
 }
 
-void Survey::judge_sweep(Broker& broker, bool names_all) {
+void Inventory::judge_sweep(Broker& broker, bool names_all) {
   if (!broker.swept) return;
   // For up to a minute after its start a broker answers {}, and a broker that lost most of its topics may be on its way
   // down.
@@ -143,17 +143,17 @@ void Survey::judge_sweep(Broker& broker, bool names_all) {
   broker.conclusive = broker.plausible && names_all;
 }
 
-void Survey::list_topic(const std::string& topic) {
+void Inventory::list_topic(const std::string& topic) {
   if (auto* facts = facts_for(topic, &Refused::listing)) facts->listed_ms = now_;
 }
 
 // Most are in both, those that are not loaded in lists alone.
-std::int64_t Survey::refused_in(const std::string& ns) const {
+std::int64_t Inventory::refused_in(const std::string& ns) const {
   const auto at = refused_.find(ns);
   return at == refused_.end() ? 0 : std::max(at->second.swept, at->second.listed);
 }
 
-void Survey::end_list(const std::string& ns, bool whole) {
+void Inventory::end_list(const std::string& ns, bool whole) {
   if (const auto refused = refused_.find(ns); refused != refused_.end()) {
     const auto listing = std::exchange(refused->second.listing, 0);
     if (whole) refused->second.listed = listing;
@@ -163,7 +163,7 @@ void Survey::end_list(const std::string& ns, bool whole) {
   lists_.take_topics(ns, now_);
 }
 
-void Survey::end_sweeps() {
+void Inventory::end_sweeps() {
   if (sweeps_ended_) return;
   sweeps_ended_ = true;
   // A broker that is no longer listed is gone with its sweep.
@@ -193,12 +193,12 @@ void Survey::end_sweeps() {
   queue_partitions();
 }
 
-void Survey::follow_clocks() {
+void Inventory::follow_clocks() {
   if (!clocks_.take_changed()) return;
   for (auto& [name, facts] : topics_) facts.view.reset();
 }
 
-std::shared_ptr<const model::Snapshot> Survey::end_poll() {
+std::shared_ptr<const model::Snapshot> Inventory::end_poll() {
   end_sweeps();
   auto snapshot = std::make_shared<model::Snapshot>();
   snapshot->at_ms = now_;
@@ -222,7 +222,7 @@ std::shared_ptr<const model::Snapshot> Survey::end_poll() {
     const auto ns = snapshot->namespaces.find(facts.ns);
     if (ns != snapshot->namespaces.end() && ns->second.deleted) continue;
     if (!facts.ours) {
-      if (ns != snapshot->namespaces.end() && facts.listed_ms != 0) ++ns->second.judged_elsewhere;
+      if (ns != snapshot->namespaces.end() && facts.listed_ms != 0) ++ns->second.evaluated_elsewhere;
       continue;
     }
     if (facts.outgrown) ++outgrown[facts.ns];
@@ -248,13 +248,13 @@ std::shared_ptr<const model::Snapshot> Survey::end_poll() {
   for (const auto& [name, broker] : brokers_) {
     for (const auto& topic : broker.suspects) {
       const auto since = topics_.at(topic).schedule.waiting_since_ms;
-      if (!snapshot->oldest_suspect_ms || since < *snapshot->oldest_suspect_ms) snapshot->oldest_suspect_ms = since;
+      if (!snapshot->oldest_queued_ms || since < *snapshot->oldest_queued_ms) snapshot->oldest_queued_ms = since;
     }
   }
   return snapshot;
 }
 
-Result<void> Survey::take(const model::Exchange& exchange) {
+Result<void> Inventory::take(const model::Exchange& exchange) {
   const auto route = pulsar::parse_path(exchange.path);
   note_call(exchange, route.endpoint);
   if (route.endpoint == pulsar::Endpoint::kLedgerList) return take_ledger_page(exchange);
@@ -273,7 +273,7 @@ Result<void> Survey::take(const model::Exchange& exchange) {
     case pulsar::Endpoint::kTopicQuotas:
     case pulsar::Endpoint::kTopicCompaction:
       return take_topic_policy(exchange, route);
-    case pulsar::Endpoint::kSweep:
+    case pulsar::Endpoint::kBrokerStats:
     case pulsar::Endpoint::kLoadedTopics:
       return take_sweep_body(exchange);
     case pulsar::Endpoint::kTopics:
@@ -287,33 +287,33 @@ Result<void> Survey::take(const model::Exchange& exchange) {
 }
 
 // What is streamed takes as long as it is large: of that only that it did not come counts.
-void Survey::note_call(const model::Exchange& exchange, pulsar::Endpoint endpoint) {
+void Inventory::note_call(const model::Exchange& exchange, pulsar::Endpoint endpoint) {
   if (exchange.target != model::Target::kBroker) return;
   if (exchange.timed_out) return saw_timeout(exchange.name);
-  const bool streamed = endpoint == pulsar::Endpoint::kSweep || endpoint == pulsar::Endpoint::kTopics;
+  const bool streamed = endpoint == pulsar::Endpoint::kBrokerStats || endpoint == pulsar::Endpoint::kTopics;
   const auto broker = brokers_.find(exchange.name);
   if (broker == brokers_.end() || streamed || !exchange.took || exchange.status == 0) return;
   broker->second.calls.add(now_, *exchange.took);
 }
 
-void Survey::saw_timeout(const std::string& broker) {
+void Inventory::saw_timeout(const std::string& broker) {
   if (const auto known = brokers_.find(broker); known != brokers_.end()) known->second.calls.add_timeout();
 }
 
-void Survey::topology_answered(const std::string& path, int status, bool usable) {
+void Inventory::topology_answered(const std::string& path, int status, bool usable) {
   const bool passing = status == 0 || status == 429 || status >= 500 || (status == 200 && !usable);
   topology_.answered(path, !passing);
 }
 
 // Recordings and direct answers carry a sweep in one piece; live ones arrive through begin_sweep.
-Result<void> Survey::take_sweep_body(const model::Exchange& exchange) {
+Result<void> Inventory::take_sweep_body(const model::Exchange& exchange) {
   begin_sweep(exchange.name);
   if (exchange.status != 200) {
     end_sweep(exchange.name, Error{Errc::kHttpStatus, exchange.path + " answered " + std::to_string(exchange.status)});
     return {};
   }
-  pulsar::SweepReader reader(
-      kMaxRecordedTopicBytes, [&](pulsar::SweepTopic topic) { sweep_topic(exchange.name, std::move(topic)); }, {},
+  pulsar::BrokerStatsReader reader(
+      kMaxRecordedTopicBytes, [&](pulsar::BrokerStatsTopic topic) { sweep_topic(exchange.name, std::move(topic)); }, {},
       options_.share.sees_loaded_topics() ? pulsar::SweepOf::kStatistics : pulsar::SweepOf::kNames);
   auto done = reader.feed(exchange.body);
   if (done) done = reader.finish();
@@ -321,7 +321,7 @@ Result<void> Survey::take_sweep_body(const model::Exchange& exchange) {
   return done;
 }
 
-Result<void> Survey::take_list_body(const model::Exchange& exchange, const pulsar::Route& route) {
+Result<void> Inventory::take_list_body(const model::Exchange& exchange, const pulsar::Route& route) {
   if (exchange.status != 200) return {};
   pulsar::StringListReader reader([&](const std::string& topic) { list_topic(topic); });
   auto done = reader.feed(exchange.body);
@@ -330,7 +330,7 @@ Result<void> Survey::take_list_body(const model::Exchange& exchange, const pulsa
   return done;
 }
 
-Result<void> Survey::take_cluster_document(const model::Exchange& exchange, const pulsar::Route& route) {
+Result<void> Inventory::take_cluster_document(const model::Exchange& exchange, const pulsar::Route& route) {
   if (exchange.status != 200) return {};
   const auto list = [&](auto&& use) -> Result<void> {
     auto names = pulsar::decode_string_list(exchange.body);

@@ -31,34 +31,34 @@
 
 namespace tidemark::inventory {
 
-class Survey {
+class Inventory {
  public:
-  explicit Survey(Options options);
+  explicit Inventory(Options options);
 
   // Before the first poll. The topic counts as there until a list or the sweeps say otherwise, and so do its cursors
   // until a document that could show them lacks them.
-  void remember(FormerTopic topic);
+  void remember(RestoredTopic topic);
   // Likewise a bookie, by the name that its views have; with its last status, and since when.
   void remember_bookie(const std::string& name, int status, TimeMs since_ms);
 
   void begin_poll(TimeMs now);
 
   // Topology questions that follow from what is known; repeat until empty, then sweeps, then suspects.
-  std::vector<Ask> topology() { return topology_.due(); }
-  std::vector<Ask> sweeps() const;
+  std::vector<Request> topology() { return topology_.due(); }
+  std::vector<Request> sweeps() const;
   // Repeat until empty: what a bookie says may bring up a question.
-  std::vector<Ask> bookies() { return bookies_.due(topology_.bookies()); }
+  std::vector<Request> bookies() { return bookies_.due(topology_.bookies()); }
 
   // The next page of the list of all ledgers, one at a time; before the suspects, whom it may add to. Empty when none
   // is due.
-  std::optional<Ask> next_ledger_page();
+  std::optional<Request> next_ledger_page();
 
   // The next questions for one topic that `broker` has loaded: internalStats and stats, in this order. Empty when none
   // is due or the broker is to be left alone.
-  std::vector<Ask> next_suspect(const std::string& broker);
+  std::vector<Request> next_suspect(const std::string& broker);
   // The next question about metadata that any broker answers: internal-info, a schema's, or how many partitions a topic
   // has. Empty when none is due.
-  std::optional<Ask> next_info();
+  std::optional<Request> next_info();
   std::size_t suspects_waiting() const;
   std::size_t infos_waiting() const { return infos_.size() + schemas_.size() + partitions_.size(); }
 
@@ -67,7 +67,7 @@ class Survey {
   Result<void> take(const model::Exchange& exchange);
 
   // A question about a topic is sent now, by our clock: only a load after that can be of our making.
-  void asks(const Ask& ask, TimeMs sent);
+  void asks(const Request& ask, TimeMs sent);
 
   // The Date of an answer, between the times of ours when it was asked for and had.
   void saw_clock(const std::string& broker, TimeMs date, TimeMs sent, TimeMs received) {
@@ -82,7 +82,7 @@ class Survey {
 
   // A sweep as it is decoded; `end_sweep` without an error makes it whole.
   void begin_sweep(const std::string& broker);
-  void sweep_topic(const std::string& broker, pulsar::SweepTopic topic);
+  void sweep_topic(const std::string& broker, pulsar::BrokerStatsTopic topic);
   void end_sweep(const std::string& broker, std::optional<Error> problem, const pulsar::LeftOut& left_out = {});
 
   // A topic list as it arrives, name by name; `whole` = it came to its end.
@@ -134,60 +134,60 @@ class Survey {
 
   // A listing by a broker that lost the topic, as far as was known: of this poll, until all its sweeps came.
   struct Held {
-    TopicFacts* facts;
+    TopicCacheEntry* facts;
     std::string broker;
-    pulsar::SweepTopic topic;
+    pulsar::BrokerStatsTopic topic;
   };
 
   std::int64_t refused_in(const std::string& ns) const;
   void take_held();
-  void believe(TopicFacts& facts, const std::string& broker, pulsar::SweepTopic topic);
+  void believe(TopicCacheEntry& facts, const std::string& broker, pulsar::BrokerStatsTopic topic);
   void note_call(const model::Exchange& exchange, pulsar::Endpoint endpoint);
   // Null for who is not to be judged, and for who has no place, which `refused` counts.
-  TopicFacts* facts_for(const std::string& topic, std::int64_t Refused::* refused = nullptr);
+  TopicCacheEntry* facts_for(const std::string& topic, std::int64_t Refused::* refused = nullptr);
   // Whether a document with so many subscriptions may be kept; else the topic stays as it was known.
-  bool has_place(TopicFacts& facts, std::size_t subscriptions);
+  bool has_place(TopicCacheEntry& facts, std::size_t subscriptions);
   Result<void> take_sweep_body(const model::Exchange& exchange);
   Result<void> take_list_body(const model::Exchange& exchange, const pulsar::Route& route);
   Result<void> take_cluster_document(const model::Exchange& exchange, const pulsar::Route& route);
   Result<void> take_topic_policy(const model::Exchange& exchange, const pulsar::Route& route);
   bool note_for_census(const model::Exchange& exchange, const pulsar::Route& route);
   Result<void> take_topic_document(const model::Exchange& exchange, const pulsar::Route& route);
-  Result<void> take_stats(TopicFacts& facts, const model::Exchange& exchange);
-  Result<void> take_internal(TopicFacts& facts, const model::Exchange& exchange);
-  Result<void> take_info(TopicFacts& facts, const model::Exchange& exchange);
+  Result<void> take_stats(TopicCacheEntry& facts, const model::Exchange& exchange);
+  Result<void> take_internal(TopicCacheEntry& facts, const model::Exchange& exchange);
+  Result<void> take_info(TopicCacheEntry& facts, const model::Exchange& exchange);
   Result<void> take_ledger_page(const model::Exchange& exchange);
-  void refused(TopicFacts& facts, const model::Exchange& exchange, pulsar::Endpoint endpoint);
-  static void failed(TopicFacts& facts, Broker& broker);
+  void refused(TopicCacheEntry& facts, const model::Exchange& exchange, pulsar::Endpoint endpoint);
+  static void failed(TopicCacheEntry& facts, Broker& broker);
   void judge_sweep(Broker& broker, bool names_all);
   void mark_missing();
-  bool has_list(const TopicFacts& facts) const;
-  bool left_for_good(const TopicFacts& facts) const;
-  bool has_left(const TopicFacts& facts) const;
+  bool has_list(const TopicCacheEntry& facts) const;
+  bool left_for_good(const TopicCacheEntry& facts) const;
+  bool has_left(const TopicCacheEntry& facts) const;
   void drop_gone();
   Duration hand_over_time() const;
   void hand_over();
   void queue_suspects();
   void queue_audits();
   void queue_infos();
-  std::vector<const TopicFacts*> facts_of(const std::string& topic) const;
-  bool is_gone(const std::string& topic, const std::vector<const TopicFacts*>& facts) const;
-  TopicPapers papers_of(const std::string& topic) const;
+  std::vector<const TopicCacheEntry*> facts_of(const std::string& topic) const;
+  bool is_gone(const std::string& topic, const std::vector<const TopicCacheEntry*>& facts) const;
+  LedgerReferences papers_of(const std::string& topic) const;
   bool asks_about(const std::string& topic) const;
   void want_references();
   void queue_references();
   void queue_partitions();
-  bool is_unknown(const TopicFacts& facts) const;
+  bool is_unknown(const TopicCacheEntry& facts) const;
   void compare_lists();
   Result<void> take_partitions(const model::Exchange& exchange, const pulsar::Route& route);
   void conclude_ledgers();
-  bool wants_earliest(const TopicFacts& facts) const;
+  bool wants_earliest(const TopicCacheEntry& facts) const;
   void follow_clocks();
   AssembleContext context() const;
   Duration stats_period() const;
 
   Options options_;
-  ReaskTimes times_;
+  RefreshIntervals times_;
   Topology topology_;
   TimeMs now_ = 0;
   TimeMs reached_ms_ = 0;        // newest poll with an answer
@@ -196,7 +196,7 @@ class Survey {
   bool sweeps_exist_ = false;    // a sweep was ever seen
   bool sweeps_ended_ = false;
   std::map<std::string, Broker> brokers_;
-  std::map<std::string, TopicFacts> topics_;
+  std::map<std::string, TopicCacheEntry> topics_;
   // In documents of all of them: lists come first, and would leave no place for any subscription.
   std::size_t names_ = 0;
   std::map<std::string, Refused> refused_;  // by namespace
@@ -208,7 +208,7 @@ class Survey {
   std::deque<std::string> schemas_;
   std::deque<std::string> partitions_;
   ListCheck lists_;
-  LedgerCensus census_;
+  LedgerScan census_;
   std::shared_ptr<const model::LedgerPass> ledgers_;
   std::shared_ptr<const model::LedgerPass> ledgers_before_;
   std::string audit_after_;        // the rotating audit goes on behind this topic

@@ -69,7 +69,7 @@ void Topology::answered(const std::string& path, bool could) {
   }
 }
 
-void Topology::want(std::vector<Ask>& asks, pulsar::Endpoint endpoint, std::string path) {
+void Topology::want(std::vector<Request>& asks, pulsar::Endpoint endpoint, std::string path) {
   if (allowance_ == 0 || !asked_.insert(path).second) return;
   --allowance_;
   asks.push_back({endpoint, model::Target::kBroker, options_.seed, std::move(path)});
@@ -80,7 +80,7 @@ bool Topology::is_watched(const std::string& ns) const {
   return is_name && !model::is_excluded_namespace(ns) && options_.filter.lets_namespace(ns);
 }
 
-void Topology::want_namespace(std::vector<Ask>& asks, const std::string& ns) {
+void Topology::want_namespace(std::vector<Request>& asks, const std::string& ns) {
   if (!is_watched(ns)) return;
   const auto& share = options_.share;
   // Who speaks for the cluster needs all policies: the largest ensemble in use is a namespace's.
@@ -89,7 +89,7 @@ void Topology::want_namespace(std::vector<Ask>& asks, const std::string& ns) {
   if (ours && share.discovers()) want(asks, pulsar::Endpoint::kTopics, pulsar::topics_path(ns));
 }
 
-void Topology::want_partitioned(std::vector<Ask>& asks) {
+void Topology::want_partitioned(std::vector<Request>& asks) {
   for (const auto& [tenant, namespaces] : namespaces_of_) {
     for (const auto& ns : namespaces) {
       if (is_watched(ns) && options_.share.owns_namespace(ns))
@@ -98,7 +98,7 @@ void Topology::want_partitioned(std::vector<Ask>& asks) {
   }
 }
 
-std::vector<Ask> Topology::due() {
+std::vector<Request> Topology::due() {
   if (!in_round_) return {};
   auto asks = follow();
   // Nothing left to ask, and not for want of leave: the round is over.
@@ -106,8 +106,8 @@ std::vector<Ask> Topology::due() {
   return asks;
 }
 
-std::vector<Ask> Topology::follow() {
-  std::vector<Ask> asks;
+std::vector<Request> Topology::follow() {
+  std::vector<Request> asks;
   const bool asked_for_name = asked_.contains(pulsar::clusters_path());
   want(asks, pulsar::Endpoint::kVersion, pulsar::version_path());
   want(asks, pulsar::Endpoint::kRuntimeConfiguration, pulsar::runtime_configuration_path());

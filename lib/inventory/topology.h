@@ -27,7 +27,7 @@ class Topology {
   void refresh_soon() { next_round_ms_ = 0; }
 
   // What is due and follows from what is known by now. Call again after the answers came, until it is empty.
-  std::vector<Ask> due();
+  std::vector<Request> due();
 
   // Whether the broker could answer a question of ours, be it with a refusal.
   void answered(const std::string& path, bool could);
@@ -67,11 +67,11 @@ class Topology {
   void fix_label() { label_ = cluster(); }
 
  private:
-  std::vector<Ask> follow();
-  void want(std::vector<Ask>& asks, pulsar::Endpoint endpoint, std::string path);
+  std::vector<Request> follow();
+  void want(std::vector<Request>& asks, pulsar::Endpoint endpoint, std::string path);
   bool is_watched(const std::string& ns) const;
-  void want_namespace(std::vector<Ask>& asks, const std::string& ns);
-  void want_partitioned(std::vector<Ask>& asks);
+  void want_namespace(std::vector<Request>& asks, const std::string& ns);
+  void want_partitioned(std::vector<Request>& asks);
 
   const Options& options_;
   TimeMs next_round_ms_ = 0;

@@ -34,7 +34,7 @@ struct Hole {
 };
 
 // Why a cursor's finding is silenced, and until when; empty = for good.
-struct Exception {
+struct Silence {
   std::string reason;
   std::optional<TimeMs> until_ms;
 };
@@ -60,19 +60,19 @@ struct CursorVerdict {
   std::optional<int> consumers;
   std::string group;  // of a finding; empty for an `ok` one, which is a group of its own
   SharedOptional<std::string> owner;
-  SharedOptional<Exception> exception;  // its finding is `info`, whatever its state
-  Figure since_ms;                      // last activity, or its latest possible time
-  Figure state_since_ms;                // when this state was first concluded
-  Figure created_ms;
-  Figure age_low_ms;
-  Figure age_high_ms;
+  SharedOptional<Silence> exception;  // its finding is `info`, whatever its state
+  OptionalInt64 since_ms;                      // last activity, or its latest possible time
+  OptionalInt64 state_since_ms;                // when this state was first concluded
+  OptionalInt64 created_ms;
+  OptionalInt64 age_low_ms;
+  OptionalInt64 age_high_ms;
   std::optional<Position> mark_delete;
   std::optional<Position> last_confirmed;
-  Figure backlog_entries;
-  Figure pinned_entries;
-  Figure pinned_bytes;
-  Figure reclaimable_bytes;
-  Figure topic_reclaimable_bytes;
+  OptionalInt64 backlog_entries;
+  OptionalInt64 pinned_entries;
+  OptionalInt64 pinned_bytes;
+  OptionalInt64 reclaimable_bytes;
+  OptionalInt64 topic_reclaimable_bytes;
   std::shared_ptr<const Tie> tie;  // it is one of them; null = none, or it is alone
   SharedOptional<Hole> hole;
   Evidence evidence;  // none for `ok`
@@ -125,7 +125,7 @@ struct Pause {
 };
 
 // How a bookie's ledger directory fills, from as long a history as a trend takes. Shares of its disk, 0..1.
-struct DiskOutlook {
+struct DiskForecast {
   std::string bookie;
   std::string dir;
   double usage = 0;  // newest
@@ -229,7 +229,7 @@ struct UnattributedLedgers {
   bool operator==(const UnattributedLedgers&) const = default;
 };
 
-struct Verdicts {
+struct Evaluation {
   TimeMs at_ms = 0;
   std::vector<CursorVerdict> cursors;  // one for each of the snapshot, in its order: by topic, then cursor
   std::vector<Finding> findings;       // worst first
@@ -239,7 +239,7 @@ struct Verdicts {
   std::map<std::string, Coverage> coverage_by_namespace;
   std::optional<UnattributedLedgers> unattributed_ledgers;  // empty: no list of ledgers was read
   std::map<std::string, HeldBytes> held_by_namespace;       // where a finding would be too much, too
-  std::vector<DiskOutlook> disks;                           // by bookie, then directory
+  std::vector<DiskForecast> disks;                           // by bookie, then directory
   std::vector<DiskGrowth> growths;                          // those that grow: of all bookies first, then by bookie
   std::vector<Garbage> garbage;                             // by bookie
   std::vector<CacheThrash> thrashing;                       // by bookie

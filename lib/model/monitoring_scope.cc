@@ -37,25 +37,25 @@ bool Shard::owns(std::string_view ns) const {
   return true;
 }
 
-bool Share::knows_gone(std::string_view topic) const {
+bool MonitoringScope::knows_gone(std::string_view topic) const {
   const auto name = parse_topic(topic);
-  return watch == Watch::kCluster && name && owns_namespace(name->ns);
+  return watch == DeploymentMode::kCluster && name && owns_namespace(name->ns);
 }
 
-std::string Share::part_of_namespace() const {
+std::string MonitoringScope::part_of_namespace() const {
   switch (watch) {
-    case Watch::kSidecar:
+    case DeploymentMode::kSidecar:
       return "on " + broker;
-    case Watch::kBesideSidecars:
+    case DeploymentMode::kSidecarCompanion:
       return "not loaded";
-    case Watch::kCluster:
+    case DeploymentMode::kCluster:
       break;
   }
   return {};
 }
 
-std::string Share::part_of_tenant() const {
-  if (watch != Watch::kCluster || shard.count <= 1) return part_of_namespace();
+std::string MonitoringScope::part_of_tenant() const {
+  if (watch != DeploymentMode::kCluster || shard.count <= 1) return part_of_namespace();
   return "shard " + std::to_string(shard.index) + " of " + std::to_string(shard.count);
 }
 

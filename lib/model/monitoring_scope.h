@@ -18,20 +18,20 @@ struct Shard {
   bool operator==(const Shard&) const = default;
 };
 
-enum class Watch {
+enum class DeploymentMode {
   kCluster,         // every broker, or of all that a shard
   kSidecar,         // one broker and what it has loaded
-  kBesideSidecars,  // what no broker has loaded, and the cluster as a whole
+  kSidecarCompanion,  // what no broker has loaded, and the cluster as a whole
 };
 
-struct Share {
-  Watch watch = Watch::kCluster;
+struct MonitoringScope {
+  DeploymentMode watch = DeploymentMode::kCluster;
   Shard shard;
   std::string broker;  // of a sidecar, "host:port"
 
   bool owns_namespace(std::string_view ns) const { return shard.owns(ns); }
-  bool sees_loaded_topics() const { return watch != Watch::kBesideSidecars; }
-  bool discovers() const { return watch != Watch::kSidecar; }
+  bool sees_loaded_topics() const { return watch != DeploymentMode::kSidecarCompanion; }
+  bool discovers() const { return watch != DeploymentMode::kSidecar; }
   // Bookies, tenants' and namespaces' lists, the cluster.
   bool speaks_for_cluster() const { return discovers() && shard.index == 0; }
   // How the brokers themselves are.
@@ -44,7 +44,7 @@ struct Share {
   std::string part_of_namespace() const;
   std::string part_of_tenant() const;
 
-  bool operator==(const Share&) const = default;
+  bool operator==(const MonitoringScope&) const = default;
 };
 
 }  // namespace tidemark::model

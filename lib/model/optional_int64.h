@@ -9,12 +9,12 @@
 
 namespace tidemark::model {
 
-class Figure {
+class OptionalInt64 {
  public:
-  constexpr Figure() = default;
-  constexpr Figure(std::nullopt_t) {}
-  constexpr Figure(std::int64_t number) : number_(number) {}
-  constexpr Figure(const std::optional<std::int64_t>& number) : number_(number.value_or(kNone)) {}
+  constexpr OptionalInt64() = default;
+  constexpr OptionalInt64(std::nullopt_t) {}
+  constexpr OptionalInt64(std::int64_t number) : number_(number) {}
+  constexpr OptionalInt64(const std::optional<std::int64_t>& number) : number_(number.value_or(kNone)) {}
 
   constexpr bool has_value() const { return number_ != kNone; }
   constexpr explicit operator bool() const { return has_value(); }
@@ -23,9 +23,9 @@ class Figure {
   constexpr std::optional<std::int64_t> get() const { return has_value() ? std::optional(number_) : std::nullopt; }
   constexpr operator std::optional<std::int64_t>() const { return get(); }
 
-  friend constexpr auto operator<=>(Figure, Figure) = default;
-  friend constexpr bool operator==(Figure a, std::int64_t b) { return a.has_value() && a.number_ == b; }
-  friend constexpr bool operator==(Figure a, const std::optional<std::int64_t>& b) { return a.get() == b; }
+  friend constexpr auto operator<=>(OptionalInt64, OptionalInt64) = default;
+  friend constexpr bool operator==(OptionalInt64 a, std::int64_t b) { return a.has_value() && a.number_ == b; }
+  friend constexpr bool operator==(OptionalInt64 a, const std::optional<std::int64_t>& b) { return a.get() == b; }
 
  private:
   static constexpr std::int64_t kNone = std::numeric_limits<std::int64_t>::min();

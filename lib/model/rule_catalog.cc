@@ -42,7 +42,7 @@ std::optional<State> state_named(std::string_view name) {
   return std::nullopt;
 }
 
-const StateWord& word_of(State state) { return kStates[static_cast<std::size_t>(state)]; }
-const RuleWord& word_of(Rule rule) { return kRules[static_cast<std::size_t>(rule)]; }
+const StateDescriptor& word_of(State state) { return kStates[static_cast<std::size_t>(state)]; }
+const RuleDescriptor& word_of(Rule rule) { return kRules[static_cast<std::size_t>(rule)]; }
 
 }  // namespace tidemark::model

@@ -47,7 +47,7 @@ enum class State : std::uint8_t {
   kOk
 };
 
-struct StateWord {
+struct StateDescriptor {
   State state;
   std::string_view name;
   Severity severity;  // of the finding it makes
@@ -56,7 +56,7 @@ struct StateWord {
   std::string_view meaning;
 };
 
-inline constexpr std::array<StateWord, 11> kStates{{
+inline constexpr std::array<StateDescriptor, 11> kStates{{
     {State::kUnknown, "unknown", Severity::kInfo, false, 0, "no fresh document; the last verdict is kept beside it"},
     {State::kRewound, "rewound", Severity::kInfo, true, kNeedsInternalStats,
      "the mark-delete moved back within one topic load (seek or reset)"},
@@ -79,7 +79,7 @@ inline constexpr std::array<StateWord, 11> kStates{{
     {State::kOk, "ok", Severity::kInfo, false, kNeedsSweep, "caught up, advancing, or nothing known against it"},
 }};
 
-const StateWord& word_of(State state);
+const StateDescriptor& word_of(State state);
 inline std::string_view name_of(State state) { return word_of(state).name; }
 std::optional<State> state_named(std::string_view name);
 
@@ -118,7 +118,7 @@ enum class Rule : std::uint8_t {
   kStaleTopicMetadata,
 };
 
-struct RuleWord {
+struct RuleDescriptor {
   Rule rule;
   std::string_view name;
   Level level;
@@ -128,85 +128,85 @@ struct RuleWord {
 };
 
 inline constexpr std::array kRules{
-    RuleWord{Rule::kHeldWithoutCursor, "held_without_cursor", Level::kTopic, Severity::kInfo,
+    RuleDescriptor{Rule::kHeldWithoutCursor, "held_without_cursor", Level::kTopic, Severity::kInfo,
              kNeedsStats | kNeedsInternalStats, "bytes stay that no durable cursor pins; `cause` says why"},
-    RuleWord{Rule::kDanglingPosition, "dangling_position", Level::kCursor, Severity::kWarning, kNeedsInternalStats,
+    RuleDescriptor{Rule::kDanglingPosition, "dangling_position", Level::kCursor, Severity::kWarning, kNeedsInternalStats,
              "the mark-delete went back to before the first ledger that is left, and holds everything"},
-    RuleWord{Rule::kPositionNotPersisted, "position_not_persisted", Level::kCursor, Severity::kWarning,
+    RuleDescriptor{Rule::kPositionNotPersisted, "position_not_persisted", Level::kCursor, Severity::kWarning,
              kNeedsInternalStats, "the mark-delete moves and is not stored: a restart would go back to where it was"},
-    RuleWord{Rule::kCounterMismatch, "counter_mismatch", Level::kCursor, Severity::kInfo,
+    RuleDescriptor{Rule::kCounterMismatch, "counter_mismatch", Level::kCursor, Severity::kInfo,
              kNeedsStats | kNeedsInternalStats,
              "the reported backlog is negative, or contradicts the positions at two polls"},
-    RuleWord{
+    RuleDescriptor{
         Rule::kPolicyAudit, "policy_audit", Level::kNamespace, Severity::kInfo,
         kNeedsPolicies | kNeedsBrokerConfiguration,
         "policies that mean something else than they seem to, or nothing that bounds a backlog; `cause` says which"},
-    RuleWord{Rule::kDeletionBlocked, "deletion_blocked", Level::kTopic, Severity::kInfo,
+    RuleDescriptor{Rule::kDeletionBlocked, "deletion_blocked", Level::kTopic, Severity::kInfo,
              kNeedsSweep | kNeedsStats | kNeedsInternalStats,
              "nobody produces or consumes for detect.abandoned_after; only unused or abandoned cursors keep the topic"},
-    RuleWord{Rule::kExpirationUnset, "expiration_unset", Level::kNamespace, Severity::kInfo,
+    RuleDescriptor{Rule::kExpirationUnset, "expiration_unset", Level::kNamespace, Severity::kInfo,
              kNeedsStats | kNeedsInternalStats | kNeedsPolicies | kNeedsBrokerConfiguration,
              "abandoned subscriptions, and none here ever expires"},
-    RuleWord{Rule::kExpirationLegacyZero, "expiration_legacy_zero", Level::kNamespace, Severity::kInfo, kNeedsPolicies,
+    RuleDescriptor{Rule::kExpirationLegacyZero, "expiration_legacy_zero", Level::kNamespace, Severity::kInfo, kNeedsPolicies,
              "a stored 0 turns expiration off, whatever the brokers' default is"},
-    RuleWord{Rule::kTtlOverdue, "ttl_overdue", Level::kSubscription, Severity::kWarning,
+    RuleDescriptor{Rule::kTtlOverdue, "ttl_overdue", Level::kSubscription, Severity::kWarning,
              kNeedsStats | kNeedsInternalStats | kNeedsInternalInfo | kNeedsPolicies | kNeedsBrokerConfiguration,
              "messages are beyond their TTL and nothing expires"},
-    RuleWord{Rule::kTtlRetention, "ttl_retention", Level::kNamespace, Severity::kInfo,
+    RuleDescriptor{Rule::kTtlRetention, "ttl_retention", Level::kNamespace, Severity::kInfo,
              kNeedsStats | kNeedsInternalStats | kNeedsInternalInfo | kNeedsPolicies | kNeedsBrokerConfiguration,
              "data is older than the TTL and retention of its namespace allow; `cause` says of which"},
-    RuleWord{Rule::kDelayedOutlivesTtl, "delayed_outlives_ttl", Level::kSubscription, Severity::kWarning,
+    RuleDescriptor{Rule::kDelayedOutlivesTtl, "delayed_outlives_ttl", Level::kSubscription, Severity::kWarning,
              kNeedsStats | kNeedsInternalStats | kNeedsPolicies,
              "delayed messages that the TTL will take, or took, before anybody got them"},
-    RuleWord{Rule::kGrowthWithoutPublishers, "growth_without_publishers", Level::kTopic, Severity::kInfo, kNeedsSweep,
+    RuleDescriptor{Rule::kGrowthWithoutPublishers, "growth_without_publishers", Level::kTopic, Severity::kInfo, kNeedsSweep,
              "storage grows by more than what is published"},
-    RuleWord{Rule::kLeftoverReplicator, "leftover_replicator", Level::kCursor, Severity::kWarning,
+    RuleDescriptor{Rule::kLeftoverReplicator, "leftover_replicator", Level::kCursor, Severity::kWarning,
              kNeedsInternalStats | kNeedsPolicies,
              "a replicator's cursor to a cluster that is not replicated to any more"},
-    RuleWord{Rule::kBookieReadOnly, "bookie_read_only", Level::kBookie, Severity::kCritical, kNeedsBookieMetrics,
+    RuleDescriptor{Rule::kBookieReadOnly, "bookie_read_only", Level::kBookie, Severity::kCritical, kNeedsBookieMetrics,
              "a bookie takes no writes"},
-    RuleWord{Rule::kBookieUnregistered, "bookie_unregistered", Level::kBookie, Severity::kCritical, kNeedsBookieMetrics,
+    RuleDescriptor{Rule::kBookieUnregistered, "bookie_unregistered", Level::kBookie, Severity::kCritical, kNeedsBookieMetrics,
              "a bookie runs and is not registered: clients do not know it"},
-    RuleWord{Rule::kExpirationIneffective, "expiration_ineffective", Level::kNamespace, Severity::kWarning,
+    RuleDescriptor{Rule::kExpirationIneffective, "expiration_ineffective", Level::kNamespace, Severity::kWarning,
              kNeedsStats | kNeedsInternalStats | kNeedsPolicies | kNeedsBrokerConfiguration,
              "subscriptions outlived their expiration; `cause` says why"},
-    RuleWord{Rule::kExpirationAtRisk, "expiration_at_risk", Level::kSubscription, Severity::kWarning,
+    RuleDescriptor{Rule::kExpirationAtRisk, "expiration_at_risk", Level::kSubscription, Severity::kWarning,
              kNeedsStats | kNeedsInternalStats | kNeedsPolicies | kNeedsBrokerConfiguration,
              "expiration waits for less than the pauses of who uses the subscription now and then"},
-    RuleWord{Rule::kDiskFullForecast, "disk_full_forecast", Level::kBookie, Severity::kWarning, kNeedsBookieMetrics,
+    RuleDescriptor{Rule::kDiskFullForecast, "disk_full_forecast", Level::kBookie, Severity::kWarning, kNeedsBookieMetrics,
              "a bookie's disk will be full at its present slope"},
-    RuleWord{Rule::kWritableBookiesLow, "writable_bookies_low", Level::kCluster, Severity::kCritical,
+    RuleDescriptor{Rule::kWritableBookiesLow, "writable_bookies_low", Level::kCluster, Severity::kCritical,
              kNeedsBookieMetrics | kNeedsPolicies | kNeedsBrokerConfiguration,
              "fewer bookies take writes than a ledger is spread over, or are about to"},
-    RuleWord{Rule::kSubscriptionCountGrowth, "subscription_count_growth", Level::kTopic, Severity::kWarning,
+    RuleDescriptor{Rule::kSubscriptionCountGrowth, "subscription_count_growth", Level::kTopic, Severity::kWarning,
              kNeedsSweep, "ever more subscriptions without a consumer, over detect.growth_window"},
-    RuleWord{Rule::kCreationBurst, "creation_burst", Level::kTopic, Severity::kWarning,
+    RuleDescriptor{Rule::kCreationBurst, "creation_burst", Level::kTopic, Severity::kWarning,
              kNeedsStats | kNeedsInternalInfo, "many subscriptions of one group made at once, and nobody uses them"},
-    RuleWord{Rule::kOrphanLedgers, "orphan_ledgers", Level::kCluster, Severity::kWarning,
+    RuleDescriptor{Rule::kOrphanLedgers, "orphan_ledgers", Level::kCluster, Severity::kWarning,
              kNeedsLedgerList | kNeedsInternalStats | kNeedsInternalInfo | kNeedsTopicList,
              "ledgers that nothing refers to any more, at two looks through all of them"},
-    RuleWord{Rule::kDiskGrowthFlatTraffic, "disk_growth_flat_traffic", Level::kCluster, Severity::kWarning,
+    RuleDescriptor{Rule::kDiskGrowthFlatTraffic, "disk_growth_flat_traffic", Level::kCluster, Severity::kWarning,
              kNeedsBookieMetrics | kNeedsSweep | kNeedsPolicies | kNeedsBrokerConfiguration,
              "the bookies' disks grow while no more is published than before; `cause` says by what"},
-    RuleWord{Rule::kQuotaForecast, "quota_forecast", Level::kTopic, Severity::kWarning,
+    RuleDescriptor{Rule::kQuotaForecast, "quota_forecast", Level::kTopic, Severity::kWarning,
              kNeedsSweep | kNeedsPolicies | kNeedsBrokerConfiguration,
              "a backlog quota that holds or fails producers will be reached at the present slope"},
-    RuleWord{Rule::kReclaimPending, "reclaim_pending", Level::kBookie, Severity::kInfo,
+    RuleDescriptor{Rule::kReclaimPending, "reclaim_pending", Level::kBookie, Severity::kInfo,
              kNeedsBookieMetrics | kNeedsStats | kNeedsInternalStats,
              "space was freed that is not back on the disks yet; `cause` says what it waits for"},
-    RuleWord{Rule::kReclaimStuck, "reclaim_stuck", Level::kBookie, Severity::kWarning,
+    RuleDescriptor{Rule::kReclaimStuck, "reclaim_stuck", Level::kBookie, Severity::kWarning,
              kNeedsBookieMetrics | kNeedsBookieAdmin,
              "a bookie's disk stays full although most of it is dead: nothing compacts it"},
-    RuleWord{Rule::kReadCacheThrash, "read_cache_thrash", Level::kBookie, Severity::kWarning, kNeedsBookieMetrics,
+    RuleDescriptor{Rule::kReadCacheThrash, "read_cache_thrash", Level::kBookie, Severity::kWarning, kNeedsBookieMetrics,
              "what a bookie reads ahead is gone from its cache before it is asked for"},
-    RuleWord{Rule::kAdminApiStall, "admin_api_stall", Level::kBroker, Severity::kWarning, kNeedsSweep,
+    RuleDescriptor{Rule::kAdminApiStall, "admin_api_stall", Level::kBroker, Severity::kWarning, kNeedsSweep,
              "a broker's admin API answers late, or not in time"},
-    RuleWord{Rule::kStaleTopicMetadata, "stale_topic_metadata", Level::kNamespace, Severity::kInfo,
+    RuleDescriptor{Rule::kStaleTopicMetadata, "stale_topic_metadata", Level::kNamespace, Severity::kInfo,
              kNeedsTopicList | kNeedsPartitionedTopics,
              "topics and partitions of which one list knows and another one does not; `cause` says which"},
 };
 
-const RuleWord& word_of(Rule rule);
+const RuleDescriptor& word_of(Rule rule);
 inline std::string_view name_of(Rule rule) { return word_of(rule).name; }
 
 // What makes ledger disks grow while as much is published as before. The first three deserve an operator.

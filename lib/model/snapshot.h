@@ -170,7 +170,7 @@ struct NamespaceView {
   TimeMs policies_at_ms = 0;  // start of the poll that read them
   bool deleted = false;
   std::int32_t outgrown = 0;           // topics of the snapshot with more subscriptions than there is place for
-  std::int64_t judged_elsewhere = 0;   // topics in its list that are others' to judge (Snapshot::share)
+  std::int64_t evaluated_elsewhere = 0;   // topics in its list that are others' to judge (Snapshot::share)
   std::int64_t refused = 0;            // topics that are not looked at, for want of a place
   std::optional<Retention> retention;  // the namespace's own
   std::optional<std::int64_t> ttl_seconds;
@@ -287,7 +287,7 @@ struct Snapshot {
   TimeMs reached_ms = 0;     // start of the newest poll in which a broker answered; 0 = none ever did
   Duration interval{60000};  // configured, or in a replay the distance of the last two polls when that is larger
   std::string cluster;
-  Share share;                                           // of the cluster; others have the rest
+  MonitoringScope share;                                           // of the cluster; others have the rest
   std::string version;                                   // as the brokers say it, e.g. "4.0.7"; empty when unknown
   std::vector<std::shared_ptr<const TopicView>> topics;  // by name, ascending
   std::map<std::string, NamespaceView> namespaces;
@@ -305,7 +305,7 @@ struct Snapshot {
   // For the metrics about our own work.
   std::int64_t topics_loaded_by_us = 0;  // since start
   std::int64_t suspects_waiting = 0;
-  std::optional<TimeMs> oldest_suspect_ms;
+  std::optional<TimeMs> oldest_queued_ms;
 };
 
 }  // namespace tidemark::model

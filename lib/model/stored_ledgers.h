@@ -38,7 +38,7 @@ inline bool is_settled(const StoredLedger& ledger, TimeMs at_ms) {
   return ledger.created_ms && at_ms - *ledger.created_ms >= kDay;
 }
 
-struct LooseLedger {
+struct UnreferencedLedger {
   StoredLedger ledger;
   Unreferenced why = Unreferenced::kUnproven;
 };
@@ -47,7 +47,7 @@ struct LooseLedger {
 struct LedgerPass {
   TimeMs at_ms = 0;                // start of the poll that began the list
   std::int64_t ledgers = 0;        // in the list
-  std::vector<LooseLedger> loose;  // those that nothing refers to, by id
+  std::vector<UnreferencedLedger> loose;  // those that nothing refers to, by id
 };
 
 }  // namespace tidemark::model

@@ -14,23 +14,23 @@ namespace {
 using formats::Scalar;
 using formats::Shape;
 
-struct Building : SweepTopic {
+struct Building : BrokerStatsTopic {
   std::int64_t listed_publishers = 0;  // not listed when the broker's exposePublisherStats is off
   std::optional<std::int64_t> producer_count;
 };
 
-void or_blocked(SweepSubscription& self, const Scalar& value) {
+void or_blocked(BrokerStatsSubscription& self, const Scalar& value) {
   self.blocked_on_unacked = value.as_bool().value_or(false) || self.blocked_on_unacked;
 }
 
-void earliest_connected(SweepSubscription& self, const Scalar& value) {
+void earliest_connected(BrokerStatsSubscription& self, const Scalar& value) {
   const auto text = value.as_text();
   const auto at = text ? parse_iso8601(*text) : std::nullopt;
   if (at) self.connected_ms = std::min(self.connected_ms.value_or(*at), *at);
 }
 
-const Shape<SweepSubscription>& subscription_shape() {
-  using S = SweepSubscription;
+const Shape<BrokerStatsSubscription>& subscription_shape() {
+  using S = BrokerStatsSubscription;
   static const auto consumer = [] {
     Shape<S> made;
     made.set<or_blocked>("blockedConsumerOnUnackedMsgs").set<earliest_connected>("connectedSince");
@@ -65,7 +65,7 @@ const Shape<Building>& topic_shape() {
         .each<&T::listed_publishers>("publishers", nothing)
         .value<&T::producer_count>("producerCount")
         .value<&T::rate_in>("msgRateIn")
-        .named<&T::subscriptions, &SweepSubscription::name>("subscriptions", subscription_shape(), kObjectsOnly)
+        .named<&T::subscriptions, &BrokerStatsSubscription::name>("subscriptions", subscription_shape(), kObjectsOnly)
         .needed()
         .named<&T::replicators, &Replicator::cluster>("replication", replicator_shape(), kObjectsOnly);
     return made;
@@ -75,7 +75,7 @@ const Shape<Building>& topic_shape() {
 
 }  // namespace
 
-Result<SweepTopic> decode_sweep_topic(std::string_view raw_name, std::string_view object) {
+Result<BrokerStatsTopic> decode_broker_stats_topic(std::string_view raw_name, std::string_view object) {
   auto name = formats::unescape_json(raw_name);
   if (name.has_error()) return name.error().at("broker-stats topic name");
   Building topic;
@@ -84,13 +84,13 @@ Result<SweepTopic> decode_sweep_topic(std::string_view raw_name, std::string_vie
     return done.error().at(topic.name);
   }
   topic.publishers = topic.producer_count.value_or(topic.listed_publishers);
-  return SweepTopic(std::move(topic));
+  return BrokerStatsTopic(std::move(topic));
 }
 
-Result<SweepTopic> decode_sweep_name(std::string_view raw_name) {
+Result<BrokerStatsTopic> decode_broker_stats_name(std::string_view raw_name) {
   auto name = formats::unescape_json(raw_name);
   if (name.has_error()) return name.error().at("name of a loaded topic");
-  SweepTopic topic;
+  BrokerStatsTopic topic;
   topic.name = std::move(*name);
   return topic;
 }

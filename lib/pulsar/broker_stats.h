@@ -16,7 +16,7 @@
 
 namespace tidemark::pulsar {
 
-struct SweepSubscription {
+struct BrokerStatsSubscription {
   std::string name;
   std::string type;                    // "None" = nobody since load
   std::optional<int> consumers;        // empty: no list of them, which is not the same as nobody
@@ -28,7 +28,7 @@ struct SweepSubscription {
   double rate_out = 0;
 };
 
-struct SweepTopic {
+struct BrokerStatsTopic {
   std::string name;  // "persistent://t/n/x", unescaped
   std::int64_t storage_bytes = 0;
   std::int64_t backlog_bytes = 0;
@@ -36,7 +36,7 @@ struct SweepTopic {
   std::int64_t bytes_in = 0;
   std::int64_t publishers = 0;  // producerCount, or the length of publishers[]
   double rate_in = 0;
-  std::vector<SweepSubscription> subscriptions;
+  std::vector<BrokerStatsSubscription> subscriptions;
   std::vector<Replicator> replicators;
 };
 
@@ -49,10 +49,10 @@ struct LeftOut {
 };
 
 // `raw_name` is the key as it stands between the quotes (still escaped), `object` the topic's JSON object.
-Result<SweepTopic> decode_sweep_topic(std::string_view raw_name, std::string_view object);
+Result<BrokerStatsTopic> decode_broker_stats_topic(std::string_view raw_name, std::string_view object);
 
 // One topic of which a broker's document gives nothing but the name.
-Result<SweepTopic> decode_sweep_name(std::string_view raw_name);
+Result<BrokerStatsTopic> decode_broker_stats_name(std::string_view raw_name);
 
 // The splitter for the whole document: hands over each topic (`path.back()` is its raw name), and finds the next one
 // when the broker left a topic unfinished.

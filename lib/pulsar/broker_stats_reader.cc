@@ -17,7 +17,7 @@ formats::MemberSplitter splitter_of(SweepOf of, std::size_t max_topic_bytes, for
 
 }  // namespace
 
-SweepReader::SweepReader(std::size_t max_topic_bytes, Sink sink, RawSink raw, SweepOf of)
+BrokerStatsReader::BrokerStatsReader(std::size_t max_topic_bytes, Sink sink, RawSink raw, SweepOf of)
     : of_(of),
       most_between_(kMostBetween * (of == SweepOf::kNames ? kLargeTopic : std::uint64_t{max_topic_bytes})),
       sink_(std::move(sink)),
@@ -28,7 +28,7 @@ SweepReader::SweepReader(std::size_t max_topic_bytes, Sink sink, RawSink raw, Sw
   splitter_.tell_left_out([this](std::span<const std::string> path) { leave_out(path.back()); });
 }
 
-Result<void> SweepReader::feed(std::string_view chunk) {
+Result<void> BrokerStatsReader::feed(std::string_view chunk) {
   since_topic_ += chunk.size();
   if (auto fed = splitter_.feed(chunk); !fed) return fed;
   if (since_topic_ <= most_between_) return {};
@@ -36,11 +36,11 @@ Result<void> SweepReader::feed(std::string_view chunk) {
                                     ": these are no statistics of topics"};
 }
 
-Result<void> SweepReader::take(std::span<const std::string> path, std::string_view item) {
+Result<void> BrokerStatsReader::take(std::span<const std::string> path, std::string_view item) {
   since_topic_ = 0;
   // By its own name: after a fault the keys above it may be missing.
   if (path.back().starts_with("non-persistent://")) return {};
-  auto topic = of_ == SweepOf::kNames ? decode_sweep_name(path.back()) : decode_sweep_topic(path.back(), item);
+  auto topic = of_ == SweepOf::kNames ? decode_broker_stats_name(path.back()) : decode_broker_stats_topic(path.back(), item);
   if (!topic) {
     ++rejected_;
     leave_out(path.back());
@@ -52,13 +52,13 @@ Result<void> SweepReader::take(std::span<const std::string> path, std::string_vi
   return {};
 }
 
-void SweepReader::leave_out(std::string_view raw_name) {
+void BrokerStatsReader::leave_out(std::string_view raw_name) {
   constexpr std::size_t kMostNames = 1000;
-  auto topic = decode_sweep_name(raw_name);
+  auto topic = decode_broker_stats_name(raw_name);
   if (topic && left_out_.size() < kMostNames) left_out_.push_back(std::move(topic->name));
 }
 
-Result<void> SweepReader::finish() {
+Result<void> BrokerStatsReader::finish() {
   if (auto done = splitter_.finish(); !done) return done;
   whole_ = true;
   if (rejected() > 0) {

@@ -20,18 +20,18 @@ enum class SweepOf {
   kNames,       // broker-stats/bookieops: topics without anything but a name
 };
 
-class SweepReader {
+class BrokerStatsReader {
  public:
-  using Sink = std::function<void(SweepTopic topic)>;
+  using Sink = std::function<void(BrokerStatsTopic topic)>;
   // Also sees what comes in, still raw: (namespace, bundle, domain, topic) and the topic's object. For recordings.
   // Comes before the decoded topic, whose name is given along.
   using RawSink =
       std::function<void(std::span<const std::string> path, std::string_view object, const std::string& topic)>;
 
-  SweepReader(std::size_t max_topic_bytes, Sink sink, RawSink raw = {}, SweepOf of = SweepOf::kStatistics);
+  BrokerStatsReader(std::size_t max_topic_bytes, Sink sink, RawSink raw = {}, SweepOf of = SweepOf::kStatistics);
 
-  SweepReader(const SweepReader&) = delete;
-  SweepReader& operator=(const SweepReader&) = delete;
+  BrokerStatsReader(const BrokerStatsReader&) = delete;
+  BrokerStatsReader& operator=(const BrokerStatsReader&) = delete;
 
   // kTooLarge when nothing that could be a topic comes for 64 times the largest topic allowed: whatever that is, it may
   // never end.

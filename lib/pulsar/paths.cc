@@ -165,7 +165,7 @@ Route parse_v2(const Parts& parts) {
     if (kind == "tenants") return {Endpoint::kTenants, {}, {}, {}};
   }
   if (parts.size() == 2) {
-    if (kind == "broker-stats" && parts[1] == "topics") return {Endpoint::kSweep, {}, {}, {}};
+    if (kind == "broker-stats" && parts[1] == "topics") return {Endpoint::kBrokerStats, {}, {}, {}};
     if (kind == "broker-stats" && parts[1] == "bookieops") return {Endpoint::kLoadedTopics, {}, {}, {}};
     if (kind == "bookies" && parts[1] == "all") return {Endpoint::kBookies, {}, {}, {}};
   }
@@ -200,7 +200,7 @@ const char* name_of(Endpoint endpoint) {
       return "topics";
     case Endpoint::kPartitionedTopics:
       return "partitioned_topics";
-    case Endpoint::kSweep:
+    case Endpoint::kBrokerStats:
       return "sweep";
     case Endpoint::kLoadedTopics:
       return "loaded_topics";
@@ -268,7 +268,7 @@ std::string topics_path(std::string_view ns) { return of_namespace("persistent",
 std::string partitioned_topics_path(std::string_view ns) {
   return of_namespace("persistent", ns) + "/partitioned?includeSystemTopic=true";
 }
-std::string sweep_path() { return "/admin/v2/broker-stats/topics"; }
+std::string broker_stats_path() { return "/admin/v2/broker-stats/topics"; }
 std::string loaded_topics_path() { return "/admin/v2/broker-stats/bookieops"; }
 std::string stats_path(std::string_view topic) { return of_topic(topic, "stats"); }
 std::string stats_with_earliest_path(std::string_view topic) {

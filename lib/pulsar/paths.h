@@ -18,7 +18,7 @@ enum class Endpoint {
   kPolicies,           // of a namespace
   kTopics,             // of a namespace
   kPartitionedTopics,  // of a namespace
-  kSweep,
+  kBrokerStats,
   kLoadedTopics,  // of a broker, by name alone
   kStats,
   kInternalStats,
@@ -63,7 +63,7 @@ std::string namespaces_path(std::string_view tenant);
 std::string policies_path(std::string_view ns);
 std::string topics_path(std::string_view ns);  // includeSystemTopic=true
 std::string partitioned_topics_path(std::string_view ns);
-std::string sweep_path();
+std::string broker_stats_path();
 // Counts of pending BookKeeper requests by topic: what is wanted is the topics, each that is loaded now.
 std::string loaded_topics_path();
 std::string stats_path(std::string_view topic);  // subscriptionBacklogSize is left at the broker's default

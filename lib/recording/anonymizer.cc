@@ -100,8 +100,8 @@ std::string Anonymizer::path(std::string_view path) {
       return pulsar::topics_path(ns());
     case Endpoint::kPartitionedTopics:
       return pulsar::partitioned_topics_path(ns());
-    case Endpoint::kSweep:
-      return pulsar::sweep_path();
+    case Endpoint::kBrokerStats:
+      return pulsar::broker_stats_path();
     case Endpoint::kLoadedTopics:
       return pulsar::loaded_topics_path();
     case Endpoint::kStats:

@@ -66,7 +66,7 @@ Use use_of_document(Endpoint endpoint) {
     case Endpoint::kTopics:
     case Endpoint::kPartitionedTopics:
       return named(NameKind::kTopic);
-    case Endpoint::kSweep:
+    case Endpoint::kBrokerStats:
       return map_of(Shape::kNamespaces);
     case Endpoint::kRuntimeConfiguration:
     case Endpoint::kBookieConfiguration:

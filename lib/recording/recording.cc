@@ -145,7 +145,7 @@ void RecordingWriter::descend(std::span<const std::string> path) {
 }
 
 void RecordingWriter::sweep_topic(std::span<const std::string> path, std::string_view object) {
-  const auto json = scrub(pulsar::Endpoint::kSweep, object);
+  const auto json = scrub(pulsar::Endpoint::kBrokerStats, object);
   if (!json) return;
   if (!anonymizer_) return add_to_sweep(path, *json);
   std::vector<std::string> other;

@@ -65,11 +65,11 @@ Place place_of(std::string_view topic) {
   return {name->tenant, name->ns, name->parent};
 }
 
-std::vector<LogicalSubscription> logical_subscriptions(const model::Verdicts& verdicts) {
+std::vector<LogicalSubscription> logical_subscriptions(const model::Evaluation& evaluation) {
   std::vector<LogicalSubscription> all;
-  all.reserve(verdicts.cursors.size());
+  all.reserve(evaluation.cursors.size());
   std::unordered_map<Key, std::size_t, KeyHash> index;
-  for (const auto& verdict : verdicts.cursors) {
+  for (const auto& verdict : evaluation.cursors) {
     if (verdict.kind == model::CursorKind::kReader) continue;
     const auto place = place_of(verdict.topic);
     auto at = all.size();

@@ -41,7 +41,7 @@ struct LogicalSubscription {
 };
 
 // In the order of their first partitions. Readers are left out: they pin nothing.
-std::vector<LogicalSubscription> logical_subscriptions(const model::Verdicts& verdicts);
+std::vector<LogicalSubscription> logical_subscriptions(const model::Evaluation& evaluation);
 
 // a + b, where an empty one adds nothing and two empty ones stay empty.
 inline std::optional<std::int64_t> plus(std::optional<std::int64_t> a, std::optional<std::int64_t> b) {

@@ -97,21 +97,21 @@ void count_states(Overview& overview, const std::vector<LogicalSubscription>& al
 
 }  // namespace
 
-Overview overview_of(const model::Verdicts& verdicts) {
-  const auto all = logical_subscriptions(verdicts);
-  const auto sums = sum_up(verdicts);
+Overview overview_of(const model::Evaluation& evaluation) {
+  const auto all = logical_subscriptions(evaluation);
+  const auto sums = sum_up(evaluation);
   Overview overview;
   overview.pinned_bytes = sums.pinned_bytes;
   overview.reclaimable_bytes = sums.reclaimable_bytes;
   overview.pinned_whole = sums.pinned_whole;
   overview.untold_topics = sums.untold_topics;
   count_states(overview, all);
-  place_rows(overview, all, sums, verdicts.at_ms);
+  place_rows(overview, all, sums, evaluation.at_ms);
   sort_worst_first(overview);
-  for (const auto& finding : verdicts.findings) {
+  for (const auto& finding : evaluation.findings) {
     if (!is_state(finding.rule)) overview.findings.push_back(&finding);
   }
-  const auto summaries = state_summaries(verdicts);
+  const auto summaries = state_summaries(evaluation);
   for (auto& row : overview.rows) {
     const auto& worst = *row.subscription.worst;
     const auto summary = summaries.find({worst.topic, worst.cursor});

@@ -54,6 +54,6 @@ struct Overview {
   std::vector<const model::Finding*> findings;  // those that are not a cursor's state
 };
 
-Overview overview_of(const model::Verdicts& verdicts);
+Overview overview_of(const model::Evaluation& evaluation);
 
 }  // namespace tidemark::report

@@ -89,13 +89,13 @@ std::string summary_text(const Overview& overview) {
   return text + ".";
 }
 
-std::string coverage_text(const model::Verdicts& verdicts) {
-  const auto& all = verdicts.coverage;
+std::string coverage_text(const model::Evaluation& evaluation) {
+  const auto& all = evaluation.coverage;
   auto text = fmt::format("Evaluated {} of {}; {} unknown", all.evaluated,
                           counted(all.listed, "topic or partition", "topics and partitions"), all.unknown);
   if (all.unknown == 0) return text + ".";
   std::vector<std::pair<std::int64_t, std::string>> worst;
-  for (const auto& [ns, coverage] : verdicts.coverage_by_namespace) {
+  for (const auto& [ns, coverage] : evaluation.coverage_by_namespace) {
     if (coverage.unknown > 0) worst.emplace_back(coverage.unknown, ns);
   }
   std::ranges::stable_sort(worst, [](const auto& a, const auto& b) { return a.first > b.first; });

@@ -28,7 +28,7 @@ std::string state_text(const LogicalSubscription& subscription);
 std::string summary_text(const Overview& overview);
 
 // "Evaluated 98 of 100 topics and partitions; 2 unknown (public/default 2)."
-std::string coverage_text(const model::Verdicts& verdicts);
+std::string coverage_text(const model::Evaluation& evaluation);
 
 // Why a subscription has its state: what its finding says, and what else decides what to do about it.
 std::string why_text(const LogicalSubscription& subscription, std::string_view summary);

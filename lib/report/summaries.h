@@ -14,6 +14,6 @@ bool is_state(std::string_view rule);
 
 // (topic, cursor) -> summary; views into the verdicts.
 using Summaries = std::map<std::pair<std::string_view, std::string_view>, std::string_view>;
-Summaries state_summaries(const model::Verdicts& verdicts);
+Summaries state_summaries(const model::Evaluation& evaluation);
 
 }  // namespace tidemark::report

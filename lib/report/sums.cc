@@ -92,9 +92,9 @@ void add_topic(Sums& sums, Cursors cursors) {
 
 }  // namespace
 
-Sums sum_up(const model::Verdicts& verdicts) {
+Sums sum_up(const model::Evaluation& evaluation) {
   Sums sums;
-  const Cursors all{verdicts.cursors};
+  const Cursors all{evaluation.cursors};
   for (std::size_t begin = 0; begin < all.size();) {
     std::size_t end = begin + 1;
     while (end < all.size() && all[end].topic == all[begin].topic) ++end;

@@ -56,6 +56,6 @@ struct Sums {
   std::size_t untold_topics = 0;  // with leftovers and without a reclaimable figure, so in no sum
 };
 
-Sums sum_up(const model::Verdicts& verdicts);
+Sums sum_up(const model::Evaluation& evaluation);
 
 }  // namespace tidemark::report

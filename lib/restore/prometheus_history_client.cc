@@ -39,19 +39,19 @@ Error refusal(const std::string& url, const http::Head& head) {
 
 }  // namespace
 
-Result<std::unique_ptr<ExportSource>> ExportSource::create(asio::any_io_executor io, ExportOptions options) {
+Result<std::unique_ptr<PrometheusHistoryClient>> PrometheusHistoryClient::create(asio::any_io_executor io, ExportOptions options) {
   auto client = http::Client::create(std::move(io), options.tls);
   if (!client) return client.error().at("restore");
-  return std::unique_ptr<ExportSource>(new ExportSource(std::move(options), std::move(*client)));
+  return std::unique_ptr<PrometheusHistoryClient>(new PrometheusHistoryClient(std::move(options), std::move(*client)));
 }
 
-ExportSource::ExportSource(ExportOptions options, std::unique_ptr<http::Client> client)
+PrometheusHistoryClient::PrometheusHistoryClient(ExportOptions options, std::unique_ptr<http::Client> client)
     : options_(std::move(options)), path_(options_.base.path), client_(std::move(client)) {
   if (path_.ends_with('/')) path_.pop_back();
   path_ += "/api/v1/query";
 }
 
-asio::awaitable<Result<ExportSource::Answer>> ExportSource::ask(std::string cluster, TimeMs now) {
+asio::awaitable<Result<PrometheusHistoryClient::Answer>> PrometheusHistoryClient::ask(std::string cluster, TimeMs now) {
   const Task task{std::move(cluster), now, std::chrono::steady_clock::now() + options_.timeout};
   auto answer = co_await ask_until(task, 0);
   if (!answer && failed_ms_ == 0) failed_ms_ = now;
@@ -66,7 +66,7 @@ asio::awaitable<Result<ExportSource::Answer>> ExportSource::ask(std::string clus
   co_return answer;
 }
 
-asio::awaitable<Result<ExportSource::Answer>> ExportSource::ask_until(const Task& task, TimeMs until) {
+asio::awaitable<Result<PrometheusHistoryClient::Answer>> PrometheusHistoryClient::ask_until(const Task& task, TimeMs until) {
   auto exported = co_await ask_at(task, until);
   if (!exported) co_return exported.error();
   Answer answer{std::move(*exported), {}};
@@ -77,7 +77,7 @@ asio::awaitable<Result<ExportSource::Answer>> ExportSource::ask_until(const Task
   co_return answer;
 }
 
-asio::awaitable<Result<void>> ExportSource::ask_earlier(const Task& task, TimeMs until,
+asio::awaitable<Result<void>> PrometheusHistoryClient::ask_earlier(const Task& task, TimeMs until,
                                                         history::ExportedCursors& exported) {
   auto exporters = co_await put(history::exporters_query(task.cluster, options_.lookback), until, task);
   if (!exporters) co_return exporters.error();
@@ -91,7 +91,7 @@ asio::awaitable<Result<void>> ExportSource::ask_earlier(const Task& task, TimeMs
   co_return Result<void>{};
 }
 
-asio::awaitable<Result<history::ExportedCursors>> ExportSource::ask_at(const Task& task, TimeMs moment) {
+asio::awaitable<Result<history::ExportedCursors>> PrometheusHistoryClient::ask_at(const Task& task, TimeMs moment) {
   history::ExportedAnswers answers;
   const auto queries = history::export_queries(task.cluster, std::min(options_.lookback, history::kExportWindow));
   for (std::size_t i = 0; i < queries.size(); ++i) {
@@ -103,7 +103,7 @@ asio::awaitable<Result<history::ExportedCursors>> ExportSource::ask_at(const Tas
   co_return answers.cursors(task.now);
 }
 
-asio::awaitable<Result<std::string>> ExportSource::put(std::string query, TimeMs moment, const Task& task) {
+asio::awaitable<Result<std::string>> PrometheusHistoryClient::put(std::string query, TimeMs moment, const Task& task) {
   auto authorization = options_.credentials.authorization();
   if (!authorization) co_return authorization.error();
   http::GetOptions get;

@@ -25,10 +25,10 @@ struct ExportOptions {
   Duration timeout{0};  // for all questions together
 };
 
-class ExportSource {
+class PrometheusHistoryClient {
  public:
   // kConfig when a TLS file cannot be used.
-  static Result<std::unique_ptr<ExportSource>> create(boost::asio::any_io_executor io, ExportOptions options);
+  static Result<std::unique_ptr<PrometheusHistoryClient>> create(boost::asio::any_io_executor io, ExportOptions options);
 
   struct Answer {
     history::ExportedCursors exported;
@@ -43,7 +43,7 @@ class ExportSource {
   void stop() { client_->close(); }
 
  private:
-  ExportSource(ExportOptions options, std::unique_ptr<http::Client> client);
+  PrometheusHistoryClient(ExportOptions options, std::unique_ptr<http::Client> client);
 
   // What is asked within one time-out.
   struct Task {

@@ -21,7 +21,7 @@ struct Topic {
   std::vector<model::Position> durable;       // mark-deletes of every durable cursor, system cursors included
   std::optional<model::Retention> retention;  // effective; empty = unknown, then every figure is empty
   TimeMs now = 0;
-  BrokerHabits habits;
+  TrimBehavior habits;
   // Whatever is done to it begins with a load. That closes the last ledger, whose age counts anew then, and no position
   // on a border holds the ledger before it. Where the last one's size is untold, figures leave it out.
   bool unloaded = false;

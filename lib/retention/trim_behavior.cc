@@ -13,9 +13,9 @@ bool within(const Version& version, const Version& from, const Version& before) 
 
 }  // namespace
 
-BrokerHabits habits_of(std::string_view text) {
+TrimBehavior habits_of(std::string_view text) {
   const auto version = model::parse_version(text);
-  BrokerHabits habits;
+  TrimBehavior habits;
   if (!version) return habits;
   habits.boundary_pins = version->major < 3;
   habits.readers_pin = *version < Version{2, 8, 2};

@@ -5,7 +5,7 @@
 
 namespace tidemark::retention {
 
-struct BrokerHabits {
+struct TrimBehavior {
   // 2.x: a cursor on the last entry of a closed ledger still pins that ledger.
   bool boundary_pins = false;
   // 2.8.1 to 2.10.5, 2.11.0 to 2.11.2, 3.0.0, 3.0.1 and 3.1: a ledger that retention keeps does not end the walk.
@@ -16,6 +16,6 @@ struct BrokerHabits {
   bool readers_pin = false;
 };
 
-BrokerHabits habits_of(std::string_view version);
+TrimBehavior habits_of(std::string_view version);
 
 }  // namespace tidemark::retention

@@ -52,13 +52,13 @@ bool is_binary(std::string_view text) {
 
 }  // namespace
 
-Result<Settings> load_text(std::string_view text, const std::string& name, Mistakes& mistakes) {
+Result<Settings> load_text(std::string_view text, const std::string& name, ValidationErrors& mistakes) {
   if (text.size() > kLargestFile) return too_large(name);
   if (is_binary(text)) return Error{Errc::kConfig, name + ": not a text file; a configuration is YAML"};
   return read_yaml(std::string(text), name, mistakes);
 }
 
-Result<Settings> load_file(const std::string& path, Mistakes& mistakes) {
+Result<Settings> load_file(const std::string& path, ValidationErrors& mistakes) {
   auto text = read_file(path);
   if (!text) return text.error();
   return load_text(*text, path, mistakes);

@@ -16,7 +16,7 @@ namespace tidemark::settings {
 enum class Mode {
   kCluster,         // every broker
   kSidecar,         // the broker at `url` and the topics that it has loaded
-  kBesideSidecars,  // what they leave: topics that no broker has loaded, bookies, policies
+  kSidecarCompanion,  // what they leave: topics that no broker has loaded, bookies, policies
 };
 
 enum class Compression { kNone, kGzip };
@@ -111,7 +111,7 @@ struct Owner {
   std::string owner;
 };
 
-struct Exception {
+struct Silence {
   std::string pattern;
   std::string until;  // 2026-12-31, to the end of that day in UTC; empty: for good
   std::string reason;
@@ -155,7 +155,7 @@ struct Settings {
   Detect detect;
   std::vector<Origin> origins;
   std::vector<Owner> owners;
-  std::vector<Exception> exceptions;
+  std::vector<Silence> exceptions;
   Metrics metrics;
   History history;
   State state;

@@ -19,9 +19,9 @@ namespace tidemark::settings {
 namespace {
 
 // What is found, but for what follows from an earlier mistake.
-class Whole {
+class Validator {
  public:
-  explicit Whole(const Mistakes& before) : before_(before) {}
+  explicit Validator(const ValidationErrors& before) : before_(before) {}
 
   // `what` begins with a key. `rests_on`: the keys whose values it goes by.
   void refuse(const std::vector<std::string>& rests_on, std::string what) {
@@ -31,14 +31,14 @@ class Whole {
   // Of a value alone.
   void refuse(const Error& mistake) { refuse({mistake.text().substr(0, mistake.text().find(": "))}, mistake.text()); }
 
-  const Mistakes& found() const { return found_; }
+  const ValidationErrors& found() const { return found_; }
 
  private:
-  const Mistakes& before_;
-  Mistakes found_;
+  const ValidationErrors& before_;
+  ValidationErrors found_;
 };
 
-void check_pairs(const Auth& auth, const Tls& tls, const std::string& place, Whole& whole) {
+void check_pairs(const Auth& auth, const Tls& tls, const std::string& place, Validator& whole) {
   const auto user = place + ".auth.basic.user";
   const auto password = place + ".auth.basic.password_file";
   const auto& basic = auth.basic;
@@ -57,7 +57,7 @@ void check_pairs(const Auth& auth, const Tls& tls, const std::string& place, Who
 
 std::string without_slashes(const std::string& url) { return url.substr(0, url.find_last_not_of('/') + 1); }
 
-void check_part(const Cluster& cluster, const std::string& place, Whole& whole) {
+void check_part(const Cluster& cluster, const std::string& place, Validator& whole) {
   if (cluster.mode == Mode::kSidecar && !cluster.bookies.urls.empty()) {
     whole.refuse({place + ".mode"},
                  place + ".bookies.urls: a sidecar looks at no bookies; list them where 'mode: beside_sidecars' is");
@@ -74,7 +74,7 @@ void check_part(const Cluster& cluster, const std::string& place, Whole& whole) 
 }
 
 // Two clusters under one name would mix their series, and without a configured one two may call themselves the same.
-void check_clusters(const Settings& settings, Whole& whole) {
+void check_clusters(const Settings& settings, Validator& whole) {
   if (settings.clusters.empty()) {
     return whole.refuse({"clusters"}, "clusters: none is given; the least is  clusters: [{url: http://HOST:8080}]");
   }
@@ -103,8 +103,8 @@ void check_clusters(const Settings& settings, Whole& whole) {
 
 }  // namespace
 
-Result<void> validate(const Settings& settings, const Mistakes& before) {
-  Whole whole(before);
+Result<void> validate(const Settings& settings, const ValidationErrors& before) {
+  Validator whole(before);
   std::vector<Error> values;
   for (const auto& key : keys()) key.check(settings, values);
   for (const auto& mistake : values) whole.refuse(mistake);

@@ -13,7 +13,7 @@
 
 namespace tidemark::settings {
 
-class Mistakes {
+class ValidationErrors {
  public:
   // `key`, as a person writes it ("clusters.0.url"): it, and what is in it, has no value to rely on because of this
   // one.

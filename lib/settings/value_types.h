@@ -86,7 +86,7 @@ struct RealTraits {
 
 using Length = Ranged<LengthTraits>;
 using Size = Ranged<SizeTraits>;
-using Whole = Ranged<WholeTraits>;
+using IntegerRange = Ranged<WholeTraits>;
 using Real = Ranged<RealTraits>;
 
 // "'clustr' is not one of: cluster, sidecar", with the nearest word when there is one.

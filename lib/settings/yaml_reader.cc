@@ -41,7 +41,7 @@ const char* kind_of(const YAML::Node& node) {
 // Goes on behind a mistake.
 class Reader {
  public:
-  Reader(const std::string& name, Mistakes& mistakes) : name_(name), mistakes_(mistakes) {}
+  Reader(const std::string& name, ValidationErrors& mistakes) : name_(name), mistakes_(mistakes) {}
 
   Result<Settings> read_document(const YAML::Node& top) {
     if (!top.IsMap()) return error(top.Mark(), no_mapping(top, Place{}));
@@ -138,7 +138,7 @@ class Reader {
   Settings settings_;
   std::size_t values_ = 0;  // seen so far
   std::size_t complaints_ = 0;
-  Mistakes& mistakes_;
+  ValidationErrors& mistakes_;
 };
 
 // Notes where documents start and nothing else.
@@ -185,7 +185,7 @@ YAML::Mark find_tab(const std::string& text) {
 
 }  // namespace
 
-Result<Settings> read_yaml(const std::string& text, const std::string& name, Mistakes& mistakes) {
+Result<Settings> read_yaml(const std::string& text, const std::string& name, ValidationErrors& mistakes) {
   Reader reader(name, mistakes);
   try {
     const auto starts = find_documents(text);

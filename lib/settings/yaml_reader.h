@@ -11,7 +11,7 @@ namespace tidemark::settings {
 
 // One document, a mapping at the top. What in it is wrong goes to `mistakes`, what is no such document is the Error:
 // "NAME:LINE:COLUMN: what", lines and columns from 1.
-Result<Settings> read_yaml(const std::string& text, const std::string& name, Mistakes& mistakes);
+Result<Settings> read_yaml(const std::string& text, const std::string& name, ValidationErrors& mistakes);
 
 // ":LINE:COLUMN" of a key such as "exceptions.0.reason", or of the innermost thing around it that is there; empty where
 // there is none.

@@ -138,7 +138,7 @@ void put_clock(ClockLook clock, StateSink& sink) {
 }
 
 // Figures are few, and each of them moves with every poll.
-void put_figures(const Figures& figures, StateSink& sink) {
+void put_figures(const TimeSeriesStore& figures, StateSink& sink) {
   std::string value;
   figures.each([&](std::string_view name, const Series& series) {
     value.clear();

@@ -35,7 +35,7 @@ double resident_bytes() {
 void poll_once(history::History& history, std::size_t topics, std::size_t poll) {
   static const detect::Patterns patterns(detect::OriginPatterns::compile({}).value());
   const auto snapshot = bench::snapshot_of(topics, poll, 5);
-  detect::judge(*snapshot, history, patterns, detect::Limits{});
+  detect::evaluate(*snapshot, history, patterns, detect::Thresholds{});
   history.forget_unseen(snapshot->at_ms);
 }
 

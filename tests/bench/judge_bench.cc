@@ -72,7 +72,7 @@ int main(int argc, char** argv) {
   const auto topics = arguments.cursors / kCursorsPerTopic;
   history::History history;
   const detect::Patterns patterns(detect::OriginPatterns::compile({}).value());
-  const detect::Limits limits;
+  const detect::Thresholds limits;
   double judging = 0;
   double copying = 0;
   std::size_t judged = 0;
@@ -84,12 +84,12 @@ int main(int argc, char** argv) {
     hash += copy_and_hash(*snapshot);
     const auto copied = seconds_since(start);
     start = std::chrono::steady_clock::now();
-    const auto verdicts = detect::judge(*snapshot, history, patterns, limits);
+    const auto evaluation = detect::evaluate(*snapshot, history, patterns, limits);
     if (poll == 0) continue;  // makes the history
     judging += seconds_since(start);
     copying += copied;
-    judged += verdicts.cursors.size();
-    findings += verdicts.findings.size();
+    judged += evaluation.cursors.size();
+    findings += evaluation.findings.size();
   }
   const auto count = static_cast<double>(judged);
   std::printf("judged        %.2f million cursors/s (%zu in %zu polls, %.1f %% with findings)\n", count / judging / 1e6,

@@ -53,7 +53,7 @@ Result<Totals> decode(std::FILE* in) {
   Totals totals;
   auto splitter =
       tidemark::pulsar::split_sweep(kMaxTopicBytes, [&totals](auto path, std::string_view item) -> Result<void> {
-        const auto topic = tidemark::pulsar::decode_sweep_topic(path.back(), item);
+        const auto topic = tidemark::pulsar::decode_broker_stats_topic(path.back(), item);
         if (topic.has_error()) {
           ++totals.lost;
           return {};

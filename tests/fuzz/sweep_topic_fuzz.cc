@@ -8,13 +8,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto text = tidemark::fuzz::text_of(data, size);
   const auto end = text.find('\n');
   const auto object = end == std::string_view::npos ? text : text.substr(end + 1);
-  const auto topic = pulsar::decode_sweep_topic(text.substr(0, end), object);
+  const auto topic = pulsar::decode_broker_stats_topic(text.substr(0, end), object);
   if (topic.has_error()) tidemark::fuzz::require(!topic.error().text().empty(), "an error without a text");
 
   std::int64_t items = 0;
   auto splitter = pulsar::split_sweep(4096, [&items](auto path, std::string_view item) -> tidemark::Result<void> {
     ++items;
-    static_cast<void>(pulsar::decode_sweep_topic(path.back(), item).has_error());
+    static_cast<void>(pulsar::decode_broker_stats_topic(path.back(), item).has_error());
     return {};
   });
   const auto fed = splitter.feed(text);

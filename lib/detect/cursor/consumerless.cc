@@ -4,18 +4,18 @@
 namespace tidemark::detect::states {
 namespace {
 
-bool candidate(const CursorCase& c) { return c.cursor.kind == model::CursorKind::kSubscription && c.consumerless(); }
+bool candidate(const CursorContext& c) { return c.cursor.kind == model::CursorKind::kSubscription && c.consumerless(); }
 
 }  // namespace
 
-bool is_abandoned(const CursorCase& c) {
+bool is_abandoned(const CursorContext& c) {
   return candidate(c) && c.position_fresh && c.pins == true && c.silent_for(c.limits.abandoned_after) &&
          !c.within_rhythm();
 }
 
-bool is_idle(const CursorCase& c) { return candidate(c) && c.has_backlog() == true; }
+bool is_idle(const CursorContext& c) { return candidate(c) && c.has_backlog() == true; }
 
-bool is_unused(const CursorCase& c) {
+bool is_unused(const CursorContext& c) {
   return candidate(c) && c.position_fresh && c.pins == false && c.silent_for(c.limits.abandoned_after) &&
          !c.within_rhythm();
 }

@@ -42,11 +42,11 @@ bool consumers_are_fresh(const model::Snapshot& snapshot, const model::TopicView
   return cursor.consumers && fresh(cursor.consumers_at_ms, snapshot.at_ms, 2 * snapshot.interval);
 }
 
-bool CursorCase::silent_for(Duration length) const {
+bool CursorContext::silent_for(Duration length) const {
   return activity.latest && now - *activity.latest >= length.count();
 }
 
-std::optional<TimeMs> CursorCase::frozen_since() const {
+std::optional<TimeMs> CursorContext::frozen_since() const {
   std::optional<TimeMs> since;
   if (history.frozen_since_ms != 0) since = history.frozen_since_ms;
   // A cursor without a ledger has written no move since its load.
@@ -56,26 +56,26 @@ std::optional<TimeMs> CursorCase::frozen_since() const {
   return since;
 }
 
-bool CursorCase::frozen_for(Duration length) const {
+bool CursorContext::frozen_for(Duration length) const {
   const auto since = frozen_since();
   const auto seen = topic.loaded == model::Loaded::kNo ? now : cursor.position_at_ms;
   return since && seen - *since >= length.count();
 }
 
-bool CursorCase::within_rhythm() const {
+bool CursorContext::within_rhythm() const {
   const auto gap = history.rhythm.longest_gap();
   return gap && activity.latest && now - *activity.latest <= gap->count() * 3 / 2;
 }
 
-std::optional<bool> CursorCase::has_backlog() const {
+std::optional<bool> CursorContext::has_backlog() const {
   if (position_fresh && pins) return pins;
   if (cursor.backlog_entries) return *cursor.backlog_entries > 0;
   return std::nullopt;
 }
 
-CursorCase make_case(const model::Snapshot& snapshot, const model::TopicView& topic, const model::CursorView& cursor,
-                     const history::CursorHistory& history, const Limits& limits) {
-  CursorCase made{snapshot, topic, cursor, history, limits, snapshot.at_ms, {}, {}, {}, {}};
+CursorContext make_case(const model::Snapshot& snapshot, const model::TopicView& topic, const model::CursorView& cursor,
+                     const history::CursorHistory& history, const Thresholds& limits) {
+  CursorContext made{snapshot, topic, cursor, history, limits, snapshot.at_ms, {}, {}, {}, {}};
   made.activity = history::last_activity(history, topic, cursor);
   if (cursor.mark_delete && !cursor.position_stale_by_rule) {
     made.pin = retention::pinned(topic.ledgers, *cursor.mark_delete);

@@ -15,12 +15,12 @@
 namespace tidemark::detect {
 
 // References live as long as the snapshot and history that it was made from.
-struct CursorCase {
+struct CursorContext {
   const model::Snapshot& snapshot;
   const model::TopicView& topic;
   const model::CursorView& cursor;
   const history::CursorHistory& history;
-  const Limits& limits;
+  const Thresholds& limits;
 
   TimeMs now = 0;
   history::LastActivity activity;
@@ -50,7 +50,7 @@ struct CursorCase {
 bool consumers_are_fresh(const model::Snapshot& snapshot, const model::TopicView& topic,
                          const model::CursorView& cursor);
 
-CursorCase make_case(const model::Snapshot& snapshot, const model::TopicView& topic, const model::CursorView& cursor,
-                     const history::CursorHistory& history, const Limits& limits);
+CursorContext make_case(const model::Snapshot& snapshot, const model::TopicView& topic, const model::CursorView& cursor,
+                     const history::CursorHistory& history, const Thresholds& limits);
 
 }  // namespace tidemark::detect

@@ -5,7 +5,7 @@
 
 namespace tidemark::detect::states {
 
-bool is_delayed(const CursorCase& c) {
+bool is_delayed(const CursorContext& c) {
   const auto delayed = c.history.delayed_entries.value_or(0);
   const auto outstanding = c.cursor.backlog_entries.value_or(c.pin.entries.value_or(0));
   const bool attended = c.cursor.consumers.value_or(0) > 0 || !c.silent_for(c.limits.abandoned_after);

@@ -8,23 +8,23 @@ namespace {
 // A backlog that is as large as before wavers, and so does one at the floor: who lags does so until it is clearly less.
 constexpr double kEnoughToStay = 0.8;
 
-bool is_lagging_still(const CursorCase& c) { return c.history.judged && c.history.state == model::State::kLagging; }
+bool is_lagging_still(const CursorContext& c) { return c.history.judged && c.history.state == model::State::kLagging; }
 
-bool candidate(const CursorCase& c) {
+bool candidate(const CursorContext& c) {
   if (c.cursor.kind == model::CursorKind::kReplicator) return c.backlog_fresh;
   return c.cursor.kind == model::CursorKind::kSubscription && c.consumers_fresh && c.backlog_fresh;
 }
 
 // How much of the backlog is delayed only the topic's own statistics tell, and they are read more rarely than a sweep
 // counts the backlog: what came in between would be taken for due.
-bool is_one_look(const CursorCase& c) {
+bool is_one_look(const CursorContext& c) {
   const bool some_delayed = c.history.delayed_entries.value_or(0) > 0 || c.cursor.delayed_entries.value_or(0) > 0;
   return !some_delayed || c.cursor.stats_at_ms == c.cursor.backlog_at_ms;
 }
 
 }  // namespace
 
-bool is_lagging(const CursorCase& c) {
+bool is_lagging(const CursorContext& c) {
   // Between two such looks the last answer stands.
   if (!is_one_look(c)) return candidate(c) && is_lagging_still(c);
   // To the newest document: an old one that is looked at later proves no window.

@@ -6,13 +6,13 @@ namespace tidemark::detect {
 namespace {
 
 // Who is not loaded stands where it stood, once it was read since: before it was unloaded it may have moved.
-TimeMs place_seen_ms(const CursorCase& c) {
+TimeMs place_seen_ms(const CursorContext& c) {
   const bool stands = c.topic.loaded == model::Loaded::kNo && c.topic.read_since_absent;
   return stands ? c.now : c.cursor.position_at_ms;
 }
 
 // The broker told it for the place that is still the present one. Asked for once a day, that does.
-std::optional<Oldest> by_broker(const CursorCase& c) {
+std::optional<Oldest> by_broker(const CursorContext& c) {
   const auto told = c.history.expiry ? c.history.expiry->oldest() : std::nullopt;
   if (!told) return std::nullopt;
   const auto stands = c.history.frozen_since_ms;
@@ -38,7 +38,7 @@ std::optional<Oldest> closed_by(const model::TopicView& topic, const history::To
   return seen ? std::optional(Oldest{*seen, history::kObserved}) : std::nullopt;
 }
 
-std::optional<Oldest> oldest_unacknowledged(const CursorCase& c, const history::TopicHistory& past) {
+std::optional<Oldest> oldest_unacknowledged(const CursorContext& c, const history::TopicHistory& past) {
   if (c.has_backlog() != true) return std::nullopt;
   if (const auto told = by_broker(c)) return told;
   if (!c.position_fresh) return std::nullopt;
@@ -49,7 +49,7 @@ std::optional<Oldest> oldest_unacknowledged(const CursorCase& c, const history::
   return closed;
 }
 
-Duration expiry_patience(const CursorCase& c, std::chrono::seconds ttl, TimeMs until) {
+Duration expiry_patience(const CursorContext& c, std::chrono::seconds ttl, TimeMs until) {
   constexpr std::int64_t kFewEntries = 1000;
   const auto left = had_left_ms(c.history);
   const bool attended = !c.consumerless() || (left && until - *left < model::expiry_check(c.snapshot.defaults).count());

@@ -17,7 +17,7 @@ struct Oldest {
 };
 
 // Empty while nothing waits, the place is not known well enough, or no document tells a time.
-std::optional<Oldest> oldest_unacknowledged(const CursorCase& c, const history::TopicHistory& past);
+std::optional<Oldest> oldest_unacknowledged(const CursorContext& c, const history::TopicHistory& past);
 
 // When a closed ledger was closed at the latest, by its document or by our own looks. Empty for the last one.
 std::optional<Oldest> closed_by(const model::TopicView& topic, const history::TopicHistory& past,
@@ -25,6 +25,6 @@ std::optional<Oldest> closed_by(const model::TopicView& topic, const history::To
 
 // How much longer than the TTL the broker had let messages be by `until`: who is connected and has little to do is left
 // alone until half as long again, and so was, as far as we know, who left within a check of it.
-Duration expiry_patience(const CursorCase& c, std::chrono::seconds ttl, TimeMs until);
+Duration expiry_patience(const CursorContext& c, std::chrono::seconds ttl, TimeMs until);
 
 }  // namespace tidemark::detect

@@ -3,7 +3,7 @@
 
 namespace tidemark::detect::states {
 
-bool is_rewound(const CursorCase& c) {
+bool is_rewound(const CursorContext& c) {
   return c.history.rewound_ms && c.now - *c.history.rewound_ms < c.limits.stuck_after.count();
 }
 

@@ -20,7 +20,7 @@ bool consumers_are_blocked(const model::CursorView& cursor) {
   return std::all_of(list.begin(), list.end(), stopped) && std::any_of(list.begin(), list.end(), holds_unacked);
 }
 
-bool candidate(const CursorCase& c) {
+bool candidate(const CursorContext& c) {
   const bool stands = c.position_fresh && c.pins == true && c.frozen_for(c.limits.stuck_after);
   return stands &&
          (c.cursor.kind == model::CursorKind::kSubscription || c.cursor.kind == model::CursorKind::kReplicator);
@@ -28,12 +28,12 @@ bool candidate(const CursorCase& c) {
 
 }  // namespace
 
-bool is_unacked_blocked(const CursorCase& c) {
+bool is_unacked_blocked(const CursorContext& c) {
   const bool flagged = c.cursor.blocked_on_unacked && c.cursor.unacked_messages > 0;
   return candidate(c) && (flagged || (c.details_fresh && consumers_are_blocked(c.cursor)));
 }
 
-bool is_ack_hole(const CursorCase& c) {
+bool is_ack_hole(const CursorContext& c) {
   if (!candidate(c) || !c.hole || c.topic.open_transactions > 0) return false;
   // Delayed messages are passed over on purpose; 2.x acknowledges its replication markers ahead of everything.
   const bool delayed = c.history.delayed_entries.value_or(0) >= c.hole->entries;

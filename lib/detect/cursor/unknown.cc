@@ -8,7 +8,7 @@ using model::State;
 
 // What was concluded from a position stands as long as nothing newer speaks against it, but is not concluded again from
 // an old one, nor from one that an earlier run of the daemon read.
-bool outlived_its_documents(const CursorCase& c) {
+bool outlived_its_documents(const CursorContext& c) {
   if (!c.history.judged) return false;
   // How much a replicator has to send is in statistics and sweeps, not where its place is.
   const bool by_count = c.cursor.kind == model::CursorKind::kReplicator &&
@@ -35,7 +35,7 @@ bool outlived_its_documents(const CursorCase& c) {
 
 }  // namespace
 
-bool is_unknown(const CursorCase& c) {
+bool is_unknown(const CursorContext& c) {
   if (c.topic.loaded == model::Loaded::kNo) {
     // Behind it lies only the last ledger, whose size is in no document.
     return !c.consumers_fresh || !c.position_fresh || c.cursor.position_stale_by_rule || !c.pins;

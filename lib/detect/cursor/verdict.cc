@@ -15,11 +15,11 @@ using model::State;
 
 constexpr std::size_t kUsualFacts = 10;
 
-bool lately(const CursorCase& c, std::optional<TimeMs> at) {
+bool lately(const CursorContext& c, std::optional<TimeMs> at) {
   return at && c.now - *at < c.limits.abandoned_after.count();
 }
 
-bool expiry_is_draining(const CursorCase& c) {
+bool expiry_is_draining(const CursorContext& c) {
   if (lately(c, c.history.expiry_moved_ms)) return true;
   // From one document: the broker's two clocks agree and something was expired.
   const auto& cursor = c.cursor;
@@ -28,7 +28,7 @@ bool expiry_is_draining(const CursorCase& c) {
          lately(c, cursor.mark_delete_advanced_ms);
 }
 
-model::Drain drain_of(const CursorCase& c) {
+model::Drain drain_of(const CursorContext& c) {
   if (!c.consumerless()) return model::Drain::kNone;
   if (lately(c, c.history.eviction_moved_ms)) return model::Drain::kEviction;
   return expiry_is_draining(c) ? model::Drain::kTtl : model::Drain::kNone;
@@ -36,19 +36,19 @@ model::Drain drain_of(const CursorCase& c) {
 
 // TTL keeps what an abandoned cursor pins from growing, and then it is nobody's emergency. A tenth is what traffic
 // varies by.
-bool pins_more_than_before(const CursorCase& c) {
+bool pins_more_than_before(const CursorContext& c) {
   const auto before = c.history.pinned_bytes.before(c.now - c.limits.abandoned_after.count());
   return before && c.pin.bytes && *c.pin.bytes > before->value + before->value / 10;
 }
 
 // Whose word the age is: ours, when we saw the cursor move or saw it first, otherwise a document's.
-model::EvidenceKind evidence_kind(const CursorCase& c) {
+model::EvidenceKind evidence_kind(const CursorContext& c) {
   return c.activity.latest && c.activity.latest_source == history::kObserved ? model::EvidenceKind::kObserved
                                                                              : model::EvidenceKind::kBounded;
 }
 
 // Where somebody is connected the age is how long the mark-delete stands, not how long nobody came.
-void fill_age_of_place(const CursorCase& c, model::CursorVerdict& verdict) {
+void fill_age_of_place(const CursorContext& c, model::CursorVerdict& verdict) {
   verdict.since_ms = c.frozen_since();
   if (verdict.since_ms) verdict.age_low_ms = std::max<std::int64_t>(0, c.now - *verdict.since_ms);
   const auto moved = c.cursor.mark_delete_advanced_ms ? c.cursor.mark_delete_advanced_ms : c.cursor.created_ms;
@@ -59,7 +59,7 @@ bool is_about_a_place(State state) {
   return state == State::kUnackedBlocked || state == State::kAckHole || state == State::kStalled;
 }
 
-void fill_age(const CursorCase& c, model::CursorVerdict& verdict) {
+void fill_age(const CursorContext& c, model::CursorVerdict& verdict) {
   const bool kept = verdict.state == State::kUnknown && c.history.judged;
   if (is_about_a_place(kept ? c.history.state : verdict.state)) return fill_age_of_place(c, verdict);
   verdict.since_ms = c.activity.latest;
@@ -82,7 +82,7 @@ std::optional<std::string> holder_of(const model::CursorView& cursor) {
   return most != nullptr && !most->name.empty() ? std::optional(most->name) : std::nullopt;
 }
 
-model::Evidence facts_of(const CursorCase& c) {
+model::Evidence facts_of(const CursorContext& c) {
   model::Evidence facts;
   facts.reserve(kUsualFacts);
   const auto time = [&](const char* name, std::optional<TimeMs> at) {
@@ -112,7 +112,7 @@ bool false_block(const model::CursorView& cursor) {
          });
 }
 
-void add_stall_facts(const CursorCase& c, model::Evidence& facts) {
+void add_stall_facts(const CursorContext& c, model::Evidence& facts) {
   facts.emplace_back("backlog_entries", c.cursor.backlog_entries.value_or(c.pin.entries.value_or(0)));
   if (c.cursor.connected) facts.emplace_back("connected", *c.cursor.connected);
   if (c.history.disconnected_since_ms) facts.emplace_back("disconnected_since_ms", *c.history.disconnected_since_ms);
@@ -122,13 +122,13 @@ void add_stall_facts(const CursorCase& c, model::Evidence& facts) {
   facts.emplace_back("nothing_dispatched_since_ms", c.history.dispatch_stands_since_ms);
 }
 
-void add_lag_facts(const CursorCase& c, model::Evidence& facts) {
+void add_lag_facts(const CursorContext& c, model::Evidence& facts) {
   const auto start = c.history.backlog.before(c.now - c.limits.lag_window.count());
   if (!start) return;
   facts.emplace_back("backlog_entries", c.cursor.backlog_entries.value_or(0));
   facts.emplace_back("backlog_entries_before", start->value);
   facts.emplace_back("published_since", c.topic.messages_in.value_or(0) - start->counter);
-  if (!c.cursor.consumer_list.empty()) facts.emplace_back("consumers_ask", states::somebody_asks(c.cursor));
+  if (!c.cursor.consumer_list.empty()) facts.emplace_back("consumers_ask", states::has_available_permits(c.cursor));
   facts.emplace_back("window_start_ms", start->at);
   facts.emplace_back("open_transactions", c.topic.open_transactions);
 }
@@ -198,7 +198,7 @@ std::string summary_of(const model::CursorVerdict& verdict) {
 
 }  // namespace
 
-void fill_verdict(const CursorCase& c, State state, model::CursorVerdict& verdict) {
+void fill_verdict(const CursorContext& c, State state, model::CursorVerdict& verdict) {
   verdict.kind = c.cursor.kind;
   verdict.state = state;
   verdict.severity = model::word_of(state).severity;
@@ -238,7 +238,7 @@ void fill_verdict(const CursorCase& c, State state, model::CursorVerdict& verdic
     verdict.pinned_bytes = verdict.pinned_entries = verdict.reclaimable_bytes = 0;
 }
 
-void weigh_stall(const CursorCase& c, std::optional<TimeMs> disk_full_ms, model::CursorVerdict& verdict) {
+void weigh_stall(const CursorContext& c, std::optional<TimeMs> disk_full_ms, model::CursorVerdict& verdict) {
   const bool replicator = verdict.state == State::kStalled && c.cursor.kind == model::CursorKind::kReplicator;
   const auto& before = c.history.backlog_at_stop;
   if (!replicator || !disk_full_ms || !before || c.cursor.backlog_entries.value_or(0) <= *before) return;

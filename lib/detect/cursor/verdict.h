@@ -8,11 +8,11 @@
 namespace tidemark::detect {
 
 // Everything but names, reclaimable bytes, origin and owner, which need more than the one cursor.
-void fill_verdict(const CursorCase& c, model::State state, model::CursorVerdict& verdict);
+void fill_verdict(const CursorContext& c, model::State state, model::CursorVerdict& verdict);
 
 // A replicator that stands while its backlog grows, and a disk is full in sight: no clean-up of subscriptions mends
 // that. Nothing about other verdicts.
-void weigh_stall(const CursorCase& c, std::optional<TimeMs> disk_full_ms, model::CursorVerdict& verdict);
+void weigh_stall(const CursorContext& c, std::optional<TimeMs> disk_full_ms, model::CursorVerdict& verdict);
 
 // Puts what was found out after the state among the facts. Before finding_of(), which shares them.
 void add_figures(model::CursorVerdict& verdict);

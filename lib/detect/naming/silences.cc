@@ -13,8 +13,8 @@ std::string day_text(TimeMs end) { return format_iso8601(end - 1).substr(0, 10);
 
 }  // namespace
 
-Result<Exceptions> Exceptions::compile(const std::vector<ExceptionPattern>& patterns) {
-  Exceptions exceptions;
+Result<Silences> Silences::compile(const std::vector<ExceptionPattern>& patterns) {
+  Silences exceptions;
   for (const auto& [text, exception] : patterns) {
     auto pattern = CursorPattern::compile(text);
     if (!pattern) return pattern.error().at("exceptions");
@@ -23,19 +23,19 @@ Result<Exceptions> Exceptions::compile(const std::vector<ExceptionPattern>& patt
   return exceptions;
 }
 
-std::string Exceptions::kept_by(const Properties& subscription) {
+std::string Silences::kept_by(const Properties& subscription) {
   const auto keep = subscription.find(kKeep);
   if (keep == subscription.end() || keep->second == "false") return {};
   const bool says_why = !keep->second.empty() && keep->second != "true";
   return says_why ? keep->second.substr(0, kLongestReason) : fmt::format("property {}", kKeep);
 }
 
-std::optional<model::Exception> Exceptions::find(std::string kept_by, const Subject& subject, TimeMs now) const {
-  if (!kept_by.empty()) return model::Exception{std::move(kept_by), std::nullopt};
+std::optional<model::Silence> Silences::find(std::string kept_by, const Subject& subject, TimeMs now) const {
+  if (!kept_by.empty()) return model::Silence{std::move(kept_by), std::nullopt};
   return find(subject, now);
 }
 
-std::optional<model::Exception> Exceptions::find(const Subject& subject, TimeMs now) const {
+std::optional<model::Silence> Silences::find(const Subject& subject, TimeMs now) const {
   for (const auto& [pattern, exception] : patterns_) {
     const bool ended = exception.until_ms && *exception.until_ms <= now;
     if (!ended && pattern.matches(subject)) return exception;
@@ -43,7 +43,7 @@ std::optional<model::Exception> Exceptions::find(const Subject& subject, TimeMs 
   return std::nullopt;
 }
 
-std::vector<std::string> Exceptions::ended(TimeMs now) const {
+std::vector<std::string> Silences::ended(TimeMs now) const {
   std::vector<std::string> lines;
   for (const auto& [pattern, exception] : patterns_) {
     if (!exception.until_ms || *exception.until_ms > now) continue;
@@ -53,7 +53,7 @@ std::vector<std::string> Exceptions::ended(TimeMs now) const {
   return lines;
 }
 
-void silence(model::Finding& finding, const model::Exception& exception) {
+void silence(model::Finding& finding, const model::Silence& exception) {
   finding.severity = model::Severity::kInfo;
   finding.summary += "; silenced";
   if (exception.until_ms) finding.summary += " until " + day_text(*exception.until_ms);

@@ -16,27 +16,27 @@
 
 namespace tidemark::detect {
 
-class Exceptions {
+class Silences {
  public:
   // An Error names the pattern that is no regular expression.
-  static Result<Exceptions> compile(const std::vector<ExceptionPattern>& patterns);
+  static Result<Silences> compile(const std::vector<ExceptionPattern>& patterns);
 
   // Why the subscription is to be kept, by its property `tidemark.keep` (any value but "false"); empty = it is not.
   static std::string kept_by(const Properties& subscription);
 
   // By its property, as kept_by() has it, else the first pattern that matches `subject` and has not ended at `now`. Ask
   // for what is not `ok` only.
-  std::optional<model::Exception> find(std::string kept_by, const Subject& subject, TimeMs now) const;
-  std::optional<model::Exception> find(const Subject& subject, TimeMs now) const;
+  std::optional<model::Silence> find(std::string kept_by, const Subject& subject, TimeMs now) const;
+  std::optional<model::Silence> find(const Subject& subject, TimeMs now) const;
 
   // One line for each that ended before `now`.
   std::vector<std::string> ended(TimeMs now) const;
 
  private:
-  std::vector<std::pair<CursorPattern, model::Exception>> patterns_;
+  std::vector<std::pair<CursorPattern, model::Silence>> patterns_;
 };
 
 // Turns the finding down and says so in it.
-void silence(model::Finding& finding, const model::Exception& exception);
+void silence(model::Finding& finding, const model::Silence& exception);
 
 }  // namespace tidemark::detect

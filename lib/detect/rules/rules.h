@@ -34,25 +34,25 @@ struct TrimView {
 
 // References live as long as the judgement of the topic. `held`: sums of its namespace, which a rule adds to. `cases`
 // and `verdicts` are in the order of topic.cursors.
-struct TopicCase {
+struct TopicContext {
   const model::Snapshot& snapshot;
   const model::TopicView& topic;
-  const Limits& limits;
+  const Thresholds& limits;
   const Patterns& patterns;
-  std::span<const CursorCase> cases;
-  std::span<const model::CursorVerdict> verdicts;
+  std::span<const CursorContext> cases;
+  std::span<const model::CursorVerdict> evaluation;
   const TrimView* trim;        // null unless the position of every durable cursor is known
   const history::Topic& past;  // after it observed `topic`
-  const history::Figures& figures;
+  const history::TimeSeriesStore& figures;
   model::HeldBytes& held;
 };
 
 // Of all topics' verdicts together. `history` is past its observe() of `snapshot`.
 struct ClusterCase {
   const model::Snapshot& snapshot;
-  const model::Verdicts& verdicts;
+  const model::Evaluation& evaluation;
   const history::History& history;
-  const Limits& limits;
+  const Thresholds& limits;
 };
 
 // A finding of `rule` with its level and severity; the rest is the rule's to fill.
@@ -67,25 +67,25 @@ model::Finding bookie_finding(model::Rule rule, const model::BookieView& bookie)
 // How often the broker looks for ledgers that it may delete.
 std::int64_t retention_check_seconds(const model::Snapshot& snapshot);
 
-void held_without_cursor(const TopicCase& c, Findings& out);
+void held_without_cursor(const TopicContext& c, Findings& out);
 
-void dangling_position(const TopicCase& c, Findings& out);
-void position_not_persisted(const TopicCase& c, Findings& out);
-void counter_mismatch(const TopicCase& c, Findings& out);
-void deletion_blocked(const TopicCase& c, Findings& out);
-void ttl_overdue(const TopicCase& c, Findings& out);
-void delayed_outlives_ttl(const TopicCase& c, Findings& out);
-void expiration_at_risk(const TopicCase& c, Findings& out);
+void dangling_position(const TopicContext& c, Findings& out);
+void position_not_persisted(const TopicContext& c, Findings& out);
+void counter_mismatch(const TopicContext& c, Findings& out);
+void deletion_blocked(const TopicContext& c, Findings& out);
+void ttl_overdue(const TopicContext& c, Findings& out);
+void delayed_outlives_ttl(const TopicContext& c, Findings& out);
+void expiration_at_risk(const TopicContext& c, Findings& out);
 void policy_audit(const ClusterCase& c, Findings& out);
-void growth_without_publishers(const TopicCase& c, Findings& out);
-void leftover_replicator(const TopicCase& c, Findings& out);
+void growth_without_publishers(const TopicContext& c, Findings& out);
+void leftover_replicator(const TopicContext& c, Findings& out);
 void ttl_retention(const ClusterCase& c, Findings& out);
 void bookie_read_only(const ClusterCase& c, Findings& out);
 void bookie_unregistered(const ClusterCase& c, Findings& out);
 void writable_bookies_low(const ClusterCase& c, Findings& out);
 void subscription_count_growth(const ClusterCase& c, Findings& out);
-void quota_forecast(const TopicCase& c, Findings& out);
-void creation_burst(const TopicCase& c, Findings& out);
+void quota_forecast(const TopicContext& c, Findings& out);
+void creation_burst(const TopicContext& c, Findings& out);
 void disk_full_forecast(const ClusterCase& c, Findings& out);
 void reclaim_pending(const ClusterCase& c, Findings& out);
 void reclaim_stuck(const ClusterCase& c, Findings& out);
@@ -100,7 +100,7 @@ void expiration_unset(const ClusterCase& c, Findings& out);
 void expiration_legacy_zero(const ClusterCase& c, Findings& out);
 void stale_topic_metadata(const ClusterCase& c, Findings& out);
 
-using TopicRule = void (*)(const TopicCase&, Findings&);
+using TopicRule = void (*)(const TopicContext&, Findings&);
 inline constexpr std::array kTopicRules{
     TopicRule{held_without_cursor},    TopicRule{dangling_position},
     TopicRule{position_not_persisted}, TopicRule{counter_mismatch},

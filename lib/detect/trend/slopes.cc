@@ -32,7 +32,7 @@ bool still_rises(Points points, const Trend& trend) {
 }
 
 // Higher than ever in the earlier half, by more than a wave: no saw-tooth, though the later half may hold a trough.
-bool has_left_its_waves(Points points, const Limits& limits) {
+bool has_left_its_waves(Points points, const Thresholds& limits) {
   if (points.empty()) return false;
   const auto above = points.back().value - highest(points.first(points.size() / 2));
   return above > highest_wave(points, limits.disk_window / 2);
@@ -46,7 +46,7 @@ bool is_usual(Points points, Points recent, Duration length, bool fills) {
 }
 
 // The faster it fills, the shorter is the slope that tells in time. Fewer than 8 points tell nothing.
-std::vector<Duration> recent_lengths(Points points, const Limits& limits) {
+std::vector<Duration> recent_lengths(Points points, const Thresholds& limits) {
   std::vector<Duration> lengths;
   const auto low = lowest(points) + (points.back().value - lowest(points)) / 20;
   const auto began =
@@ -70,7 +70,7 @@ void slow_down(Trend& trend, Points points, TimeMs begin, double less) {
 
 TimeMs middle_of(const Trend& trend) { return trend.from_ms + (trend.to_ms - trend.from_ms) / 2; }
 
-Trend slowed_down(const Trend& trend, Points points, const Limits& limits) {
+Trend slowed_down(const Trend& trend, Points points, const Thresholds& limits) {
   if (!trend.grows) return trend;
   auto slowed = trend;
   slow_down(slowed, points, middle_of(trend), trend.per_day.middle);
@@ -83,7 +83,7 @@ Trend slowed_down(const Trend& trend, Points points, const Limits& limits) {
   return higher && slowed.per_day.middle < 0 ? trend : slowed;
 }
 
-TrendNeeds needs_of(const Limits& limits) {
+TrendNeeds needs_of(const Thresholds& limits) {
   auto needs = needs_over(limits.disk_min_history, limits);
   needs.least_rise = kLeastUsageRise;
   needs.least_span = limits.disk_min_history;
@@ -119,7 +119,7 @@ std::int64_t highest_wave(Points points, Duration length) {
   return most;
 }
 
-TrendNeeds needs_over(Duration length, const Limits& limits) {
+TrendNeeds needs_over(Duration length, const Thresholds& limits) {
   const auto slots = length.count() * history::Series::kSlots / std::max<std::int64_t>(1, limits.disk_window.count());
   TrendNeeds needs;
   needs.points = std::min(needs.points, static_cast<std::size_t>(slots * 9 / 10));
@@ -127,21 +127,21 @@ TrendNeeds needs_over(Duration length, const Limits& limits) {
   return needs;
 }
 
-std::optional<Trend> usage_trend(std::span<const history::Point> points, const Limits& limits) {
+std::optional<Trend> usage_trend(std::span<const history::Point> points, const Thresholds& limits) {
   auto trend = trend_of(points, needs_of(limits));
   if (!trend || !trend->grows) return std::nullopt;
   slow_down(*trend, points, middle_of(*trend), trend->per_day.middle);
   return trend->per_day.middle > 0 ? trend : std::nullopt;
 }
 
-std::optional<Trend> whole_slope(Points points, const Limits& limits) {
+std::optional<Trend> whole_slope(Points points, const Thresholds& limits) {
   auto needs = needs_of(limits);
   if (has_left_its_waves(points, limits)) needs.lows = -1;
   const auto trend = trend_of(points, needs);
   return trend ? std::optional(slowed_down(*trend, points, limits)) : std::nullopt;
 }
 
-std::vector<Trend> recent_slopes(Points points, double limit, bool fills, const Limits& limits) {
+std::vector<Trend> recent_slopes(Points points, double limit, bool fills, const Thresholds& limits) {
   std::vector<Trend> slopes;
   if (points.empty() || points.back().at - points.front().at < limits.disk_min_history.count()) return slopes;
   // So high a past is no comfort: it may have ended by a clean-up.

@@ -40,7 +40,7 @@ bool is_outage(const model::Snapshot& snapshot) {
          std::count_if(snapshot.bookies.begin(), snapshot.bookies.end(), takes_writes) < needed;
 }
 
-void observe_traffic(const model::Snapshot& snapshot, const Limits& limits, history::Figures& figures) {
+void observe_traffic(const model::Snapshot& snapshot, const Thresholds& limits, history::TimeSeriesStore& figures) {
   if (is_outage(snapshot)) return;
   double in = 0;
   double out = 0;

@@ -20,6 +20,6 @@ inline constexpr const char* kPublished = "published";
 inline constexpr const char* kDispatched = "dispatched";
 
 // Takes the rates of this poll, unless it is of an outage.
-void observe_traffic(const model::Snapshot& snapshot, const Limits& limits, history::Figures& figures);
+void observe_traffic(const model::Snapshot& snapshot, const Thresholds& limits, history::TimeSeriesStore& figures);
 
 }  // namespace tidemark::detect

@@ -78,11 +78,11 @@ bool evicted(const model::TopicView& topic, const model::CursorView& cursor, con
 
 }  // namespace
 
-Mover mover_of(const SeenBefore& before, const model::TopicView& topic, const model::CursorView& cursor,
+AdvanceCause mover_of(const SeenBefore& before, const model::TopicView& topic, const model::CursorView& cursor,
                std::int64_t entries, const Drains& drains) {
-  if (!nobody_came(before, cursor)) return Mover::kSomebody;
-  if (expired(before, topic, cursor, entries, drains)) return Mover::kExpiry;
-  return evicted(topic, cursor, drains) ? Mover::kEviction : Mover::kSomebody;
+  if (!nobody_came(before, cursor)) return AdvanceCause::kClient;
+  if (expired(before, topic, cursor, entries, drains)) return AdvanceCause::kExpiry;
+  return evicted(topic, cursor, drains) ? AdvanceCause::kEviction : AdvanceCause::kClient;
 }
 
 }  // namespace tidemark::history

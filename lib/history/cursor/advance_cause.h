@@ -25,10 +25,10 @@ struct SeenBefore {
   bool draining = false;  // the last move before was expiry's, and nobody came since
 };
 
-enum class Mover { kSomebody, kExpiry, kEviction };
+enum class AdvanceCause { kClient, kExpiry, kEviction };
 
 // `cursor` as it is after a move forward by `entries`.
-Mover mover_of(const SeenBefore& before, const model::TopicView& topic, const model::CursorView& cursor,
+AdvanceCause mover_of(const SeenBefore& before, const model::TopicView& topic, const model::CursorView& cursor,
                std::int64_t entries, const Drains& drains);
 
 }  // namespace tidemark::history

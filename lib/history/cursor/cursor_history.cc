@@ -15,7 +15,7 @@ Interval when_moved(TimeMs before, const model::CursorView& cursor) {
 
 }  // namespace
 
-void Rhythm::add(TimeMs at, Duration merge) {
+void ActivityGaps::add(TimeMs at, Duration merge) {
   if (last_ms_ != 0 && at - last_ms_ > merge.count()) {
     if (count_ == kGaps) {
       std::copy(gaps_.begin() + 1, gaps_.end(), gaps_.begin());
@@ -26,12 +26,12 @@ void Rhythm::add(TimeMs at, Duration merge) {
   last_ms_ = std::max(last_ms_, at);
 }
 
-void Rhythm::stay(TimeMs from, TimeMs until, Duration merge) {
+void ActivityGaps::stay(TimeMs from, TimeMs until, Duration merge) {
   add(std::min(from, until), merge);
   last_ms_ = std::max(last_ms_, until);
 }
 
-std::optional<Duration> Rhythm::longest_gap() const {
+std::optional<Duration> ActivityGaps::longest_gap() const {
   if (count_ < 2) return std::nullopt;
   return *std::max_element(gaps_.begin(), gaps_.begin() + static_cast<std::ptrdiff_t>(count_));
 }
@@ -42,7 +42,7 @@ void CursorHistory::forget_bounds() {
   from_export = false;
 }
 
-void CursorHistory::active(Interval when, const Tuning& tuning) {
+void CursorHistory::active(Interval when, const HistoryOptions& tuning) {
   if (!activity || when.latest > activity->latest) activity = when;
   forget_bounds();
   rhythm.add(when.latest, tuning.rhythm_merge);
@@ -58,7 +58,7 @@ void CursorHistory::lost_sight(TimeMs now) {
   if (mark_delete) first_position_ms = now;
 }
 
-void CursorHistory::observe(const model::TopicView& topic, const model::CursorView& cursor, const Tuning& tuning,
+void CursorHistory::observe(const model::TopicView& topic, const model::CursorView& cursor, const HistoryOptions& tuning,
                             TimeMs now, const Drains& drains) {
   const bool first = seen_ms == 0;
   const auto active_before = activity;
@@ -80,7 +80,7 @@ void CursorHistory::observe(const model::TopicView& topic, const model::CursorVi
 }
 
 // Before any activity is taken: a pause ends when a consumer connects, not when we look and see it.
-void CursorHistory::observe_presence(const model::CursorView& cursor, const Tuning& tuning) {
+void CursorHistory::observe_presence(const model::CursorView& cursor, const HistoryOptions& tuning) {
   if (cursor.consumers.value_or(0) == 0 || cursor.consumers_at_ms <= consumers_ms || !cursor.connected_since_ms) return;
   rhythm.stay(*cursor.connected_since_ms, cursor.consumers_at_ms, tuning.rhythm_merge);
 }
@@ -98,16 +98,16 @@ void CursorHistory::observe_dispatch(const model::TopicView& topic, const model:
 }
 
 void CursorHistory::moved_forward(const model::TopicView& topic, const model::CursorView& cursor, std::int64_t entries,
-                                  TimeMs before_ms, const Tuning& tuning, const Drains& drains) {
+                                  TimeMs before_ms, const HistoryOptions& tuning, const Drains& drains) {
   const bool draining = expiry_moved_ms && (!activity || activity->latest <= *expiry_moved_ms);
   switch (mover_of({position_epoch, expired_total, flow_ms, draining}, topic, cursor, entries, drains)) {
-    case Mover::kExpiry:
+    case AdvanceCause::kExpiry:
       expiry_moved_ms = position_ms;
       break;
-    case Mover::kEviction:
+    case AdvanceCause::kEviction:
       eviction_moved_ms = position_ms;
       break;
-    case Mover::kSomebody:
+    case AdvanceCause::kClient:
       active(when_moved(before_ms, cursor), tuning);
       break;
   }
@@ -151,7 +151,7 @@ void CursorHistory::compare_counter(const CounterCheck& check) {
 }
 
 void CursorHistory::observe_position(const model::TopicView& topic, const model::CursorView& cursor,
-                                     const Tuning& tuning, const Drains& drains) {
+                                     const HistoryOptions& tuning, const Drains& drains) {
   if (!cursor.mark_delete || cursor.position_stale_by_rule || cursor.position_at_ms <= position_ms) return;
   // Who moved it, client or broker, only statistics of the same time tell; where those failed, the next pair of
   // documents does.
@@ -189,7 +189,7 @@ void CursorHistory::observe_position(const model::TopicView& topic, const model:
 
 // A backlog that nobody is there to take says nothing of those who take it: then the window starts anew.
 void CursorHistory::observe_backlog(const model::TopicView& topic, const model::CursorView& cursor,
-                                    const Tuning& tuning) {
+                                    const HistoryOptions& tuning) {
   if (!cursor.backlog_entries || cursor.backlog_at_ms <= backlog_ms) return;
   backlog_ms = cursor.backlog_at_ms;
   if (!backlog_at_stop) backlog_at_stop = cursor.backlog_entries;
@@ -211,7 +211,7 @@ void CursorHistory::observe_backlog(const model::TopicView& topic, const model::
   if (left > 0) backlog.add({backlog_ms, left, published}, tuning.lag_window);
 }
 
-void CursorHistory::observe_consumers(const model::CursorView& cursor, const Tuning& tuning) {
+void CursorHistory::observe_consumers(const model::CursorView& cursor, const HistoryOptions& tuning) {
   if (!cursor.consumers || cursor.consumers_at_ms <= consumers_ms) return;
   const auto before_ms = consumers_ms;
   const bool was_there = consumer_seen_ms && *consumer_seen_ms == before_ms;
@@ -227,7 +227,7 @@ void CursorHistory::observe_consumers(const model::CursorView& cursor, const Tun
 }
 
 void CursorHistory::observe_clocks(const model::TopicView& topic, const model::CursorView& cursor,
-                                   const Tuning& tuning) {
+                                   const HistoryOptions& tuning) {
   if (cursor.stats_at_ms <= stats_ms) return;
   const auto before_ms = stats_ms;
   stats_ms = cursor.stats_at_ms;

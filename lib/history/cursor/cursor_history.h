@@ -37,7 +37,7 @@ struct Interval {
 
 // The last pauses of a cursor: from one activity to the next, where they are further apart than `merge`. Of somebody
 // who is there for days, the days are no pause.
-class Rhythm {
+class ActivityGaps {
  public:
   void add(TimeMs at, Duration merge);
   // Somebody is there since `from`, and was until `until` at least.
@@ -46,7 +46,7 @@ class Rhythm {
   // The largest of the last 8 gaps; empty until there are 2.
   std::optional<Duration> longest_gap() const;
 
-  bool operator==(const Rhythm& other) const {
+  bool operator==(const ActivityGaps& other) const {
     return last_ms_ == other.last_ms_ && count_ == other.count_ &&
            std::equal(gaps_.begin(), gaps_.begin() + count_, other.gaps_.begin());
   }
@@ -65,7 +65,7 @@ class Rhythm {
   TimeMs last_ms_ = 0;
 };
 
-struct Tuning {
+struct HistoryOptions {
   Duration rhythm_merge{3600000};
   Duration lag_window{30LL * 60000};
   Duration keep_removed{30LL * 24 * 3600000};
@@ -115,11 +115,11 @@ struct Leftover {
 };
 
 // What its properties said of whoever it belongs to, which only its topic's own statistics tell.
-struct Contract {
+struct SubscriptionAnnotations {
   std::string kept_by;  // why it is to be kept; empty = it is not
   std::string owner;    // its own or its namespace's; empty = none
 
-  bool operator==(const Contract&) const = default;
+  bool operator==(const SubscriptionAnnotations&) const = default;
 
   template <class Archive>
   void fields(Archive& archive) {
@@ -151,7 +151,7 @@ struct CursorHistory {
   std::optional<TimeMs> expiry_moved_ms;        // TTL last moved the mark-delete
   std::optional<TimeMs> eviction_moved_ms;      // the backlog quota did
   std::optional<std::int64_t> delayed_entries;  // with the present place
-  Trail pinned_bytes;                           // over detect.abandoned_after
+  SampleWindow pinned_bytes;                           // over detect.abandoned_after
 
   std::optional<Expiry> expiry;  // under a TTL
 
@@ -163,7 +163,7 @@ struct CursorHistory {
 
   // Its backlog while somebody is there to take it, and what it was when the present place was first seen.
   TimeMs backlog_ms = 0;  // document time of the newest
-  Trail backlog;          // less the delayed; with the topic's messages_in
+  SampleWindow backlog;          // less the delayed; with the topic's messages_in
   std::optional<std::int64_t> backlog_at_stop;
   std::optional<TimeMs> disconnected_since_ms;  // replicators only
 
@@ -184,7 +184,7 @@ struct CursorHistory {
   // difference two such polls in a row agree on.
   CounterCheck counter;
   std::int64_t counter_off_by = 0;
-  Rhythm rhythm;
+  ActivityGaps rhythm;
 
   model::State state = model::State::kUnknown;  // last concluded, never kUnknown once something was
   TimeMs state_since_ms = 0;
@@ -198,8 +198,8 @@ struct CursorHistory {
   std::optional<std::int64_t> pin_bytes;  // newest known
 
   std::optional<Leftover> leftover;  // while it is one, and as it was when it went
-  std::optional<Contract> contract;
-  std::vector<Concluded> concluded;  // by rules other than its state
+  std::optional<SubscriptionAnnotations> contract;
+  std::vector<LastFinding> concluded;  // by rules other than its state
 
   // Takes a comparison of the present place; what was published between two of them excuses as much.
   void compare_counter(const CounterCheck& check);
@@ -209,7 +209,7 @@ struct CursorHistory {
   void lost_sight(TimeMs now);
 
   // Takes what `cursor` newly says. Older or repeated documents change nothing. `drains`: what applies to the topic.
-  void observe(const model::TopicView& topic, const model::CursorView& cursor, const Tuning& tuning, TimeMs now,
+  void observe(const model::TopicView& topic, const model::CursorView& cursor, const HistoryOptions& tuning, TimeMs now,
                const Drains& drains = {});
 
   bool operator==(const CursorHistory&) const = default;
@@ -251,7 +251,7 @@ struct CursorHistory {
     archive.near_count(active_epoch, position_epoch);
     archive.near_count(saving_epoch_, position_epoch);
     pinned_bytes.fields(archive);
-    archive.near(pin_bytes, pinned_bytes.newest().value_or(Look{}).value);
+    archive.near(pin_bytes, pinned_bytes.newest().value_or(Sample{}).value);
     archive.number(messages_out);
     archive.number(backlog_at_stop);
     backlog.fields(archive);
@@ -271,21 +271,21 @@ struct CursorHistory {
     archive.part(leftover);
     archive.part(expiry);
     archive.part(contract);
-    archive.list(concluded, [](Archive& each, Concluded& one, const auto& /*before*/) { one.fields(each); });
+    archive.list(concluded, [](Archive& each, LastFinding& one, const auto& /*before*/) { one.fields(each); });
     if (expiry) expiry->later_fields(archive);
   }
 
  private:
-  void observe_presence(const model::CursorView& cursor, const Tuning& tuning);
+  void observe_presence(const model::CursorView& cursor, const HistoryOptions& tuning);
   void observe_dispatch(const model::TopicView& topic, const model::CursorView& cursor);
-  void observe_backlog(const model::TopicView& topic, const model::CursorView& cursor, const Tuning& tuning);
-  void observe_position(const model::TopicView& topic, const model::CursorView& cursor, const Tuning& tuning,
+  void observe_backlog(const model::TopicView& topic, const model::CursorView& cursor, const HistoryOptions& tuning);
+  void observe_position(const model::TopicView& topic, const model::CursorView& cursor, const HistoryOptions& tuning,
                         const Drains& drains);
   void moved_forward(const model::TopicView& topic, const model::CursorView& cursor, std::int64_t entries,
-                     TimeMs before_ms, const Tuning& tuning, const Drains& drains);
+                     TimeMs before_ms, const HistoryOptions& tuning, const Drains& drains);
   void observe_saving(const model::TopicView& topic, const model::CursorView& cursor);
-  void observe_consumers(const model::CursorView& cursor, const Tuning& tuning);
-  void observe_clocks(const model::TopicView& topic, const model::CursorView& cursor, const Tuning& tuning);
+  void observe_consumers(const model::CursorView& cursor, const HistoryOptions& tuning);
+  void observe_clocks(const model::TopicView& topic, const model::CursorView& cursor, const HistoryOptions& tuning);
 
   TimeMs saving_ms_ = 0;
   std::uint64_t saving_epoch_ = 0;
@@ -294,7 +294,7 @@ struct CursorHistory {
   bool saving_ = false;  // its state was Open
 
   void forget_bounds();
-  void active(Interval when, const Tuning& tuning);
+  void active(Interval when, const HistoryOptions& tuning);
 };
 
 }  // namespace tidemark::history

@@ -11,10 +11,10 @@ constexpr std::size_t kLargestBlock = 256 << 10;
 
 }  // namespace
 
-Pieces::OfOneSize::OfOneSize(std::size_t size)
+SizeClassPool::OfOneSize::OfOneSize(std::size_t size)
     : pool(size, std::max<std::size_t>(1, kFirstBlock / size), kLargestBlock / size) {}
 
-char* Pieces::take(std::size_t size) {
+char* SizeClassPool::take(std::size_t size) {
   taken_bytes_ += size;
   if (size > kPooled) {
     kept_bytes_ += size;
@@ -31,7 +31,7 @@ char* Pieces::take(std::size_t size) {
   return static_cast<char*>(piece);
 }
 
-void Pieces::give_back(char* piece, std::size_t size) {
+void SizeClassPool::give_back(char* piece, std::size_t size) {
   taken_bytes_ -= size;
   if (size > kPooled) {
     kept_bytes_ -= size;

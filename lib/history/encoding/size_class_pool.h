@@ -10,11 +10,11 @@
 
 namespace tidemark::history {
 
-class Pieces {
+class SizeClassPool {
  public:
-  Pieces() = default;
-  Pieces(const Pieces&) = delete;
-  Pieces& operator=(const Pieces&) = delete;
+  SizeClassPool() = default;
+  SizeClassPool(const SizeClassPool&) = delete;
+  SizeClassPool& operator=(const SizeClassPool&) = delete;
 
   // `size` as size_of() gives it, when a piece is taken and when it is given back.
   static constexpr std::size_t size_of(std::size_t needed) { return (needed + kStep - 1) / kStep * kStep; }

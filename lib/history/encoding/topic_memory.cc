@@ -33,7 +33,7 @@ void PackedTopic::assign(std::string_view name, Head head, std::string_view pack
   std::copy(packed.begin(), packed.end(), piece_.get() + sizeof head + head.name);
 }
 
-PackedTopic::PackedTopic(Pieces& pieces, std::string_view name, TimeMs seen_ms, std::size_t cursors,
+PackedTopic::PackedTopic(SizeClassPool& pieces, std::string_view name, TimeMs seen_ms, std::size_t cursors,
                          std::string_view packed)
     : piece_(nullptr, {&pieces}) {
   assign(name, {seen_ms, 0, 0, static_cast<std::uint32_t>(cursors)}, packed);

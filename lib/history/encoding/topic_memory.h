@@ -30,12 +30,12 @@ struct Topic {
 // Name and memory in one piece, which must not outlive the `pieces` it is of.
 class PackedTopic {
  public:
-  PackedTopic(Pieces& pieces, std::string_view name) : piece_(nullptr, {&pieces}) { assign(name, {}, {}); }
-  PackedTopic(Pieces& pieces, const PackedTopic& other) : piece_(nullptr, {&pieces}) {
+  PackedTopic(SizeClassPool& pieces, std::string_view name) : piece_(nullptr, {&pieces}) { assign(name, {}, {}); }
+  PackedTopic(SizeClassPool& pieces, const PackedTopic& other) : piece_(nullptr, {&pieces}) {
     assign(other.name(), other.head(), other.packed());
   }
   // As it was saved: `packed` came from packed().
-  PackedTopic(Pieces& pieces, std::string_view name, TimeMs seen_ms, std::size_t cursors, std::string_view packed);
+  PackedTopic(SizeClassPool& pieces, std::string_view name, TimeMs seen_ms, std::size_t cursors, std::string_view packed);
 
   std::string_view name() const { return {piece_.get() + sizeof(Head), head().name}; }
   TimeMs seen_ms() const { return head().seen_ms; }
@@ -66,12 +66,12 @@ class PackedTopic {
   };
 
   struct GiveBack {
-    Pieces* pieces;
+    SizeClassPool* pieces;
     void operator()(char* piece) const { pieces->give_back(piece, size_of(head_of(piece))); }
   };
 
   static Head head_of(const char* piece);
-  static std::size_t size_of(const Head& head) { return Pieces::size_of(sizeof head + head.name + head.packed); }
+  static std::size_t size_of(const Head& head) { return SizeClassPool::size_of(sizeof head + head.name + head.packed); }
 
   Head head() const { return head_of(piece_.get()); }
   void assign(std::string_view name, Head head, std::string_view packed);

@@ -10,10 +10,10 @@
 
 namespace tidemark::detect {
 
-class KeptFigure {
+class SeriesHandle {
  public:
   // `what` tells it from the other figures of `place`.
-  KeptFigure(history::Figures& figures, std::string_view what, std::string_view place, TimeMs now, Duration window)
+  SeriesHandle(history::TimeSeriesStore& figures, std::string_view what, std::string_view place, TimeMs now, Duration window)
       : figures_(figures), name_(std::string(what) + " " + std::string(place)), now_(now), window_(window) {
     const auto* series = figures_.find(name_);
     if (series == nullptr) return;
@@ -34,7 +34,7 @@ class KeptFigure {
   }
 
  private:
-  history::Figures& figures_;
+  history::TimeSeriesStore& figures_;
   std::string name_;
   TimeMs now_;
   Duration window_;
@@ -45,7 +45,7 @@ class KeptFigure {
 // A time of one place. Kept as how long ago it was at the look, so that it moves along when our clock is set.
 class KeptTime {
  public:
-  KeptTime(history::Figures& figures, std::string_view what, std::string_view place, TimeMs now, Duration window)
+  KeptTime(history::TimeSeriesStore& figures, std::string_view what, std::string_view place, TimeMs now, Duration window)
       : figure_(figures, what, place, now, window), now_(now) {}
 
   // Of the look before this one; 0 = none.
@@ -60,7 +60,7 @@ class KeptTime {
   static constexpr std::int64_t kNone = -1;
   static TimeMs time_of(TimeMs look, std::int64_t ago) { return ago == kNone ? 0 : look - ago; }
 
-  KeptFigure figure_;
+  SeriesHandle figure_;
   TimeMs now_;
 };
 

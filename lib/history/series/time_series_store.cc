@@ -6,7 +6,7 @@
 
 namespace tidemark::history {
 
-bool Figures::add(std::string_view name, TimeMs at, std::int64_t value, Duration window, Places places) {
+bool TimeSeriesStore::add(std::string_view name, TimeMs at, std::int64_t value, Duration window, Places places) {
   auto known = all_.find(name);
   if (known == all_.end()) {
     if (all_.size() >= (places == Places::kAll ? most_ : most_ - most_ / 10)) {
@@ -19,18 +19,18 @@ bool Figures::add(std::string_view name, TimeMs at, std::int64_t value, Duration
   return true;
 }
 
-const Series* Figures::find(std::string_view name) const {
+const Series* TimeSeriesStore::find(std::string_view name) const {
   const auto known = all_.find(name);
   return known != all_.end() ? &known->second : nullptr;
 }
 
-void Figures::forget_unseen(TimeMs now, Duration keep) {
+void TimeSeriesStore::forget_unseen(TimeMs now, Duration keep) {
   std::erase_if(all_, [&](const auto& item) { return now - item.second.last_ms() > keep.count(); });
   if (refused_ > 0) make_room(now);
 }
 
 // A poll without a look says nothing: outages feed none. The longest unseen first, as many as found no place.
-void Figures::make_room(TimeMs now) {
+void TimeSeriesStore::make_room(TimeMs now) {
   constexpr Duration kUnseen{24LL * 3600000};
   std::vector<decltype(all_)::iterator> unseen;
   for (auto item = all_.begin(); item != all_.end(); ++item) {
@@ -42,22 +42,22 @@ void Figures::make_room(TimeMs now) {
   for (std::ptrdiff_t i = 0; i < count; ++i) all_.erase(unseen[static_cast<std::size_t>(i)]);
 }
 
-void Figures::shift(Duration by) {
+void TimeSeriesStore::shift(Duration by) {
   for (auto& [name, series] : all_) series.shift(by);
 }
 
-std::size_t Figures::bytes() const {
+std::size_t TimeSeriesStore::bytes() const {
   constexpr std::size_t kNode = 64;  // of the map, and the heads of two blocks
   std::size_t sum = 0;
   for (const auto& [name, series] : all_) sum += kNode + name.size() + sizeof(Series) + series.bytes();
   return sum;
 }
 
-void Figures::each(const std::function<void(std::string_view, const Series&)>& visit) const {
+void TimeSeriesStore::each(const std::function<void(std::string_view, const Series&)>& visit) const {
   for (const auto& [name, series] : all_) visit(name, series);
 }
 
-void Figures::put(std::string_view name, Series series) {
+void TimeSeriesStore::put(std::string_view name, Series series) {
   if (all_.size() < most_) all_.insert_or_assign(std::string(name), std::move(series));
 }
 

@@ -14,13 +14,13 @@
 
 namespace tidemark::history {
 
-class Figures {
+class TimeSeriesStore {
  public:
   // What a new figure may take: the last tenth of all places is not for what there may be any number of.
   enum class Places { kAll, kMany };
 
   // `most`: of one cluster; 20,000 that move all the time are tens of megabytes.
-  explicit Figures(std::size_t most) : most_(most) {}
+  explicit TimeSeriesStore(std::size_t most) : most_(most) {}
   void limit(std::size_t most) { most_ = most; }
 
   // See Series::add(). False: there is no place.
@@ -40,7 +40,7 @@ class Figures {
   std::size_t take_refused() { return std::exchange(refused_, 0); }
   std::size_t bytes() const;
 
-  bool operator==(const Figures& other) const { return all_ == other.all_; }
+  bool operator==(const TimeSeriesStore& other) const { return all_ == other.all_; }
 
   // For what is kept on disk, one record a figure.
   void each(const std::function<void(std::string_view name, const Series&)>& visit) const;

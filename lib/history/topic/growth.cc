@@ -37,7 +37,7 @@ std::int64_t Growth::published() const { return wrapped(newest_.published, -1, f
 bool Growth::exceeds() const { return exceed(grown(), published()); }
 
 // What came between the newest look and `now` counts for nothing.
-void Growth::pass_over(const Look& now) {
+void Growth::pass_over(const Sample& now) {
   first_.total = wrapped(now.total, -1, grown());
   first_.published = wrapped(now.published, -1, published());
   risen_ms_ += now.at - newest_.at;
@@ -50,7 +50,7 @@ void Growth::pass_over(const Look& now) {
 void Growth::observe(const model::TopicView& topic, Duration window, Duration apart) {
   const auto at = std::max(topic.sweep_at_ms, topic.stats_at_ms);
   if (!topic.total_bytes || !topic.bytes_in || at <= newest_.at) return;
-  const Look now{at, *topic.total_bytes, stored_bytes(topic)};
+  const Sample now{at, *topic.total_bytes, stored_bytes(topic)};
   const bool read = at - topic.internal_at_ms <= apart.count();
   const bool watched = at - newest_.at <= apart.count() || (read && is_load_of(topic, newest_.at));
   const bool comparable = watched && topic.epoch == epoch_ && now.published >= newest_.published;

@@ -41,22 +41,22 @@ class Growth {
   }
 
  private:
-  struct Look {
+  struct Sample {
     TimeMs at = 0;  // 0 = none
     std::int64_t total = 0;
     std::int64_t published = 0;
 
-    bool operator==(const Look&) const = default;
+    bool operator==(const Sample&) const = default;
   };
 
   std::int64_t grown() const;
   std::int64_t published() const;
   bool exceeds() const;
-  void pass_over(const Look& now);
+  void pass_over(const Sample& now);
 
   std::uint64_t epoch_ = 0;
-  Look first_;  // that the growth is counted from
-  Look newest_;
+  Sample first_;  // that the growth is counted from
+  Sample newest_;
   TimeMs risen_ms_ = 0;  // when it grew last by more than was published since the look before
 };
 

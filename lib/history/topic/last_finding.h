@@ -9,12 +9,12 @@
 
 namespace tidemark::history {
 
-struct Concluded {
+struct LastFinding {
   std::string rule;  // its name, which later versions know too
   model::Severity severity = model::Severity::kInfo;
   TimeMs since_ms = 0;  // 0 = not known
 
-  bool operator==(const Concluded&) const = default;
+  bool operator==(const LastFinding&) const = default;
 
   // Inside of a list.
   template <class Archive>

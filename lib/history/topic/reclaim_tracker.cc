@@ -5,7 +5,7 @@
 
 namespace tidemark::history {
 
-void Receipt::follow(const model::TopicView& topic, std::int64_t bound, std::optional<std::int64_t> all_bytes) {
+void ReclaimTracker::follow(const model::TopicView& topic, std::int64_t bound, std::optional<std::int64_t> all_bytes) {
   document_ms_ = std::max(document_ms_, topic.internal_at_ms);
   bound_ = bound;
   all_bytes_ = all_bytes;
@@ -13,14 +13,14 @@ void Receipt::follow(const model::TopicView& topic, std::int64_t bound, std::opt
   count_kept(topic);
 }
 
-void Receipt::observe(const model::TopicView& topic) {
+void ReclaimTracker::observe(const model::TopicView& topic) {
   if (topic.internal_at_ms <= document_ms_) return;
   document_ms_ = topic.internal_at_ms;
   for (const auto& ledger : topic.gone) freed_bytes_ += ledger.id < bound_ ? ledger.bytes.value_or(0) : 0;
   count_kept(topic);
 }
 
-void Receipt::owe(std::optional<std::int64_t> bytes) {
+void ReclaimTracker::owe(std::optional<std::int64_t> bytes) {
   if (!bytes) untold_ = true;
   const auto due = bytes.value_or(0);
   due_bytes_ += due;
@@ -28,12 +28,12 @@ void Receipt::owe(std::optional<std::int64_t> bytes) {
   if (all_bytes_) *all_bytes_ -= due;
 }
 
-void Receipt::all_gone() {
+void ReclaimTracker::all_gone() {
   freed_bytes_ += std::exchange(kept_bytes_, 0);
   freed_open_bytes_ += std::exchange(open_bytes_, 0);
 }
 
-void Receipt::count_kept(const model::TopicView& topic) {
+void ReclaimTracker::count_kept(const model::TopicView& topic) {
   kept_bytes_ = open_bytes_ = 0;
   const auto& ledgers = topic.ledgers.list();
   for (const auto& ledger : ledgers) kept_bytes_ += ledger.id < bound_ ? ledger.bytes.value_or(0) : 0;

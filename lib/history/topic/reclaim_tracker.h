@@ -10,7 +10,7 @@
 
 namespace tidemark::history {
 
-class Receipt {
+class ReclaimTracker {
  public:
   // From now on what goes below ledger `bound` counts: the first that somebody else needs. `all_bytes`: what the
   // removal of all leftovers together frees; empty where it cannot be told.
@@ -32,7 +32,7 @@ class Receipt {
   // Where freed_bytes() will be once all removals that were gave what they were to free.
   std::int64_t settled_bytes() const { return settled_bytes_; }
 
-  bool operator==(const Receipt&) const = default;
+  bool operator==(const ReclaimTracker&) const = default;
 
   // Every member, for history/encoding/packing.h.
   template <class Archive>

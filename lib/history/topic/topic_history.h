@@ -52,12 +52,12 @@ class TopicHistory {
   Growth growth;
 
   // While there are leftovers, or were lately. Whoever judges begins and ends it.
-  std::optional<Receipt> receipt;
+  std::optional<ReclaimTracker> receipt;
 
   // The first ledger that some durable cursor needs, as it was over the last retention checks. Whoever judges adds to
   // it.
-  Trail bound;
-  std::vector<Concluded> concluded;  // about the topic as a whole
+  SampleWindow bound;
+  std::vector<LastFinding> concluded;  // about the topic as a whole
   TimeMs seen_ms = 0;                // last poll that had the topic
 
   bool operator==(const TopicHistory&) const = default;
@@ -82,7 +82,7 @@ class TopicHistory {
     });
     archive.number(last_entries_);
     archive.number(last_bytes_);
-    archive.list(concluded, [](Archive& each, Concluded& one, const auto& /*before*/) { one.fields(each); });
+    archive.list(concluded, [](Archive& each, LastFinding& one, const auto& /*before*/) { one.fields(each); });
   }
 
  private:

@@ -79,7 +79,7 @@ struct Call {
 using CallPointer = std::shared_ptr<const Call>;
 
 // What became of a request on one connection.
-struct Outcome {
+struct AttemptResult {
   Result<Head> result = Error{};
   bool unanswered = false;  // the connection died before the first byte of an answer
 };
@@ -123,7 +123,7 @@ struct Client::State {
   bool closed = false;
 
   asio::awaitable<Result<std::shared_ptr<Connection>>> connect(CallPointer call);
-  asio::awaitable<Outcome> exchange(std::shared_ptr<Connection> connection, CallPointer call);
+  asio::awaitable<AttemptResult> exchange(std::shared_ptr<Connection> connection, CallPointer call);
   static asio::awaitable<Result<Head>> run(std::shared_ptr<State> self, CallPointer call);
   static asio::awaitable<Result<Response>> collect(std::shared_ptr<State> self, std::shared_ptr<Call> call);
 };
@@ -146,8 +146,8 @@ asio::awaitable<Result<std::shared_ptr<Connection>>> Client::State::connect(Call
   }
 }
 
-asio::awaitable<Outcome> Client::State::exchange(std::shared_ptr<Connection> connection, CallPointer call) {
-  Outcome outcome;
+asio::awaitable<AttemptResult> Client::State::exchange(std::shared_ptr<Connection> connection, CallPointer call) {
+  AttemptResult outcome;
   const auto& authorization = call->options.authorization;
   const auto reader = std::make_shared<ResponseReader>(call->options.max_body, guarded(authorization, call->sink));
   const auto request = call->request();
@@ -174,7 +174,7 @@ asio::awaitable<Outcome> Client::State::exchange(std::shared_ptr<Connection> con
 asio::awaitable<Result<Head>> Client::State::run(std::shared_ptr<State> self, CallPointer call) {
   if (auto ok = call->check(); !ok) co_return ok.error();
   if (self->closed) co_return Error(Errc::kCancelled, call->where() + ": shutting down");
-  Outcome outcome;
+  AttemptResult outcome;
   if (auto kept = self->pool.take(call->origin)) {
     outcome = co_await self->exchange(std::move(kept), call);
   } else {

@@ -17,7 +17,7 @@ using Clock = std::chrono::steady_clock;
 
 constexpr std::size_t kMaxIdlePerOrigin = 4;
 constexpr auto kMaxIdle = std::chrono::seconds(25);
-constexpr auto kSweep = std::chrono::seconds(5);
+constexpr auto kBrokerStats = std::chrono::seconds(5);
 
 struct Idle {
   std::shared_ptr<Connection> connection;
@@ -44,7 +44,7 @@ struct ConnectionPool::State : std::enable_shared_from_this<ConnectionPool::Stat
   void sweep_later() {
     if (sweeping || closed) return;
     sweeping = true;
-    timer.expires_after(kSweep);
+    timer.expires_after(kBrokerStats);
     timer.async_wait([weak = weak_from_this()](const boost::system::error_code& ec) {
       const auto self = weak.lock();
       if (self && !ec) self->sweep();

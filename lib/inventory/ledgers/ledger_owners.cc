@@ -92,7 +92,7 @@ std::optional<Unreferenced> by_schema(const StoredLedger& ledger, const std::vec
 
 }  // namespace
 
-std::optional<Unreferenced> why_loose(const StoredLedger& ledger, const TopicPapers& papers) {
+std::optional<Unreferenced> why_loose(const StoredLedger& ledger, const LedgerReferences& papers) {
   if (ledger.use == LedgerUse::kUnknown) return Unreferenced::kUnproven;
   if (ledger.use == LedgerUse::kSchema && papers.schema_ledgers != nullptr)
     return by_schema(ledger, *papers.schema_ledgers);

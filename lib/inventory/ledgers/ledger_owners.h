@@ -11,14 +11,14 @@
 namespace tidemark::inventory {
 
 // What was read of one topic; documents from before `since_ms` may show a reference and prove none missing.
-struct TopicPapers {
+struct LedgerReferences {
   TimeMs since_ms = 0;
-  std::vector<const TopicFacts*> facts;                       // its own; of a schema its partitions', too
+  std::vector<const TopicCacheEntry*> facts;                       // its own; of a schema its partitions', too
   bool gone = false;                                          // no list, no sweep and no metadata has it
   const std::vector<std::int64_t>* schema_ledgers = nullptr;  // read since; null: were not
 };
 
 // Empty: something refers to it.
-std::optional<model::Unreferenced> why_loose(const model::StoredLedger& ledger, const TopicPapers& papers);
+std::optional<model::Unreferenced> why_loose(const model::StoredLedger& ledger, const LedgerReferences& papers);
 
 }  // namespace tidemark::inventory

@@ -18,9 +18,9 @@ constexpr std::string_view kPartition = "-partition-";
 
 }  // namespace
 
-std::optional<Ask> Survey::next_ledger_page() { return census_.next_page(topology_.bookies()); }
+std::optional<Request> Inventory::next_ledger_page() { return census_.next_page(topology_.bookies()); }
 
-Result<void> Survey::take_ledger_page(const model::Exchange& exchange) {
+Result<void> Inventory::take_ledger_page(const model::Exchange& exchange) {
   auto whole = census_.take_page(exchange);
   if (!whole) return whole.error();
   if (*whole) {
@@ -31,8 +31,8 @@ Result<void> Survey::take_ledger_page(const model::Exchange& exchange) {
 }
 
 // Its own facts; of a partitioned topic's name those of the partitions, since a schema is of all of them.
-std::vector<const TopicFacts*> Survey::facts_of(const std::string& topic) const {
-  std::vector<const TopicFacts*> found;
+std::vector<const TopicCacheEntry*> Inventory::facts_of(const std::string& topic) const {
+  std::vector<const TopicCacheEntry*> found;
   if (const auto own = topics_.find(topic); own != topics_.end()) found.push_back(&own->second);
   const auto front = topic + std::string(kPartition);
   for (auto at = topics_.lower_bound(front); at != topics_.end() && at->first.starts_with(front); ++at) {
@@ -41,7 +41,7 @@ std::vector<const TopicFacts*> Survey::facts_of(const std::string& topic) const 
   return found;
 }
 
-bool Survey::is_gone(const std::string& topic, const std::vector<const TopicFacts*>& facts) const {
+bool Inventory::is_gone(const std::string& topic, const std::vector<const TopicCacheEntry*>& facts) const {
   const auto name = model::parse_topic(topic);
   if (!name || !census_.was_refused(topic)) return false;
   const auto list = listed_ms_.find(std::string(name->ns));
@@ -52,8 +52,8 @@ bool Survey::is_gone(const std::string& topic, const std::vector<const TopicFact
   });
 }
 
-TopicPapers Survey::papers_of(const std::string& topic) const {
-  TopicPapers papers;
+LedgerReferences Inventory::papers_of(const std::string& topic) const {
+  LedgerReferences papers;
   papers.since_ms = census_.began_ms();
   papers.facts = facts_of(topic);
   papers.gone = is_gone(topic, papers.facts);
@@ -62,12 +62,12 @@ TopicPapers Survey::papers_of(const std::string& topic) const {
 }
 
 // What is not judged, by its name or because nobody asked for it, proves nothing of its ledgers.
-bool Survey::asks_about(const std::string& topic) const {
+bool Inventory::asks_about(const std::string& topic) const {
   const auto name = model::parse_topic(topic);
   return name && !model::is_excluded_topic(*name) && options_.filter.lets_topic(topic);
 }
 
-void Survey::want_references() {
+void Inventory::want_references() {
   const auto version = model::parse_version(topology_.version());
   const bool tells_schemas = version && *version >= kTellsSchemas;
   for (const auto& [topic, ledgers] : census_.ledgers()) {
@@ -85,7 +85,7 @@ void Survey::want_references() {
 }
 
 // Statistics only of what is loaded, whose documents load nothing; of a schema's partitions the first one's do.
-void Survey::queue_references() {
+void Inventory::queue_references() {
   if (options_.replay || !census_.is_whole()) return;
   const std::set<std::string> queued(infos_.begin(), infos_.end());
   for (const auto& topic : census_.infos()) {
@@ -108,7 +108,7 @@ void Survey::queue_references() {
 }
 
 // A pass ends with the newest of each document that it needs; its ledgers in the order of their numbers, each once.
-void Survey::conclude_ledgers() {
+void Inventory::conclude_ledgers() {
   if (!census_.is_complete()) return;
   auto pass = std::make_shared<model::LedgerPass>();
   pass->at_ms = census_.began_ms();

@@ -20,13 +20,13 @@ constexpr Duration kPatience{2LL * 3600000};
 
 }  // namespace
 
-void LedgerCensus::begin_poll(TimeMs now) {
+void LedgerScan::begin_poll(TimeMs now) {
   now_ = now;
   if (!open_) forget_before(now);
   const auto seconds = static_cast<double>(options_.interval.count()) / 1000;
   const auto pages = static_cast<std::size_t>(options_.internal_info_rate * seconds / kLedgersOfPage);
   allowance_ = options_.one_pass ? std::numeric_limits<std::size_t>::max() : std::max<std::size_t>(1, pages);
-  const bool sees_all = options_.share == model::Share{};  // whose topics others judge, those it knows nothing of
+  const bool sees_all = options_.share == model::MonitoringScope{};  // whose topics others judge, those it knows nothing of
   const bool wanted = options_.ledger_list_interval.count() > 0 && sees_all && !options_.replay;
   if (!wanted || open_) return;
   if (started_ms_ != 0 && now - started_ms_ < options_.ledger_list_interval.count()) return;
@@ -34,7 +34,7 @@ void LedgerCensus::begin_poll(TimeMs now) {
   begin();
 }
 
-void LedgerCensus::begin() {
+void LedgerScan::begin() {
   open_ = true;
   whole_ = false;
   next_page_ = 1;
@@ -44,14 +44,14 @@ void LedgerCensus::begin() {
   forget_before(now_);
 }
 
-void LedgerCensus::forget_before(TimeMs at) {
+void LedgerScan::forget_before(TimeMs at) {
   const auto is_old = [at](const auto& item) { return item.second.at_ms < at; };
   std::erase_if(refused_, [at](const auto& item) { return item.second < at; });
   std::erase_if(schema_ledgers_, is_old);
   std::erase_if(early_, is_old);
 }
 
-void LedgerCensus::add(Page page) {
+void LedgerScan::add(Page page) {
   whole_ = page.last;
   if (whole_) whole_ms_ = now_;
   ++next_page_;
@@ -61,22 +61,22 @@ void LedgerCensus::add(Page page) {
   }
 }
 
-std::optional<Ask> LedgerCensus::next_page(const std::vector<std::string>& bookies) {
+std::optional<Request> LedgerScan::next_page(const std::vector<std::string>& bookies) {
   if (!open_ || whole_ || allowance_ == 0 || bookies.empty()) return std::nullopt;
   --allowance_;
-  return Ask{pulsar::Endpoint::kLedgerList, model::Target::kBookie, bookies[bookie_ % bookies.size()],
+  return Request{pulsar::Endpoint::kLedgerList, model::Target::kBookie, bookies[bookie_ % bookies.size()],
              pulsar::ledger_list_path(next_page_)};
 }
 
 // Tried again at the next poll, of another bookie.
-void LedgerCensus::failed() {
+void LedgerScan::failed() {
   if (options_.replay) return;
   allowance_ = 0;
   ++bookie_;
   if (++failures_ >= kMostFailures) open_ = false;
 }
 
-Result<bool> LedgerCensus::take_page(const model::Exchange& exchange) {
+Result<bool> LedgerScan::take_page(const model::Exchange& exchange) {
   const auto page = pulsar::page_of(exchange.path);
   if (exchange.status != 200) {
     failed();
@@ -100,7 +100,7 @@ Result<bool> LedgerCensus::take_page(const model::Exchange& exchange) {
   return whole_;
 }
 
-void LedgerCensus::saw_info(const std::string& topic, int status) {
+void LedgerScan::saw_info(const std::string& topic, int status) {
   // No answer is none: it is asked again.
   if (status == 0 || status == 429 || status == 503) return;
   if (pass_.infos.erase(topic) > 0) answered_ms_ = now_;
@@ -108,11 +108,11 @@ void LedgerCensus::saw_info(const std::string& topic, int status) {
   if (status == 200) refused_.erase(topic);
 }
 
-void LedgerCensus::saw_stats(const std::string& topic) {
+void LedgerScan::saw_stats(const std::string& topic) {
   if (open_ && pass_.stats.erase(topic) > 0) answered_ms_ = now_;
 }
 
-Result<void> LedgerCensus::take_schema(const std::string& topic, const model::Exchange& exchange) {
+Result<void> LedgerScan::take_schema(const std::string& topic, const model::Exchange& exchange) {
   if (pass_.schemas.erase(topic) > 0) answered_ms_ = now_;
   if (exchange.status != 200) return {};
   auto ledgers = pulsar::decode_schema_metadata(exchange.body);
@@ -121,13 +121,13 @@ Result<void> LedgerCensus::take_schema(const std::string& topic, const model::Ex
   return {};
 }
 
-const std::vector<std::int64_t>* LedgerCensus::schema_ledgers(const std::string& topic) const {
+const std::vector<std::int64_t>* LedgerScan::schema_ledgers(const std::string& topic) const {
   const auto at = schema_ledgers_.find(topic);
   return at == schema_ledgers_.end() ? nullptr : &at->second.ledgers;
 }
 
 // Who recorded by hand put the documents beside the list; what is not there does not come any more.
-bool LedgerCensus::is_complete() const {
+bool LedgerScan::is_complete() const {
   if (!is_whole()) return false;
   if (pass_.infos.empty() && pass_.schemas.empty() && pass_.stats.empty()) return true;
   if (options_.replay && whole_ms_ == now_ && answered_ms_ == now_) return true;

@@ -20,15 +20,15 @@
 
 namespace tidemark::inventory {
 
-class LedgerCensus {
+class LedgerScan {
  public:
-  explicit LedgerCensus(const Options& options) : options_(options) {}
+  explicit LedgerScan(const Options& options) : options_(options) {}
 
   // Starts a pass when one is due.
   void begin_poll(TimeMs now);
 
   // The next page; empty when the list is whole, none is wanted, or enough were read in this poll.
-  std::optional<Ask> next_page(const std::vector<std::string>& bookies);
+  std::optional<Request> next_page(const std::vector<std::string>& bookies);
   // A page. True when the list became whole by it.
   Result<bool> take_page(const model::Exchange& exchange);
 

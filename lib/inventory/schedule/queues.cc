@@ -17,7 +17,7 @@ constexpr model::Version kTellsEarliest{2, 10, 0};
 
 }  // namespace
 
-void Survey::mark_missing() {
+void Inventory::mark_missing() {
   if (!sweeps_exist_ || !context().sweeps_conclusive) return;
   for (auto& [name, facts] : topics_) {
     if (std::max(facts.sweep.at_ms, facts.elsewhere_ms) == now_) continue;
@@ -28,26 +28,26 @@ void Survey::mark_missing() {
 }
 
 // One that was read since the topic went missing.
-bool Survey::has_list(const TopicFacts& facts) const {
+bool Inventory::has_list(const TopicCacheEntry& facts) const {
   const auto list = listed_ms_.find(facts.ns);
   return list != listed_ms_.end() && list->second >= facts.missing_since_ms.value_or(0);
 }
 
 // At two looks, while other metadata can be read.
-bool Survey::is_unknown(const TopicFacts& facts) const {
+bool Inventory::is_unknown(const TopicCacheEntry& facts) const {
   const bool twice = facts.unknown_ms > facts.unknown_since_ms && facts.unknown_since_ms != 0;
   return twice && metadata_read_ms_ >= facts.unknown_since_ms;
 }
 
 // Where nobody lets us list topics: no sweep has it, and two looks an hour apart find no metadata of it, while other
 // metadata can be read. What cannot be looked up is forgotten when its history would be.
-bool Survey::left_for_good(const TopicFacts& facts) const {
+bool Inventory::left_for_good(const TopicCacheEntry& facts) const {
   if (!facts.missing_since_ms || options_.replay || has_list(facts)) return false;
   if (is_unknown(facts)) return true;
   return facts.info.at_ms < *facts.missing_since_ms && now_ - *facts.missing_since_ms >= kForgotten.count();
 }
 
-bool Survey::has_left(const TopicFacts& facts) const {
+bool Inventory::has_left(const TopicCacheEntry& facts) const {
   const auto seen = std::max({facts.sweep.at_ms, facts.stats.at_ms, facts.internal.at_ms, facts.elsewhere_ms});
   if (!options_.share.discovers()) {
     return facts.missing_since_ms && now_ - *facts.missing_since_ms >= hand_over_time().count();
@@ -57,7 +57,7 @@ bool Survey::has_left(const TopicFacts& facts) const {
   return unlisted || left_for_good(facts);
 }
 
-void Survey::drop_gone() {
+void Inventory::drop_gone() {
   // What is not listed any more has no topics either.
   for (auto& [ns, at] : listed_ms_) {
     if (options_.share.discovers() && !options_.replay && !topology_.lists(ns)) at = now_;
@@ -83,7 +83,7 @@ void Survey::drop_gone() {
 }
 
 // Of a single topic that is looked at its siblings are not known, nor are those that had no place.
-void Survey::compare_lists() {
+void Inventory::compare_lists() {
   if (!options_.filter.topic.empty()) return;
   for (const auto& ns : lists_.due()) {
     if (refused_in(ns) > 0) continue;
@@ -101,10 +101,10 @@ void Survey::compare_lists() {
 
 // Who lost a topic keeps it for so long: whoever has it now sees it by statistics that are up to a period old, in its
 // next poll, and what it says of it then is scraped before this ends.
-Duration Survey::hand_over_time() const { return kKeptPolls * options_.interval + stats_period(); }
+Duration Inventory::hand_over_time() const { return kKeptPolls * options_.interval + stats_period(); }
 
 // Beside sidecars: what no broker has loaded at two polls becomes ours, what is loaded again a sidecar's.
-void Survey::hand_over() {
+void Inventory::hand_over() {
   if (options_.share.sees_loaded_topics()) return;
   for (auto& [name, facts] : topics_) {
     if (facts.missing_since_ms) {
@@ -118,7 +118,7 @@ void Survey::hand_over() {
   }
 }
 
-void Survey::queue_suspects() {
+void Inventory::queue_suspects() {
   for (auto& [name, broker] : brokers_) broker.suspects.clear();
   for (const auto& [name, facts] : topics_) {
     const bool due = facts.schedule.due_ms != 0 && facts.schedule.due_ms <= now_;
@@ -136,7 +136,7 @@ void Survey::queue_suspects() {
 }
 
 // A few healthy topics each poll, in turn, so that a rewind or a slow loss is noticed on what looks well.
-void Survey::queue_audits() {
+void Inventory::queue_audits() {
   if (options_.one_pass || topics_.empty() || options_.audit_share == 0) return;
   const auto seconds = static_cast<double>(options_.interval.count()) / 1000;
   auto left = std::max(1L, std::lround(options_.audit_share * options_.suspect_rate * seconds));
@@ -154,7 +154,7 @@ void Survey::queue_audits() {
   }
 }
 
-void Survey::queue_infos() {
+void Inventory::queue_infos() {
   infos_.clear();
   schemas_.clear();
   std::vector<std::pair<TimeMs, std::string>> due;
@@ -180,20 +180,20 @@ void Survey::queue_infos() {
 }
 
 // A single pass compares nothing, so it asks for none.
-void Survey::queue_partitions() {
+void Inventory::queue_partitions() {
   partitions_.clear();
   if (options_.one_pass) return;
   for (auto& topic : lists_.uncounted(now_)) partitions_.push_back(std::move(topic));
 }
 
-std::size_t Survey::suspects_waiting() const {
+std::size_t Inventory::suspects_waiting() const {
   std::size_t count = 0;
   for (const auto& [name, broker] : brokers_) count += broker.suspects.size();
   return count;
 }
 
 // How old the oldest message that waits is matters where a TTL applies; the broker reads entries for it, so once a day.
-bool Survey::wants_earliest(const TopicFacts& facts) const {
+bool Inventory::wants_earliest(const TopicCacheEntry& facts) const {
   if (facts.earliest_ms != 0 && now_ - facts.earliest_ms < kEarliestAge.count()) return false;
   const auto version = model::parse_version(topology_.version());
   const auto ns = topology_.namespaces().find(facts.ns);
@@ -201,7 +201,7 @@ bool Survey::wants_earliest(const TopicFacts& facts) const {
   return model::ttl_seconds_of(ns->second, topology_.defaults()).value.value_or(0) > 0;
 }
 
-std::vector<Ask> Survey::next_suspect(const std::string& broker) {
+std::vector<Request> Inventory::next_suspect(const std::string& broker) {
   const auto at = brokers_.find(broker);
   if (at == brokers_.end() || at->second.suspects.empty()) return {};
   if (at->second.quiet_polls > 0 && !options_.one_pass) return {};
@@ -213,7 +213,7 @@ std::vector<Ask> Survey::next_suspect(const std::string& broker) {
           {pulsar::Endpoint::kStats, model::Target::kBroker, broker, stats}};
 }
 
-std::optional<Ask> Survey::next_info() {
+std::optional<Request> Inventory::next_info() {
   using pulsar::Endpoint;
   struct Queue {
     std::deque<std::string>& topics;
@@ -226,7 +226,7 @@ std::optional<Ask> Survey::next_info() {
     if (topics.empty()) continue;
     const auto topic = std::move(topics.front());
     topics.pop_front();
-    return Ask{endpoint, model::Target::kBroker, options_.seed, path(topic)};
+    return Request{endpoint, model::Target::kBroker, options_.seed, path(topic)};
   }
   return std::nullopt;
 }

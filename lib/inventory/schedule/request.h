@@ -8,7 +8,7 @@
 
 namespace tidemark::inventory {
 
-struct Ask {
+struct Request {
   pulsar::Endpoint endpoint = pulsar::Endpoint::kOther;
   model::Target target = model::Target::kBroker;
   std::string name;  // broker or bookie, "host:port"

@@ -10,8 +10,8 @@ constexpr std::int64_t kUnexplainedBytes = 1LL << 30;
 
 // Somebody, or a replicator, is to move it: whether it does is asked for as often as verdicts of `stuck_after` need,
 // whatever else stands on the topic.
-bool may_be_stuck(const pulsar::SweepTopic& topic) {
-  const auto waits = [](const pulsar::SweepSubscription& one) {
+bool may_be_stuck(const pulsar::BrokerStatsTopic& topic) {
+  const auto waits = [](const pulsar::BrokerStatsSubscription& one) {
     const bool nothing_sent = one.backlog_entries > 0 && one.rate_out == 0;
     return one.consumers > 0 && (one.acked_ranges > 0 || one.blocked_on_unacked || nothing_sent);
   };
@@ -20,7 +20,7 @@ bool may_be_stuck(const pulsar::SweepTopic& topic) {
                      [](const auto& replicator) { return replicator.backlog_entries > 0; });
 }
 
-bool is_odd(const pulsar::SweepTopic& topic) {
+bool is_odd(const pulsar::BrokerStatsTopic& topic) {
   std::int64_t backlog = 0;
   for (const auto& subscription : topic.subscriptions) {
     if (subscription.backlog_entries < 0 || subscription.acked_ranges > 0) return true;
@@ -30,7 +30,7 @@ bool is_odd(const pulsar::SweepTopic& topic) {
   return topic.storage_bytes - topic.backlog_bytes > kUnexplainedBytes;
 }
 
-Duration first_reask(Suspicion suspicion, const ReaskTimes& times) {
+Duration first_reask(Suspicion suspicion, const RefreshIntervals& times) {
   switch (suspicion) {
     case Suspicion::kOnce:
       return times.once;
@@ -53,14 +53,14 @@ void make_due(Schedule& schedule, TimeMs now) {
 }  // namespace
 
 // With the default windows, 8 days and 30 minutes: daily, 1 to 6 hours, 10 minutes.
-ReaskTimes::ReaskTimes(Duration abandoned_after, Duration stuck_after)
+RefreshIntervals::RefreshIntervals(Duration abandoned_after, Duration stuck_after)
     : once(std::min(24 * kHour, abandoned_after / 8)),
       frozen(std::min(kHour, abandoned_after / 192)),
       frozen_longest(std::min(6 * kHour, abandoned_after / 32)),
       deviating(std::min(kHour / 6, stuck_after / 3)),
       info(frozen) {}
 
-Suspicion suspicion_of(const pulsar::SweepTopic& topic) {
+Suspicion suspicion_of(const pulsar::BrokerStatsTopic& topic) {
   if (may_be_stuck(topic)) return Suspicion::kDeviating;
   auto suspicion = is_odd(topic) ? Suspicion::kDeviating : Suspicion::kNone;
   for (const auto& subscription : topic.subscriptions) {
@@ -75,15 +75,15 @@ namespace {
 
 // Consumers at work whose backlog does not shrink: what an entry is worth, and whether they are sent anything, is in
 // the topic's own documents.
-bool not_draining(const TopicFacts& facts, TimeMs now, const ReaskTimes& times) {
+bool not_draining(const TopicCacheEntry& facts, TimeMs now, const RefreshIntervals& times) {
   return std::any_of(facts.standing.begin(), facts.standing.end(),
                      [&](const auto& one) { return now - one.second.since_ms >= times.deviating.count(); });
 }
 
 // Of what waits only statistics tell whether it is due. `standing` has those with consumers and a backlog.
-bool may_be_delayed(const TopicFacts& facts) { return !facts.standing.empty() && facts.delays(); }
+bool may_be_delayed(const TopicCacheEntry& facts) { return !facts.standing.empty() && facts.delays(); }
 
-Suspicion suspicion_now(const TopicFacts& facts, TimeMs now, const ReaskTimes& times) {
+Suspicion suspicion_now(const TopicCacheEntry& facts, TimeMs now, const RefreshIntervals& times) {
   if (!facts.sweep.document) return Suspicion::kFrozen;
   const bool ask = not_draining(facts, now, times) || may_be_delayed(facts);
   return ask ? Suspicion::kDeviating : suspicion_of(*facts.sweep.document);
@@ -91,7 +91,7 @@ Suspicion suspicion_now(const TopicFacts& facts, TimeMs now, const ReaskTimes& t
 
 }  // namespace
 
-void plan_after_sweep(TopicFacts& facts, bool ask_now, TimeMs now, const ReaskTimes& times) {
+void plan_after_sweep(TopicCacheEntry& facts, bool ask_now, TimeMs now, const RefreshIntervals& times) {
   const auto suspicion = suspicion_now(facts, now, times);
   auto& schedule = facts.schedule;
   // A subscription that lost its consumer while it had nothing to do, and now has, is another matter than it was.
@@ -111,7 +111,7 @@ void plan_after_sweep(TopicFacts& facts, bool ask_now, TimeMs now, const ReaskTi
     make_due(schedule, now);
 }
 
-void plan_after_documents(TopicFacts& facts, bool changed, TimeMs now, const ReaskTimes& times) {
+void plan_after_documents(TopicCacheEntry& facts, bool changed, TimeMs now, const RefreshIntervals& times) {
   auto& schedule = facts.schedule;
   const auto suspicion = suspicion_now(facts, now, times);
   schedule.asked_ms = now;
@@ -126,7 +126,7 @@ void plan_after_documents(TopicFacts& facts, bool changed, TimeMs now, const Rea
   schedule.reask = grows ? std::min(2 * schedule.reask, times.frozen_longest) : first_reask(suspicion, times);
 }
 
-void plan_after_info(TopicFacts& facts, TimeMs now, const ReaskTimes& times) {
+void plan_after_info(TopicCacheEntry& facts, TimeMs now, const RefreshIntervals& times) {
   facts.info_schedule.asked_ms = now;
   facts.info_schedule.reask = times.info;
   facts.info_schedule.due_ms = 0;

@@ -8,12 +8,12 @@
 
 namespace tidemark::inventory {
 
-Suspicion suspicion_of(const pulsar::SweepTopic& topic);
+Suspicion suspicion_of(const pulsar::BrokerStatsTopic& topic);
 
 // How long an answer is good for. A place that must stand for `abandoned_after` is never older than a 32nd of that, one
 // that must stand for `stuck_after` than a third.
-struct ReaskTimes {
-  ReaskTimes(Duration abandoned_after, Duration stuck_after);
+struct RefreshIntervals {
+  RefreshIntervals(Duration abandoned_after, Duration stuck_after);
 
   Duration once;
   Duration frozen;          // doubled while nothing changes
@@ -24,12 +24,12 @@ struct ReaskTimes {
 
 // After a sweep: makes the topic due when it is more suspicious than it was, when something moved (`ask_now`), or when
 // its time has come.
-void plan_after_sweep(TopicFacts& facts, bool ask_now, TimeMs now, const ReaskTimes& times);
+void plan_after_sweep(TopicCacheEntry& facts, bool ask_now, TimeMs now, const RefreshIntervals& times);
 
 // After its documents came: when to ask again. `changed`: they were not what they had been.
-void plan_after_documents(TopicFacts& facts, bool changed, TimeMs now, const ReaskTimes& times);
+void plan_after_documents(TopicCacheEntry& facts, bool changed, TimeMs now, const RefreshIntervals& times);
 
 // After an internal-info came.
-void plan_after_info(TopicFacts& facts, TimeMs now, const ReaskTimes& times);
+void plan_after_info(TopicCacheEntry& facts, TimeMs now, const RefreshIntervals& times);
 
 }  // namespace tidemark::inventory

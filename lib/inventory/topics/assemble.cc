@@ -20,7 +20,7 @@ bool closed_gracefully(const pulsar::InternalInfo& info) {
                      [](const auto& cursor) { return cursor.cursor_ledger == -1; });
 }
 
-Loaded loaded_without_sweeps(const TopicFacts& facts, TimeMs now) {
+Loaded loaded_without_sweeps(const TopicCacheEntry& facts, TimeMs now) {
   const auto own = std::max(facts.stats.at_ms, facts.internal.at_ms);
   if (own == now) return Loaded::kYes;
   if (facts.info.document && facts.info.at_ms > own && closed_gracefully(*facts.info.document)) return Loaded::kNo;
@@ -28,7 +28,7 @@ Loaded loaded_without_sweeps(const TopicFacts& facts, TimeMs now) {
 }
 
 // The last ledger as the newest internalStats confirms it: the document prints the open one with zeros, and its
-void fill_counters(const TopicFacts& facts, TopicView& view) {
+void fill_counters(const TopicCacheEntry& facts, TopicView& view) {
   if (const auto* sweep = facts.sweep.document.get()) {
     view.total_bytes = sweep->storage_bytes;
     view.backlog_bytes = sweep->backlog_bytes;
@@ -58,7 +58,7 @@ void fill_counters(const TopicFacts& facts, TopicView& view) {
   }
 }
 
-void fill_internal(const TopicFacts& facts, TopicView& view) {
+void fill_internal(const TopicCacheEntry& facts, TopicView& view) {
   const auto* internal = facts.internal.document.get();
   if (internal == nullptr || view.loaded == Loaded::kNo) return;
   view.last_confirmed = internal->last_confirmed;
@@ -74,7 +74,7 @@ void fill_internal(const TopicFacts& facts, TopicView& view) {
 
 }  // namespace
 
-Loaded loaded_state(const TopicFacts& facts, const AssembleContext& context) {
+Loaded loaded_state(const TopicCacheEntry& facts, const AssembleContext& context) {
   if (!context.sweeps_exist) return loaded_without_sweeps(facts, context.now);
   if (std::max({facts.sweep.at_ms, facts.stats.at_ms, facts.internal.at_ms}) == context.now) return Loaded::kYes;
   if (!facts.missing_since_ms) return Loaded::kUnknown;
@@ -86,7 +86,7 @@ Loaded loaded_state(const TopicFacts& facts, const AssembleContext& context) {
   return context.sweeps_conclusive && long_missing ? Loaded::kNo : Loaded::kUnknown;
 }
 
-std::shared_ptr<const TopicView> assemble(const TopicFacts& facts, const AssembleContext& context) {
+std::shared_ptr<const TopicView> assemble(const TopicCacheEntry& facts, const AssembleContext& context) {
   auto view = std::make_shared<TopicView>();
   view->name = facts.name;
   view->ns = facts.ns;

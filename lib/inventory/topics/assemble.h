@@ -1,5 +1,5 @@
 #pragma once
-// TopicFacts -> TopicView: documents of different kinds and times merged into what is true of the topic now. Per-topic
+// TopicCacheEntry -> TopicView: documents of different kinds and times merged into what is true of the topic now. Per-topic
 // documents win over a sweep of the same poll, because the sweep is up to one statistics period older.
 
 #include <memory>
@@ -20,8 +20,8 @@ struct AssembleContext {
   model::CursorNames cursor_names = {};
 };
 
-model::Loaded loaded_state(const TopicFacts& facts, const AssembleContext& context);
+model::Loaded loaded_state(const TopicCacheEntry& facts, const AssembleContext& context);
 
-std::shared_ptr<const model::TopicView> assemble(const TopicFacts& facts, const AssembleContext& context);
+std::shared_ptr<const model::TopicView> assemble(const TopicCacheEntry& facts, const AssembleContext& context);
 
 }  // namespace tidemark::inventory

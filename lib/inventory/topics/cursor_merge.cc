@@ -46,7 +46,7 @@ void list_consumers(const pulsar::StatsSubscription& subscription, CursorView& v
 
 class Merge {
  public:
-  Merge(const TopicFacts& facts, Loaded loaded, const AssembleContext& context)
+  Merge(const TopicCacheEntry& facts, Loaded loaded, const AssembleContext& context)
       : facts_(facts), loaded_(loaded), context_(context) {}
 
   std::vector<CursorView> run() {
@@ -98,7 +98,7 @@ class Merge {
     }
   }
 
-  void from_sweep(const pulsar::SweepTopic& sweep) {
+  void from_sweep(const pulsar::BrokerStatsTopic& sweep) {
     const auto at = facts_.sweep.at_ms;
     for (const auto& subscription : sweep.subscriptions) {
       // One below its poll: a document of the same poll that lacks it is newer and wins.
@@ -158,7 +158,7 @@ class Merge {
 
   // The sweep says nothing of internal cursors, and what it lists may be a statistics period old. Where nothing else
   // was ever read there is nothing to be absent from.
-  void absent_from_sweep(const pulsar::SweepTopic& sweep) {
+  void absent_from_sweep(const pulsar::BrokerStatsTopic& sweep) {
     mark_missing(facts_.sweep.at_ms - context_.stats_period.count(), [&](const auto& name, const auto& entry) {
       return entry.view.kind == CursorKind::kSubscription && find_named(sweep.subscriptions, name) == nullptr;
     });
@@ -257,7 +257,7 @@ class Merge {
     view.doubted = false;
   }
 
-  const TopicFacts& facts_;
+  const TopicCacheEntry& facts_;
   Loaded loaded_;
   const AssembleContext& context_;
   std::map<std::string, Entry> entries_;
@@ -265,7 +265,7 @@ class Merge {
 
 }  // namespace
 
-std::vector<model::CursorView> merge_cursors(const TopicFacts& facts, Loaded loaded, const AssembleContext& context) {
+std::vector<model::CursorView> merge_cursors(const TopicCacheEntry& facts, Loaded loaded, const AssembleContext& context) {
   return Merge(facts, loaded, context).run();
 }
 

@@ -11,7 +11,7 @@ namespace tidemark::inventory {
 
 // By name, ascending. A cursor is there when the newest document able to show it does; a sweep counts as one
 // `context.stats_period` older than its poll when it lacks a cursor.
-std::vector<model::CursorView> merge_cursors(const TopicFacts& facts, model::Loaded loaded,
+std::vector<model::CursorView> merge_cursors(const TopicCacheEntry& facts, model::Loaded loaded,
                                              const AssembleContext& context);
 
 }  // namespace tidemark::inventory

@@ -32,7 +32,7 @@ model::Ledger* find(std::vector<model::Ledger>& ledgers, std::int64_t id) {
 
 }  // namespace
 
-model::Ledgers known_ledgers(const TopicFacts& facts, model::Loaded loaded) {
+model::Ledgers known_ledgers(const TopicCacheEntry& facts, model::Loaded loaded) {
   const auto* info = facts.info.document.get();
   const auto* internal = facts.internal.document.get();
   // Metadata that was read before the newest load's documents lacks the ledgers made since.

@@ -7,6 +7,6 @@
 
 namespace tidemark::inventory {
 
-model::Ledgers known_ledgers(const TopicFacts& facts, model::Loaded loaded);
+model::Ledgers known_ledgers(const TopicCacheEntry& facts, model::Loaded loaded);
 
 }  // namespace tidemark::inventory

@@ -16,7 +16,7 @@ constexpr Duration kFollowed{24LL * 3600000};  // what a removal frees is asked 
 // Somebody came or went, something was acknowledged, or more waits than was published (a seek). With the same consumers
 // at work acknowledging is everyday life, and only a seek is worth a question, and after it how it goes on
 // (`attentive`).
-bool moved(const pulsar::SweepSubscription& before, const pulsar::SweepSubscription& now, std::int64_t published,
+bool moved(const pulsar::BrokerStatsSubscription& before, const pulsar::BrokerStatsSubscription& now, std::int64_t published,
            bool attentive) {
   if (before.consumers != now.consumers || before.type != now.type) return true;
   if (now.backlog_entries > before.backlog_entries + published) return true;
@@ -24,7 +24,7 @@ bool moved(const pulsar::SweepSubscription& before, const pulsar::SweepSubscript
   return acknowledged && (now.consumers == 0 || attentive);
 }
 
-bool worth_asking(const pulsar::SweepTopic& before, const pulsar::SweepTopic& now, bool attentive) {
+bool worth_asking(const pulsar::BrokerStatsTopic& before, const pulsar::BrokerStatsTopic& now, bool attentive) {
   if (before.subscriptions.size() != now.subscriptions.size()) return true;
   const auto published = std::max<std::int64_t>(0, now.messages_in - before.messages_in);
   return std::any_of(now.subscriptions.begin(), now.subscriptions.end(), [&](const auto& subscription) {
@@ -33,7 +33,7 @@ bool worth_asking(const pulsar::SweepTopic& before, const pulsar::SweepTopic& no
   });
 }
 
-void note_fallen(const pulsar::SweepTopic& before, const pulsar::SweepTopic& now, std::set<std::string>& fallen) {
+void note_fallen(const pulsar::BrokerStatsTopic& before, const pulsar::BrokerStatsTopic& now, std::set<std::string>& fallen) {
   for (const auto& subscription : now.subscriptions) {
     const auto* old = find_named(before.subscriptions, subscription.name);
     const bool fell = old != nullptr && subscription.backlog_entries < old->backlog_entries;
@@ -42,7 +42,7 @@ void note_fallen(const pulsar::SweepTopic& before, const pulsar::SweepTopic& now
 }
 
 // Somebody cleans up: a reader goes together with its consumer.
-bool lost_a_leftover(const pulsar::SweepTopic& before, const pulsar::SweepTopic& now) {
+bool lost_a_leftover(const pulsar::BrokerStatsTopic& before, const pulsar::BrokerStatsTopic& now) {
   return std::any_of(before.subscriptions.begin(), before.subscriptions.end(), [&](const auto& subscription) {
     return subscription.consumers == 0 && find_named(now.subscriptions, subscription.name) == nullptr;
   });
@@ -56,7 +56,7 @@ bool any_subscription(const std::vector<std::string>& cursors, bool system) {
 }
 
 std::map<std::string, Standing> still_standing(const std::map<std::string, Standing>& before,
-                                               const pulsar::SweepTopic& now, TimeMs at) {
+                                               const pulsar::BrokerStatsTopic& now, TimeMs at) {
   std::map<std::string, Standing> kept;
   for (const auto& subscription : now.subscriptions) {
     if (subscription.consumers.value_or(0) == 0 || subscription.backlog_entries <= 0) continue;
@@ -100,19 +100,19 @@ bool all_made_after(const pulsar::InternalStats& document, TimeMs at) {
 
 }  // namespace
 
-void TopicFacts::count_load(TimeMs before, TimeMs at) {
+void TopicCacheEntry::count_load(TimeMs before, TimeMs at) {
   if (load_counted_ms_ > before) return;
   ++epoch;
   load_counted_ms_ = at;
 }
 
-bool TopicFacts::delays() const {
+bool TopicCacheEntry::delays() const {
   if (!stats.document) return former_delays;
   const auto& all = stats.document->subscriptions;
   return std::any_of(all.begin(), all.end(), [](const auto& one) { return one.delayed_entries > 0; });
 }
 
-bool TopicFacts::take_sweep(pulsar::SweepTopic document, const std::string& broker, TimeMs at, Duration age) {
+bool TopicCacheEntry::take_sweep(pulsar::BrokerStatsTopic document, const std::string& broker, TimeMs at, Duration age) {
   bool ask = false;
   sort_by_name(document.subscriptions);
   std::erase_if(former_cursors, [&](const auto& one) { return find_named(document.subscriptions, one) != nullptr; });
@@ -138,12 +138,12 @@ bool TopicFacts::take_sweep(pulsar::SweepTopic document, const std::string& brok
   unknown_since_ms = unknown_ms = 0;
   if (owner != broker) former = std::exchange(owner, broker);
   missing_since_ms.reset();
-  sweep = {std::make_shared<const pulsar::SweepTopic>(std::move(document)), at};
+  sweep = {std::make_shared<const pulsar::BrokerStatsTopic>(std::move(document)), at};
   view.reset();
   return ask;
 }
 
-bool TopicFacts::lacks_creation() const {
+bool TopicCacheEntry::lacks_creation() const {
   const auto lacks = [&](const pulsar::StatsSubscription& one) {
     return one.durable && one.consumers.empty() &&
            (!info.document || find_named(info.document->cursors, one.name) == nullptr);
@@ -151,14 +151,14 @@ bool TopicFacts::lacks_creation() const {
   return stats.document && std::ranges::any_of(stats.document->subscriptions, lacks);
 }
 
-void TopicFacts::take_name(const std::string& broker, TimeMs at) {
+void TopicCacheEntry::take_name(const std::string& broker, TimeMs at) {
   if (missing_since_ms) elsewhere_since_ms = at;
   elsewhere_ms = at;
   owner = broker;
   missing_since_ms.reset();
 }
 
-void TopicFacts::take_stats(pulsar::TopicStats document, TimeMs at) {
+void TopicCacheEntry::take_stats(pulsar::TopicStats document, TimeMs at) {
   sort_by_name(document.subscriptions);
   if (stats.document &&
       (document.bytes_in < stats.document->bytes_in || document.messages_in < stats.document->messages_in)) {
@@ -171,7 +171,7 @@ void TopicFacts::take_stats(pulsar::TopicStats document, TimeMs at) {
 namespace {
 
 // Metadata of the same poll may come before or after.
-model::Ledgers ledgers_before(const TopicFacts& facts, TimeMs at) {
+model::Ledgers ledgers_before(const TopicCacheEntry& facts, TimeMs at) {
   const bool by_metadata = facts.info.at_ms < at && facts.info.at_ms >= facts.internal.at_ms;
   return known_ledgers(facts, by_metadata ? model::Loaded::kNo : model::Loaded::kYes);
 }
@@ -195,7 +195,7 @@ void add_new(std::vector<model::Ledger>& all, const std::vector<model::Ledger>& 
 
 }  // namespace
 
-void TopicFacts::take_internal(pulsar::InternalStats document, TimeMs at) {
+void TopicCacheEntry::take_internal(pulsar::InternalStats document, TimeMs at) {
   sort_by_name(document.cursors);
   if (internal.document && (document.entries_added < internal.document->entries_added ||
                             cursors_were_remade(*internal.document, document))) {
@@ -214,7 +214,7 @@ void TopicFacts::take_internal(pulsar::InternalStats document, TimeMs at) {
   view.reset();
 }
 
-void TopicFacts::take_info(pulsar::InternalInfo document, TimeMs at) {
+void TopicCacheEntry::take_info(pulsar::InternalInfo document, TimeMs at) {
   sort_by_name(document.cursors);
   // It may come between a removal and the internalStats that show it, which then have nothing to miss.
   if (!document.ledgers.empty()) {

@@ -52,7 +52,7 @@ struct Standing {
 };
 
 // What an earlier run of this daemon knew of a topic when it was seen last; then the loads are counted on.
-struct FormerTopic {
+struct RestoredTopic {
   std::string name;
   TimeMs seen_ms = 0;  // 0 = it did not know it
   std::uint64_t epoch = 0;
@@ -62,7 +62,7 @@ struct FormerTopic {
   bool delays = false;                            // some messages waited for their time
 };
 
-struct TopicFacts {
+struct TopicCacheEntry {
   std::string name;
   std::string ns;
   std::string tenant;
@@ -73,7 +73,7 @@ struct TopicFacts {
   TimeMs listed_ms = 0;  // newest topic list that has it
   std::string owner;     // broker whose sweep listed it last
   std::string former;    // the one before it
-  Dated<pulsar::SweepTopic> sweep;
+  Dated<pulsar::BrokerStatsTopic> sweep;
   Dated<pulsar::TopicStats> stats;
   Dated<pulsar::InternalStats> internal;
   Dated<pulsar::InternalInfo> info;
@@ -91,7 +91,7 @@ struct TopicFacts {
   bool rewound = false;  // a mark-delete stepped back when they were read last: how it goes on is worth a question
 
   std::uint64_t epoch = 0;
-  TimeMs former_ms = 0;  // FormerTopic
+  TimeMs former_ms = 0;  // RestoredTopic
   bool former_delays = false;
   std::int64_t former_messages_in = 0;
   std::optional<model::Ledger> former_ledger;
@@ -120,7 +120,7 @@ struct TopicFacts {
   bool lacks_creation() const;
   // What changed between two sweeps that makes the positions worth asking for at once.
   // `age`: how old a sweep may be.
-  bool take_sweep(pulsar::SweepTopic document, const std::string& broker, TimeMs at, Duration age = Duration{60000});
+  bool take_sweep(pulsar::BrokerStatsTopic document, const std::string& broker, TimeMs at, Duration age = Duration{60000});
   // A broker has it loaded, and that is all we ask there.
   void take_name(const std::string& broker, TimeMs at);
   void take_stats(pulsar::TopicStats document, TimeMs at);

@@ -22,7 +22,7 @@ bool positions_moved(const pulsar::InternalStats& before, const pulsar::Internal
 
 // When the topic was loaded last at the latest: since then the ledger of every subscription that the sweep had listed
 // was made anew. Nothing where that cannot be told.
-std::optional<TimeMs> loaded_at(const TopicFacts& facts) {
+std::optional<TimeMs> loaded_at(const TopicCacheEntry& facts) {
   if (!facts.sweep.document || !facts.internal.document) return std::nullopt;
   std::optional<TimeMs> oldest;
   for (const auto& subscription : facts.sweep.document->subscriptions) {
@@ -37,7 +37,7 @@ std::optional<TimeMs> loaded_at(const TopicFacts& facts) {
 
 }  // namespace
 
-TopicFacts* Survey::facts_for(const std::string& topic, std::int64_t Refused::* refused) {
+TopicCacheEntry* Inventory::facts_for(const std::string& topic, std::int64_t Refused::* refused) {
   const auto known = topics_.find(topic);
   if (known != topics_.end()) return &known->second;
   const auto name = model::parse_topic(topic);
@@ -60,7 +60,7 @@ TopicFacts* Survey::facts_for(const std::string& topic, std::int64_t Refused::* 
 }
 
 // Who does not grow keeps the place, also under a lower limit.
-bool Survey::has_place(TopicFacts& facts, std::size_t subscriptions) {
+bool Inventory::has_place(TopicCacheEntry& facts, std::size_t subscriptions) {
   const auto names = 1 + subscriptions;
   const auto others = names_ - facts.names;
   facts.outgrown = names > facts.names && others + names > options_.max_names;
@@ -70,7 +70,7 @@ bool Survey::has_place(TopicFacts& facts, std::size_t subscriptions) {
   return true;
 }
 
-void Survey::remember(FormerTopic topic) {
+void Inventory::remember(RestoredTopic topic) {
   auto* facts = facts_for(topic.name);
   if (facts == nullptr) return;
   facts->ours = true;
@@ -83,13 +83,13 @@ void Survey::remember(FormerTopic topic) {
   facts->former_cursors = std::move(topic.cursors);
 }
 
-void Survey::remember_bookie(const std::string& name, int status, TimeMs since_ms) {
+void Inventory::remember_bookie(const std::string& name, int status, TimeMs since_ms) {
   topology_.remember_bookie(name);
   bookies_.remember(name, status, since_ms);
 }
 
 // True: it is an internal-info, which a census may wait for.
-bool Survey::note_for_census(const model::Exchange& exchange, const pulsar::Route& route) {
+bool Inventory::note_for_census(const model::Exchange& exchange, const pulsar::Route& route) {
   if (route.endpoint == pulsar::Endpoint::kInternalStats) {
     census_.saw_stats(route.topic);
     if (const auto name = model::parse_topic(route.topic)) census_.saw_stats(std::string(name->parent));
@@ -99,13 +99,13 @@ bool Survey::note_for_census(const model::Exchange& exchange, const pulsar::Rout
   return true;
 }
 
-void Survey::asks(const Ask& ask, TimeMs sent) {
+void Inventory::asks(const Request& ask, TimeMs sent) {
   if (ask.endpoint != pulsar::Endpoint::kStats && ask.endpoint != pulsar::Endpoint::kInternalStats) return;
   const auto known = topics_.find(pulsar::parse_path(ask.path).topic);
   if (known != topics_.end() && known->second.asked_ms < now_) known->second.asked_ms = sent;
 }
 
-Result<void> Survey::take_topic_document(const model::Exchange& exchange, const pulsar::Route& route) {
+Result<void> Inventory::take_topic_document(const model::Exchange& exchange, const pulsar::Route& route) {
   const bool of_census = note_for_census(exchange, route);
   // Asked for a ledger's sake alone: that no list has the topic is not undone by that.
   if (of_census && !options_.replay && !topics_.contains(route.topic)) return {};
@@ -126,14 +126,14 @@ Result<void> Survey::take_topic_document(const model::Exchange& exchange, const 
 }
 
 // 204 or an empty body: it has none of its own, any more.
-Result<void> Survey::take_topic_policy(const model::Exchange& exchange, const pulsar::Route& route) {
+Result<void> Inventory::take_topic_policy(const model::Exchange& exchange, const pulsar::Route& route) {
   if (exchange.status != 200 && exchange.status != 204) return {};
   const auto name = model::parse_topic(route.topic);
   if (!name || !options_.filter.lets_topic(route.topic)) return {};
   return pulsar::decode_topic_policy(route.endpoint, exchange.body, topic_policies_[std::string(name->parent)]);
 }
 
-Result<void> Survey::take_stats(TopicFacts& facts, const model::Exchange& exchange) {
+Result<void> Inventory::take_stats(TopicCacheEntry& facts, const model::Exchange& exchange) {
   auto document = pulsar::decode_topic_stats(exchange.body);
   if (!document) ++facts.schedule.failures;
   // Whatever came, the question was asked: a document that never decodes must not be asked for at every poll.
@@ -146,7 +146,7 @@ Result<void> Survey::take_stats(TopicFacts& facts, const model::Exchange& exchan
   return {};
 }
 
-Result<void> Survey::take_internal(TopicFacts& facts, const model::Exchange& exchange) {
+Result<void> Inventory::take_internal(TopicCacheEntry& facts, const model::Exchange& exchange) {
   auto document = pulsar::decode_internal_stats(exchange.body);
   if (!document) {
     ++facts.schedule.failures;
@@ -169,7 +169,7 @@ Result<void> Survey::take_internal(TopicFacts& facts, const model::Exchange& exc
   return {};
 }
 
-Result<void> Survey::take_info(TopicFacts& facts, const model::Exchange& exchange) {
+Result<void> Inventory::take_info(TopicCacheEntry& facts, const model::Exchange& exchange) {
   plan_after_info(facts, now_, times_);
   auto document = pulsar::decode_internal_info(exchange.body);
   if (!document) return document.error();
@@ -178,7 +178,7 @@ Result<void> Survey::take_info(TopicFacts& facts, const model::Exchange& exchang
   return {};
 }
 
-void Survey::refused(TopicFacts& facts, const model::Exchange& exchange, pulsar::Endpoint endpoint) {
+void Inventory::refused(TopicCacheEntry& facts, const model::Exchange& exchange, pulsar::Endpoint endpoint) {
   if (endpoint == pulsar::Endpoint::kInternalInfo) {
     if (!options_.replay) plan_after_info(facts, now_, times_);
     // Unknown topics answer 500 or 404: the list will tell, where there is one.
@@ -194,13 +194,13 @@ void Survey::refused(TopicFacts& facts, const model::Exchange& exchange, pulsar:
 }
 
 // A broker in trouble is left alone; topics that are broken, perhaps for ever, are no trouble of their broker.
-void Survey::failed(TopicFacts& facts, Broker& broker) {
+void Inventory::failed(TopicCacheEntry& facts, Broker& broker) {
   if (facts.schedule.failures++ > 0) return;
   ++broker.failed;
   if (broker.failed > kMostFailures && broker.failed > broker.answered) broker.quiet_polls = kQuietPolls;
 }
 
-Result<void> Survey::take_partitions(const model::Exchange& exchange, const pulsar::Route& route) {
+Result<void> Inventory::take_partitions(const model::Exchange& exchange, const pulsar::Route& route) {
   if (exchange.status == 0) return {};  // not answered: asked again in the next poll
   std::optional<int> count;
   Result<void> done;

@@ -36,9 +36,9 @@ void keep_largest(std::vector<const Verdict*>& cursors, std::size_t count, Weigh
 
 }  // namespace
 
-SeriesKeeper::Selection SeriesKeeper::select(const model::Verdicts& verdicts, std::size_t max, TimeMs now) {
+CardinalityLimiter::Selection CardinalityLimiter::select(const model::Evaluation& evaluation, std::size_t max, TimeMs now) {
   std::vector<const Verdict*> worst;
-  for (const auto& verdict : verdicts.cursors) {
+  for (const auto& verdict : evaluation.cursors) {
     if (is_candidate(verdict)) worst.push_back(&verdict);
   }
   Selection selection;
@@ -51,7 +51,7 @@ SeriesKeeper::Selection SeriesKeeper::select(const model::Verdicts& verdicts, st
   // Beside the worst: who was one of them lately, the latest first.
   std::vector<const Verdict*> kept;
   std::unordered_map<std::string, TimeMs> remembered;
-  for (const auto& verdict : verdicts.cursors) {
+  for (const auto& verdict : evaluation.cursors) {
     if (verdict.handed_over) last_chosen_.try_emplace(key_of(verdict), now - 1);  // as chosen just before
     const auto found = last_chosen_.find(key_of(verdict));
     if (found == last_chosen_.end() || now - found->second >= kStayMs) continue;

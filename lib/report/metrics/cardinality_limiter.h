@@ -13,7 +13,7 @@
 
 namespace tidemark::report {
 
-class SeriesKeeper {
+class CardinalityLimiter {
  public:
   struct Selection {
     std::vector<const model::CursorVerdict*> cursors;  // in the order of `verdicts`
@@ -22,7 +22,7 @@ class SeriesKeeper {
 
   // The `max` worst by what their topic would give back, whatever was kept; beside them those that were among the worst
   // within 24 h, at most `max` more. The result points into `verdicts`.
-  Selection select(const model::Verdicts& verdicts, std::size_t max, TimeMs now);
+  Selection select(const model::Evaluation& evaluation, std::size_t max, TimeMs now);
 
  private:
   std::unordered_map<std::string, TimeMs> last_chosen_;  // topic \0 cursor -> when it last was one of the worst

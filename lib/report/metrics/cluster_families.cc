@@ -68,9 +68,9 @@ void topics(MetricsWriter& out, const Prepared& part) {
     if (stores_nothing(*topic)) ++counts.empty;
   }
   for (const auto& [name, ns] : part.snapshot->namespaces) {
-    if (ns.judged_elsewhere + ns.refused + ns.outgrown == 0) continue;
+    if (ns.evaluated_elsewhere + ns.refused + ns.outgrown == 0) continue;
     auto& counts = by_namespace[{name, tenant_of(name)}];
-    counts.listed += ns.judged_elsewhere + ns.refused;
+    counts.listed += ns.evaluated_elsewhere + ns.refused;
     counts.refused = ns.refused + ns.outgrown;
   }
   for (const auto& [key, counts] : by_namespace) {
@@ -90,7 +90,7 @@ void topics_stale(MetricsWriter& out, const Prepared& part) {
 
 void findings(MetricsWriter& out, const Prepared& part) {
   std::map<std::pair<std::string_view, model::Severity>, std::int64_t> counts;
-  for (const auto& finding : part.verdicts->findings) ++counts[{finding.rule, finding.severity}];
+  for (const auto& finding : part.evaluation->findings) ++counts[{finding.rule, finding.severity}];
   for (const auto& [key, count] : counts) {
     out.sample(part.cluster.with("rule", key.first).with("severity", model::name_of(key.second)), count);
   }
@@ -99,7 +99,7 @@ void findings(MetricsWriter& out, const Prepared& part) {
 // By name, too: an alert about one bookie may silence another about the same one.
 void bookie_findings(MetricsWriter& out, const Prepared& part) {
   std::map<std::tuple<std::string_view, std::string_view, model::Severity>, std::int64_t> counts;
-  for (const auto& finding : part.verdicts->findings) {
+  for (const auto& finding : part.evaluation->findings) {
     if (finding.level == model::Level::kBookie) ++counts[{finding.subject, finding.rule, finding.severity}];
   }
   for (const auto& [key, count] : counts) {
@@ -117,23 +117,23 @@ void bookie_usage(MetricsWriter& out, const Prepared& part) {
 }
 
 void subscription_growth(MetricsWriter& out, const Prepared& part) {
-  for (const auto& growth : part.verdicts->counts) {
+  for (const auto& growth : part.evaluation->counts) {
     if (growth.level != model::Level::kNamespace) continue;
     const std::string_view ns = growth.name;
     out.sample(labels_of(part, tenant_of(ns), ns), growth.per_day);
   }
 }
 
-LabelSet disk_labels(const Prepared& part, const model::DiskOutlook& disk) {
+LabelSet disk_labels(const Prepared& part, const model::DiskForecast& disk) {
   return part.cluster.with("bookie", disk.bookie).with("dir", disk.dir);
 }
 
 void bookie_slope(MetricsWriter& out, const Prepared& part) {
-  for (const auto& disk : part.verdicts->disks) out.sample(disk_labels(part, disk), disk.per_day);
+  for (const auto& disk : part.evaluation->disks) out.sample(disk_labels(part, disk), disk.per_day);
 }
 
 void bookie_full(MetricsWriter& out, const Prepared& part) {
-  for (const auto& disk : part.verdicts->disks) {
+  for (const auto& disk : part.evaluation->disks) {
     const auto labels = disk_labels(part, disk);
     const auto put = [&](const char* bound, const std::optional<TimeMs>& at) {
       if (at) out.sample(labels.with("bound", bound), seconds(*at));
@@ -148,7 +148,7 @@ constexpr double kDayMs = 86400000;
 
 // Those of all bookies together; null while they do not grow.
 const model::DiskGrowth* growth_of_all(const Prepared& part) {
-  const auto& growths = part.verdicts->growths;
+  const auto& growths = part.evaluation->growths;
   return !growths.empty() && growths.front().bookie.empty() ? &growths.front() : nullptr;
 }
 
@@ -190,7 +190,7 @@ void bookie_up(MetricsWriter& out, const Prepared& part) {
 // Only where the cluster is split, or could be: sidecars are no shards.
 void shards(MetricsWriter& out, const Prepared& part) {
   const auto& share = part.snapshot->share;
-  if (share.watch != model::Watch::kCluster) return;
+  if (share.watch != model::DeploymentMode::kCluster) return;
   out.sample(part.cluster.with("shard", std::to_string(share.shard.index)), std::int64_t{share.shard.count});
 }
 
@@ -199,7 +199,7 @@ void suspects_waiting(MetricsWriter& out, const Prepared& part) {
 }
 
 void suspect_oldest(MetricsWriter& out, const Prepared& part) {
-  if (part.snapshot->oldest_suspect_ms) out.sample(part.cluster, seconds(*part.snapshot->oldest_suspect_ms));
+  if (part.snapshot->oldest_queued_ms) out.sample(part.cluster, seconds(*part.snapshot->oldest_queued_ms));
 }
 
 void snapshot_time(MetricsWriter& out, const Prepared& part) {

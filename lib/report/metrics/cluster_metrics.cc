@@ -11,7 +11,7 @@ namespace {
 using formats::LabelSet;
 using formats::MetricsWriter;
 
-void choose_cursors(Prepared& prepared, const SeriesKeeper::Selection& selection) {
+void choose_cursors(Prepared& prepared, const CardinalityLimiter::Selection& selection) {
   prepared.suppressed = selection.suppressed;
   for (const auto* cursor : selection.cursors) {
     const auto& ns = prepared.namespaces.at(place_of(cursor->topic).ns);
@@ -24,7 +24,7 @@ void choose_topics(Prepared& prepared, std::size_t max) {
   std::set<std::string_view> wanted;
   for (const auto& [cursor, labels] : prepared.cursors) wanted.insert(cursor->topic);
   const auto limit = std::max(max, wanted.size());
-  for (const auto& finding : prepared.verdicts->findings) {
+  for (const auto& finding : prepared.evaluation->findings) {
     if (wanted.size() >= limit) break;
     if (finding.topic) wanted.insert(*finding.topic);
   }
@@ -54,22 +54,22 @@ void choose_groups(Prepared& prepared, std::size_t max) {
 Prepared prepare(const ClusterPart& part, MetricLimits limits) {
   Prepared prepared;
   prepared.snapshot = part.snapshot;
-  prepared.verdicts = part.verdicts;
+  prepared.evaluation = part.evaluation;
   prepared.cluster = LabelSet{{"pulsar_cluster", part.snapshot->cluster}};
-  prepared.sums = sum_up(*part.verdicts);
-  prepared.subscriptions = logical_subscriptions(*part.verdicts);
+  prepared.sums = sum_up(*part.evaluation);
+  prepared.subscriptions = logical_subscriptions(*part.evaluation);
   for (const auto& [ns, sum] : prepared.sums.namespaces) {
     prepared.namespaces.emplace(ns, prepared.cluster.with("tenant", sum.tenant).with("pulsar_namespace", ns));
   }
-  choose_cursors(prepared, part.keeper->select(*part.verdicts, limits.max_cursor_series, part.snapshot->at_ms));
+  choose_cursors(prepared, part.keeper->select(*part.evaluation, limits.max_cursor_series, part.snapshot->at_ms));
   choose_topics(prepared, limits.max_cursor_series);
   choose_groups(prepared, limits.max_cursor_series);
   return prepared;
 }
 
-std::string render_cluster_metrics(const model::Snapshot& snapshot, const model::Verdicts& verdicts,
-                                   MetricLimits limits, SeriesKeeper& keeper) {
-  return render_cluster_metrics({{&snapshot, &verdicts, &keeper}}, limits);
+std::string render_cluster_metrics(const model::Snapshot& snapshot, const model::Evaluation& evaluation,
+                                   MetricLimits limits, CardinalityLimiter& keeper) {
+  return render_cluster_metrics({{&snapshot, &evaluation, &keeper}}, limits);
 }
 
 std::string render_cluster_metrics(const std::vector<ClusterPart>& parts, MetricLimits limits) {

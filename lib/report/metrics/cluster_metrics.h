@@ -20,13 +20,13 @@ struct MetricLimits {
 // One cluster's part of the page. `keeper` lives as long as the daemon watches that cluster.
 struct ClusterPart {
   const model::Snapshot* snapshot = nullptr;
-  const model::Verdicts* verdicts = nullptr;
-  SeriesKeeper* keeper = nullptr;
+  const model::Evaluation* evaluation = nullptr;
+  CardinalityLimiter* keeper = nullptr;
 };
 
 // Ages of series are counted on the snapshot's clock.
-std::string render_cluster_metrics(const model::Snapshot& snapshot, const model::Verdicts& verdicts,
-                                   MetricLimits limits, SeriesKeeper& keeper);
+std::string render_cluster_metrics(const model::Snapshot& snapshot, const model::Evaluation& evaluation,
+                                   MetricLimits limits, CardinalityLimiter& keeper);
 
 // Several clusters in one text: a family must not appear twice on a page, so their texts cannot be joined.
 std::string render_cluster_metrics(const std::vector<ClusterPart>& parts, MetricLimits limits);

@@ -42,7 +42,7 @@ void last_activity(MetricsWriter& out, const Prepared& part) {
     if (!cursor->since_ms || unproven) continue;
     const auto latest = *cursor->since_ms;
     if (cursor->age_high_ms) {
-      const auto earliest = std::min(latest, part.verdicts->at_ms - *cursor->age_high_ms);
+      const auto earliest = std::min(latest, part.evaluation->at_ms - *cursor->age_high_ms);
       out.sample(labels.with("bound", "earliest"), on_brokers_clock(part, earliest));
     }
     out.sample(labels.with("bound", "latest"), on_brokers_clock(part, latest));
@@ -89,7 +89,7 @@ void group_subscriptions(MetricsWriter& out, const Prepared& part) {
 }
 
 void held(MetricsWriter& out, const Prepared& part) {
-  for (const auto& [ns, causes] : part.verdicts->held_by_namespace) {
+  for (const auto& [ns, causes] : part.evaluation->held_by_namespace) {
     const auto tenant = std::string_view(ns).substr(0, ns.find('/'));
     const auto labels = part.cluster.with("tenant", tenant).with("pulsar_namespace", ns);
     for (const auto& [cause, bytes] : causes) out.sample(labels.with("cause", cause), bytes);
@@ -100,7 +100,7 @@ void held(MetricsWriter& out, const Prepared& part) {
 template <auto figure>
 void of_removed(MetricsWriter& out, const Prepared& part) {
   std::map<std::string_view, std::int64_t> topics;
-  for (const auto& removed : part.verdicts->removed) {
+  for (const auto& removed : part.evaluation->removed) {
     if (const auto bytes = removed.*figure) topics[removed.topic] = std::max(topics[removed.topic], *bytes);
   }
   std::map<std::string_view, std::int64_t> namespaces;

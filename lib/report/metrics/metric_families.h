@@ -28,7 +28,7 @@ struct ChosenGroup {
 // What the families of one cluster are made from, worked out once.
 struct Prepared {
   const model::Snapshot* snapshot = nullptr;
-  const model::Verdicts* verdicts = nullptr;
+  const model::Evaluation* evaluation = nullptr;
   formats::LabelSet cluster;  // pulsar_cluster
   Sums sums;
   std::vector<LogicalSubscription> subscriptions;

@@ -138,12 +138,12 @@ std::string csv_header() {
   return line.append(kLineEnd);
 }
 
-std::string csv_rows(const model::Verdicts& verdicts) {
-  const auto summaries = state_summaries(verdicts);
+std::string csv_rows(const model::Evaluation& evaluation) {
+  const auto summaries = state_summaries(evaluation);
   std::string out;
-  for (const auto& cursor : verdicts.cursors) {
+  for (const auto& cursor : evaluation.cursors) {
     const auto summary = summaries.find({cursor.topic, cursor.cursor});
-    write_row(out, verdicts.at_ms, cursor, summary == summaries.end() ? std::string_view{} : summary->second);
+    write_row(out, evaluation.at_ms, cursor, summary == summaries.end() ? std::string_view{} : summary->second);
   }
   return out;
 }

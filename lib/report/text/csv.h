@@ -12,7 +12,7 @@ namespace tidemark::report {
 
 // Both end in CRLF, as each row does.
 std::string csv_header();
-std::string csv_rows(const model::Verdicts& verdicts);
+std::string csv_rows(const model::Evaluation& evaluation);
 
 // A field of other people's text. Quoted where it must be. One that begins with = + - @ ' or a control character gets a
 // ' in front, so that no spreadsheet runs it as a formula; whoever wants the exact text takes one leading ' off. NUL,

@@ -48,12 +48,12 @@ std::string figure(std::optional<std::int64_t> value, std::string_view unit) {
   return value ? fmt::format("{}{}", *value, unit) : "U";
 }
 
-std::int64_t count_of(const model::Verdicts& verdicts, model::Severity severity) {
-  return std::ranges::count(verdicts.findings, severity, &model::Finding::severity);
+std::int64_t count_of(const model::Evaluation& evaluation, model::Severity severity) {
+  return std::ranges::count(evaluation.findings, severity, &model::Finding::severity);
 }
 
 // Every label is always there: a series that comes and goes cannot be graphed.
-std::string performance_data(const model::Verdicts& verdicts, const Overview& overview) {
+std::string performance_data(const model::Evaluation& evaluation, const Overview& overview) {
   std::map<model::State, std::size_t> counts(overview.counts.begin(), overview.counts.end());
   std::string text;
   const auto add = [&text](std::string_view label, const std::string& value) {
@@ -62,26 +62,26 @@ std::string performance_data(const model::Verdicts& verdicts, const Overview& ov
   for (const auto& word : model::kStates) add(word.name, std::to_string(counts[word.state]));
   add("pinned_bytes", figure(overview.pinned_bytes, "B"));
   add("reclaimable_bytes", figure(overview.reclaimable_bytes, "B"));
-  add("findings_critical", std::to_string(count_of(verdicts, model::Severity::kCritical)));
-  add("findings_warning", std::to_string(count_of(verdicts, model::Severity::kWarning)));
-  add("findings_info", std::to_string(count_of(verdicts, model::Severity::kInfo)));
-  add("topics_unknown", std::to_string(verdicts.coverage.unknown));
+  add("findings_critical", std::to_string(count_of(evaluation, model::Severity::kCritical)));
+  add("findings_warning", std::to_string(count_of(evaluation, model::Severity::kWarning)));
+  add("findings_info", std::to_string(count_of(evaluation, model::Severity::kInfo)));
+  add("topics_unknown", std::to_string(evaluation.coverage.unknown));
   return text;
 }
 
 // What counts against the status, in the order of the verdicts: worst first.
-std::vector<const model::Finding*> raised(const model::Verdicts& verdicts, const CheckOptions& options) {
+std::vector<const model::Finding*> raised(const model::Evaluation& evaluation, const CheckOptions& options) {
   std::vector<const model::Finding*> findings;
-  for (const auto& finding : verdicts.findings) {
+  for (const auto& finding : evaluation.findings) {
     if (options.least && finding.severity >= *options.least) findings.push_back(&finding);
   }
   return findings;
 }
 
-std::vector<std::string> detail_lines(const model::Verdicts& verdicts, const CheckOptions& options) {
+std::vector<std::string> detail_lines(const model::Evaluation& evaluation, const CheckOptions& options) {
   std::vector<std::string> lines;
   for (const auto& problem : options.problems) lines.push_back("not whole: " + problem);
-  for (const auto* finding : raised(verdicts, options)) {
+  for (const auto* finding : raised(evaluation, options)) {
     lines.push_back(fmt::format("{} {} {}: {}", model::name_of(finding->severity), finding->rule, finding->subject,
                                 finding->summary));
   }
@@ -90,21 +90,21 @@ std::vector<std::string> detail_lines(const model::Verdicts& verdicts, const Che
 
 }  // namespace
 
-CheckStatus check_status(const model::Verdicts& verdicts, const CheckOptions& options) {
-  const auto findings = raised(verdicts, options);
+CheckStatus check_status(const model::Evaluation& evaluation, const CheckOptions& options) {
+  const auto findings = raised(evaluation, options);
   const bool critical = std::ranges::any_of(
       findings, [](const auto* finding) { return finding->severity == model::Severity::kCritical; });
   if (critical) return CheckStatus::kCritical;
   if (!findings.empty()) return CheckStatus::kWarning;
-  const bool blind = verdicts.coverage.listed > 0 && verdicts.coverage.evaluated == 0;
+  const bool blind = evaluation.coverage.listed > 0 && evaluation.coverage.evaluated == 0;
   return blind || options.partial_is_unknown ? CheckStatus::kUnknown : CheckStatus::kOk;
 }
 
-std::string check_text(const model::Verdicts& verdicts, const CheckOptions& options) {
-  const auto overview = overview_of(verdicts);
-  auto text = fmt::format("TIDEMARK {} - {} | {}\n", word_of(check_status(verdicts, options)),
-                          safe(summary_text(overview)), performance_data(verdicts, overview));
-  const auto lines = detail_lines(verdicts, options);
+std::string check_text(const model::Evaluation& evaluation, const CheckOptions& options) {
+  const auto overview = overview_of(evaluation);
+  auto text = fmt::format("TIDEMARK {} - {} | {}\n", word_of(check_status(evaluation, options)),
+                          safe(summary_text(overview)), performance_data(evaluation, overview));
+  const auto lines = detail_lines(evaluation, options);
   std::size_t shown = 0;
   for (; shown < std::min(lines.size(), kDetailLines); ++shown) {
     const auto line = shorten(safe(lines[shown]), kLineColumns) + "\n";

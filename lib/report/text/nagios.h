@@ -23,10 +23,10 @@ struct CheckOptions {
 };
 
 // UNKNOWN also when there are topics and none of them could be judged.
-CheckStatus check_status(const model::Verdicts& verdicts, const CheckOptions& options);
+CheckStatus check_status(const model::Evaluation& evaluation, const CheckOptions& options);
 
 // The whole output: at most 4 KB, newline at the end.
-std::string check_text(const model::Verdicts& verdicts, const CheckOptions& options);
+std::string check_text(const model::Evaluation& evaluation, const CheckOptions& options);
 
 // When there are no verdicts: "TIDEMARK UNKNOWN - why".
 std::string check_unknown(std::string_view why);

@@ -93,24 +93,24 @@ TableRow row_of(const model::RemovedCursor& removed, const TableOptions& options
 
 }  // namespace
 
-std::string findings_table(const model::Verdicts& verdicts, const TableOptions& options) {
-  const auto overview = overview_of(verdicts);
-  std::string text = wrap(fmt::format("{}  {}", format_iso8601(verdicts.at_ms), summary_text(overview)), options.width);
+std::string findings_table(const model::Evaluation& evaluation, const TableOptions& options) {
+  const auto overview = overview_of(evaluation);
+  std::string text = wrap(fmt::format("{}  {}", format_iso8601(evaluation.at_ms), summary_text(overview)), options.width);
   text += section("Groups: names that differ only in a generated part",
                   {"STATE", {"GROUP", "NAMESPACE"}, {"COUNT", "AGE", "PINNED", "RECLAIMABLE", "ORIGIN"}},
                   overview.groups, options, [](const GroupRow& group) { return row_of(group); });
   text += section(
       "Subscriptions", {"STATE", {"TOPIC", "SUBSCRIPTION"}, {"AGE", "MARK-DELETE", "BACKLOG", "PINNED", "FREED ALONE"}},
-      overview.rows, options, [&](const SubscriptionRow& row) { return row_of(row, verdicts.at_ms, options); });
+      overview.rows, options, [&](const SubscriptionRow& row) { return row_of(row, evaluation.at_ms, options); });
   text += section("Other findings", {"RULE", {"SUBJECT"}, {"SEVERITY"}}, overview.findings, options,
                   [](const model::Finding* finding) { return row_of(*finding); });
   text +=
       section("Removed within a day", {"WAS", {"TOPIC", "SUBSCRIPTION"}, {"TO FREE", "FREED", "OPEN OF IT"}},
-              verdicts.removed, options, [&](const model::RemovedCursor& removed) { return row_of(removed, options); });
+              evaluation.removed, options, [&](const model::RemovedCursor& removed) { return row_of(removed, options); });
   if (overview.groups.empty() && overview.rows.empty() && overview.findings.empty()) {
     text += title("No findings.", options);
   }
-  text += "\n" + wrap(visible(coverage_text(verdicts)), options.width);
+  text += "\n" + wrap(visible(coverage_text(evaluation)), options.width);
   for (const auto& problem : options.problems) text += wrap("Not whole: " + visible(problem), options.width);
   return text;
 }

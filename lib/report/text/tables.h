@@ -18,7 +18,7 @@ struct TableOptions {
   std::vector<std::string> problems;  // one line each, shown beside the coverage
 };
 
-std::string findings_table(const model::Verdicts& verdicts, const TableOptions& options);
+std::string findings_table(const model::Evaluation& evaluation, const TableOptions& options);
 
 // "broker-1:8080: timed out" for every broker and bookie that is not whole, for TableOptions.
 std::vector<std::string> problems_of(const model::Snapshot& snapshot);

@@ -68,7 +68,7 @@ void write_bytes(JsonWriter& json, const model::CursorVerdict& cursor) {
   json.end_array();
 }
 
-void write_exception(JsonWriter& json, const model::SharedOptional<model::Exception>& exception) {
+void write_exception(JsonWriter& json, const model::SharedOptional<model::Silence>& exception) {
   json.key("exception");
   if (!exception) {
     json.null();
@@ -144,14 +144,14 @@ void write_unattributed(JsonWriter& json, const std::optional<model::Unattribute
   json.end_object();
 }
 
-void write_coverage(JsonWriter& json, const model::Verdicts& verdicts) {
+void write_coverage(JsonWriter& json, const model::Evaluation& evaluation) {
   json.key("coverage");
   json.begin_object();
-  write_counts(json, verdicts.coverage);
-  write_unattributed(json, verdicts.unattributed_ledgers);
+  write_counts(json, evaluation.coverage);
+  write_unattributed(json, evaluation.unattributed_ledgers);
   json.key("by_namespace");
   json.begin_object();
-  for (const auto& [ns, coverage] : verdicts.coverage_by_namespace) {
+  for (const auto& [ns, coverage] : evaluation.coverage_by_namespace) {
     json.key(ns);
     json.begin_object();
     write_counts(json, coverage);
@@ -194,20 +194,20 @@ Error refusal(const std::string& text) { return {Errc::kConfig, text}; }
 
 }  // namespace
 
-std::string findings_json(const model::Verdicts& verdicts) {
+std::string findings_json(const model::Evaluation& evaluation) {
   JsonWriter json;
   json.begin_object();
-  json.member("at_ms", verdicts.at_ms);
+  json.member("at_ms", evaluation.at_ms);
   json.key("cursors");
   json.begin_array();
-  for (const auto& cursor : verdicts.cursors) write_cursor(json, cursor);
+  for (const auto& cursor : evaluation.cursors) write_cursor(json, cursor);
   json.end_array();
   json.key("findings");
   json.begin_array();
-  for (const auto& finding : verdicts.findings) write_finding(json, finding);
+  for (const auto& finding : evaluation.findings) write_finding(json, finding);
   json.end_array();
-  write_removed(json, verdicts.removed);
-  write_coverage(json, verdicts);
+  write_removed(json, evaluation.removed);
+  write_coverage(json, evaluation);
   json.end_object();
   return json.take();
 }
@@ -246,14 +246,14 @@ bool matches(const CursorFilter& filter, const model::CursorVerdict& verdict) {
          (!filter.state || *filter.state == counted_state(verdict));
 }
 
-std::string cursors_json(const model::Verdicts& verdicts, const CursorFilter& filter) {
+std::string cursors_json(const model::Evaluation& evaluation, const CursorFilter& filter) {
   JsonWriter json;
   json.begin_object();
-  json.member("at_ms", verdicts.at_ms);
+  json.member("at_ms", evaluation.at_ms);
   json.key("cursors");
   json.begin_array();
   std::size_t total = 0;
-  for (const auto& cursor : verdicts.cursors) {
+  for (const auto& cursor : evaluation.cursors) {
     if (!matches(filter, cursor)) continue;
     if (total >= filter.offset && total - filter.offset < filter.limit) write_cursor(json, cursor);
     ++total;
@@ -262,7 +262,7 @@ std::string cursors_json(const model::Verdicts& verdicts, const CursorFilter& fi
   json.member("total", static_cast<std::int64_t>(total));
   json.member("offset", static_cast<std::int64_t>(filter.offset));
   json.member("limit", static_cast<std::int64_t>(filter.limit));
-  write_coverage(json, verdicts);
+  write_coverage(json, evaluation);
   json.end_object();
   return json.take();
 }

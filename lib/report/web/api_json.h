@@ -14,7 +14,7 @@
 namespace tidemark::report {
 
 // {at_ms, cursors, findings, coverage}, every cursor.
-std::string findings_json(const model::Verdicts& verdicts);
+std::string findings_json(const model::Evaluation& evaluation);
 
 // Which cursors /api/v1/cursors lists; an empty member lets all pass.
 struct CursorFilter {
@@ -33,6 +33,6 @@ Result<CursorFilter> parse_cursor_filter(const std::vector<std::pair<std::string
 bool matches(const CursorFilter& filter, const model::CursorVerdict& verdict);
 
 // {at_ms, total, offset, limit, cursors, coverage}; `total` counts what matches.
-std::string cursors_json(const model::Verdicts& verdicts, const CursorFilter& filter);
+std::string cursors_json(const model::Evaluation& evaluation, const CursorFilter& filter);
 
 }  // namespace tidemark::report

@@ -66,11 +66,11 @@ std::string finding_cells(const model::Finding& finding) {
 std::string cluster_part(const PagePart& part) {
   auto text = fmt::format("<h2>{}</h2>\n", html(part.cluster));
   for (const auto& problem : part.problems) text += fmt::format("<p class=\"critical\">{}</p>\n", html(problem));
-  if (part.verdicts == nullptr) return text + "<p>The first poll has not ended yet.</p>\n";
-  const auto& verdicts = *part.verdicts;
-  const auto overview = overview_of(verdicts);
+  if (part.evaluation == nullptr) return text + "<p>The first poll has not ended yet.</p>\n";
+  const auto& evaluation = *part.evaluation;
+  const auto overview = overview_of(evaluation);
   text += fmt::format("<p>{}<br><span class=\"note\">As of {}. {}</span></p>\n", html(summary_text(overview)),
-                      format_iso8601(verdicts.at_ms), html(coverage_text(verdicts)));
+                      format_iso8601(evaluation.at_ms), html(coverage_text(evaluation)));
   text += section("Groups: names that differ only in a generated part",
                   "<th>state</th><th>group</th><th>namespace</th><th class=\"n\">count</th><th class=\"n\">age</th>"
                   "<th class=\"n\">pinned</th><th class=\"n\">reclaimable</th><th>origin</th>",
@@ -78,7 +78,7 @@ std::string cluster_part(const PagePart& part) {
   text += section("Subscriptions",
                   "<th>state</th><th>topic</th><th>subscription</th><th class=\"n\">age</th><th class=\"n\">pinned</th>"
                   "<th class=\"n\">freed alone</th><th>why</th>",
-                  overview.rows, [&](const SubscriptionRow& row) { return subscription_cells(row, verdicts.at_ms); });
+                  overview.rows, [&](const SubscriptionRow& row) { return subscription_cells(row, evaluation.at_ms); });
   text += section("Other findings", "<th>rule</th><th>subject</th><th>what</th>", overview.findings,
                   [](const model::Finding* finding) { return finding_cells(*finding); });
   if (overview.groups.empty() && overview.rows.empty() && overview.findings.empty()) text += "<p>No findings.</p>\n";

@@ -11,7 +11,7 @@ namespace tidemark::report {
 
 struct PagePart {
   std::string cluster;
-  const model::Verdicts* verdicts = nullptr;  // null: no poll has ended yet
+  const model::Evaluation* evaluation = nullptr;  // null: no poll has ended yet
   std::vector<std::string> problems;          // see problems_of() in tables.h
 };
 

@@ -14,7 +14,7 @@ using std::chrono::minutes;
 
 class RareStories : private Author {
  public:
-  RareStories(World& world, const Stories& stories) : Author(world, mix(world.seed() + 1)), stories_(stories) {}
+  RareStories(World& world, const Scenarios& stories) : Author(world, mix(world.seed() + 1)), stories_(stories) {}
 
   void write() {
     repeat(stories_.fanouts, &RareStories::fanout);
@@ -158,11 +158,11 @@ class RareStories : private Author {
     add<NeverUsed>(Part{core, "planned-" + number, "never_used", SubscriptionType::kShared}, day(1));
   }
 
-  const Stories& stories_;
+  const Scenarios& stories_;
 };
 
 }  // namespace
 
-void tell_rare_stories(World& world, const Stories& stories) { RareStories(world, stories).write(); }
+void tell_rare_stories(World& world, const Scenarios& stories) { RareStories(world, stories).write(); }
 
 }  // namespace tidemark::sim

@@ -16,7 +16,7 @@ constexpr int kClients = 8;
 
 class LeaksByNumber : private Author {
  public:
-  LeaksByNumber(World& world, const Stories& stories) : Author(world, mix(world.seed() + 2)), stories_(stories) {}
+  LeaksByNumber(World& world, const Scenarios& stories) : Author(world, mix(world.seed() + 2)), stories_(stories) {}
 
   void write() {
     for (const bool clean : {false, true}) {
@@ -66,11 +66,11 @@ class LeaksByNumber : private Author {
                  random_.next());
   }
 
-  const Stories& stories_;
+  const Scenarios& stories_;
 };
 
 }  // namespace
 
-void tell_leaks_by_number(World& world, const Stories& stories) { LeaksByNumber(world, stories).write(); }
+void tell_leaks_by_number(World& world, const Scenarios& stories) { LeaksByNumber(world, stories).write(); }
 
 }  // namespace tidemark::sim

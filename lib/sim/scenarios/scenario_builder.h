@@ -16,10 +16,10 @@
 namespace tidemark::sim {
 
 // Adds the stories that Stories counts as rare. They have a sequence of their own.
-void tell_rare_stories(World& world, const Stories& stories);
+void tell_rare_stories(World& world, const Scenarios& stories);
 
 // Likewise those that leak by number, and their twins.
-void tell_leaks_by_number(World& world, const Stories& stories);
+void tell_leaks_by_number(World& world, const Scenarios& stories);
 
 // Likewise what goes wrong with disks, bookies, brokers and policies. The world has three bookies, the third one's disk
 // the smallest, and two brokers.

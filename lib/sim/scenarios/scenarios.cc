@@ -17,29 +17,29 @@ namespace {
 using std::chrono::hours;
 using std::chrono::minutes;
 
-constexpr std::array kRareCounts{&Stories::fanouts,      &Stories::failovers,         &Stories::key_shared_slow,
-                                 &Stories::paused,       &Stories::functions,         &Stories::replicators,
-                                 &Stories::transactions, &Stories::transactions_hung, &Stories::delayed_mixes,
-                                 &Stories::offloads,     &Stories::changelogs,        &Stories::dedups,
-                                 &Stories::spark_daily,  &Stories::spark_on_ttl,      &Stories::monthly,
-                                 &Stories::weekly_ended, &Stories::monthly_ended,     &Stories::services_ended};
+constexpr std::array kRareCounts{&Scenarios::fanouts,      &Scenarios::failovers,         &Scenarios::key_shared_slow,
+                                 &Scenarios::paused,       &Scenarios::functions,         &Scenarios::replicators,
+                                 &Scenarios::transactions, &Scenarios::transactions_hung, &Scenarios::delayed_mixes,
+                                 &Scenarios::offloads,     &Scenarios::changelogs,        &Scenarios::dedups,
+                                 &Scenarios::spark_daily,  &Scenarios::spark_on_ttl,      &Scenarios::monthly,
+                                 &Scenarios::weekly_ended, &Scenarios::monthly_ended,     &Scenarios::services_ended};
 
 constexpr std::array kCounts{
-    &Stories::healthy_topics, &Stories::partitioned, &Stories::pod_deployments, &Stories::spark_alive,
-    &Stories::spark_dead,     &Stories::tests,       &Stories::nightly,         &Stories::weekly,
-    &Stories::nightly_ended,  &Stories::ttl,         &Stories::readers,         &Stories::delayed,
-    &Stories::archives,       &Stories::unused,      &Stories::ci_jobs};
+    &Scenarios::healthy_topics, &Scenarios::partitioned, &Scenarios::pod_deployments, &Scenarios::spark_alive,
+    &Scenarios::spark_dead,     &Scenarios::tests,       &Scenarios::nightly,         &Scenarios::weekly,
+    &Scenarios::nightly_ended,  &Scenarios::ttl,         &Scenarios::readers,         &Scenarios::delayed,
+    &Scenarios::archives,       &Scenarios::unused,      &Scenarios::ci_jobs};
 
-constexpr std::array kLeaksByNumber{&Stories::bursts, &Stories::per_run};
+constexpr std::array kLeaksByNumber{&Scenarios::bursts, &Scenarios::per_run};
 
 template <class Counts>
-bool has_any(const Stories& stories, const Counts& counts) {
+bool has_any(const Scenarios& stories, const Counts& counts) {
   return std::any_of(counts.begin(), counts.end(), [&](const auto count) { return stories.*count > 0; });
 }
 
 class CommonStories : private Author {
  public:
-  CommonStories(World& world, const Stories& stories) : Author(world, mix(world.seed())), stories_(stories) {}
+  CommonStories(World& world, const Scenarios& stories) : Author(world, mix(world.seed())), stories_(stories) {}
 
   void write() {
     healthy();
@@ -211,13 +211,13 @@ class CommonStories : private Author {
     }
   }
 
-  const Stories& stories_;
+  const Scenarios& stories_;
 };
 
 }  // namespace
 
-Stories Stories::none() {
-  Stories none;
+Scenarios Scenarios::none() {
+  Scenarios none;
   for (const auto count : kCounts) none.*count = 0;
   for (const auto count : kRareCounts) none.*count = 0;
   for (const auto count : kLeaksByNumber) none.*count = 0;
@@ -226,16 +226,16 @@ Stories Stories::none() {
   return none;
 }
 
-Stories Stories::times(int factor) const {
-  Stories more = *this;
+Scenarios Scenarios::times(int factor) const {
+  Scenarios more = *this;
   for (const auto count : kCounts) more.*count *= factor;
   for (const auto count : kRareCounts) more.*count *= factor;
   for (const auto count : kLeaksByNumber) more.*count *= factor;
   return more;
 }
 
-Stories Stories::everything() {
-  Stories all;
+Scenarios Scenarios::everything() {
+  Scenarios all;
   for (const auto count : kRareCounts) all.*count = 2;
   all.healthy_topics = 120;
   all.fanouts = 8;
@@ -249,7 +249,7 @@ Stories Stories::everything() {
   return all;
 }
 
-void tell_stories(World& world, const Stories& stories) { CommonStories(world, stories).write(); }
+void tell_stories(World& world, const Scenarios& stories) { CommonStories(world, stories).write(); }
 
 ClusterOptions demo(TimeMs start, std::uint64_t seed) {
   ClusterOptions options;

@@ -9,7 +9,7 @@
 
 namespace tidemark::sim {
 
-struct Stories {
+struct Scenarios {
   int healthy_topics = 24;  // publishers and one to three live subscriptions
   int partitioned = 1;      // healthy, three partitions each
   int pod_deployments = 2;  // a subscription a pod, none removed, beside one live subscription
@@ -54,20 +54,20 @@ struct Stories {
   Duration restart_every{std::chrono::hours{24 * 30}};  // all brokers, one after the other; 0 = never
   Duration unload_every{std::chrono::hours{24 * 9}};    // some bundle; 0 = never
 
-  static Stories none();
-  Stories times(int factor) const;  // all counts
+  static Scenarios none();
+  Scenarios times(int factor) const;  // all counts
 
   // Every archetype in at least 200 topics with 600 cursors, restarted every day: what tests/simulation/weeks runs.
-  static Stories everything();
+  static Scenarios everything();
 };
 
 struct ClusterOptions {
   WorldOptions world;
-  Stories stories;
+  Scenarios stories;
 };
 
 // Makes the topics and clients. Called once, on an empty world.
-void tell_stories(World& world, const Stories& stories);
+void tell_stories(World& world, const Scenarios& stories);
 
 // What `tidemark demo` shows: a cluster whose disks begin to suffer from its leftovers within a year from `start`.
 ClusterOptions demo(TimeMs start, std::uint64_t seed = 1);

@@ -20,52 +20,52 @@ constexpr std::size_t kMaxTopicBytes = std::size_t{64} << 20;
 class Asker {
  public:
   Asker(RecordedCluster& cluster, inventory::Options options, std::size_t chunk_bytes)
-      : cluster_(cluster), survey_(std::move(options)), chunk_bytes_(chunk_bytes) {}
+      : cluster_(cluster), inventory_(std::move(options)), chunk_bytes_(chunk_bytes) {}
 
   std::shared_ptr<const model::Snapshot> poll(TimeMs at) {
     cluster_.go_to(at);
-    survey_.begin_poll(at);
+    inventory_.begin_poll(at);
     topology();
-    for (const auto& ask : survey_.sweeps()) sweep(ask);
-    survey_.end_sweeps();
+    for (const auto& ask : inventory_.sweeps()) sweep(ask);
+    inventory_.end_sweeps();
     topology();
-    for (auto asks = survey_.bookies(); !asks.empty(); asks = survey_.bookies()) all(asks);
-    for (auto page = survey_.next_ledger_page(); page; page = survey_.next_ledger_page()) take(*page);
-    for (const auto& broker : survey_.known().brokers()) {
-      for (auto asks = survey_.next_suspect(broker); !asks.empty(); asks = survey_.next_suspect(broker)) all(asks);
+    for (auto asks = inventory_.bookies(); !asks.empty(); asks = inventory_.bookies()) all(asks);
+    for (auto page = inventory_.next_ledger_page(); page; page = inventory_.next_ledger_page()) take(*page);
+    for (const auto& broker : inventory_.known().brokers()) {
+      for (auto asks = inventory_.next_suspect(broker); !asks.empty(); asks = inventory_.next_suspect(broker)) all(asks);
     }
-    for (auto ask = survey_.next_info(); ask; ask = survey_.next_info()) take(*ask);
-    return survey_.end_poll();
+    for (auto ask = inventory_.next_info(); ask; ask = inventory_.next_info()) take(*ask);
+    return inventory_.end_poll();
   }
 
  private:
   void topology() {
-    for (auto asks = survey_.topology(); !asks.empty(); asks = survey_.topology()) all(asks);
+    for (auto asks = inventory_.topology(); !asks.empty(); asks = inventory_.topology()) all(asks);
   }
 
-  void all(const std::vector<inventory::Ask>& asks) {
+  void all(const std::vector<inventory::Request>& asks) {
     for (const auto& ask : asks) take(ask);
   }
 
   // A document that is no good is part of what happened.
-  void take(const inventory::Ask& ask) { (void)survey_.take(cluster_.answer(ask.target, ask.name, ask.path)); }
+  void take(const inventory::Request& ask) { (void)inventory_.take(cluster_.answer(ask.target, ask.name, ask.path)); }
 
-  void sweep(const inventory::Ask& ask) {
+  void sweep(const inventory::Request& ask) {
     const auto exchange = cluster_.answer(ask.target, ask.name, ask.path);
     if (exchange.status != 200) return take(ask);
-    survey_.begin_sweep(ask.name);
-    pulsar::SweepReader reader(kMaxTopicBytes,
-                               [&](pulsar::SweepTopic topic) { survey_.sweep_topic(ask.name, std::move(topic)); });
+    inventory_.begin_sweep(ask.name);
+    pulsar::BrokerStatsReader reader(kMaxTopicBytes,
+                               [&](pulsar::BrokerStatsTopic topic) { inventory_.sweep_topic(ask.name, std::move(topic)); });
     const std::string_view body = exchange.body;
     const auto step = chunk_bytes_ == 0 ? std::max<std::size_t>(1, body.size()) : chunk_bytes_;
     Result<void> done;
     for (std::size_t i = 0; i < body.size() && done; i += step) done = reader.feed(body.substr(i, step));
     if (done) done = reader.finish();
-    survey_.end_sweep(ask.name, done ? std::nullopt : std::optional(done.error()), reader.left_out());
+    inventory_.end_sweep(ask.name, done ? std::nullopt : std::optional(done.error()), reader.left_out());
   }
 
   RecordedCluster& cluster_;
-  inventory::Survey survey_;
+  inventory::Inventory inventory_;
   std::size_t chunk_bytes_;
 };
 
@@ -93,9 +93,9 @@ Result<std::string> ask_directly(RecordedCluster& cluster, Asking asking) {
   options.bookies = cluster.bookies();
   Asker asker(cluster, std::move(options), asking.chunk_bytes);
   history::History history(daemon::tuning_of(*settings));
-  model::Verdicts verdicts;
-  for (const auto at : cluster.polls()) verdicts = detect::judge(*asker.poll(at), history, *origins, limits);
-  return report::findings_json(verdicts);
+  model::Evaluation evaluation;
+  for (const auto at : cluster.polls()) evaluation = detect::evaluate(*asker.poll(at), history, *origins, limits);
+  return report::findings_json(evaluation);
 }
 
 }  // namespace tidemark::cases

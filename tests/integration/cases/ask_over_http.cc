@@ -171,7 +171,7 @@ Result<std::string> ask_over_http(RecordedCluster& cluster, Asking asking) {
   std::unique_ptr<daemon::Service> service;
   daemon::ServiceOptions options;
   options.on_listening = [&](std::uint16_t port) { course.listening(port); };
-  options.on_outcome = [&](const std::string&, const daemon::Outcome&) { course.poll_ended(*service); };
+  options.on_outcome = [&](const std::string&, const daemon::PollResult&) { course.poll_ended(*service); };
   options.pause = [&](Duration) { return course.pause(); };
   service = std::make_unique<daemon::Service>(io, clock, std::move(*settings), std::move(options));
   if (auto started = service->start(); !started) return started.error();

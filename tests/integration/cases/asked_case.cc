@@ -28,9 +28,9 @@ int main(int argc, char** argv) {
   const auto kind = sweeps == "folded" ? cases::Sweeps::kFolded : cases::Sweeps::kAsRecorded;
   auto cluster = cases::RecordedCluster::load(file, until, kind);
   if (!cluster) return daemon::fail(cluster.error());
-  const auto verdicts =
+  const auto evaluation =
       way == "directly" ? cases::ask_directly(*cluster, asking) : cases::ask_over_http(*cluster, asking);
-  if (!verdicts) return daemon::fail(verdicts.error());
-  std::cout << *verdicts << "\n";
+  if (!evaluation) return daemon::fail(evaluation.error());
+  std::cout << *evaluation << "\n";
   return daemon::kClean;
 }

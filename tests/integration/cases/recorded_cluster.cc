@@ -40,7 +40,7 @@ bool is_of_topic(const std::string& key) {
 
 // What does not change unless it is recorded again.
 bool stays(Endpoint endpoint) {
-  return !is_of_topic(endpoint) && endpoint != Endpoint::kSweep && endpoint != Endpoint::kBookieMetrics &&
+  return !is_of_topic(endpoint) && endpoint != Endpoint::kBrokerStats && endpoint != Endpoint::kBookieMetrics &&
          endpoint != Endpoint::kOther;
 }
 
@@ -99,8 +99,8 @@ void RecordedCluster::add(model::Exchange exchange) {
     }
   } else if (!route.ns.empty() && exchange.status == 200) {
     namespaces_[route.tenant].insert(route.ns);
-  } else if (route.endpoint == Endpoint::kSweep && exchange.status == 200) {
-    pulsar::SweepReader reader(kNoCap, [&](const pulsar::SweepTopic& topic) { note_topic(topic.name, at); });
+  } else if (route.endpoint == Endpoint::kBrokerStats && exchange.status == 200) {
+    pulsar::BrokerStatsReader reader(kNoCap, [&](const pulsar::BrokerStatsTopic& topic) { note_topic(topic.name, at); });
     if (reader.feed(exchange.body)) (void)reader.finish();
   }
   documents_[key_of(exchange.target, exchange.path)].push_back(
@@ -170,7 +170,7 @@ model::Exchange RecordedCluster::answer(Target target, const std::string& name, 
 
 RecordedCluster::Answer RecordedCluster::broker_answer(const std::string& name, std::string_view path) const {
   const auto route = pulsar::parse_path(path);
-  if (route.endpoint == Endpoint::kSweep) return sweep_of(name);
+  if (route.endpoint == Endpoint::kBrokerStats) return sweep_of(name);
   // Recorded addresses are nobody's here.
   if (route.endpoint == Endpoint::kBrokers || route.endpoint == Endpoint::kBookies) return made_up(route);
   const auto* document = find(key_of(Target::kBroker, path), name, stays(route.endpoint) ? 0 : now_);
@@ -180,7 +180,7 @@ RecordedCluster::Answer RecordedCluster::broker_answer(const std::string& name, 
 
 // Every topic of a recorded sweep; false when it cannot be read.
 bool RecordedCluster::read_sweep(const Document& recorded, std::map<std::string, std::string>& topics) {
-  pulsar::SweepReader reader(
+  pulsar::BrokerStatsReader reader(
       kNoCap, [](const auto&) {},
       [&](std::span<const std::string>, std::string_view object, const std::string& name) {
         topics[name] = std::string(object);
@@ -227,7 +227,7 @@ bool RecordedCluster::fold(const std::string& broker, std::map<std::string, std:
 RecordedCluster::Answer RecordedCluster::sweep_of(const std::string& broker) const {
   std::map<std::string, std::string> topics;
   const Document* recorded = nullptr;
-  const auto sweeps = documents_.find(key_of(Target::kBroker, pulsar::sweep_path()));
+  const auto sweeps = documents_.find(key_of(Target::kBroker, pulsar::broker_stats_path()));
   if (sweeps != documents_.end()) {
     for (const auto& document : sweeps->second) {
       if (document.at_ms <= now_ && document.name == broker) recorded = &document;

@@ -12,15 +12,15 @@ static void wait_for_disk() {
 }
 
 extern "C" int fdatasync(int file) {
-  using Ask = int (*)(int);
-  static const auto ask = reinterpret_cast<Ask>(::dlsym(RTLD_NEXT, "fdatasync"));
+  using Function = int (*)(int);
+  static const auto ask = reinterpret_cast<Function>(::dlsym(RTLD_NEXT, "fdatasync"));
   wait_for_disk();
   return ask(file);
 }
 
 extern "C" ssize_t pread(int file, void* bytes, size_t size, off_t at) {
-  using Ask = ssize_t (*)(int, void*, size_t, off_t);
-  static const auto ask = reinterpret_cast<Ask>(::dlsym(RTLD_NEXT, "pread"));
+  using Function = ssize_t (*)(int, void*, size_t, off_t);
+  static const auto ask = reinterpret_cast<Function>(::dlsym(RTLD_NEXT, "pread"));
   wait_for_disk();
   return ask(file, bytes, size, at);
 }

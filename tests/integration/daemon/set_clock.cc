@@ -24,8 +24,8 @@ const volatile std::int64_t* seconds_ahead() {
 }  // namespace
 
 extern "C" int clock_gettime(clockid_t clock, timespec* at) noexcept {
-  using Ask = int (*)(clockid_t, timespec*);
-  static const auto ask = reinterpret_cast<Ask>(::dlsym(RTLD_NEXT, "clock_gettime"));
+  using Function = int (*)(clockid_t, timespec*);
+  static const auto ask = reinterpret_cast<Function>(::dlsym(RTLD_NEXT, "clock_gettime"));
   static const auto* ahead = seconds_ahead();
   const int done = ask(clock, at);
   if (done == 0 && ahead != nullptr && (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE))

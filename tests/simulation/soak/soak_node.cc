@@ -115,7 +115,7 @@ int run_cluster(std::uint64_t seed, TimeMs start) {
   options.world.step = std::chrono::minutes{5};
   options.world.brokers = 3;
   options.world.settings.ledgers.max_rollover = std::chrono::hours{12};
-  options.stories = sim::Stories::everything();
+  options.stories = sim::Scenarios::everything();
   sim::SimulatedCluster cluster(options, clock);
   auto front = sim::HttpFront::open(io.get_executor(), cluster);
   if (!front) return daemon::fail(front.error());
@@ -177,8 +177,8 @@ int run_daemon(TimeMs start, const daemon::Common& common) {
   std::unique_ptr<daemon::Service> service;
   Said said;
   auto cpu_before = cpu_us();
-  options.on_outcome = [&](const std::string&, const daemon::Outcome& outcome) {
-    said = {report::findings_json(*outcome.verdicts), outcome.snapshot->suspects_waiting};
+  options.on_outcome = [&](const std::string&, const daemon::PollResult& outcome) {
+    said = {report::findings_json(*outcome.evaluation), outcome.snapshot->suspects_waiting};
   };
   options.pause = [&](Duration) {
     say(said, cpu_us() - cpu_before);

@@ -20,26 +20,26 @@ inventory::Options options_of(Duration interval) {
 }  // namespace
 
 ByDocuments::ByDocuments(sim::SimulatedCluster& cluster, sim::VirtualClock& clock, Duration interval)
-    : cluster_(cluster), clock_(clock), survey_(options_of(interval)) {}
+    : cluster_(cluster), clock_(clock), inventory_(options_of(interval)) {}
 
-std::shared_ptr<const model::Snapshot> ByDocuments::poll(TimeMs at, const Weather& weather, Sky& sky) {
+std::shared_ptr<const model::Snapshot> ByDocuments::poll(TimeMs at, const InjectedFaults& weather, Sky& sky) {
   clock_.set(at);
   cluster_.advance_to(at);
   now_ = at + weather.skew.count();
   lost_ = weather.lost;
   set_faults(weather);
-  survey_.begin_poll(now_);
+  inventory_.begin_poll(now_);
   topology();
   sweeps(weather, sky);
-  survey_.end_sweeps();
+  inventory_.end_sweeps();
   topology();
   // The topics' own documents come later than the sweep, sometimes after the world has moved on.
   clock_.advance(std::chrono::seconds{45});
   suspects();
-  return survey_.end_poll();
+  return inventory_.end_poll();
 }
 
-void ByDocuments::set_faults(const Weather& weather) {
+void ByDocuments::set_faults(const InjectedFaults& weather) {
   auto& faults = cluster_.faults();
   faults.clear();
   if (weather.failing_broker) {
@@ -62,7 +62,7 @@ void ByDocuments::set_faults(const Weather& weather) {
   }
 }
 
-void ByDocuments::ask(const inventory::Ask& ask) {
+void ByDocuments::ask(const inventory::Request& ask) {
   auto exchange =
       ask.name == kService ? cluster_.answer(ask.target, ask.path) : cluster_.answer(ask.target, ask.name, ask.path);
   clock_.advance(kAnswerTakes);
@@ -73,18 +73,18 @@ void ByDocuments::ask(const inventory::Ask& ask) {
     exchange.body.clear();
   }
   // A document that is no good is one of the faults; the survey has noted it.
-  static_cast<void>(survey_.take(exchange));
+  static_cast<void>(inventory_.take(exchange));
 }
 
 void ByDocuments::topology() {
-  for (auto asks = survey_.topology(); !asks.empty(); asks = survey_.topology()) {
+  for (auto asks = inventory_.topology(); !asks.empty(); asks = inventory_.topology()) {
     for (const auto& one : asks) ask(one);
   }
 }
 
-void ByDocuments::sweeps(const Weather& weather, Sky& sky) {
+void ByDocuments::sweeps(const InjectedFaults& weather, Sky& sky) {
   bool first = true;
-  for (const auto& one : survey_.sweeps()) {
+  for (const auto& one : inventory_.sweeps()) {
     ask(one);
     if (first && weather.moves_a_bundle) sky.move_a_bundle(cluster_.world());
     first = false;
@@ -92,12 +92,12 @@ void ByDocuments::sweeps(const Weather& weather, Sky& sky) {
 }
 
 void ByDocuments::suspects() {
-  for (const auto& broker : survey_.known().brokers()) {
-    for (auto asks = survey_.next_suspect(broker); !asks.empty(); asks = survey_.next_suspect(broker)) {
+  for (const auto& broker : inventory_.known().brokers()) {
+    for (auto asks = inventory_.next_suspect(broker); !asks.empty(); asks = inventory_.next_suspect(broker)) {
       for (const auto& one : asks) ask(one);
     }
   }
-  while (const auto info = survey_.next_info()) ask(*info);
+  while (const auto info = inventory_.next_info()) ask(*info);
 }
 
 }  // namespace tidemark::weeks

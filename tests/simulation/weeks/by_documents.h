@@ -12,18 +12,18 @@ class ByDocuments final : public Watcher {
  public:
   // Both must outlive it; the clock is the cluster's and is set by it.
   ByDocuments(sim::SimulatedCluster& cluster, sim::VirtualClock& clock, Duration interval);
-  std::shared_ptr<const model::Snapshot> poll(TimeMs at, const Weather& weather, Sky& sky) override;
+  std::shared_ptr<const model::Snapshot> poll(TimeMs at, const InjectedFaults& weather, Sky& sky) override;
 
  private:
-  void set_faults(const Weather& weather);
-  void ask(const inventory::Ask& ask);
+  void set_faults(const InjectedFaults& weather);
+  void ask(const inventory::Request& ask);
   void topology();
-  void sweeps(const Weather& weather, Sky& sky);
+  void sweeps(const InjectedFaults& weather, Sky& sky);
   void suspects();
 
   sim::SimulatedCluster& cluster_;
   sim::VirtualClock& clock_;
-  inventory::Survey survey_;
+  inventory::Inventory inventory_;
   TimeMs now_ = 0;  // ours
   bool lost_ = false;
 };

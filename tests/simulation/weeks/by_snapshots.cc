@@ -105,7 +105,7 @@ BySnapshots::BySnapshots(sim::World& world, Duration interval)
   }
 }
 
-std::shared_ptr<const model::Snapshot> BySnapshots::poll(TimeMs at, const Weather& weather, Sky& sky) {
+std::shared_ptr<const model::Snapshot> BySnapshots::poll(TimeMs at, const InjectedFaults& weather, Sky& sky) {
   world_.advance_to(at);
   weather_ = weather;
   now_ = at + weather.skew.count();
@@ -159,7 +159,7 @@ std::shared_ptr<const model::Snapshot> BySnapshots::poll(TimeMs at, const Weathe
   return snapshot;
 }
 
-void BySnapshots::look_at_brokers(const Weather& weather) {
+void BySnapshots::look_at_brokers(const InjectedFaults& weather) {
   conclusive_ = !weather.lost;
   for (std::size_t i = 0; i < brokers_.size(); ++i) {
     auto& broker = brokers_[i];

@@ -18,7 +18,7 @@ class BySnapshots final : public Watcher {
  public:
   // `world` must outlive it. The snapshots' topics are changed by the next poll.
   BySnapshots(sim::World& world, Duration interval);
-  std::shared_ptr<const model::Snapshot> poll(TimeMs at, const Weather& weather, Sky& sky) override;
+  std::shared_ptr<const model::Snapshot> poll(TimeMs at, const InjectedFaults& weather, Sky& sky) override;
 
   // Documents that were asked for and spoiled.
   std::int64_t spoiled() const { return spoiled_; }
@@ -39,7 +39,7 @@ class BySnapshots final : public Watcher {
     std::int64_t reloaded = 0;
   };
 
-  void look_at_brokers(const Weather& weather);
+  void look_at_brokers(const InjectedFaults& weather);
   void sweep(const sim::Topic& topic, Watched& watched, Broker& broker);
   bool sweep_cursor(const sim::Topic& topic, const sim::SimSubscription& subscription, model::TopicView& view,
                     bool reloaded) const;
@@ -53,7 +53,7 @@ class BySnapshots final : public Watcher {
   sim::World& world_;
   Duration interval_;
   sim::Random random_;
-  Weather weather_;
+  InjectedFaults weather_;
   TimeMs now_ = 0;  // ours
   TimeMs reached_ms_ = 0;
   bool conclusive_ = false;

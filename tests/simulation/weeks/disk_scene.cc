@@ -287,7 +287,7 @@ class Scene : private sim::Author {
 
 }  // namespace
 
-std::vector<Story> leaks() {
+std::vector<Scenario> leaks() {
   using model::Severity;
   constexpr Duration kAgeQuota = std::chrono::seconds{kAgeQuotaSeconds};
   constexpr auto kInfo = Severity::kInfo;

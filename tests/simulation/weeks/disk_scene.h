@@ -40,13 +40,13 @@ struct Expectation {
   Duration within{0};
 };
 
-struct Story {
+struct Scenario {
   Leak leak = Leak::kNone;
   const char* name = "";
   int days = 0;  // that it takes to show, from its beginning on
   std::vector<Expectation> expected;
 };
-std::vector<Story> leaks();
+std::vector<Scenario> leaks();
 
 // When a leak begins; until then its cluster is healthy.
 inline constexpr int kLeakDay = 15;

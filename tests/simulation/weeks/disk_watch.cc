@@ -30,7 +30,7 @@ DiskWatch::DiskWatch(std::uint64_t seed, Leak leak)
 
 bool DiskWatch::leaks() const { return world_.now() >= kYearBegins + kLeakDay * kDayMs; }
 
-void DiskWatch::run(int days, const Look& look) {
+void DiskWatch::run(int days, const Sample& look) {
   for (std::int64_t i = 1; i <= days * (kDayMs / kLook.count()); ++i) {
     const TimeMs at = kYearBegins + i * kLook.count();
     const auto weather = sky_.next(world_);
@@ -45,10 +45,10 @@ void DiskWatch::run(int days, const Look& look) {
     add_bookies(snapshot);
     add_calls(snapshot);
     if (leak_ == Leak::kMarkers && leaks()) add_markers(snapshot);
-    const auto verdicts = detect::judge(snapshot, history_, patterns_, limits_);
+    const auto evaluation = detect::evaluate(snapshot, history_, patterns_, limits_);
     history_.forget_unseen(snapshot.at_ms);
     leaked_[snapshot.at_ms] = leaked_bytes();
-    look(at, verdicts);
+    look(at, evaluation);
   }
 }
 

@@ -22,8 +22,8 @@ class DiskWatch {
   DiskWatch(std::uint64_t seed, Leak leak);
 
   // `look` sees each poll's time and verdicts.
-  using Look = std::function<void(TimeMs at, const model::Verdicts& verdicts)>;
-  void run(int days, const Look& look);
+  using Sample = std::function<void(TimeMs at, const model::Evaluation& evaluation)>;
+  void run(int days, const Sample& look);
 
   std::int64_t polls() const { return polls_; }
 
@@ -45,7 +45,7 @@ class DiskWatch {
   sim::World world_;
   Sky sky_;
   history::History history_;
-  detect::Limits limits_;
+  detect::Thresholds limits_;
   detect::Patterns patterns_;
   std::unique_ptr<BySnapshots> watcher_;
   std::vector<model::ReadCache> caches_;  // of each bookie

@@ -33,7 +33,7 @@ constexpr TimeMs kStart = 1'790'000'100'000;  // on a whole step
 constexpr Duration kInterval = std::chrono::minutes{5};
 constexpr Duration kDay = std::chrono::hours{24};
 constexpr Duration kWeek = 7 * kDay;
-constexpr Duration kKeepRemoved = history::Tuning{}.keep_removed;  // as the daemon does
+constexpr Duration kKeepRemoved = history::HistoryOptions{}.keep_removed;  // as the daemon does
 
 struct Options {
   std::uint64_t seed = 1;
@@ -51,7 +51,7 @@ struct Memory {
 };
 
 struct Totals {
-  std::map<std::string, Referee::Archetype> archetypes;
+  std::map<std::string, Oracle::Archetype> archetypes;
   std::array<std::int64_t, model::kStates.size()> states{};
   std::array<std::int64_t, kFaults> faults{};
   std::int64_t polls = 0;
@@ -73,7 +73,7 @@ sim::ClusterOptions cluster_options(const Options& options, std::uint64_t seed) 
   made.world.brokers = 3;
   made.world.documents = options.documents;
   made.world.settings.ledgers.max_rollover = std::chrono::hours{12};
-  made.stories = sim::Stories::everything();
+  made.stories = sim::Scenarios::everything();
   return made;
 }
 
@@ -127,7 +127,7 @@ class Run {
     for (std::size_t i = 0; i < kFaults; ++i) totals.faults.at(i) += sky_.counts().at(i);
     for (const auto& [rule, subjects] : rules_) totals.rules[rule] += subjects.size();
     totals.polls += polls_;
-    totals.judged += referee_.cursors_judged();
+    totals.judged += referee_.cursors_evaluated();
     totals.spoiled += snapshots_ != nullptr ? snapshots_->spoiled() : cluster_.faults().hits();
     totals.fewest_cursors = std::min(totals.fewest_cursors, referee_.cursors_at_most());
     totals.fewest_topics = std::min(totals.fewest_topics, referee_.topics_at_most());
@@ -145,28 +145,28 @@ class Run {
     }
     ++polls_;
     const auto snapshot = watcher_->poll(due + weather.phase.count(), weather, sky_);
-    const auto verdicts = detect::judge(*snapshot, history_, origins_, limits_);
+    const auto evaluation = detect::evaluate(*snapshot, history_, origins_, limits_);
     history_.forget_unseen(snapshot->at_ms);
-    referee_.look(*snapshot, verdicts);
-    count_rules(verdicts);
+    referee_.look(*snapshot, evaluation);
+    count_rules(evaluation);
     for (; printed_ < referee_.wrong().size(); ++printed_) print(referee_.wrong()[printed_]);
-    if (!options_.watch.empty()) watch(*snapshot, verdicts);
+    if (!options_.watch.empty()) watch(*snapshot, evaluation);
     most_bytes_ = std::max(most_bytes_, history_.bytes());
   }
 
-  void count_rules(const model::Verdicts& verdicts) {
-    for (const auto& finding : verdicts.findings) {
+  void count_rules(const model::Evaluation& evaluation) {
+    for (const auto& finding : evaluation.findings) {
       const auto name = finding.rule + ' ' + model::name_of(finding.severity);
       rules_[name].insert(finding.topic.value_or("") + ' ' + finding.subject);
     }
   }
 
-  void watch(const model::Snapshot& snapshot, const model::Verdicts& verdicts) {
+  void watch(const model::Snapshot& snapshot, const model::Evaluation& evaluation) {
     for (const auto& topic : snapshot.topics) {
       for (const auto& cursor : topic->cursors) {
         if (topic->name + ' ' + cursor.name != options_.watch) continue;
         auto text = course_of(*topic, cursor);
-        for (const auto& verdict : verdicts.cursors) {
+        for (const auto& verdict : evaluation.cursors) {
           if (verdict.topic == topic->name && verdict.cursor == cursor.name) text += " " + text_of(verdict);
         }
         if (text != watched_) std::cout << snapshot.at_ms << ' ' << text << '\n';
@@ -210,11 +210,11 @@ class Run {
 
   const Options& options_;
   std::uint64_t seed_;
-  detect::Limits limits_;
+  detect::Thresholds limits_;
   sim::VirtualClock clock_;
   sim::SimulatedCluster cluster_;
   Sky sky_;
-  Referee referee_;
+  Oracle referee_;
   history::History history_;
   detect::OriginPatterns origins_;
   std::unique_ptr<Watcher> watcher_;

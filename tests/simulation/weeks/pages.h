@@ -16,13 +16,13 @@ namespace tidemark::weeks {
 class Pages {
  public:
   // Lines about what is wrong. `now` stands still while the daemon is away.
-  std::vector<std::string> take(Duration now, const model::Verdicts& verdicts) {
-    for (const auto& one : verdicts.findings) {
+  std::vector<std::string> take(Duration now, const model::Evaluation& evaluation) {
+    for (const auto& one : evaluation.findings) {
       if (one.rule == "disk_full_forecast" && one.severity == model::Severity::kCritical)
         said_[one.subject].push_back(now);
     }
     std::vector<std::string> wrong;
-    for (const auto& disk : verdicts.disks) {
+    for (const auto& disk : evaluation.disks) {
       if (disk.usage < disk.limit || !full_.insert(disk.bookie).second) continue;
       const auto lead = lead_of(said_[disk.bookie], now);
       if (!lead) wrong.push_back(disk.bookie + " is full, and its page did not come or did not stay");

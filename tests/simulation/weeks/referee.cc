@@ -40,8 +40,8 @@ bool before(const model::CursorVerdict& verdict, const std::pair<std::string_vie
   return std::pair{verdict.topic.view(), verdict.cursor.view()} < wanted;
 }
 
-const model::CursorVerdict* verdict_of(const model::Verdicts& verdicts, const sim::GroundTruth& truth) {
-  const auto& list = verdicts.cursors;
+const model::CursorVerdict* verdict_of(const model::Evaluation& evaluation, const sim::GroundTruth& truth) {
+  const auto& list = evaluation.cursors;
   const auto at = std::lower_bound(
       list.begin(), list.end(), std::pair<std::string_view, std::string_view>(truth.topic, truth.subscription), before);
   return at != list.end() && at->topic == truth.topic && at->cursor == truth.subscription ? &*at : nullptr;
@@ -62,17 +62,17 @@ std::string text_of(const model::CursorVerdict& verdict) {
   return text;
 }
 
-Referee::Referee(const sim::World& world, Duration interval, Duration abandoned_after)
+Oracle::Oracle(const sim::World& world, Duration interval, Duration abandoned_after)
     : world_(world), interval_(interval), abandoned_after_(abandoned_after) {}
 
-void Referee::look(const model::Snapshot& snapshot, const model::Verdicts& verdicts) {
+void Oracle::look(const model::Snapshot& snapshot, const model::Evaluation& evaluation) {
   now_ = world_.now();
   poll_before_ms_ = std::exchange(poll_ms_, snapshot.at_ms);
   topics_at_most_ = std::max(topics_at_most_, snapshot.topics.size());
-  cursors_at_most_ = std::max(cursors_at_most_, verdicts.cursors.size());
-  cursors_judged_ += static_cast<std::int64_t>(verdicts.cursors.size());
-  for (const auto& verdict : verdicts.cursors) ++states_.at(static_cast<std::size_t>(verdict.state));
-  for (const auto& finding : verdicts.findings) watch_comings(finding);
+  cursors_at_most_ = std::max(cursors_at_most_, evaluation.cursors.size());
+  cursors_evaluated_ += static_cast<std::int64_t>(evaluation.cursors.size());
+  for (const auto& verdict : evaluation.cursors) ++states_.at(static_cast<std::size_t>(verdict.state));
+  for (const auto& finding : evaluation.findings) watch_comings(finding);
 
   std::vector<sim::GroundTruth> truths;
   for (const auto& client : world_.clients()) client->tell(world_, truths);
@@ -84,11 +84,11 @@ void Referee::look(const model::Snapshot& snapshot, const model::Verdicts& verdi
     at->second.story = truth.story;
     const auto* view = model::find_topic(snapshot, truth.topic);
     if (view == nullptr) continue;
-    Case c{truth, *view, verdict_of(verdicts, truth), at->second};
+    Case c{truth, *view, verdict_of(evaluation, truth), at->second};
     if (c.verdict != nullptr && c.verdict->state == State::kAbandoned) explained.insert(c.verdict);
     look_at(c);
   }
-  for (const auto& verdict : verdicts.cursors) {
+  for (const auto& verdict : evaluation.cursors) {
     if (verdict.state != State::kAbandoned || explained.contains(&verdict)) continue;
     // Gone, and not yet known to be: the documents are as old as its topic's last sweep.
     const auto* view = model::find_topic(snapshot, verdict.topic);
@@ -102,7 +102,7 @@ void Referee::look(const model::Snapshot& snapshot, const model::Verdicts& verdi
   }
 }
 
-void Referee::watch_comings(const model::Finding& finding) {
+void Oracle::watch_comings(const model::Finding& finding) {
   if (finding.severity < model::Severity::kWarning) return;
   auto& comings = comings_[{std::string(finding.rule), finding.subject}];
   if (std::exchange(comings.seen_ms, poll_ms_) == poll_before_ms_) return;
@@ -115,7 +115,7 @@ void Referee::watch_comings(const model::Finding& finding) {
   wrong_.push_back({world_.seed(), now_, "comes and goes", nobody, std::string(finding.rule)});
 }
 
-void Referee::look_at(Case& c) {
+void Oracle::look_at(Case& c) {
   const auto& view = c.view;
   const bool unloaded = view.loaded == model::Loaded::kNo && view.absent_at_ms == poll_ms_;
   c.swept = view.sweep_at_ms == poll_ms_ || unloaded;
@@ -126,7 +126,7 @@ void Referee::look_at(Case& c) {
   if (c.truth.abandoned_since) expected(c);
 }
 
-void Referee::accused(Case& c) {
+void Oracle::accused(Case& c) {
   auto& memo = c.memo;
   if (!std::exchange(memo.accused, true)) ++archetypes_[c.truth.story].accused;
   if (c.truth.abandoned_since) {
@@ -142,7 +142,7 @@ void Referee::accused(Case& c) {
   if (!std::exchange(memo.returned, true)) ++archetypes_[c.truth.story].returned;
 }
 
-bool Referee::pins(const sim::GroundTruth& truth) const {
+bool Oracle::pins(const sim::GroundTruth& truth) const {
   const auto* topic = world_.find(truth.topic);
   const auto& cursor = topic->find(truth.subscription)->cursor;
   // Of an unloaded topic the last ledger's size is in no document.
@@ -150,7 +150,7 @@ bool Referee::pins(const sim::GroundTruth& truth) const {
   return cursor.backlog(topic->ledger()) > 0;
 }
 
-void Referee::expected(Case& c) {
+void Oracle::expected(Case& c) {
   auto& memo = c.memo;
   const TimeMs act = *c.truth.abandoned_since;
   if (memo.last_act_ms != act) {
@@ -186,12 +186,12 @@ void Referee::expected(Case& c) {
 }
 
 // One of a kind for each cursor: the first is what one replays.
-void Referee::note(Case& c, const std::string& reason) {
+void Oracle::note(Case& c, const std::string& reason) {
   if (std::exchange(c.memo.reported, true)) return;
   wrong_.push_back({world_.seed(), now_, reason, c.truth, c.verdict != nullptr ? text_of(*c.verdict) : "not judged"});
 }
 
-std::size_t Referee::durable_within(Duration keep) const {
+std::size_t Oracle::durable_within(Duration keep) const {
   std::size_t count = 0;
   for (const auto& [topic, memos] : memos_) {
     for (const auto& [name, memo] : memos) count += now_ - memo.seen_ms <= keep.count() ? 1U : 0U;

@@ -37,11 +37,11 @@ struct Wrong {
 // State, kind of evidence, place and every fact, in one line.
 std::string text_of(const model::CursorVerdict& verdict);
 
-class Referee {
+class Oracle {
  public:
-  Referee(const sim::World& world, Duration interval, Duration abandoned_after);
+  Oracle(const sim::World& world, Duration interval, Duration abandoned_after);
 
-  void look(const model::Snapshot& snapshot, const model::Verdicts& verdicts);
+  void look(const model::Snapshot& snapshot, const model::Evaluation& evaluation);
 
   struct Archetype {
     std::int64_t cursors = 0;
@@ -51,7 +51,7 @@ class Referee {
   const std::map<std::string, Archetype>& archetypes() const { return archetypes_; }
   const std::array<std::int64_t, model::kStates.size()>& states() const { return states_; }  // cursors times polls
   const std::vector<Wrong>& wrong() const { return wrong_; }
-  std::int64_t cursors_judged() const { return cursors_judged_; }
+  std::int64_t cursors_evaluated() const { return cursors_evaluated_; }
   std::size_t cursors_at_most() const { return cursors_at_most_; }
   std::size_t topics_at_most() const { return topics_at_most_; }
   Duration slowest_detection() const { return slowest_; }
@@ -104,7 +104,7 @@ class Referee {
   std::map<std::string, Archetype> archetypes_;
   std::array<std::int64_t, model::kStates.size()> states_{};
   std::vector<Wrong> wrong_;
-  std::int64_t cursors_judged_ = 0;
+  std::int64_t cursors_evaluated_ = 0;
   std::size_t cursors_at_most_ = 0;
   std::size_t topics_at_most_ = 0;
   Duration slowest_{0};

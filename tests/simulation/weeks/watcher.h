@@ -13,7 +13,7 @@ class Watcher {
   virtual ~Watcher() = default;
 
   // `at`: the cluster's time. Called with rising times.
-  virtual std::shared_ptr<const model::Snapshot> poll(TimeMs at, const Weather& weather, Sky& sky) = 0;
+  virtual std::shared_ptr<const model::Snapshot> poll(TimeMs at, const InjectedFaults& weather, Sky& sky) = 0;
 };
 
 }  // namespace tidemark::weeks

@@ -22,8 +22,8 @@ bool Sky::happens(double probability, Fault fault) {
   return true;
 }
 
-Weather Sky::next(sim::World& world) {
-  Weather weather;
+InjectedFaults Sky::next(sim::World& world) {
+  InjectedFaults weather;
   weather.phase = Duration{random_.between(0, kMostPhaseMs)};
   restart_crashed(world);
   if (happens(0.0003, Fault::kOutage)) away_for_ = static_cast<int>(random_.between(6, 150));

@@ -28,7 +28,7 @@ enum class Fault {
 inline constexpr std::size_t kFaults = 9;
 std::string_view name_of(Fault fault);
 
-struct Weather {
+struct InjectedFaults {
   bool away = false;
   bool lost = false;
   std::optional<std::size_t> failing_broker;
@@ -44,7 +44,7 @@ class Sky {
   explicit Sky(std::uint64_t seed);
 
   // What the next poll meets. Acts on the world where the fault is one of the cluster's.
-  Weather next(sim::World& world);
+  InjectedFaults next(sim::World& world);
 
   // A bundle of some topic goes to another broker, in the middle of a sweep.
   void move_a_bundle(sim::World& world);

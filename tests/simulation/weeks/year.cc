@@ -155,8 +155,8 @@ class Alerts {
 class Judge {
  public:
   // Of a healthy cluster, until `until`.
-  void healthy(TimeMs at, const model::Verdicts& verdicts, TimeMs until) {
-    for (const auto& finding : verdicts.findings) {
+  void healthy(TimeMs at, const model::Evaluation& evaluation, TimeMs until) {
+    for (const auto& finding : evaluation.findings) {
       if (finding.severity == model::Severity::kInfo || at >= until || !is_watched(finding.rule)) continue;
       const auto cause = cause_of(finding);
       if (!reported_.insert(finding.rule + finding.subject + cause).second) continue;
@@ -189,13 +189,13 @@ struct Table {
   std::map<std::pair<std::string, model::Severity>, Spells> paused;
 };
 
-void run_year(const Options& options, Judge& judge, Table& table) {
+void run_year(const Options& options, Judge& evaluate, Table& table) {
   DiskWatch year(options.seed, Leak::kNone);
   TimeMs before = 0;
-  year.run(options.days, [&](TimeMs at, const model::Verdicts& verdicts) {
-    judge.healthy(at, verdicts, INT64_MAX);
+  year.run(options.days, [&](TimeMs at, const model::Evaluation& evaluation) {
+    evaluate.healthy(at, evaluation, INT64_MAX);
     std::set<std::pair<std::string, std::string>> now;
-    for (const auto& finding : verdicts.findings) {
+    for (const auto& finding : evaluation.findings) {
       if (!is_watched(finding.rule)) continue;
       auto what = cause_of(finding);
       what += (what.empty() ? "" : " ") + std::string(model::name_of(finding.severity));
@@ -209,7 +209,7 @@ void run_year(const Options& options, Judge& judge, Table& table) {
 }
 
 // Of the newest growth that the leak alone made.
-void check_shares(const DiskWatch& watch, Judge& judge, const Story& story, TimeMs at,
+void check_shares(const DiskWatch& watch, Judge& evaluate, const Scenario& story, TimeMs at,
                   const model::DiskGrowth& growth) {
   const auto of = [&](model::GrowthCause cause) { return growth.by_cause.at(static_cast<std::size_t>(cause)); };
   std::int64_t attributed = 0;
@@ -225,11 +225,11 @@ void check_shares(const DiskWatch& watch, Judge& judge, const Story& story, Time
   std::cout << fmt::format("{}: disks grew by {}, {:.1f} % of it attributed; {} {}, of {} really\n", story.name,
                            format_bytes(growth.bytes), 100 * whole, model::name_of(growth.cause),
                            format_bytes(of(growth.cause)), format_bytes(real));
-  if (std::abs(whole - 1) > kWithin) judge.wrong(at, story.name, "the shares do not add up to the growth");
-  if (std::abs(part - 1) > kWithin) judge.wrong(at, story.name, "the share of the leak is not what it took");
+  if (std::abs(whole - 1) > kWithin) evaluate.wrong(at, story.name, "the shares do not add up to the growth");
+  if (std::abs(part - 1) > kWithin) evaluate.wrong(at, story.name, "the share of the leak is not what it took");
 }
 
-void run_leak(const Options& options, const Story& story, Judge& judge, Table& table) {
+void run_leak(const Options& options, const Scenario& story, Judge& evaluate, Table& table) {
   DiskWatch watch(options.seed, story.leak);
   std::vector<Alerts> alerts(story.expected.size());
   // When each spoke first, by the polls since the leak began: while the daemon is away nobody can.
@@ -239,13 +239,13 @@ void run_leak(const Options& options, const Story& story, Judge& judge, Table& t
   std::optional<model::DiskGrowth> newest;
   Pages pages;
   TimeMs last = 0;
-  watch.run(kLeakDay + story.days, [&](TimeMs at, const model::Verdicts& verdicts) {
-    judge.healthy(at, verdicts, kLeakBegins);
+  watch.run(kLeakDay + story.days, [&](TimeMs at, const model::Evaluation& evaluation) {
+    evaluate.healthy(at, evaluation, kLeakBegins);
     const auto before = std::exchange(last, at);
-    if (!verdicts.growths.empty() && verdicts.growths.front().bookie.empty()) newest = verdicts.growths.front();
+    if (!evaluation.growths.empty() && evaluation.growths.front().bookie.empty()) newest = evaluation.growths.front();
     if (at < kLeakBegins) return;
-    for (const auto& line : pages.take(watched, verdicts)) judge.wrong(at, story.name, line);
-    for (const auto& finding : verdicts.findings) {
+    for (const auto& line : pages.take(watched, evaluation)) evaluate.wrong(at, story.name, line);
+    for (const auto& finding : evaluation.findings) {
       for (std::size_t i = 0; i < alerts.size(); ++i) {
         if (!fulfils(finding, story.expected[i])) continue;
         alerts[i].spoke(finding, at, before);
@@ -263,7 +263,7 @@ void run_leak(const Options& options, const Story& story, Judge& judge, Table& t
                                                      expected.cause, model::name_of(expected.severity), spoke,
                                                      format_duration(expected.within), text_of(alerts[i].worst())));
     if (after[i].value_or(Duration::max()) > expected.within) {
-      judge.wrong(last, story.name,
+      evaluate.wrong(last, story.name,
                   fmt::format("{} {} did not speak within {}: {}", expected.rule, model::name_of(expected.severity),
                               format_duration(expected.within), spoke));
     }
@@ -272,7 +272,7 @@ void run_leak(const Options& options, const Story& story, Judge& judge, Table& t
     const auto spoke = all.find({std::string(one.rule), one.severity});
     // The poll at which it was silent first is a look after that at which it spoke last.
     if (spoke == all.end() || spoke->second.worst().longest_gap - kLook <= one.length) continue;
-    judge.wrong(
+    evaluate.wrong(
         last, story.name,
         fmt::format("{} {} falls silent for {}, its alert resolves after {}", one.rule, model::name_of(one.severity),
                     format_duration(spoke->second.worst().longest_gap - kLook), format_duration(one.length)));
@@ -286,11 +286,11 @@ void run_leak(const Options& options, const Story& story, Judge& judge, Table& t
     if (one.worst().longest_gap >= paused.longest_gap) paused = one.worst();
   }
   const bool of_disks = story.expected.front().rule == "disk_growth_flat_traffic";
-  if (of_disks && newest) check_shares(watch, judge, story, last, *newest);
-  if (of_disks && !newest) judge.wrong(last, story.name, "the disks do not grow");
+  if (of_disks && newest) check_shares(watch, evaluate, story, last, *newest);
+  if (of_disks && !newest) evaluate.wrong(last, story.name, "the disks do not grow");
 }
 
-void print(const Table& table, const Options& options, Judge& judge) {
+void print(const Table& table, const Options& options, Judge& evaluate) {
   for (const auto rule : kRules) {
     std::cout << rule << '\n';
     const auto said = table.healthy.find(std::string(rule));
@@ -303,7 +303,7 @@ void print(const Table& table, const Options& options, Judge& judge) {
     if (fired != table.fired.end()) {
       for (const auto& line : fired->second) std::cout << "  " << line << '\n';
     } else if (options.leak == "all") {
-      judge.wrong(kYearBegins, "all", std::string(rule) + " has no leak that makes it fire");
+      evaluate.wrong(kYearBegins, "all", std::string(rule) + " has no leak that makes it fire");
     }
   }
   for (const auto& [rule, spells] : table.paused) {
@@ -348,13 +348,13 @@ int main(int count, char** words) {
     std::cerr << "usage: year [--seed S] [--days D] [--leak NAME]\n";
     return 2;
   }
-  Judge judge;
+  Judge evaluate;
   Table table;
-  run_year(*options, judge, table);
+  run_year(*options, evaluate, table);
   for (const auto& story : leaks()) {
-    if (options->leak == "all" || options->leak == story.name) run_leak(*options, story, judge, table);
+    if (options->leak == "all" || options->leak == story.name) run_leak(*options, story, evaluate, table);
   }
-  print(table, *options, judge);
-  std::cout << fmt::format("wrong: {}\n", judge.count());
-  return judge.count() == 0 ? 0 : 1;
+  print(table, *options, evaluate);
+  std::cout << fmt::format("wrong: {}\n", evaluate.count());
+  return evaluate.count() == 0 ? 0 : 1;
 }

@@ -24,7 +24,7 @@ model::CursorVerdict leftover(const std::string& topic, const std::string& name,
 struct Cluster {
   bool by_curl = true;
   model::Snapshot snapshot;
-  model::Verdicts verdicts;
+  model::Evaluation evaluation;
 
   // Three closed ledgers of 100 bytes and 10 entries, and an open one.
   void topic(const std::string& name, std::vector<model::CursorVerdict> cursors) {
@@ -41,13 +41,13 @@ struct Cluster {
       view->cursors.push_back(std::move(cursor));
     }
     snapshot.topics.push_back(std::move(view));
-    for (auto& verdict : cursors) verdicts.cursors.push_back(std::move(verdict));
+    for (auto& verdict : cursors) evaluation.cursors.push_back(std::move(verdict));
     auto& ns = snapshot.namespaces["acme/orders"];
     ns.policies_known = true;
     ns.retention = model::Retention{0, 0};
   }
 
-  Plan plan() const { return plan_of(snapshot, verdicts, by_curl); }
+  Plan plan() const { return plan_of(snapshot, evaluation, by_curl); }
 };
 
 std::vector<std::string> names_of(const Plan& plan) {
@@ -104,7 +104,7 @@ TEST_CASE("only subscriptions that are abandoned or unused by a fresh verdict ar
     cursors.push_back(one);
   }
   auto kept = leftover(kTopic, "kept", 1);
-  kept.exception = model::Exception{"read once a year", std::nullopt};
+  kept.exception = model::Silence{"read once a year", std::nullopt};
   auto stale = leftover(kTopic, "stale", 1);
   stale.stale = true;
   auto placeless = leftover(kTopic, "placeless", 1);
@@ -172,7 +172,7 @@ TEST_CASE("metadata that was left or lost is told as comments") {
   finding.rule = model::name_of(model::Rule::kStaleTopicMetadata);
   finding.subject = "acme/orders";
   finding.summary = "1 partition missing\nrm -rf /";
-  cluster.verdicts.findings.push_back(finding);
+  cluster.evaluation.findings.push_back(finding);
   const auto text = script();
   CHECK(text.find("\n# --- Metadata that was left or lost, which nothing here mends") != std::string::npos);
   CHECK(text.find("\n# acme/orders: 1 partition missing") != std::string::npos);
@@ -186,7 +186,7 @@ TEST_CASE("no text of others becomes a line of the script") {
   one.group = evil;
   one.owner = evil;
   auto kept = leftover(kTopic, evil + "2", 1);
-  kept.exception = model::Exception{evil, std::nullopt};
+  kept.exception = model::Silence{evil, std::nullopt};
   cluster.topic(kTopic, {one, kept});
   cluster.snapshot.cluster = evil;
   model::Finding finding;
@@ -194,7 +194,7 @@ TEST_CASE("no text of others becomes a line of the script") {
   finding.topic = kTopic;
   finding.cursor = evil;
   finding.summary = evil;
-  cluster.verdicts.findings.push_back(finding);
+  cluster.evaluation.findings.push_back(finding);
   for (const bool by_curl : {false, true}) {
     ScriptOptions options;
     options.by_curl = cluster.by_curl = by_curl;
@@ -224,7 +224,7 @@ TEST_CASE("no expiration is advised where an exception keeps somebody") {
   std::vector<model::CursorVerdict> cursors{leftover(kTopic, "gone", 1)};
   for (const auto* name : {"yearly", "quarterly\nx", "monthly", "weekly"}) {
     cursors.push_back(leftover(kTopic, name, 2));
-    cursors.back().exception = model::Exception{"read now and then", {}};
+    cursors.back().exception = model::Silence{"read now and then", {}};
   }
   cluster.topic(kTopic, cursors);
   for (const bool by_curl : {false, true}) {

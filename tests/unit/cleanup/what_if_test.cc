@@ -14,7 +14,7 @@ const std::string kTopic = "persistent://acme/orders/events";
 
 struct Cluster {
   model::Snapshot snapshot;
-  model::Verdicts verdicts;
+  model::Evaluation evaluation;
   std::shared_ptr<model::TopicView> topic = std::make_shared<model::TopicView>();
 
   Cluster() {
@@ -26,24 +26,24 @@ struct Cluster {
     auto& ns = snapshot.namespaces["acme/orders"];
     ns.policies_known = true;
     ns.retention = model::Retention{0, 0};
-    verdicts.at_ms = snapshot.at_ms = 100 * kDay;
+    evaluation.at_ms = snapshot.at_ms = 100 * kDay;
   }
 
   // Away for `days`, at the start of `ledger`.
   void add(const std::string& name, State state, std::int64_t days, std::int64_t ledger = 1, int consumers = 0) {
     auto verdict = report_samples::cursor(kTopic, name, state);
-    verdict.since_ms = verdicts.at_ms - days * kDay;
+    verdict.since_ms = evaluation.at_ms - days * kDay;
     verdict.consumers = consumers;
-    verdicts.cursors.push_back(verdict);
+    evaluation.cursors.push_back(verdict);
     model::CursorView cursor;
     cursor.name = name;
     cursor.mark_delete = model::Position{ledger, -1};
     topic->cursors.push_back(cursor);
   }
   void pause(const std::string& name, std::int64_t days) {
-    verdicts.pauses.push_back({kTopic, name, Duration{days * kDay}});
+    evaluation.pauses.push_back({kTopic, name, Duration{days * kDay}});
   }
-  WhatIf ask(std::int64_t days) const { return what_if(snapshot, verdicts, Duration{days * kDay}); }
+  WhatIf ask(std::int64_t days) const { return what_if(snapshot, evaluation, Duration{days * kDay}); }
 };
 
 }  // namespace
@@ -119,7 +119,7 @@ TEST_CASE("who may still come back too late is at risk") {
 TEST_CASE("what an exception keeps is marked") {
   Cluster cluster;
   cluster.add("yearly", State::kAbandoned, 30);
-  cluster.verdicts.cursors[0].exception = model::Exception{"read once a year", {}};
+  cluster.evaluation.cursors[0].exception = model::Silence{"read once a year", {}};
   const auto what = cluster.ask(7);
   REQUIRE(what.deleted.size() == 1);
   CHECK(what.deleted[0].exception == "read once a year");
@@ -142,11 +142,11 @@ TEST_CASE("what the broker never expires") {
     CHECK(cluster.ask(7).unloaded == 1);
   }
   SECTION("others than subscriptions") {
-    cluster.verdicts.cursors[0].kind = model::CursorKind::kReplicator;
+    cluster.evaluation.cursors[0].kind = model::CursorKind::kReplicator;
     CHECK(cluster.ask(7).subscriptions == 0);
   }
-  SECTION("those that somebody is connected to") { cluster.verdicts.cursors[0].consumers = 1; }
-  SECTION("those of which nothing is known") { cluster.verdicts.cursors[0].state = State::kUnknown; }
+  SECTION("those that somebody is connected to") { cluster.evaluation.cursors[0].consumers = 1; }
+  SECTION("those of which nothing is known") { cluster.evaluation.cursors[0].state = State::kUnknown; }
   CHECK(cluster.ask(7).deleted.empty());
 }
 

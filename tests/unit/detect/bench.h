@@ -17,7 +17,7 @@ using model::State;
 struct Bench {
   history::History history;
   detect::OriginPatterns origins = detect::OriginPatterns::compile({}).value();
-  detect::Limits limits;
+  detect::Thresholds limits;
   OneCursor seen;
   Duration interval{kMinute};
   TimeMs at = 0;
@@ -29,7 +29,7 @@ struct Bench {
   std::vector<model::BookieView> bookies;
 
   // Documents of now, unless `documents` is false: then only the poll goes on.
-  model::Verdicts poll(TimeMs now, model::Position position, int consumers = 0, bool documents = true) {
+  model::Evaluation poll(TimeMs now, model::Position position, int consumers = 0, bool documents = true) {
     at = now;
     if (documents) seen.at(now, position, consumers);
     model::Snapshot snapshot;
@@ -49,7 +49,7 @@ struct Bench {
     if (listed) topic->cursors = {seen.cursor};
     snapshot.topics = {topic};
     snapshot.bookies = bookies;
-    return detect::judge(snapshot, history, origins, limits);
+    return detect::evaluate(snapshot, history, origins, limits);
   }
 
   State state(TimeMs now, model::Position position, int consumers = 0) {
@@ -57,8 +57,8 @@ struct Bench {
   }
 };
 
-inline bool has_finding(const model::Verdicts& verdicts, const std::string& rule) {
-  return std::any_of(verdicts.findings.begin(), verdicts.findings.end(), [&](const auto& f) { return f.rule == rule; });
+inline bool has_finding(const model::Evaluation& evaluation, const std::string& rule) {
+  return std::any_of(evaluation.findings.begin(), evaluation.findings.end(), [&](const auto& f) { return f.rule == rule; });
 }
 
 }  // namespace tidemark::testing

@@ -15,7 +15,7 @@ constexpr TimeMs kNow = kStart + 20 * kDay;
 
 // `names` left behind by all for twenty days, the first ones furthest; judged once.
 struct Leftovers {
-  detect::Limits limits;
+  detect::Thresholds limits;
   model::NamespaceView ns;
   OneCursor seen;
   std::vector<model::CursorView> cursors;
@@ -36,7 +36,7 @@ struct Leftovers {
     cursors.push_back(cursor);
   }
 
-  model::Verdicts judge(TimeMs now = kNow) {
+  model::Evaluation evaluate(TimeMs now = kNow) {
     model::Snapshot snapshot;
     snapshot.at_ms = now;
     snapshot.version = "4.0.7";
@@ -47,12 +47,12 @@ struct Leftovers {
     snapshot.topics = {topic};
     const auto patterns = detect::Patterns::compile(limits);
     REQUIRE(patterns.has_value());
-    return detect::judge(snapshot, history, *patterns, limits);
+    return detect::evaluate(snapshot, history, *patterns, limits);
   }
 };
 
-const model::Finding& finding_on(const model::Verdicts& verdicts, const std::string& cursor) {
-  for (const auto& finding : verdicts.findings) {
+const model::Finding& finding_on(const model::Evaluation& evaluation, const std::string& cursor) {
+  for (const auto& finding : evaluation.findings) {
     if (finding.cursor == cursor) return finding;
   }
   throw std::runtime_error("no finding on " + cursor);
@@ -76,7 +76,7 @@ TEST_CASE("an owner is told by the subscription, else by its namespace, else by 
   auto& mine = bench.cursors.at(0);
   const auto owners = [&] {
     std::string text;
-    for (const auto& cursor : bench.judge().cursors) text += cursor.owner.value_or("-") + " ";
+    for (const auto& cursor : bench.evaluate().cursors) text += cursor.owner.value_or("-") + " ";
     return text;
   };
   CHECK(owners() == "team-shop team-audit team-shop ");
@@ -87,7 +87,7 @@ TEST_CASE("an owner is told by the subscription, else by its namespace, else by 
   mine.properties["owner"] = "";  // says nothing
   bench.ns.properties["owner"] = "";
   CHECK(owners() == "team-shop team-audit team-shop ");
-  CHECK(text_in(finding_on(bench.judge(), "audit-1").evidence, "owner") == "team-audit");
+  CHECK(text_in(finding_on(bench.evaluate(), "audit-1").evidence, "owner") == "team-audit");
 }
 
 TEST_CASE("patterns are for what is not ok, properties for all") {
@@ -95,11 +95,11 @@ TEST_CASE("patterns are for what is not ok, properties for all") {
   bench.limits.owners = {{".", "platform"}};
   bench.limits.exceptions = {{".", {"all is well", {}}}};
   bench.add("alive", {103, 49}, 1);
-  CHECK(bench.judge().cursors.at(0).state == State::kOk);
-  CHECK_FALSE(bench.judge().cursors.at(0).owner);
-  CHECK_FALSE(bench.judge().cursors.at(0).exception);
+  CHECK(bench.evaluate().cursors.at(0).state == State::kOk);
+  CHECK_FALSE(bench.evaluate().cursors.at(0).owner);
+  CHECK_FALSE(bench.evaluate().cursors.at(0).exception);
   bench.cursors.at(0).properties["owner"] = "anna";
-  CHECK(bench.judge().cursors.at(0).owner == "anna");
+  CHECK(bench.evaluate().cursors.at(0).owner == "anna");
 }
 
 TEST_CASE("nothing is silenced where nothing is said yet") {
@@ -109,23 +109,23 @@ TEST_CASE("nothing is silenced where nothing is said yet") {
   bench.add("new", {101, 19});
   bench.cursors.at(0).consumers.reset();
   bench.cursors.at(0).consumers_at_ms = 0;
-  const auto verdicts = bench.judge();
-  CHECK(verdicts.cursors.at(0).state == State::kUnknown);
-  CHECK_FALSE(verdicts.cursors.at(0).exception);
-  CHECK(verdicts.findings.empty());
+  const auto evaluation = bench.evaluate();
+  CHECK(evaluation.cursors.at(0).state == State::kUnknown);
+  CHECK_FALSE(evaluation.cursors.at(0).exception);
+  CHECK(evaluation.findings.empty());
 }
 
 TEST_CASE("an exception keeps state and figures and takes the finding down") {
   Leftovers bench;
   bench.add("slow", {101, 19});
   bench.add("gone", {102, 19});
-  const auto before = bench.judge();
+  const auto before = bench.evaluate();
   REQUIRE(finding_on(before, "slow").severity == Severity::kWarning);
   REQUIRE(before.cursors.at(0).topic_reclaimable_bytes > before.cursors.at(1).reclaimable_bytes);
 
   bench.limits.exceptions = {{" \\[slow\\]$", {"read once a year", kNow + kDay}}};
-  const auto verdicts = bench.judge();
-  const auto& slow = verdicts.cursors.at(0);
+  const auto evaluation = bench.evaluate();
+  const auto& slow = evaluation.cursors.at(0);
   CHECK(slow.state == State::kAbandoned);
   CHECK(slow.severity == Severity::kInfo);
   CHECK(slow.pinned_bytes == before.cursors.at(0).pinned_bytes);
@@ -135,23 +135,23 @@ TEST_CASE("an exception keeps state and figures and takes the finding down") {
   CHECK(slow.exception->until_ms == kNow + kDay);
   // What the other one frees while this one stays: nothing.
   CHECK(slow.topic_reclaimable_bytes == 0);
-  CHECK(verdicts.cursors.at(1).topic_reclaimable_bytes == 0);
-  CHECK(verdicts.cursors.at(1).severity == Severity::kWarning);
-  const auto& finding = finding_on(verdicts, "slow");
+  CHECK(evaluation.cursors.at(1).topic_reclaimable_bytes == 0);
+  CHECK(evaluation.cursors.at(1).severity == Severity::kWarning);
+  const auto& finding = finding_on(evaluation, "slow");
   CHECK(finding.rule == "abandoned");
   CHECK(finding.severity == Severity::kInfo);
   CHECK(text_in(finding.evidence, "exception") == "read once a year");
   CHECK(finding.summary.find("; silenced until ") != std::string::npos);
-  CHECK(finding_on(verdicts, "gone").severity == Severity::kWarning);
-  CHECK_FALSE(text_in(finding_on(verdicts, "gone").evidence, "exception"));
+  CHECK(finding_on(evaluation, "gone").severity == Severity::kWarning);
+  CHECK_FALSE(text_in(finding_on(evaluation, "gone").evidence, "exception"));
 }
 
 TEST_CASE("a verdict that is only kept stays silenced") {
   Leftovers bench;
   bench.add("slow", {101, 19});
   bench.limits.exceptions = {{"slow", {"why", {}}}};
-  REQUIRE(bench.judge().cursors.at(0).state == State::kAbandoned);
-  const auto later = bench.judge(kNow + 3 * kDay);  // no document since
+  REQUIRE(bench.evaluate().cursors.at(0).state == State::kAbandoned);
+  const auto later = bench.evaluate(kNow + 3 * kDay);  // no document since
   CHECK(later.cursors.at(0).state == State::kUnknown);
   CHECK(later.cursors.at(0).last_state == State::kAbandoned);
   CHECK(later.cursors.at(0).severity == Severity::kInfo);
@@ -174,23 +174,23 @@ TEST_CASE("the property tidemark.keep is an exception, unless it says false") {
   for (const auto& [value, reason] : rows) {
     INFO(value);
     slow.properties["tidemark.keep"] = value;
-    const auto verdicts = bench.judge();
-    const auto& exception = verdicts.cursors.at(0).exception;
+    const auto evaluation = bench.evaluate();
+    const auto& exception = evaluation.cursors.at(0).exception;
     CHECK((exception ? std::optional(exception->reason) : std::nullopt) == reason);
-    CHECK(finding_on(verdicts, "slow").severity == (reason ? Severity::kInfo : Severity::kWarning));
+    CHECK(finding_on(evaluation, "slow").severity == (reason ? Severity::kInfo : Severity::kWarning));
   }
   slow.properties["tidemark.keep"] = std::string(5000, 'x');
-  CHECK(bench.judge().cursors.at(0).exception->reason.size() == 200);
+  CHECK(bench.evaluate().cursors.at(0).exception->reason.size() == 200);
 }
 
 TEST_CASE("an exception ends, and the next one that matches takes its place") {
-  detect::Limits limits;
+  detect::Thresholds limits;
   limits.exceptions = {{"slow", {"first", kNow}}, {"slow", {"second", kNow + kDay}}, {"[", {"bad", {}}}};
-  const auto bad = detect::Exceptions::compile(limits.exceptions);
+  const auto bad = detect::Silences::compile(limits.exceptions);
   REQUIRE(bad.has_error());
   CHECK(bad.error().text() == "exceptions: '[' is not a regular expression: a '[' is without its ']'");
   limits.exceptions.pop_back();
-  const auto exceptions = detect::Exceptions::compile(limits.exceptions).value();
+  const auto exceptions = detect::Silences::compile(limits.exceptions).value();
   const auto reason = [&](TimeMs now) {
     const auto found = exceptions.find(detect::Subject("persistent://acme/shop/orders", "slow"), now);
     return found ? found->reason : "none";
@@ -211,11 +211,11 @@ TEST_CASE("a finding about a topic has an owner and an exception, too") {
   bench.add("alive", {103, 49}, 1);
   bench.limits.owners = {{"/orders$", "team-shop"}};
   bench.limits.exceptions = {{"/orders$", {"small", {}}}};
-  const auto verdicts = bench.judge();
-  REQUIRE(verdicts.findings.size() == 1);
-  CHECK(verdicts.findings[0].rule == "held_without_cursor");
-  CHECK(text_in(verdicts.findings[0].evidence, "owner") == "team-shop");
-  CHECK(text_in(verdicts.findings[0].evidence, "exception") == "small");
+  const auto evaluation = bench.evaluate();
+  REQUIRE(evaluation.findings.size() == 1);
+  CHECK(evaluation.findings[0].rule == "held_without_cursor");
+  CHECK(text_in(evaluation.findings[0].evidence, "owner") == "team-shop");
+  CHECK(text_in(evaluation.findings[0].evidence, "exception") == "small");
 }
 
 TEST_CASE("a pattern for a topic is one for its partitions") {
@@ -234,5 +234,5 @@ TEST_CASE("no name is too long for a pattern") {
   Leftovers bench;
   bench.limits.exceptions = {{R"(\[(a|b)*c)", {"why", {}}}};
   bench.add(std::string(1 << 20, 'a'), {101, 19});
-  CHECK_FALSE(bench.judge().cursors.at(0).exception);
+  CHECK_FALSE(bench.evaluate().cursors.at(0).exception);
 }

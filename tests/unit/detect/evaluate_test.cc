@@ -21,8 +21,8 @@ TEST_CASE("abandoned only after the window, by our own observation") {
   Bench bench;
   CHECK(bench.state(kStart, {101, 19}) == State::kIdle);
   CHECK(bench.state(kStart + 8 * kDay - kMinute, {101, 19}) == State::kIdle);
-  const auto verdicts = bench.poll(kStart + 8 * kDay, {101, 19});
-  const auto& cursor = verdicts.cursors.at(0);
+  const auto evaluation = bench.poll(kStart + 8 * kDay, {101, 19});
+  const auto& cursor = evaluation.cursors.at(0);
   CHECK(cursor.state == State::kAbandoned);
   CHECK(cursor.evidence_kind == model::EvidenceKind::kObserved);
   CHECK(cursor.age_low_ms == 8 * kDay);
@@ -30,8 +30,8 @@ TEST_CASE("abandoned only after the window, by our own observation") {
   CHECK(cursor.pinned_bytes == 2300);
   CHECK(cursor.reclaimable_bytes == 2000);
   CHECK(cursor.topic_reclaimable_bytes == 2000);
-  REQUIRE(has_finding(verdicts, "abandoned"));
-  CHECK(verdicts.findings.at(0).severity == model::Severity::kWarning);
+  REQUIRE(has_finding(evaluation, "abandoned"));
+  CHECK(evaluation.findings.at(0).severity == model::Severity::kWarning);
 }
 
 TEST_CASE("abandoned at the first look, by the broker's own clocks") {
@@ -68,10 +68,10 @@ TEST_CASE("nothing pinned: ok, and unused once it is old enough") {
   Bench bench;
   bench.interval = Duration{4 * kDay};  // it was watched all the time
   CHECK(bench.state(kStart, {103, 49}) == State::kOk);
-  const auto verdicts = bench.poll(kStart + 8 * kDay, {103, 49});
-  CHECK(verdicts.cursors.at(0).state == State::kUnused);
-  CHECK(verdicts.cursors.at(0).age_low_ms == 0);
-  CHECK(has_finding(verdicts, "unused"));
+  const auto evaluation = bench.poll(kStart + 8 * kDay, {103, 49});
+  CHECK(evaluation.cursors.at(0).state == State::kUnused);
+  CHECK(evaluation.cursors.at(0).age_low_ms == 0);
+  CHECK(has_finding(evaluation, "unused"));
 }
 
 TEST_CASE("a weekly job within its own rhythm is idle, not abandoned") {
@@ -91,13 +91,13 @@ TEST_CASE("stale documents neither escalate nor clear") {
   Bench bench;
   bench.poll(kStart, {101, 19});
   REQUIRE(bench.state(kStart + 9 * kDay, {101, 19}) == State::kAbandoned);
-  const auto verdicts = bench.poll(kStart + 9 * kDay + 10 * kMinute, {101, 19}, 0, false);
-  const auto& cursor = verdicts.cursors.at(0);
+  const auto evaluation = bench.poll(kStart + 9 * kDay + 10 * kMinute, {101, 19}, 0, false);
+  const auto& cursor = evaluation.cursors.at(0);
   CHECK(cursor.state == State::kUnknown);
   CHECK(cursor.last_state == State::kAbandoned);
   CHECK(cursor.stale);
-  CHECK(has_finding(verdicts, "abandoned"));
-  CHECK(verdicts.coverage.unknown == 1);
+  CHECK(has_finding(evaluation, "abandoned"));
+  CHECK(evaluation.coverage.unknown == 1);
 
   Bench young;
   young.poll(kStart, {101, 19});
@@ -274,10 +274,10 @@ TEST_CASE("TTL alone at work is a drain, and no more than information") {
   bench.poll(kStart, {101, 19});
   bench.seen.cursor.expired_total = 30;
   bench.seen.cursor.expired_ms = bench.seen.cursor.mark_delete_advanced_ms = kStart + 9 * kDay - kMinute;
-  const auto verdicts = bench.poll(kStart + 9 * kDay, {101, 49});
-  CHECK(verdicts.cursors.at(0).state == State::kAbandoned);
-  CHECK(verdicts.cursors.at(0).drain == model::Drain::kTtl);
-  CHECK(verdicts.findings.at(0).severity == model::Severity::kInfo);
+  const auto evaluation = bench.poll(kStart + 9 * kDay, {101, 49});
+  CHECK(evaluation.cursors.at(0).state == State::kAbandoned);
+  CHECK(evaluation.cursors.at(0).drain == model::Drain::kTtl);
+  CHECK(evaluation.findings.at(0).severity == model::Severity::kInfo);
 }
 
 TEST_CASE("what came after the ledgers were read is no less a backlog for a place read since") {
@@ -359,9 +359,9 @@ TEST_CASE("internal cursors are never called abandoned, and readers pin nothing"
   bench.poll(kStart, {101, 19});
   CHECK(bench.state(kStart + 9 * kDay, {101, 19}) == State::kStalled);
   bench.seen.cursor.kind = model::CursorKind::kReader;
-  const auto verdicts = bench.poll(kStart + 10 * kDay, {101, 19});
-  CHECK(verdicts.cursors.at(0).pinned_bytes == 0);
-  CHECK(verdicts.findings.empty());
+  const auto evaluation = bench.poll(kStart + 10 * kDay, {101, 19});
+  CHECK(evaluation.cursors.at(0).pinned_bytes == 0);
+  CHECK(evaluation.findings.empty());
 }
 
 TEST_CASE("retention that nobody told leaves reclaimable empty, never zero") {
@@ -385,24 +385,24 @@ TEST_CASE("a finding whose cursor goes ends as removed, and one of the same name
   REQUIRE(bench.state(kStart + 9 * kDay, {101, 19}) == State::kAbandoned);
   bench.listed = false;
   const auto gone = kStart + 9 * kDay + kMinute;
-  auto verdicts = bench.poll(gone, {101, 19});
-  CHECK_FALSE(has_finding(verdicts, "abandoned"));
-  CHECK(has_finding(verdicts, "reclaim_pending"));
-  REQUIRE(verdicts.removed.size() == 1);
-  CHECK(verdicts.removed.at(0).cursor == "sub");
-  CHECK(verdicts.removed.at(0).state == State::kAbandoned);
-  CHECK(verdicts.removed.at(0).removed_ms == gone);
-  CHECK(verdicts.removed.at(0).pinned_bytes == 2300);
+  auto evaluation = bench.poll(gone, {101, 19});
+  CHECK_FALSE(has_finding(evaluation, "abandoned"));
+  CHECK(has_finding(evaluation, "reclaim_pending"));
+  REQUIRE(evaluation.removed.size() == 1);
+  CHECK(evaluation.removed.at(0).cursor == "sub");
+  CHECK(evaluation.removed.at(0).state == State::kAbandoned);
+  CHECK(evaluation.removed.at(0).removed_ms == gone);
+  CHECK(evaluation.removed.at(0).pinned_bytes == 2300);
   SECTION("it is told for a day") {
     CHECK(bench.poll(gone + kDay - kMinute, {101, 19}).removed.size() == 1);
     CHECK(bench.poll(gone + kDay, {101, 19}).removed.empty());
   }
   SECTION("made anew at the same place") {
     bench.listed = true;
-    verdicts = bench.poll(gone + kMinute, {101, 19});
-    CHECK(verdicts.removed.size() == 1);  // the receipt stays
-    CHECK(verdicts.cursors.at(0).state == State::kIdle);
-    CHECK(verdicts.cursors.at(0).age_low_ms == 0);
+    evaluation = bench.poll(gone + kMinute, {101, 19});
+    CHECK(evaluation.removed.size() == 1);  // the receipt stays
+    CHECK(evaluation.cursors.at(0).state == State::kIdle);
+    CHECK(evaluation.cursors.at(0).age_low_ms == 0);
   }
 }
 
@@ -449,15 +449,15 @@ TEST_CASE("a topic that went with its last subscription gave all") {
   const auto gone = kStart + 9 * kDay + kMinute;
   for (const auto at : {gone, gone + kMinute}) {
     empty.at_ms = at;
-    const auto verdicts = detect::judge(empty, bench.history, bench.origins, bench.limits);
-    REQUIRE(verdicts.removed.size() == 1);
-    CHECK(verdicts.removed.at(0).topic == "persistent://acme/shop/orders");
-    CHECK(verdicts.removed.at(0).removed_ms == gone);
-    CHECK(verdicts.removed.at(0).topic_reclaimable_bytes == 2000);
-    CHECK(verdicts.removed.at(0).freed_bytes == 2500);
+    const auto evaluation = detect::evaluate(empty, bench.history, bench.origins, bench.limits);
+    REQUIRE(evaluation.removed.size() == 1);
+    CHECK(evaluation.removed.at(0).topic == "persistent://acme/shop/orders");
+    CHECK(evaluation.removed.at(0).removed_ms == gone);
+    CHECK(evaluation.removed.at(0).topic_reclaimable_bytes == 2000);
+    CHECK(evaluation.removed.at(0).freed_bytes == 2500);
   }
   empty.at_ms = gone + kDay;
-  CHECK(detect::judge(empty, bench.history, bench.origins, bench.limits).removed.empty());
+  CHECK(detect::evaluate(empty, bench.history, bench.origins, bench.limits).removed.empty());
 }
 
 TEST_CASE("what is kept while nothing is known keeps its weight too") {
@@ -474,7 +474,7 @@ TEST_CASE("what is kept while nothing is known keeps its weight too") {
 
 TEST_CASE("a cursor without a place in memory is judged as just seen: nothing that only watching proves") {
   Bench bench;
-  history::Tuning tuning;
+  history::HistoryOptions tuning;
   tuning.max_bytes = 0;
   bench.history = history::History(tuning);
   SECTION("no document tells how long") {

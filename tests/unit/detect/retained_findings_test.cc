@@ -31,8 +31,8 @@ struct Dangling : TopicBench {
   static constexpr const char* kRule = "dangling_position";
 };
 
-std::vector<model::Finding> of_topic(const model::Verdicts& verdicts) {
-  return findings_of(verdicts, "held_without_cursor");
+std::vector<model::Finding> of_topic(const model::Evaluation& evaluation) {
+  return findings_of(evaluation, "held_without_cursor");
 }
 
 }  // namespace
@@ -76,9 +76,9 @@ TEST_CASE("what was found ends with the load, whose cursors may be unknown for e
   Dangling bench;
   bench.topic.loaded = model::Loaded::kNo;
   for (auto& cursor : bench.topic.cursors) cursor.position_stale_by_rule = true;
-  const auto verdicts = bench.poll(kStart + kHour);
-  CHECK(verdicts.cursors.at(0).state == model::State::kUnknown);
-  CHECK(findings_of(verdicts, Dangling::kRule).empty());
+  const auto evaluation = bench.poll(kStart + kHour);
+  CHECK(evaluation.cursors.at(0).state == model::State::kUnknown);
+  CHECK(findings_of(evaluation, Dangling::kRule).empty());
 }
 
 TEST_CASE("an exception silences what is kept as it did before") {
@@ -116,7 +116,7 @@ TEST_CASE("what sweeps alone tell is not kept for the sake of documents") {
   bench.add("sub", {102, 9});
   const auto topic = bench.poll(kStart);
   bench.snapshot.topics = {std::make_shared<model::TopicView>(bench.topic)};
-  history::Concluded grew{"growth_without_publishers", model::Severity::kInfo, kStart};
+  history::LastFinding grew{"growth_without_publishers", model::Severity::kInfo, kStart};
   {
     history::History::Walk walk(bench.history, bench.snapshot);
     walk.observe(bench.topic).topic.whole.concluded = {grew};

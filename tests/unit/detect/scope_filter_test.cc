@@ -10,8 +10,8 @@
 
 using namespace tidemark;
 using model::Rule;
-using model::Share;
-using model::Watch;
+using model::MonitoringScope;
+using model::DeploymentMode;
 
 namespace {
 
@@ -39,7 +39,7 @@ std::vector<model::Finding> all_findings() {
 std::string key_of(const model::Finding& finding) { return finding.rule + " " + finding.subject; }
 
 // How many of the processes say each.
-std::map<std::string, int> said_by(const std::vector<Share>& shares) {
+std::map<std::string, int> said_by(const std::vector<MonitoringScope>& shares) {
   std::map<std::string, int> said;
   for (const auto& share : shares) {
     auto findings = all_findings();
@@ -56,13 +56,13 @@ std::map<std::string, int> said_by(const std::vector<Share>& shares) {
 }  // namespace
 
 TEST_CASE("who watches all says all") {
-  const auto said = said_by({Share{}});
+  const auto said = said_by({MonitoringScope{}});
   CHECK(said.size() == all_findings().size());
 }
 
 TEST_CASE("shards: what is about a bookie, the cluster or a namespace's policies is said once, a tenant in its parts") {
   const auto said =
-      said_by({{Watch::kCluster, {0, 3}, ""}, {Watch::kCluster, {1, 3}, ""}, {Watch::kCluster, {2, 3}, ""}});
+      said_by({{DeploymentMode::kCluster, {0, 3}, ""}, {DeploymentMode::kCluster, {1, 3}, ""}, {DeploymentMode::kCluster, {2, 3}, ""}});
   std::set<std::string> expected{"bookie_read_only bookie-0:8000", "writable_bookies_low blue"};
   for (const auto& ns : kNamespaces) {
     for (const auto* rule :
@@ -81,17 +81,17 @@ TEST_CASE("shards: what is about a bookie, the cluster or a namespace's policies
 }
 
 TEST_CASE("what holds bookies against all topics is said by who sees all of them") {
-  CHECK(said_by({Share{}}).contains("disk_growth_flat_traffic blue"));
-  const auto said = said_by({{Watch::kCluster, {0, 2}, ""},
-                             {Watch::kCluster, {1, 2}, ""},
-                             {Watch::kSidecar, {}, "b0:8080"},
-                             {Watch::kBesideSidecars, {}, ""}});
+  CHECK(said_by({MonitoringScope{}}).contains("disk_growth_flat_traffic blue"));
+  const auto said = said_by({{DeploymentMode::kCluster, {0, 2}, ""},
+                             {DeploymentMode::kCluster, {1, 2}, ""},
+                             {DeploymentMode::kSidecar, {}, "b0:8080"},
+                             {DeploymentMode::kSidecarCompanion, {}, ""}});
   CHECK_FALSE(said.contains("disk_growth_flat_traffic blue"));
 }
 
 TEST_CASE("sidecars: policies, bookies and the cluster are said beside them, the rest by each of its part") {
   const auto said =
-      said_by({{Watch::kSidecar, {}, "b0:8080"}, {Watch::kSidecar, {}, "b1:8080"}, {Watch::kBesideSidecars, {}, ""}});
+      said_by({{DeploymentMode::kSidecar, {}, "b0:8080"}, {DeploymentMode::kSidecar, {}, "b1:8080"}, {DeploymentMode::kSidecarCompanion, {}, ""}});
   for (const auto* key : {"bookie_read_only bookie-0:8000", "writable_bookies_low blue", "policy_audit acme/a",
                           "expiration_legacy_zero acme/a", "expiration_unset acme/a (on b0:8080)",
                           "expiration_unset acme/a (on b1:8080)", "expiration_unset acme/a (not loaded)",

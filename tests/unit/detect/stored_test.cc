@@ -19,7 +19,7 @@ constexpr const char* kNs = "acme/shop";
 
 struct StoredBench {
   model::CursorVerdict& cursor(State state, std::int64_t backlog, std::optional<model::Position> place) {
-    auto& verdict = verdicts.emplace_back();
+    auto& verdict = evaluation.emplace_back();
     verdict.state = state;
     verdict.backlog_entries = backlog;
     verdict.mark_delete = place;
@@ -33,11 +33,11 @@ struct StoredBench {
 
   void observe() {
     topic.ns = kNs;
-    topic.cursors.resize(verdicts.size());
+    topic.cursors.resize(evaluation.size());
     model::Snapshot snapshot;
     snapshot.at_ms = 1'790'000'100'000;
     snapshot.topics = {std::make_shared<model::TopicView>(topic)};
-    detect::observe_stored(snapshot, verdicts, {}, figures);
+    detect::observe_stored(snapshot, evaluation, {}, figures);
   }
 
   std::optional<std::int64_t> figure(const std::string& name) const {
@@ -62,8 +62,8 @@ struct StoredBench {
   }
 
   model::TopicView topic;
-  std::vector<model::CursorVerdict> verdicts;
-  history::Figures figures{10};
+  std::vector<model::CursorVerdict> evaluation;
+  history::TimeSeriesStore figures{10};
 };
 
 constexpr model::Position kFirst{7, 3};
@@ -131,7 +131,7 @@ TEST_CASE(
     "what a topic stores that was unloaded before our start is told by its metadata, and what it pins is remembered") {
   StoredBench bench;
   bench.kept(State::kAbandoned, 50, kFirst);
-  bench.verdicts[0].pinned_bytes = 60;
+  bench.evaluation[0].pinned_bytes = 60;
   bench.topic.ledgers = model::Ledgers{{{7, 10, 30, {}, false}, {8, 10, 70, {}, false}}};
   SECTION("unloaded") {
     bench.topic.loaded = model::Loaded::kNo;

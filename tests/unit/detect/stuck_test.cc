@@ -41,15 +41,15 @@ TEST_CASE("a hole that stands for a while, with somebody there or not needed") {
   bench.seen.cursor.acked = {{{101, 29}, {101, 99}}};
   bench.seen.cursor.consumer_list = {{"c-1", 100, 3, false}, {"c-2", 100, 9, false}};
   CHECK(bench.state(kStart, {101, 19}, 2) == State::kOk);
-  const auto verdicts = bench.poll(kStart + 30 * kMinute, {101, 19}, 2);
-  const auto& cursor = verdicts.cursors.at(0);
+  const auto evaluation = bench.poll(kStart + 30 * kMinute, {101, 19}, 2);
+  const auto& cursor = evaluation.cursors.at(0);
   CHECK(cursor.state == State::kAckHole);
   REQUIRE(cursor.hole.has_value());
   CHECK(cursor.hole->entries == 10);
   CHECK(cursor.hole->acked_entries_behind == 70);
   CHECK(cursor.hole->holder == "c-2");
   CHECK(cursor.age_low_ms == 30 * kMinute);
-  CHECK(has_finding(verdicts, "ack_hole"));
+  CHECK(has_finding(evaluation, "ack_hole"));
 
   SECTION("it moves") { CHECK(bench.state(kStart + 31 * kMinute, {101, 20}, 2) == State::kOk); }
   SECTION("delayed messages account for it") {
@@ -108,9 +108,9 @@ TEST_CASE("consumers that hold messages and get no more") {
     bench.seen.cursor.consumer_list = {{"a", 980, 25, true}, {"b", 900, 0, false}};
     CHECK(later() == State::kOk);
     bench.seen.cursor.type = "Key_Shared";
-    const auto verdicts = bench.poll(kStart + 31 * kMinute, {101, 19}, 2);
-    CHECK(verdicts.cursors.at(0).state == State::kUnackedBlocked);
-    CHECK(fact(verdicts.cursors.at(0), "holder") == model::Fact{std::string("a")});
+    const auto evaluation = bench.poll(kStart + 31 * kMinute, {101, 19}, 2);
+    CHECK(evaluation.cursors.at(0).state == State::kUnackedBlocked);
+    CHECK(fact(evaluation.cursors.at(0), "holder") == model::Fact{std::string("a")});
     // A consumer need not have a name.
     bench.seen.cursor.consumer_list.at(0).name.clear();
     CHECK(fact(bench.poll(kStart + 32 * kMinute, {101, 19}, 2).cursors.at(0), "holder") == model::Fact{nullptr});
@@ -301,12 +301,12 @@ TEST_CASE("a replicator that is cut off while a disk fills is critical") {
     bench.bookies = {bookie};
     (void)bench.poll(kStart, {101, 19});
     cursor.backlog_entries = 230 + row.more;
-    const auto verdicts = bench.poll(kStart + 15 * kMinute, {101, 19});
-    REQUIRE(verdicts.cursors.at(0).state == State::kStalled);
-    CHECK(verdicts.cursors.at(0).severity == row.severity);
-    const auto found = std::find_if(verdicts.findings.begin(), verdicts.findings.end(),
+    const auto evaluation = bench.poll(kStart + 15 * kMinute, {101, 19});
+    REQUIRE(evaluation.cursors.at(0).state == State::kStalled);
+    CHECK(evaluation.cursors.at(0).severity == row.severity);
+    const auto found = std::find_if(evaluation.findings.begin(), evaluation.findings.end(),
                                     [](const auto& finding) { return finding.rule == "stalled"; });
-    REQUIRE(found != verdicts.findings.end());
+    REQUIRE(found != evaluation.findings.end());
     CHECK(found->severity == row.severity);
     CHECK((found->summary.find("disks will be full") != std::string::npos) ==
           (row.severity == model::Severity::kCritical));
@@ -415,9 +415,9 @@ TEST_CASE("consumers that do not keep up") {
       cursor.type = "Shared";
       cursor.consumer_list = {{"c-1", permits, 0, false}};
       cursor.backlog_entries = 6000;
-      const auto verdicts = bench.poll(kStart + 30 * kMinute, {101, 20}, 1);
-      REQUIRE(verdicts.findings.size() == 1);
-      return verdicts.findings[0].summary;
+      const auto evaluation = bench.poll(kStart + 30 * kMinute, {101, 20}, 1);
+      REQUIRE(evaluation.findings.size() == 1);
+      return evaluation.findings[0].summary;
     };
     const std::string rest = ": 6000 entries behind, and not clearly fewer than before";
     CHECK(line(2800, 10) == "does not keep up with what is published" + rest);

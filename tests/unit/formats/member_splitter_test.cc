@@ -18,7 +18,7 @@ namespace {
 using Items = std::vector<std::string>;
 
 // Four levels, blanks, escapes, brackets and quotes in strings, empty objects on every level, values of every type.
-const std::string kSweep =
+const std::string kBrokerStats =
     R"( {"t/n":{"0x0_0x4":{"persistent":{"persistent://t/n/a":{"s":{"caf\u00e9 \\\"}{][":[1,-2.5e3,"]"]}},)"
     R"("persistent://t/n/b" : { "x" : "\\" } },"non-persistent":{}},"0x4_0x8":{"persistent":{)"
     "\n\t\"persistent://t/n/c\\u00e9\\\"\":{\"deep\":[[[{}]]]}}}},\"t/empty\":{},\"t/odd\":null,\"t/"
@@ -40,7 +40,7 @@ const Items kSweepItems = {
 }  // namespace
 
 TEST_CASE("items of the fourth level, with the keys above them") {
-  const auto got = split_whole(kSweep, 4);
+  const auto got = split_whole(kBrokerStats, 4);
   CHECK(got.items == kSweepItems);
   CHECK(got.skipped == 0);
   CHECK(got.code == Errc::kNone);
@@ -54,24 +54,24 @@ TEST_CASE("a flat map has depth 1") {
 }
 
 TEST_CASE("any cutting gives the same items") {
-  const auto whole = split_whole(kSweep, 4);
+  const auto whole = split_whole(kBrokerStats, 4);
   for (std::size_t size = 1; size <= 50; ++size) {
     INFO("pieces of " << size);
-    CHECK(split_in(size, kSweep, 4) == whole);
+    CHECK(split_in(size, kBrokerStats, 4) == whole);
   }
   std::mt19937 random(20250109);
   for (int round = 0; round < 500; ++round) {
     std::uniform_int_distribution<std::size_t> size(0, 40);  // also empty pieces
-    CHECK(split_by(kSweep, 4, 1U << 20U, {}, [&] { return size(random); }) == whole);
+    CHECK(split_by(kBrokerStats, 4, 1U << 20U, {}, [&] { return size(random); }) == whole);
   }
 }
 
 TEST_CASE("a cut between any two bytes, escapes included") {
-  const auto whole = split_whole(kSweep, 4);
-  for (std::size_t at = 1; at < kSweep.size(); ++at) {
-    INFO("cut at " << at << ": " << kSweep.substr(at > 8 ? at - 8 : 0, 16));
+  const auto whole = split_whole(kBrokerStats, 4);
+  for (std::size_t at = 1; at < kBrokerStats.size(); ++at) {
+    INFO("cut at " << at << ": " << kBrokerStats.substr(at > 8 ? at - 8 : 0, 16));
     bool first = true;
-    CHECK(split_by(kSweep, 4, 1U << 20U, {}, [&] {
+    CHECK(split_by(kBrokerStats, 4, 1U << 20U, {}, [&] {
             const auto size = first ? at : std::string_view::npos;
             first = false;
             return size;
@@ -169,10 +169,10 @@ TEST_CASE("without resync a fault ends the stream and keeps what came before") {
 }
 
 TEST_CASE("a document that ends early is truncated, at every length") {
-  const auto whole = split_whole(kSweep, 4);
-  const auto end = kSweep.rfind('}');
+  const auto whole = split_whole(kBrokerStats, 4);
+  const auto end = kBrokerStats.rfind('}');
   for (std::size_t size = 0; size <= end; ++size) {
-    const auto got = split_in(17, std::string_view(kSweep).substr(0, size), 4);
+    const auto got = split_in(17, std::string_view(kBrokerStats).substr(0, size), 4);
     REQUIRE(got.code == Errc::kTruncated);
     REQUIRE(got.items.size() <= whole.items.size());
     REQUIRE(std::equal(got.items.begin(), got.items.end(), whole.items.begin()));

@@ -17,8 +17,8 @@ namespace {
 
 constexpr std::string_view kTopic = "persistent://acme/shop/orders";
 
-history::Tuning small(std::size_t max_bytes, std::size_t max_removed) {
-  history::Tuning tuning;
+history::HistoryOptions small(std::size_t max_bytes, std::size_t max_removed) {
+  history::HistoryOptions tuning;
   tuning.max_bytes = max_bytes;
   tuning.max_removed = max_removed;
   return tuning;

@@ -7,7 +7,7 @@ using namespace tidemark;
 using namespace tidemark::testing;
 using history::CursorHistory;
 using history::Drains;
-using history::Trail;
+using history::SampleWindow;
 
 namespace {
 
@@ -285,7 +285,7 @@ TEST_CASE("a stale stored position is no position") {
 }
 
 TEST_CASE("rhythm: the longest of the last eight pauses, activities close together counted once") {
-  history::Rhythm rhythm;
+  history::ActivityGaps rhythm;
   const Duration merge{kHour};
   rhythm.add(kStart, merge);
   rhythm.add(kStart + 10 * kMinute, merge);
@@ -398,7 +398,7 @@ TEST_CASE("across a load under a TTL, what is too young for it was taken by some
 }
 
 TEST_CASE("a trail always has a look from a whole window ago") {
-  Trail trail;
+  SampleWindow trail;
   const Duration window{10 * kMinute};
   CHECK_FALSE(trail.before(kStart));
   for (TimeMs at = kStart; at <= kStart + kHour; at += kMinute) {
@@ -417,7 +417,7 @@ TEST_CASE("a trail always has a look from a whole window ago") {
 }
 
 TEST_CASE("rhythm: who is there for days has no pause of days") {
-  history::Rhythm rhythm;
+  history::ActivityGaps rhythm;
   const Duration merge{kHour};
   // Seen every five minutes, but for two times of two hours in which nobody looked.
   auto now = kStart;

@@ -11,12 +11,12 @@ namespace {
 
 constexpr Duration kCheck{5 * kMinute};
 
-struct Look {
+struct Sample {
   std::int64_t delayed, backlog, expired, sent;
   std::uint64_t epoch = 0;
 };
 
-void show(Expiry& expiry, TimeMs at, const Look& look, const char* type = "Shared") {
+void show(Expiry& expiry, TimeMs at, const Sample& look, const char* type = "Shared") {
   OneCursor seen;
   seen.at(at, {101, 9});
   seen.topic.epoch = look.epoch;
@@ -33,7 +33,7 @@ void show(Expiry& expiry, TimeMs at, const Look& look, const char* type = "Share
 TEST_CASE("delayed messages that surely expired undelivered") {
   struct Row {
     const char* why;
-    Look before, then;
+    Sample before, then;
     std::int64_t lost;
   };
   const std::vector<Row> rows{

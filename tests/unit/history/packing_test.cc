@@ -21,7 +21,7 @@ struct Unpacked {
   history::TopicHistory whole;
 
   void observe(const model::TopicView& topic, TimeMs now, const history::Drains& drains) {
-    whole.observe(topic, history::Tuning{}.lag_window, 2 * model::Snapshot{}.interval);
+    whole.observe(topic, history::HistoryOptions{}.lag_window, 2 * model::Snapshot{}.interval);
     whole.seen_ms = now;
     for (const auto& cursor : topic.cursors) {
       if (cursor.kind == model::CursorKind::kReader) continue;
@@ -91,7 +91,7 @@ TEST_CASE("any number can be remembered") {
     history.activity = history::Interval{number, number / 2};
     history.pin_bytes = number;
     history.leftover = history::Leftover{number, {}, number, number / 2, number};
-    history.contract = history::Contract{std::string(200, 'k'), "team-ä"};
+    history.contract = history::SubscriptionAnnotations{std::string(200, 'k'), "team-ä"};
     history.position_epoch = static_cast<std::uint64_t>(number);
     std::string bytes;
     history::Packer packer;

@@ -8,7 +8,7 @@ using namespace tidemark;
 using namespace tidemark::testing;
 
 TEST_CASE("figures are kept by name, forgotten with time, and bounded") {
-  history::Tuning tuning;
+  history::HistoryOptions tuning;
   tuning.max_figures = 100;
   history::History history(tuning);
   auto& figures = history.figures();
@@ -29,10 +29,10 @@ TEST_CASE("figures are kept by name, forgotten with time, and bounded") {
 
 TEST_CASE("figures are bounded: who is new has no place, disks rather than topics, and who is unseen makes room") {
   const Duration window{kDay};
-  history::Figures figures(100);
+  history::TimeSeriesStore figures(100);
   const auto add = [&](const std::string& name, TimeMs at) { return figures.add(name, at, 1, window); };
   const auto add_topic = [&](std::size_t i, TimeMs at) {
-    return figures.add("topic " + std::to_string(i), at, 1, window, history::Figures::Places::kMany);
+    return figures.add("topic " + std::to_string(i), at, 1, window, history::TimeSeriesStore::Places::kMany);
   };
   for (std::size_t i = 0; i < 90; ++i) REQUIRE(add_topic(i, kStart + static_cast<TimeMs>(i)));
   CHECK_FALSE(add_topic(90, kStart));
@@ -54,12 +54,12 @@ TEST_CASE("figures are bounded: who is new has no place, disks rather than topic
 }
 
 TEST_CASE("figures go through bytes, one record each") {
-  history::Figures figures(10);
+  history::TimeSeriesStore figures(10);
   for (int i = 0; i < 500; ++i) {
     figures.add("disk", kStart + i * kMinute, i, Duration{kDay});
     figures.add("count", kStart + i * kMinute, 3, Duration{kDay});
   }
-  history::Figures read(10);
+  history::TimeSeriesStore read(10);
   figures.each([&](std::string_view name, const history::Series& series) {
     std::string bytes;
     series.pack(bytes);

@@ -6,22 +6,22 @@
 using namespace tidemark;
 using namespace tidemark::testing;
 using model::Loaded;
-using inventory::TopicFacts;
+using inventory::TopicCacheEntry;
 
 namespace {
 
-TopicFacts orders() {
-  TopicFacts facts;
+TopicCacheEntry orders() {
+  TopicCacheEntry facts;
   facts.name = kOrders;
   facts.ns = "acme/shop";
   return facts;
 }
 
-pulsar::SweepTopic swept(std::vector<Sub> subs) {
-  pulsar::SweepTopic topic;
+pulsar::BrokerStatsTopic swept(std::vector<Sub> subs) {
+  pulsar::BrokerStatsTopic topic;
   topic.name = kOrders;
   for (const auto& sub : subs) {
-    pulsar::SweepSubscription subscription;
+    pulsar::BrokerStatsSubscription subscription;
     subscription.name = sub.name;
     subscription.consumers = sub.consumers;
     subscription.backlog_entries = sub.backlog;
@@ -32,7 +32,7 @@ pulsar::SweepTopic swept(std::vector<Sub> subs) {
 
 inventory::AssembleContext at(TimeMs now) { return {now, Duration{kMinute}, nullptr, true, true, {}}; }
 
-void take_all(TopicFacts& facts, TimeMs now) {
+void take_all(TopicCacheEntry& facts, TimeMs now) {
   facts.take_sweep(swept({{"sub", 80, 0}}), "broker-0:8080", now);
   facts.take_internal(pulsar::decode_internal_stats(internal_of("7:19")).value(), now);
   facts.take_stats(pulsar::decode_topic_stats(stats_of({"sub", 130, 0})).value(), now);

@@ -11,7 +11,7 @@ namespace {
 
 const std::string kBookie = "bookie-1:8000";
 
-struct Look {
+struct Sample {
   TimeMs at;
   std::string text;
   int status = 200;
@@ -21,7 +21,7 @@ Result<void> take(inventory::Bookies& bookies, TimeMs at, Endpoint endpoint, con
   return bookies.take({at, model::Target::kBookie, kBookie, "/", status, body}, endpoint);
 }
 
-model::BookieView after(const std::vector<Look>& looks) {
+model::BookieView after(const std::vector<Sample>& looks) {
   inventory::Bookies bookies;
   for (const auto& [at, text, status] : looks) {
     bookies.begin_poll(at);
@@ -175,19 +175,19 @@ TEST_CASE("a bookie that is gone is unregistered once another one does not list 
 }
 
 TEST_CASE("a bookie that was gone before we came is missing: the brokers list it, and no bookie does") {
-  inventory::Survey survey(options());
-  survey.begin_poll(kStart);
+  inventory::Inventory inventory(options());
+  inventory.begin_poll(kStart);
   const std::string both = R"({"bookies":[{"bookieId":"b-0:3181"},{"bookieId":"b-1:3181"}]})";
-  REQUIRE(survey.take(from_broker(kStart, pulsar::bookies_path(), both)).has_value());
-  for (auto asks = survey.bookies(); !asks.empty(); asks = survey.bookies()) {
+  REQUIRE(inventory.take(from_broker(kStart, pulsar::bookies_path(), both)).has_value());
+  for (auto asks = inventory.bookies(); !asks.empty(); asks = inventory.bookies()) {
     for (const auto& ask : asks) {
       std::string body = ask.endpoint == Endpoint::kBookieMetrics ? metrics(1, "50.0", 1) : kInfo;
       if (ask.endpoint == Endpoint::kBookiesRegistered)
         body = ask.path.ends_with("=ro") ? "{}" : R"({"b-0:3181":null})";
-      (void)survey.take({kStart, ask.target, ask.name, ask.path, ask.name == "b-0:8000" ? 200 : 0, body});
+      (void)inventory.take({kStart, ask.target, ask.name, ask.path, ask.name == "b-0:8000" ? 200 : 0, body});
     }
   }
-  const auto snapshot = survey.end_poll();
+  const auto snapshot = inventory.end_poll();
   REQUIRE(snapshot->bookies.size() == 2);
   CHECK(snapshot->bookies[0].status == 1);
   CHECK(snapshot->bookies[1].status == -1);
@@ -196,16 +196,16 @@ TEST_CASE("a bookie that was gone before we came is missing: the brokers list it
 
 // They became one without a word: the disks of the others went unwatched.
 TEST_CASE("several bookies at one host are told") {
-  inventory::Survey survey(options());
-  survey.begin_poll(kStart);
+  inventory::Inventory inventory(options());
+  inventory.begin_poll(kStart);
   const auto take = [&](const std::string& list) {
-    REQUIRE(survey.take(from_broker(kStart, pulsar::bookies_path(), R"({"bookies":[)" + list + "]}")).has_value());
-    return survey.known().crowded_host();
+    REQUIRE(inventory.take(from_broker(kStart, pulsar::bookies_path(), R"({"bookies":[)" + list + "]}")).has_value());
+    return inventory.known().crowded_host();
   };
   const std::string two = R"({"bookieId":"b-0:3181"},{"bookieId":"b-1:3181"})";
   CHECK(take(two).empty());
   CHECK(take(two + R"(,{"bookieId":"b-1:3182"})") == "b-1");
-  CHECK(survey.known().bookies() == std::vector<std::string>{"b-0:8000", "b-1:8000"});
+  CHECK(inventory.known().bookies() == std::vector<std::string>{"b-0:8000", "b-1:8000"});
   CHECK(take(two).empty());
 }
 

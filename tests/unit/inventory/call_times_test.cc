@@ -26,28 +26,28 @@ TEST_CASE("what calls took is known of each broker, of what is streamed only tha
   inventory::Options options;
   options.seed = "broker-0:8080";
   options.replay = true;
-  inventory::Survey survey(options);
+  inventory::Inventory inventory(options);
   const auto take = [&](const std::string& path, std::optional<Duration> took, bool timed_out = false) {
-    auto exchange = from_broker(kStart, path, path == pulsar::sweep_path() ? sweep_of({}) : "{}", timed_out ? 0 : 200);
+    auto exchange = from_broker(kStart, path, path == pulsar::broker_stats_path() ? sweep_of({}) : "{}", timed_out ? 0 : 200);
     exchange.took = took;
     exchange.timed_out = timed_out;
-    (void)survey.take(exchange);
+    (void)inventory.take(exchange);
   };
-  survey.begin_poll(kStart);
-  take(pulsar::sweep_path(), Duration{90000});
+  inventory.begin_poll(kStart);
+  take(pulsar::broker_stats_path(), Duration{90000});
   for (int i = 0; i < 5; ++i) take(pulsar::stats_path(kOrders), Duration{20});
   take(pulsar::stats_path(kOrders), {});
-  auto brokers = survey.end_poll()->brokers;
+  auto brokers = inventory.end_poll()->brokers;
   REQUIRE(brokers.size() == 1);
   CHECK(brokers.front().calls_p90_ms == 20);
   CHECK(brokers.front().calls_timed_out == 0);
 
-  survey.begin_poll(kStart + kMinute);
+  inventory.begin_poll(kStart + kMinute);
   take(pulsar::stats_path(kOrders), Duration{30000}, true);
-  take(pulsar::sweep_path(), Duration{30000}, true);
-  brokers = survey.end_poll()->brokers;
+  take(pulsar::broker_stats_path(), Duration{30000}, true);
+  brokers = inventory.end_poll()->brokers;
   CHECK(brokers.front().calls_timed_out == 2);
   CHECK(brokers.front().calls_p90_ms == 20);
-  survey.begin_poll(kStart + 2 * kMinute);
-  CHECK(survey.end_poll()->brokers.front().calls_timed_out == 0);
+  inventory.begin_poll(kStart + 2 * kMinute);
+  CHECK(inventory.end_poll()->brokers.front().calls_timed_out == 0);
 }

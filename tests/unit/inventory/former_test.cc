@@ -9,27 +9,27 @@ using namespace tidemark;
 using namespace tidemark::testing;
 
 TEST_CASE("a topic of an earlier run is there until something says otherwise") {
-  inventory::Survey survey(options());
-  survey.remember({kOrders, kStart - kMinute, 3, 50, {}});
-  survey.begin_poll(kStart);
-  const auto before = survey.end_poll();  // nobody answered
+  inventory::Inventory inventory(options());
+  inventory.remember({kOrders, kStart - kMinute, 3, 50, {}});
+  inventory.begin_poll(kStart);
+  const auto before = inventory.end_poll();  // nobody answered
   REQUIRE(find(*before, kOrders) != nullptr);
   CHECK(find(*before, kOrders)->epoch == 3);
   CHECK(find(*before, kOrders)->loaded == model::Loaded::kUnknown);
-  survey.begin_poll(kStart + kMinute);
-  survey.end_list("acme/shop", true);
-  CHECK(find(*survey.end_poll(), kOrders) == nullptr);
+  inventory.begin_poll(kStart + kMinute);
+  inventory.end_list("acme/shop", true);
+  CHECK(find(*inventory.end_poll(), kOrders) == nullptr);
 }
 
 TEST_CASE("a cursor of an earlier run is there until a document that could show it lacks it") {
-  inventory::Survey survey(options());
-  survey.remember({kOrders, kStart - kMinute / 4, 0, 0, {"gone", "pulsar.dedup", "sub"}});
+  inventory::Inventory inventory(options());
+  inventory.remember({kOrders, kStart - kMinute / 4, 0, 0, {"gone", "pulsar.dedup", "sub"}});
   const auto names = [&](TimeMs now, const std::string& swept) {
-    survey.begin_poll(now);
-    answer_topology(survey, now, "[\"" + kOrders + "\"]");
-    sweep(survey, now, swept);
+    inventory.begin_poll(now);
+    answer_topology(inventory, now, "[\"" + kOrders + "\"]");
+    sweep(inventory, now, swept);
     std::vector<std::string> found;
-    const auto snapshot = survey.end_poll();
+    const auto snapshot = inventory.end_poll();
     REQUIRE(find(*snapshot, kOrders) != nullptr);
     for (const auto& cursor : find(*snapshot, kOrders)->cursors) found.push_back(cursor.name);
     return found;
@@ -41,10 +41,10 @@ TEST_CASE("a cursor of an earlier run is there until a document that could show 
   // It shows no internal cursors.
   CHECK(names(kStart + kMinute, sweep_of({{kOrders, {{"sub"}}}})) == std::vector<std::string>{"pulsar.dedup", "sub"});
   const auto now = kStart + 2 * kMinute;
-  survey.begin_poll(now);
-  sweep(survey, now, sweep_of({{kOrders, {{"sub"}}}}));
-  REQUIRE(survey.take(from_broker(now, pulsar::internal_stats_path(kOrders), internal_of("7:19"))).has_value());
-  const auto snapshot = survey.end_poll();
+  inventory.begin_poll(now);
+  sweep(inventory, now, sweep_of({{kOrders, {{"sub"}}}}));
+  REQUIRE(inventory.take(from_broker(now, pulsar::internal_stats_path(kOrders), internal_of("7:19"))).has_value());
+  const auto snapshot = inventory.end_poll();
   REQUIRE(find(*snapshot, kOrders)->cursors.size() == 1);
   CHECK(find(*snapshot, kOrders)->cursors[0].name == "sub");
 }
@@ -54,51 +54,51 @@ TEST_CASE("a subscription that went since an earlier run is worth a question") {
   auto once = options();
   once.one_pass = true;
   for (const auto& [former, asked] : {std::pair("gone", true), std::pair("pulsar.dedup", false)}) {
-    inventory::Survey survey(once);
-    survey.remember({kOrders, kStart - kMinute / 4, 0, 0, {former, "sub"}});
-    survey.begin_poll(kStart);
-    answer_topology(survey, kStart, "[\"" + kOrders + "\"]");
-    sweep(survey, kStart, sweep_of({{kOrders, {{"sub", 9, 1}}}}));
-    survey.end_sweeps();
-    CHECK(survey.suspects_waiting() == (asked ? 1 : 0));
+    inventory::Inventory inventory(once);
+    inventory.remember({kOrders, kStart - kMinute / 4, 0, 0, {former, "sub"}});
+    inventory.begin_poll(kStart);
+    answer_topology(inventory, kStart, "[\"" + kOrders + "\"]");
+    sweep(inventory, kStart, sweep_of({{kOrders, {{"sub", 9, 1}}}}));
+    inventory.end_sweeps();
+    CHECK(inventory.suspects_waiting() == (asked ? 1 : 0));
   }
 }
 
 TEST_CASE("an unloaded topic of an earlier run: its last ledger is as large as that run knew") {
-  inventory::Survey survey(options());
-  survey.remember({kOrders, kStart - kMinute, 0, 0, {"sub"}, model::Ledger{8, 50, 500, {}, false}});
-  survey.begin_poll(kStart);
-  answer_topology(survey, kStart, "[\"" + kOrders + "\"]");
-  sweep(survey, kStart, sweep_of({{kOther, {{"sub"}}}}));
-  REQUIRE(survey.take(from_broker(kStart, pulsar::internal_info_path(kOrders), info_of(-1))).has_value());
-  const auto snapshot = survey.end_poll();
+  inventory::Inventory inventory(options());
+  inventory.remember({kOrders, kStart - kMinute, 0, 0, {"sub"}, model::Ledger{8, 50, 500, {}, false}});
+  inventory.begin_poll(kStart);
+  answer_topology(inventory, kStart, "[\"" + kOrders + "\"]");
+  sweep(inventory, kStart, sweep_of({{kOther, {{"sub"}}}}));
+  REQUIRE(inventory.take(from_broker(kStart, pulsar::internal_info_path(kOrders), info_of(-1))).has_value());
+  const auto snapshot = inventory.end_poll();
   REQUIRE(find(*snapshot, kOrders) != nullptr);
   CHECK(find(*snapshot, kOrders)->loaded == model::Loaded::kNo);
   CHECK(find(*snapshot, kOrders)->ledgers.find(8)->bytes == 500);
 }
 
 TEST_CASE("where nobody may list topics, one that left every sweep ends when its metadata does") {
-  inventory::Survey survey(options());
-  survey.begin_poll(kStart);
+  inventory::Inventory inventory(options());
+  inventory.begin_poll(kStart);
   const auto there = [&](TimeMs now, bool swept, int info_status) {
-    survey.begin_poll(now);
-    answer_topology(survey, now, "", 403);
+    inventory.begin_poll(now);
+    answer_topology(inventory, now, "", 403);
     std::vector<std::pair<std::string, std::vector<Sub>>> topics{{kOther, {{"sub"}}}};
     if (swept) topics.push_back({kOrders, {{"sub"}}});
-    sweep(survey, now, sweep_of(topics));
-    survey.end_sweeps();
-    for (auto ask = survey.next_info(); ask; ask = survey.next_info()) {
+    sweep(inventory, now, sweep_of(topics));
+    inventory.end_sweeps();
+    for (auto ask = inventory.next_info(); ask; ask = inventory.next_info()) {
       const bool orders = pulsar::parse_path(ask->path).topic == kOrders;
-      (void)survey.take(from_broker(now, ask->path, info_of(-1), orders ? info_status : 200));
+      (void)inventory.take(from_broker(now, ask->path, info_of(-1), orders ? info_status : 200));
     }
-    const auto snapshot = survey.end_poll();
+    const auto snapshot = inventory.end_poll();
     CHECK(find(*snapshot, kOther) != nullptr);
     return find(*snapshot, kOrders) != nullptr;
   };
   auto now = kStart;
   if (GENERATE(false, true)) {  // or nobody any more
-    survey.list_topic(kOrders);
-    survey.end_list("acme/shop", true);
+    inventory.list_topic(kOrders);
+    inventory.end_list("acme/shop", true);
     now += kMinute;
   }
   CHECK(there(now, true, 200));

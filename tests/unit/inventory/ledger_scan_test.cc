@@ -51,18 +51,18 @@ std::string compacted(std::int64_t id, const std::string& topic) {
 // A cluster of one broker and one bookie that answers by path, and everything it was asked for. A path that is in
 // `answers` wins, 404 for what nobody knows.
 struct Cluster {
-  inventory::Survey survey;
+  inventory::Inventory inventory;
   std::map<std::string, std::pair<int, std::string>> answers;
   std::vector<std::string> asked;
 
-  explicit Cluster(inventory::Options options) : survey(std::move(options)) {
+  explicit Cluster(inventory::Options options) : inventory(std::move(options)) {
     answers = {{"/admin/v2/brokers/version", {200, "4.0.7"}},
                {"/admin/v2/clusters", {200, R"(["west"])"}},
                {"/admin/v2/tenants", {200, R"(["acme"])"}},
                {"/admin/v2/namespaces/acme", {200, R"(["acme/shop"])"}},
                {"/admin/v2/namespaces/acme/shop", {200, "{}"}},
                {"/admin/v2/persistent/acme/shop?includeSystemTopic=true", {200, "[\"" + kOrders + "\"]"}},
-               {pulsar::sweep_path(), {200, sweep_of({{kOrders, {{"sub", 0, 1}}}})}},
+               {pulsar::broker_stats_path(), {200, sweep_of({{kOrders, {{"sub", 0, 1}}}})}},
                {pulsar::internal_info_path(kOrders), {200, info_of(9)}},
                {pulsar::internal_info_path(kLost), {500, "<html>"}},
                {pulsar::schema_metadata_path(kOrders), {200, R"({"info":{"ledgerId":30},"index":[{"ledgerId":30}]})"}}};
@@ -77,28 +77,28 @@ struct Cluster {
 
   std::shared_ptr<const model::Snapshot> poll(TimeMs at) {
     asked.clear();
-    survey.begin_poll(at);
-    for (auto asks = survey.topology(); !asks.empty(); asks = survey.topology()) all(at, asks);
-    all(at, survey.sweeps());
-    survey.end_sweeps();
-    for (auto page = survey.next_ledger_page(); page; page = survey.next_ledger_page()) take(at, *page);
-    for (auto asks = survey.next_suspect(kBroker); !asks.empty(); asks = survey.next_suspect(kBroker)) all(at, asks);
-    for (auto ask = survey.next_info(); ask; ask = survey.next_info()) take(at, *ask);
-    return survey.end_poll();
+    inventory.begin_poll(at);
+    for (auto asks = inventory.topology(); !asks.empty(); asks = inventory.topology()) all(at, asks);
+    all(at, inventory.sweeps());
+    inventory.end_sweeps();
+    for (auto page = inventory.next_ledger_page(); page; page = inventory.next_ledger_page()) take(at, *page);
+    for (auto asks = inventory.next_suspect(kBroker); !asks.empty(); asks = inventory.next_suspect(kBroker)) all(at, asks);
+    for (auto ask = inventory.next_info(); ask; ask = inventory.next_info()) take(at, *ask);
+    return inventory.end_poll();
   }
 
   bool was_asked(const std::string& path) const { return std::find(asked.begin(), asked.end(), path) != asked.end(); }
 
  private:
-  void all(TimeMs at, const std::vector<inventory::Ask>& asks) {
+  void all(TimeMs at, const std::vector<inventory::Request>& asks) {
     for (const auto& ask : asks) take(at, ask);
   }
 
-  void take(TimeMs at, const inventory::Ask& ask) {
+  void take(TimeMs at, const inventory::Request& ask) {
     asked.push_back(ask.path);
     const auto known = answers.find(ask.path);
     const auto& [status, body] = known == answers.end() ? std::pair<int, std::string>{404, ""} : known->second;
-    (void)survey.take({at, ask.target, ask.name, ask.path, status, body});
+    (void)inventory.take({at, ask.target, ask.name, ask.path, status, body});
   }
 };
 

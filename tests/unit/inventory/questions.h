@@ -21,9 +21,9 @@ inline inventory::Options options() {
 
 // Answers whatever topology question comes, for one tenant with one namespace and `topics`.
 // `list_status`: of the topic list.
-inline void answer_topology(inventory::Survey& survey, TimeMs at, const std::string& topics = "[]",
+inline void answer_topology(inventory::Inventory& inventory, TimeMs at, const std::string& topics = "[]",
                             int list_status = 200) {
-  for (auto asks = survey.topology(); !asks.empty(); asks = survey.topology()) {
+  for (auto asks = inventory.topology(); !asks.empty(); asks = inventory.topology()) {
     for (const auto& ask : asks) {
       std::string body = "[]";
       switch (ask.endpoint) {
@@ -55,18 +55,18 @@ inline void answer_topology(inventory::Survey& survey, TimeMs at, const std::str
           break;
       }
       const bool is_list = ask.endpoint == pulsar::Endpoint::kTopics;
-      REQUIRE(survey.take(from_broker(at, ask.path, body, is_list ? list_status : 200)).has_value());
+      REQUIRE(inventory.take(from_broker(at, ask.path, body, is_list ? list_status : 200)).has_value());
     }
   }
 }
 
-inline void sweep(inventory::Survey& survey, TimeMs at, const std::string& body, int status = 200) {
-  (void)survey.take(from_broker(at, pulsar::sweep_path(), body, status));
+inline void sweep(inventory::Inventory& inventory, TimeMs at, const std::string& body, int status = 200) {
+  (void)inventory.take(from_broker(at, pulsar::broker_stats_path(), body, status));
 }
 
-inline std::set<std::string> asked_topics(inventory::Survey& survey) {
+inline std::set<std::string> asked_topics(inventory::Inventory& inventory) {
   std::set<std::string> topics;
-  for (auto asks = survey.next_suspect(kBroker); !asks.empty(); asks = survey.next_suspect(kBroker)) {
+  for (auto asks = inventory.next_suspect(kBroker); !asks.empty(); asks = inventory.next_suspect(kBroker)) {
     REQUIRE(asks.size() == 2);
     CHECK(asks[0].endpoint == pulsar::Endpoint::kInternalStats);
     CHECK(asks[1].endpoint == pulsar::Endpoint::kStats);

@@ -20,19 +20,19 @@ Listed abandoned(int count) {
 
 // A poll in which those topics of which `broken` says so answer 500. Which ones were asked.
 template <typename Broken>
-std::set<std::string> poll(inventory::Survey& survey, TimeMs at, const Listed& topics, const Broken& broken) {
-  survey.begin_poll(at);
-  sweep(survey, at, sweep_of(topics));
-  survey.end_sweeps();
+std::set<std::string> poll(inventory::Inventory& inventory, TimeMs at, const Listed& topics, const Broken& broken) {
+  inventory.begin_poll(at);
+  sweep(inventory, at, sweep_of(topics));
+  inventory.end_sweeps();
   std::set<std::string> asked;
-  for (auto asks = survey.next_suspect(kBroker); !asks.empty(); asks = survey.next_suspect(kBroker)) {
+  for (auto asks = inventory.next_suspect(kBroker); !asks.empty(); asks = inventory.next_suspect(kBroker)) {
     const auto topic = pulsar::parse_path(asks[0].path).topic;
     const int status = broken(topic) ? 500 : 200;
     asked.insert(topic);
-    CHECK(survey.take(from_broker(at, asks[0].path, internal_of("7:19"), status)).has_value());
-    CHECK(survey.take(from_broker(at, asks[1].path, stats_of({"gone", 40, 0}), status)).has_value());
+    CHECK(inventory.take(from_broker(at, asks[0].path, internal_of("7:19"), status)).has_value());
+    CHECK(inventory.take(from_broker(at, asks[1].path, stats_of({"gone", 40, 0}), status)).has_value());
   }
-  survey.end_poll();
+  inventory.end_poll();
   return asked;
 }
 
@@ -40,21 +40,21 @@ std::set<std::string> poll(inventory::Survey& survey, TimeMs at, const Listed& t
 
 TEST_CASE("a suspect that was long out of sight is asked again at once") {
   const int minutes = GENERATE(10, 20);
-  inventory::Survey survey(options());
+  inventory::Inventory inventory(options());
   const auto never = [](const std::string&) { return false; };
-  CHECK(poll(survey, kStart, abandoned(1), never).size() == 1);
-  CHECK(poll(survey, kStart + minutes * kMinute, abandoned(1), never).size() == (minutes == 20 ? 1 : 0));
+  CHECK(poll(inventory, kStart, abandoned(1), never).size() == 1);
+  CHECK(poll(inventory, kStart + minutes * kMinute, abandoned(1), never).size() == (minutes == 20 ? 1 : 0));
 }
 
 TEST_CASE("a topic that is broken for ever is asked for now and then, and its neighbours as ever") {
-  inventory::Survey survey(options());
+  inventory::Inventory inventory(options());
   const auto topics = abandoned(4);
   const auto is_broken = [](const std::string& topic) { return topic.ends_with("t1"); };
-  CHECK(poll(survey, kStart, topics, is_broken).size() == 4);
+  CHECK(poll(inventory, kStart, topics, is_broken).size() == 4);
   int broken = 0;
   std::set<std::string> seen;
   for (int i = 1; i <= 120; ++i) {
-    for (const auto& topic : poll(survey, kStart + i * kMinute, topics, is_broken)) {
+    for (const auto& topic : poll(inventory, kStart + i * kMinute, topics, is_broken)) {
       broken += is_broken(topic) ? 1 : 0;
       seen.insert(topic);
     }
@@ -65,23 +65,23 @@ TEST_CASE("a topic that is broken for ever is asked for now and then, and its ne
 }
 
 TEST_CASE("many broken topics are no trouble of a broker that answers for more") {
-  inventory::Survey survey(options());
+  inventory::Inventory inventory(options());
   const auto topics = abandoned(9);
   const auto is_broken = [](const std::string& topic) { return topic.back() >= '5'; };
-  CHECK(poll(survey, kStart, topics, is_broken).size() == 9);
-  CHECK(poll(survey, kStart + 61 * kMinute, topics, is_broken).size() == 9);
+  CHECK(poll(inventory, kStart, topics, is_broken).size() == 9);
+  CHECK(poll(inventory, kStart + 61 * kMinute, topics, is_broken).size() == 9);
 }
 
 TEST_CASE("a broker of which several topics begin to fail is left alone for two polls") {
-  inventory::Survey survey(options());
+  inventory::Inventory inventory(options());
   const auto topics = abandoned(6);
   const auto none = [](const std::string&) { return false; };
   const auto all = [](const std::string&) { return true; };
   auto at = kStart;
-  std::set<std::string> asked = poll(survey, at, topics, all);
+  std::set<std::string> asked = poll(inventory, at, topics, all);
   CHECK(asked.size() == 3);  // the third failure ends it
   at += kMinute;
-  CHECK(poll(survey, at, topics, none).empty());
+  CHECK(poll(inventory, at, topics, none).empty());
   at += kMinute;
-  CHECK(poll(survey, at, topics, none).size() == 6);
+  CHECK(poll(inventory, at, topics, none).size() == 6);
 }

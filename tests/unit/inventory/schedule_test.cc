@@ -9,12 +9,12 @@ using inventory::Suspicion;
 
 namespace {
 
-const inventory::ReaskTimes kTimes(std::chrono::hours{8 * 24}, std::chrono::minutes{30});
+const inventory::RefreshIntervals kTimes(std::chrono::hours{8 * 24}, std::chrono::minutes{30});
 
-pulsar::SweepTopic topic_with(std::int64_t backlog, int consumers) {
-  pulsar::SweepTopic topic;
+pulsar::BrokerStatsTopic topic_with(std::int64_t backlog, int consumers) {
+  pulsar::BrokerStatsTopic topic;
   topic.name = kOrders;
-  pulsar::SweepSubscription subscription;
+  pulsar::BrokerStatsSubscription subscription;
   subscription.name = "sub";
   subscription.backlog_entries = backlog;
   subscription.consumers = consumers;
@@ -59,7 +59,7 @@ TEST_CASE("who may be stuck is asked for as often beside a leftover") {
 }
 
 TEST_CASE("who deviates at every second sweep is asked for at the pace of what deviates") {
-  inventory::TopicFacts facts;
+  inventory::TopicCacheEntry facts;
   auto topic = topic_with(5, 1);
   topic.subscriptions.push_back({"left", "None", 0, {}, 5, 0, 0, false, 0});
   int asked = 0;
@@ -84,7 +84,7 @@ TEST_CASE("what a leftover keeps is no matter of who is there") {
 }
 
 TEST_CASE("what goes after a clean-up is asked for as it goes") {
-  inventory::TopicFacts facts;
+  inventory::TopicCacheEntry facts;
   facts.internal = {std::make_shared<const pulsar::InternalStats>(), kStart};
   auto topic = topic_with(0, 1);
   topic.subscriptions.push_back({"gone", "None", 0, 5, 0, 0, false, 0});
@@ -113,8 +113,8 @@ TEST_CASE("what goes after a clean-up is asked for as it goes") {
 
 // On a real broker: a clean-up was seen, and what it freed was never asked for.
 TEST_CASE("a question that a busy poll did not come to stays due though the next sweep is healthy") {
-  inventory::TopicFacts facts;
-  facts.sweep = {std::make_shared<const pulsar::SweepTopic>(topic_with(0, 1)), kStart};
+  inventory::TopicCacheEntry facts;
+  facts.sweep = {std::make_shared<const pulsar::BrokerStatsTopic>(topic_with(0, 1)), kStart};
   inventory::plan_after_sweep(facts, true, kStart, kTimes);
   CHECK(facts.schedule.due_ms == kStart);
   inventory::plan_after_sweep(facts, false, kStart + kMinute, kTimes);
@@ -126,7 +126,7 @@ TEST_CASE("a question that a busy poll did not come to stays due though the next
 }
 
 TEST_CASE("what a document lists no more is told with its size") {
-  inventory::TopicFacts facts;
+  inventory::TopicCacheEntry facts;
   pulsar::InternalStats stats;
   stats.ledgers = {{1, 10, 100, {}, false}, {2, 10, 200, {}, false}, {3, 0, 0, {}, false}};
   stats.total_bytes = 350;
@@ -147,7 +147,7 @@ TEST_CASE("what a document lists no more is told with its size") {
 // After a restart only metadata told the ledgers, and was read anew in the very poll that showed the clean-up: its
 // receipt said that nothing was freed.
 TEST_CASE("what metadata lists no more is told by the next statistics, once") {
-  inventory::TopicFacts facts;
+  inventory::TopicCacheEntry facts;
   pulsar::InternalInfo info;
   info.ledgers = {{1, 10, 100, {}, false}, {2, 10, 200, {}, false}, {3, 10, 300, {}, false}};
   facts.take_info(info, kStart);
@@ -174,9 +174,9 @@ TEST_CASE("what metadata lists no more is told by the next statistics, once") {
 
 // After a restart, of a topic that was not loaded: the clean-up loaded it, and what it freed was never asked for.
 TEST_CASE("what was only ever read unloaded is asked for once it is loaded, and while its storage falls") {
-  inventory::TopicFacts facts;
+  inventory::TopicCacheEntry facts;
   facts.take_info({}, kStart);
-  pulsar::SweepTopic topic;
+  pulsar::BrokerStatsTopic topic;
   topic.storage_bytes = 1000;
   CHECK(facts.take_sweep(topic, "broker-0:8080", kStart + kMinute));
   facts.take_internal({}, kStart + kMinute);
@@ -186,7 +186,7 @@ TEST_CASE("what was only ever read unloaded is asked for once it is loaded, and 
 }
 
 TEST_CASE("consumers at work whose backlog does not shrink are worth a look") {
-  inventory::TopicFacts facts;
+  inventory::TopicCacheEntry facts;
   const auto poll = [&](std::int64_t backlog, TimeMs now) {
     facts.take_sweep(topic_with(backlog, 1), "broker-0:8080", now);
     inventory::plan_after_sweep(facts, false, now, kTimes);
@@ -207,7 +207,7 @@ TEST_CASE("consumers at work whose backlog does not shrink are worth a look") {
 }
 
 TEST_CASE("what waits for its time is asked for like what deviates: only statistics tell when it is due") {
-  inventory::TopicFacts facts;
+  inventory::TopicCacheEntry facts;
   const bool restarted = GENERATE(false, true);
   if (restarted) {
     facts.former_delays = true;
@@ -229,7 +229,7 @@ TEST_CASE("what waits for its time is asked for like what deviates: only statist
 }
 
 TEST_CASE("a frozen suspect is asked again after 1, 2, 4, 6, 6 hours") {
-  inventory::TopicFacts facts;
+  inventory::TopicCacheEntry facts;
   facts.take_sweep(topic_with(5, 0), "broker-0:8080", kStart);
   inventory::plan_after_sweep(facts, false, kStart, kTimes);
   CHECK(facts.schedule.due_ms == kStart);
@@ -249,12 +249,12 @@ TEST_CASE("a frozen suspect is asked again after 1, 2, 4, 6, 6 hours") {
 }
 
 TEST_CASE("verdicts from shorter windows need fresher documents, longer windows no older ones") {
-  const inventory::ReaskTimes hasty(std::chrono::hours{8}, std::chrono::minutes{3});
+  const inventory::RefreshIntervals hasty(std::chrono::hours{8}, std::chrono::minutes{3});
   CHECK(hasty.once == Duration{kHour});
   CHECK(hasty.frozen == Duration{150'000});
   CHECK(hasty.frozen_longest == Duration{15 * kMinute});
   CHECK(hasty.deviating == Duration{kMinute});
-  const inventory::ReaskTimes patient(std::chrono::hours{24 * 365}, std::chrono::hours{24});
+  const inventory::RefreshIntervals patient(std::chrono::hours{24 * 365}, std::chrono::hours{24});
   CHECK(patient.once == kTimes.once);
   CHECK(patient.frozen == kTimes.frozen);
   CHECK(patient.frozen_longest == kTimes.frozen_longest);
@@ -262,7 +262,7 @@ TEST_CASE("verdicts from shorter windows need fresher documents, longer windows 
 }
 
 TEST_CASE("consumerless without backlog is looked at once, then daily") {
-  inventory::TopicFacts facts;
+  inventory::TopicCacheEntry facts;
   facts.take_sweep(topic_with(0, 0), "broker-0:8080", kStart);
   inventory::plan_after_sweep(facts, false, kStart, kTimes);
   CHECK(facts.schedule.due_ms == kStart);
@@ -271,7 +271,7 @@ TEST_CASE("consumerless without backlog is looked at once, then daily") {
 }
 
 TEST_CASE("what gets more suspicious is asked for at once, what gets less so is not") {
-  inventory::TopicFacts facts;
+  inventory::TopicCacheEntry facts;
   const auto due_after = [&](std::int64_t backlog, int consumers, TimeMs now) {
     facts.take_sweep(topic_with(backlog, consumers), "broker-0:8080", now);
     inventory::plan_after_sweep(facts, false, now, kTimes);
@@ -288,8 +288,8 @@ TEST_CASE("what gets more suspicious is asked for at once, what gets less so is 
 }
 
 TEST_CASE("what between two sweeps is worth a question at once") {
-  const auto asks = [](const pulsar::SweepTopic& before, pulsar::SweepTopic now, bool read_before = true) {
-    inventory::TopicFacts facts;
+  const auto asks = [](const pulsar::BrokerStatsTopic& before, pulsar::BrokerStatsTopic now, bool read_before = true) {
+    inventory::TopicCacheEntry facts;
     auto first = before;
     first.messages_in = 100;
     now.messages_in += 100;

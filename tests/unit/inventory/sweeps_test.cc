@@ -6,50 +6,50 @@ using namespace tidemark;
 using namespace tidemark::testing;
 
 TEST_CASE("an empty sweep right after a start means nothing") {
-  inventory::Survey survey(options());
-  survey.begin_poll(kStart);
-  answer_topology(survey, kStart, "[\"" + kOrders + "\"]");
-  sweep(survey, kStart, "{}");
-  survey.end_sweeps();
-  CHECK_FALSE(survey.next_info());
-  auto snapshot = survey.end_poll();
+  inventory::Inventory inventory(options());
+  inventory.begin_poll(kStart);
+  answer_topology(inventory, kStart, "[\"" + kOrders + "\"]");
+  sweep(inventory, kStart, "{}");
+  inventory.end_sweeps();
+  CHECK_FALSE(inventory.next_info());
+  auto snapshot = inventory.end_poll();
   CHECK(find(*snapshot, kOrders)->loaded == model::Loaded::kUnknown);
   CHECK(snapshot->brokers.at(0).partial);
   // After two statistics periods it is believed.
-  survey.begin_poll(kStart + 2 * kMinute);
-  sweep(survey, kStart + 2 * kMinute, "{}");
-  survey.end_sweeps();
-  CHECK(survey.next_info());
-  CHECK_FALSE(survey.end_poll()->brokers.at(0).partial);
+  inventory.begin_poll(kStart + 2 * kMinute);
+  sweep(inventory, kStart + 2 * kMinute, "{}");
+  inventory.end_sweeps();
+  CHECK(inventory.next_info());
+  CHECK_FALSE(inventory.end_poll()->brokers.at(0).partial);
 }
 
 TEST_CASE("a sweep that lost most of its topics does not unload them") {
-  inventory::Survey survey(options());
+  inventory::Inventory inventory(options());
   std::vector<std::pair<std::string, std::vector<Sub>>> topics;
   for (int i = 0; i < 10; ++i) topics.push_back({kOrders + std::to_string(i), {{"gone", 40, 0}}});
-  survey.begin_poll(kStart);
-  sweep(survey, kStart, sweep_of(topics));
-  survey.end_poll();
+  inventory.begin_poll(kStart);
+  sweep(inventory, kStart, sweep_of(topics));
+  inventory.end_poll();
   topics.resize(3);
-  survey.begin_poll(kStart + kMinute);
-  sweep(survey, kStart + kMinute, sweep_of(topics));
-  const auto snapshot = survey.end_poll();
+  inventory.begin_poll(kStart + kMinute);
+  sweep(inventory, kStart + kMinute, sweep_of(topics));
+  const auto snapshot = inventory.end_poll();
   CHECK(snapshot->topics.size() == 10);
   CHECK(snapshot->brokers.at(0).partial);
   // And nobody bothers that broker with questions meanwhile.
-  CHECK(survey.next_suspect(kBroker).empty());
+  CHECK(inventory.next_suspect(kBroker).empty());
 }
 
 // One topic that is too large had kept all that are not loaded from being judged.
 TEST_CASE("a topic that cannot be used is there, and what no sweep names is not") {
-  inventory::Survey survey(options());
+  inventory::Inventory inventory(options());
   const auto poll = [&](TimeMs now, const std::string& unloaded, const std::string& damaged) {
-    survey.begin_poll(now);
-    answer_topology(survey, now, "[\"" + kOrders + "\",\"" + kOther + "\",\"" + kOther + "2\"]");
+    inventory.begin_poll(now);
+    answer_topology(inventory, now, "[\"" + kOrders + "\",\"" + kOther + "\",\"" + kOther + "2\"]");
     auto body = sweep_of({{kOther + "2", {{"live", 0, 1}}}, {unloaded, {{"live", 0, 1}}}});
     body.insert(body.rfind("}}}}"), damaged);
-    sweep(survey, now, body);
-    return survey.end_poll();
+    sweep(inventory, now, body);
+    return inventory.end_poll();
   };
   poll(kStart, kOther, ",\"" + kOrders + "\":{\"subscriptions\":{}}");
   std::shared_ptr<const model::Snapshot> snapshot;
@@ -63,12 +63,12 @@ TEST_CASE("a topic that cannot be used is there, and what no sweep names is not"
 }
 
 TEST_CASE("since when a broker is away") {
-  inventory::Survey survey(options());
+  inventory::Inventory inventory(options());
   const auto away_since = [&](int minute, int status) {
     const auto now = kStart + minute * kMinute;
-    survey.begin_poll(now);
-    sweep(survey, now, sweep_of({{kOrders, {{"live", 0, 1}}}}), status);
-    return survey.end_poll()->brokers.at(0).away_since_ms;
+    inventory.begin_poll(now);
+    sweep(inventory, now, sweep_of({{kOrders, {{"live", 0, 1}}}}), status);
+    return inventory.end_poll()->brokers.at(0).away_since_ms;
   };
   CHECK(away_since(0, 200) == 0);
   CHECK(away_since(1, 0) == kStart + kMinute);
@@ -80,16 +80,16 @@ TEST_CASE("since when a broker is away") {
 TEST_CASE("topics beyond the limit are counted, and who is known keeps the place") {
   auto small = options();
   small.max_names = 4;
-  inventory::Survey survey(small);
+  inventory::Inventory inventory(small);
   const auto poll = [&](TimeMs now, const std::vector<std::string>& listed, const std::vector<std::string>& loaded) {
-    survey.begin_poll(now);
+    inventory.begin_poll(now);
     std::string list;
     for (const auto& topic : listed) list += (list.empty() ? "[\"" : ",\"") + topic + '"';
-    answer_topology(survey, now, list + "]");
+    answer_topology(inventory, now, list + "]");
     std::vector<std::pair<std::string, std::vector<Sub>>> topics;
     for (const auto& topic : loaded) topics.push_back({topic, {{"gone", 40, 0}}});
-    sweep(survey, now, sweep_of(topics));
-    return survey.end_poll();
+    sweep(inventory, now, sweep_of(topics));
+    return inventory.end_poll();
   };
   const std::vector<std::string> known{kOrders, kOther};
   const std::vector<std::string> many{kOrders + "-0", kOrders + "-1", kOrders + "-2", kOrders, kOther};
@@ -113,14 +113,14 @@ TEST_CASE("topics beyond the limit are counted, and who is known keeps the place
 TEST_CASE("a topic whose subscriptions have no place stays as it was known") {
   auto small = options();
   small.max_names = 6;
-  inventory::Survey survey(small);
+  inventory::Inventory inventory(small);
   const auto poll = [&](TimeMs now, int others) {
     std::vector<Sub> subs{{"gone", 40, 0}};
     for (int i = 0; i < others; ++i) subs.push_back({"other-" + std::to_string(i), 1, 0});
-    survey.begin_poll(now);
-    answer_topology(survey, now, "[\"" + kOrders + "\",\"" + kOther + "\"]");
-    sweep(survey, now, sweep_of({{kOrders, subs}, {kOther, {{"live", 0, 1}}}}));
-    return survey.end_poll();
+    inventory.begin_poll(now);
+    answer_topology(inventory, now, "[\"" + kOrders + "\",\"" + kOther + "\"]");
+    sweep(inventory, now, sweep_of({{kOrders, subs}, {kOther, {{"live", 0, 1}}}}));
+    return inventory.end_poll();
   };
   CHECK(find(*poll(kStart, 1), kOrders)->cursors.size() == 2);
   const auto full = poll(kStart + kMinute, 4);
@@ -131,7 +131,7 @@ TEST_CASE("a topic whose subscriptions have no place stays as it was known") {
   CHECK(find(*full, kOrders)->loaded == model::Loaded::kUnknown);  // nobody takes it for unloaded
   CHECK(find(*full, kOther)->sweep_at_ms == kStart + kMinute);
   // Its own documents would be as large.
-  for (auto asks = survey.next_suspect(kBroker); !asks.empty(); asks = survey.next_suspect(kBroker))
+  for (auto asks = inventory.next_suspect(kBroker); !asks.empty(); asks = inventory.next_suspect(kBroker))
     CHECK(asks.front().path.find("orders") == std::string::npos);
   const auto later = poll(kStart + 2 * kMinute, 2);
   CHECK(later->namespaces.at("acme/shop").outgrown == 0);
@@ -139,15 +139,15 @@ TEST_CASE("a topic whose subscriptions have no place stays as it was known") {
 }
 
 TEST_CASE("a broker that fails leaves its topics as they were") {
-  inventory::Survey survey(options());
-  survey.begin_poll(kStart);
-  sweep(survey, kStart, sweep_of({{kOrders, {{"gone", 40, 0}}}}));
-  survey.end_poll();
+  inventory::Inventory inventory(options());
+  inventory.begin_poll(kStart);
+  sweep(inventory, kStart, sweep_of({{kOrders, {{"gone", 40, 0}}}}));
+  inventory.end_poll();
   const auto [body, status] = GENERATE(table<std::string, int>(
       {{"", 500}, {"", 401}, {"", 0}, {"not json", 200}, {R"({"acme/shop":{"0x0_0x1":{"persistent":{)", 200}}));
-  survey.begin_poll(kStart + kMinute);
-  sweep(survey, kStart + kMinute, body, status);
-  const auto snapshot = survey.end_poll();
+  inventory.begin_poll(kStart + kMinute);
+  sweep(inventory, kStart + kMinute, body, status);
+  const auto snapshot = inventory.end_poll();
   REQUIRE(find(*snapshot, kOrders) != nullptr);
   CHECK(find(*snapshot, kOrders)->cursors.size() == 1);
   CHECK(snapshot->brokers.at(0).partial);

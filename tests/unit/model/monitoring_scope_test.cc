@@ -8,8 +8,8 @@
 
 using namespace tidemark;
 using model::Shard;
-using model::Share;
-using model::Watch;
+using model::MonitoringScope;
+using model::DeploymentMode;
 
 namespace {
 
@@ -74,17 +74,17 @@ TEST_CASE("who has a namespace is the same in every version") {
 
 TEST_CASE("who speaks of what") {
   struct Case {
-    Share share;
+    MonitoringScope share;
     bool cluster, brokers, policies;
     const char* part_of_namespace;
     const char* part_of_tenant;
   };
   const std::array kCases{
       Case{{}, true, true, true, "", ""},
-      Case{{Watch::kCluster, {0, 3}, ""}, true, true, true, "", "shard 0 of 3"},
-      Case{{Watch::kCluster, {2, 3}, ""}, false, false, true, "", "shard 2 of 3"},
-      Case{{Watch::kSidecar, {}, "b:8080"}, false, true, false, "on b:8080", "on b:8080"},
-      Case{{Watch::kBesideSidecars, {}, ""}, true, false, true, "not loaded", "not loaded"},
+      Case{{DeploymentMode::kCluster, {0, 3}, ""}, true, true, true, "", "shard 0 of 3"},
+      Case{{DeploymentMode::kCluster, {2, 3}, ""}, false, false, true, "", "shard 2 of 3"},
+      Case{{DeploymentMode::kSidecar, {}, "b:8080"}, false, true, false, "on b:8080", "on b:8080"},
+      Case{{DeploymentMode::kSidecarCompanion, {}, ""}, true, false, true, "not loaded", "not loaded"},
   };
   for (const auto& one : kCases) {
     CHECK(one.share.speaks_for_cluster() == one.cluster);
@@ -97,9 +97,9 @@ TEST_CASE("who speaks of what") {
 
 TEST_CASE("only who has every topic of a namespace knows that one is gone") {
   const std::string topic = "persistent://acme/shop/orders";
-  CHECK(Share{}.knows_gone(topic));
-  CHECK_FALSE(Share{Watch::kSidecar, {}, "b:8080"}.knows_gone(topic));
-  CHECK_FALSE(Share{Watch::kBesideSidecars, {}, ""}.knows_gone(topic));
+  CHECK(MonitoringScope{}.knows_gone(topic));
+  CHECK_FALSE(MonitoringScope{DeploymentMode::kSidecar, {}, "b:8080"}.knows_gone(topic));
+  CHECK_FALSE(MonitoringScope{DeploymentMode::kSidecarCompanion, {}, ""}.knows_gone(topic));
   const auto owner = owner_of("acme/shop", 3);
-  for (int i = 0; i < 3; ++i) CHECK(Share{Watch::kCluster, {i, 3}, ""}.knows_gone(topic) == (i == owner));
+  for (int i = 0; i < 3; ++i) CHECK(MonitoringScope{DeploymentMode::kCluster, {i, 3}, ""}.knows_gone(topic) == (i == owner));
 }

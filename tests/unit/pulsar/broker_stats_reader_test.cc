@@ -19,8 +19,8 @@ struct Read {
 
 Read read(std::string_view text, std::size_t cap = 1U << 20U) {
   Read got;
-  SweepReader reader(
-      cap, [&got](const SweepTopic& topic) { got.topics.push_back(topic.name); },
+  BrokerStatsReader reader(
+      cap, [&got](const BrokerStatsTopic& topic) { got.topics.push_back(topic.name); },
       [&got](std::span<const std::string> path, std::string_view object, const std::string&) {
         got.raw.push_back(path.front() + " " + path.back() + " " + std::string(object));
       });
@@ -51,7 +51,7 @@ TEST_CASE("topics and their raw text; non-persistent ones are nobody's") {
 // A body without an end was read until the sweep's deadline, five minutes.
 TEST_CASE("what never comes to a topic is given up") {
   const auto bytes_read = [](std::string_view start, std::string_view more) {
-    SweepReader reader(1000, [](const SweepTopic&) {});
+    BrokerStatsReader reader(1000, [](const BrokerStatsTopic&) {});
     REQUIRE(reader.feed(start).has_value());
     std::size_t bytes = 0;
     for (Result<void> fed; fed && bytes < 1'000'000; bytes += more.size()) {
@@ -116,8 +116,8 @@ TEST_CASE("names that are no UTF-8, and keys given twice, cost nobody anything")
 TEST_CASE("the topics that a broker has loaded, by name alone") {
   const auto text = sample("4.0.7", "broker-stats-bookieops.json");
   for (std::size_t cut = 0; cut <= text.size(); cut += 7) {
-    std::vector<SweepTopic> topics;
-    SweepReader reader(1, [&](SweepTopic topic) { topics.push_back(std::move(topic)); }, {}, SweepOf::kNames);
+    std::vector<BrokerStatsTopic> topics;
+    BrokerStatsReader reader(1, [&](BrokerStatsTopic topic) { topics.push_back(std::move(topic)); }, {}, SweepOf::kNames);
     REQUIRE(reader.feed(std::string_view(text).substr(0, cut)).has_value());
     REQUIRE(reader.feed(std::string_view(text).substr(cut)).has_value());
     REQUIRE(reader.finish().has_value());
@@ -126,7 +126,7 @@ TEST_CASE("the topics that a broker has loaded, by name alone") {
     CHECK(topics[1].name == "persistent://public/default/a");
     CHECK(topics[1].subscriptions.empty());
   }
-  SweepReader torn(1, [](const SweepTopic&) {}, {}, SweepOf::kNames);
+  BrokerStatsReader torn(1, [](const BrokerStatsTopic&) {}, {}, SweepOf::kNames);
   REQUIRE(torn.feed(std::string_view(text).substr(0, 100)).has_value());
   CHECK_FALSE(torn.finish().has_value());
 }

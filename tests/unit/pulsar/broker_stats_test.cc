@@ -19,7 +19,7 @@ namespace {
 constexpr std::size_t kCap = 1U << 20U;
 
 struct Sweep {
-  std::map<std::string, SweepTopic> topics;
+  std::map<std::string, BrokerStatsTopic> topics;
   std::set<std::string> namespaces;
   std::int64_t undecoded = 0;
   std::int64_t skipped = 0;
@@ -30,7 +30,7 @@ Sweep read(std::string_view text, std::size_t piece = 4096) {
   Sweep sweep;
   auto splitter =
       split_sweep(kCap, [&sweep](formats::MemberSplitter::Path path, std::string_view item) -> Result<void> {
-        auto topic = decode_sweep_topic(path.back(), item);
+        auto topic = decode_broker_stats_topic(path.back(), item);
         if (topic.has_error()) {
           ++sweep.undecoded;
           return {};
@@ -153,13 +153,13 @@ TEST_CASE("a sweep: what no recorded document has") {
     CHECK(topic.subscriptions.at(0).blocked_on_unacked);
     CHECK(topic.publishers == 1);  // counted from the list
   }
-  CHECK(decode_sweep_topic("x", R"({"publishers":[],"producerCount":3,"subscriptions":{}})").value().publishers == 3);
+  CHECK(decode_broker_stats_topic("x", R"({"publishers":[],"producerCount":3,"subscriptions":{}})").value().publishers == 3);
 }
 
 TEST_CASE("a sweep tells since when the first of the consumers is there") {
   const auto read = [](const char* consumers) {
     const auto text = std::string(R"({"subscriptions":{"s":{"consumers":[)") + consumers + "]}}}";
-    return decode_sweep_topic("x", text).value().subscriptions.at(0).connected_ms;
+    return decode_broker_stats_topic("x", text).value().subscriptions.at(0).connected_ms;
   };
   CHECK_FALSE(read(""));
   CHECK_FALSE(read(R"({"connectedSince":null},{})"));
@@ -191,7 +191,7 @@ TEST_CASE("a topic in which the broker broke off") {
 }
 
 TEST_CASE("errors of one topic name it") {
-  CHECK(decode_sweep_topic("persistent://t/n/x", "{\"a\":}").error().text() ==
+  CHECK(decode_broker_stats_topic("persistent://t/n/x", "{\"a\":}").error().text() ==
         "persistent://t/n/x: broker-stats: byte 5: Invalid value.");
-  CHECK(decode_sweep_topic("bad\\x", "{}").has_error());
+  CHECK(decode_broker_stats_topic("bad\\x", "{}").has_error());
 }

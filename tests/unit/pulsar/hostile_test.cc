@@ -31,7 +31,7 @@ std::function<Result<void>(std::string_view)> dropping(Result<T> (*decode)(std::
   };
 }
 
-Result<SweepTopic> sweep_topic(std::string_view text) { return decode_sweep_topic("persistent://t/n/x", text); }
+Result<BrokerStatsTopic> sweep_topic(std::string_view text) { return decode_broker_stats_topic("persistent://t/n/x", text); }
 
 std::vector<Subject> subjects() {
   return {{"stats-live.json", dropping(decode_topic_stats)},

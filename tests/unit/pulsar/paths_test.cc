@@ -50,7 +50,7 @@ TEST_CASE("the paths, literally") {
   CHECK(policies_path("acme/ns-1") == "/admin/v2/namespaces/acme/ns-1");
   CHECK(topics_path("acme/ns-1") == "/admin/v2/persistent/acme/ns-1?includeSystemTopic=true");
   CHECK(partitioned_topics_path("acme/ns-1") == "/admin/v2/persistent/acme/ns-1/partitioned?includeSystemTopic=true");
-  CHECK(sweep_path() == "/admin/v2/broker-stats/topics");
+  CHECK(broker_stats_path() == "/admin/v2/broker-stats/topics");
   CHECK(loaded_topics_path() == "/admin/v2/broker-stats/bookieops");
   CHECK(bookies_path() == "/admin/v2/bookies/all");
   CHECK(stats_path("persistent://acme/ns-1/orders-partition-0") ==

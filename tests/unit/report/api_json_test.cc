@@ -45,7 +45,7 @@ TEST_CASE("an empty cluster is a whole document") {
 }
 
 TEST_CASE("a cursor field by field") {
-  const auto document = parsed(findings_json(report_samples::verdicts()));
+  const auto document = parsed(findings_json(report_samples::evaluation()));
   CHECK(document["at_ms"].GetInt64() == report_samples::kNow);
   const auto& row = cursor_named(document, "billing");
   CHECK(row["topic"] == "persistent://acme/orders/events-partition-0");
@@ -76,7 +76,7 @@ TEST_CASE("a cursor field by field") {
 }
 
 TEST_CASE("what nobody knows is null, never left out") {
-  const auto document = parsed(findings_json(report_samples::verdicts()));
+  const auto document = parsed(findings_json(report_samples::evaluation()));
   const auto& blank = cursor_named(document, "blank");
   for (const auto* name : {"last_state", "owner", "exception", "since_ms", "state_since_ms", "created_ms",
                            "mark_delete", "last_confirmed", "consumers", "backlog_entries", "pinned_entries",
@@ -94,19 +94,19 @@ TEST_CASE("what nobody knows is null, never left out") {
 }
 
 TEST_CASE("an exception says why and until when") {
-  auto verdicts = report_samples::verdicts();
-  verdicts.cursors.front().exception = model::Exception{"read once a year", 1767225600000};
-  const auto document = parsed(findings_json(verdicts));
+  auto evaluation = report_samples::evaluation();
+  evaluation.cursors.front().exception = model::Silence{"read once a year", 1767225600000};
+  const auto document = parsed(findings_json(evaluation));
   CHECK(document["cursors"][0]["exception"]["reason"] == "read once a year");
   CHECK(document["cursors"][0]["exception"]["until_ms"].GetInt64() == 1767225600000);
-  verdicts.cursors.front().exception = model::Exception{"read once a year", std::nullopt};
-  CHECK(parsed(findings_json(verdicts))["cursors"][0]["exception"]["until_ms"].IsNull());
+  evaluation.cursors.front().exception = model::Silence{"read once a year", std::nullopt};
+  CHECK(parsed(findings_json(evaluation))["cursors"][0]["exception"]["until_ms"].IsNull());
 }
 
 TEST_CASE("hostile names survive, mended where they are no UTF-8") {
   auto name = report_samples::hostile_name();
   name.replace(name.size() - 1, 1, "\xEF\xBF\xBD");
-  const auto document = parsed(findings_json(report_samples::verdicts()));
+  const auto document = parsed(findings_json(report_samples::evaluation()));
   const auto& row = cursor_named(document, name);
   CHECK(row["topic"].GetString() == report_samples::hostile_topic());
   CHECK(row["evidence_facts"]["note"].GetString() == name);
@@ -115,9 +115,9 @@ TEST_CASE("hostile names survive, mended where they are no UTF-8") {
 }
 
 TEST_CASE("findings, their evidence and the coverage") {
-  const auto verdicts = report_samples::verdicts();
-  const auto document = parsed(findings_json(verdicts));
-  REQUIRE(document["findings"].Size() == verdicts.findings.size());
+  const auto evaluation = report_samples::evaluation();
+  const auto document = parsed(findings_json(evaluation));
+  REQUIRE(document["findings"].Size() == evaluation.findings.size());
   const auto& evidence = document["findings"][0]["evidence"];
   CHECK(evidence["text"] == "a \"b\"");
   CHECK(evidence["count"].GetInt64() == 9007199254740993);
@@ -135,34 +135,34 @@ TEST_CASE("findings, their evidence and the coverage") {
 }
 
 TEST_CASE("cursors are filtered and paged") {
-  const auto verdicts = report_samples::verdicts();
+  const auto evaluation = report_samples::evaluation();
   CursorFilter filter;
   filter.ns = "acme/orders";
   filter.state = State::kAbandoned;
-  CHECK(names(cursors_json(verdicts, filter)) == "worker-1 worker-2 worker-3 billing spark-7");
+  CHECK(names(cursors_json(evaluation, filter)) == "worker-1 worker-2 worker-3 billing spark-7");
   filter.offset = 1;
   filter.limit = 2;
-  const auto page = parsed(cursors_json(verdicts, filter));
+  const auto page = parsed(cursors_json(evaluation, filter));
   CHECK(page["total"].GetInt() == 5);
   CHECK(page["offset"].GetInt() == 1);
   CHECK(page["limit"].GetInt() == 2);
-  CHECK(names(cursors_json(verdicts, filter)) == "worker-2 worker-3");
+  CHECK(names(cursors_json(evaluation, filter)) == "worker-2 worker-3");
   filter.offset = 100;
-  CHECK(names(cursors_json(verdicts, filter)).empty());
+  CHECK(names(cursors_json(evaluation, filter)).empty());
 
   CursorFilter by_topic;
   by_topic.topic = "persistent://acme/orders/events";
-  CHECK(names(cursors_json(verdicts, by_topic)) == "billing billing");
+  CHECK(names(cursors_json(evaluation, by_topic)) == "billing billing");
   by_topic.topic = "persistent://acme/orders/events-partition-1";
-  CHECK(names(cursors_json(verdicts, by_topic)) == "billing");
+  CHECK(names(cursors_json(evaluation, by_topic)) == "billing");
 
   CursorFilter by_tenant;
   by_tenant.tenant = "beta";
   by_tenant.state = State::kAbandoned;  // by the verdict it kept
-  CHECK(names(cursors_json(verdicts, by_tenant)) == "nightly");
+  CHECK(names(cursors_json(evaluation, by_tenant)) == "nightly");
   CursorFilter by_name;
   by_name.cursor = "spark-7";
-  CHECK(names(cursors_json(verdicts, by_name)) == "spark-7");
+  CHECK(names(cursors_json(evaluation, by_name)) == "spark-7");
 }
 
 TEST_CASE("a query becomes a filter or one line of refusal") {

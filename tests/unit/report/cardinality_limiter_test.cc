@@ -17,7 +17,7 @@ model::CursorVerdict cursor(const std::string& name, std::int64_t reclaimable, S
   return verdict;
 }
 
-std::string names(const SeriesKeeper::Selection& selection) {
+std::string names(const CardinalityLimiter::Selection& selection) {
   std::string text;
   for (const auto* verdict : selection.cursors) text += verdict->cursor;
   return text;
@@ -26,54 +26,54 @@ std::string names(const SeriesKeeper::Selection& selection) {
 }  // namespace
 
 TEST_CASE("the worst have series, the rest is counted") {
-  SeriesKeeper keeper;
-  model::Verdicts verdicts;
+  CardinalityLimiter keeper;
+  model::Evaluation evaluation;
   auto reader = cursor("r", 90);
   reader.kind = model::CursorKind::kReader;
-  verdicts.cursors = {
+  evaluation.cursors = {
       cursor("a", 1), cursor("b", 30), cursor("c", 20), cursor("o", 99, State::kOk), cursor("u", 99, State::kUnknown),
       reader};
-  const auto selection = keeper.select(verdicts, 2, 0);
+  const auto selection = keeper.select(evaluation, 2, 0);
   CHECK(names(selection) == "bc");
   CHECK(selection.suppressed == 1);
-  CHECK(names(keeper.select(verdicts, 0, 100 * kHour)).empty());
+  CHECK(names(keeper.select(evaluation, 0, 100 * kHour)).empty());
 }
 
 TEST_CASE("one that entered stays for a day, also when it is well again") {
-  SeriesKeeper keeper;
-  model::Verdicts verdicts;
-  verdicts.cursors = {cursor("a", 10), cursor("b", 5)};
-  CHECK(names(keeper.select(verdicts, 1, 0)) == "a");
+  CardinalityLimiter keeper;
+  model::Evaluation evaluation;
+  evaluation.cursors = {cursor("a", 10), cursor("b", 5)};
+  CHECK(names(keeper.select(evaluation, 1, 0)) == "a");
 
-  verdicts.cursors = {cursor("a", 10), cursor("b", 20)};
-  CHECK(names(keeper.select(verdicts, 1, kHour)) == "ab");
-  verdicts.cursors[0].state = State::kOk;
-  const auto later = keeper.select(verdicts, 1, 23 * kHour);
+  evaluation.cursors = {cursor("a", 10), cursor("b", 20)};
+  CHECK(names(keeper.select(evaluation, 1, kHour)) == "ab");
+  evaluation.cursors[0].state = State::kOk;
+  const auto later = keeper.select(evaluation, 1, 23 * kHour);
   CHECK(names(later) == "ab");
   CHECK(later.suppressed == 0);
-  CHECK(names(keeper.select(verdicts, 1, 24 * kHour)) == "b");
-  CHECK(names(keeper.select(verdicts, 1, 25 * kHour)) == "b");
+  CHECK(names(keeper.select(evaluation, 1, 24 * kHour)) == "b");
+  CHECK(names(keeper.select(evaluation, 1, 25 * kHour)) == "b");
 }
 
 TEST_CASE("one that another daemon exported stays for a day, too") {
-  SeriesKeeper keeper;
-  model::Verdicts verdicts;
-  verdicts.cursors = {cursor("a", 0, State::kOk), cursor("b", 0, State::kOk)};
-  verdicts.cursors[0].handed_over = true;
-  CHECK(names(keeper.select(verdicts, 5, kHour)) == "a");
-  verdicts.cursors[0].handed_over = false;
-  CHECK(names(keeper.select(verdicts, 5, 24 * kHour)) == "a");
-  CHECK(names(keeper.select(verdicts, 5, 25 * kHour)).empty());
+  CardinalityLimiter keeper;
+  model::Evaluation evaluation;
+  evaluation.cursors = {cursor("a", 0, State::kOk), cursor("b", 0, State::kOk)};
+  evaluation.cursors[0].handed_over = true;
+  CHECK(names(keeper.select(evaluation, 5, kHour)) == "a");
+  evaluation.cursors[0].handed_over = false;
+  CHECK(names(keeper.select(evaluation, 5, 24 * kHour)) == "a");
+  CHECK(names(keeper.select(evaluation, 5, 25 * kHour)).empty());
 }
 
 TEST_CASE("what was kept never takes the place of something worse, and is bounded") {
-  SeriesKeeper keeper;
-  model::Verdicts verdicts;
+  CardinalityLimiter keeper;
+  model::Evaluation evaluation;
   // Each poll another one is the worst.
   for (int worst = 0; worst < 6; ++worst) {
-    verdicts.cursors.clear();
-    for (int i = 0; i < 6; ++i) verdicts.cursors.push_back(cursor(std::to_string(i), i == worst ? 100 : 1));
-    const auto chosen = names(keeper.select(verdicts, 1, worst * kHour));
+    evaluation.cursors.clear();
+    for (int i = 0; i < 6; ++i) evaluation.cursors.push_back(cursor(std::to_string(i), i == worst ? 100 : 1));
+    const auto chosen = names(keeper.select(evaluation, 1, worst * kHour));
     INFO(chosen);
     CHECK(chosen.find(std::to_string(worst)) != std::string::npos);
     CHECK(chosen.size() == (worst == 0 ? 1U : 2U));
@@ -82,12 +82,12 @@ TEST_CASE("what was kept never takes the place of something worse, and is bounde
 }
 
 TEST_CASE("a removed cursor is forgotten") {
-  SeriesKeeper keeper;
-  model::Verdicts verdicts;
-  verdicts.cursors = {cursor("a", 10)};
-  CHECK(names(keeper.select(verdicts, 1, 0)) == "a");
-  verdicts.cursors = {cursor("b", 10)};
-  CHECK(names(keeper.select(verdicts, 1, kHour)) == "b");
-  verdicts.cursors = {cursor("a", 1), cursor("b", 10)};
-  CHECK(names(keeper.select(verdicts, 1, 2 * kHour)) == "b");
+  CardinalityLimiter keeper;
+  model::Evaluation evaluation;
+  evaluation.cursors = {cursor("a", 10)};
+  CHECK(names(keeper.select(evaluation, 1, 0)) == "a");
+  evaluation.cursors = {cursor("b", 10)};
+  CHECK(names(keeper.select(evaluation, 1, kHour)) == "b");
+  evaluation.cursors = {cursor("a", 1), cursor("b", 10)};
+  CHECK(names(keeper.select(evaluation, 1, 2 * kHour)) == "b");
 }

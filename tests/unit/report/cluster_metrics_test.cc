@@ -23,8 +23,8 @@ using Labels = std::vector<std::pair<std::string, std::string>>;
 // The same series as prometheus-cpp writes them, from the samples' values as a person reads them.
 class Oracle final : public prometheus::Collectable {
  public:
-  Oracle(const model::Snapshot& snapshot, const model::Verdicts& verdicts) : cluster_(snapshot.cluster) {
-    for (const auto& verdict : verdicts.cursors) add_cursor(verdict);
+  Oracle(const model::Snapshot& snapshot, const model::Evaluation& evaluation) : cluster_(snapshot.cluster) {
+    for (const auto& verdict : evaluation.cursors) add_cursor(verdict);
     for (const auto& bookie : snapshot.bookies) add("bookie_up", {{"bookie", bookie.name}}, bookie.reachable ? 1 : 0);
     add_topics();
     add_namespaces();
@@ -185,29 +185,29 @@ class Oracle final : public prometheus::Collectable {
   std::map<std::string, prometheus::MetricFamily> families_;
 };
 
-std::string rendered(const model::Snapshot& snapshot, const model::Verdicts& verdicts, std::size_t max = 5000) {
-  SeriesKeeper keeper;
-  return render_cluster_metrics(snapshot, verdicts, {max}, keeper);
+std::string rendered(const model::Snapshot& snapshot, const model::Evaluation& evaluation, std::size_t max = 5000) {
+  CardinalityLimiter keeper;
+  return render_cluster_metrics(snapshot, evaluation, {max}, keeper);
 }
 
-model::Verdicts sample_verdicts() {
-  auto verdicts = report_samples::verdicts();
+model::Evaluation sample_verdicts() {
+  auto evaluation = report_samples::evaluation();
   model::Finding finding;
   finding.rule = "bookie_read_only";
   finding.level = model::Level::kBookie;
   finding.severity = model::Severity::kCritical;
   finding.subject = "bookie-1:8000";
-  verdicts.findings.push_back(std::move(finding));
-  return verdicts;
+  evaluation.findings.push_back(std::move(finding));
+  return evaluation;
 }
 
 }  // namespace
 
 TEST_CASE("prometheus-cpp writes the same samples") {
   const auto snapshot = report_samples::snapshot();
-  const auto verdicts = sample_verdicts();
-  const MetricsText ours(rendered(snapshot, verdicts));
-  const MetricsText theirs(prometheus::TextSerializer{}.Serialize(Oracle(snapshot, verdicts).Collect()));
+  const auto evaluation = sample_verdicts();
+  const MetricsText ours(rendered(snapshot, evaluation));
+  const MetricsText theirs(prometheus::TextSerializer{}.Serialize(Oracle(snapshot, evaluation).Collect()));
   CHECK(ours.types == theirs.types);
   for (const auto& [sample, value] : theirs.samples) {
     INFO(sample);
@@ -221,20 +221,20 @@ TEST_CASE("prometheus-cpp writes the same samples") {
 
 TEST_CASE("the age of a cursor that is out of sight is exported while something waits behind it") {
   const std::int64_t pinned = GENERATE(0, 500);
-  model::Verdicts verdicts;
-  auto& cursor = verdicts.cursors.emplace_back(
+  model::Evaluation evaluation;
+  auto& cursor = evaluation.cursors.emplace_back(
       report_samples::cursor("persistent://acme/orders/a", "left", model::State::kUnknown));
   cursor.last_state = pinned > 0 ? model::State::kAbandoned : model::State::kUnused;
   cursor.since_ms = kNow - 20 * kDay;
   cursor.pinned_bytes = pinned;
-  const MetricsText metrics(rendered(report_samples::snapshot(), verdicts));
+  const MetricsText metrics(rendered(report_samples::snapshot(), evaluation));
   CHECK(metrics.has("tidemark_cursor_last_activity_timestamp_seconds") == (pinned > 0));
 }
 
 TEST_CASE("whatever names hold, a text has nothing but lines of text") {
-  auto verdicts = sample_verdicts();
-  verdicts.cursors.front().cursor = std::string("nul\0", 4);
-  const auto text = rendered(report_samples::snapshot(), verdicts);
+  auto evaluation = sample_verdicts();
+  evaluation.cursors.front().cursor = std::string("nul\0", 4);
+  const auto text = rendered(report_samples::snapshot(), evaluation);
   CHECK(text.find("nul\\\\x00") != std::string::npos);
   for (const char c : text) REQUIRE((c == '\n' || static_cast<unsigned char>(c) >= ' '));
 }
@@ -256,11 +256,11 @@ TEST_CASE("every family can have a sample, and no label is a forbidden one") {
 }
 
 TEST_CASE("what is silenced is counted beside its true state, and ages no namespace") {
-  auto verdicts = report_samples::verdicts();
-  for (auto& cursor : verdicts.cursors) {
-    if (cursor.cursor == "nightly" || cursor.cursor == "billing") cursor.exception = model::Exception{"kept", {}};
+  auto evaluation = report_samples::evaluation();
+  for (auto& cursor : evaluation.cursors) {
+    if (cursor.cursor == "nightly" || cursor.cursor == "billing") cursor.exception = model::Silence{"kept", {}};
   }
-  const MetricsText metrics(rendered(report_samples::snapshot(), verdicts));
+  const MetricsText metrics(rendered(report_samples::snapshot(), evaluation));
   const auto of = [](const std::string& family, const std::string& ns) {
     const auto tenant = ns.substr(0, ns.find('/'));
     return family + R"({pulsar_cluster="prod \"eu\"",tenant=")" + tenant + R"(",pulsar_namespace=")" + ns + "\"";
@@ -291,7 +291,7 @@ TEST_CASE("an empty cluster still says when it was looked at") {
 }
 
 TEST_CASE("series per cursor are limited and the rest is counted") {
-  const auto text = rendered(report_samples::snapshot(), report_samples::verdicts(), 2);
+  const auto text = rendered(report_samples::snapshot(), report_samples::evaluation(), 2);
   const MetricsText metrics(text);
   const auto count = [&metrics](const std::string& family) {
     return std::ranges::count_if(metrics.samples,
@@ -305,12 +305,12 @@ TEST_CASE("series per cursor are limited and the rest is counted") {
 }
 
 TEST_CASE("leftovers of groups without series of their own count by owner, silenced ones not at all") {
-  auto verdicts = report_samples::verdicts();
-  const auto of = [&verdicts](const std::string& name) {
-    return std::ranges::find_if(verdicts.cursors, [&](const auto& one) { return one.cursor == name; });
+  auto evaluation = report_samples::evaluation();
+  const auto of = [&evaluation](const std::string& name) {
+    return std::ranges::find_if(evaluation.cursors, [&](const auto& one) { return one.cursor == name; });
   };
-  of("nightly")->exception = model::Exception{"read once a year", std::nullopt};
-  const MetricsText metrics(rendered(report_samples::snapshot(), verdicts, 1));
+  of("nightly")->exception = model::Silence{"read once a year", std::nullopt};
+  const MetricsText metrics(rendered(report_samples::snapshot(), evaluation, 1));
   const std::string ns = R"(tidemark_group_subscriptions{pulsar_cluster="prod \"eu\"",tenant="acme",)"
                          R"(pulsar_namespace="acme/orders",)";
   std::map<std::string, double> found;
@@ -328,11 +328,11 @@ TEST_CASE("several clusters share one text, each family once") {
   auto second = report_samples::snapshot();
   first.cluster = "one";
   second.cluster = "two";
-  const auto verdicts = report_samples::verdicts();
-  SeriesKeeper keepers[2];
+  const auto evaluation = report_samples::evaluation();
+  CardinalityLimiter keepers[2];
   const MetricsText both(
-      render_cluster_metrics({{&first, &verdicts, &keepers[0]}, {&second, &verdicts, &keepers[1]}}, {}));
-  CHECK(both.samples.size() == MetricsText(rendered(first, verdicts)).samples.size() * 2);
+      render_cluster_metrics({{&first, &evaluation, &keepers[0]}, {&second, &evaluation, &keepers[1]}}, {}));
+  CHECK(both.samples.size() == MetricsText(rendered(first, evaluation)).samples.size() * 2);
   CHECK(both[R"(tidemark_suspects_waiting{pulsar_cluster="two"})"] == 17);
 }
 
@@ -352,13 +352,13 @@ TEST_CASE("the bounds of the last activity") {
   };
   for (const auto& row : rows) {
     INFO(row.what);
-    model::Verdicts verdicts;
-    verdicts.at_ms = kNow;
+    model::Evaluation evaluation;
+    evaluation.at_ms = kNow;
     auto cursor = report_samples::cursor("persistent://t/n/x", "s", model::State::kIdle);
     cursor.since_ms = row.since;
     cursor.age_high_ms = row.age_high;
-    verdicts.cursors = {cursor};
-    const MetricsText metrics(rendered(report_samples::snapshot(), verdicts));
+    evaluation.cursors = {cursor};
+    const MetricsText metrics(rendered(report_samples::snapshot(), evaluation));
     const auto value = [&metrics](const std::string& bound) -> std::optional<double> {
       for (const auto& [sample, its_value] : metrics.samples) {
         if (sample.find("bound=\"" + bound) != std::string::npos) return its_value;

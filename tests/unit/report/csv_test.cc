@@ -42,22 +42,22 @@ TEST_CASE("other people's text in a field") {
 }
 
 TEST_CASE("one row a cursor, every line ended by CRLF") {
-  model::Verdicts verdicts;
-  verdicts.at_ms = report_samples::kNow;
+  model::Evaluation evaluation;
+  evaluation.at_ms = report_samples::kNow;
   auto cursor = report_samples::cursor("persistent://t/n/x", "s", model::State::kAckHole);
   cursor.mark_delete = model::Position{101, -1};
   cursor.hole = model::Hole{{100, 15}, {100, 19}, 5, 1, 90, std::string("-consumer")};
   cursor.tie = report_samples::tie({"a", "b", "s"});
   cursor.created_ms = std::nullopt;
-  cursor.exception = model::Exception{"kept, by law", 1767225600000};
-  verdicts.cursors.push_back(cursor);
+  cursor.exception = model::Silence{"kept, by law", 1767225600000};
+  evaluation.cursors.push_back(cursor);
   model::Finding finding;
   finding.rule = "ack_hole";
   finding.topic = cursor.topic.str();
   finding.cursor = cursor.cursor;
   finding.summary = "5 entries, held";
-  verdicts.findings.push_back(finding);
-  CHECK(csv_rows(verdicts) ==
+  evaluation.findings.push_back(finding);
+  CHECK(csv_rows(evaluation) ==
         "1736467200000,persistent://t/n/x,s,subscription,ack_hole,,1736380800000,warning,none,named,s,,1735689600000,,"
         "777600,777601.5,observed,101,-1,107,3,0,42,42,1000,0,,2,100,15,5,'-consumer,false,\"5 entries, held\",\"kept, "
         "by law\",1767225600000\r\n");
@@ -65,5 +65,5 @@ TEST_CASE("one row a cursor, every line ended by CRLF") {
   const auto header = csv_header();
   CHECK(header.starts_with("at_ms,topic,cursor,kind,state,"));
   CHECK(header.ends_with(",stale,summary,exception,exception_until_ms\r\n"));
-  CHECK(std::ranges::count(header, ',') == std::ranges::count(csv_rows(verdicts), ',') - 2);
+  CHECK(std::ranges::count(header, ',') == std::ranges::count(csv_rows(evaluation), ',') - 2);
 }

@@ -13,8 +13,8 @@ bool holds(const std::string& text, const std::string& words) { return text.find
 }  // namespace
 
 TEST_CASE("the page lists the worst and where the rest is") {
-  const auto verdicts = report_samples::verdicts();
-  const auto page = landing_page({{"prod <eu>", &verdicts, {"broker-1:8080: timed out"}}}, "0.1.0");
+  const auto evaluation = report_samples::evaluation();
+  const auto page = landing_page({{"prod <eu>", &evaluation, {"broker-1:8080: timed out"}}}, "0.1.0");
   for (const auto* link : {"/metrics", "/api/v1/findings", "/api/v1/cursors", "/-/healthy", "/-/ready"}) {
     CHECK(holds(page, "href=\"" + std::string(link) + "\""));
   }
@@ -31,7 +31,7 @@ TEST_CASE("the page lists the worst and where the rest is") {
 }
 
 TEST_CASE("before the first poll, and with nothing found") {
-  const model::Verdicts nothing;
+  const model::Evaluation nothing;
   const auto page = landing_page({{"a", nullptr, {}}, {"b", &nothing, {}}}, "0.1.0");
   CHECK(holds(page, "The first poll has not ended yet."));
   CHECK(holds(page, "No findings."));

@@ -22,10 +22,10 @@ model::CursorVerdict leftover(const std::string& name, const std::string& group,
   return verdict;
 }
 
-model::Verdicts of(std::vector<model::CursorVerdict> cursors) {
-  model::Verdicts verdicts;
-  verdicts.cursors = std::move(cursors);
-  return verdicts;
+model::Evaluation of(std::vector<model::CursorVerdict> cursors) {
+  model::Evaluation evaluation;
+  evaluation.cursors = std::move(cursors);
+  return evaluation;
 }
 
 }  // namespace
@@ -57,8 +57,8 @@ TEST_CASE("partitions are one subscription with the worst state and the bytes su
   third.pinned_bytes = 7;
   auto reader = report_samples::cursor(kTopic, "r", State::kOk);
   reader.kind = model::CursorKind::kReader;
-  const auto verdicts = of({reader, first, second, third});
-  const auto all = logical_subscriptions(verdicts);
+  const auto evaluation = of({reader, first, second, third});
+  const auto all = logical_subscriptions(evaluation);
   REQUIRE(all.size() == 1);
   CHECK(all[0].place.parent == kTopic);
   CHECK(all[0].place.ns == "t/n");
@@ -71,8 +71,8 @@ TEST_CASE("partitions are one subscription with the worst state and the bytes su
 }
 
 TEST_CASE("sums count a topic and a tie once") {
-  const auto verdicts = report_samples::verdicts();
-  const auto sums = sum_up(verdicts);
+  const auto evaluation = report_samples::evaluation();
+  const auto sums = sum_up(evaluation);
   const auto& orders = sums.namespaces.at("acme/orders");
   CHECK(orders.tenant == "acme");
   CHECK(orders.pinned_bytes == 5000 + 10 + 3000 + 800);
@@ -88,15 +88,15 @@ TEST_CASE("sums count a topic and a tie once") {
 TEST_CASE("a subscription is silenced when each of its worst partitions is") {
   auto first = report_samples::cursor(kTopic + "-partition-0", "s", State::kAbandoned);
   auto second = report_samples::cursor(kTopic + "-partition-1", "s", State::kAbandoned);
-  first.exception = model::Exception{"kept", {}};
+  first.exception = model::Silence{"kept", {}};
   first.pinned_bytes = 900;
   second.pinned_bytes = 1;
   CHECK_FALSE(logical_subscriptions(of({first, second})).at(0).worst->exception);
   CHECK_FALSE(logical_subscriptions(of({second, first})).at(0).worst->exception);
   second.exception = first.exception;
-  const auto verdicts = of({first, second});
-  CHECK(logical_subscriptions(verdicts).at(0).worst->exception);
-  CHECK(logical_subscriptions(verdicts).at(0).worst->pinned_bytes == 900);
+  const auto evaluation = of({first, second});
+  CHECK(logical_subscriptions(evaluation).at(0).worst->exception);
+  CHECK(logical_subscriptions(evaluation).at(0).worst->pinned_bytes == 900);
 }
 
 TEST_CASE("what a group frees beside leftovers of others") {
@@ -108,7 +108,7 @@ TEST_CASE("what a group frees beside leftovers of others") {
   auto idle = leftover("c", "g", 0);
   idle.state = State::kIdle;
   auto silenced = leftover("a", "g", 500);
-  silenced.exception = model::Exception{"kept", {}};
+  silenced.exception = model::Silence{"kept", {}};
   auto blind = leftover("c", "g", 0);
   blind.reclaimable_bytes = std::nullopt;
   const std::vector<Row> rows{
@@ -125,13 +125,13 @@ TEST_CASE("what a group frees beside leftovers of others") {
   };
   for (const auto& row : rows) {
     INFO(row.what);
-    const auto verdicts = of(row.cursors);
-    CHECK(sum_up(verdicts).groups.at({"t/n", "g"}).reclaimable_bytes == row.freed);
+    const auto evaluation = of(row.cursors);
+    CHECK(sum_up(evaluation).groups.at({"t/n", "g"}).reclaimable_bytes == row.freed);
   }
 }
 
 TEST_CASE("nothing sums to nothing") {
-  const model::Verdicts none;
+  const model::Evaluation none;
   const auto sums = sum_up(none);
   CHECK(sums.topics.empty());
   CHECK(sums.pinned_bytes == std::nullopt);

@@ -9,17 +9,17 @@ using model::Severity;
 
 namespace {
 
-model::Verdicts with(std::vector<Severity> severities) {
-  model::Verdicts verdicts;
+model::Evaluation with(std::vector<Severity> severities) {
+  model::Evaluation evaluation;
   for (const auto severity : severities) {
     model::Finding finding;
     finding.rule = "abandoned";
     finding.severity = severity;
     finding.subject = "persistent://t/n/x [s|1]";
     finding.summary = "why\nso";
-    verdicts.findings.push_back(finding);
+    evaluation.findings.push_back(finding);
   }
-  return verdicts;
+  return evaluation;
 }
 
 std::string first_line(const std::string& text) { return text.substr(0, text.find('\n')); }
@@ -53,16 +53,16 @@ TEST_CASE("the status of a check") {
 }
 
 TEST_CASE("who saw nothing does not say that all is well") {
-  model::Verdicts verdicts;
-  CHECK(check_status(verdicts, {}) == CheckStatus::kOk);
-  verdicts.coverage = {7, 0, 7};
-  CHECK(check_status(verdicts, {}) == CheckStatus::kUnknown);
-  verdicts.coverage = {7, 1, 6};
-  CHECK(check_status(verdicts, {}) == CheckStatus::kOk);
+  model::Evaluation evaluation;
+  CHECK(check_status(evaluation, {}) == CheckStatus::kOk);
+  evaluation.coverage = {7, 0, 7};
+  CHECK(check_status(evaluation, {}) == CheckStatus::kUnknown);
+  evaluation.coverage = {7, 1, 6};
+  CHECK(check_status(evaluation, {}) == CheckStatus::kOk);
 }
 
 TEST_CASE("one line, its performance data in base units") {
-  const auto line = first_line(check_text(report_samples::verdicts(), {}));
+  const auto line = first_line(check_text(report_samples::evaluation(), {}));
   CHECK(line ==
         "TIDEMARK WARNING - 6 abandoned, 1 idle, 1 unused, 1 unknown of 9 subscriptions; of the brokers' own cursors 1 "
         "rewound; at least 10.8 kB pinned, 5.6 kB "

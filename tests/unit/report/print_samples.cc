@@ -27,17 +27,17 @@ std::string self_metrics() {
 }
 
 std::string made(const std::string& what) {
-  const auto verdicts = report_samples::verdicts();
+  const auto evaluation = report_samples::evaluation();
   const auto snapshot = report_samples::snapshot();
-  report::SeriesKeeper keeper;
-  if (what == "findings") return report::findings_json(verdicts);
-  if (what == "cursors") return report::cursors_json(verdicts, {});
-  if (what == "csv") return report::csv_header() + report::csv_rows(verdicts);
+  report::CardinalityLimiter keeper;
+  if (what == "findings") return report::findings_json(evaluation);
+  if (what == "cursors") return report::cursors_json(evaluation, {});
+  if (what == "csv") return report::csv_header() + report::csv_rows(evaluation);
   if (what == "empty") return report::findings_json({});
   // One page, as it is served.
-  if (what == "metrics") return report::render_cluster_metrics(snapshot, verdicts, {}, keeper) + self_metrics();
-  if (what == "page") return report::landing_page({{"prod", &verdicts, report::problems_of(snapshot)}}, "0.1.0");
-  if (what == "table") return report::findings_table(verdicts, {100, true, 20, report::problems_of(snapshot)});
+  if (what == "metrics") return report::render_cluster_metrics(snapshot, evaluation, {}, keeper) + self_metrics();
+  if (what == "page") return report::landing_page({{"prod", &evaluation, report::problems_of(snapshot)}}, "0.1.0");
+  if (what == "table") return report::findings_table(evaluation, {100, true, 20, report::problems_of(snapshot)});
   return {};
 }
 

@@ -14,7 +14,7 @@ const std::string kEvents = "persistent://acme/orders/events-partition-";
 const std::string kAudit = "persistent://acme/orders/audit";
 const std::string kOther = "persistent://acme/orders/other";
 
-void add_partitioned(model::Verdicts& out) {
+void add_partitioned(model::Evaluation& out) {
   auto stuck = cursor(kEvents + "0", "billing", State::kAbandoned);
   stuck.pinned_bytes = 5000;
   stuck.reclaimable_bytes = stuck.topic_reclaimable_bytes = 4000;
@@ -27,7 +27,7 @@ void add_partitioned(model::Verdicts& out) {
 }
 
 // Two tied at the end, one ahead of them; on `other` a leftover of another group is the slowest.
-void add_groups(model::Verdicts& out) {
+void add_groups(model::Evaluation& out) {
   for (const auto* name : {"worker-1", "worker-2", "worker-3"}) {
     auto leftover = cursor(kAudit, name, State::kAbandoned);
     leftover.group = "worker-*";
@@ -57,7 +57,7 @@ void add_groups(model::Verdicts& out) {
   out.cursors.push_back(std::move(slowest));
 }
 
-void add_odd_ones(model::Verdicts& out) {
+void add_odd_ones(model::Evaluation& out) {
   auto hostile = cursor(hostile_topic(), hostile_name(), State::kIdle);
   hostile.evidence.emplace_back("note", hostile_name());
   hostile.group = hostile_name();
@@ -85,7 +85,7 @@ void add_odd_ones(model::Verdicts& out) {
 }
 
 // As the judge does it: one a cursor whose state, or kept state, is a finding.
-void add_findings(model::Verdicts& out) {
+void add_findings(model::Evaluation& out) {
   for (const auto& verdict : out.cursors) {
     const auto state = verdict.state == State::kUnknown ? verdict.last_state.value_or(State::kOk) : verdict.state;
     if (!model::word_of(state).is_finding) continue;
@@ -163,8 +163,8 @@ std::shared_ptr<const model::Tie> tie(const std::vector<std::string>& names) {
   return made;
 }
 
-model::Verdicts verdicts() {
-  model::Verdicts out;
+model::Evaluation evaluation() {
+  model::Evaluation out;
   out.at_ms = kNow;
   add_partitioned(out);
   add_groups(out);
@@ -173,7 +173,7 @@ model::Verdicts verdicts() {
     return std::pair{a.topic, a.cursor} < std::pair{b.topic, b.cursor};
   });
   add_findings(out);
-  model::DiskOutlook disk;
+  model::DiskForecast disk;
   disk.bookie = "bookie-0:8000";
   disk.dir = "/data/b";
   disk.per_day = 0.025;
@@ -231,7 +231,7 @@ model::Snapshot snapshot() {
   out.bookies = {bookie, read_only};
   out.topics_loaded_by_us = 3;
   out.suspects_waiting = 17;
-  out.oldest_suspect_ms = kNow - 4500;
+  out.oldest_queued_ms = kNow - 4500;
   return out;
 }
 

@@ -24,7 +24,7 @@ model::CursorVerdict cursor(const std::string& topic, const std::string& name, m
 // Their bytes go only together.
 std::shared_ptr<const model::Tie> tie(const std::vector<std::string>& names);
 
-model::Verdicts verdicts();
+model::Evaluation evaluation();
 model::Snapshot snapshot();
 
 }  // namespace tidemark::report_samples

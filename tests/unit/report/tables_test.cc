@@ -36,7 +36,7 @@ bool holds(const std::string& text, const std::string& words) { return text.find
 }  // namespace
 
 TEST_CASE("what a person must be told") {
-  const auto text = findings_table(report_samples::verdicts(), {});
+  const auto text = findings_table(report_samples::evaluation(), {});
   CHECK(holds(text,
               "6 abandoned, 1 idle, 1 unused, 1 unknown of 9 subscriptions; of the brokers' own cursors 1 rewound; at "
               "least 10.8 kB pinned, 5.6 kB reclaimable; "
@@ -66,27 +66,27 @@ TEST_CASE("what a person must be told") {
 }
 
 TEST_CASE("what is silenced is marked, comes last and is no leftover") {
-  auto verdicts = report_samples::verdicts();
-  for (auto& cursor : verdicts.cursors) {
-    if (cursor.cursor == "billing" || cursor.cursor == "worker-4") cursor.exception = model::Exception{"kept", {}};
+  auto evaluation = report_samples::evaluation();
+  for (auto& cursor : evaluation.cursors) {
+    if (cursor.cursor == "billing" || cursor.cursor == "worker-4") cursor.exception = model::Silence{"kept", {}};
   }
-  const auto text = findings_table(verdicts, {});
+  const auto text = findings_table(evaluation, {});
   CHECK(holds(line_with(text, {"billing"}), "abandoned (silenced)"));
   CHECK(text.find("spark-7") < text.find("billing"));
   CHECK(holds(text, "3 abandoned, 1 unused on 2 topics; 1 silenced"));
 }
 
 TEST_CASE("a group has an owner when all of it has the same") {
-  auto verdicts = report_samples::verdicts();
+  auto evaluation = report_samples::evaluation();
   model::CursorVerdict* last = nullptr;
-  for (auto& cursor : verdicts.cursors) {
+  for (auto& cursor : evaluation.cursors) {
     if (cursor.group != "worker-*") continue;
     cursor.owner = std::string("team-a");
     last = &cursor;
   }
-  CHECK(holds(findings_table(verdicts, {}), "3 abandoned, 1 unused on 2 topics; owner team-a"));
+  CHECK(holds(findings_table(evaluation, {}), "3 abandoned, 1 unused on 2 topics; owner team-a"));
   last->owner = std::string("team-b");
-  CHECK_FALSE(holds(findings_table(verdicts, {}), "owner team-a"));
+  CHECK_FALSE(holds(findings_table(evaluation, {}), "owner team-a"));
 }
 
 TEST_CASE("never wider than the terminal, whatever the names") {
@@ -94,7 +94,7 @@ TEST_CASE("never wider than the terminal, whatever the names") {
   options.problems = problems_of(report_samples::snapshot());
   for (std::size_t width = 10; width <= 200; width += width < 40 ? 3 : 10) {
     options.width = width;
-    for (const auto& line : lines_of(findings_table(report_samples::verdicts(), options))) {
+    for (const auto& line : lines_of(findings_table(report_samples::evaluation(), options))) {
       INFO(width << ": " << line);
       CHECK(columns(line) <= width);
       CHECK(visible(line) == line);
@@ -105,9 +105,9 @@ TEST_CASE("never wider than the terminal, whatever the names") {
 TEST_CASE("colors are words around the same text") {
   TableOptions options;
   options.width = 120;
-  const auto plain = findings_table(report_samples::verdicts(), options);
+  const auto plain = findings_table(report_samples::evaluation(), options);
   options.color = true;
-  auto colored = findings_table(report_samples::verdicts(), options);
+  auto colored = findings_table(report_samples::evaluation(), options);
   CHECK(holds(colored, "\x1b[33mabandoned"));
   for (auto at = colored.find('\x1b'); at != std::string::npos; at = colored.find('\x1b')) {
     colored.erase(at, colored.find('m', at) - at + 1);
@@ -123,16 +123,16 @@ TEST_CASE("an empty cluster") {
 }
 
 TEST_CASE("long lists end with what was left out") {
-  model::Verdicts verdicts;
+  model::Evaluation evaluation;
   for (int i = 0; i < 30; ++i) {
     auto cursor =
         report_samples::cursor("persistent://t/n/x" + std::to_string(i), "s" + std::to_string(i), State::kIdle);
     cursor.topic_reclaimable_bytes = i;
-    verdicts.cursors.push_back(cursor);
+    evaluation.cursors.push_back(cursor);
   }
   TableOptions options;
   options.rows = 5;
-  const auto text = findings_table(verdicts, options);
+  const auto text = findings_table(evaluation, options);
   CHECK(holds(text, "... and 25 more; --format json lists all."));
   CHECK(holds(text, " s29 "));
   CHECK_FALSE(holds(text, " s24 "));

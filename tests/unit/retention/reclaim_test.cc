@@ -44,13 +44,13 @@ TEST_CASE("the last cursor of a topic frees all closed ledgers and never the ope
 }
 
 TEST_CASE("one after the other they free in all what they free together") {
-  using Figures = std::vector<std::optional<std::int64_t>>;
+  using Expected = std::vector<std::optional<std::int64_t>>;
   const auto t = topic({{1, 3}, {3, 5}, {1, 7}, {5, 4}});
-  CHECK(retention::freed_in_order(t, {0, 2, 1}) == Figures{0, 2 * kMb, 2 * kMb});
-  CHECK(retention::freed_in_order(t, {1, 0, 2}) == Figures{0, 0, 4 * kMb});
-  CHECK(retention::freed_in_order(t, {0, 1, 2, 3}) == Figures{0, 0, 4 * kMb, 0});
+  CHECK(retention::freed_in_order(t, {0, 2, 1}) == Expected{0, 2 * kMb, 2 * kMb});
+  CHECK(retention::freed_in_order(t, {1, 0, 2}) == Expected{0, 0, 4 * kMb});
+  CHECK(retention::freed_in_order(t, {0, 1, 2, 3}) == Expected{0, 0, 4 * kMb, 0});
   CHECK(retention::reclaimable_together(t, {0, 1, 2}) == 4 * kMb);
-  CHECK(retention::freed_in_order(topic({{1, 3}}, std::nullopt), {0}) == Figures{std::nullopt});
+  CHECK(retention::freed_in_order(topic({{1, 3}}, std::nullopt), {0}) == Expected{std::nullopt});
   CHECK(retention::freed_in_order(t, {}).empty());
 }
 

@@ -9,15 +9,15 @@
 
 namespace tidemark::testing {
 
-struct Share {
+struct Fraction {
   std::optional<std::int64_t> bytes = 0;
   std::vector<std::size_t> shared_with;
 };
 
-inline Share share_of(const retention::Topic& topic, std::size_t index) {
+inline Fraction share_of(const retention::Topic& topic, std::size_t index) {
   const auto slowest = retention::slowest(topic);
   if (!std::binary_search(slowest.cursors.begin(), slowest.cursors.end(), index)) return {};
-  Share share{slowest.bytes, slowest.cursors};
+  Fraction share{slowest.bytes, slowest.cursors};
   std::erase(share.shared_with, index);
   return share;
 }

@@ -89,7 +89,7 @@ void require_same(const Shape& real, const Shape& ours, const std::set<std::stri
 struct Fixture {
   static ClusterOptions options() {
     ClusterOptions made;
-    made.stories = Stories::none();
+    made.stories = Scenarios::none();
     made.world.start_ms = 1'700'000'040'000;
     made.world.brokers = 1;
     made.world.settings.ledgers.max_entries = 20;

@@ -235,7 +235,7 @@ TEST_CASE("a namespace's quota and the clusters it replicates to are in its poli
 TEST_CASE("a version and an odd number of brokers are options") {
   VirtualClock clock(kStart);
   ClusterOptions options;
-  options.stories = Stories::none();
+  options.stories = Scenarios::none();
   options.world.start_ms = kStart;
   options.world.settings.version = "3.0.7";
   options.world.brokers = 3;
@@ -322,8 +322,8 @@ TEST_CASE("system topics are swept, and listed only when asked for") {
 }
 
 TEST_CASE("more of everything") {
-  const auto stories = Stories{}.times(4);
-  CHECK(stories.healthy_topics == 4 * Stories{}.healthy_topics);
+  const auto stories = Scenarios{}.times(4);
+  CHECK(stories.healthy_topics == 4 * Scenarios{}.healthy_topics);
   VirtualClock clock(kStart);
   auto options = coarse();
   options.stories = stories;
@@ -335,7 +335,7 @@ TEST_CASE("more of everything") {
 TEST_CASE("the cluster of the simulated weeks is large and has every archetype") {
   VirtualClock clock(kStart);
   auto options = coarse();
-  options.stories = Stories::everything();
+  options.stories = Scenarios::everything();
   SimulatedCluster cluster(options, clock);
   std::set<std::string> told;
   std::size_t cursors = 0;

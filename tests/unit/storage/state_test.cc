@@ -332,7 +332,7 @@ TEST_CASE("files of all formats are read") {
     CHECK(topic->whole.concluded.size() == static_cast<std::size_t>(has_findings));
     REQUIRE(gone.concluded.size() == static_cast<std::size_t>(has_findings));
     if (has_findings)
-      CHECK(gone.concluded[0] == history::Concluded{"dangling_position", model::Severity::kWarning, kStart + kMinute});
+      CHECK(gone.concluded[0] == history::LastFinding{"dangling_position", model::Severity::kWarning, kStart + kMinute});
     CHECK(gone.frozen_since_ms == kStart);
     CHECK(gone.first_position_ms == kStart);
     CHECK(gone.position_ms == kStart + 3 * kDay);

@@ -14,15 +14,15 @@ constexpr Duration kWindow{24LL * 3600000};  // of which the last one counts
 
 }  // namespace
 
-void observe_bookie_status(const model::Snapshot& snapshot, history::Figures& figures) {
+void observe_bookie_status(const model::Snapshot& snapshot, history::TimeSeriesStore& figures) {
   for (const auto& bookie : snapshot.bookies) {
     if (!bookie.status) continue;
-    KeptFigure(figures, kStatus, bookie.name, snapshot.at_ms, kWindow).put(*bookie.status);
+    SeriesHandle(figures, kStatus, bookie.name, snapshot.at_ms, kWindow).put(*bookie.status);
     KeptTime(figures, kSince, bookie.name, snapshot.at_ms, kWindow).put(bookie.status_since_ms);
   }
 }
 
-std::vector<KnownBookie> known_bookies(const history::Figures& figures) {
+std::vector<KnownBookie> known_bookies(const history::TimeSeriesStore& figures) {
   std::vector<KnownBookie> known;
   TimeMs newest = 0;
   std::vector<TimeMs> seen;

@@ -10,7 +10,7 @@
 
 namespace tidemark::detect {
 
-void observe_bookie_status(const model::Snapshot& snapshot, history::Figures& figures);
+void observe_bookie_status(const model::Snapshot& snapshot, history::TimeSeriesStore& figures);
 
 struct KnownBookie {
   std::string name;
@@ -19,6 +19,6 @@ struct KnownBookie {
 };
 
 // Those of the last poll.
-std::vector<KnownBookie> known_bookies(const history::Figures& figures);
+std::vector<KnownBookie> known_bookies(const history::TimeSeriesStore& figures);
 
 }  // namespace tidemark::detect

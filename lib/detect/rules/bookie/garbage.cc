@@ -23,14 +23,14 @@ std::optional<std::int64_t> usage_of_all(const model::BookieView& bookie) {
 }
 
 // When it said what is known of it.
-TimeMs told_ms(const model::BookieView& bookie, TimeMs now, Duration window, history::Figures& figures) {
-  return bookie.reachable ? now : KeptFigure(figures, kStored, bookie.name, now, window).before_ms();
+TimeMs told_ms(const model::BookieView& bookie, TimeMs now, Duration window, history::TimeSeriesStore& figures) {
+  return bookie.reachable ? now : SeriesHandle(figures, kStored, bookie.name, now, window).before_ms();
 }
 
-class Look {
+class Sample {
  public:
   // A second one at the same time finds the same and keeps nothing.
-  Look(const model::BookieView& bookie, TimeMs now, Duration window, history::Figures& figures)
+  Sample(const model::BookieView& bookie, TimeMs now, Duration window, history::TimeSeriesStore& figures)
       : bookie_(bookie),
         now_(now),
         stored_(figures, kStored, bookie.name, now, window),
@@ -107,25 +107,25 @@ class Look {
 
   const model::BookieView& bookie_;
   TimeMs now_;
-  KeptFigure stored_;
-  KeptFigure reclaimed_;
-  KeptFigure usage_;
-  KeptFigure dirs_;
+  SeriesHandle stored_;
+  SeriesHandle reclaimed_;
+  SeriesHandle usage_;
+  SeriesHandle dirs_;
   KeptTime since_;
-  KeptFigure reclaimed_then_;
-  KeptFigure runs_;
+  SeriesHandle reclaimed_then_;
+  SeriesHandle runs_;
   TimeMs since_ms_ = 0;
   std::int64_t runs_at_ = -1;
 };
 
 }  // namespace
 
-std::vector<model::Garbage> observe_garbage(const model::Snapshot& snapshot, const Limits& limits,
-                                            history::Figures& figures) {
+std::vector<model::Garbage> observe_garbage(const model::Snapshot& snapshot, const Thresholds& limits,
+                                            history::TimeSeriesStore& figures) {
   std::vector<model::Garbage> found;
   for (const auto& bookie : snapshot.bookies) {
     const auto told = told_ms(bookie, snapshot.at_ms, limits.disk_window, figures);
-    auto garbage = Look(bookie, told, limits.disk_window, figures).take();
+    auto garbage = Sample(bookie, told, limits.disk_window, figures).take();
     if (!garbage) continue;
     // The clock stands while nobody can tell whether something comes back.
     garbage->since_ms += snapshot.at_ms - told;

@@ -13,7 +13,7 @@
 namespace tidemark::detect {
 
 // Takes what the bookies say of their entry logs, or said last. Those of which at least half is dead, by name.
-std::vector<model::Garbage> observe_garbage(const model::Snapshot& snapshot, const Limits& limits,
-                                            history::Figures& figures);
+std::vector<model::Garbage> observe_garbage(const model::Snapshot& snapshot, const Thresholds& limits,
+                                            history::TimeSeriesStore& figures);
 
 }  // namespace tidemark::detect

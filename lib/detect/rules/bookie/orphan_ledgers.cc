@@ -16,25 +16,25 @@ namespace tidemark::detect::rules {
 namespace {
 
 using model::LedgerUse;
-using model::LooseLedger;
+using model::UnreferencedLedger;
 using model::Unreferenced;
 
 constexpr Duration kApart{3600000};  // two looks that are nearer may show the same deletion under way
 constexpr std::size_t kNamed = 100;  // in the evidence, the largest first
 
-bool is_proven(const LooseLedger& loose, TimeMs at_ms) {
+bool is_proven(const UnreferencedLedger& loose, TimeMs at_ms) {
   return loose.why != Unreferenced::kUnproven && model::is_settled(loose.ledger, at_ms);
 }
 
-const LooseLedger* find(const model::LedgerPass& pass, std::int64_t id) {
+const UnreferencedLedger* find(const model::LedgerPass& pass, std::int64_t id) {
   const auto at = std::lower_bound(pass.loose.begin(), pass.loose.end(), id,
                                    [](const auto& loose, auto wanted) { return loose.ledger.id < wanted; });
   return at != pass.loose.end() && at->ledger.id == id ? &*at : nullptr;
 }
 
 // Of both looks, the largest first; those whose size is not told come last.
-std::vector<const LooseLedger*> orphans_of(const model::LedgerPass& now, const model::LedgerPass& before) {
-  std::vector<const LooseLedger*> orphans;
+std::vector<const UnreferencedLedger*> orphans_of(const model::LedgerPass& now, const model::LedgerPass& before) {
+  std::vector<const UnreferencedLedger*> orphans;
   if (now.at_ms - before.at_ms < kApart.count()) return orphans;
   for (const auto& loose : now.loose) {
     const auto* then = find(before, loose.ledger.id);
@@ -57,7 +57,7 @@ struct Sums {
   std::int64_t of(LedgerUse use) const { return by_use.at(static_cast<std::size_t>(use)); }
 };
 
-Sums sum(const std::vector<const LooseLedger*>& orphans) {
+Sums sum(const std::vector<const UnreferencedLedger*>& orphans) {
   Sums sums;
   for (const auto* orphan : orphans) {
     const auto& ledger = orphan->ledger;
@@ -72,7 +72,7 @@ Sums sum(const std::vector<const LooseLedger*>& orphans) {
   return sums;
 }
 
-std::string numbers_of(const std::vector<const LooseLedger*>& orphans) {
+std::string numbers_of(const std::vector<const UnreferencedLedger*>& orphans) {
   std::string text;
   for (std::size_t i = 0; i < std::min(orphans.size(), kNamed); ++i)
     text += fmt::format("{}{}", i == 0 ? "" : ", ", orphans[i]->ledger.id);

@@ -16,7 +16,7 @@ double per(std::int64_t count, std::int64_t of) {
 }  // namespace
 
 void read_cache_thrash(const ClusterCase& c, Findings& out) {
-  for (const auto& use : c.verdicts.thrashing) {
+  for (const auto& use : c.evaluation.thrashing) {
     if (c.snapshot.at_ms - use.since_ms < c.limits.thrash_after.count()) continue;
     const auto misses_per_second = static_cast<double>(use.misses) / use.seconds;
     const auto batch = per(use.entries, use.fills);

@@ -20,11 +20,11 @@ bool is_thrash(const model::CacheThrash& use) {
 
 // Empty: nothing to compare with, or it does not.
 std::optional<model::CacheThrash> look(const model::BookieView& bookie, TimeMs now, Duration window,
-                                       history::Figures& figures) {
+                                       history::TimeSeriesStore& figures) {
   const auto& cache = bookie.read_cache;
   if (!cache.hits || !cache.misses || !cache.fills || !cache.entries) return std::nullopt;
   const auto counter = [&](const char* what, std::int64_t value, std::int64_t& rise) {
-    KeptFigure kept(figures, what, bookie.name, now, window);
+    SeriesHandle kept(figures, what, bookie.name, now, window);
     rise = kept.rise_to(value);
     kept.put(value);
     return kept.before_ms();
@@ -45,8 +45,8 @@ std::optional<model::CacheThrash> look(const model::BookieView& bookie, TimeMs n
 
 }  // namespace
 
-std::vector<model::CacheThrash> observe_read_caches(const model::Snapshot& snapshot, const Limits& limits,
-                                                    history::Figures& figures) {
+std::vector<model::CacheThrash> observe_read_caches(const model::Snapshot& snapshot, const Thresholds& limits,
+                                                    history::TimeSeriesStore& figures) {
   std::vector<model::CacheThrash> found;
   for (const auto& bookie : snapshot.bookies) {
     if (!bookie.reachable) continue;

@@ -11,7 +11,7 @@
 namespace tidemark::detect {
 
 // Takes the counters of the bookies that answered. Those whose cache is worth next to nothing, by name.
-std::vector<model::CacheThrash> observe_read_caches(const model::Snapshot& snapshot, const Limits& limits,
-                                                    history::Figures& figures);
+std::vector<model::CacheThrash> observe_read_caches(const model::Snapshot& snapshot, const Thresholds& limits,
+                                                    history::TimeSeriesStore& figures);
 
 }  // namespace tidemark::detect

@@ -21,7 +21,7 @@ std::string_view cause_of(const model::BookieView& bookie, const model::Garbage&
 }
 
 void pending_on_bookies(const ClusterCase& c, Findings& out) {
-  for (const auto& garbage : c.verdicts.garbage) {
+  for (const auto& garbage : c.evaluation.garbage) {
     const auto* bookie = bookie_named(c.snapshot, garbage.bookie);
     if (bookie == nullptr || is_reclaim_stuck(*bookie, garbage, c.snapshot.at_ms)) continue;
     const auto cause = cause_of(*bookie, garbage, c.snapshot.at_ms);
@@ -43,10 +43,10 @@ struct Receipts {
   std::map<std::string_view, const model::RemovedCursor*> by_topic;
 };
 
-Receipts receipts_of(const model::Verdicts& verdicts, TimeMs now) {
+Receipts receipts_of(const model::Evaluation& evaluation, TimeMs now) {
   Receipts receipts;
   std::map<std::string_view, std::int64_t> counts;
-  for (const auto& cursor : verdicts.removed) {
+  for (const auto& cursor : evaluation.removed) {
     if (cursor.removed_reclaimable_bytes.value_or(0) <= 0) continue;
     ++counts[cursor.topic];
     auto& first = receipts.by_topic[cursor.topic];
@@ -63,7 +63,7 @@ Receipts receipts_of(const model::Verdicts& verdicts, TimeMs now) {
 
 // From a clean-up until the brokers have trimmed, and for as long as two runs of garbage collection may take.
 void pending_after_removals(const ClusterCase& c, Findings& out) {
-  const auto receipts = receipts_of(c.verdicts, c.snapshot.at_ms);
+  const auto receipts = receipts_of(c.evaluation, c.snapshot.at_ms);
   if (receipts.by_topic.empty()) return;
   auto finding = finding_of(model::Rule::kReclaimPending, c.snapshot.cluster);
   finding.level = model::Level::kCluster;
@@ -89,7 +89,7 @@ void pending_after_removals(const ClusterCase& c, Findings& out) {
                       {"to_free_bytes", to_free},
                       {"freed_bytes", freed},
                       {"live_bytes_on_bookies", live},
-                      {"bookies_with_garbage", static_cast<std::int64_t>(c.verdicts.garbage.size())}};
+                      {"bookies_with_garbage", static_cast<std::int64_t>(c.evaluation.garbage.size())}};
   out.push_back(std::move(finding));
 }
 

@@ -16,7 +16,7 @@ constexpr std::string_view kRemedy =
 }  // namespace
 
 void reclaim_stuck(const ClusterCase& c, Findings& out) {
-  for (const auto& garbage : c.verdicts.garbage) {
+  for (const auto& garbage : c.evaluation.garbage) {
     const auto* bookie = bookie_named(c.snapshot, garbage.bookie);
     if (bookie == nullptr || !is_reclaim_stuck(*bookie, garbage, c.snapshot.at_ms)) continue;
     auto finding = garbage_finding(model::Rule::kReclaimStuck, *bookie, garbage);

@@ -29,7 +29,7 @@ struct Bookies {
 };
 
 bool fills(const ClusterCase& c, const model::BookieView& bookie) {
-  const auto* outlook = outlook_of(bookie, c.verdicts.disks);
+  const auto* outlook = outlook_of(bookie, c.evaluation.disks);
   return outlook != nullptr && outlook->fills;
 }
 

@@ -23,7 +23,7 @@ std::string summary_of(const model::SlowCalls& calls) {
 }  // namespace
 
 void admin_api_stall(const ClusterCase& c, Findings& out) {
-  for (const auto& calls : c.verdicts.slow_calls) {
+  for (const auto& calls : c.evaluation.slow_calls) {
     if (calls.polls < kPolls) continue;
     auto finding = finding_of(model::Rule::kAdminApiStall, calls.broker);
     finding.since_ms = calls.since_ms;

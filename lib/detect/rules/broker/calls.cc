@@ -28,7 +28,7 @@ Duration watched(const Points& points, TimeMs now, Duration apart) {
 }
 
 // Of the day before now; empty while less than half of it was watched.
-std::optional<std::int64_t> middle_of_day(const history::Figures& figures, const std::string& name,
+std::optional<std::int64_t> middle_of_day(const history::TimeSeriesStore& figures, const std::string& name,
                                           const model::Snapshot& snapshot) {
   const auto* series = figures.find(name);
   if (series == nullptr) return std::nullopt;
@@ -48,21 +48,21 @@ bool is_slow(const model::SlowCalls& calls) {
   return calls.p90_ms && calls.usual_ms && *calls.p90_ms >= std::max(kLeastMs, kTimes * *calls.usual_ms);
 }
 
-model::SlowCalls look(const model::BrokerView& broker, const model::Snapshot& snapshot, history::Figures& figures) {
+model::SlowCalls look(const model::BrokerView& broker, const model::Snapshot& snapshot, history::TimeSeriesStore& figures) {
   const auto now = snapshot.at_ms;
   model::SlowCalls calls;
   calls.broker = broker.name;
   calls.p90_ms = broker.calls_p90_ms;
   calls.timeouts = broker.calls_timed_out;
   // Who was away for a day comes back to what was usual before, not to what the first looks after it show.
-  KeptFigure usual(figures, "calls usual", broker.name, now, kDay);
+  SeriesHandle usual(figures, "calls usual", broker.name, now, kDay);
   const auto middle = middle_of_day(figures, "calls p90 " + broker.name, snapshot);
   if (middle) usual.put(*middle);
   calls.usual_ms = middle ? middle : usual.before();
-  if (calls.p90_ms) KeptFigure(figures, "calls p90", broker.name, now, kDay).put(*calls.p90_ms);
-  KeptFigure polls(figures, "calls slow", broker.name, now, kDay);
+  if (calls.p90_ms) SeriesHandle(figures, "calls p90", broker.name, now, kDay).put(*calls.p90_ms);
+  SeriesHandle polls(figures, "calls slow", broker.name, now, kDay);
   KeptTime since(figures, "calls slow for", broker.name, now, kDay);
-  KeptFigure timed_out(figures, "calls timed out", broker.name, now, kDay);
+  SeriesHandle timed_out(figures, "calls timed out", broker.name, now, kDay);
   // A poll without a call tells nothing, neither way; but who did not answer in time and now gives its sweep, answers.
   const bool answers_again = timed_out.before().value_or(0) > 0 && broker.reachable;
   const bool known = calls.p90_ms || calls.timeouts > 0 || answers_again;
@@ -76,7 +76,7 @@ model::SlowCalls look(const model::BrokerView& broker, const model::Snapshot& sn
 
 }  // namespace
 
-std::vector<model::SlowCalls> observe_calls(const model::Snapshot& snapshot, history::Figures& figures) {
+std::vector<model::SlowCalls> observe_calls(const model::Snapshot& snapshot, history::TimeSeriesStore& figures) {
   std::vector<model::SlowCalls> found;
   for (const auto& broker : snapshot.brokers) {
     auto calls = look(broker, snapshot, figures);

@@ -11,6 +11,6 @@
 namespace tidemark::detect {
 
 // Takes how long each broker took. Those that are slow now, by name.
-std::vector<model::SlowCalls> observe_calls(const model::Snapshot& snapshot, history::Figures& figures);
+std::vector<model::SlowCalls> observe_calls(const model::Snapshot& snapshot, history::TimeSeriesStore& figures);
 
 }  // namespace tidemark::detect

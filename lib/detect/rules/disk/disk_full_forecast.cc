@@ -51,7 +51,7 @@ std::int64_t on_disks(const ClusterCase& c, const model::CursorVerdict& verdict)
 // Whose removal frees most, at least.
 std::optional<Group> worst_group(const ClusterCase& c) {
   std::map<std::string_view, std::int64_t> groups;
-  const std::span<const model::CursorVerdict> all{c.verdicts.cursors};
+  const std::span<const model::CursorVerdict> all{c.evaluation.cursors};
   for (std::size_t begin = 0; begin < all.size();) {
     auto end = begin + 1;
     while (end < all.size() && all[end].topic == all[begin].topic) ++end;
@@ -68,14 +68,14 @@ std::optional<Group> worst_group(const ClusterCase& c) {
 
 // Once `group` is gone and the bookies gave its bytes back, evenly. Empty where the disk's size is not known.
 std::optional<TimeMs> full_without(const ClusterCase& c, const model::BookieView& bookie,
-                                   const model::DiskOutlook& outlook, const Group& group) {
+                                   const model::DiskForecast& outlook, const Group& group) {
   if (!bookie.capacity_bytes || *bookie.capacity_bytes <= 0) return std::nullopt;
   const auto here = static_cast<double>(group.bytes) / static_cast<double>(c.snapshot.bookies.size());
   const auto share = std::min(outlook.usage, here / static_cast<double>(*bookie.capacity_bytes));
   return *outlook.full_ms + rounded(share / outlook.per_day * kDayMs);
 }
 
-void add_facts(model::Finding& finding, const model::DiskOutlook& outlook) {
+void add_facts(model::Finding& finding, const model::DiskForecast& outlook) {
   finding.evidence = {{"directory", outlook.dir},
                       {"usage_percent", outlook.usage * kPercent},
                       {"limit_percent", outlook.limit * kPercent},
@@ -94,13 +94,13 @@ void add_facts(model::Finding& finding, const model::DiskOutlook& outlook) {
 void disk_full_forecast(const ClusterCase& c, Findings& out) {
   constexpr int kReadOnly = 0;
   const auto now = c.snapshot.at_ms;
-  const auto in_sight = [](const auto& outlook) { return is_in_sight(outlook); };
-  if (std::none_of(c.verdicts.disks.begin(), c.verdicts.disks.end(), in_sight)) return;
+  const auto in_sight = [](const auto& outlook) { return is_within_horizon(outlook); };
+  if (std::none_of(c.evaluation.disks.begin(), c.evaluation.disks.end(), in_sight)) return;
   const auto worst = worst_group(c);
   for (const auto& bookie : c.snapshot.bookies) {
     if (bookie.status == kReadOnly) continue;
-    const auto* outlook = outlook_of(bookie, c.verdicts.disks);
-    if (outlook == nullptr || !is_in_sight(*outlook)) continue;
+    const auto* outlook = outlook_of(bookie, c.evaluation.disks);
+    if (outlook == nullptr || !is_within_horizon(*outlook)) continue;
     auto finding = finding_of(model::Rule::kDiskFullForecast, bookie.name);
     const Duration left{std::max<std::int64_t>(0, *outlook->full_ms - now)};
     // Once the time is over who is silent is full or gone, and does not tell which.

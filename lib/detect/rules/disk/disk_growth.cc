@@ -75,10 +75,10 @@ std::optional<double> usage_of_all(const model::Snapshot& snapshot) {
 // Judges one poll; what all growths share is found once.
 class Growths {
  public:
-  Growths(const model::Snapshot& snapshot, const history::Figures& figures, const Limits& limits)
+  Growths(const model::Snapshot& snapshot, const history::TimeSeriesStore& figures, const Thresholds& limits)
       : snapshot_(snapshot), figures_(figures), limits_(limits) {}
 
-  std::vector<DiskGrowth> find(const std::vector<model::DiskOutlook>& disks) {
+  std::vector<DiskGrowth> find(const std::vector<model::DiskForecast>& disks) {
     std::vector<DiskGrowth> found;
     if (const auto all = growing(points_of(kAllDisks))) {
       auto growth = of_all(*all);
@@ -294,7 +294,7 @@ class Growths {
 
   // Its own garbage and its own copies; otherwise it takes part in what all of them grow by, or, where they do not, in
   // what moves from one to another, if that is more than its weeks do to it.
-  std::optional<DiskGrowth> of_bookie(const model::BookieView& bookie, const model::DiskOutlook& outlook,
+  std::optional<DiskGrowth> of_bookie(const model::BookieView& bookie, const model::DiskForecast& outlook,
                                       const DiskGrowth* cluster) const {
     const auto points = disk_points(figures_, outlook.bookie, outlook.dir);
     const auto through = line_of(points);
@@ -339,13 +339,13 @@ class Growths {
   }
 
   const model::Snapshot& snapshot_;
-  const history::Figures& figures_;
-  const Limits& limits_;
+  const history::TimeSeriesStore& figures_;
+  const Thresholds& limits_;
 };
 
 }  // namespace
 
-void observe_bookies(const model::Snapshot& snapshot, const Limits& limits, history::Figures& figures) {
+void observe_bookies(const model::Snapshot& snapshot, const Thresholds& limits, history::TimeSeriesStore& figures) {
   for (const auto& bookie : snapshot.bookies) {
     if (!bookie.reachable) continue;
     if (bookie.live_bytes) figures.add(live_name(bookie.name), snapshot.at_ms, *bookie.live_bytes, limits.disk_window);
@@ -358,10 +358,10 @@ void observe_bookies(const model::Snapshot& snapshot, const Limits& limits, hist
   }
 }
 
-std::vector<DiskGrowth> disk_growths(const model::Snapshot& snapshot, const std::vector<model::DiskOutlook>& disks,
-                                     const history::Figures& figures, const Limits& limits) {
+std::vector<DiskGrowth> disk_growths(const model::Snapshot& snapshot, const std::vector<model::DiskForecast>& disks,
+                                     const history::TimeSeriesStore& figures, const Thresholds& limits) {
   // Whoever has a part of the topics would take the others' for unexplained.
-  if (snapshot.share != model::Share{}) return {};
+  if (snapshot.share != model::MonitoringScope{}) return {};
   return Growths(snapshot, figures, limits).find(disks);
 }
 

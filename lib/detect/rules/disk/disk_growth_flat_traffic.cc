@@ -82,7 +82,7 @@ model::Evidence evidence_of(const DiskGrowth& growth) {
 }  // namespace
 
 void disk_growth_flat_traffic(const ClusterCase& c, Findings& out) {
-  for (const auto& growth : c.verdicts.growths) {
+  for (const auto& growth : c.evaluation.growths) {
     if (!growth.flat_traffic || growth.bytes <= 0) continue;
     const bool cluster = growth.bookie.empty();
     auto finding = finding_of(model::Rule::kDiskGrowthFlatTraffic, cluster ? c.snapshot.cluster : growth.bookie);

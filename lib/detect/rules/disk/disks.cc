@@ -48,15 +48,15 @@ std::optional<TimeMs> full_at(double usage, double limit, double per_day, std::s
 
 struct Known {
   const model::Snapshot& snapshot;
-  const history::Figures& figures;
-  const Limits& limits;
+  const history::TimeSeriesStore& figures;
+  const Thresholds& limits;
   const model::BookieView& bookie;
   TimeMs read_ms;  // when the usage was; a bookie that is silent fills on
 };
 
 // What a disk that is emptier than all together grows by beyond them, as that of a new bookie does: it ends once it is
 // as full as they are.
-std::optional<Filling> levelling(const model::DiskOutlook& outlook, const Known& known) {
+std::optional<Filling> levelling(const model::DiskForecast& outlook, const Known& known) {
   const auto* series = known.figures.find(kAllDisks);
   if (series == nullptr) return std::nullopt;
   TrendNeeds needs;
@@ -70,7 +70,7 @@ std::optional<Filling> levelling(const model::DiskOutlook& outlook, const Known&
   return Filling{outlook.to_ms + rounded(lasts), beyond / (outlook.per_day * kMillion), {}, false};
 }
 
-void add_forecast(model::DiskOutlook& outlook, const Known& known) {
+void add_forecast(model::DiskForecast& outlook, const Known& known) {
   auto filling = fillings(known.snapshot, known.figures, outlook.from_ms);
   const auto level = levelling(outlook, known);
   for (auto& one : filling) {
@@ -89,7 +89,7 @@ void add_forecast(model::DiskOutlook& outlook, const Known& known) {
   outlook.full_latest_ms = full(outlook.per_day_low);
 }
 
-void take(model::DiskOutlook& outlook, const Trend& trend, const Known& known) {
+void take(model::DiskForecast& outlook, const Trend& trend, const Known& known) {
   outlook.from_ms = trend.from_ms;
   outlook.to_ms = trend.to_ms;
   outlook.grows = trend.grows && trend.per_day.middle > 0;
@@ -112,16 +112,16 @@ bool was_copied(Points points, const Known& known) {
 }
 
 // False: too little history.
-bool look_ahead(model::DiskOutlook& outlook, Points points, const Known& known) {
+bool look_ahead(model::DiskForecast& outlook, Points points, const Known& known) {
   const auto whole = whole_slope(points, known.limits);
   if (!whole) return false;
   const auto blank = outlook;
   take(outlook, *whole, known);
-  for (const auto& recent : recent_slopes(points, outlook.limit * kMillion, is_in_sight(outlook), known.limits)) {
+  for (const auto& recent : recent_slopes(points, outlook.limit * kMillion, is_within_horizon(outlook), known.limits)) {
     if (was_copied(from(points, recent.from_ms), known)) continue;
     auto present = blank;
     take(present, recent, known);
-    if (is_in_sight(present) && (!is_in_sight(outlook) || present.full_ms < outlook.full_ms))
+    if (is_within_horizon(present) && (!is_within_horizon(outlook) || present.full_ms < outlook.full_ms))
       outlook = std::move(present);
   }
   return true;
@@ -138,18 +138,18 @@ std::int64_t copied_bytes(Points points) {
   return sum;
 }
 
-bool is_in_sight(const model::DiskOutlook& outlook) {
+bool is_within_horizon(const model::DiskForecast& outlook) {
   return outlook.full_ms && *outlook.full_ms - outlook.to_ms <= outlook.to_ms - outlook.from_ms;
 }
 
-void keep_in_sight(std::vector<model::DiskOutlook>& outlooks, const model::Snapshot& snapshot, const Limits& limits,
-                   history::Figures& figures) {
+void keep_in_sight(std::vector<model::DiskForecast>& outlooks, const model::Snapshot& snapshot, const Thresholds& limits,
+                   history::TimeSeriesStore& figures) {
   constexpr Duration kDay{86400000};
   const auto weekend = limits.disk_min_history + kDay;
   for (auto& outlook : outlooks) {
-    KeptFigure seen(figures, "in sight", outlook.bookie + " " + outlook.dir, snapshot.at_ms, limits.disk_window);
+    SeriesHandle seen(figures, "in sight", outlook.bookie + " " + outlook.dir, snapshot.at_ms, limits.disk_window);
     const auto usage = rounded(outlook.usage * kMillion);
-    if (is_in_sight(outlook)) {
+    if (is_within_horizon(outlook)) {
       // Copies or an import of some hours are over when their slope is.
       if (outlook.to_ms - outlook.from_ms > limits.disk_min_history.count() / 2) seen.put(usage);
       outlook.fills = true;
@@ -160,12 +160,12 @@ void keep_in_sight(std::vector<model::DiskOutlook>& outlooks, const model::Snaps
   }
 }
 
-const model::DiskOutlook* outlook_of(const model::BookieView& bookie, std::span<const model::DiskOutlook> outlooks) {
+const model::DiskForecast* outlook_of(const model::BookieView& bookie, std::span<const model::DiskForecast> outlooks) {
   constexpr auto kNever = std::numeric_limits<TimeMs>::max();
   const auto limit = usage_limit_of(bookie);
   const auto& dirs = bookie.dir_usage_ratio;
   const auto open = std::count_if(dirs.begin(), dirs.end(), [&](const auto& dir) { return dir.second < limit; });
-  const model::DiskOutlook* last = nullptr;
+  const model::DiskForecast* last = nullptr;
   std::ptrdiff_t watched = 0;
   for (const auto& one : outlooks) {
     if (one.bookie != bookie.name || (open > 0 && one.usage >= limit)) continue;
@@ -176,11 +176,11 @@ const model::DiskOutlook* outlook_of(const model::BookieView& bookie, std::span<
 }
 
 std::optional<TimeMs> first_full_ms(std::span<const model::BookieView> bookies,
-                                    std::span<const model::DiskOutlook> outlooks) {
+                                    std::span<const model::DiskForecast> outlooks) {
   std::optional<TimeMs> first;
   for (const auto& bookie : bookies) {
     const auto* one = outlook_of(bookie, outlooks);
-    if (one != nullptr && is_in_sight(*one) && (!first || *one->full_ms < *first)) first = one->full_ms;
+    if (one != nullptr && is_within_horizon(*one) && (!first || *one->full_ms < *first)) first = one->full_ms;
   }
   return first;
 }
@@ -193,13 +193,13 @@ std::optional<double> usage_of(const model::BookieView& bookie) {
   return most;
 }
 
-std::vector<history::Point> disk_points(const history::Figures& figures, std::string_view bookie,
+std::vector<history::Point> disk_points(const history::TimeSeriesStore& figures, std::string_view bookie,
                                         std::string_view dir) {
   const auto* series = figures.find(figure_name(bookie, dir));
   return series != nullptr ? series->points() : std::vector<history::Point>{};
 }
 
-void observe_disks(const model::Snapshot& snapshot, const Limits& limits, history::Figures& figures) {
+void observe_disks(const model::Snapshot& snapshot, const Thresholds& limits, history::TimeSeriesStore& figures) {
   for (const auto& bookie : snapshot.bookies) {
     if (!bookie.reachable) continue;
     for (const auto& [dir, ratio] : bookie.dir_usage_ratio) {
@@ -208,15 +208,15 @@ void observe_disks(const model::Snapshot& snapshot, const Limits& limits, histor
   }
 }
 
-std::vector<model::DiskOutlook> disk_outlooks(const model::Snapshot& snapshot, const history::Figures& figures,
-                                              const Limits& limits) {
-  std::vector<model::DiskOutlook> outlooks;
+std::vector<model::DiskForecast> disk_outlooks(const model::Snapshot& snapshot, const history::TimeSeriesStore& figures,
+                                              const Thresholds& limits) {
+  std::vector<model::DiskForecast> outlooks;
   for (const auto& bookie : snapshot.bookies) {
     if (bookie.status == kUnregistered) continue;  // nobody writes there
     for (const auto& [dir, ratio] : bookie.dir_usage_ratio) {
       const auto* series = figures.find(figure_name(bookie.name, dir));
       if (series == nullptr) continue;
-      model::DiskOutlook outlook;
+      model::DiskForecast outlook;
       outlook.bookie = bookie.name;
       outlook.dir = dir;
       outlook.usage = ratio;

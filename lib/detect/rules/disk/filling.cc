@@ -13,7 +13,7 @@ namespace {
 
 using Points = std::vector<history::Point>;
 
-Points since(const history::Figures& figures, const std::string& name, TimeMs from) {
+Points since(const history::TimeSeriesStore& figures, const std::string& name, TimeMs from) {
   const auto* series = figures.find(name);
   auto points = series != nullptr ? series->points() : Points{};
   std::erase_if(points, [&](const auto& point) { return point.at < from; });
@@ -46,10 +46,10 @@ std::optional<TimeMs> stays_ms(const model::Snapshot& snapshot, const model::Nam
 
 }  // namespace
 
-std::vector<Filling> fillings(const model::Snapshot& snapshot, const history::Figures& figures, TimeMs from) {
+std::vector<Filling> fillings(const model::Snapshot& snapshot, const history::TimeSeriesStore& figures, TimeMs from) {
   std::vector<Filling> found;
   // Of a part nobody knows what the others grew by; a forecast without this comes early, not late.
-  if (snapshot.share != model::Share{}) return found;
+  if (snapshot.share != model::MonitoringScope{}) return found;
   std::int64_t all = 0;
   for (const auto& [name, ns] : snapshot.namespaces) {
     const auto add = [&](const Points& points, std::int64_t bytes, bool acknowledged) {

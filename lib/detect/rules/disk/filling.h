@@ -19,6 +19,6 @@ struct Filling {
 };
 
 // Of the growth since `from`; by their ends. Empty where nothing grew.
-std::vector<Filling> fillings(const model::Snapshot& snapshot, const history::Figures& figures, TimeMs from);
+std::vector<Filling> fillings(const model::Snapshot& snapshot, const history::TimeSeriesStore& figures, TimeMs from);
 
 }  // namespace tidemark::detect

@@ -107,14 +107,14 @@ std::string part_name(Part part, std::string_view ns) {
   return std::string(kNames.at(static_cast<std::size_t>(part))).append(ns);
 }
 
-void observe_stored(const model::Snapshot& snapshot, const std::vector<model::CursorVerdict>& verdicts,
-                    const Limits& limits, history::Figures& figures) {
+void observe_stored(const model::Snapshot& snapshot, const std::vector<model::CursorVerdict>& evaluation,
+                    const Thresholds& limits, history::TimeSeriesStore& figures) {
   constexpr std::int64_t kFew = 20;  // one in so many
   std::map<std::string_view, Sums> sums;
   std::size_t at = 0;
   for (const auto& topic : snapshot.topics) {
     const auto count = topic->cursors.size();
-    add(*topic, std::span(verdicts).subspan(at, count), sums[topic->ns]);
+    add(*topic, std::span(evaluation).subspan(at, count), sums[topic->ns]);
     at += count;
   }
   for (const auto& [ns, sum] : sums) {

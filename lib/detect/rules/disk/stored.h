@@ -36,7 +36,7 @@ std::string stored_name(std::string_view ns);
 std::string part_name(Part part, std::string_view ns);
 
 // Takes what each namespace stores, and its parts. Namespaces of which many topics do not tell are left out.
-void observe_stored(const model::Snapshot& snapshot, const std::vector<model::CursorVerdict>& verdicts,
-                    const Limits& limits, history::Figures& figures);
+void observe_stored(const model::Snapshot& snapshot, const std::vector<model::CursorVerdict>& evaluation,
+                    const Thresholds& limits, history::TimeSeriesStore& figures);
 
 }  // namespace tidemark::detect

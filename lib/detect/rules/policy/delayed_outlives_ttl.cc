@@ -12,18 +12,18 @@ namespace {
 
 constexpr Duration kShowLoss{24LL * 3600000};
 
-std::optional<history::Expiry::Loss> lost_lately(const CursorCase& c) {
+std::optional<history::Expiry::Loss> lost_lately(const CursorContext& c) {
   const auto loss = c.history.expiry ? c.history.expiry->loss() : std::nullopt;
   return loss && c.now - loss->at <= kShowLoss.count() ? loss : std::nullopt;
 }
 
-bool stood_for_most_of(std::chrono::seconds ttl, const CursorCase& c) {
+bool stood_for_most_of(std::chrono::seconds ttl, const CursorContext& c) {
   const auto since = c.history.frozen_since_ms;
   return c.position_fresh && since != 0 && c.history.delayed_entries.value_or(0) > 0 &&
          c.now - since >= Duration{ttl}.count() * 3 / 4;
 }
 
-void judge(const CursorCase& c, std::chrono::seconds ttl, Findings& out) {
+void evaluate(const CursorContext& c, std::chrono::seconds ttl, Findings& out) {
   if (c.cursor.kind != model::CursorKind::kSubscription) return;
   const auto lost = lost_lately(c);
   if (!lost && !stood_for_most_of(ttl, c)) return;
@@ -49,10 +49,10 @@ void judge(const CursorCase& c, std::chrono::seconds ttl, Findings& out) {
 
 }  // namespace
 
-void delayed_outlives_ttl(const TopicCase& c, Findings& out) {
+void delayed_outlives_ttl(const TopicContext& c, Findings& out) {
   const auto ttl = model::ttl_seconds_of(c.snapshot, c.topic).value.value_or(0);
   if (c.topic.system || ttl == 0) return;
-  for (const auto& cursor : c.cases) judge(cursor, std::chrono::seconds{ttl}, out);
+  for (const auto& cursor : c.cases) evaluate(cursor, std::chrono::seconds{ttl}, out);
 }
 
 }  // namespace tidemark::detect::rules

@@ -11,12 +11,12 @@ namespace tidemark::detect::rules {
 namespace {
 
 // The broker looks at loaded topics only, and never at replicated subscriptions.
-bool can_expire(const TopicCase& c, const CursorCase& one) {
+bool can_expire(const TopicContext& c, const CursorContext& one) {
   return c.topic.loaded == model::Loaded::kYes && one.cursor.kind == model::CursorKind::kSubscription &&
          !one.cursor.replicated;
 }
 
-Absence absence_of(const CursorCase& one) {
+Absence absence_of(const CursorContext& one) {
   Absence absence;
   if (one.activity.latest) absence.present = Duration{one.now - *one.activity.latest};
   absence.longest = one.history.rhythm.longest_gap();
@@ -25,7 +25,7 @@ Absence absence_of(const CursorCase& one) {
 
 }  // namespace
 
-void expiration_at_risk(const TopicCase& c, Findings& out) {
+void expiration_at_risk(const TopicContext& c, Findings& out) {
   const auto ns = c.snapshot.namespaces.find(c.topic.ns);
   if (ns == c.snapshot.namespaces.end()) return;
   const auto expiration = model::expiration_minutes_of(c.snapshot, ns->second);

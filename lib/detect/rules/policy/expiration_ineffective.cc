@@ -86,7 +86,7 @@ void take(Group& group, const Survivor& one, const Cause& cause) {
 
 using Groups = std::map<std::pair<std::string, std::string_view>, Group>;  // by namespace and cause
 
-void look_at_topic(const ClusterCase& c, const model::TopicView& topic, std::span<const model::CursorVerdict> verdicts,
+void look_at_topic(const ClusterCase& c, const model::TopicView& topic, std::span<const model::CursorVerdict> evaluation,
                    Groups& groups) {
   const auto ns = c.snapshot.namespaces.find(topic.ns);
   if (ns == c.snapshot.namespaces.end()) return;
@@ -94,10 +94,10 @@ void look_at_topic(const ClusterCase& c, const model::TopicView& topic, std::spa
   if (minutes <= 0) return;
   const Duration allowed = std::chrono::minutes{minutes} + check_interval(c.snapshot);
   std::optional<history::Topic> past;  // opened for the few topics that need it
-  for (std::size_t i = 0; i < verdicts.size(); ++i) {
+  for (std::size_t i = 0; i < evaluation.size(); ++i) {
     const auto& cursor = topic.cursors[i];
-    if (!is_unattended(verdicts[i])) continue;
-    const auto since = *verdicts[i].since_ms;
+    if (!is_unattended(evaluation[i])) continue;
+    const auto since = *evaluation[i].since_ms;
     if (seen_ms(c.snapshot, topic, cursor) - since <= allowed.count()) continue;
     if (!past) past = c.history.all_of(topic.name).value_or(history::Topic{});
     const Survivor one{topic, cursor, since, allowed};
@@ -136,9 +136,9 @@ void expiration_ineffective(const ClusterCase& c, Findings& out) {
   Groups groups;
   std::size_t first = 0;  // verdict of the topic
   for (const auto& topic : c.snapshot.topics) {
-    const auto verdicts = std::span(c.verdicts.cursors).subspan(first, topic->cursors.size());
-    first += verdicts.size();
-    look_at_topic(c, *topic, verdicts, groups);
+    const auto evaluation = std::span(c.evaluation.cursors).subspan(first, topic->cursors.size());
+    first += evaluation.size();
+    look_at_topic(c, *topic, evaluation, groups);
   }
   for (const auto& [key, group] : groups) report(c, key.first, key.second, group, out);
 }

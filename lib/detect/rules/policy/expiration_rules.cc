@@ -12,9 +12,9 @@
 namespace tidemark::detect::rules {
 namespace {
 
-std::map<std::string, std::int64_t> left_behind(const model::Verdicts& verdicts) {
+std::map<std::string, std::int64_t> left_behind(const model::Evaluation& evaluation) {
   std::map<std::string, std::int64_t> counts;
-  for (const auto& verdict : verdicts.cursors) {
+  for (const auto& verdict : evaluation.cursors) {
     if (counted_state(verdict) != model::State::kAbandoned || verdict.exception) continue;
     if (const auto name = model::parse_topic(verdict.topic)) ++counts[std::string(name->ns)];
   }
@@ -24,7 +24,7 @@ std::map<std::string, std::int64_t> left_behind(const model::Verdicts& verdicts)
 }  // namespace
 
 void expiration_unset(const ClusterCase& c, Findings& out) {
-  for (const auto& [name, count] : left_behind(c.verdicts)) {
+  for (const auto& [name, count] : left_behind(c.evaluation)) {
     const auto ns = c.snapshot.namespaces.find(name);
     if (ns == c.snapshot.namespaces.end()) continue;
     const auto expiration = model::expiration_minutes_of(c.snapshot, ns->second);

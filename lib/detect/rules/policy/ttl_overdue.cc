@@ -17,7 +17,7 @@ namespace {
 // Until when the counter of expired messages is known to stand while the broker looks: the last look, where it stood
 // over a whole check; as long as a new load has not shown that yet, the end of the one before. Empty where it does not
 // stand. Never now: what was not overdue when we looked may have expired in time since.
-std::optional<TimeMs> nothing_expired_until(const CursorCase& c) {
+std::optional<TimeMs> nothing_expired_until(const CursorContext& c) {
   const auto& expiry = c.history.expiry;
   if (c.topic.loaded == model::Loaded::kNo || !expiry || expiry->at_ms() == 0) return std::nullopt;
   if (c.now - expiry->at_ms() > (c.topic.reask + 2 * c.snapshot.interval).count()) return std::nullopt;
@@ -26,7 +26,7 @@ std::optional<TimeMs> nothing_expired_until(const CursorCase& c) {
   return until;
 }
 
-void judge(const CursorCase& c, const history::TopicHistory& past, std::chrono::seconds ttl, Findings& out) {
+void evaluate(const CursorContext& c, const history::TopicHistory& past, std::chrono::seconds ttl, Findings& out) {
   if (c.cursor.kind != model::CursorKind::kSubscription) return;
   const auto stands_until = nothing_expired_until(c);
   const auto oldest = stands_until ? oldest_unacknowledged(c, past) : std::nullopt;
@@ -49,10 +49,10 @@ void judge(const CursorCase& c, const history::TopicHistory& past, std::chrono::
 
 }  // namespace
 
-void ttl_overdue(const TopicCase& c, Findings& out) {
+void ttl_overdue(const TopicContext& c, Findings& out) {
   const auto ttl = model::ttl_seconds_of(c.snapshot, c.topic).value.value_or(0);
   if (c.topic.system || ttl == 0) return;
-  for (const auto& cursor : c.cases) judge(cursor, c.past.whole, std::chrono::seconds{ttl}, out);
+  for (const auto& cursor : c.cases) evaluate(cursor, c.past.whole, std::chrono::seconds{ttl}, out);
 }
 
 }  // namespace tidemark::detect::rules

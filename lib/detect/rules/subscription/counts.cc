@@ -101,7 +101,7 @@ void add_places(All& all, const model::TopicView& topic, const Counts& counts) {
 }
 
 // Topics that have a figure already, whose views live as long as it does.
-std::unordered_set<std::string_view> known_topics(const history::Figures& figures) {
+std::unordered_set<std::string_view> known_topics(const history::TimeSeriesStore& figures) {
   const auto front = figure_name(kIdle, model::Level::kTopic, "");
   std::unordered_set<std::string_view> known;
   figures.each([&](std::string_view figure, const history::Series&) {
@@ -110,7 +110,7 @@ std::unordered_set<std::string_view> known_topics(const history::Figures& figure
   return known;
 }
 
-All count_all(const model::Snapshot& snapshot, const history::Figures& figures) {
+All count_all(const model::Snapshot& snapshot, const history::TimeSeriesStore& figures) {
   All all;
   const auto known = known_topics(figures);
   struct Partitioned {
@@ -137,7 +137,7 @@ All count_all(const model::Snapshot& snapshot, const history::Figures& figures) 
 
 // While brokers or bookies are missing clients cannot connect, and that is not their leaving. A bookie that is gone for
 // a day is gone for good, and not what they wait for.
-bool is_outage(const model::Snapshot& snapshot, const All& all, const history::Figures& figures) {
+bool is_outage(const model::Snapshot& snapshot, const All& all, const history::TimeSeriesStore& figures) {
   constexpr int kUnregistered = -1;
   constexpr Duration kDay{86400000};
   const auto missing = [&](const model::BookieView& bookie) {
@@ -152,12 +152,12 @@ bool is_outage(const model::Snapshot& snapshot, const All& all, const history::F
 
 class Adding {
  public:
-  Adding(const model::Snapshot& snapshot, const Limits& limits, history::Figures& figures)
+  Adding(const model::Snapshot& snapshot, const Thresholds& limits, history::TimeSeriesStore& figures)
       : at_(snapshot.at_ms), window_(limits.growth_window), figures_(figures) {}
 
   void add(model::Level level, std::string_view name, const Counts& counts) {
     const auto places =
-        level == model::Level::kTopic ? history::Figures::Places::kMany : history::Figures::Places::kAll;
+        level == model::Level::kTopic ? history::TimeSeriesStore::Places::kMany : history::TimeSeriesStore::Places::kAll;
     if (!figures_.add(figure_name(kIdle, level, name), at_, counts.idle, window_, places)) return;
     figures_.add(figure_name(kConnected, level, name), at_, counts.connected, window_, places);
   }
@@ -172,7 +172,7 @@ class Adding {
  private:
   TimeMs at_;
   Duration window_;
-  history::Figures& figures_;
+  history::TimeSeriesStore& figures_;
 };
 
 // Those of every second slot: a fourth of the pairs, where there may be thousands of figures. By their times, so that
@@ -186,7 +186,7 @@ std::vector<history::Point> half_of(const std::vector<history::Point>& points, s
 }
 
 // Empty where it moved by less than may be growth: nobody asks how slowly.
-std::optional<Trend> trend_of(const history::Series& series, const Limits& limits) {
+std::optional<Trend> trend_of(const history::Series& series, const Thresholds& limits) {
   const auto slot_ms = std::max<std::int64_t>(limits.growth_window.count() / history::Series::kSlots, 1);
   const auto all = series.points();
   // The first one stands in the middle of its slot.
@@ -211,7 +211,7 @@ bool explains(const Trend& connected, const Trend& idle) {
 }
 
 std::optional<model::CountGrowth> growth_of(model::Level level, std::string_view name, const history::Series& series,
-                                            const history::Figures& figures, const Limits& limits) {
+                                            const history::TimeSeriesStore& figures, const Thresholds& limits) {
   const auto trend = trend_of(series, limits);
   if (!trend) return std::nullopt;
   model::CountGrowth growth;
@@ -235,7 +235,7 @@ std::optional<model::CountGrowth> growth_of(model::Level level, std::string_view
 
 }  // namespace
 
-void observe_counts(const model::Snapshot& snapshot, const Limits& limits, history::Figures& figures) {
+void observe_counts(const model::Snapshot& snapshot, const Thresholds& limits, history::TimeSeriesStore& figures) {
   const auto all = count_all(snapshot, figures);
   if (is_outage(snapshot, all, figures)) return;
   Adding adding(snapshot, limits, figures);
@@ -245,8 +245,8 @@ void observe_counts(const model::Snapshot& snapshot, const Limits& limits, histo
   for (const auto& [name, counts] : all.topics) adding.add(model::Level::kTopic, name, counts);
 }
 
-std::vector<model::CountGrowth> count_growths(const model::Snapshot& snapshot, const history::Figures& figures,
-                                              const Limits& limits) {
+std::vector<model::CountGrowth> count_growths(const model::Snapshot& snapshot, const history::TimeSeriesStore& figures,
+                                              const Thresholds& limits) {
   constexpr std::array kLevels{model::Level::kTenant, model::Level::kNamespace, model::Level::kTopic};
   std::vector<model::CountGrowth> growths;
   figures.each([&](std::string_view figure, const history::Series& series) {

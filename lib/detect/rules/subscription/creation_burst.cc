@@ -18,14 +18,14 @@ constexpr Duration kTogether{10LL * 60000};
 constexpr Duration kFirstDay{24LL * 3600000};
 
 // Nobody came back after the day on which it was made, and nobody was there for `burst_after`.
-bool is_still_unused(const CursorCase& one) {
+bool is_still_unused(const CursorContext& one) {
   if (one.cursor.kind != model::CursorKind::kSubscription) return false;
   if (!one.cursor.created_ms || !one.consumerless() || !one.activity.latest) return false;
   return *one.activity.latest - *one.cursor.created_ms <= kFirstDay.count() && one.silent_for(one.limits.burst_after);
 }
 
 // Empty for one that is kept by contract. Where nothing waits it is still `ok`, and its verdict tells neither.
-std::string group_of(const CursorCase& one, const model::CursorVerdict& verdict, const Patterns& patterns) {
+std::string group_of(const CursorContext& one, const model::CursorVerdict& verdict, const Patterns& patterns) {
   if (verdict.state != model::State::kOk) return verdict.exception ? std::string() : verdict.group;
   const auto kept_by = one.history.contract ? one.history.contract->kept_by : std::string();
   if (patterns.exceptions.find(kept_by, Subject(one.topic.name, one.cursor.name), one.now)) return {};
@@ -51,13 +51,13 @@ Burst largest_burst(const std::vector<TimeMs>& times) {
 
 }  // namespace
 
-void creation_burst(const TopicCase& c, Findings& out) {
+void creation_burst(const TopicContext& c, Findings& out) {
   if (c.cases.size() < kLeast) return;
   std::map<std::string, std::vector<TimeMs>> groups;
   for (std::size_t i = 0; i < c.cases.size(); ++i) {
     const auto& one = c.cases[i];
     if (!is_still_unused(one)) continue;
-    const auto group = group_of(one, c.verdicts[i], c.patterns);
+    const auto group = group_of(one, c.evaluation[i], c.patterns);
     if (!group.empty()) groups[group].push_back(*one.cursor.created_ms);
   }
   for (auto& [group, times] : groups) {

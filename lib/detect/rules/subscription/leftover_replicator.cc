@@ -18,7 +18,7 @@ std::string_view cluster_of(std::string_view cursor, std::string_view prefix) {
 }
 
 // Of one that the broker still runs. The other cluster may just be restarted.
-bool may_come_back(const CursorCase& one) {
+bool may_come_back(const CursorContext& one) {
   constexpr Duration kDay{86400000};
   if (!one.cursor.connected) return false;
   const auto since = one.history.disconnected_since_ms;
@@ -27,7 +27,7 @@ bool may_come_back(const CursorCase& one) {
 
 }  // namespace
 
-void leftover_replicator(const TopicCase& c, Findings& out) {
+void leftover_replicator(const TopicContext& c, Findings& out) {
   const auto ns = c.snapshot.namespaces.find(c.topic.ns);
   if (c.topic.system || ns == c.snapshot.namespaces.end() || ns->second.replication_clusters.empty()) return;
   const auto& clusters = ns->second.replication_clusters;

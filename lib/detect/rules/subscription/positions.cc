@@ -9,13 +9,13 @@
 namespace tidemark::detect::rules {
 namespace {
 
-bool is_durable(const CursorCase& c) { return c.cursor.kind != model::CursorKind::kReader; }
+bool is_durable(const CursorContext& c) { return c.cursor.kind != model::CursorKind::kReader; }
 
 }  // namespace
 
 // A mark-delete below the first ledger is the normal picture of a used-up one (3.0+); only one that went back there is
 // wrong.
-void dangling_position(const TopicCase& c, Findings& out) {
+void dangling_position(const TopicContext& c, Findings& out) {
   const auto& ledgers = c.topic.ledgers;
   if (ledgers.empty()) return;
   for (const auto& one : c.cases) {
@@ -34,7 +34,7 @@ void dangling_position(const TopicCase& c, Findings& out) {
   }
 }
 
-void position_not_persisted(const TopicCase& c, Findings& out) {
+void position_not_persisted(const TopicContext& c, Findings& out) {
   for (const auto& one : c.cases) {
     const auto& from = one.history.unsaved_from;
     if (!is_durable(one) || !from || !one.position_fresh || one.cursor.cursor_state.empty()) continue;
@@ -54,7 +54,7 @@ void position_not_persisted(const TopicCase& c, Findings& out) {
   }
 }
 
-void counter_mismatch(const TopicCase& c, Findings& out) {
+void counter_mismatch(const TopicContext& c, Findings& out) {
   for (const auto& one : c.cases) {
     if (!is_durable(one) || !one.backlog_fresh) continue;
     const auto reported = *one.cursor.backlog_entries;

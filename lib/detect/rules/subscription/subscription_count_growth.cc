@@ -21,7 +21,7 @@ model::Finding finding_about(const model::CountGrowth& growth) {
 }  // namespace
 
 void subscription_count_growth(const ClusterCase& c, Findings& out) {
-  for (const auto& growth : c.verdicts.counts) {
+  for (const auto& growth : c.evaluation.counts) {
     if (!growth.grows) continue;
     auto finding = finding_about(growth);
     finding.since_ms = growth.from_ms;

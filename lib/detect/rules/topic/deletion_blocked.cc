@@ -19,7 +19,7 @@ struct Since {
   std::string_view source;
 };
 
-bool nobody_produces(const TopicCase& c) {
+bool nobody_produces(const TopicContext& c) {
   const auto allowed = 2 * c.snapshot.interval.count();
   if (c.topic.loaded == model::Loaded::kNo) return c.snapshot.at_ms - c.topic.absent_at_ms <= allowed;
   const auto told_ms = std::max(c.topic.sweep_at_ms, c.topic.stats_at_ms);
@@ -27,14 +27,14 @@ bool nobody_produces(const TopicCase& c) {
 }
 
 // Subscriptions and replicators keep a topic; of them only those may that nobody uses and nobody asked to keep.
-bool only_leftovers_keep_it(const TopicCase& c) {
+bool only_leftovers_keep_it(const TopicContext& c) {
   bool kept = false;
   for (std::size_t i = 0; i < c.cases.size(); ++i) {
     const auto& cursor = c.cases[i].cursor;
     if (cursor.consumers.value_or(0) > 0) return false;
     if (cursor.kind == CursorKind::kReplicator || cursor.kind == CursorKind::kSystem) return false;
     if (cursor.kind != CursorKind::kSubscription) continue;
-    const auto& verdict = c.verdicts[i];
+    const auto& verdict = c.evaluation[i];
     if (verdict.exception || !is_leftover(verdict.state)) return false;
     kept = true;
   }
@@ -42,14 +42,14 @@ bool only_leftovers_keep_it(const TopicCase& c) {
 }
 
 // A caught-up cursor that stands since then: what was published after it, it would have to acknowledge.
-std::optional<TimeMs> caught_up_since(const CursorCase& one) {
+std::optional<TimeMs> caught_up_since(const CursorContext& one) {
   if (one.cursor.kind != CursorKind::kSubscription || !one.position_fresh || one.pins != false) return std::nullopt;
   const auto stands = one.frozen_since();
   if (!one.activity.latest || !stands) return std::nullopt;
   return std::max(*one.activity.latest, *stands);
 }
 
-std::optional<Since> silent_since(const TopicCase& c) {
+std::optional<Since> silent_since(const TopicContext& c) {
   std::optional<Since> since;
   const auto take = [&](std::optional<TimeMs> at, std::string_view source) {
     if (at && (!since || *at < since->at)) since = Since{*at, source};
@@ -64,7 +64,7 @@ std::optional<Since> silent_since(const TopicCase& c) {
 
 }  // namespace
 
-void deletion_blocked(const TopicCase& c, Findings& out) {
+void deletion_blocked(const TopicContext& c, Findings& out) {
   if (c.topic.system || !nobody_produces(c) || !only_leftovers_keep_it(c)) return;
   const auto since = silent_since(c);
   if (!since || c.snapshot.at_ms - since->at < c.limits.abandoned_after.count()) return;

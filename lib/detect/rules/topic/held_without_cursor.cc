@@ -41,7 +41,7 @@ constexpr Cause kPendingTrim{"pending_trim", Severity::kInfo, false, "were freed
 
 // `facts` are made for those who have something to report only.
 template <class Facts>
-void report(const TopicCase& c, const Cause& cause, std::int64_t bytes, Facts facts, Findings& out) {
+void report(const TopicContext& c, const Cause& cause, std::int64_t bytes, Facts facts, Findings& out) {
   if (bytes <= 0) return;
   c.held[cause.name] += bytes;
   if (bytes < c.limits.held_min_bytes) return;
@@ -55,7 +55,7 @@ void report(const TopicCase& c, const Cause& cause, std::int64_t bytes, Facts fa
 }
 
 // What the trim rests on is as new as it should be.
-bool is_fresh(const TopicCase& c) {
+bool is_fresh(const TopicContext& c) {
   bool durable = false;
   for (const auto& one : c.cases) {
     if (one.cursor.kind == model::CursorKind::kReader) continue;
@@ -66,7 +66,7 @@ bool is_fresh(const TopicCase& c) {
   return durable || c.snapshot.at_ms - read_ms <= (c.topic.reask + 2 * c.snapshot.interval).count();
 }
 
-bool is_full(const TopicCase& c, const model::Ledger& last) {
+bool is_full(const TopicContext& c, const model::Ledger& last) {
   const auto& broker = c.snapshot.defaults;
   const auto over = [](std::optional<std::int64_t> value, std::int64_t limit) { return value && *value > limit; };
   return (broker.max_ledger_entries && over(last.entries, *broker.max_ledger_entries)) ||
@@ -77,7 +77,7 @@ std::int64_t minutes_ms(std::int64_t minutes) { return std::min<std::int64_t>(mi
 
 // By age the broker's own timer rolls it over, up to a twentieth late; a full one goes with the next publish, once it
 // has the least age.
-bool rollover_is_overdue(const TopicCase& c) {
+bool rollover_is_overdue(const TopicContext& c) {
   if (!c.topic.ledger_open || !c.topic.last_ledger_created_ms) return false;
   const auto& broker = c.snapshot.defaults;
   const auto age =
@@ -88,7 +88,7 @@ bool rollover_is_overdue(const TopicCase& c) {
   return may_roll && c.topic.rate_in > 0 && is_full(c, c.trim->topic.ledgers->list().back());
 }
 
-void last_ledger(const TopicCase& c, const retention::Unpinned& held, Findings& out) {
+void last_ledger(const TopicContext& c, const retention::Unpinned& held, Findings& out) {
   const auto facts = [&](model::Evidence& evidence) {
     evidence.emplace_back("ledger_id", c.trim->topic.ledgers->list().back().id);
     if (c.topic.last_ledger_created_ms) evidence.emplace_back("ledger_created_ms", *c.topic.last_ledger_created_ms);
@@ -98,7 +98,7 @@ void last_ledger(const TopicCase& c, const retention::Unpinned& held, Findings& 
   report(c, rollover_is_overdue(c) ? kRolloverOverdue : kOpenLedger, held.last, facts, out);
 }
 
-void retained(const TopicCase& c, const retention::Unpinned& held, Findings& out) {
+void retained(const TopicContext& c, const retention::Unpinned& held, Findings& out) {
   const auto retention = model::retention_of(c.snapshot, c.topic);
   if (!retention.value) return;
   const auto facts = [&](model::Evidence& evidence) {
@@ -110,7 +110,7 @@ void retained(const TopicCase& c, const retention::Unpinned& held, Findings& out
 }
 
 // A reader that has not passed `ledger`.
-const model::CursorView* reader_behind(const TopicCase& c, std::int64_t ledger) {
+const model::CursorView* reader_behind(const TopicContext& c, std::int64_t ledger) {
   const auto& topic = c.trim->topic;
   for (const auto& cursor : c.topic.cursors) {
     const bool reads = cursor.kind == model::CursorKind::kReader && cursor.mark_delete;
@@ -121,7 +121,7 @@ const model::CursorView* reader_behind(const TopicCase& c, std::int64_t ledger) 
 
 // `ledger` became free within the last two checks, or since the last look: by our own looks, else by a clock of the
 // broker's or a removed cursor.
-bool freed_lately(const TopicCase& c, std::int64_t ledger) {
+bool freed_lately(const TopicContext& c, std::int64_t ledger) {
   const auto since = c.snapshot.at_ms - 2000 * retention_check_seconds(c.snapshot);
   const auto& bound = c.past.whole.bound;
   const auto before = bound.before(since);
@@ -138,7 +138,7 @@ bool freed_lately(const TopicCase& c, std::int64_t ledger) {
   });
 }
 
-void let_go(const TopicCase& c, const retention::Unpinned& held, Findings& out) {
+void let_go(const TopicContext& c, const retention::Unpinned& held, Findings& out) {
   std::int64_t by_reader = 0;
   std::int64_t lately = 0;
   std::string reader;
@@ -158,7 +158,7 @@ void let_go(const TopicCase& c, const retention::Unpinned& held, Findings& out) 
   report(c, kPendingTrim, lately, when, out);
 }
 
-void unloaded(const TopicCase& c, const retention::Unpinned& held, Findings& out) {
+void unloaded(const TopicContext& c, const retention::Unpinned& held, Findings& out) {
   const auto facts = [&](model::Evidence& evidence) {
     if (c.topic.absent_at_ms != 0) evidence.emplace_back("not_loaded_at_ms", c.topic.absent_at_ms);
   };
@@ -172,7 +172,7 @@ std::int64_t retention_check_seconds(const model::Snapshot& snapshot) {
   return std::clamp<std::int64_t>(snapshot.defaults.retention_check_seconds.value_or(kDefault), 1, 86400);
 }
 
-void held_without_cursor(const TopicCase& c, Findings& out) {
+void held_without_cursor(const TopicContext& c, Findings& out) {
   if (!c.trim || !is_fresh(c)) return;
   auto held = retention::unpinned(c.trim->topic);
   retained(c, held, out);

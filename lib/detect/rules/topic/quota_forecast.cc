@@ -33,11 +33,11 @@ std::int64_t bytes_of(double millionths, std::int64_t limit) {
 
 // Who holds the oldest message of all.
 struct Holder {
-  const CursorCase* cursor = nullptr;
+  const CursorContext* cursor = nullptr;
   Oldest oldest;
 };
 
-Holder oldest_of(const TopicCase& c) {
+Holder oldest_of(const TopicContext& c) {
   Holder holder;
   for (const auto& one : c.cases) {
     if (one.cursor.kind == model::CursorKind::kReader) continue;
@@ -49,14 +49,14 @@ Holder oldest_of(const TopicCase& c) {
 
 // After which what waits is taken away. Empty without a TTL, and under one that does not act: a broker may let messages
 // be for half as long again.
-std::optional<Duration> acting_ttl(const TopicCase& c, const Oldest& oldest) {
+std::optional<Duration> acting_ttl(const TopicContext& c, const Oldest& oldest) {
   const Duration ttl = std::chrono::seconds{model::ttl_seconds_of(c.snapshot, c.topic).value.value_or(0)};
   if (ttl <= Duration{0} || c.snapshot.at_ms - oldest.at > (3 * ttl / 2).count()) return std::nullopt;
   return ttl;
 }
 
 // Whether no more can wait than the quota allows, since no more than that comes within a TTL.
-bool ttl_bounds(const TopicCase& c, double used) {
+bool ttl_bounds(const TopicContext& c, double used) {
   const auto [holder, oldest] = oldest_of(c);
   if (holder == nullptr) return false;
   const auto ttl = acting_ttl(c, oldest);
@@ -65,7 +65,7 @@ bool ttl_bounds(const TopicCase& c, double used) {
 }
 
 // The steepest that takes what is `left`. No forecast goes further ahead than its slope was watched.
-std::optional<Trend> slope_in_sight(std::span<const history::Point> points, double left, const Limits& limits) {
+std::optional<Trend> slope_in_sight(std::span<const history::Point> points, double left, const Thresholds& limits) {
   auto slopes = recent_slopes(points, kMillion, false, limits);
   if (const auto whole = usage_trend(points, limits)) slopes.push_back(*whole);
   std::erase_if(slopes, [&](const Trend& one) {
@@ -75,7 +75,7 @@ std::optional<Trend> slope_in_sight(std::span<const history::Point> points, doub
   return std::ranges::max(slopes, {}, [](const Trend& one) { return one.per_day.middle; });
 }
 
-void by_size(const TopicCase& c, Findings& out) {
+void by_size(const TopicContext& c, Findings& out) {
   const auto now = c.snapshot.at_ms;
   if (c.topic.backlog_bytes.value_or(0) <= 0) return;
   const auto* series = c.figures.find(quota_name(c.topic));
@@ -120,7 +120,7 @@ void by_size(const TopicCase& c, Findings& out) {
 
 // While its place stands the oldest message is one day older each day, which needs no slope. It is no forecast that
 // goes further ahead than it stood, nor of whom its own rhythm says that it comes back.
-void by_age(const TopicCase& c, Findings& out) {
+void by_age(const TopicContext& c, Findings& out) {
   const auto quota = age_quota_of(c.snapshot, c.topic);
   if (!quota) return;
   const auto [holder, oldest] = oldest_of(c);
@@ -155,7 +155,7 @@ void by_age(const TopicCase& c, Findings& out) {
 
 }  // namespace
 
-void quota_forecast(const TopicCase& c, Findings& out) {
+void quota_forecast(const TopicContext& c, Findings& out) {
   if (c.topic.loaded == model::Loaded::kNo) return;  // a poll that does not tell clears nothing
   by_size(c, out);
   by_age(c, out);

@@ -12,7 +12,7 @@ namespace {
 constexpr std::string_view kFront = "quota ";
 
 // Topics that have a figure already, whose views live as long as it does.
-std::unordered_set<std::string_view> known_topics(const history::Figures& figures) {
+std::unordered_set<std::string_view> known_topics(const history::TimeSeriesStore& figures) {
   std::unordered_set<std::string_view> known;
   figures.each([&](std::string_view figure, const history::Series&) {
     if (figure.starts_with(kFront)) known.insert(figure.substr(kFront.size()));
@@ -36,7 +36,7 @@ std::optional<AgeQuota> age_quota_of(const model::Snapshot& snapshot, const mode
 
 std::string quota_name(const model::TopicView& topic) { return std::string(kFront).append(topic.name); }
 
-void observe_quotas(const model::Snapshot& snapshot, const Limits& limits, history::Figures& figures) {
+void observe_quotas(const model::Snapshot& snapshot, const Thresholds& limits, history::TimeSeriesStore& figures) {
   constexpr double kMillion = 1e6;
   constexpr double kUsed = 0.05 * kMillion;
   const auto known = known_topics(figures);

@@ -31,6 +31,6 @@ std::optional<AgeQuota> age_quota_of(const model::Snapshot& snapshot, const mode
 std::string quota_name(const model::TopicView& topic);
 
 // Takes the loaded topics that use a twentieth of theirs, or did within `limits.disk_window`.
-void observe_quotas(const model::Snapshot& snapshot, const Limits& limits, history::Figures& figures);
+void observe_quotas(const model::Snapshot& snapshot, const Thresholds& limits, history::TimeSeriesStore& figures);
 
 }  // namespace tidemark::detect

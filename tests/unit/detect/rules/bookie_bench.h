@@ -9,7 +9,7 @@
 
 namespace tidemark::testing {
 
-inline model::Verdicts judge_bookie(const model::BookieView& bookie) {
+inline model::Evaluation judge_bookie(const model::BookieView& bookie) {
   TopicBench bench;
   bench.snapshot.bookies = {bookie};
   return bench.poll(kStart);
@@ -51,11 +51,11 @@ struct BookieBench {
   model::BookieView& bookie() { return bench.snapshot.bookies.at(0); }
 
   // One run later.
-  model::Verdicts run() {
-    const auto verdicts = bench.poll(now);
+  model::Evaluation run() {
+    const auto evaluation = bench.poll(now);
     now += kRun;
     if (bookie().logs.collections) ++*bookie().logs.collections;
-    return verdicts;
+    return evaluation;
   }
 
   // The leftover was removed, and nearly nothing of what is stored is alive.

@@ -39,8 +39,8 @@ TEST_CASE("a bookie without writes is stuck when its disks are no reason any mor
     view.dir_usage_ratio = row.usage;
     view.writable_dirs = row.writable;
     view.usage_threshold = row.threshold;
-    const auto verdicts = judge_bookie(view);
-    const auto found = findings_of(verdicts, "bookie_read_only");
+    const auto evaluation = judge_bookie(view);
+    const auto found = findings_of(evaluation, "bookie_read_only");
     REQUIRE(found.size() == 1);
     CHECK(found[0].severity == model::Severity::kCritical);
     CHECK(found[0].level == model::Level::kBookie);
@@ -49,7 +49,7 @@ TEST_CASE("a bookie without writes is stuck when its disks are no reason any mor
     CHECK(fact<bool>(found[0], "stuck") == row.stuck);
     REQUIRE(fact_named(found[0], "usage_percent") != nullptr);
     CHECK(*fact_named(found[0], "usage_percent") == row.percent);
-    CHECK(findings_of(verdicts, "bookie_unregistered").empty());
+    CHECK(findings_of(evaluation, "bookie_unregistered").empty());
   }
 }
 

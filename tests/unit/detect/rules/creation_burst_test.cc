@@ -18,12 +18,12 @@ TopicBench burst_of(int count, TimeMs apart) {
 
 // Polled each hour from the burst on; `connected(hour)` while clients are there.
 std::vector<model::Finding> after(TopicBench& bench, int hours, const std::function<bool(int)>& connected) {
-  model::Verdicts verdicts;
+  model::Evaluation evaluation;
   for (int hour = 1; hour <= hours; ++hour) {
     for (auto& cursor : bench.topic.cursors) cursor.consumers = connected(hour) ? 1 : 0;
-    verdicts = bench.poll(kStart + hour * kHour);
+    evaluation = bench.poll(kStart + hour * kHour);
   }
-  return findings_of(verdicts, "creation_burst");
+  return findings_of(evaluation, "creation_burst");
 }
 
 bool never(int) { return false; }

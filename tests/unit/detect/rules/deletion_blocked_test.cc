@@ -5,7 +5,7 @@ using namespace tidemark::testing;
 
 namespace {
 
-bool blocked(const model::Verdicts& verdicts) { return !findings_of(verdicts, "deletion_blocked").empty(); }
+bool blocked(const model::Evaluation& evaluation) { return !findings_of(evaluation, "deletion_blocked").empty(); }
 
 // Nobody produces; one caught-up subscription, which nobody uses.
 TopicBench silent() {

@@ -52,11 +52,11 @@ struct DiskBench {
     constexpr double kStep = 1.0 / 48;
     double day = 0;
     for (; day < days; day += kStep) look(day, usage(day));
-    verdicts = bench.poll(bench.snapshot.at_ms + 1);
-    return findings_of(verdicts, "disk_full_forecast");
+    evaluation = bench.poll(bench.snapshot.at_ms + 1);
+    return findings_of(evaluation, "disk_full_forecast");
   }
 
-  model::Verdicts verdicts;
+  model::Evaluation evaluation;
 };
 
 double days_left(const model::Finding& finding, const char* key, TimeMs now) {
@@ -167,13 +167,13 @@ TEST_CASE("the range of a forecast holds the day on which it is full") {
   const auto found =
       bench.after(14, [](double day) { return 50 + 2.5 * day + 2 * std::sin(day * 6.28) + std::sin(day * 40); });
   REQUIRE(found.size() == 1);
-  const auto now = bench.verdicts.at_ms;
+  const auto now = bench.evaluation.at_ms;
   CHECK(is_near(days_left(found[0], "full_ms", now), 4, 1));
   CHECK(days_left(found[0], "full_earliest_ms", now) < days_left(found[0], "full_ms", now));
   CHECK(days_left(found[0], "full_ms", now) < days_left(found[0], "full_latest_ms", now));
   CHECK(is_near(fact<double>(found[0], "percent_per_day").value_or(0), 2.5, 0.2));
-  REQUIRE(bench.verdicts.disks.size() == 1);
-  CHECK(bench.verdicts.disks[0].grows);
+  REQUIRE(bench.evaluation.disks.size() == 1);
+  CHECK(bench.evaluation.disks[0].grows);
 }
 
 // It was told as full in ten days, by a slope of which most was the quiet before.
@@ -181,7 +181,7 @@ TEST_CASE("the slope of a leak is that since it began") {
   DiskBench bench;
   const auto found = bench.after(19.5, [](double day) { return 50 + 5 * std::max(0.0, day - 14); });
   REQUIRE(found.size() == 1);
-  CHECK(is_near(days_left(found[0], "full_ms", bench.verdicts.at_ms), 3.5, 0.2));
+  CHECK(is_near(days_left(found[0], "full_ms", bench.evaluation.at_ms), 3.5, 0.2));
 }
 
 TEST_CASE("a bookie's own limit counts, and a read-only bookie is no forecast") {
@@ -220,11 +220,11 @@ TEST_CASE("a bookie takes writes until its last directory is full") {
     bench.other = row.other;
     const auto found = bench.after(row.days, row.usage);
     REQUIRE(found.size() == (row.left ? 1 : 0));
-    CHECK(detect::first_full_ms(bench.bench.snapshot.bookies, bench.verdicts.disks).has_value() ==
+    CHECK(detect::first_full_ms(bench.bench.snapshot.bookies, bench.evaluation.disks).has_value() ==
           row.left.has_value());
     if (!row.left) continue;
     CHECK(fact<std::string>(found[0], "directory") == "_other");
-    CHECK(is_near(days_left(found[0], "full_ms", bench.verdicts.at_ms), *row.left, 0.2));
+    CHECK(is_near(days_left(found[0], "full_ms", bench.evaluation.at_ms), *row.left, 0.2));
   }
 }
 
@@ -232,7 +232,7 @@ TEST_CASE("a bookie that does not answer fills no window") {
   DiskBench bench;
   bench.bookie.reachable = false;
   CHECK(bench.after(14, [](double day) { return 50 + 2.5 * day; }).empty());
-  CHECK(bench.verdicts.disks.empty());
+  CHECK(bench.evaluation.disks.empty());
 }
 
 // It was full "in 14h" for as long as the bookie was dead, and one whose metrics alone were gone never became critical.
@@ -373,9 +373,9 @@ TEST_CASE("what the worst group's removal would change") {
   bench.after(1, [](double) { return 50; });
   const auto found = bench.after(14, [](double day) { return 50 + 2.5 * day; });
   REQUIRE(found.size() == 1);
-  REQUIRE(findings_of(bench.verdicts, "abandoned").size() == 1);
+  REQUIRE(findings_of(bench.evaluation, "abandoned").size() == 1);
   CHECK(fact<std::int64_t>(found[0], "worst_group_physical_bytes") == static_cast<std::int64_t>(freed) * kGiB);
-  const auto now = bench.verdicts.at_ms;
+  const auto now = bench.evaluation.at_ms;
   const auto gained = days_left(found[0], "full_without_worst_group_ms", now) - days_left(found[0], "full_ms", now);
   CHECK(is_near(gained, freed / 2.5, 0.3));  // in percent of the only disk
 }

@@ -46,9 +46,9 @@ struct GrowthBench {
   std::optional<std::int64_t> quorum = 2;
 
   history::History history;
-  detect::Limits limits;
+  detect::Thresholds limits;
   model::Snapshot snapshot;
-  model::Verdicts verdicts;
+  model::Evaluation evaluation;
 
   model::BookieView bookie(int number, double day) const {
     model::BookieView view;
@@ -113,11 +113,11 @@ struct GrowthBench {
 
   std::vector<model::Finding> after(double days) {
     for (double day = 0; day < days; day += 1.0 / 48) look(day);
-    verdicts = {};
-    verdicts.disks = detect::disk_outlooks(snapshot, history.figures(), limits);
-    verdicts.growths = detect::disk_growths(snapshot, verdicts.disks, history.figures(), limits);
+    evaluation = {};
+    evaluation.disks = detect::disk_outlooks(snapshot, history.figures(), limits);
+    evaluation.growths = detect::disk_growths(snapshot, evaluation.disks, history.figures(), limits);
     std::vector<model::Finding> found;
-    detect::rules::disk_growth_flat_traffic({snapshot, verdicts, history, limits}, found);
+    detect::rules::disk_growth_flat_traffic({snapshot, evaluation, history, limits}, found);
     return found;
   }
 
@@ -323,7 +323,7 @@ TEST_CASE("an outage tells nothing about traffic") {
   // Without its polls, which show no traffic at all, more and more is published.
   bench.outage = [](double day) { return day > 6; };
   const auto found = bench.after(7.5);
-  for (const auto& growth : bench.verdicts.growths) CHECK(growth.published_end > 1e6);
+  for (const auto& growth : bench.evaluation.growths) CHECK(growth.published_end > 1e6);
 }
 
 TEST_CASE("a rate of messages that cannot be one is none") {

@@ -24,13 +24,13 @@ struct ExpirationBench : TopicBench {
 
   // The findings of `hours` later; loaded anew every `reload_every` hours, 0 = never.
   std::vector<model::Finding> watch(int hours, int reload_every = 0) {
-    model::Verdicts verdicts;
+    model::Evaluation evaluation;
     for (int hour = 0; hour <= hours; ++hour) {
       const auto now = kStart + hour * kHour;
       if (reload_every != 0 && hour % reload_every == 0) load(now);
-      verdicts = poll(now);
+      evaluation = poll(now);
     }
-    return findings_of(verdicts, "expiration_ineffective");
+    return findings_of(evaluation, "expiration_ineffective");
   }
 };
 
@@ -80,12 +80,12 @@ TEST_CASE("the loads are counted from when somebody was there last") {
   bench.cursor.consumers = 1;
   CHECK(bench.watch(10, 2).empty());
   bench.cursor.consumers = 0;
-  model::Verdicts verdicts;
+  model::Evaluation evaluation;
   for (int hour = 11; hour <= 40; ++hour) {
     if (hour % 10 == 0) bench.load(kStart + hour * kHour);
-    verdicts = bench.poll(kStart + hour * kHour);
+    evaluation = bench.poll(kStart + hour * kHour);
   }
-  const auto found = findings_of(verdicts, "expiration_ineffective");
+  const auto found = findings_of(evaluation, "expiration_ineffective");
   REQUIRE(found.size() == 1);
   CHECK(fact<std::int64_t>(found[0], "reloads") == 3);
 }

@@ -40,7 +40,7 @@ TEST_CASE("expiration that is missing where subscriptions are left behind") {
     const auto early = bench.poll(kStart);
     CHECK(findings_of(early, "expiration_unset").empty());
     CHECK(findings_of(early, "expiration_legacy_zero").empty() != row.legacy);
-    model::Verdicts late;
+    model::Evaluation late;
     for (int day = 1; day <= 9; ++day) late = bench.poll(kStart + day * kDay);
     REQUIRE(late.cursors.at(0).state == State::kAbandoned);
     const auto found = findings_of(late, "expiration_unset");
@@ -57,7 +57,7 @@ TEST_CASE("what is kept on purpose misses no expiration") {
   bench.snapshot.interval = Duration{kDay};
   bench.snapshot.defaults.expiration_minutes = 0;
   bench.add("sub", {102, 9}).properties["tidemark.keep"] = "read once a year";
-  model::Verdicts late;
+  model::Evaluation late;
   for (int day = 0; day <= 9; ++day) late = bench.poll(kStart + day * kDay);
   REQUIRE(late.cursors.at(0).state == State::kAbandoned);
   CHECK(findings_of(late, "expiration_unset").empty());

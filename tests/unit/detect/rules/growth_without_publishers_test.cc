@@ -5,7 +5,7 @@ using namespace tidemark::testing;
 
 namespace {
 
-struct Look {
+struct Sample {
   int minute;
   std::int64_t total, published;
   std::uint64_t epoch = 0;
@@ -18,16 +18,16 @@ struct GrowthBench : TopicBench {
     add("sub", {102, 9}).replicated = true;
   }
 
-  std::vector<model::Finding> watch(const std::vector<Look>& looks) {
-    model::Verdicts verdicts;
+  std::vector<model::Finding> watch(const std::vector<Sample>& looks) {
+    model::Evaluation evaluation;
     for (const auto& look : looks) {
       topic.total_bytes = look.total;
       topic.bytes_in = look.published;
       topic.epoch = look.epoch;
       topic.messages_in = look.messages;
-      verdicts = poll(kStart + look.minute * kMinute);
+      evaluation = poll(kStart + look.minute * kMinute);
     }
-    return findings_of(verdicts, "growth_without_publishers");
+    return findings_of(evaluation, "growth_without_publishers");
   }
 };
 
@@ -36,7 +36,7 @@ struct GrowthBench : TopicBench {
 TEST_CASE("storage that grows by more than was published") {
   struct Row {
     const char* why;
-    std::vector<Look> looks;
+    std::vector<Sample> looks;
     std::optional<std::int64_t> grown;
   };
   const std::vector<Row> rows{
@@ -98,7 +98,7 @@ TEST_CASE("looks that are far apart are compared where a document shows that no 
 TEST_CASE("what is said stands over what cannot be compared") {
   struct Row {
     const char* why;
-    Look look;  // 40 minutes after it was said, of 800 bytes of which 100 were published
+    Sample look;  // 40 minutes after it was said, of 800 bytes of which 100 were published
     std::int64_t grown, published;
   };
   const std::vector<Row> rows{

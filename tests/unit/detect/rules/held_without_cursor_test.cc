@@ -12,9 +12,9 @@ namespace {
 constexpr const char* kRule = "held_without_cursor";
 
 // Bytes by cause.
-std::map<std::string, std::int64_t> held(const model::Verdicts& verdicts) {
+std::map<std::string, std::int64_t> held(const model::Evaluation& evaluation) {
   std::map<std::string, std::int64_t> causes;
-  for (const auto& finding : findings_of(verdicts, kRule)) {
+  for (const auto& finding : findings_of(evaluation, kRule)) {
     causes[fact<std::string>(finding, "cause").value()] += fact<std::int64_t>(finding, "bytes").value();
   }
   return causes;
@@ -22,7 +22,7 @@ std::map<std::string, std::int64_t> held(const model::Verdicts& verdicts) {
 
 using Held = std::map<std::string, std::int64_t>;
 
-Severity severity(const model::Verdicts& verdicts) { return findings_of(verdicts, kRule).at(0).severity; }
+Severity severity(const model::Evaluation& evaluation) { return findings_of(evaluation, kRule).at(0).severity; }
 
 }  // namespace
 
@@ -34,9 +34,9 @@ TEST_CASE("the open ledger waits for its rollover, and may be overdue") {
   CHECK(held(bench.poll(kStart)) == Held{{"open_ledger", 500}});
   bench.snapshot.defaults.max_rollover_minutes = 240;
   CHECK(held(bench.poll(kStart + 13 * kMinute)) == Held{{"open_ledger", 500}});
-  const auto verdicts = bench.poll(kStart + 15 * kMinute);
-  CHECK(held(verdicts) == Held{{"rollover_overdue", 500}});
-  CHECK(severity(verdicts) == Severity::kWarning);
+  const auto evaluation = bench.poll(kStart + 15 * kMinute);
+  CHECK(held(evaluation) == Held{{"rollover_overdue", 500}});
+  CHECK(severity(evaluation) == Severity::kWarning);
   SECTION("a cursor that stands in it has it") {
     bench.topic.cursors.at(0).mark_delete = model::Position{103, 48};
     CHECK(held(bench.poll(kStart + 16 * kMinute)).empty());
@@ -72,10 +72,10 @@ TEST_CASE("what retention keeps is named with the policy's source") {
   TopicBench bench;
   bench.add("sub", {103, 10});
   bench.ns.retention = model::Retention{-1, -1};
-  const auto verdicts = bench.poll(kStart);
-  CHECK(held(verdicts) == Held{{"retention", 2000}});
-  CHECK(severity(verdicts) == Severity::kInfo);
-  CHECK(fact<std::string>(findings_of(verdicts, kRule).at(0), "retention_source") == "namespace");
+  const auto evaluation = bench.poll(kStart);
+  CHECK(held(evaluation) == Held{{"retention", 2000}});
+  CHECK(severity(evaluation) == Severity::kInfo);
+  CHECK(fact<std::string>(findings_of(evaluation, kRule).at(0), "retention_source") == "namespace");
   bench.ns.retention.reset();
   CHECK(held(bench.poll(kStart + kMinute)).empty());
   bench.snapshot.defaults.retention = model::Retention{-1, -1};
@@ -97,9 +97,9 @@ TEST_CASE("what was freed just now goes at the next trim") {
   auto& sub = bench.add("sub", {101, 10});
   CHECK(held(bench.poll(kStart)).empty());
   sub.mark_delete = model::Position{102, 10};
-  const auto verdicts = bench.poll(kStart + kMinute);
-  CHECK(held(verdicts) == Held{{"pending_trim", 1000}});
-  CHECK(severity(verdicts) == Severity::kInfo);
+  const auto evaluation = bench.poll(kStart + kMinute);
+  CHECK(held(evaluation) == Held{{"pending_trim", 1000}});
+  CHECK(severity(evaluation) == Severity::kInfo);
   CHECK(held(bench.poll(kStart + 3 * kMinute)) == Held{{"pending_trim", 1000}});
   CHECK(held(bench.poll(kStart + 8 * kMinute)).empty());
 }
@@ -131,10 +131,10 @@ TEST_CASE("before 2.8.2 a reader behind holds what no durable cursor needs") {
   bench.snapshot.version = "2.8.2";
   CHECK(held(bench.poll(kStart + kMinute)).empty());
   bench.snapshot.version = "2.8.1";
-  const auto verdicts = bench.poll(kStart + 2 * kMinute);
-  CHECK(held(verdicts) == Held{{"reader", 1000}});
-  CHECK(severity(verdicts) == Severity::kWarning);
-  CHECK(fact<std::string>(findings_of(verdicts, kRule).at(0), "reader") == "reader-1");
+  const auto evaluation = bench.poll(kStart + 2 * kMinute);
+  CHECK(held(evaluation) == Held{{"reader", 1000}});
+  CHECK(severity(evaluation) == Severity::kWarning);
+  CHECK(fact<std::string>(findings_of(evaluation, kRule).at(0), "reader") == "reader-1");
 }
 
 TEST_CASE("2.x: a position on the last entry of a closed ledger") {
@@ -158,9 +158,9 @@ TEST_CASE("what is no finding in a running daemon is in the sums of its namespac
   TopicBench bench;
   bench.limits.report_gauges = false;
   bench.add("sub", {103, 49});
-  const auto verdicts = bench.poll(kStart);
-  CHECK(held(verdicts).empty());
-  CHECK(verdicts.held_by_namespace.at("acme/shop") == model::HeldBytes{{"open_ledger", 500}});
+  const auto evaluation = bench.poll(kStart);
+  CHECK(held(evaluation).empty());
+  CHECK(evaluation.held_by_namespace.at("acme/shop") == model::HeldBytes{{"open_ledger", 500}});
 }
 
 TEST_CASE("nobody trims an unloaded topic") {
@@ -168,9 +168,9 @@ TEST_CASE("nobody trims an unloaded topic") {
   bench.topic.loaded = model::Loaded::kNo;
   auto& sub = bench.add("sub", {103, 10});
   sub.cursor_state.clear();
-  const auto verdicts = bench.poll(kStart);
-  CHECK(held(verdicts) == Held{{"unloaded", 2000}});
-  CHECK(severity(verdicts) == Severity::kWarning);
+  const auto evaluation = bench.poll(kStart);
+  CHECK(held(evaluation) == Held{{"unloaded", 2000}});
+  CHECK(severity(evaluation) == Severity::kWarning);
   SECTION("the last ledger goes at the load too, when nobody needs it and its size is known") {
     sub.mark_delete = model::Position{103, 49};
     CHECK(held(bench.poll(kStart + kMinute)) == Held{{"unloaded", 2500}});

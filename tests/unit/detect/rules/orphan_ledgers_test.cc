@@ -10,9 +10,9 @@ namespace {
 constexpr auto kUnlisted = Unreferenced::kUnlisted;
 constexpr auto kUnproven = Unreferenced::kUnproven;
 
-model::LooseLedger loose(std::int64_t id, TimeMs created, Unreferenced why = kUnlisted,
+model::UnreferencedLedger loose(std::int64_t id, TimeMs created, Unreferenced why = kUnlisted,
                          std::optional<std::int64_t> bytes = 1000) {
-  model::LooseLedger made;
+  model::UnreferencedLedger made;
   made.ledger.id = id;
   made.ledger.use = LedgerUse::kData;
   made.ledger.topic = "persistent://acme/shop/orders";
@@ -23,7 +23,7 @@ model::LooseLedger loose(std::int64_t id, TimeMs created, Unreferenced why = kUn
   return made;
 }
 
-std::shared_ptr<const model::LedgerPass> pass(TimeMs at, std::vector<model::LooseLedger> ledgers) {
+std::shared_ptr<const model::LedgerPass> pass(TimeMs at, std::vector<model::UnreferencedLedger> ledgers) {
   auto made = std::make_shared<model::LedgerPass>();
   made->at_ms = at;
   made->ledgers = 500;
@@ -34,7 +34,7 @@ std::shared_ptr<const model::LedgerPass> pass(TimeMs at, std::vector<model::Loos
 constexpr TimeMs kFirst = kStart;
 constexpr TimeMs kSecond = kStart + kDay;
 
-model::Verdicts judged(std::shared_ptr<const model::LedgerPass> before, std::shared_ptr<const model::LedgerPass> now) {
+model::Evaluation judged(std::shared_ptr<const model::LedgerPass> before, std::shared_ptr<const model::LedgerPass> now) {
   TopicBench bench;
   bench.snapshot.cluster = "west";
   bench.snapshot.ledgers_before = std::move(before);
@@ -47,8 +47,8 @@ model::Verdicts judged(std::shared_ptr<const model::LedgerPass> before, std::sha
 TEST_CASE("a ledger is an orphan when two looks prove it and it is a day old at both") {
   struct Row {
     const char* why;
-    std::optional<model::LooseLedger> before;
-    std::optional<model::LooseLedger> now;
+    std::optional<model::UnreferencedLedger> before;
+    std::optional<model::UnreferencedLedger> now;
     bool fires;
   };
   const auto old = kFirst - 2 * kDay;
@@ -68,10 +68,10 @@ TEST_CASE("a ledger is an orphan when two looks prove it and it is a day old at 
   for (const auto& row : rows) {
     INFO(row.why);
     const auto list = [](const auto& one) {
-      return one ? std::vector<model::LooseLedger>{*one} : std::vector<model::LooseLedger>{};
+      return one ? std::vector<model::UnreferencedLedger>{*one} : std::vector<model::UnreferencedLedger>{};
     };
-    const auto verdicts = judged(pass(kFirst, list(row.before)), pass(kSecond, list(row.now)));
-    CHECK(findings_of(verdicts, "orphan_ledgers").size() == (row.fires ? 1 : 0));
+    const auto evaluation = judged(pass(kFirst, list(row.before)), pass(kSecond, list(row.now)));
+    CHECK(findings_of(evaluation, "orphan_ledgers").size() == (row.fires ? 1 : 0));
   }
 }
 
@@ -87,10 +87,10 @@ TEST_CASE("all orphans of a cluster are one finding, by their bytes") {
   const auto old = kFirst - 2 * kDay;
   auto schema = loose(31, old - kDay, kUnlisted, 856);
   schema.ledger.use = LedgerUse::kSchema;
-  const std::vector<model::LooseLedger> all{schema, loose(42, old, Unreferenced::kTopicGone, 5000),
+  const std::vector<model::UnreferencedLedger> all{schema, loose(42, old, Unreferenced::kTopicGone, 5000),
                                             loose(50, old, kUnlisted, {}), loose(60, old, kUnproven, 70000)};
-  const auto verdicts = judged(pass(kFirst, all), pass(kSecond, all));
-  const auto found = findings_of(verdicts, "orphan_ledgers");
+  const auto evaluation = judged(pass(kFirst, all), pass(kSecond, all));
+  const auto found = findings_of(evaluation, "orphan_ledgers");
   REQUIRE(found.size() == 1);
   const auto& finding = found.front();
   CHECK(finding.level == model::Level::kCluster);
@@ -113,9 +113,9 @@ TEST_CASE("what cannot be proven is counted and is no finding") {
   const auto old = kFirst - 2 * kDay;
   auto untold = loose(9, 0, kUnproven, {});  // of no metadata
   untold.ledger.created_ms.reset();
-  const std::vector<model::LooseLedger> all{loose(7, old), loose(8, old, kUnproven, 300), untold,
+  const std::vector<model::UnreferencedLedger> all{loose(7, old), loose(8, old, kUnproven, 300), untold,
                                             loose(10, kSecond - kHour, kUnproven)};
-  const auto verdicts = judged(nullptr, pass(kSecond, all));
-  CHECK(findings_of(verdicts, "orphan_ledgers").empty());
-  CHECK(verdicts.unattributed_ledgers == model::UnattributedLedgers{2, 300, old});
+  const auto evaluation = judged(nullptr, pass(kSecond, all));
+  CHECK(findings_of(evaluation, "orphan_ledgers").empty());
+  CHECK(evaluation.unattributed_ledgers == model::UnattributedLedgers{2, 300, old});
 }

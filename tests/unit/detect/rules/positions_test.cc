@@ -5,8 +5,8 @@ using namespace tidemark::testing;
 
 namespace {
 
-std::size_t count(const model::Verdicts& verdicts, const std::string& rule) {
-  return findings_of(verdicts, rule).size();
+std::size_t count(const model::Evaluation& evaluation, const std::string& rule) {
+  return findings_of(evaluation, rule).size();
 }
 
 }  // namespace

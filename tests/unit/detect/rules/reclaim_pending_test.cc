@@ -46,8 +46,8 @@ TEST_CASE("a disk that empties without being counted is believed") {
   (void)bench.run();
   bench.free();
   bench.bookie().dir_usage_ratio["_a"] = 0.0010;
-  const auto verdicts = bench.run();
-  CHECK(findings_of(verdicts, "reclaim_pending").empty());
+  const auto evaluation = bench.run();
+  CHECK(findings_of(evaluation, "reclaim_pending").empty());
 }
 
 TEST_CASE("a disk that is told no more empties nothing") {

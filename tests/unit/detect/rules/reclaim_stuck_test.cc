@@ -63,9 +63,9 @@ TEST_CASE("what is reclaimed run by run is not stuck") {
   (void)bench.run();
   bench.free();
   for (int i = 0; i < 8; ++i) {
-    const auto verdicts = bench.run();
-    CHECK(findings_of(verdicts, "reclaim_stuck").empty());
-    CHECK(cause(findings_of(verdicts, "reclaim_pending")) == "suspended");
+    const auto evaluation = bench.run();
+    CHECK(findings_of(evaluation, "reclaim_stuck").empty());
+    CHECK(cause(findings_of(evaluation, "reclaim_pending")) == "suspended");
     *bench.bookie().logs.reclaimed_bytes += 5 * kGb;
   }
 }
@@ -105,13 +105,13 @@ TEST_CASE("one that does not count its runs is given their time, one that makes 
   BookieBench still;
   (void)still.run();
   still.free();
-  const auto verdicts = [&] {
+  const auto evaluation = [&] {
     const auto made = still.run();
     --*still.bookie().logs.collections;
     return made;
   };
-  for (int i = 0; i < 8; ++i) CHECK(findings_of(verdicts(), "reclaim_stuck").empty());
-  CHECK(findings_of(verdicts(), "reclaim_stuck").size() == 1);
+  for (int i = 0; i < 8; ++i) CHECK(findings_of(evaluation(), "reclaim_stuck").empty());
+  CHECK(findings_of(evaluation(), "reclaim_stuck").size() == 1);
 }
 
 TEST_CASE("a restart of the bookie sets the clock back, one of ours does not") {

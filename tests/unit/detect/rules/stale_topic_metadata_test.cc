@@ -14,7 +14,7 @@ std::shared_ptr<const ListPass> pass(TimeMs at, ListFault fault, std::vector<std
   return made;
 }
 
-std::vector<model::Finding> judge(std::shared_ptr<const ListPass> before, std::shared_ptr<const ListPass> now,
+std::vector<model::Finding> evaluate(std::shared_ptr<const ListPass> before, std::shared_ptr<const ListPass> now,
                                   bool deleted = false) {
   TopicBench bench;
   bench.ns.lists = std::move(now);
@@ -45,7 +45,7 @@ TEST_CASE("what two comparisons of the lists show is told by its cause") {
   for (const auto& row : rows) {
     INFO(row.cause);
     const auto found =
-        judge(pass(kStart - 10 * kMinute, row.fault, {"a", "b", "c"}), pass(kStart, row.fault, {"b", "c", "d"}));
+        evaluate(pass(kStart - 10 * kMinute, row.fault, {"a", "b", "c"}), pass(kStart, row.fault, {"b", "c", "d"}));
     REQUIRE(found.size() == 1);
     CHECK(found[0].level == model::Level::kNamespace);
     CHECK(found[0].severity == model::Severity::kInfo);
@@ -61,24 +61,24 @@ TEST_CASE("what two comparisons of the lists show is told by its cause") {
 TEST_CASE("one comparison proves nothing, nor do two that say something else") {
   const auto fault = ListFault::kMissingPartition;
   const auto now = pass(kStart, fault, {"a"});
-  CHECK(judge(nullptr, now).empty());
-  CHECK(judge(now, nullptr).empty());
-  CHECK(judge(pass(kStart - 30'000, fault, {"a"}), now).empty());  // too near: it may be under way
-  CHECK(judge(pass(kStart - kHour, fault, {"b"}), now).empty());
-  CHECK(judge(pass(kStart - kHour, ListFault::kNoPartitions, {"a"}), now).empty());
-  CHECK(judge(pass(kStart - kHour, fault, {"a"}), now, true).empty());  // the namespace is being deleted
-  CHECK(judge(pass(kStart - kHour, fault, {"a"}), now).size() == 1);
+  CHECK(evaluate(nullptr, now).empty());
+  CHECK(evaluate(now, nullptr).empty());
+  CHECK(evaluate(pass(kStart - 30'000, fault, {"a"}), now).empty());  // too near: it may be under way
+  CHECK(evaluate(pass(kStart - kHour, fault, {"b"}), now).empty());
+  CHECK(evaluate(pass(kStart - kHour, ListFault::kNoPartitions, {"a"}), now).empty());
+  CHECK(evaluate(pass(kStart - kHour, fault, {"a"}), now, true).empty());  // the namespace is being deleted
+  CHECK(evaluate(pass(kStart - kHour, fault, {"a"}), now).size() == 1);
 }
 
 TEST_CASE("of many the first ones are named, and one is one") {
   std::vector<std::string> names;
   for (int i = 10; i < 40; ++i) names.push_back("t" + std::to_string(i));
   const auto fault = ListFault::kNotListed;
-  const auto many = judge(pass(kStart - kHour, fault, names), pass(kStart, fault, names));
+  const auto many = evaluate(pass(kStart - kHour, fault, names), pass(kStart, fault, names));
   REQUIRE(many.size() == 1);
   CHECK(fact<std::int64_t>(many[0], "topics") == 30);
   CHECK(fact<std::string>(many[0], "names") == "t10, t11, t12, t13, t14, t15, t16, t17, t18, t19");
-  const auto one = judge(pass(kStart - kHour, fault, {"x"}), pass(kStart, fault, {"x"}));
+  const auto one = evaluate(pass(kStart - kHour, fault, {"x"}), pass(kStart, fault, {"x"}));
   REQUIRE(one.size() == 1);
   CHECK(one[0].summary == "1 topic loaded by a broker that no list has: the next load will not find it");
 }

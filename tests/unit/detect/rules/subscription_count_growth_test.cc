@@ -26,8 +26,8 @@ model::CursorView cursor(const std::string& name, int consumers, TimeMs now) {
 
 // A namespace with one topic, or its partitions, looked at each hour.
 struct CountBench {
-  history::Figures figures{20000};
-  detect::Limits limits;
+  history::TimeSeriesStore figures{20000};
+  detect::Thresholds limits;
   model::Snapshot snapshot;
   int partitions = 0;
 
@@ -43,11 +43,11 @@ struct CountBench {
   }
 
   std::vector<model::Finding> found() const {
-    model::Verdicts verdicts;
-    verdicts.counts = detect::count_growths(snapshot, figures, limits);
+    model::Evaluation evaluation;
+    evaluation.counts = detect::count_growths(snapshot, figures, limits);
     detect::rules::Findings found;
     const history::History history;
-    detect::rules::subscription_count_growth({snapshot, verdicts, history, limits}, found);
+    detect::rules::subscription_count_growth({snapshot, evaluation, history, limits}, found);
     return found;
   }
 

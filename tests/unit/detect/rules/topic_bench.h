@@ -14,7 +14,7 @@ namespace tidemark::testing {
 
 struct TopicBench {
   history::History history;
-  detect::Limits limits;
+  detect::Thresholds limits;
   model::Snapshot snapshot;
   model::NamespaceView ns;
   model::TopicView topic = OneCursor{}.topic;
@@ -44,7 +44,7 @@ struct TopicBench {
     return topic.cursors.back();
   }
 
-  model::Verdicts poll(TimeMs now) {
+  model::Evaluation poll(TimeMs now) {
     auto view = std::make_shared<model::TopicView>(topic);
     if (view->loaded == model::Loaded::kNo) {
       view->absent_at_ms = view->info_at_ms = now;
@@ -67,17 +67,17 @@ struct TopicBench {
   }
 
   // Nobody answers: what was seen last is judged once more.
-  model::Verdicts again(TimeMs now) {
+  model::Evaluation again(TimeMs now) {
     snapshot.at_ms = now;
     const auto patterns = detect::Patterns::compile(limits);
     REQUIRE(patterns.has_value());
-    return detect::judge(snapshot, history, *patterns, limits);
+    return detect::evaluate(snapshot, history, *patterns, limits);
   }
 };
 
-inline std::vector<model::Finding> findings_of(const model::Verdicts& verdicts, const std::string& rule) {
+inline std::vector<model::Finding> findings_of(const model::Evaluation& evaluation, const std::string& rule) {
   std::vector<model::Finding> found;
-  for (const auto& finding : verdicts.findings) {
+  for (const auto& finding : evaluation.findings) {
     if (finding.rule == rule) found.push_back(finding);
   }
   return found;

@@ -130,7 +130,7 @@ struct FillingBench : TopicBench {
   FillingBench(const FillingBench&) = delete;
   FillingBench& operator=(const FillingBench&) = delete;
 
-  model::Verdicts with(double usage, TimeMs now) {
+  model::Evaluation with(double usage, TimeMs now) {
     snapshot.bookies = {bookie(0, 1), bookie(1, 1), bookie(2, 1)};
     snapshot.bookies[0].dir_usage_ratio["_data"] = usage;
     return poll(now);
@@ -167,18 +167,18 @@ TEST_CASE("a disk that was full in sight counts over a weekend, until it is clea
       return bench.with(row.usage(day) / 100, kStart + std::llround((day - row.from) * kDay));
     };
     CHECK(findings_of(look(row.from), "writable_bookies_low").size() == 1);
-    model::Verdicts verdicts;
-    for (double day = row.from + 1.0 / 24; day <= row.until; day += 1.0 / 24) verdicts = look(day);
-    CHECK(findings_of(verdicts, "disk_full_forecast").empty());
-    CHECK(findings_of(verdicts, "writable_bookies_low").empty() != row.warns);
+    model::Evaluation evaluation;
+    for (double day = row.from + 1.0 / 24; day <= row.until; day += 1.0 / 24) evaluation = look(day);
+    CHECK(findings_of(evaluation, "disk_full_forecast").empty());
+    CHECK(findings_of(evaluation, "writable_bookies_low").empty() != row.warns);
   }
 }
 
 TEST_CASE("with the next disk that is full writes fail") {
   FillingBench bench;
-  const auto verdicts = bench.with(0.85, kStart);
-  REQUIRE(findings_of(verdicts, "disk_full_forecast").size() == 1);
-  const auto found = findings_of(verdicts, "writable_bookies_low");
+  const auto evaluation = bench.with(0.85, kStart);
+  REQUIRE(findings_of(evaluation, "disk_full_forecast").size() == 1);
+  const auto found = findings_of(evaluation, "writable_bookies_low");
   REQUIRE(found.size() == 1);
   CHECK(found[0].severity == model::Severity::kWarning);
   CHECK(fact<std::int64_t>(found[0], "disks_will_be_full") == 1);
