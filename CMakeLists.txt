@@ -7,7 +7,7 @@ foreach(policy CMP0144 CMP0167)
 endforeach()
 project(tidemark VERSION 0.1.0 LANGUAGES CXX)
 
-option(CMAKE_UNITY_BUILD "Compile each folder as one unit" OFF)
+option(CMAKE_UNITY_BUILD "Compile each folder as one unit" ON)
 option(TIDEMARK_WERROR "Warnings are errors (CI)" OFF)
 option(TIDEMARK_FUZZ "Build the fuzz targets (clang only)" OFF)
 set(TIDEMARK_SANITIZE "" CACHE STRING "Sanitizers, e.g. address,undefined")

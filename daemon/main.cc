@@ -4,9 +4,9 @@
 #include <iostream>
 #include <string>
 
-#include "daemon/commands/commands.h"
 #include "daemon/cli/options.h"
 #include "daemon/cli/output.h"
+#include "daemon/commands/commands.h"
 
 int main(int argc, char** argv) {
   using namespace tidemark::daemon;

@@ -1,5 +1,6 @@
 // Precompiled header for all targets. Source files still include what they use.
 #include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <boost/system/result.hpp>

@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "base/result.h"
+#include "inventory/options.h"
 #include "model/rule_catalog.h"
 #include "settings/settings.h"
-#include "inventory/options.h"
 
 namespace tidemark::daemon {
 

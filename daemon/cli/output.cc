@@ -7,10 +7,10 @@
 #include <iostream>
 #include <utility>
 
-#include "report/web/api_json.h"
 #include "report/text/csv.h"
 #include "report/text/nagios.h"
 #include "report/text/tables.h"
+#include "report/web/api_json.h"
 
 namespace tidemark::daemon {
 namespace {

@@ -8,15 +8,15 @@
 
 #include "base/result.h"
 #include "base/time.h"
-#include "detect/thresholds.h"
 #include "detect/naming/patterns.h"
+#include "detect/thresholds.h"
 #include "history/history.h"
+#include "inventory/inventory.h"
+#include "inventory/options.h"
 #include "model/finding.h"
 #include "model/snapshot.h"
-#include "settings/settings.h"
-#include "inventory/options.h"
 #include "recording/recording.h"
-#include "inventory/inventory.h"
+#include "settings/settings.h"
 
 namespace tidemark::daemon {
 

@@ -107,7 +107,7 @@ boost::asio::awaitable<PollResult> look(ClusterMonitor* watch) {
 }  // namespace
 
 Result<PollResult> one_pass(const settings::Settings& settings, const settings::Cluster& cluster,
-                         const inventory::Filter& filter) {
+                            const inventory::Filter& filter) {
   boost::asio::io_context io(1);
   boost::asio::thread_pool pool(1);
   report::SelfMetrics metrics(TIDEMARK_VERSION, "");

@@ -3,8 +3,8 @@
 
 #include "base/result.h"
 #include "daemon/monitor/cluster_monitor.h"
-#include "settings/settings.h"
 #include "inventory/options.h"
+#include "settings/settings.h"
 
 namespace tidemark::daemon {
 
@@ -13,6 +13,6 @@ namespace tidemark::daemon {
 // verdicts: nobody answered, nothing that lists topics could be read, an interrupt, or a filter that nothing in the
 // cluster bears.
 Result<PollResult> one_pass(const settings::Settings& settings, const settings::Cluster& cluster,
-                         const inventory::Filter& filter);
+                            const inventory::Filter& filter);
 
 }  // namespace tidemark::daemon

@@ -10,10 +10,10 @@
 #include <vector>
 
 #include "base/units.h"
-#include "daemon/monitor/cluster_monitor.h"
-#include "daemon/commands/commands.h"
-#include "daemon/cli/run_blocking.h"
 #include "daemon/cli/options.h"
+#include "daemon/cli/run_blocking.h"
+#include "daemon/commands/commands.h"
+#include "daemon/monitor/cluster_monitor.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -34,7 +34,8 @@ constexpr std::array<Kind, 15> kKinds{{
      "the brokers' own retention, TTL and expiration defaults stay unknown"},
     {Endpoint::kClusters, "cluster list", "the cluster's name is taken from the URL"},
     {Endpoint::kBrokers, "broker list", "only the broker of the URL is watched"},
-    {Endpoint::kBrokerStats, "bulk statistics of a broker", "nothing is known of consumers: no subscription can be judged"},
+    {Endpoint::kBrokerStats, "bulk statistics of a broker",
+     "nothing is known of consumers: no subscription can be judged"},
     {Endpoint::kLoadedTopics, "loaded topics of a broker",
      "unloaded topics cannot be told from others: none is judged"},
     {Endpoint::kTenants, "tenant list", "unloaded topics are not found"},

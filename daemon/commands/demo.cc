@@ -13,9 +13,9 @@
 
 #include "base/log.h"
 #include "base/units.h"
-#include "daemon/commands/commands.h"
 #include "daemon/cli/options.h"
 #include "daemon/cli/output.h"
+#include "daemon/commands/commands.h"
 #include "daemon/server/service.h"
 #include "sim/clock.h"
 #include "sim/http_front.h"

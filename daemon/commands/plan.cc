@@ -11,17 +11,17 @@
 
 #include "base/log.h"
 #include "base/units.h"
-#include "daemon/commands/commands.h"
-#include "daemon/monitor/from_settings.h"
-#include "daemon/cli/single_scan.h"
+#include "cleanup/plan_script.h"
+#include "cleanup/what_if.h"
 #include "daemon/cli/options.h"
 #include "daemon/cli/output.h"
 #include "daemon/cli/output_file.h"
 #include "daemon/cli/recording_player.h"
+#include "daemon/cli/single_scan.h"
+#include "daemon/commands/commands.h"
+#include "daemon/monitor/from_settings.h"
 #include "http/url.h"
-#include "cleanup/plan_script.h"
 #include "report/text/display_text.h"
-#include "cleanup/what_if.h"
 
 namespace tidemark::daemon {
 namespace {

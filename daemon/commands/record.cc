@@ -5,14 +5,14 @@
 #include <iostream>
 #include <memory>
 
+#include "async/spawn.h"
 #include "base/log.h"
 #include "base/units.h"
-#include "daemon/monitor/cluster_monitor.h"
-#include "daemon/commands/commands.h"
-#include "daemon/cli/run_blocking.h"
 #include "daemon/cli/options.h"
 #include "daemon/cli/output_file.h"
-#include "async/spawn.h"
+#include "daemon/cli/run_blocking.h"
+#include "daemon/commands/commands.h"
+#include "daemon/monitor/cluster_monitor.h"
 #include "recording/anonymizer.h"
 #include "recording/recording.h"
 

@@ -2,11 +2,11 @@
 #include <memory>
 #include <optional>
 
-#include "daemon/commands/commands.h"
-#include "daemon/monitor/from_settings.h"
 #include "daemon/cli/options.h"
 #include "daemon/cli/output.h"
 #include "daemon/cli/recording_player.h"
+#include "daemon/commands/commands.h"
+#include "daemon/monitor/from_settings.h"
 
 namespace tidemark::daemon {
 namespace {

@@ -3,10 +3,10 @@
 #include <memory>
 
 #include "base/log.h"
-#include "daemon/commands/commands.h"
-#include "daemon/cli/single_scan.h"
 #include "daemon/cli/options.h"
 #include "daemon/cli/output.h"
+#include "daemon/cli/single_scan.h"
+#include "daemon/commands/commands.h"
 #include "report/text/display_text.h"
 
 namespace tidemark::daemon {

@@ -5,14 +5,14 @@
 #include <memory>
 
 #include "base/log.h"
-#include "daemon/commands/commands.h"
 #include "daemon/cli/options.h"
+#include "daemon/commands/commands.h"
 #include "daemon/server/service.h"
 
 namespace tidemark::daemon {
 namespace {
 
-int run(const Common& common) {
+int run_serve(const Common& common) {
   auto settings = load_settings(common);
   if (!settings) return fail(settings.error());
   log::set_level(settings->log.level);
@@ -39,7 +39,7 @@ void add_serve(CLI::App& app, int& status) {
   auto* command = app.add_subcommand("serve", "watch clusters and export what is found to Prometheus");
   add_url(*command, *common);
   add_common(*command, *common);
-  command->callback([common, &status] { status = run(*common); });
+  command->callback([common, &status] { status = run_serve(*common); });
 }
 
 }  // namespace tidemark::daemon

@@ -18,7 +18,7 @@ namespace asio = boost::asio;
 
 struct EvaluationInput {
   EvaluationInput(std::shared_ptr<const model::Snapshot> s, history::History& h, const detect::Patterns& p,
-             const detect::Thresholds& l)
+                  const detect::Thresholds& l)
       : snapshot(std::move(s)), history(&h), patterns(&p), limits(&l) {}
 
   std::shared_ptr<const model::Snapshot> snapshot;
@@ -114,9 +114,10 @@ std::vector<std::string> PollResult::problem_lines() const {
 }
 
 Result<std::unique_ptr<ClusterMonitor>> ClusterMonitor::create(asio::any_io_executor io, asio::thread_pool& pool,
-                                                           const settings::Settings& settings,
-                                                           const settings::Cluster& cluster,
-                                                           report::SelfMetrics& metrics, const WatchOptions& options) {
+                                                               const settings::Settings& settings,
+                                                               const settings::Cluster& cluster,
+                                                               report::SelfMetrics& metrics,
+                                                               const WatchOptions& options) {
   auto connection = connection_of(settings, cluster);
   if (!connection) return connection.error();
   if (options.need_credentials) {
@@ -134,8 +135,9 @@ Result<std::unique_ptr<ClusterMonitor>> ClusterMonitor::create(asio::any_io_exec
 }
 
 ClusterMonitor::ClusterMonitor(asio::any_io_executor io, asio::thread_pool& pool, const settings::Settings& settings,
-                           const settings::Cluster& cluster, report::SelfMetrics& metrics, const WatchOptions& options,
-                           Connection connection, Parts parts, detect::Patterns patterns)
+                               const settings::Cluster& cluster, report::SelfMetrics& metrics,
+                               const WatchOptions& options, Connection connection, Parts parts,
+                               detect::Patterns patterns)
     : pool_(pool),
       address_(connection.seed.authority()),
       limits_(limits_of(settings)),
@@ -162,7 +164,7 @@ void ClusterMonitor::add_bookies_problem(std::map<std::string, std::string>& pro
 }
 
 asio::awaitable<void> ClusterMonitor::restore(const model::Snapshot& snapshot,
-                                            std::map<std::string, std::string>& problems) {
+                                              std::map<std::string, std::string>& problems) {
   const auto at = snapshot.at_ms;
   const bool due = !asked_exports_ms_ || at - *asked_exports_ms_ >= export_interval_.count();
   if (exports_ && strangers_ && due) {

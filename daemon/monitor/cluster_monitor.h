@@ -13,15 +13,15 @@
 
 #include "base/result.h"
 #include "base/time.h"
-#include "restore/prometheus_history_client.h"
 #include "collect/poller.h"
 #include "daemon/monitor/from_settings.h"
 #include "daemon/monitor/metrics_observer.h"
 #include "detect/evaluate.h"
 #include "history/history.h"
+#include "inventory/inventory.h"
 #include "model/finding.h"
 #include "model/snapshot.h"
-#include "inventory/inventory.h"
+#include "restore/prometheus_history_client.h"
 
 namespace tidemark::daemon {
 
@@ -58,9 +58,9 @@ class ClusterMonitor {
  public:
   // References must outlive the watch. kConfig for what cannot work (TLS files, patterns, URLs).
   static Result<std::unique_ptr<ClusterMonitor>> create(boost::asio::any_io_executor io, boost::asio::thread_pool& pool,
-                                                      const settings::Settings& settings,
-                                                      const settings::Cluster& cluster, report::SelfMetrics& metrics,
-                                                      const WatchOptions& options);
+                                                        const settings::Settings& settings,
+                                                        const settings::Cluster& cluster, report::SelfMetrics& metrics,
+                                                        const WatchOptions& options);
 
   // Before the first poll, of a watch with a history: the survey takes up the topics that the history knows.
   boost::asio::awaitable<void> recall();
@@ -95,8 +95,8 @@ class ClusterMonitor {
     std::unique_ptr<collect::PrometheusHistoryClient> exports;  // null: ages are restored from nowhere
   };
   ClusterMonitor(boost::asio::any_io_executor io, boost::asio::thread_pool& pool, const settings::Settings& settings,
-               const settings::Cluster& cluster, report::SelfMetrics& metrics, const WatchOptions& options,
-               Connection connection, Parts parts, detect::Patterns patterns);
+                 const settings::Cluster& cluster, report::SelfMetrics& metrics, const WatchOptions& options,
+                 Connection connection, Parts parts, detect::Patterns patterns);
 
   // Asks Prometheus for the past of cursors that are not known, when there may be such. What is exported is on the
   // brokers' clock.

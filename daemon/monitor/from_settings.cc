@@ -148,7 +148,7 @@ Result<Connection> connection_of(const settings::Settings& settings, const setti
 }
 
 Result<std::unique_ptr<collect::PrometheusHistoryClient>> export_source_of(boost::asio::any_io_executor io,
-                                                                const settings::Restore& restore) {
+                                                                           const settings::Restore& restore) {
   if (restore.prometheus_url.empty()) return std::unique_ptr<collect::PrometheusHistoryClient>{};
   auto base = http::parse_url(restore.prometheus_url);
   if (!base) return base.error().at("restore.prometheus_url");
@@ -162,7 +162,7 @@ Result<std::unique_ptr<collect::PrometheusHistoryClient>> export_source_of(boost
 }
 
 inventory::Options survey_options_of(const settings::Settings& settings, const settings::Cluster& cluster,
-                                  const Connection& connection) {
+                                     const Connection& connection) {
   inventory::Options options;
   options.seed = connection.seed.authority();
   options.cluster = cluster.name;

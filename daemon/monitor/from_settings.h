@@ -2,17 +2,17 @@
 // The configuration in the terms of the rooms that work by it.
 
 #include "base/result.h"
-#include "restore/prometheus_history_client.h"
 #include "collect/fetch.h"
 #include "collect/poller.h"
 #include "detect/thresholds.h"
 #include "history/cursor/cursor_history.h"
 #include "http/client/client.h"
 #include "http/client/credentials.h"
+#include "inventory/options.h"
 #include "model/monitoring_scope.h"
 #include "report/metrics/cluster_metrics.h"
+#include "restore/prometheus_history_client.h"
 #include "settings/settings.h"
-#include "inventory/options.h"
 
 namespace tidemark::daemon {
 
@@ -22,7 +22,7 @@ report::MetricLimits metric_limits_of(const settings::Settings& settings);
 
 struct Connection {
   http::Origin seed;
-  model::MonitoringScope share;                           // of the cluster
+  model::MonitoringScope share;                 // of the cluster
   std::map<std::string, http::Origin> bookies;  // by authority
   http::Credentials credentials;
   http::TlsOptions tls;
@@ -35,10 +35,10 @@ Result<Connection> connection_of(const settings::Settings& settings, const setti
 
 // Null: ages are restored from nowhere.
 Result<std::unique_ptr<collect::PrometheusHistoryClient>> export_source_of(boost::asio::any_io_executor io,
-                                                                const settings::Restore& restore);
+                                                                           const settings::Restore& restore);
 
 inventory::Options survey_options_of(const settings::Settings& settings, const settings::Cluster& cluster,
-                                  const Connection& connection);
+                                     const Connection& connection);
 collect::PollOptions poll_options_of(const settings::Settings& settings, const settings::Cluster& cluster);
 
 }  // namespace tidemark::daemon

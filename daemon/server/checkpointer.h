@@ -11,11 +11,11 @@
 #include <string>
 #include <utility>
 
+#include "async/spawn.h"
 #include "base/time.h"
 #include "daemon/monitor/cluster_monitor.h"
-#include "storage/state_file.h"
-#include "async/spawn.h"
 #include "report/metrics/self_metrics.h"
+#include "storage/state_file.h"
 
 namespace tidemark::daemon {
 

@@ -5,12 +5,12 @@
 #include <utility>
 #include <vector>
 
-#include "formats/text/gzip.h"
+#include "cleanup/what_if.h"
 #include "formats/json/json_writer.h"
+#include "formats/text/gzip.h"
 #include "http/url.h"
 #include "report/web/api_json.h"
 #include "report/web/landing_page.h"
-#include "cleanup/what_if.h"
 
 namespace tidemark::daemon {
 namespace {

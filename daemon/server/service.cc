@@ -73,13 +73,13 @@ Result<void> Service::open_state() {
 }
 
 std::shared_ptr<Checkpointer> Service::state_of(const settings::Settings& settings, const settings::Cluster& cluster,
-                                             const ClusterMonitor& watch) {
+                                                const ClusterMonitor& watch) {
   if (!state_) return nullptr;
   const auto& name = cluster.name.empty() ? watch.name() : cluster.name;
   history::StateFile::Options options{state_->file_of(name), name, TIDEMARK_VERSION, settings.state.max_bytes};
   return std::make_shared<Checkpointer>(std::move(options), !cluster.name.empty(),
-                                     StateContext{io_.get_executor(), pool_, disk_, metrics_, clock_},
-                                     std::max(settings.poll.interval, kSlowDisk));
+                                        StateContext{io_.get_executor(), pool_, disk_, metrics_, clock_},
+                                        std::max(settings.poll.interval, kSlowDisk));
 }
 
 Result<std::map<std::string, Service::Watched>> Service::make_watches(const settings::Settings& settings) {

@@ -13,15 +13,15 @@
 #include <string>
 #include <vector>
 
+#include "async/spawn.h"
 #include "base/time.h"
 #include "daemon/monitor/cluster_monitor.h"
 #include "daemon/server/checkpointer.h"
 #include "daemon/server/page_cache.h"
-#include "storage/state_folder.h"
 #include "http/server/server.h"
-#include "async/spawn.h"
 #include "report/metrics/self_metrics.h"
 #include "settings/settings.h"
+#include "storage/state_folder.h"
 
 namespace tidemark::daemon {
 
@@ -58,7 +58,7 @@ class Service {
 
   Result<void> open_state();
   std::shared_ptr<Checkpointer> state_of(const settings::Settings& settings, const settings::Cluster& cluster,
-                                      const ClusterMonitor& watch);
+                                         const ClusterMonitor& watch);
   Result<std::map<std::string, Watched>> make_watches(const settings::Settings& settings);
   void start_watches();
   boost::asio::awaitable<void> watch(std::string key, std::uint64_t generation);

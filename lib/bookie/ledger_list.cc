@@ -6,9 +6,9 @@
 #include <string>
 #include <utility>
 
-#include "formats/text/base64.h"
 #include "formats/json/member_splitter.h"
 #include "formats/json/shape.h"
+#include "formats/text/base64.h"
 #include "model/names.h"
 
 namespace tidemark::bookie {

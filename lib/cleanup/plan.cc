@@ -6,12 +6,12 @@
 #include <tuple>
 #include <utility>
 
+#include "cleanup/shell_text.h"
+#include "cleanup/topic_trim.h"
 #include "model/lookup.h"
 #include "model/names.h"
 #include "report/logical.h"
-#include "cleanup/shell_text.h"
 #include "report/summaries.h"
-#include "cleanup/topic_trim.h"
 
 namespace tidemark::report {
 namespace {

@@ -9,11 +9,11 @@
 #include <utility>
 
 #include "base/units.h"
+#include "cleanup/topic_trim.h"
 #include "detect/rules/policy/expiration.h"
 #include "formats/json/json_writer.h"
 #include "model/lookup.h"
 #include "report/logical.h"
-#include "cleanup/topic_trim.h"
 #include "report/text/display_text.h"
 
 namespace tidemark::report {

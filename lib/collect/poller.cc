@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "collect/one_line.h"
-#include "pulsar/cluster_responses.h"
 #include "pulsar/broker_stats_reader.h"
+#include "pulsar/cluster_responses.h"
 
 namespace tidemark::collect {
 namespace {
@@ -159,7 +159,8 @@ asio::awaitable<void> Poller::list(inventory::Request ask) {
   const auto before = steady_ms();
   const auto ns = pulsar::parse_path(ask.path).ns;
   auto* inventory = &inventory_;
-  auto reader = std::make_shared<pulsar::StringListReader>([inventory](std::string topic) { inventory->list_topic(topic); });
+  auto reader =
+      std::make_shared<pulsar::StringListReader>([inventory](std::string topic) { inventory->list_topic(topic); });
   std::string recorded;
   auto* tee = observer_.records() ? &recorded : nullptr;
   http::BodySink sink = [reader, tee](std::string_view chunk) {

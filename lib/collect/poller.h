@@ -12,13 +12,13 @@
 #include <set>
 #include <string>
 
+#include "async/spawn.h"
 #include "base/result.h"
 #include "collect/adaptive_rate_limiter.h"
 #include "collect/fetch.h"
 #include "collect/observer.h"
-#include "async/spawn.h"
-#include "model/snapshot.h"
 #include "inventory/inventory.h"
+#include "model/snapshot.h"
 
 namespace tidemark::collect {
 

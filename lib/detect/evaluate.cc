@@ -9,23 +9,23 @@
 #include <utility>
 #include <vector>
 
-#include "detect/rules/bookie/bookie_status.h"
-#include "detect/rules/broker/calls.h"
 #include "detect/cursor/cursor_context.h"
-#include "detect/rules/subscription/counts.h"
+#include "detect/cursor/states.h"
+#include "detect/cursor/verdict.h"
+#include "detect/removed.h"
+#include "detect/retained_findings.h"
+#include "detect/rules/bookie/bookie_status.h"
+#include "detect/rules/bookie/garbage.h"
+#include "detect/rules/bookie/read_caches.h"
+#include "detect/rules/broker/calls.h"
 #include "detect/rules/disk/disk_growth.h"
 #include "detect/rules/disk/disks.h"
-#include "detect/rules/bookie/garbage.h"
-#include "detect/retained_findings.h"
-#include "detect/rules/topic/quotas.h"
-#include "detect/rules/bookie/read_caches.h"
-#include "detect/removed.h"
-#include "detect/rules/rules.h"
-#include "detect/scope_filter.h"
-#include "detect/cursor/states.h"
 #include "detect/rules/disk/stored.h"
+#include "detect/rules/rules.h"
+#include "detect/rules/subscription/counts.h"
+#include "detect/rules/topic/quotas.h"
+#include "detect/scope_filter.h"
 #include "detect/trend/traffic.h"
-#include "detect/cursor/verdict.h"
 #include "model/lookup.h"
 #include "model/policies.h"
 #include "retention/reclaim.h"
@@ -123,8 +123,8 @@ struct Scratch {
 class TopicEvaluator {
  public:
   TopicEvaluator(const model::Snapshot& snapshot, const std::shared_ptr<const model::TopicView>& topic,
-             const history::History::Seen& seen, const history::TimeSeriesStore& figures, const Patterns& patterns,
-             const Thresholds& limits, Scratch& scratch)
+                 const history::History::Seen& seen, const history::TimeSeriesStore& figures, const Patterns& patterns,
+                 const Thresholds& limits, Scratch& scratch)
       : snapshot_(snapshot),
         owner_(topic),
         topic_(*topic),
@@ -165,15 +165,15 @@ class TopicEvaluator {
     for (auto& verdict : evaluation) add_finding(verdict, out);
     scratch_.found.clear();
     const rules::TopicContext whole{snapshot_,
-                                 topic_,
-                                 limits_,
-                                 patterns_,
-                                 scratch_.cases,
-                                 evaluation,
-                                 trims ? &scratch_.trim : nullptr,
-                                 past_,
-                                 figures_,
-                                 out.held_by_namespace[topic_.ns]};
+                                    topic_,
+                                    limits_,
+                                    patterns_,
+                                    scratch_.cases,
+                                    evaluation,
+                                    trims ? &scratch_.trim : nullptr,
+                                    past_,
+                                    figures_,
+                                    out.held_by_namespace[topic_.ns]};
     for (const auto rule : rules::kTopicRules) rule(whole, scratch_.found);
     keep_findings(topic_, evaluation, histories_, past_.whole, scratch_.found);
     for (auto& finding : scratch_.found) {
@@ -214,10 +214,10 @@ class TopicEvaluator {
   }
 
   // After a restart nobody has told the properties yet: then those of before stand.
-  history::SubscriptionAnnotations contract_of(const model::CursorView& cursor, const history::CursorHistory* history) const {
+  history::SubscriptionAnnotations contract_of(const model::CursorView& cursor,
+                                               const history::CursorHistory* history) const {
     if (cursor.stats_at_ms == 0 && history != nullptr && history->contract) return *history->contract;
-    return {Silences::kept_by(cursor.properties),
-            Owners::by_property(&cursor.properties, ns_properties_).value_or("")};
+    return {Silences::kept_by(cursor.properties), Owners::by_property(&cursor.properties, ns_properties_).value_or("")};
   }
 
   void match_patterns(const model::CursorView& cursor, const history::SubscriptionAnnotations& contract,
@@ -348,7 +348,8 @@ void judge_topics(const model::Snapshot& snapshot, history::History& history, co
   }
   for (const auto& topic : snapshot.topics) {
     const auto seen = walk.observe(*topic);
-    const bool known = TopicEvaluator(snapshot, topic, seen, history.figures(), patterns, limits, scratch).run(evaluation);
+    const bool known =
+        TopicEvaluator(snapshot, topic, seen, history.figures(), patterns, limits, scratch).run(evaluation);
     const model::Coverage one{1, known ? 1 : 0, known ? 0 : 1};
     evaluation.coverage += one;
     evaluation.coverage_by_namespace[topic->ns] += one;
@@ -377,7 +378,7 @@ void sort_worst_first(std::vector<model::Finding>& findings) {
 }  // namespace
 
 model::Evaluation evaluate(const model::Snapshot& snapshot, history::History& history, const Patterns& patterns,
-                      const Thresholds& limits) {
+                           const Thresholds& limits) {
   if (snapshot.clock_measured) history.follow_clock({snapshot.at_ms, snapshot.clock_offset});
   model::Evaluation evaluation;
   evaluation.at_ms = snapshot.at_ms;

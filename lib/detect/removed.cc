@@ -20,7 +20,8 @@ void forget_returned(const Leftovers& c, std::span<history::CursorHistory* const
   }
 }
 
-void add_receipt(const history::Leftover& leftover, const history::ReclaimTracker& receipt, model::RemovedCursor& removed) {
+void add_receipt(const history::Leftover& leftover, const history::ReclaimTracker& receipt,
+                 model::RemovedCursor& removed) {
   removed.reclaimable_bytes = leftover.reclaimable_bytes;
   removed.topic_reclaimable_bytes = leftover.topic_reclaimable_bytes;
   if (const auto due = receipt.due_bytes()) removed.removed_reclaimable_bytes = *due - leftover.due_before;
@@ -38,7 +39,8 @@ void follow_leftovers(const Leftovers& c, std::span<history::CursorHistory* cons
   if (!past.receipt) past.receipt.emplace();
   auto& receipt = *past.receipt;
   const auto& trim = c.trim.topic;
-  receipt.follow(c.topic, retention::bound_without(trim, c.leftovers), retention::reclaimable_together(trim, c.leftovers));
+  receipt.follow(c.topic, retention::bound_without(trim, c.leftovers),
+                 retention::reclaimable_together(trim, c.leftovers));
   const auto behind = retention::freed_behind(trim, c.leftovers);
   for (std::size_t i = 0; i < c.leftovers.size(); ++i) {
     const auto at = c.trim.cursor_of[c.leftovers[i]];

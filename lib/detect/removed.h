@@ -9,8 +9,8 @@
 #include "base/time.h"
 #include "detect/cursor/cursor_context.h"
 #include "detect/rules/rules.h"
-#include "history/tombstone_evictor.h"
 #include "history/encoding/topic_memory.h"
+#include "history/tombstone_evictor.h"
 #include "model/finding.h"
 
 namespace tidemark::detect {

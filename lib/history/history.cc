@@ -287,7 +287,8 @@ bool History::drops(const PackedTopic& topic, TimeMs now) {
   const auto missing_ms = now - topic.seen_ms();
   if (missing_ms > tuning_.keep_removed.count()) return true;
   if (missing_ms < kShowRemoved.count() && topic.cursors() != 0) return false;
-  return !gone_.stays({TombstoneEvictor::Rank::Worth::kNothing, topic.seen_ms()}, topic.cursors() + TombstoneEvictor::weight_of(topic.name()));
+  return !gone_.stays({TombstoneEvictor::Rank::Worth::kNothing, topic.seen_ms()},
+                      topic.cursors() + TombstoneEvictor::weight_of(topic.name()));
 }
 
 // Topics that grow leave pieces behind that smaller ones do not take up again.

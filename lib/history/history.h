@@ -18,10 +18,10 @@
 #include "history/clock.h"
 #include "history/cursor/cursor_history.h"
 #include "history/cursor/exported.h"
+#include "history/encoding/topic_memory.h"
 #include "history/series/time_series_store.h"
 #include "history/tombstone_evictor.h"
 #include "history/topic/topic_history.h"
-#include "history/encoding/topic_memory.h"
 #include "model/snapshot.h"
 
 namespace tidemark::history {

@@ -10,11 +10,11 @@
 #include "base/result.h"
 #include "base/time.h"
 #include "bookie/info.h"
+#include "inventory/registrations.h"
+#include "inventory/schedule/request.h"
 #include "model/exchange.h"
 #include "model/snapshot.h"
 #include "pulsar/paths.h"
-#include "inventory/schedule/request.h"
-#include "inventory/registrations.h"
 
 namespace tidemark::inventory {
 

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "pulsar/cluster_responses.h"
 #include "pulsar/broker_stats_reader.h"
+#include "pulsar/cluster_responses.h"
 
 namespace tidemark::inventory {
 namespace {

@@ -14,20 +14,20 @@
 #include <vector>
 
 #include "base/result.h"
-#include "model/exchange.h"
-#include "model/snapshot.h"
-#include "inventory/schedule/request.h"
-#include "inventory/topics/assemble.h"
 #include "inventory/bookies.h"
 #include "inventory/call_times.h"
 #include "inventory/clock_offset.h"
-#include "inventory/ledgers/ledger_scan.h"
 #include "inventory/ledgers/ledger_owners.h"
-#include "inventory/topics/list_check.h"
+#include "inventory/ledgers/ledger_scan.h"
 #include "inventory/options.h"
+#include "inventory/schedule/request.h"
 #include "inventory/schedule/schedule.h"
+#include "inventory/topics/assemble.h"
+#include "inventory/topics/list_check.h"
 #include "inventory/topics/topic_cache_entry.h"
 #include "inventory/topology.h"
+#include "model/exchange.h"
+#include "model/snapshot.h"
 
 namespace tidemark::inventory {
 

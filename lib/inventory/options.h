@@ -33,7 +33,7 @@ struct Options {
   double audit_share = 0.02;
   std::size_t max_names = 5000000;  // topics and subscriptions; who comes beyond it is counted only
   bool load_topics = false;
-  model::MonitoringScope share;                // what is ours to judge
+  model::MonitoringScope share;      // what is ours to judge
   bool one_pass = false;             // scan: everything suspicious at once, however long it takes
   bool replay = false;               // documents come from a recording; nothing is asked
   Duration ledger_list_interval{0};  // between two lists of all ledgers; 0 = never

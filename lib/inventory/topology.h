@@ -11,9 +11,9 @@
 
 #include "base/result.h"
 #include "base/time.h"
-#include "model/snapshot.h"
-#include "inventory/schedule/request.h"
 #include "inventory/options.h"
+#include "inventory/schedule/request.h"
+#include "model/snapshot.h"
 
 namespace tidemark::inventory {
 

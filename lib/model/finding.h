@@ -14,13 +14,13 @@
 
 #include "base/time.h"
 #include "model/evidence.h"
-#include "model/optional_int64.h"
 #include "model/names.h"
+#include "model/optional_int64.h"
 #include "model/position.h"
+#include "model/rule_catalog.h"
 #include "model/shared_name.h"
 #include "model/shared_optional.h"
 #include "model/snapshot.h"
-#include "model/rule_catalog.h"
 
 namespace tidemark::model {
 
@@ -61,8 +61,8 @@ struct CursorVerdict {
   std::string group;  // of a finding; empty for an `ok` one, which is a group of its own
   SharedOptional<std::string> owner;
   SharedOptional<Silence> exception;  // its finding is `info`, whatever its state
-  OptionalInt64 since_ms;                      // last activity, or its latest possible time
-  OptionalInt64 state_since_ms;                // when this state was first concluded
+  OptionalInt64 since_ms;             // last activity, or its latest possible time
+  OptionalInt64 state_since_ms;       // when this state was first concluded
   OptionalInt64 created_ms;
   OptionalInt64 age_low_ms;
   OptionalInt64 age_high_ms;
@@ -239,7 +239,7 @@ struct Evaluation {
   std::map<std::string, Coverage> coverage_by_namespace;
   std::optional<UnattributedLedgers> unattributed_ledgers;  // empty: no list of ledgers was read
   std::map<std::string, HeldBytes> held_by_namespace;       // where a finding would be too much, too
-  std::vector<DiskForecast> disks;                           // by bookie, then directory
+  std::vector<DiskForecast> disks;                          // by bookie, then directory
   std::vector<DiskGrowth> growths;                          // those that grow: of all bookies first, then by bookie
   std::vector<Garbage> garbage;                             // by bookie
   std::vector<CacheThrash> thrashing;                       // by bookie

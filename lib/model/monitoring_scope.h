@@ -19,8 +19,8 @@ struct Shard {
 };
 
 enum class DeploymentMode {
-  kCluster,         // every broker, or of all that a shard
-  kSidecar,         // one broker and what it has loaded
+  kCluster,           // every broker, or of all that a shard
+  kSidecar,           // one broker and what it has loaded
   kSidecarCompanion,  // what no broker has loaded, and the cluster as a whole
 };
 

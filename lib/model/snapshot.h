@@ -13,9 +13,9 @@
 #include "base/time.h"
 #include "model/ledgers.h"
 #include "model/listed_topics.h"
+#include "model/monitoring_scope.h"
 #include "model/names.h"
 #include "model/position.h"
-#include "model/monitoring_scope.h"
 #include "model/stored_ledgers.h"
 
 namespace tidemark::model {
@@ -169,10 +169,10 @@ struct NamespaceView {
   bool policies_known = false;
   TimeMs policies_at_ms = 0;  // start of the poll that read them
   bool deleted = false;
-  std::int32_t outgrown = 0;           // topics of the snapshot with more subscriptions than there is place for
-  std::int64_t evaluated_elsewhere = 0;   // topics in its list that are others' to judge (Snapshot::share)
-  std::int64_t refused = 0;            // topics that are not looked at, for want of a place
-  std::optional<Retention> retention;  // the namespace's own
+  std::int32_t outgrown = 0;             // topics of the snapshot with more subscriptions than there is place for
+  std::int64_t evaluated_elsewhere = 0;  // topics in its list that are others' to judge (Snapshot::share)
+  std::int64_t refused = 0;              // topics that are not looked at, for want of a place
+  std::optional<Retention> retention;    // the namespace's own
   std::optional<std::int64_t> ttl_seconds;
   std::optional<std::int64_t> expiration_minutes;
   std::optional<std::int64_t> compaction_threshold_bytes;
@@ -287,7 +287,7 @@ struct Snapshot {
   TimeMs reached_ms = 0;     // start of the newest poll in which a broker answered; 0 = none ever did
   Duration interval{60000};  // configured, or in a replay the distance of the last two polls when that is larger
   std::string cluster;
-  MonitoringScope share;                                           // of the cluster; others have the rest
+  MonitoringScope share;                                 // of the cluster; others have the rest
   std::string version;                                   // as the brokers say it, e.g. "4.0.7"; empty when unknown
   std::vector<std::shared_ptr<const TopicView>> topics;  // by name, ascending
   std::map<std::string, NamespaceView> namespaces;

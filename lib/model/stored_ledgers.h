@@ -45,8 +45,8 @@ struct UnreferencedLedger {
 
 // One look through all ledgers.
 struct LedgerPass {
-  TimeMs at_ms = 0;                // start of the poll that began the list
-  std::int64_t ledgers = 0;        // in the list
+  TimeMs at_ms = 0;                       // start of the poll that began the list
+  std::int64_t ledgers = 0;               // in the list
   std::vector<UnreferencedLedger> loose;  // those that nothing refers to, by id
 };
 

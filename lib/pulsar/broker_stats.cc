@@ -14,7 +14,7 @@ namespace {
 using formats::Scalar;
 using formats::Shape;
 
-struct Building : BrokerStatsTopic {
+struct PartialTopic : BrokerStatsTopic {
   std::int64_t listed_publishers = 0;  // not listed when the broker's exposePublisherStats is off
   std::optional<std::int64_t> producer_count;
 };
@@ -29,7 +29,7 @@ void earliest_connected(BrokerStatsSubscription& self, const Scalar& value) {
   if (at) self.connected_ms = std::min(self.connected_ms.value_or(*at), *at);
 }
 
-const Shape<BrokerStatsSubscription>& subscription_shape() {
+const Shape<BrokerStatsSubscription>& bulk_subscription_shape() {
   using S = BrokerStatsSubscription;
   static const auto consumer = [] {
     Shape<S> made;
@@ -50,10 +50,10 @@ const Shape<BrokerStatsSubscription>& subscription_shape() {
   return shape;
 }
 
-const Shape<Building>& topic_shape() {
-  static const Shape<Building> nothing;
+const Shape<PartialTopic>& bulk_topic_shape() {
+  static const Shape<PartialTopic> nothing;
   static const auto shape = [] {
-    using T = Building;
+    using T = PartialTopic;
     Shape<T> made;
     // A subscription that the broker left open has swallowed what follows it: then the topic's own numbers stand among
     // the subscriptions, and the topic is refused.
@@ -65,7 +65,8 @@ const Shape<Building>& topic_shape() {
         .each<&T::listed_publishers>("publishers", nothing)
         .value<&T::producer_count>("producerCount")
         .value<&T::rate_in>("msgRateIn")
-        .named<&T::subscriptions, &BrokerStatsSubscription::name>("subscriptions", subscription_shape(), kObjectsOnly)
+        .named<&T::subscriptions, &BrokerStatsSubscription::name>("subscriptions", bulk_subscription_shape(),
+                                                                  kObjectsOnly)
         .needed()
         .named<&T::replicators, &Replicator::cluster>("replication", replicator_shape(), kObjectsOnly);
     return made;
@@ -78,9 +79,9 @@ const Shape<Building>& topic_shape() {
 Result<BrokerStatsTopic> decode_broker_stats_topic(std::string_view raw_name, std::string_view object) {
   auto name = formats::unescape_json(raw_name);
   if (name.has_error()) return name.error().at("broker-stats topic name");
-  Building topic;
+  PartialTopic topic;
   topic.name = std::move(*name);
-  if (auto done = read_shape("broker-stats", object, topic_shape(), topic); done.has_error()) {
+  if (auto done = read_shape("broker-stats", object, bulk_topic_shape(), topic); done.has_error()) {
     return done.error().at(topic.name);
   }
   topic.publishers = topic.producer_count.value_or(topic.listed_publishers);

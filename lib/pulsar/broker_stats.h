@@ -1,7 +1,8 @@
 #pragma once
 // One topic out of GET /admin/v2/broker-stats/topics. The whole document may be hundreds of MB, so it is split as it
-// arrives (formats/json/member_splitter.h, depth 4: namespace, bundle, domain, topic) and each topic is decoded on its own.
-// It has no positions, no durable flag and, but for connectedSince, no timestamps; names in it are already decoded.
+// arrives (formats/json/member_splitter.h, depth 4: namespace, bundle, domain, topic) and each topic is decoded on its
+// own. It has no positions, no durable flag and, but for connectedSince, no timestamps; names in it are already
+// decoded.
 
 #include <cstdint>
 #include <optional>

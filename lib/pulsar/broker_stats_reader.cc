@@ -40,7 +40,8 @@ Result<void> BrokerStatsReader::take(std::span<const std::string> path, std::str
   since_topic_ = 0;
   // By its own name: after a fault the keys above it may be missing.
   if (path.back().starts_with("non-persistent://")) return {};
-  auto topic = of_ == SweepOf::kNames ? decode_broker_stats_name(path.back()) : decode_broker_stats_topic(path.back(), item);
+  auto topic =
+      of_ == SweepOf::kNames ? decode_broker_stats_name(path.back()) : decode_broker_stats_topic(path.back(), item);
   if (!topic) {
     ++rejected_;
     leave_out(path.back());

@@ -13,7 +13,7 @@ void set_acked(InternalCursor& self, const Scalar& value) {
   self.acked = parse_ack_ranges(value.as_text().value_or(""), kMaxAckRanges);
 }
 
-const Shape<InternalCursor>& cursor_shape() {
+const Shape<InternalCursor>& internal_cursor_shape() {
   static const auto shape = [] {
     using C = InternalCursor;
     Shape<C> made;
@@ -48,7 +48,7 @@ const Shape<InternalStats>& stats_shape() {
         .needed()
         .list<&S::schema_ledgers>("schemaLedgers", ledger)
         .object<&S::compacted_ledger>("compactedLedger", ledger)
-        .named<&S::cursors, &InternalCursor::name>("cursors", cursor_shape())
+        .named<&S::cursors, &InternalCursor::name>("cursors", internal_cursor_shape())
         .needed();
     return made;
   }();

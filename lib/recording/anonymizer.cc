@@ -6,8 +6,8 @@
 #include <cmath>
 
 #include "formats/json/json_writer.h"
-#include "formats/prometheus/metrics_reader.h"
 #include "formats/json/sax_reader.h"
+#include "formats/prometheus/metrics_reader.h"
 #include "model/names.h"
 #include "pulsar/cluster_responses.h"
 #include "recording/anonymous_json.h"
@@ -18,7 +18,7 @@ namespace {
 
 using pulsar::Endpoint;
 
-std::string json_text(std::string_view text) {
+std::string json_string(std::string_view text) {
   formats::JsonWriter writer;
   writer.value(text);
   return writer.take();
@@ -144,11 +144,11 @@ std::string Anonymizer::path(std::string_view path) {
 std::string Anonymizer::body(const model::Exchange& exchange) {
   const auto endpoint = pulsar::parse_path(exchange.path).endpoint;
   if (endpoint == Endpoint::kOther) return "null";
-  if (endpoint == Endpoint::kBookieMetrics) return json_text(anonymous_metrics(exchange.body, names_));
+  if (endpoint == Endpoint::kBookieMetrics) return json_string(anonymous_metrics(exchange.body, names_));
   if (endpoint == Endpoint::kLedgerList) return anonymous_ledgers(exchange.body, names_);
-  if (endpoint == Endpoint::kVersion) return json_text(anonymous_version(pulsar::decode_version(exchange.body)));
+  if (endpoint == Endpoint::kVersion) return json_string(anonymous_version(pulsar::decode_version(exchange.body)));
   const auto made = anonymous_json(endpoint, exchange.body, names_);
-  return made.whole ? made.text : json_text(made.text);
+  return made.whole ? made.text : json_string(made.text);
 }
 
 std::string Anonymizer::sweep_key(std::size_t depth, std::string_view raw) {

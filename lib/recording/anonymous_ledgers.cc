@@ -1,8 +1,8 @@
 #include "recording/anonymous_ledgers.h"
 
 #include "bookie/ledger_list.h"
-#include "formats/text/base64.h"
 #include "formats/json/json_writer.h"
+#include "formats/text/base64.h"
 #include "model/names.h"
 
 namespace tidemark::inventory {

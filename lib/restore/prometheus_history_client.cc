@@ -39,7 +39,8 @@ Error refusal(const std::string& url, const http::Head& head) {
 
 }  // namespace
 
-Result<std::unique_ptr<PrometheusHistoryClient>> PrometheusHistoryClient::create(asio::any_io_executor io, ExportOptions options) {
+Result<std::unique_ptr<PrometheusHistoryClient>> PrometheusHistoryClient::create(asio::any_io_executor io,
+                                                                                 ExportOptions options) {
   auto client = http::Client::create(std::move(io), options.tls);
   if (!client) return client.error().at("restore");
   return std::unique_ptr<PrometheusHistoryClient>(new PrometheusHistoryClient(std::move(options), std::move(*client)));
@@ -66,7 +67,8 @@ asio::awaitable<Result<PrometheusHistoryClient::Answer>> PrometheusHistoryClient
   co_return answer;
 }
 
-asio::awaitable<Result<PrometheusHistoryClient::Answer>> PrometheusHistoryClient::ask_until(const Task& task, TimeMs until) {
+asio::awaitable<Result<PrometheusHistoryClient::Answer>> PrometheusHistoryClient::ask_until(const Task& task,
+                                                                                            TimeMs until) {
   auto exported = co_await ask_at(task, until);
   if (!exported) co_return exported.error();
   Answer answer{std::move(*exported), {}};
@@ -78,7 +80,7 @@ asio::awaitable<Result<PrometheusHistoryClient::Answer>> PrometheusHistoryClient
 }
 
 asio::awaitable<Result<void>> PrometheusHistoryClient::ask_earlier(const Task& task, TimeMs until,
-                                                        history::ExportedCursors& exported) {
+                                                                   history::ExportedCursors& exported) {
   auto exporters = co_await put(history::exporters_query(task.cluster, options_.lookback), until, task);
   if (!exporters) co_return exporters.error();
   const auto moments = history::exporters_gone("GET " + url(), *exporters, until != 0 ? until : task.now);

@@ -28,7 +28,8 @@ struct ExportOptions {
 class PrometheusHistoryClient {
  public:
   // kConfig when a TLS file cannot be used.
-  static Result<std::unique_ptr<PrometheusHistoryClient>> create(boost::asio::any_io_executor io, ExportOptions options);
+  static Result<std::unique_ptr<PrometheusHistoryClient>> create(boost::asio::any_io_executor io,
+                                                                 ExportOptions options);
 
   struct Answer {
     history::ExportedCursors exported;

@@ -2,9 +2,9 @@
 // config/example.yml (tests hold both against this table). Defaults are not repeated here: they come from the structs.
 #include "settings/keys.h"
 
-#include "settings/value_types.h"
 #include "settings/row.h"
 #include "settings/string_checks.h"
+#include "settings/value_types.h"
 
 namespace tidemark::settings {
 namespace {

@@ -6,8 +6,8 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "settings/validation_errors.h"
 #include "settings/settings.h"
+#include "settings/validation_errors.h"
 
 namespace tidemark::settings {
 

@@ -14,8 +14,8 @@ namespace tidemark::settings {
 
 // Which part of a cluster this process watches. Other modes are added when they do something.
 enum class Mode {
-  kCluster,         // every broker
-  kSidecar,         // the broker at `url` and the topics that it has loaded
+  kCluster,           // every broker
+  kSidecar,           // the broker at `url` and the topics that it has loaded
   kSidecarCompanion,  // what they leave: topics that no broker has loaded, bookies, policies
 };
 

@@ -16,9 +16,9 @@ namespace {
 
 constexpr std::size_t kLongestFileName = 1024;
 
-Error refuse(std::string text) { return {Errc::kConfig, std::move(text)}; }
+Error invalid_string(std::string text) { return {Errc::kConfig, std::move(text)}; }
 
-Error user_in_url() { return refuse("a URL must not hold a user or password; use 'auth'"); }
+Error user_in_url() { return invalid_string("a URL must not hold a user or password; use 'auth'"); }
 
 bool is_port(std::string_view text, int low) {
   int port = -1;
@@ -60,9 +60,9 @@ HostPort split(std::string_view text) {
 
 Result<void> check_authority(std::string_view text, std::string_view url) {
   const auto [host, port, has_port] = split(text);
-  if (!is_host(host)) return refuse(fmt::format("{} has no host that could be looked up", url_in_quotes(url)));
+  if (!is_host(host)) return invalid_string(fmt::format("{} has no host that could be looked up", url_in_quotes(url)));
   if (has_port && !is_port(port, 1))
-    return refuse(fmt::format("{} has no port from 1 to 65535 behind its colon", url_in_quotes(url)));
+    return invalid_string(fmt::format("{} has no port from 1 to 65535 behind its colon", url_in_quotes(url)));
   return {};
 }
 
@@ -78,7 +78,7 @@ bool looks_like_content(std::string_view text) {
 
 Result<void> is_any_text(std::string_view text) {
   const auto is_control = [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; };
-  if (std::any_of(text.begin(), text.end(), is_control)) return refuse("must be one line of plain text");
+  if (std::any_of(text.begin(), text.end(), is_control)) return invalid_string("must be one line of plain text");
   return {};
 }
 
@@ -87,7 +87,8 @@ Result<void> is_base_url(std::string_view text) {
   const auto scheme = text.find("://");
   const auto path = scheme == std::string_view::npos ? scheme : text.find('/', scheme + 3);
   if (text.find_first_of("?#") != std::string_view::npos) {
-    return refuse(fmt::format("{} has more than scheme, host, port and path; leave the rest out", url_in_quotes(text)));
+    return invalid_string(
+        fmt::format("{} has more than scheme, host, port and path; leave the rest out", url_in_quotes(text)));
   }
   return text.empty() ? Result<void>{} : is_url(text.substr(0, path));
 }
@@ -95,21 +96,22 @@ Result<void> is_base_url(std::string_view text) {
 Result<void> is_url(std::string_view text) {
   if (text.find('@') != std::string_view::npos) return user_in_url();
   if (text.substr(0, 6) == "pulsar") {
-    return refuse(
+    return invalid_string(
         fmt::format("{} is the clients' protocol; give the admin URL, e.g. http://HOST:8080", url_in_quotes(text)));
   }
   const auto scheme = text.find("://");
   if (scheme == std::string_view::npos || (text.substr(0, scheme) != "http" && text.substr(0, scheme) != "https")) {
-    return refuse(
+    return invalid_string(
         fmt::format("{} is not a URL; write e.g. http://HOST:8080 or https://HOST:8443", url_in_quotes(text)));
   }
   auto rest = text.substr(scheme + 3);
   if (rest.find(',') != std::string_view::npos) {
-    return refuse(fmt::format("{} names several hosts; give one", url_in_quotes(text)));
+    return invalid_string(fmt::format("{} names several hosts; give one", url_in_quotes(text)));
   }
   if (!rest.empty() && rest.back() == '/') rest.remove_suffix(1);
   if (rest.find_first_of("/?#") != std::string_view::npos) {
-    return refuse(fmt::format("{} has more than scheme, host and port; leave the rest out", url_in_quotes(text)));
+    return invalid_string(
+        fmt::format("{} has more than scheme, host and port; leave the rest out", url_in_quotes(text)));
   }
   return check_authority(rest, text);
 }
@@ -117,32 +119,35 @@ Result<void> is_url(std::string_view text) {
 Result<void> is_listen_address(std::string_view text) {
   const auto [host, port, has_port] = split(text);
   if (has_port && is_host(host) && is_port(port, 0)) return {};
-  return refuse(fmt::format("{} is not an address to listen on; write HOST:PORT, e.g. 0.0.0.0:10920", in_quotes(text)));
+  return invalid_string(
+      fmt::format("{} is not an address to listen on; write HOST:PORT, e.g. 0.0.0.0:10920", in_quotes(text)));
 }
 
 Result<void> is_file_name(std::string_view text) {
   if (looks_like_content(text)) {
-    return refuse("must name a file, and this looks like what should be in the file; put it there and give the name");
+    return invalid_string(
+        "must name a file, and this looks like what should be in the file; put it there and give the name");
   }
-  if (text.find("://") != std::string_view::npos) return refuse("must be a file's name, not a URL");
-  if (!text.empty() && text.find_first_not_of(" \t") == std::string_view::npos) return refuse("is nothing but blanks");
+  if (text.find("://") != std::string_view::npos) return invalid_string("must be a file's name, not a URL");
+  if (!text.empty() && text.find_first_not_of(" \t") == std::string_view::npos)
+    return invalid_string("is nothing but blanks");
   return {};
 }
 
 Result<void> is_date(std::string_view text) {
   if (text.size() == 10 && parse_iso8601(std::string(text) + "T00:00:00Z")) return {};
-  return refuse(fmt::format("{} is not a date; write e.g. 2026-12-31", in_quotes(text)));
+  return invalid_string(fmt::format("{} is not a date; write e.g. 2026-12-31", in_quotes(text)));
 }
 
 Result<void> is_shard(std::string_view text) {
   const bool digits = std::all_of(text.begin(), text.end(), [](char c) { return c >= '0' && c <= '9'; });
   if (digits && !text.empty() && text.size() <= 3) return {};
-  return refuse(fmt::format("{} is not the number of a shard; they are numbered from 0", in_quotes(text)));
+  return invalid_string(fmt::format("{} is not the number of a shard; they are numbered from 0", in_quotes(text)));
 }
 
 Result<void> is_regex(std::string_view text) {
   if (const auto pattern = Pattern::compile(text); !pattern) {
-    return refuse(fmt::format("{} is {}", in_quotes(text), pattern.error().text()));
+    return invalid_string(fmt::format("{} is {}", in_quotes(text), pattern.error().text()));
   }
   return {};
 }

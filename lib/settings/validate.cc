@@ -11,9 +11,9 @@
 #include "base/units.h"
 #include "settings/keys.h"
 #include "settings/load.h"
-#include "settings/validation_errors.h"
-#include "settings/suggest.h"
 #include "settings/string_checks.h"
+#include "settings/suggest.h"
+#include "settings/validation_errors.h"
 
 namespace tidemark::settings {
 namespace {
@@ -116,7 +116,8 @@ Result<void> validate(const Settings& settings, const ValidationErrors& before) 
         "detect.disk_min_history: is longer than 'detect.disk_window', of which nothing more is kept: no disk would "
         "ever be watched for long enough");
   }
-  const auto least = settings.detect.disk_window / 20;  // 8 points of those that are kept, see detect/rules/disk/disks.h
+  const auto least =
+      settings.detect.disk_window / 20;  // 8 points of those that are kept, see detect/rules/disk/disks.h
   if (settings.detect.disk_min_history < least) {
     whole.refuse({"detect.disk_min_history", "detect.disk_window"},
                  fmt::format("detect.disk_min_history: is less than a twentieth of 'detect.disk_window', of which too "

@@ -4,8 +4,8 @@
 #include <string>
 
 #include "base/result.h"
-#include "settings/validation_errors.h"
 #include "settings/settings.h"
+#include "settings/validation_errors.h"
 
 namespace tidemark::settings {
 

@@ -11,8 +11,8 @@
 
 #include "base/time.h"
 #include "model/exchange.h"
-#include "sim/responses/request_handler.h"
 #include "sim/faults.h"
+#include "sim/responses/request_handler.h"
 #include "sim/scenarios/scenarios.h"
 #include "sim/world.h"
 

@@ -1,8 +1,8 @@
 // The first rule that hits wins; chance is a hash of the seed and the number of the request.
 #include "sim/faults.h"
 
-#include "sim/responses/responses.h"
 #include "sim/random.h"
+#include "sim/responses/responses.h"
 
 namespace tidemark::sim {
 namespace {

@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "model/names.h"
-#include "sim/responses/responses.h"
 #include "sim/random.h"
+#include "sim/responses/responses.h"
 
 namespace tidemark::sim {
 namespace {

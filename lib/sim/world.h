@@ -16,8 +16,8 @@
 #include "sim/broker/bookies.h"
 #include "sim/broker/broker.h"
 #include "sim/broker/broker_settings.h"
-#include "sim/clients/client.h"
 #include "sim/broker/topic.h"
+#include "sim/clients/client.h"
 #include "sim/scenarios/expected_finding.h"
 
 namespace tidemark::sim {

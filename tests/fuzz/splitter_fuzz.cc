@@ -1,7 +1,7 @@
 // Any cutting gives the same items, the same count of lost ones and the same error. The first three bytes of the input
 // choose depth, resync, cap and cutting.
-#include "unit/formats/split.h"
 #include "fuzz/fuzz.h"
+#include "unit/formats/split.h"
 
 namespace formats = tidemark::formats;
 

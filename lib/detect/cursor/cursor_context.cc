@@ -74,7 +74,7 @@ std::optional<bool> CursorContext::has_backlog() const {
 }
 
 CursorContext make_case(const model::Snapshot& snapshot, const model::TopicView& topic, const model::CursorView& cursor,
-                     const history::CursorHistory& history, const Thresholds& limits) {
+                        const history::CursorHistory& history, const Thresholds& limits) {
   CursorContext made{snapshot, topic, cursor, history, limits, snapshot.at_ms, {}, {}, {}, {}};
   made.activity = history::last_activity(history, topic, cursor);
   if (cursor.mark_delete && !cursor.position_stale_by_rule) {

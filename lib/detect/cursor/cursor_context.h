@@ -51,6 +51,6 @@ bool consumers_are_fresh(const model::Snapshot& snapshot, const model::TopicView
                          const model::CursorView& cursor);
 
 CursorContext make_case(const model::Snapshot& snapshot, const model::TopicView& topic, const model::CursorView& cursor,
-                     const history::CursorHistory& history, const Thresholds& limits);
+                        const history::CursorHistory& history, const Thresholds& limits);
 
 }  // namespace tidemark::detect

@@ -10,7 +10,7 @@ constexpr double kEnoughToStay = 0.8;
 
 bool is_lagging_still(const CursorContext& c) { return c.history.judged && c.history.state == model::State::kLagging; }
 
-bool candidate(const CursorContext& c) {
+bool can_lag(const CursorContext& c) {
   if (c.cursor.kind == model::CursorKind::kReplicator) return c.backlog_fresh;
   return c.cursor.kind == model::CursorKind::kSubscription && c.consumers_fresh && c.backlog_fresh;
 }
@@ -26,10 +26,10 @@ bool is_one_look(const CursorContext& c) {
 
 bool is_lagging(const CursorContext& c) {
   // Between two such looks the last answer stands.
-  if (!is_one_look(c)) return candidate(c) && is_lagging_still(c);
+  if (!is_one_look(c)) return can_lag(c) && is_lagging_still(c);
   // To the newest document: an old one that is looked at later proves no window.
   const auto start = c.history.backlog.before(c.cursor.backlog_at_ms - c.limits.lag_window.count());
-  if (!candidate(c) || !start || !c.cursor.backlog_entries) return false;
+  if (!can_lag(c) || !start || !c.cursor.backlog_entries) return false;
   const auto left = static_cast<double>(*c.cursor.backlog_entries - c.history.delayed_entries.value_or(0));
   const double enough = is_lagging_still(c) ? kEnoughToStay : 1;
   if (left <= 0 || left < enough * static_cast<double>(start->value)) return false;

@@ -20,7 +20,7 @@ bool consumers_are_blocked(const model::CursorView& cursor) {
   return std::all_of(list.begin(), list.end(), stopped) && std::any_of(list.begin(), list.end(), holds_unacked);
 }
 
-bool candidate(const CursorContext& c) {
+bool can_be_stuck(const CursorContext& c) {
   const bool stands = c.position_fresh && c.pins == true && c.frozen_for(c.limits.stuck_after);
   return stands &&
          (c.cursor.kind == model::CursorKind::kSubscription || c.cursor.kind == model::CursorKind::kReplicator);
@@ -30,11 +30,11 @@ bool candidate(const CursorContext& c) {
 
 bool is_unacked_blocked(const CursorContext& c) {
   const bool flagged = c.cursor.blocked_on_unacked && c.cursor.unacked_messages > 0;
-  return candidate(c) && (flagged || (c.details_fresh && consumers_are_blocked(c.cursor)));
+  return can_be_stuck(c) && (flagged || (c.details_fresh && consumers_are_blocked(c.cursor)));
 }
 
 bool is_ack_hole(const CursorContext& c) {
-  if (!candidate(c) || !c.hole || c.topic.open_transactions > 0) return false;
+  if (!can_be_stuck(c) || !c.hole || c.topic.open_transactions > 0) return false;
   // Delayed messages are passed over on purpose; 2.x acknowledges its replication markers ahead of everything.
   const bool delayed = c.history.delayed_entries.value_or(0) >= c.hole->entries;
   const bool markers = c.cursor.replicated && c.snapshot.version.starts_with("2.");

@@ -4,10 +4,10 @@
 #include <utility>
 
 #include "base/result.h"
-#include "detect/naming/silences.h"
-#include "detect/thresholds.h"
 #include "detect/naming/origin.h"
 #include "detect/naming/owner.h"
+#include "detect/naming/silences.h"
+#include "detect/thresholds.h"
 
 namespace tidemark::detect {
 

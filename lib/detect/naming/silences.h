@@ -10,8 +10,8 @@
 
 #include "base/result.h"
 #include "detect/naming/cursor_pattern.h"
-#include "detect/thresholds.h"
 #include "detect/naming/owner.h"
+#include "detect/thresholds.h"
 #include "model/finding.h"
 
 namespace tidemark::detect {

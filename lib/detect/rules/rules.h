@@ -12,10 +12,10 @@
 #include <vector>
 
 #include "detect/cursor/cursor_context.h"
-#include "detect/thresholds.h"
 #include "detect/naming/patterns.h"
-#include "history/series/time_series_store.h"
+#include "detect/thresholds.h"
 #include "history/history.h"
+#include "history/series/time_series_store.h"
 #include "model/finding.h"
 #include "model/snapshot.h"
 #include "retention/reclaim.h"

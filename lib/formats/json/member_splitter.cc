@@ -17,7 +17,7 @@ constexpr std::array<bool, 256> table_of(std::string_view chars) {
 }
 
 constexpr auto kStructural = table_of("\"{}[]");
-constexpr auto kBlank = table_of(" \t\r\n");
+constexpr auto kWhitespace = table_of(" \t\r\n");
 constexpr auto kScalarEnd = table_of(" \t\r\n,:\"{}[]");
 
 bool is(const std::array<bool, 256>& table, char c) { return table[static_cast<unsigned char>(c)]; }
@@ -72,7 +72,7 @@ std::size_t MemberSplitter::step(std::string_view chunk, std::size_t i) {
   if (state_ == State::kItem || state_ == State::kLost) return read_value(chunk, i);
   if (state_ == State::kInKey) return read_key(chunk, i);
   const char c = chunk[i];
-  if (is(kBlank, c)) return i + 1;
+  if (is(kWhitespace, c)) return i + 1;
   switch (state_) {
     case State::kStart:
       if (c != '{') return fault(i, "not a JSON object");

@@ -1,6 +1,7 @@
 #pragma once
-// Reads a JSON text as a run of events, without a tree and without recursion. Decoders usually want formats/json/shape.h,
-// which turns the events into members of a struct by a table; this is for the rest. RapidJSON stays behind it.
+// Reads a JSON text as a run of events, without a tree and without recursion. Decoders usually want
+// formats/json/shape.h, which turns the events into members of a struct by a table; this is for the rest. RapidJSON
+// stays behind it.
 
 #include <cstdint>
 #include <string>

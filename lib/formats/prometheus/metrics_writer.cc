@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cmath>
 
-#include "formats/text/number_text.h"
 #include "formats/text/escape.h"
+#include "formats/text/number_text.h"
 
 namespace tidemark::formats {
 namespace {

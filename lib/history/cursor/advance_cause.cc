@@ -6,7 +6,7 @@
 namespace tidemark::history {
 namespace {
 
-constexpr std::int64_t kSameMoveMs = 1000;  // the two clocks of one TTL move lie within about 100 ms
+constexpr std::int64_t kSameAdvanceMs = 1000;  // the two clocks of one TTL move lie within about 100 ms
 // Eviction stops at nine tenths of the quota, counted in entries of average size.
 constexpr double kEvictedDownTo = 0.8;
 
@@ -46,7 +46,7 @@ bool expired(const SeenBefore& before, const model::TopicView& topic, const mode
   const bool same_load = counter_goes_on(before, topic, cursor);
   const auto count = cursor.expired_total.value_or(0) - (same_load ? before.expired_total : 0);
   const bool same_moment = cursor.expired_ms && cursor.mark_delete_advanced_ms &&
-                           std::llabs(*cursor.expired_ms - *cursor.mark_delete_advanced_ms) <= kSameMoveMs;
+                           std::llabs(*cursor.expired_ms - *cursor.mark_delete_advanced_ms) <= kSameAdvanceMs;
   if (count > 0 && (same_moment || count >= entries)) return true;
   if (same_load) return false;
   if (drains.ttl_seconds <= 0) return before.draining;
@@ -79,7 +79,7 @@ bool evicted(const model::TopicView& topic, const model::CursorView& cursor, con
 }  // namespace
 
 AdvanceCause mover_of(const SeenBefore& before, const model::TopicView& topic, const model::CursorView& cursor,
-               std::int64_t entries, const Drains& drains) {
+                      std::int64_t entries, const Drains& drains) {
   if (!nobody_came(before, cursor)) return AdvanceCause::kClient;
   if (expired(before, topic, cursor, entries, drains)) return AdvanceCause::kExpiry;
   return evicted(topic, cursor, drains) ? AdvanceCause::kEviction : AdvanceCause::kClient;

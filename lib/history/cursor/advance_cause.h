@@ -29,6 +29,6 @@ enum class AdvanceCause { kClient, kExpiry, kEviction };
 
 // `cursor` as it is after a move forward by `entries`.
 AdvanceCause mover_of(const SeenBefore& before, const model::TopicView& topic, const model::CursorView& cursor,
-               std::int64_t entries, const Drains& drains);
+                      std::int64_t entries, const Drains& drains);
 
 }  // namespace tidemark::history

@@ -58,8 +58,8 @@ void CursorHistory::lost_sight(TimeMs now) {
   if (mark_delete) first_position_ms = now;
 }
 
-void CursorHistory::observe(const model::TopicView& topic, const model::CursorView& cursor, const HistoryOptions& tuning,
-                            TimeMs now, const Drains& drains) {
+void CursorHistory::observe(const model::TopicView& topic, const model::CursorView& cursor,
+                            const HistoryOptions& tuning, TimeMs now, const Drains& drains) {
   const bool first = seen_ms == 0;
   const auto active_before = activity;
   seen_ms = now;

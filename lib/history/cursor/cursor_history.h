@@ -11,13 +11,13 @@
 #include <vector>
 
 #include "base/time.h"
-#include "history/topic/last_finding.h"
-#include "history/cursor/expiry.h"
 #include "history/cursor/advance_cause.h"
+#include "history/cursor/expiry.h"
 #include "history/series/sample_window.h"
+#include "history/topic/last_finding.h"
 #include "model/position.h"
-#include "model/snapshot.h"
 #include "model/rule_catalog.h"
+#include "model/snapshot.h"
 
 namespace tidemark::history {
 
@@ -151,7 +151,7 @@ struct CursorHistory {
   std::optional<TimeMs> expiry_moved_ms;        // TTL last moved the mark-delete
   std::optional<TimeMs> eviction_moved_ms;      // the backlog quota did
   std::optional<std::int64_t> delayed_entries;  // with the present place
-  SampleWindow pinned_bytes;                           // over detect.abandoned_after
+  SampleWindow pinned_bytes;                    // over detect.abandoned_after
 
   std::optional<Expiry> expiry;  // under a TTL
 
@@ -163,7 +163,7 @@ struct CursorHistory {
 
   // Its backlog while somebody is there to take it, and what it was when the present place was first seen.
   TimeMs backlog_ms = 0;  // document time of the newest
-  SampleWindow backlog;          // less the delayed; with the topic's messages_in
+  SampleWindow backlog;   // less the delayed; with the topic's messages_in
   std::optional<std::int64_t> backlog_at_stop;
   std::optional<TimeMs> disconnected_since_ms;  // replicators only
 
@@ -214,8 +214,8 @@ struct CursorHistory {
 
   bool operator==(const CursorHistory&) const = default;
 
-  // Every member, for history/encoding/packing.h; the times of documents together, since they are mostly one. `poll_ms`: of the
-  // topic's last poll.
+  // Every member, for history/encoding/packing.h; the times of documents together, since they are mostly one.
+  // `poll_ms`: of the topic's last poll.
   template <class Archive>
   void fields(Archive& archive, TimeMs poll_ms) {
     archive.near(seen_ms, poll_ms);

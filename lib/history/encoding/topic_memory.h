@@ -35,7 +35,8 @@ class PackedTopic {
     assign(other.name(), other.head(), other.packed());
   }
   // As it was saved: `packed` came from packed().
-  PackedTopic(SizeClassPool& pieces, std::string_view name, TimeMs seen_ms, std::size_t cursors, std::string_view packed);
+  PackedTopic(SizeClassPool& pieces, std::string_view name, TimeMs seen_ms, std::size_t cursors,
+              std::string_view packed);
 
   std::string_view name() const { return {piece_.get() + sizeof(Head), head().name}; }
   TimeMs seen_ms() const { return head().seen_ms; }

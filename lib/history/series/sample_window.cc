@@ -20,7 +20,9 @@ std::optional<Sample> SampleWindow::before(TimeMs at) const {
   return std::nullopt;
 }
 
-std::optional<Sample> SampleWindow::newest() const { return count_ > 0 ? std::optional(looks_[count_ - 1]) : std::nullopt; }
+std::optional<Sample> SampleWindow::newest() const {
+  return count_ > 0 ? std::optional(looks_[count_ - 1]) : std::nullopt;
+}
 
 std::optional<Sample> SampleWindow::oldest() const { return count_ > 0 ? std::optional(looks_[0]) : std::nullopt; }
 

@@ -13,7 +13,8 @@ namespace tidemark::detect {
 class SeriesHandle {
  public:
   // `what` tells it from the other figures of `place`.
-  SeriesHandle(history::TimeSeriesStore& figures, std::string_view what, std::string_view place, TimeMs now, Duration window)
+  SeriesHandle(history::TimeSeriesStore& figures, std::string_view what, std::string_view place, TimeMs now,
+               Duration window)
       : figures_(figures), name_(std::string(what) + " " + std::string(place)), now_(now), window_(window) {
     const auto* series = figures_.find(name_);
     if (series == nullptr) return;
@@ -45,7 +46,8 @@ class SeriesHandle {
 // A time of one place. Kept as how long ago it was at the look, so that it moves along when our clock is set.
 class KeptTime {
  public:
-  KeptTime(history::TimeSeriesStore& figures, std::string_view what, std::string_view place, TimeMs now, Duration window)
+  KeptTime(history::TimeSeriesStore& figures, std::string_view what, std::string_view place, TimeMs now,
+           Duration window)
       : figure_(figures, what, place, now, window), now_(now) {}
 
   // Of the look before this one; 0 = none.

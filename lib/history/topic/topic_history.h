@@ -9,10 +9,10 @@
 #include <vector>
 
 #include "base/time.h"
-#include "history/topic/last_finding.h"
-#include "history/topic/growth.h"
-#include "history/topic/reclaim_tracker.h"
 #include "history/series/sample_window.h"
+#include "history/topic/growth.h"
+#include "history/topic/last_finding.h"
+#include "history/topic/reclaim_tracker.h"
 #include "model/snapshot.h"
 
 namespace tidemark::history {
@@ -58,7 +58,7 @@ class TopicHistory {
   // it.
   SampleWindow bound;
   std::vector<LastFinding> concluded;  // about the topic as a whole
-  TimeMs seen_ms = 0;                // last poll that had the topic
+  TimeMs seen_ms = 0;                  // last poll that had the topic
 
   bool operator==(const TopicHistory&) const = default;
 

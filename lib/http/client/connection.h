@@ -10,9 +10,9 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "http/read_buffer.h"
 #include "http/client/resolver.h"
 #include "http/client/tls.h"
+#include "http/read_buffer.h"
 #include "http/url.h"
 
 namespace tidemark::http {

@@ -27,7 +27,7 @@ void trim_line_end(std::string& text) {
 }
 
 // A line break inside would add headers of its own to every request.
-bool has_control(std::string_view text) {
+bool has_control_character(std::string_view text) {
   return std::any_of(text.begin(), text.end(), [](char c) { return static_cast<unsigned char>(c) < ' ' || c == 0x7f; });
 }
 
@@ -68,7 +68,8 @@ Result<void> Credentials::refresh() {
   if (!in.is_open() || in.bad()) return Error{Errc::kConfig, file_.string() + ": cannot read the secret"};
   trim_line_end(content);
   if (content.empty()) return Error{Errc::kConfig, file_.string() + ": the secret is empty"};
-  if (has_control(content)) return Error{Errc::kConfig, file_.string() + ": the secret must be a single line"};
+  if (has_control_character(content))
+    return Error{Errc::kConfig, file_.string() + ": the secret must be a single line"};
   secret_ = std::move(content);
   read_time_ = time;
   read_size_ = size;
@@ -78,7 +79,7 @@ Result<void> Credentials::refresh() {
 Result<std::string> Credentials::authorization() {
   if (kind_ == Kind::kNone) return std::string();
   if (kind_ == Kind::kToken) {
-    if (secret_.empty() || has_control(secret_)) {
+    if (secret_.empty() || has_control_character(secret_)) {
       return Error{Errc::kConfig, "the token given in the configuration is empty or not a single line"};
     }
     return "Bearer " + secret_;

@@ -22,7 +22,7 @@ std::string_view body_of(const ServerResponse& response) {
   return response.body ? std::string_view(*response.body) : std::string_view();
 }
 
-std::string reason_of(int status) {
+std::string reason_phrase(int status) {
   const auto text = boost::beast::http::obsolete_reason(static_cast<boost::beast::http::status>(status));
   return {text.data(), text.size()};
 }
@@ -30,7 +30,7 @@ std::string reason_of(int status) {
 }  // namespace
 
 std::string response_head(const ServerResponse& response, Framing framing, TimeMs now) {
-  auto text = fmt::format("HTTP/1.1 {} {}\r\n", response.status, reason_of(response.status));
+  auto text = fmt::format("HTTP/1.1 {} {}\r\n", response.status, reason_phrase(response.status));
   if (response.dated) text += "Date: " + format_http_date(now) + "\r\n";
   if (!never_has_body(response.status)) {
     text += "Content-Type: " + response.content_type + "\r\n";

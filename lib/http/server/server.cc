@@ -17,11 +17,11 @@
 #include <set>
 #include <string_view>
 
+#include "async/spawn.h"
 #include "base/log.h"
 #include "http/read_buffer.h"
 #include "http/server/request_reader.h"
 #include "http/server/response_text.h"
-#include "async/spawn.h"
 
 namespace tidemark::http {
 namespace {
@@ -36,8 +36,8 @@ constexpr Duration kAcceptPause{100};  // after a failed accept, e.g. no file de
 constexpr Duration kLinger{1'000};
 constexpr Duration kCloseGrace{1'000};
 constexpr std::size_t kMaxDropped = std::size_t{1} << 20;
-constexpr int kMethodNotAllowed = 405;
-constexpr int kHeadTooLarge = 431;
+constexpr int kStatusMethodNotAllowed = 405;
+constexpr int kStatusHeaderTooLarge = 431;
 
 // A connection and what is done on it; Server::State has the order of things.
 struct Session {
@@ -118,7 +118,7 @@ asio::awaitable<bool> Session::send(ServerResponse response, Framing framing) {
 
 asio::awaitable<void> Session::refuse(int status) {
   auto response = plain(status, "request refused");
-  if (status == kMethodNotAllowed) response.headers.emplace_back("Allow", "GET, HEAD, POST, PUT");
+  if (status == kStatusMethodNotAllowed) response.headers.emplace_back("Allow", "GET, HEAD, POST, PUT");
   Framing framing;
   framing.keep_alive = false;
   if (co_await send(std::move(response), framing)) co_await linger();
@@ -269,7 +269,7 @@ asio::awaitable<bool> Server::State::read_request(std::shared_ptr<Session> sessi
     if (used) session->buffer.consume(*used);
     if (used && reader->done()) break;
     if (!used || session->buffer.full()) {
-      co_await session->refuse(used ? kHeadTooLarge : reader->refusal());
+      co_await session->refuse(used ? kStatusHeaderTooLarge : reader->refusal());
       co_return false;
     }
     const auto ec = co_await session->read();

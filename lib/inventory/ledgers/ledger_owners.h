@@ -5,15 +5,15 @@
 #include <optional>
 #include <vector>
 
-#include "model/stored_ledgers.h"
 #include "inventory/topics/topic_cache_entry.h"
+#include "model/stored_ledgers.h"
 
 namespace tidemark::inventory {
 
 // What was read of one topic; documents from before `since_ms` may show a reference and prove none missing.
 struct LedgerReferences {
   TimeMs since_ms = 0;
-  std::vector<const TopicCacheEntry*> facts;                       // its own; of a schema its partitions', too
+  std::vector<const TopicCacheEntry*> facts;                  // its own; of a schema its partitions', too
   bool gone = false;                                          // no list, no sweep and no metadata has it
   const std::vector<std::int64_t>* schema_ledgers = nullptr;  // read since; null: were not
 };

@@ -3,10 +3,10 @@
 #include <memory>
 #include <utility>
 
+#include "inventory/inventory.h"
+#include "inventory/ledgers/ledger_owners.h"
 #include "model/names.h"
 #include "model/version.h"
-#include "inventory/ledgers/ledger_owners.h"
-#include "inventory/inventory.h"
 
 namespace tidemark::inventory {
 namespace {

@@ -26,7 +26,8 @@ void LedgerScan::begin_poll(TimeMs now) {
   const auto seconds = static_cast<double>(options_.interval.count()) / 1000;
   const auto pages = static_cast<std::size_t>(options_.internal_info_rate * seconds / kLedgersOfPage);
   allowance_ = options_.one_pass ? std::numeric_limits<std::size_t>::max() : std::max<std::size_t>(1, pages);
-  const bool sees_all = options_.share == model::MonitoringScope{};  // whose topics others judge, those it knows nothing of
+  const bool sees_all =
+      options_.share == model::MonitoringScope{};  // whose topics others judge, those it knows nothing of
   const bool wanted = options_.ledger_list_interval.count() > 0 && sees_all && !options_.replay;
   if (!wanted || open_) return;
   if (started_ms_ != 0 && now - started_ms_ < options_.ledger_list_interval.count()) return;
@@ -65,7 +66,7 @@ std::optional<Request> LedgerScan::next_page(const std::vector<std::string>& boo
   if (!open_ || whole_ || allowance_ == 0 || bookies.empty()) return std::nullopt;
   --allowance_;
   return Request{pulsar::Endpoint::kLedgerList, model::Target::kBookie, bookies[bookie_ % bookies.size()],
-             pulsar::ledger_list_path(next_page_)};
+                 pulsar::ledger_list_path(next_page_)};
 }
 
 // Tried again at the next poll, of another bookie.

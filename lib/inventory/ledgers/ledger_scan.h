@@ -13,10 +13,10 @@
 
 #include "base/result.h"
 #include "base/time.h"
+#include "inventory/options.h"
+#include "inventory/schedule/request.h"
 #include "model/exchange.h"
 #include "model/stored_ledgers.h"
-#include "inventory/schedule/request.h"
-#include "inventory/options.h"
 
 namespace tidemark::inventory {
 

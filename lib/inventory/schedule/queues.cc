@@ -3,9 +3,9 @@
 #include <cmath>
 #include <utility>
 
+#include "inventory/inventory.h"
 #include "model/policies.h"
 #include "model/version.h"
-#include "inventory/inventory.h"
 
 namespace tidemark::inventory {
 namespace {

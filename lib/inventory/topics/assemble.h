@@ -1,13 +1,13 @@
 #pragma once
-// TopicCacheEntry -> TopicView: documents of different kinds and times merged into what is true of the topic now. Per-topic
-// documents win over a sweep of the same poll, because the sweep is up to one statistics period older.
+// TopicCacheEntry -> TopicView: documents of different kinds and times merged into what is true of the topic now.
+// Per-topic documents win over a sweep of the same poll, because the sweep is up to one statistics period older.
 
 #include <memory>
 
 #include "base/time.h"
-#include "model/snapshot.h"
 #include "inventory/clock_offset.h"
 #include "inventory/topics/topic_cache_entry.h"
+#include "model/snapshot.h"
 
 namespace tidemark::inventory {
 

@@ -265,7 +265,8 @@ class Merge {
 
 }  // namespace
 
-std::vector<model::CursorView> merge_cursors(const TopicCacheEntry& facts, Loaded loaded, const AssembleContext& context) {
+std::vector<model::CursorView> merge_cursors(const TopicCacheEntry& facts, Loaded loaded,
+                                             const AssembleContext& context) {
   return Merge(facts, loaded, context).run();
 }
 

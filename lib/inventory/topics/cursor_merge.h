@@ -3,9 +3,9 @@
 
 #include <vector>
 
-#include "model/snapshot.h"
 #include "inventory/topics/assemble.h"
 #include "inventory/topics/topic_cache_entry.h"
+#include "model/snapshot.h"
 
 namespace tidemark::inventory {
 

@@ -4,9 +4,9 @@
 #include <iterator>
 #include <utility>
 
-#include "model/names.h"
 #include "inventory/topics/known_ledgers.h"
 #include "inventory/topics/named.h"
+#include "model/names.h"
 
 namespace tidemark::inventory {
 namespace {
@@ -16,8 +16,8 @@ constexpr Duration kFollowed{24LL * 3600000};  // what a removal frees is asked 
 // Somebody came or went, something was acknowledged, or more waits than was published (a seek). With the same consumers
 // at work acknowledging is everyday life, and only a seek is worth a question, and after it how it goes on
 // (`attentive`).
-bool moved(const pulsar::BrokerStatsSubscription& before, const pulsar::BrokerStatsSubscription& now, std::int64_t published,
-           bool attentive) {
+bool moved(const pulsar::BrokerStatsSubscription& before, const pulsar::BrokerStatsSubscription& now,
+           std::int64_t published, bool attentive) {
   if (before.consumers != now.consumers || before.type != now.type) return true;
   if (now.backlog_entries > before.backlog_entries + published) return true;
   const bool acknowledged = before.acked_ranges != now.acked_ranges || now.backlog_entries < before.backlog_entries;
@@ -33,7 +33,8 @@ bool worth_asking(const pulsar::BrokerStatsTopic& before, const pulsar::BrokerSt
   });
 }
 
-void note_fallen(const pulsar::BrokerStatsTopic& before, const pulsar::BrokerStatsTopic& now, std::set<std::string>& fallen) {
+void note_fallen(const pulsar::BrokerStatsTopic& before, const pulsar::BrokerStatsTopic& now,
+                 std::set<std::string>& fallen) {
   for (const auto& subscription : now.subscriptions) {
     const auto* old = find_named(before.subscriptions, subscription.name);
     const bool fell = old != nullptr && subscription.backlog_entries < old->backlog_entries;
@@ -112,7 +113,8 @@ bool TopicCacheEntry::delays() const {
   return std::any_of(all.begin(), all.end(), [](const auto& one) { return one.delayed_entries > 0; });
 }
 
-bool TopicCacheEntry::take_sweep(pulsar::BrokerStatsTopic document, const std::string& broker, TimeMs at, Duration age) {
+bool TopicCacheEntry::take_sweep(pulsar::BrokerStatsTopic document, const std::string& broker, TimeMs at,
+                                 Duration age) {
   bool ask = false;
   sort_by_name(document.subscriptions);
   std::erase_if(former_cursors, [&](const auto& one) { return find_named(document.subscriptions, one) != nullptr; });

@@ -13,10 +13,10 @@
 
 #include "base/time.h"
 #include "model/snapshot.h"
+#include "pulsar/broker_stats.h"
 #include "pulsar/internal_info.h"
 #include "pulsar/internal_stats.h"
 #include "pulsar/topic_stats.h"
-#include "pulsar/broker_stats.h"
 
 namespace tidemark::inventory {
 
@@ -120,7 +120,8 @@ struct TopicCacheEntry {
   bool lacks_creation() const;
   // What changed between two sweeps that makes the positions worth asking for at once.
   // `age`: how old a sweep may be.
-  bool take_sweep(pulsar::BrokerStatsTopic document, const std::string& broker, TimeMs at, Duration age = Duration{60000});
+  bool take_sweep(pulsar::BrokerStatsTopic document, const std::string& broker, TimeMs at,
+                  Duration age = Duration{60000});
   // A broker has it loaded, and that is all we ask there.
   void take_name(const std::string& broker, TimeMs at);
   void take_stats(pulsar::TopicStats document, TimeMs at);

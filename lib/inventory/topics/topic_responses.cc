@@ -3,8 +3,8 @@
 #include <optional>
 #include <utility>
 
-#include "pulsar/cluster_responses.h"
 #include "inventory/inventory.h"
+#include "pulsar/cluster_responses.h"
 
 namespace tidemark::inventory {
 namespace {

@@ -36,7 +36,8 @@ void keep_largest(std::vector<const Verdict*>& cursors, std::size_t count, Weigh
 
 }  // namespace
 
-CardinalityLimiter::Selection CardinalityLimiter::select(const model::Evaluation& evaluation, std::size_t max, TimeMs now) {
+CardinalityLimiter::Selection CardinalityLimiter::select(const model::Evaluation& evaluation, std::size_t max,
+                                                         TimeMs now) {
   std::vector<const Verdict*> worst;
   for (const auto& verdict : evaluation.cursors) {
     if (is_candidate(verdict)) worst.push_back(&verdict);

@@ -116,7 +116,7 @@ std::optional<double> oldest_abandoned(const NamespaceSum& sum) {
 
 using Cursor = model::CursorVerdict;
 
-constexpr std::array<MetricFamily, 18> kFamilies{{
+constexpr std::array<MetricFamily, 18> kCursorFamilies{{
     {"tidemark_cursor_last_activity_timestamp_seconds", MetricKind::kGauge,
      "When the cursor last moved or was used: the earliest and the latest time that the evidence allows.",
      last_activity},
@@ -170,6 +170,6 @@ constexpr std::array<MetricFamily, 18> kFamilies{{
 
 }  // namespace
 
-std::span<const MetricFamily> cursor_families() { return kFamilies; }
+std::span<const MetricFamily> cursor_families() { return kCursorFamilies; }
 
 }  // namespace tidemark::report

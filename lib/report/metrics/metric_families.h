@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "formats/prometheus/metrics_writer.h"
-#include "report/metrics/cluster_metrics.h"
 #include "report/logical.h"
+#include "report/metrics/cluster_metrics.h"
 #include "report/sums.h"
 
 namespace tidemark::report {

@@ -20,15 +20,14 @@ using prometheus::Family;
 using prometheus::Gauge;
 using prometheus::Histogram;
 using prometheus::Labels;
-using prometheus::MetricFamily;
 using prometheus::MetricType;
 using prometheus::Registry;
 
 const Histogram::BucketBoundaries kPollBounds{0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 120, 300};
 const Histogram::BucketBoundaries kRequestBounds{0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30};
 
-double seconds(Duration length) { return static_cast<double>(length.count()) / 1000; }
-double seconds(TimeMs at) { return static_cast<double>(at) / 1000; }
+double to_seconds(Duration length) { return static_cast<double>(length.count()) / 1000; }
+double to_seconds(TimeMs at) { return static_cast<double>(at) / 1000; }
 
 Labels of_cluster(const std::string& cluster) { return {{"pulsar_cluster", formats::visible_name(cluster)}}; }
 
@@ -36,8 +35,8 @@ Labels of_endpoint(const std::string& cluster, const std::string& endpoint) {
   return {{"pulsar_cluster", formats::visible_name(cluster)}, {"endpoint", formats::visible_name(endpoint)}};
 }
 
-void add_process_metric(std::vector<MetricFamily>& families, const char* name, const char* help, MetricType type,
-                        std::optional<double> value) {
+void add_process_metric(std::vector<prometheus::MetricFamily>& families, const char* name, const char* help,
+                        MetricType type, std::optional<double> value) {
   if (!value) return;
   prometheus::ClientMetric metric;
   metric.gauge.value = *value;
@@ -45,7 +44,7 @@ void add_process_metric(std::vector<MetricFamily>& families, const char* name, c
   families.push_back({name, help, type, {metric}});
 }
 
-void add_process_metrics(std::vector<MetricFamily>& families) {
+void add_process_metrics(std::vector<prometheus::MetricFamily>& families) {
   const auto stats = read_process_stats();
   const auto add = [&families](const char* name, const char* help, MetricType type, std::optional<double> value) {
     add_process_metric(families, name, help, type, value);
@@ -108,7 +107,7 @@ struct SelfMetrics::Impl {
 
   void count_request(const std::string& cluster, const std::string& endpoint, std::string code, Duration took) {
     auto labels = of_endpoint(cluster, endpoint);
-    request_duration.Add(labels, kRequestBounds).Observe(seconds(took));
+    request_duration.Add(labels, kRequestBounds).Observe(to_seconds(took));
     labels.emplace("code", std::move(code));
     requests.Add(labels).Increment();
   }
@@ -132,8 +131,8 @@ void SelfMetrics::add_cluster(const std::string& cluster) {
 void SelfMetrics::poll_done(const std::string& cluster, Duration took, bool reached, TimeMs now) {
   const auto labels = of_cluster(cluster);
   impl_->up.Add(labels).Set(reached ? 1 : 0);
-  impl_->poll_duration.Add(labels, kPollBounds).Observe(seconds(took));
-  if (reached) impl_->last_success.Add(labels).Set(seconds(now));
+  impl_->poll_duration.Add(labels, kPollBounds).Observe(to_seconds(took));
+  if (reached) impl_->last_success.Add(labels).Set(to_seconds(now));
 }
 
 void SelfMetrics::request_done(const std::string& cluster, const std::string& endpoint, int status, Duration took) {
@@ -172,7 +171,7 @@ void SelfMetrics::history_used(const std::string& cluster, const HistoryUse& use
 void SelfMetrics::state_written(const std::string& cluster, std::int64_t bytes, TimeMs now) {
   const auto labels = of_cluster(cluster);
   impl_->state_bytes.Add(labels).Set(static_cast<double>(bytes));
-  impl_->state_time.Add(labels).Set(seconds(now));
+  impl_->state_time.Add(labels).Set(to_seconds(now));
   impl_->state_errors.Add(labels);
 }
 
@@ -180,12 +179,12 @@ void SelfMetrics::state_failed(const std::string& cluster) { impl_->state_errors
 
 void SelfMetrics::config_loaded(bool good, TimeMs now) {
   impl_->reload_good.Add({}).Set(good ? 1 : 0);
-  if (good) impl_->reload_time.Add({}).Set(seconds(now));
+  if (good) impl_->reload_time.Add({}).Set(to_seconds(now));
 }
 
 std::string SelfMetrics::serialize() const {
   auto families = impl_->registry.Collect();
-  std::erase_if(families, [](const MetricFamily& each) { return each.metric.empty(); });
+  std::erase_if(families, [](const prometheus::MetricFamily& each) { return each.metric.empty(); });
   add_process_metrics(families);
   return prometheus::TextSerializer{}.Serialize(families);
 }

@@ -7,8 +7,8 @@
 #include "base/units.h"
 #include "report/overview.h"
 #include "report/overview_text.h"
-#include "report/text/table_layout.h"
 #include "report/text/display_text.h"
+#include "report/text/table_layout.h"
 
 namespace tidemark::report {
 namespace {
@@ -95,7 +95,8 @@ TableRow row_of(const model::RemovedCursor& removed, const TableOptions& options
 
 std::string findings_table(const model::Evaluation& evaluation, const TableOptions& options) {
   const auto overview = overview_of(evaluation);
-  std::string text = wrap(fmt::format("{}  {}", format_iso8601(evaluation.at_ms), summary_text(overview)), options.width);
+  std::string text =
+      wrap(fmt::format("{}  {}", format_iso8601(evaluation.at_ms), summary_text(overview)), options.width);
   text += section("Groups: names that differ only in a generated part",
                   {"STATE", {"GROUP", "NAMESPACE"}, {"COUNT", "AGE", "PINNED", "RECLAIMABLE", "ORIGIN"}},
                   overview.groups, options, [](const GroupRow& group) { return row_of(group); });
@@ -104,9 +105,9 @@ std::string findings_table(const model::Evaluation& evaluation, const TableOptio
       overview.rows, options, [&](const SubscriptionRow& row) { return row_of(row, evaluation.at_ms, options); });
   text += section("Other findings", {"RULE", {"SUBJECT"}, {"SEVERITY"}}, overview.findings, options,
                   [](const model::Finding* finding) { return row_of(*finding); });
-  text +=
-      section("Removed within a day", {"WAS", {"TOPIC", "SUBSCRIPTION"}, {"TO FREE", "FREED", "OPEN OF IT"}},
-              evaluation.removed, options, [&](const model::RemovedCursor& removed) { return row_of(removed, options); });
+  text += section("Removed within a day", {"WAS", {"TOPIC", "SUBSCRIPTION"}, {"TO FREE", "FREED", "OPEN OF IT"}},
+                  evaluation.removed, options,
+                  [&](const model::RemovedCursor& removed) { return row_of(removed, options); });
   if (overview.groups.empty() && overview.rows.empty() && overview.findings.empty()) {
     text += title("No findings.", options);
   }

@@ -12,7 +12,7 @@ namespace tidemark::report {
 struct PagePart {
   std::string cluster;
   const model::Evaluation* evaluation = nullptr;  // null: no poll has ended yet
-  std::vector<std::string> problems;          // see problems_of() in tables.h
+  std::vector<std::string> problems;              // see problems_of() in tables.h
 };
 
 std::string landing_page(const std::vector<PagePart>& clusters, const std::string& version);

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/random.h"
 #include "sim/broker/topic.h"
+#include "sim/random.h"
 
 namespace tidemark::sim {
 namespace {

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/clients/people.h"
 #include "sim/broker/topic.h"
+#include "sim/clients/people.h"
 #include "sim/world.h"
 
 namespace tidemark::sim {

@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
+#include "sim/broker/subscription.h"
 #include "sim/clients/client.h"
 #include "sim/random.h"
-#include "sim/broker/subscription.h"
 
 namespace tidemark::sim {
 

@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "sim/clients/people.h"
 #include "sim/broker/topic.h"
+#include "sim/clients/people.h"
 #include "sim/world.h"
 
 namespace tidemark::sim {

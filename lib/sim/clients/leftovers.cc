@@ -1,15 +1,15 @@
 // Those who leave something behind.
 #include <utility>
 
+#include "sim/broker/topic.h"
 #include "sim/clients/archetypes.h"
 #include "sim/clients/people.h"
-#include "sim/broker/topic.h"
 #include "sim/world.h"
 
 namespace tidemark::sim {
 namespace {
 
-constexpr int kNet = 30;
+constexpr int kLeftoverSubnet = 30;
 
 void add_truth(const World& world, const Part& part, std::optional<TimeMs> abandoned_since,
                std::vector<GroundTruth>& truth) {
@@ -35,7 +35,7 @@ TimeMs PodDeployment::wake(World& world) {
   for (int i = 0; i < replicas_; ++i) {
     const std::string pod = app_ + '-' + replica_set + '-' + random_.letters(5, kPodLetters);
     topic->subscribe(pod, SubscriptionType::kExclusive, Start::kLatest, at);
-    topic->connect(pod, consumer_named(pod, kNet, random_), at);
+    topic->connect(pod, consumer_named(pod, kLeftoverSubnet, random_), at);
     fresh.push_back(pod);
   }
   for (const auto& pod : pods_) {
@@ -64,7 +64,7 @@ TimeMs OneShot::wake(World& world) {
   if (!connected_) {
     if (plan_.again_every) suffix_ = '-' + random_.letters(8, kHexDigits);
     topic->subscribe(name(), part_.type, Start::kLatest, at);
-    auto consumer = consumer_named(part_.subscription, kNet, random_);
+    auto consumer = consumer_named(part_.subscription, kLeftoverSubnet, random_);
     consumer.behaviour = plan_.pace > 0 ? Behaviour::kPaces : Behaviour::kDrains;
     consumer.pace = plan_.pace;
     topic->connect(name(), std::move(consumer), at);

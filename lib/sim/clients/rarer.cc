@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/clients/people.h"
 #include "sim/broker/topic.h"
+#include "sim/clients/people.h"
 #include "sim/world.h"
 
 namespace tidemark::sim {
 namespace {
 
-constexpr int kNet = 50;
+constexpr int kRareSubnet = 50;
 constexpr std::int64_t kOfSlowKey = 5;  // entries
 
 std::vector<std::string> connect_all(World& world, const Part& part, int consumers, Behaviour behaviour,
@@ -20,7 +20,7 @@ std::vector<std::string> connect_all(World& world, const Part& part, int consume
   topic.subscribe(part.subscription, part.type, Start::kLatest, at);
   std::vector<std::string> names;
   for (int i = 0; i < consumers; ++i) {
-    auto consumer = consumer_named(random.letters(5, kHexDigits), kNet, random);
+    auto consumer = consumer_named(random.letters(5, kHexDigits), kRareSubnet, random);
     consumer.behaviour = behaviour;
     names.push_back(consumer.name);
     topic.connect(part.subscription, std::move(consumer), at);

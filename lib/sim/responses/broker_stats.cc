@@ -1,8 +1,8 @@
 // The bulk statistics: written by hand in the broker, hence its own names (msgInCount, not msgInCounter) and style.
 #include <map>
 
-#include "sim/responses/responses.h"
 #include "sim/responses/java_json.h"
+#include "sim/responses/responses.h"
 #include "sim/world.h"
 
 namespace tidemark::sim {
@@ -33,8 +33,8 @@ void write_publishers(JavaJson& json, const Topic& topic) {
   json.end_array();
 }
 
-void write_consumer(JavaJson& json, const Topic& topic, const SimSubscription& subscription,
-                    const SimConsumer& consumer) {
+void write_bulk_consumer(JavaJson& json, const Topic& topic, const SimSubscription& subscription,
+                         const SimConsumer& consumer) {
   const double sharing = shared(subscription) ? static_cast<double>(subscription.consumers.size()) : 1;
   const double rate = static_cast<double>(subscription.out_in_period) / topic.seconds_in_period() / sharing;
   json.begin_object();
@@ -64,7 +64,7 @@ void write_subscription(JavaJson& json, const Topic& topic, const SimSubscriptio
   json.begin_object();
   json.key("consumers");
   json.begin_array();
-  for (const auto& consumer : subscription.consumers) write_consumer(json, topic, subscription, consumer);
+  for (const auto& consumer : subscription.consumers) write_bulk_consumer(json, topic, subscription, consumer);
   json.end_array();
   json.member("msgBacklog", cursor.backlog(topic.ledger()));
   json.member("msgRateExpired", static_cast<double>(subscription.expired_in_period) / topic.seconds_in_period());

@@ -1,9 +1,9 @@
 // Documents about the cluster and its namespaces, error bodies, and Java's ways with times and names.
 #include <fmt/format.h>
 
-#include "sim/responses/responses.h"
-#include "sim/responses/java_json.h"
 #include "sim/random.h"
+#include "sim/responses/java_json.h"
+#include "sim/responses/responses.h"
 #include "sim/world.h"
 
 namespace tidemark::sim {

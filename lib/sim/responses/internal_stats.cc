@@ -1,7 +1,7 @@
 // GET .../internalStats and internal-info: where cursors stand, in the broker's memory and in the metadata store.
-#include "sim/responses/responses.h"
-#include "sim/responses/java_json.h"
 #include "sim/broker/topic.h"
+#include "sim/responses/java_json.h"
+#include "sim/responses/responses.h"
 #include "sim/world.h"
 
 namespace tidemark::sim {

@@ -1,7 +1,7 @@
 // The replicators of a topic, by remote cluster; spelled alike in stats and in the bulk statistics.
-#include "sim/responses/responses.h"
-#include "sim/responses/java_json.h"
 #include "sim/broker/topic.h"
+#include "sim/responses/java_json.h"
+#include "sim/responses/responses.h"
 
 namespace tidemark::sim {
 

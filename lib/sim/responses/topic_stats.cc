@@ -1,7 +1,7 @@
 // GET .../stats: Jackson's spelling, both names of the durable flag, doubles in full.
-#include "sim/responses/responses.h"
-#include "sim/responses/java_json.h"
 #include "sim/broker/topic.h"
+#include "sim/responses/java_json.h"
+#include "sim/responses/responses.h"
 
 namespace tidemark::sim {
 namespace {

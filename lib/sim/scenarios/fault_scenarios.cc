@@ -6,10 +6,10 @@
 #include <string>
 #include <utility>
 
-#include "sim/scenarios/scenario_builder.h"
 #include "sim/clients/event.h"
 #include "sim/clients/internal.h"
 #include "sim/clients/rarer.h"
+#include "sim/scenarios/scenario_builder.h"
 
 namespace tidemark::sim {
 namespace {

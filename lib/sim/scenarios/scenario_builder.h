@@ -7,10 +7,10 @@
 #include <memory>
 #include <string>
 
+#include "sim/broker/topic.h"
 #include "sim/clients/archetypes.h"
 #include "sim/random.h"
 #include "sim/scenarios/scenarios.h"
-#include "sim/broker/topic.h"
 #include "sim/world.h"
 
 namespace tidemark::sim {

@@ -7,9 +7,9 @@
 #include <string>
 #include <utility>
 
-#include "sim/scenarios/scenario_builder.h"
 #include "sim/clients/archetypes.h"
 #include "sim/random.h"
+#include "sim/scenarios/scenario_builder.h"
 
 namespace tidemark::sim {
 namespace {

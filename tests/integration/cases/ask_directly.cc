@@ -8,9 +8,9 @@
 #include "daemon/monitor/from_settings.h"
 #include "detect/evaluate.h"
 #include "history/history.h"
+#include "inventory/inventory.h"
 #include "pulsar/broker_stats_reader.h"
 #include "report/web/api_json.h"
-#include "inventory/inventory.h"
 
 namespace tidemark::cases {
 namespace {
@@ -32,7 +32,8 @@ class Asker {
     for (auto asks = inventory_.bookies(); !asks.empty(); asks = inventory_.bookies()) all(asks);
     for (auto page = inventory_.next_ledger_page(); page; page = inventory_.next_ledger_page()) take(*page);
     for (const auto& broker : inventory_.known().brokers()) {
-      for (auto asks = inventory_.next_suspect(broker); !asks.empty(); asks = inventory_.next_suspect(broker)) all(asks);
+      for (auto asks = inventory_.next_suspect(broker); !asks.empty(); asks = inventory_.next_suspect(broker))
+        all(asks);
     }
     for (auto ask = inventory_.next_info(); ask; ask = inventory_.next_info()) take(*ask);
     return inventory_.end_poll();
@@ -54,8 +55,8 @@ class Asker {
     const auto exchange = cluster_.answer(ask.target, ask.name, ask.path);
     if (exchange.status != 200) return take(ask);
     inventory_.begin_sweep(ask.name);
-    pulsar::BrokerStatsReader reader(kMaxTopicBytes,
-                               [&](pulsar::BrokerStatsTopic topic) { inventory_.sweep_topic(ask.name, std::move(topic)); });
+    pulsar::BrokerStatsReader reader(
+        kMaxTopicBytes, [&](pulsar::BrokerStatsTopic topic) { inventory_.sweep_topic(ask.name, std::move(topic)); });
     const std::string_view body = exchange.body;
     const auto step = chunk_bytes_ == 0 ? std::max<std::size_t>(1, body.size()) : chunk_bytes_;
     Result<void> done;

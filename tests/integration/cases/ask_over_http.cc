@@ -8,11 +8,11 @@
 #include <vector>
 
 #include "asked.h"
+#include "async/spawn.h"
 #include "base/log.h"
 #include "daemon/server/service.h"
 #include "http/client/client.h"
 #include "http/server/server.h"
-#include "async/spawn.h"
 #include "sim/clock.h"
 
 namespace tidemark::cases {

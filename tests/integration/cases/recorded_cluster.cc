@@ -8,8 +8,8 @@
 
 #include "folded_sweep.h"
 #include "model/names.h"
-#include "pulsar/internal_info.h"
 #include "pulsar/broker_stats_reader.h"
+#include "pulsar/internal_info.h"
 #include "recording/recording.h"
 
 namespace tidemark::cases {
@@ -100,7 +100,8 @@ void RecordedCluster::add(model::Exchange exchange) {
   } else if (!route.ns.empty() && exchange.status == 200) {
     namespaces_[route.tenant].insert(route.ns);
   } else if (route.endpoint == Endpoint::kBrokerStats && exchange.status == 200) {
-    pulsar::BrokerStatsReader reader(kNoCap, [&](const pulsar::BrokerStatsTopic& topic) { note_topic(topic.name, at); });
+    pulsar::BrokerStatsReader reader(kNoCap,
+                                     [&](const pulsar::BrokerStatsTopic& topic) { note_topic(topic.name, at); });
     if (reader.feed(exchange.body)) (void)reader.finish();
   }
   documents_[key_of(exchange.target, exchange.path)].push_back(

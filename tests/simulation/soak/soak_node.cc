@@ -27,8 +27,8 @@
 #include "base/log.h"
 #include "daemon/cli/options.h"
 #include "daemon/server/service.h"
-#include "report/web/api_json.h"
 #include "report/metrics/process_stats.h"
+#include "report/web/api_json.h"
 #include "sim/clock.h"
 #include "sim/http_front.h"
 

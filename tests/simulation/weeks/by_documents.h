@@ -1,9 +1,9 @@
 #pragma once
 // The long way: the simulated brokers' JSON through the Survey, as the daemon asks for it, without HTTP in between.
 
+#include "inventory/inventory.h"
 #include "sim/clock.h"
 #include "sim/cluster.h"
-#include "inventory/inventory.h"
 #include "watcher.h"
 
 namespace tidemark::weeks {

@@ -6,10 +6,10 @@
 #include <memory>
 #include <utility>
 
-#include "sim/scenarios/scenario_builder.h"
+#include "sim/broker/topic.h"
 #include "sim/clients/archetypes.h"
 #include "sim/clients/internal.h"
-#include "sim/broker/topic.h"
+#include "sim/scenarios/scenario_builder.h"
 
 namespace tidemark::weeks {
 namespace {
@@ -17,7 +17,6 @@ namespace {
 using std::chrono::hours;
 using std::chrono::minutes;
 
-constexpr TimeMs kDayMs = 86'400'000;
 constexpr int kFreshDay = 40;     // a new namespace begins
 constexpr int kReplacedDay = 70;  // a bookie is lost
 

@@ -8,7 +8,6 @@
 namespace tidemark::weeks {
 namespace {
 
-constexpr TimeMs kDayMs = 86'400'000;
 constexpr TimeMs kHourMs = 3'600'000;
 constexpr Duration kFirstCheck{std::chrono::minutes{10}};  // of a bookie's disks, and of its garbage
 constexpr std::size_t kOddBookie = 0;                      // of Leak::kThrash

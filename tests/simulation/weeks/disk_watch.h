@@ -17,6 +17,8 @@
 
 namespace tidemark::weeks {
 
+inline constexpr TimeMs kDayMs = 86'400'000;
+
 class DiskWatch {
  public:
   DiskWatch(std::uint64_t seed, Leak leak);

@@ -31,7 +31,6 @@ using namespace tidemark::weeks;
 
 namespace {
 
-constexpr TimeMs kDayMs = 86'400'000;
 constexpr double kWithin = 0.1;  // of the growth, the shares of it
 constexpr TimeMs kLeakBegins = kYearBegins + kLeakDay * kDayMs;
 
@@ -264,8 +263,8 @@ void run_leak(const Options& options, const Scenario& story, Judge& evaluate, Ta
                                                      format_duration(expected.within), text_of(alerts[i].worst())));
     if (after[i].value_or(Duration::max()) > expected.within) {
       evaluate.wrong(last, story.name,
-                  fmt::format("{} {} did not speak within {}: {}", expected.rule, model::name_of(expected.severity),
-                              format_duration(expected.within), spoke));
+                     fmt::format("{} {} did not speak within {}: {}", expected.rule, model::name_of(expected.severity),
+                                 format_duration(expected.within), spoke));
     }
   }
   for (const auto& one : kKeepsFiring) {

@@ -15,12 +15,14 @@
 #include <type_traits>
 #include <vector>
 
-#include "base/result.h"
-#include "unit/async/tracked.h"
-#include "http/client/client.h"
-#include "unit/http/io_run.h"
 #include "async/spawn.h"
+#include "base/result.h"
+#include "http/client/client.h"
 #include "support/catch.h"
+#include "unit/async/tracked.h"
+#include "unit/http/io_run.h"
+
+namespace coroutine_forms_test {
 
 using namespace tidemark;
 using namespace tidemark::test;
@@ -266,3 +268,5 @@ TEST_CASE("coroutines destroyed while suspended free what they hold") {
   }
   CHECK(Tracked::live == 0);
 }
+
+}  // namespace coroutine_forms_test

@@ -5,8 +5,10 @@
 #include <stdexcept>
 
 #include "base/log.h"
-#include "unit/http/io_run.h"
 #include "support/catch.h"
+#include "unit/http/io_run.h"
+
+namespace spawn_test {
 
 using namespace tidemark;
 using namespace tidemark::http;
@@ -102,3 +104,5 @@ TEST_CASE("what still sleeps or waits when the io_context goes is harmless") {
   io->poll();
   io.reset();
 }
+
+}  // namespace spawn_test

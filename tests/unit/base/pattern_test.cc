@@ -4,6 +4,8 @@
 
 #include "support/catch.h"
 
+namespace pattern_test {
+
 using tidemark::Pattern;
 
 namespace {
@@ -59,3 +61,5 @@ TEST_CASE("what RE2 leaves out to be fast is named") {
   }
   CHECK(fault_of("(a)\\1").find("no backreferences") != std::string::npos);
 }
+
+}  // namespace pattern_test

@@ -4,6 +4,8 @@
 
 #include "support/catch.h"
 
+namespace rounded_test {
+
 using namespace tidemark;
 
 TEST_CASE("any figure is some whole number") {
@@ -18,3 +20,5 @@ TEST_CASE("any figure is some whole number") {
   CHECK(rounded(-kInfinity) == -kHalf);
   CHECK(rounded(std::numeric_limits<double>::quiet_NaN()) == 0);
 }
+
+}  // namespace rounded_test

@@ -2,6 +2,8 @@
 
 #include "support/catch.h"
 
+namespace time_test {
+
 using namespace tidemark;
 
 TEST_CASE("broker timestamps of every spelling are read") {
@@ -28,3 +30,5 @@ TEST_CASE("a timestamp survives being written and read") {
   }
   CHECK(format_iso8601(1736460000000) == "2025-01-09T22:00:00Z");
 }
+
+}  // namespace time_test

@@ -2,6 +2,8 @@
 
 #include "support/catch.h"
 
+namespace units_test {
+
 using namespace tidemark;
 
 TEST_CASE("lengths of time") {
@@ -44,3 +46,5 @@ TEST_CASE("one and many") {
   CHECK(counted(1, "topic was", "topics were") == "1 topic was");
   CHECK(counted(3, "topic was", "topics were") == "3 topics were");
 }
+
+}  // namespace units_test

@@ -2,6 +2,8 @@
 
 #include "support/catch.h"
 
+namespace configuration_test {
+
 using tidemark::bookie::decode_configuration;
 
 TEST_CASE("the threshold of a bookie's configuration") {
@@ -26,3 +28,5 @@ TEST_CASE("when a bookie suspends compaction, and whether it forces it instead")
   CHECK_FALSE(decode_configuration(R"({"isForceGCAllowWhenNoSpace":"maybe"})").value().forced_when_full);
   CHECK_FALSE(decode_configuration("{}").value().disk_usage_warn_threshold);
 }
+
+}  // namespace configuration_test

@@ -6,6 +6,8 @@
 
 #include "support/catch.h"
 
+namespace info_test {
+
 using namespace tidemark;
 using bookie::decode_info;
 
@@ -28,3 +30,5 @@ TEST_CASE("what is no size of a disk is no information") {
     CHECK(decode_info(none).has_error());
   }
 }
+
+}  // namespace info_test

@@ -6,6 +6,8 @@
 #include "formats/text/base64.h"
 #include "support/catch.h"
 
+namespace ledger_list_test {
+
 using namespace tidemark;
 using bookie::decode_ledger_list;
 using model::LedgerUse;
@@ -97,3 +99,5 @@ TEST_CASE("ledgers without metadata are in the list, what is no list is none") {
   CHECK(decode_ledger_list("{ }").value().empty());
   for (const auto* none : {"", "[]", "<html>", R"({"1":{)"}) CHECK(decode_ledger_list(none).has_error());
 }
+
+}  // namespace ledger_list_test

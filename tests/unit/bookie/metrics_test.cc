@@ -7,6 +7,8 @@
 #include "formats/prometheus/metrics_reader.h"
 #include "support/catch.h"
 
+namespace metrics_test {
+
 using namespace tidemark;
 using bookie::decode_metrics;
 
@@ -250,3 +252,5 @@ TEST_CASE("of a bookie that tells of directories without end the first ones are 
     CHECK(metrics.view.writable_dirs == 3);
   }
 }
+
+}  // namespace metrics_test

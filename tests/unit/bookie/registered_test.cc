@@ -5,6 +5,8 @@
 
 #include "support/catch.h"
 
+namespace registered_test {
+
 using namespace tidemark;
 using bookie::decode_registered;
 
@@ -25,3 +27,5 @@ TEST_CASE("what is no list of bookies is none") {
     CHECK(decode_registered(none).has_error());
   }
 }
+
+}  // namespace registered_test

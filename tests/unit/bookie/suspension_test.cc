@@ -2,6 +2,8 @@
 
 #include "support/catch.h"
 
+namespace suspension_test {
+
 using namespace tidemark;
 using bookie::decode_suspension;
 
@@ -22,3 +24,5 @@ TEST_CASE("what tells of no compaction is no answer") {
     CHECK(decode_suspension(none).has_error());
   }
 }
+
+}  // namespace suspension_test

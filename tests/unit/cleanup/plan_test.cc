@@ -3,8 +3,10 @@
 #include <algorithm>
 
 #include "cleanup/plan_script.h"
-#include "unit/report/samples.h"
 #include "support/catch.h"
+#include "unit/report/samples.h"
+
+namespace plan_test {
 
 using namespace tidemark;
 using namespace tidemark::report;
@@ -240,3 +242,5 @@ TEST_CASE("no expiration is advised where an exception keeps somebody") {
     CHECK(advice.find("\nx]") == std::string::npos);
   }
 }
+
+}  // namespace plan_test

@@ -2,9 +2,12 @@
 
 #include "support/catch.h"
 
+namespace shell_text_test {
+
 using namespace tidemark::report;
 
-// That bash makes of these words what they stand for is shown by tests/integration/daemon/plan_test.py, which runs whole scripts.
+// That bash makes of these words what they stand for is shown by tests/integration/daemon/plan_test.py, which runs
+// whole scripts.
 
 TEST_CASE("a name is one word of bash") {
   struct Row {
@@ -54,3 +57,5 @@ TEST_CASE("what pulsar-admin takes for a subscription's name") {
     CHECK(pulsar_admin_takes(name));
   }
 }
+
+}  // namespace shell_text_test

@@ -1,7 +1,9 @@
 #include "cleanup/what_if.h"
 
-#include "unit/report/samples.h"
 #include "support/catch.h"
+#include "unit/report/samples.h"
+
+namespace what_if_test {
 
 using namespace tidemark;
 using namespace tidemark::report;
@@ -165,3 +167,5 @@ TEST_CASE("the answer as text and as JSON") {
   CHECK(json.starts_with(
       R"({"expire_seconds":864000,"subscriptions":2,"would_go":2,"away_again":1,"silenced":0,"with_rhythm":1,"frees_bytes":200,"all_told":true,"hurt":[{"topic":"persistent://acme/orders/events","cursor":"monthly","state":"idle","pause_seconds":2678400,)"));
 }
+
+}  // namespace what_if_test

@@ -58,7 +58,8 @@ struct Bench {
 };
 
 inline bool has_finding(const model::Evaluation& evaluation, const std::string& rule) {
-  return std::any_of(evaluation.findings.begin(), evaluation.findings.end(), [&](const auto& f) { return f.rule == rule; });
+  return std::any_of(evaluation.findings.begin(), evaluation.findings.end(),
+                     [&](const auto& f) { return f.rule == rule; });
 }
 
 }  // namespace tidemark::testing

@@ -2,6 +2,8 @@
 
 #include "unit/detect/rules/topic_bench.h"
 
+namespace bookie_status_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 
@@ -30,3 +32,5 @@ TEST_CASE("the last status of the bookies that were there last is known after a 
   CHECK(known[1].name == "bookie-3:8000");
   CHECK(known[1].status == -1);
 }
+
+}  // namespace bookie_status_test

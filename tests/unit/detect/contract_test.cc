@@ -1,8 +1,10 @@
 // What operators and owners say about a cursor: whose it is, and that it is meant to be so.
-#include "detect/naming/silences.h"
 #include "detect/evaluate.h"
-#include "unit/history/topics.h"
+#include "detect/naming/silences.h"
 #include "support/catch.h"
+#include "unit/history/topics.h"
+
+namespace contract_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
@@ -236,3 +238,5 @@ TEST_CASE("no name is too long for a pattern") {
   bench.add(std::string(1 << 20, 'a'), {101, 19});
   CHECK_FALSE(bench.evaluate().cursors.at(0).exception);
 }
+
+}  // namespace contract_test

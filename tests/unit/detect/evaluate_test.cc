@@ -1,5 +1,7 @@
-#include "unit/detect/bench.h"
 #include "support/catch.h"
+#include "unit/detect/bench.h"
+
+namespace evaluate_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
@@ -491,3 +493,5 @@ TEST_CASE("a cursor without a place in memory is judged as just seen: nothing th
   }
   CHECK(bench.history.topics() == 0);
 }
+
+}  // namespace evaluate_test

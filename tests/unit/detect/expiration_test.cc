@@ -2,6 +2,8 @@
 
 #include "support/catch.h"
 
+namespace expiration_test {
+
 using namespace tidemark;
 using detect::Absence;
 using detect::Expiry;
@@ -36,3 +38,5 @@ TEST_CASE("who may come back too late") {
   CHECK_FALSE(detect::may_come_back_too_late({std::nullopt, 8 * kDay}, 7 * kDay));
   CHECK_FALSE(detect::may_come_back_too_late({2 * kDay, std::nullopt}, 7 * kDay));
 }
+
+}  // namespace expiration_test

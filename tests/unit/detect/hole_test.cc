@@ -2,6 +2,8 @@
 
 #include "support/catch.h"
 
+namespace hole_test {
+
 using namespace tidemark;
 using model::AckRange;
 using model::Ledgers;
@@ -65,3 +67,5 @@ TEST_CASE("a mark-delete in a ledger that is gone") {
   CHECK(hole->first == Position{100, 0});
   CHECK(hole->entries == 5);
 }
+
+}  // namespace hole_test

@@ -6,6 +6,8 @@
 #include "detect/naming/origin.h"
 #include "support/catch.h"
 
+namespace origin_names_test {
+
 using namespace tidemark;
 using model::Origin;
 
@@ -368,3 +370,5 @@ TEST_CASE("143 pods of every generation are one group, and two services stay two
   }
   CHECK(groups == std::set<std::string>{"orders-*", "billing-*"});
 }
+
+}  // namespace origin_names_test

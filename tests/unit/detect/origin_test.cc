@@ -3,6 +3,8 @@
 
 #include "support/catch.h"
 
+namespace origin_test {
+
 using namespace tidemark;
 using model::Origin;
 
@@ -27,3 +29,5 @@ TEST_CASE("a hostile name of any length is only a name") {
   for (int i = 0; i < 200000; ++i) addresses += "a:1-";
   CHECK(patterns.of(addresses).group.size() <= addresses.size());
 }
+
+}  // namespace origin_test

@@ -4,8 +4,10 @@
 #include <vector>
 
 #include "detect/evaluate.h"
-#include "unit/history/topics.h"
 #include "support/catch.h"
+#include "unit/history/topics.h"
+
+namespace receipt_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
@@ -244,3 +246,5 @@ TEST_CASE("a leftover that an exception silenced has a receipt too") {
     check(bench.evaluate(), "middle", 0, 0);
   }
 }
+
+}  // namespace receipt_test

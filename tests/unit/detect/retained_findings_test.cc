@@ -1,6 +1,8 @@
 // What rules other than the states found stands while nobody can tell, and only then.
 #include "unit/detect/rules/topic_bench.h"
 
+namespace retained_findings_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 
@@ -123,3 +125,5 @@ TEST_CASE("what sweeps alone tell is not kept for the sake of documents") {
   }
   CHECK(findings_of(bench.again(kStart + kDay), grew.rule).empty());
 }
+
+}  // namespace retained_findings_test

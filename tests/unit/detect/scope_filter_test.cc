@@ -8,10 +8,12 @@
 #include "detect/rules/rules.h"
 #include "support/catch.h"
 
+namespace scope_filter_test {
+
 using namespace tidemark;
-using model::Rule;
-using model::MonitoringScope;
 using model::DeploymentMode;
+using model::MonitoringScope;
+using model::Rule;
 
 namespace {
 
@@ -61,8 +63,9 @@ TEST_CASE("who watches all says all") {
 }
 
 TEST_CASE("shards: what is about a bookie, the cluster or a namespace's policies is said once, a tenant in its parts") {
-  const auto said =
-      said_by({{DeploymentMode::kCluster, {0, 3}, ""}, {DeploymentMode::kCluster, {1, 3}, ""}, {DeploymentMode::kCluster, {2, 3}, ""}});
+  const auto said = said_by({{DeploymentMode::kCluster, {0, 3}, ""},
+                             {DeploymentMode::kCluster, {1, 3}, ""},
+                             {DeploymentMode::kCluster, {2, 3}, ""}});
   std::set<std::string> expected{"bookie_read_only bookie-0:8000", "writable_bookies_low blue"};
   for (const auto& ns : kNamespaces) {
     for (const auto* rule :
@@ -90,8 +93,9 @@ TEST_CASE("what holds bookies against all topics is said by who sees all of them
 }
 
 TEST_CASE("sidecars: policies, bookies and the cluster are said beside them, the rest by each of its part") {
-  const auto said =
-      said_by({{DeploymentMode::kSidecar, {}, "b0:8080"}, {DeploymentMode::kSidecar, {}, "b1:8080"}, {DeploymentMode::kSidecarCompanion, {}, ""}});
+  const auto said = said_by({{DeploymentMode::kSidecar, {}, "b0:8080"},
+                             {DeploymentMode::kSidecar, {}, "b1:8080"},
+                             {DeploymentMode::kSidecarCompanion, {}, ""}});
   for (const auto* key : {"bookie_read_only bookie-0:8000", "writable_bookies_low blue", "policy_audit acme/a",
                           "expiration_legacy_zero acme/a", "expiration_unset acme/a (on b0:8080)",
                           "expiration_unset acme/a (on b1:8080)", "expiration_unset acme/a (not loaded)",
@@ -102,3 +106,5 @@ TEST_CASE("sidecars: policies, bookies and the cluster are said beside them, the
   }
   CHECK_FALSE(said.contains("expiration_unset acme/a"));
 }
+
+}  // namespace scope_filter_test

@@ -9,6 +9,8 @@
 
 #include "support/catch.h"
 
+namespace stored_test {
+
 using namespace tidemark;
 using detect::Part;
 using model::State;
@@ -152,3 +154,5 @@ TEST_CASE(
     CHECK_FALSE(bench.figure(detect::stored_name(kNs)).has_value());
   }
 }
+
+}  // namespace stored_test

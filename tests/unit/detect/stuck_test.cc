@@ -1,7 +1,9 @@
-#include "unit/detect/bench.h"
 #include "detect/rules/disk/disks.h"
-#include "unit/detect/rules/topic_bench.h"
 #include "support/catch.h"
+#include "unit/detect/bench.h"
+#include "unit/detect/rules/topic_bench.h"
+
+namespace stuck_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
@@ -488,3 +490,5 @@ TEST_CASE("delayed messages that came since the statistics were read are not wha
   CHECK(statistics(180, 610, 600) == State::kOk);
   CHECK(sweep(181, 590) == State::kOk);
 }
+
+}  // namespace stuck_test

@@ -6,8 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "unit/history/topics.h"
 #include "support/catch.h"
+#include "unit/history/topics.h"
+
+namespace trend_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
@@ -134,3 +136,5 @@ TEST_CASE("the floor is a share of what there was") {
   CHECK(is_near(detect::trend_of(points, needs(5, 0.2))->start, 100, 1));
   CHECK_FALSE(detect::trend_of(points, needs(5, 0.3))->grows);
 }
+
+}  // namespace trend_test

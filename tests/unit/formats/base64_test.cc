@@ -2,6 +2,8 @@
 
 #include "support/catch.h"
 
+namespace base64_test {
+
 using namespace tidemark::formats;
 
 TEST_CASE("base64, both ways") {
@@ -18,3 +20,5 @@ TEST_CASE("what is no base64") {
   for (const auto* none : {"Z", "Zg", "Zg=", "Z===", "Zm 9", "Zm9-", "Zg==Zg==", "Zm9v\n"})
     CHECK_FALSE(decode_base64(none));
 }
+
+}  // namespace base64_test

@@ -4,6 +4,8 @@
 
 #include "support/catch.h"
 
+namespace escape_test {
+
 using namespace tidemark::formats;
 
 TEST_CASE("names as text, and back") {
@@ -62,3 +64,5 @@ TEST_CASE("a text that nobody wrote is a name as it stands") {
     CHECK(name_of_visible(text) == text);
   }
 }
+
+}  // namespace escape_test

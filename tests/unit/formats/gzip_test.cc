@@ -2,6 +2,8 @@
 
 #include "support/catch.h"
 
+namespace gzip_test {
+
 using tidemark::Errc;
 using tidemark::formats::gunzip;
 using tidemark::formats::gzip;
@@ -21,3 +23,5 @@ TEST_CASE("gunzip says what is wrong with damaged input") {
   CHECK(gunzip("not gzip at all", 1000).error().code() == Errc::kMalformed);
   CHECK(gunzip(packed, 5).error().code() == Errc::kTooLarge);
 }
+
+}  // namespace gzip_test

@@ -6,6 +6,8 @@
 
 #include "support/catch.h"
 
+namespace json_writer_test {
+
 using namespace tidemark::formats;
 
 namespace {
@@ -99,3 +101,5 @@ TEST_CASE("a writer can be moved") {
   second.end_array();
   CHECK(second.take() == "[1]");
 }
+
+}  // namespace json_writer_test

@@ -3,8 +3,10 @@
 
 #include <random>
 
-#include "unit/formats/split.h"
 #include "support/catch.h"
+#include "unit/formats/split.h"
+
+namespace member_splitter_test {
 
 using namespace tidemark;
 using formats::MemberSplitter;
@@ -199,3 +201,5 @@ TEST_CASE("an error of the sink ends the stream and stays") {
   CHECK(splitter.finish().error().text() == "enough");
   CHECK(calls == 2);
 }
+
+}  // namespace member_splitter_test

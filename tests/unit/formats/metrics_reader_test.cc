@@ -6,6 +6,8 @@
 
 #include "support/catch.h"
 
+namespace metrics_reader_test {
+
 using tidemark::formats::label_of;
 using tidemark::formats::MetricSample;
 using tidemark::formats::MetricsReader;
@@ -103,3 +105,5 @@ TEST_CASE("a line that is none is counted and stepped over") {
   CHECK(read("").samples.empty());
   CHECK(read("\n\n \n#\n").bad == 0);
 }
+
+}  // namespace metrics_reader_test

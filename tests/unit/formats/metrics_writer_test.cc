@@ -4,6 +4,8 @@
 
 #include "support/catch.h"
 
+namespace metrics_writer_test {
+
 using namespace tidemark::formats;
 
 TEST_CASE("HELP and TYPE once a family, and only when it has samples") {
@@ -67,3 +69,5 @@ TEST_CASE("values") {
   CHECK(written(std::numeric_limits<double>::infinity()) == "+Inf\n");
   CHECK(written(-std::numeric_limits<double>::infinity()) == "-Inf\n");
 }
+
+}  // namespace metrics_writer_test

@@ -1,7 +1,9 @@
 // A broker that fails while it renders one topic goes on with the next and leaves brackets open: everything else in the
 // document must survive.
-#include "unit/formats/split.h"
 #include "support/catch.h"
+#include "unit/formats/split.h"
+
+namespace resync_test {
 
 using namespace tidemark;
 using formats::testing::split_in;
@@ -143,3 +145,5 @@ TEST_CASE("an answer that is no document at all") {
   CHECK(got.code == Errc::kMalformed);
   CHECK(got.error == "byte 0: not a JSON object, and nothing to go on with after it");
 }
+
+}  // namespace resync_test

@@ -2,6 +2,8 @@
 
 #include "support/catch.h"
 
+namespace sax_reader_test {
+
 using namespace tidemark;
 using formats::read_json;
 using formats::unescape_json;
@@ -87,3 +89,5 @@ TEST_CASE("raw strings are unescaped") {
   CHECK(unescape_json(R"(a\x)").error().code() == Errc::kMalformed);
   CHECK(unescape_json(R"(\ud83d)").has_error());
 }
+
+}  // namespace sax_reader_test

@@ -2,6 +2,8 @@
 
 #include "support/catch.h"
 
+namespace shape_test {
+
 using namespace tidemark;
 using formats::read_shape;
 using formats::Scalar;
@@ -247,3 +249,5 @@ TEST_CASE("numbers are cut to what can be counted with") {
     CHECK(read("{\"real\":" + std::string(java) + "}").real == -1);
   }
 }
+
+}  // namespace shape_test

@@ -2,6 +2,8 @@
 
 #include "support/catch.h"
 
+namespace utf8_test {
+
 using namespace tidemark::formats;
 
 TEST_CASE("garbage is replaced and valid text kept") {
@@ -47,3 +49,5 @@ TEST_CASE("every code point survives writing and reading") {
   }
   CHECK(first_code_point("").bytes == 0);
 }
+
+}  // namespace utf8_test

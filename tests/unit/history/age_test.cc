@@ -1,7 +1,9 @@
 #include "history/cursor/age.h"
 
-#include "unit/history/topics.h"
 #include "support/catch.h"
+#include "unit/history/topics.h"
+
+namespace age_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
@@ -137,3 +139,5 @@ TEST_CASE("a place younger than the clocks was reached by an admin, and the cloc
   CHECK_FALSE(bounds.latest);
   CHECK(bounds.earliest == kStart - kMinute);
 }
+
+}  // namespace age_test

@@ -7,8 +7,10 @@
 #include <vector>
 
 #include "history/history.h"
-#include "unit/history/topics.h"
 #include "support/catch.h"
+#include "unit/history/topics.h"
+
+namespace bounds_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
@@ -223,3 +225,5 @@ TEST_CASE("who is gone gives way to who is there and has no place, but for recei
   CHECK(history.find(topic, "leftover"));
   CHECK(history.bytes() < 25000);
 }
+
+}  // namespace bounds_test

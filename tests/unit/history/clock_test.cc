@@ -1,11 +1,13 @@
 // When a clock was set between two polls: by how much what is remembered moves.
 #include "history/clock.h"
 
-#include "unit/history/documents.h"
-#include "history/history.h"
 #include "history/encoding/packing.h"
-#include "unit/history/topics.h"
+#include "history/history.h"
 #include "support/catch.h"
+#include "unit/history/documents.h"
+#include "unit/history/topics.h"
+
+namespace clock_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
@@ -80,3 +82,5 @@ TEST_CASE("all that is remembered moves along when our clock was behind") {
   CHECK(set.figures().find("disk")->last_ms() == right.figures().find("disk")->last_ms());
   CHECK(set.cursors() == right.cursors());
 }
+
+}  // namespace clock_test

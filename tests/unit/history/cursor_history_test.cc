@@ -1,7 +1,9 @@
 #include "history/cursor/cursor_history.h"
 
-#include "unit/history/topics.h"
 #include "support/catch.h"
+#include "unit/history/topics.h"
+
+namespace cursor_history_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
@@ -453,3 +455,5 @@ TEST_CASE("an expired counter that fell belongs to a load, also to one that nobo
   CHECK_FALSE(history.activity);
   CHECK(history.expiry_moved_ms == kStart + kHour);
 }
+
+}  // namespace cursor_history_test

@@ -1,7 +1,9 @@
 #include "history/cursor/expiry.h"
 
-#include "unit/history/topics.h"
 #include "support/catch.h"
+#include "unit/history/topics.h"
+
+namespace expiry_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
@@ -113,3 +115,5 @@ TEST_CASE("nothing expired, over loads, until something does") {
   show(expiry, kStart + 6 * kHour, {0, 40, 1, 0, 3});
   CHECK(expiry.nothing_expired_ms(kCheck) == 0);  // of the new load
 }
+
+}  // namespace expiry_test

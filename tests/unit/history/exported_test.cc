@@ -5,10 +5,12 @@
 #include <string>
 
 #include "history/cursor/age.h"
-#include "restore/history_query.h"
 #include "history/history.h"
-#include "unit/history/topics.h"
+#include "restore/history_query.h"
 #include "support/catch.h"
+#include "unit/history/topics.h"
+
+namespace exported_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
@@ -388,3 +390,5 @@ TEST_CASE("what is no answer of Prometheus is one clear error") {
   CHECK(error("<html>").starts_with("GET http://prom:9090/api/v1/query: byte 0"));
   CHECK(answers.cursors(kStart).topics.empty());
 }
+
+}  // namespace exported_test

@@ -1,8 +1,10 @@
 #include "history/history.h"
 
 #include "history/cursor/age.h"
-#include "unit/history/topics.h"
 #include "support/catch.h"
+#include "unit/history/topics.h"
+
+namespace history_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
@@ -134,3 +136,5 @@ TEST_CASE("frozen time costs nothing") {
   }
   CHECK(history.bytes() <= bytes + 16);  // a distance in time takes a byte more when it is 128 times as long
 }
+
+}  // namespace history_test

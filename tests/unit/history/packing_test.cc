@@ -5,9 +5,11 @@
 #include <random>
 
 #include "history/cursor/age.h"
-#include "unit/history/documents.h"
 #include "history/history.h"
 #include "support/catch.h"
+#include "unit/history/documents.h"
+
+namespace packing_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
@@ -159,3 +161,5 @@ TEST_CASE("bytes that nobody packed are refused, not read beyond") {
     CHECK(any.state <= model::State::kOk);
   }
 }
+
+}  // namespace packing_test

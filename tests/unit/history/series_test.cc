@@ -2,8 +2,10 @@
 
 #include <random>
 
-#include "unit/history/topics.h"
 #include "support/catch.h"
+#include "unit/history/topics.h"
+
+namespace series_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
@@ -107,3 +109,5 @@ TEST_CASE("damaged bytes are an empty series, never a wrong one that does not en
     read.add(kFullHour + 400 * kHour, 1, kWindow);
   }
 }
+
+}  // namespace series_test

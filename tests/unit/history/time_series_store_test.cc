@@ -1,8 +1,10 @@
 #include "history/series/time_series_store.h"
 
 #include "history/history.h"
-#include "unit/history/topics.h"
 #include "support/catch.h"
+#include "unit/history/topics.h"
+
+namespace time_series_store_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
@@ -69,3 +71,5 @@ TEST_CASE("figures go through bytes, one record each") {
   });
   CHECK(read == figures);
 }
+
+}  // namespace time_series_store_test

@@ -1,7 +1,9 @@
 #include "history/topic/topic_history.h"
 
-#include "unit/history/topics.h"
 #include "support/catch.h"
+#include "unit/history/topics.h"
+
+namespace topic_history_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
@@ -88,3 +90,5 @@ TEST_CASE("the size of the last ledger is that of its last load, until another f
   bench.ledgers(kStart + 3 * kMinute, {{2, 10, 100, {}, false}, {3, {}, {}, {}, false}});
   CHECK_FALSE(bench.history.last_ledger());
 }
+
+}  // namespace topic_history_test

@@ -4,11 +4,13 @@
 #include <boost/asio/io_context.hpp>
 
 #include "http/client/client.h"
+#include "http/server/server.h"
+#include "support/catch.h"
 #include "unit/http/io_run.h"
 #include "unit/http/samples.h"
 #include "unit/http/scripted_server.h"
-#include "http/server/server.h"
-#include "support/catch.h"
+
+namespace client_faults_test {
 
 using namespace tidemark;
 using namespace tidemark::http;
@@ -268,3 +270,5 @@ TEST_CASE("coroutines left behind at the end are destroyed without harm") {
   REQUIRE(pair->io.until([&] { return pair->server->connections() == 1; }));
   pair.reset();  // the client and the server first, then the io_context with what is still suspended
 }
+
+}  // namespace client_faults_test

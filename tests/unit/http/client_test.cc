@@ -4,11 +4,13 @@
 
 #include <boost/asio/io_context.hpp>
 
+#include "http/server/server.h"
+#include "support/catch.h"
 #include "unit/http/io_run.h"
 #include "unit/http/samples.h"
 #include "unit/http/scripted_server.h"
-#include "http/server/server.h"
-#include "support/catch.h"
+
+namespace client_test {
 
 using namespace tidemark;
 using namespace tidemark::http;
@@ -192,3 +194,5 @@ TEST_CASE("names are looked up") {
   const auto got = pair.io.run(pair.client->get({false, "localhost", pair.server->port()}, "/", GetOptions{}));
   CHECK(got.has_value());
 }
+
+}  // namespace client_test

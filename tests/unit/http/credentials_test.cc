@@ -2,8 +2,10 @@
 
 #include "http/client/credentials.h"
 
-#include "unit/http/samples.h"
 #include "support/catch.h"
+#include "unit/http/samples.h"
+
+namespace credentials_test {
 
 using namespace tidemark;
 using namespace tidemark::http;
@@ -82,3 +84,5 @@ TEST_CASE("basic") {
   auto basic = Credentials::basic("Aladdin", folder.write("password", "open sesame\n"));
   CHECK(basic.authorization().value() == "Basic QWxhZGRpbjpvcGVuIHNlc2FtZQ==");
 }
+
+}  // namespace credentials_test

@@ -4,6 +4,8 @@
 
 #include "support/catch.h"
 
+namespace echo_guard_test {
+
 using namespace tidemark;
 using namespace tidemark::http;
 
@@ -56,3 +58,5 @@ TEST_CASE("basic credentials may come back with their filling escaped") {
   CHECK(repeats("Basic dGlkZTpodW50ZXI=", "dGlkZTpodW50ZXI"));
   CHECK_FALSE(repeats("", "x"));
 }
+
+}  // namespace echo_guard_test

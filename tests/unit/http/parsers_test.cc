@@ -1,13 +1,15 @@
 // Everything of the room that works on bytes without a socket. Each document is given whole, byte by byte, and cut in
 // two at every place: network reads end anywhere.
 
+#include "http/client/response_reader.h"
 #include "http/http_date.h"
 #include "http/inflate.h"
 #include "http/server/request_reader.h"
-#include "http/client/response_reader.h"
 #include "http/server/response_text.h"
-#include "unit/http/samples.h"
 #include "support/catch.h"
+#include "unit/http/samples.h"
+
+namespace parsers_test {
 
 using namespace tidemark;
 using namespace tidemark::http;
@@ -359,3 +361,5 @@ TEST_CASE("dates of HTTP") {
     CHECK_FALSE(parse_http_date(text).has_value());
   }
 }
+
+}  // namespace parsers_test

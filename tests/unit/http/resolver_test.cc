@@ -2,9 +2,11 @@
 
 #include "http/client/resolver.h"
 
-#include "unit/http/io_run.h"
 #include "async/spawn.h"
 #include "support/catch.h"
+#include "unit/http/io_run.h"
+
+namespace resolver_test {
 
 using namespace tidemark;
 using namespace tidemark::http;
@@ -76,3 +78,5 @@ TEST_CASE("a name that is known is refused after close as well") {
   CHECK(resolver.knows("localhost"));
   CHECK(io.run(resolver.find("localhost", in(Duration{20'000}))).error().code() == Errc::kCancelled);
 }
+
+}  // namespace resolver_test

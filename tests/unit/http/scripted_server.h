@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include "unit/http/io_run.h"
 #include "async/spawn.h"
 #include "http/url.h"
+#include "unit/http/io_run.h"
 
 namespace tidemark::test {
 

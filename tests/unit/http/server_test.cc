@@ -10,12 +10,14 @@
 #include <boost/asio/write.hpp>
 #include <thread>
 
+#include "async/spawn.h"
 #include "base/log.h"
 #include "http/client/client.h"
+#include "support/catch.h"
 #include "unit/http/io_run.h"
 #include "unit/http/samples.h"
-#include "async/spawn.h"
-#include "support/catch.h"
+
+namespace server_test {
 
 using namespace tidemark;
 using namespace tidemark::http;
@@ -290,3 +292,5 @@ TEST_CASE("the server may go while connections are open") {
   CHECK(f.rest(hanging).empty());
   CHECK(f.rest(idle).empty());
 }
+
+}  // namespace server_test

@@ -10,12 +10,14 @@
 #include <boost/asio/write.hpp>
 #include <cstdlib>
 
+#include "async/spawn.h"
 #include "http/client/client.h"
+#include "support/catch.h"
 #include "unit/http/io_run.h"
 #include "unit/http/samples.h"
 #include "unit/http/scripted_server.h"
-#include "async/spawn.h"
-#include "support/catch.h"
+
+namespace tls_test {
 
 using namespace tidemark;
 using namespace tidemark::http;
@@ -223,3 +225,5 @@ TEST_CASE("files that cannot be used are named with their key") {
   options.cert_file.clear();
   refused(options, "tls.cert_file");
 }
+
+}  // namespace tls_test

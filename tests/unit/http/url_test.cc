@@ -5,6 +5,8 @@
 
 #include "support/catch.h"
 
+namespace url_test {
+
 using namespace tidemark;
 using namespace tidemark::http;
 
@@ -115,3 +117,5 @@ TEST_CASE("percent coding") {
   for (int c = 0; c < 256; ++c) all += static_cast<char>(c);
   CHECK(percent_decode(percent_encode(all)).value() == all);
 }
+
+}  // namespace url_test

@@ -3,10 +3,12 @@
 #include "support/catch.h"
 #include "unit/inventory/documents.h"
 
+namespace assemble_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
-using model::Loaded;
 using inventory::TopicCacheEntry;
+using model::Loaded;
 
 namespace {
 
@@ -401,3 +403,5 @@ TEST_CASE("positions of the same poll are newer than its sweep, whichever is tak
   facts.take_sweep(swept({{"sub", 60, 0}}), "broker-0:8080", kStart + kMinute);
   CHECK_FALSE(inventory::assemble(facts, at(kStart + kMinute))->cursors.at(0).doubted);
 }
+
+}  // namespace assemble_test

@@ -3,6 +3,8 @@
 #include "support/catch.h"
 #include "unit/inventory/questions.h"
 
+namespace bookies_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 using pulsar::Endpoint;
@@ -17,7 +19,8 @@ struct Sample {
   int status = 200;
 };
 
-Result<void> take(inventory::Bookies& bookies, TimeMs at, Endpoint endpoint, const std::string& body, int status = 200) {
+Result<void> take(inventory::Bookies& bookies, TimeMs at, Endpoint endpoint, const std::string& body,
+                  int status = 200) {
   return bookies.take({at, model::Target::kBookie, kBookie, "/", status, body}, endpoint);
 }
 
@@ -339,3 +342,5 @@ TEST_CASE("a figure that cannot be one is said, and what was known stays") {
   CHECK(view.status_since_ms == kStart);
   CHECK(view.dir_usage_ratio.empty());
 }
+
+}  // namespace bookies_test

@@ -1,8 +1,10 @@
 #include "inventory/call_times.h"
 
+#include "inventory/inventory.h"
 #include "support/catch.h"
 #include "unit/inventory/documents.h"
-#include "inventory/inventory.h"
+
+namespace call_times_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
@@ -28,7 +30,8 @@ TEST_CASE("what calls took is known of each broker, of what is streamed only tha
   options.replay = true;
   inventory::Inventory inventory(options);
   const auto take = [&](const std::string& path, std::optional<Duration> took, bool timed_out = false) {
-    auto exchange = from_broker(kStart, path, path == pulsar::broker_stats_path() ? sweep_of({}) : "{}", timed_out ? 0 : 200);
+    auto exchange =
+        from_broker(kStart, path, path == pulsar::broker_stats_path() ? sweep_of({}) : "{}", timed_out ? 0 : 200);
     exchange.took = took;
     exchange.timed_out = timed_out;
     (void)inventory.take(exchange);
@@ -51,3 +54,5 @@ TEST_CASE("what calls took is known of each broker, of what is streamed only tha
   inventory.begin_poll(kStart + 2 * kMinute);
   CHECK(inventory.end_poll()->brokers.front().calls_timed_out == 0);
 }
+
+}  // namespace call_times_test

@@ -1,7 +1,9 @@
 #include "inventory/clock_offset.h"
 
-#include "support/catch.h"
 #include "inventory/topics/assemble.h"
+#include "support/catch.h"
+
+namespace clock_offset_test {
 
 using namespace tidemark;
 
@@ -83,3 +85,5 @@ TEST_CASE("every time that a broker told is put onto our clock, our own are left
   CHECK(view.cursors.at(0).connected_since_ms == kNow - 60 * kSecond);
   CHECK_FALSE(view.cursors.at(0).expired_ms);
 }
+
+}  // namespace clock_offset_test

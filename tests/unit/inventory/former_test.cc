@@ -2,8 +2,10 @@
 #include <algorithm>
 #include <set>
 
-#include "unit/inventory/questions.h"
 #include "inventory/inventory.h"
+#include "unit/inventory/questions.h"
+
+namespace former_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
@@ -124,3 +126,5 @@ TEST_CASE("where nobody may list topics, one that left every sweep ends when its
     CHECK_FALSE(polls(3, hours, 403));
   }
 }
+
+}  // namespace former_test

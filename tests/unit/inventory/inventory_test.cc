@@ -6,6 +6,8 @@
 #include "model/policies.h"
 #include "unit/inventory/questions.h"
 
+namespace inventory_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 
@@ -33,7 +35,8 @@ TEST_CASE("brokers are asked for by the name that Pulsar knows, not by the label
       for (const auto& ask : asks) {
         if (ask.endpoint == pulsar::Endpoint::kBrokers) paths.push_back(ask.path);
         const bool tells = told && ask.endpoint == pulsar::Endpoint::kRuntimeConfiguration;
-        (void)inventory.take(from_broker(kStart, ask.path, tells ? R"({"clusterName":"c1"})" : "no", tells ? 200 : 403));
+        (void)inventory.take(
+            from_broker(kStart, ask.path, tells ? R"({"clusterName":"c1"})" : "no", tells ? 200 : 403));
       }
     }
     CHECK(inventory.known().cluster() == "blue");
@@ -146,7 +149,7 @@ TEST_CASE("a load within our own poll is counted, one from before is not") {
   // ours.
   SECTION("a moment before the poll") {
     inventory.asks({pulsar::Endpoint::kStats, model::Target::kBroker, "broker-0:8080", pulsar::stats_path(kOrders)},
-                kStart + 1000);
+                   kStart + 1000);
     REQUIRE(inventory
                 .take(from_broker(kStart, pulsar::internal_stats_path(kOrders),
                                   internal_of("7:19", "2025-01-01T23:59:59.500Z")))
@@ -156,7 +159,7 @@ TEST_CASE("a load within our own poll is counted, one from before is not") {
   // On the demo's clock a poll is half a day, and what loaded in it by itself was counted as ours.
   SECTION("within the poll, and before it was asked for") {
     const inventory::Request ask{pulsar::Endpoint::kStats, model::Target::kBroker, "broker-0:8080",
-                          pulsar::stats_path(kOrders)};
+                                 pulsar::stats_path(kOrders)};
     const bool ours = GENERATE(false, true);
     inventory.asks(ask, kStart + (ours ? 20'000 : 40'000));
     inventory.asks(ask, kStart + 50'000);  // the second of the two questions
@@ -169,7 +172,7 @@ TEST_CASE("a load within our own poll is counted, one from before is not") {
   // Polls closer than clocks are trusted to agree counted one load twice.
   SECTION("once, however close the polls") {
     const inventory::Request ask{pulsar::Endpoint::kStats, model::Target::kBroker, "broker-0:8080",
-                          pulsar::stats_path(kOrders)};
+                                 pulsar::stats_path(kOrders)};
     for (const TimeMs now : {kStart, kStart + 1000}) {
       if (now > kStart) inventory.begin_poll(now);
       sweep(inventory, now, sweep_of({{kOrders, {{"sub", 40, 0}}}}));
@@ -440,3 +443,5 @@ TEST_CASE("a topic's own backlog quota is told by its statistics, unless its nam
   CHECK(quota_at(kStart + 4 * kMinute, 200, 0) == 200);
   CHECK(quota_at(kStart + 5 * kMinute, 200, 5000) == 5000);
 }
+
+}  // namespace inventory_test

@@ -3,9 +3,11 @@
 #include <map>
 
 #include "formats/text/base64.h"
+#include "inventory/inventory.h"
 #include "support/catch.h"
 #include "unit/inventory/documents.h"
-#include "inventory/inventory.h"
+
+namespace ledger_scan_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
@@ -82,7 +84,8 @@ struct Cluster {
     all(at, inventory.sweeps());
     inventory.end_sweeps();
     for (auto page = inventory.next_ledger_page(); page; page = inventory.next_ledger_page()) take(at, *page);
-    for (auto asks = inventory.next_suspect(kBroker); !asks.empty(); asks = inventory.next_suspect(kBroker)) all(at, asks);
+    for (auto asks = inventory.next_suspect(kBroker); !asks.empty(); asks = inventory.next_suspect(kBroker))
+      all(at, asks);
     for (auto ask = inventory.next_info(); ask; ask = inventory.next_info()) take(at, *ask);
     return inventory.end_poll();
   }
@@ -275,3 +278,5 @@ TEST_CASE("a topic that is asked for on a ledger's account alone is no topic of 
   REQUIRE(snapshot->ledgers);
   CHECK(why(*snapshot->ledgers, 11) == Unreferenced::kUnproven);
 }
+
+}  // namespace ledger_scan_test

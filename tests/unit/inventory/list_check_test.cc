@@ -3,10 +3,12 @@
 #include "support/catch.h"
 #include "unit/inventory/documents.h"
 
+namespace list_check_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
-using model::ListFault;
 using inventory::ComparedTopic;
+using model::ListFault;
 
 namespace {
 
@@ -143,3 +145,5 @@ TEST_CASE("how many partitions a topic has is asked once a day, and kept while i
   check.take_count(kNs, topic, 3, kStart + 24 * kHour);
   CHECK(check.uncounted(kStart + 24 * kHour).empty());
 }
+
+}  // namespace list_check_test

@@ -7,6 +7,8 @@
 
 #include "unit/inventory/questions.h"
 
+namespace parts_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 
@@ -154,3 +156,5 @@ TEST_CASE("beside sidecars: while a broker does not answer, nothing is taken for
     CHECK(inventory.end_poll()->topics.empty());
   }
 }
+
+}  // namespace parts_test

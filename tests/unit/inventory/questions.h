@@ -4,9 +4,9 @@
 #include <set>
 #include <string>
 
+#include "inventory/inventory.h"
 #include "support/catch.h"
 #include "unit/inventory/documents.h"
-#include "inventory/inventory.h"
 
 namespace tidemark::testing {
 

@@ -2,8 +2,10 @@
 // broker, or a single broken one would keep all its neighbours from being asked.
 #include <fmt/format.h>
 
-#include "unit/inventory/questions.h"
 #include "inventory/inventory.h"
+#include "unit/inventory/questions.h"
+
+namespace quiet_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
@@ -85,3 +87,5 @@ TEST_CASE("a broker of which several topics begin to fail is left alone for two 
   at += kMinute;
   CHECK(poll(inventory, at, topics, none).size() == 6);
 }
+
+}  // namespace quiet_test

@@ -3,6 +3,8 @@
 #include "support/catch.h"
 #include "unit/inventory/documents.h"
 
+namespace schedule_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 using inventory::Suspicion;
@@ -311,3 +313,5 @@ TEST_CASE("what between two sweeps is worth a question at once") {
   // On a topic that was never read there is nothing to compare with.
   CHECK_FALSE(asks(topic_with(5, 1), topic_with(500, 1), false));
 }
+
+}  // namespace schedule_test

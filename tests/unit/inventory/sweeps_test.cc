@@ -2,6 +2,8 @@
 
 #include "unit/inventory/questions.h"
 
+namespace sweeps_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 
@@ -153,3 +155,5 @@ TEST_CASE("a broker that fails leaves its topics as they were") {
   CHECK(snapshot->brokers.at(0).partial);
   CHECK_FALSE(snapshot->brokers.at(0).problem.empty());
 }
+
+}  // namespace sweeps_test

@@ -4,6 +4,8 @@
 
 #include "support/catch.h"
 
+namespace ledgers_test {
+
 using namespace tidemark::model;
 
 namespace {
@@ -80,3 +82,5 @@ TEST_CASE("figures that no ledger can have") {
   CHECK(entries_between(ledgers, {1, 0}, false, {3, std::int64_t{1} << 53}) > std::int64_t{1} << 53);
   CHECK(ledgers.normalise({2, 0}) == Position{3, -1});
 }
+
+}  // namespace ledgers_test

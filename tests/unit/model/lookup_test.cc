@@ -4,6 +4,8 @@
 
 #include "support/catch.h"
 
+namespace lookup_test {
+
 using namespace tidemark;
 
 namespace {
@@ -33,3 +35,5 @@ TEST_CASE("topics and cursors are found by name") {
   CHECK(model::find_cursor(*mixed, "z") == &mixed->cursors[0]);
   CHECK(model::find_cursor(*mixed, "a") == &mixed->cursors[1]);
 }
+
+}  // namespace lookup_test

@@ -6,10 +6,12 @@
 
 #include "support/catch.h"
 
+namespace monitoring_scope_test {
+
 using namespace tidemark;
-using model::Shard;
-using model::MonitoringScope;
 using model::DeploymentMode;
+using model::MonitoringScope;
+using model::Shard;
 
 namespace {
 
@@ -101,5 +103,8 @@ TEST_CASE("only who has every topic of a namespace knows that one is gone") {
   CHECK_FALSE(MonitoringScope{DeploymentMode::kSidecar, {}, "b:8080"}.knows_gone(topic));
   CHECK_FALSE(MonitoringScope{DeploymentMode::kSidecarCompanion, {}, ""}.knows_gone(topic));
   const auto owner = owner_of("acme/shop", 3);
-  for (int i = 0; i < 3; ++i) CHECK(MonitoringScope{DeploymentMode::kCluster, {i, 3}, ""}.knows_gone(topic) == (i == owner));
+  for (int i = 0; i < 3; ++i)
+    CHECK(MonitoringScope{DeploymentMode::kCluster, {i, 3}, ""}.knows_gone(topic) == (i == owner));
 }
+
+}  // namespace monitoring_scope_test

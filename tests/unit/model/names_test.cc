@@ -2,6 +2,8 @@
 
 #include "support/catch.h"
 
+namespace names_test {
+
 using namespace tidemark::model;
 
 TEST_CASE("a topic name is taken apart") {
@@ -110,3 +112,5 @@ TEST_CASE("sets as Java prints them") {
   CHECK(names_of_set("[one]") == Names{"one"});
   for (const auto* none : {"", "[", "[]", "one", "[one"}) CHECK(names_of_set(none).empty());
 }
+
+}  // namespace names_test

@@ -2,6 +2,8 @@
 
 #include "support/catch.h"
 
+namespace policies_test {
+
 using namespace tidemark::model;
 
 namespace {
@@ -150,3 +152,5 @@ TEST_CASE("versions that begin to count anew with each load") {
     CHECK_FALSE(load_restarts_expiration(version));
   }
 }
+
+}  // namespace policies_test

@@ -2,6 +2,8 @@
 
 #include "support/catch.h"
 
+namespace position_test {
+
 using namespace tidemark::model;
 
 TEST_CASE("positions are read as brokers print them") {
@@ -25,3 +27,5 @@ TEST_CASE("an entry id is small enough to be counted with, whatever the text say
   CHECK_FALSE(parse_position("5: 1"));
   CHECK_FALSE(parse_position("5:1e3"));
 }
+
+}  // namespace position_test

@@ -2,6 +2,8 @@
 
 #include "support/catch.h"
 
+namespace version_test {
+
 using tidemark::model::parse_version;
 using tidemark::model::Version;
 
@@ -16,3 +18,5 @@ TEST_CASE("versions as brokers say them") {
   CHECK_FALSE(parse_version("-1.0"));
   CHECK(*parse_version("2.8.10") > *parse_version("2.8.2"));
 }
+
+}  // namespace version_test

@@ -1,6 +1,8 @@
 #include "pulsar/internal_stats.h"
 #include "support/catch.h"
 
+namespace ack_ranges_test {
+
 using namespace tidemark;
 using pulsar::parse_ack_ranges;
 
@@ -51,3 +53,5 @@ TEST_CASE("ranges over ledger borders, before every entry and with ids of 64 bit
   CHECK(read("[(1:2..9223372036854775807:9223372036854775807]]") == "1:2>9223372036854775807:9007199254740992 ");
   CHECK(read("[(1:2..9223372036854775808:0],(1:5..1:6]]") == "1:5>1:6 ");
 }
+
+}  // namespace ack_ranges_test

@@ -1,7 +1,9 @@
 #include "pulsar/broker_stats_reader.h"
 
-#include "unit/pulsar/sample.h"
 #include "support/catch.h"
+#include "unit/pulsar/sample.h"
+
+namespace broker_stats_reader_test {
 
 using namespace tidemark;
 using namespace tidemark::pulsar;
@@ -117,7 +119,8 @@ TEST_CASE("the topics that a broker has loaded, by name alone") {
   const auto text = sample("4.0.7", "broker-stats-bookieops.json");
   for (std::size_t cut = 0; cut <= text.size(); cut += 7) {
     std::vector<BrokerStatsTopic> topics;
-    BrokerStatsReader reader(1, [&](BrokerStatsTopic topic) { topics.push_back(std::move(topic)); }, {}, SweepOf::kNames);
+    BrokerStatsReader reader(
+        1, [&](BrokerStatsTopic topic) { topics.push_back(std::move(topic)); }, {}, SweepOf::kNames);
     REQUIRE(reader.feed(std::string_view(text).substr(0, cut)).has_value());
     REQUIRE(reader.feed(std::string_view(text).substr(cut)).has_value());
     REQUIRE(reader.finish().has_value());
@@ -130,3 +133,5 @@ TEST_CASE("the topics that a broker has loaded, by name alone") {
   REQUIRE(torn.feed(std::string_view(text).substr(0, 100)).has_value());
   CHECK_FALSE(torn.finish().has_value());
 }
+
+}  // namespace broker_stats_reader_test

@@ -3,8 +3,10 @@
 #include <map>
 #include <set>
 
-#include "unit/pulsar/sample.h"
 #include "support/catch.h"
+#include "unit/pulsar/sample.h"
+
+namespace broker_stats_test {
 
 using namespace tidemark;
 using namespace tidemark::pulsar;
@@ -153,7 +155,9 @@ TEST_CASE("a sweep: what no recorded document has") {
     CHECK(topic.subscriptions.at(0).blocked_on_unacked);
     CHECK(topic.publishers == 1);  // counted from the list
   }
-  CHECK(decode_broker_stats_topic("x", R"({"publishers":[],"producerCount":3,"subscriptions":{}})").value().publishers == 3);
+  CHECK(
+      decode_broker_stats_topic("x", R"({"publishers":[],"producerCount":3,"subscriptions":{}})").value().publishers ==
+      3);
 }
 
 TEST_CASE("a sweep tells since when the first of the consumers is there") {
@@ -195,3 +199,5 @@ TEST_CASE("errors of one topic name it") {
         "persistent://t/n/x: broker-stats: byte 5: Invalid value.");
   CHECK(decode_broker_stats_topic("bad\\x", "{}").has_error());
 }
+
+}  // namespace broker_stats_test

@@ -1,7 +1,9 @@
 #include "pulsar/cluster_responses.h"
 
-#include "unit/pulsar/sample.h"
 #include "support/catch.h"
+#include "unit/pulsar/sample.h"
+
+namespace cluster_responses_test {
 
 using namespace tidemark;
 using namespace tidemark::pulsar;
@@ -198,3 +200,5 @@ TEST_CASE("bookies") {
   for (const auto* none : {"{}", "[]", R"({"partitions":-1})", R"({"partitions":2000000})", R"({"partitions":"x"})"})
     CHECK(decode_partitions(none).has_error());
 }
+
+}  // namespace cluster_responses_test

@@ -3,13 +3,15 @@
 #include <functional>
 #include <random>
 
+#include "pulsar/broker_stats.h"
 #include "pulsar/cluster_responses.h"
 #include "pulsar/internal_info.h"
 #include "pulsar/internal_stats.h"
 #include "pulsar/topic_stats.h"
-#include "pulsar/broker_stats.h"
-#include "unit/pulsar/sample.h"
 #include "support/catch.h"
+#include "unit/pulsar/sample.h"
+
+namespace hostile_test {
 
 using namespace tidemark;
 using namespace tidemark::pulsar;
@@ -31,7 +33,9 @@ std::function<Result<void>(std::string_view)> dropping(Result<T> (*decode)(std::
   };
 }
 
-Result<BrokerStatsTopic> sweep_topic(std::string_view text) { return decode_broker_stats_topic("persistent://t/n/x", text); }
+Result<BrokerStatsTopic> sweep_topic(std::string_view text) {
+  return decode_broker_stats_topic("persistent://t/n/x", text);
+}
 
 std::vector<Subject> subjects() {
   return {{"stats-live.json", dropping(decode_topic_stats)},
@@ -81,3 +85,5 @@ TEST_CASE("damaged bytes and values of other types never crash") {
     }
   }
 }
+
+}  // namespace hostile_test

@@ -1,8 +1,10 @@
 #include "pulsar/internal_info.h"
 
 #include "pulsar/internal_stats.h"
-#include "unit/pulsar/sample.h"
 #include "support/catch.h"
+#include "unit/pulsar/sample.h"
+
+namespace internal_info_test {
 
 using namespace tidemark;
 using namespace tidemark::pulsar;
@@ -150,3 +152,5 @@ TEST_CASE("internal-info: more ranges than anybody needs are counted") {
   CHECK(info.cursors.at(0).acked.size() == kMaxAckRanges);
   CHECK(info.cursors[0].acked_ranges == 10000);
 }
+
+}  // namespace internal_info_test

@@ -4,8 +4,10 @@
 #include <stdexcept>
 
 #include "pulsar/internal_info.h"
-#include "unit/pulsar/sample.h"
 #include "support/catch.h"
+#include "unit/pulsar/sample.h"
+
+namespace internal_stats_test {
 
 using namespace tidemark;
 using namespace tidemark::pulsar;
@@ -208,3 +210,5 @@ TEST_CASE("internalStats: cursor names of every kind") {
     CHECK(decode_internal_info("{" + cursors).value().cursors.at(0).name == name);
   }
 }
+
+}  // namespace internal_stats_test

@@ -5,6 +5,8 @@
 
 #include "support/catch.h"
 
+namespace paths_test {
+
 using namespace tidemark::pulsar;
 
 namespace {
@@ -192,3 +194,5 @@ TEST_CASE("paths found in recordings") {
     CHECK(endpoint(other) == "other");
   }
 }
+
+}  // namespace paths_test

@@ -1,8 +1,10 @@
 #include <random>
 
 #include "pulsar/cluster_responses.h"
-#include "unit/pulsar/sample.h"
 #include "support/catch.h"
+#include "unit/pulsar/sample.h"
+
+namespace string_list_test {
 
 using namespace tidemark;
 using namespace tidemark::pulsar;
@@ -51,3 +53,5 @@ TEST_CASE("what is no list") {
   }
   CHECK(decode_string_list("[\"" + std::string(100000, 'x') + "\"]").error().code() == Errc::kTooLarge);
 }
+
+}  // namespace string_list_test

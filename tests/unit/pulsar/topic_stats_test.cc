@@ -2,8 +2,10 @@
 
 #include <cstdlib>
 
-#include "unit/pulsar/sample.h"
 #include "support/catch.h"
+#include "unit/pulsar/sample.h"
+
+namespace topic_stats_test {
 
 using namespace tidemark;
 using namespace tidemark::pulsar;
@@ -231,3 +233,5 @@ TEST_CASE("stats: without subscriptions they are none") {
     CHECK(decode_topic_stats(text).error().text().ends_with("without 'subscriptions'"));
   }
 }
+
+}  // namespace topic_stats_test

@@ -9,17 +9,19 @@
 
 #include "bookie/ledger_list.h"
 #include "formats/text/base64.h"
-#include "support/catch.h"
 #include "recording/anonymous_json.h"
-#include "unit/inventory/documents.h"
 #include "recording/recording.h"
 #include "recording/scrub.h"
+#include "support/catch.h"
+#include "unit/inventory/documents.h"
+
+namespace anonymizer_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
-using pulsar::Endpoint;
 using inventory::AnonymousNames;
 using inventory::NameKind;
+using pulsar::Endpoint;
 
 TEST_CASE("what Pulsar made of a name stays, the name does not") {
   struct Row {
@@ -264,13 +266,13 @@ TEST_CASE("a list of ledgers says the same of other names") {
 TEST_CASE("of a bookie's metrics the names and figures stay") {
   AnonymousNames names;
   CHECK(inventory::anonymous_metrics("# HELP acme\n"
-                                  "bookie_SERVER_STATUS 1\n"
-                                  "bookie_ledger_dir__data_acme_usage 62.5\n"
-                                  "bookie_ledger_dir__data_acme_usage{instance=\"acme\"} NaN\n"
-                                  "bookie_journal_x{journalIndex=\"0\",host=\"acme\",success=\"true\"} -Inf 17\n"
-                                  "pulsar_topics_count{namespace=\"acme/shop\"} 3\n"
-                                  "bad acme line\n",
-                                  names) ==
+                                     "bookie_SERVER_STATUS 1\n"
+                                     "bookie_ledger_dir__data_acme_usage 62.5\n"
+                                     "bookie_ledger_dir__data_acme_usage{instance=\"acme\"} NaN\n"
+                                     "bookie_journal_x{journalIndex=\"0\",host=\"acme\",success=\"true\"} -Inf 17\n"
+                                     "pulsar_topics_count{namespace=\"acme/shop\"} 3\n"
+                                     "bad acme line\n",
+                                     names) ==
         "bookie_SERVER_STATUS 1\n"
         "bookie_ledger_dir_dir_1_usage 62.5\n"
         "bookie_ledger_dir_dir_1_usage NaN\n"
@@ -335,3 +337,5 @@ TEST_CASE("replicators of another prefix are Pulsar's own afterwards") {
   CHECK(names.replace(NameKind::kCursor, "acme.geography") == "sub-1");
   CHECK(names.replace(NameKind::kCursor, "pulsar.repl.west") == "sub-2");
 }
+
+}  // namespace anonymizer_test

@@ -7,6 +7,8 @@
 #include "support/catch.h"
 #include "unit/inventory/documents.h"
 
+namespace recording_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 using inventory::RecordingReader;
@@ -168,3 +170,5 @@ TEST_CASE("damaged recordings are refused with file and line") {
   CHECK(missing.error().code() == Errc::kIo);
   CHECK(missing.error().text() == "/nowhere/x.ndjson: cannot be opened: No such file or directory");
 }
+
+}  // namespace recording_test

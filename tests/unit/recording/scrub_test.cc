@@ -3,6 +3,8 @@
 #include "pulsar/cluster_responses.h"
 #include "support/catch.h"
 
+namespace scrub_test {
+
 using namespace tidemark;
 using pulsar::Endpoint;
 
@@ -12,16 +14,16 @@ TEST_CASE("addresses, metadata and roles do not get into a recording") {
       R"({"publishers":[{"producerName":"p","address":"/192.0.2.9:4100","metadata":{"token":"hunter2"}}],"x":[1,2.5,true,null,"t"]})");
   REQUIRE(clean.has_value());
   CHECK(*clean == R"({"publishers":[{"producerName":"p","address":"","metadata":{}}],"x":[1,2.5,true,null,"t"]})");
-  const auto policies = inventory::scrub(Endpoint::kPolicies,
-                                      R"({"auth_policies":{"namespace_auth":{"role-7":["consume"]}},"deleted":false})");
+  const auto policies = inventory::scrub(
+      Endpoint::kPolicies, R"({"auth_policies":{"namespace_auth":{"role-7":["consume"]}},"deleted":false})");
   CHECK(*policies == R"({"auth_policies":{},"deleted":false})");
 }
 
 TEST_CASE("of a broker's configuration only what is known to be harmless stays") {
-  const auto clean =
-      inventory::scrub(Endpoint::kRuntimeConfiguration,
-                    R"({"clusterName":"c1","tlsTrustStorePassword":"hunter2","brokerClientAuthenticationParameters":)"
-                    R"({"token":"hunter2"},"managedLedgerMaxEntriesPerLedger":"50000","somethingNew":["hunter2"]})");
+  const auto clean = inventory::scrub(
+      Endpoint::kRuntimeConfiguration,
+      R"({"clusterName":"c1","tlsTrustStorePassword":"hunter2","brokerClientAuthenticationParameters":)"
+      R"({"token":"hunter2"},"managedLedgerMaxEntriesPerLedger":"50000","somethingNew":["hunter2"]})");
   REQUIRE(clean.has_value());
   CHECK(*clean == R"({"clusterName":"c1","managedLedgerMaxEntriesPerLedger":"50000"})");
 }
@@ -29,7 +31,7 @@ TEST_CASE("of a broker's configuration only what is known to be harmless stays")
 TEST_CASE("of a bookie's configuration only what is known to be harmless stays") {
   const auto clean =
       inventory::scrub(Endpoint::kBookieConfiguration,
-                    R"({"diskUsageThreshold":"0.90","tlsKeyStorePassword":"hunter2","zkServers":"zk-1:2181"})");
+                       R"({"diskUsageThreshold":"0.90","tlsKeyStorePassword":"hunter2","zkServers":"zk-1:2181"})");
   REQUIRE(clean.has_value());
   CHECK(*clean == R"({"diskUsageThreshold":"0.90"})");
 }
@@ -54,3 +56,5 @@ TEST_CASE("what is read of a broker's configuration is not lost in a recording")
   REQUIRE(clean.has_value());
   CHECK(pulsar::decode_runtime_configuration(*clean).value() == whole);
 }
+
+}  // namespace scrub_test

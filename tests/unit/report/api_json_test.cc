@@ -2,8 +2,10 @@
 
 #include <rapidjson/document.h>
 
-#include "unit/report/samples.h"
 #include "support/catch.h"
+#include "unit/report/samples.h"
+
+namespace api_json_test {
 
 using namespace tidemark;
 using namespace tidemark::report;
@@ -190,3 +192,5 @@ TEST_CASE("a query becomes a filter or one line of refusal") {
     CHECK(parse_cursor_filter(query).has_error());
   }
 }
+
+}  // namespace api_json_test

@@ -1,7 +1,9 @@
 #include "report/metrics/cardinality_limiter.h"
 
-#include "unit/report/samples.h"
 #include "support/catch.h"
+#include "unit/report/samples.h"
+
+namespace cardinality_limiter_test {
 
 using namespace tidemark;
 using namespace tidemark::report;
@@ -91,3 +93,5 @@ TEST_CASE("a removed cursor is forgotten") {
   evaluation.cursors = {cursor("a", 1), cursor("b", 10)};
   CHECK(names(keeper.select(evaluation, 1, 2 * kHour)) == "b");
 }
+
+}  // namespace cardinality_limiter_test

@@ -6,9 +6,11 @@
 #include "formats/text/escape.h"
 #include "model/names.h"
 #include "report/metrics/metric_families.h"
+#include "support/catch.h"
 #include "unit/report/metrics_text.h"
 #include "unit/report/samples.h"
-#include "support/catch.h"
+
+namespace cluster_metrics_test {
 
 using namespace tidemark;
 using namespace tidemark::report;
@@ -369,3 +371,5 @@ TEST_CASE("the bounds of the last activity") {
     CHECK(value("latest") == row.latest);
   }
 }
+
+}  // namespace cluster_metrics_test

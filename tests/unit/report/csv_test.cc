@@ -1,7 +1,9 @@
 #include "report/text/csv.h"
 
-#include "unit/report/samples.h"
 #include "support/catch.h"
+#include "unit/report/samples.h"
+
+namespace csv_test {
 
 using namespace tidemark;
 using namespace tidemark::report;
@@ -67,3 +69,5 @@ TEST_CASE("one row a cursor, every line ended by CRLF") {
   CHECK(header.ends_with(",stale,summary,exception,exception_until_ms\r\n"));
   CHECK(std::ranges::count(header, ',') == std::ranges::count(csv_rows(evaluation), ',') - 2);
 }
+
+}  // namespace csv_test

@@ -2,6 +2,8 @@
 
 #include "support/catch.h"
 
+namespace display_text_test {
+
 using namespace tidemark::report;
 
 namespace {
@@ -71,3 +73,5 @@ TEST_CASE("padding counts columns, not bytes") {
   CHECK(pad_left(kTide, 4) == "  " + kTide);
   CHECK(pad_right("long", 2) == "long");
 }
+
+}  // namespace display_text_test

@@ -1,7 +1,9 @@
 #include "report/web/landing_page.h"
 
-#include "unit/report/samples.h"
 #include "support/catch.h"
+#include "unit/report/samples.h"
+
+namespace landing_page_test {
 
 using namespace tidemark;
 using namespace tidemark::report;
@@ -36,3 +38,5 @@ TEST_CASE("before the first poll, and with nothing found") {
   CHECK(holds(page, "The first poll has not ended yet."));
   CHECK(holds(page, "No findings."));
 }
+
+}  // namespace landing_page_test

@@ -1,8 +1,10 @@
 #include "report/logical.h"
 
-#include "unit/report/samples.h"
 #include "report/sums.h"
 #include "support/catch.h"
+#include "unit/report/samples.h"
+
+namespace logical_test {
 
 using namespace tidemark;
 using namespace tidemark::report;
@@ -137,3 +139,5 @@ TEST_CASE("nothing sums to nothing") {
   CHECK(sums.pinned_bytes == std::nullopt);
   CHECK(logical_subscriptions(none).empty());
 }
+
+}  // namespace logical_test

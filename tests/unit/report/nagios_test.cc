@@ -1,7 +1,9 @@
 #include "report/text/nagios.h"
 
-#include "unit/report/samples.h"
 #include "support/catch.h"
+#include "unit/report/samples.h"
+
+namespace nagios_test {
 
 using namespace tidemark;
 using namespace tidemark::report;
@@ -93,3 +95,5 @@ TEST_CASE("details: bounded, escaped, worst first") {
 TEST_CASE("no verdicts") {
   CHECK(check_unknown("http://b:8080: refused\n| bad") == "TIDEMARK UNKNOWN - http://b:8080: refused\\n\\x7c bad\n");
 }
+
+}  // namespace nagios_test

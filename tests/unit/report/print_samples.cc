@@ -3,13 +3,13 @@
 #include <iostream>
 #include <string>
 
-#include "report/web/api_json.h"
 #include "report/metrics/cluster_metrics.h"
+#include "report/metrics/self_metrics.h"
 #include "report/text/csv.h"
+#include "report/text/tables.h"
+#include "report/web/api_json.h"
 #include "report/web/landing_page.h"
 #include "unit/report/samples.h"
-#include "report/metrics/self_metrics.h"
-#include "report/text/tables.h"
 
 using namespace tidemark;
 

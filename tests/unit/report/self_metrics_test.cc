@@ -1,8 +1,10 @@
 #include "report/metrics/self_metrics.h"
 
-#include "unit/report/metrics_text.h"
 #include "report/metrics/process_stats.h"
 #include "support/catch.h"
+#include "unit/report/metrics_text.h"
+
+namespace self_metrics_test {
 
 using namespace tidemark;
 using namespace tidemark::report;
@@ -88,3 +90,5 @@ TEST_CASE("a program's name may hold anything") {
   CHECK_FALSE(parse_stat("").has_value());
   CHECK_FALSE(parse_stat("7 (x) S 1 2").has_value());
 }
+
+}  // namespace self_metrics_test

@@ -1,10 +1,12 @@
 #include "report/text/tables.h"
 
 #include "report/overview_text.h"
-#include "unit/report/samples.h"
-#include "report/text/table_layout.h"
 #include "report/text/display_text.h"
+#include "report/text/table_layout.h"
 #include "support/catch.h"
+#include "unit/report/samples.h"
+
+namespace tables_test {
 
 using namespace tidemark;
 using namespace tidemark::report;
@@ -187,3 +189,5 @@ TEST_CASE("wrapping") {
   CHECK(wrap("abcdefghijklmnop", 10) == "abcd..mnop\n");
   CHECK(wrap("", 10).empty());
 }
+
+}  // namespace tables_test

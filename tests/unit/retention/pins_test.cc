@@ -2,6 +2,8 @@
 
 #include "support/catch.h"
 
+namespace pins_test {
+
 using namespace tidemark;
 using model::Ledgers;
 using model::Position;
@@ -47,3 +49,5 @@ TEST_CASE("the amount is unknown behind a ledger without a size, whether there i
   CHECK(retention::pins_something(unloaded, {37, 19}) == std::nullopt);
   CHECK(retention::pins_something(orders(), {104, 59}) == false);
 }
+
+}  // namespace pins_test

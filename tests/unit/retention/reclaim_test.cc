@@ -1,14 +1,16 @@
 #include "retention/reclaim.h"
 
-#include "support/catch.h"
 #include "retention/pins.h"
+#include "support/catch.h"
 #include "unit/retention/share.h"
+
+namespace reclaim_test {
 
 using namespace tidemark;
 using model::Ledgers;
 using model::Retention;
-using testing::share_of;
 using retention::Topic;
+using testing::share_of;
 
 namespace {
 
@@ -228,3 +230,5 @@ TEST_CASE("a cursor before the first ledger holds all, one behind the last holds
   CHECK(retention::pinned(ledgers(), {9, 2}).bytes == 0);
   CHECK(retention::pins_something(ledgers(), {9, 2}) == false);
 }
+
+}  // namespace reclaim_test

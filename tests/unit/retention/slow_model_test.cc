@@ -6,10 +6,12 @@
 #include <utility>
 #include <vector>
 
-#include "support/catch.h"
 #include "retention/pins.h"
 #include "retention/reclaim.h"
+#include "support/catch.h"
 #include "unit/retention/share.h"
+
+namespace slow_model_test {
 
 using namespace tidemark;
 using testing::share_of;
@@ -252,3 +254,5 @@ TEST_CASE("pinned bytes, added entry by entry") {
     }
   }
 }
+
+}  // namespace slow_model_test

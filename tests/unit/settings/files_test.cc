@@ -7,8 +7,10 @@
 
 #include "settings/keys.h"
 #include "settings/load.h"
-#include "unit/settings/strict.h"
 #include "support/catch.h"
+#include "unit/settings/strict.h"
+
+namespace files_test {
 
 using namespace tidemark;
 namespace fs = std::filesystem;
@@ -87,3 +89,5 @@ TEST_CASE("config/example.yml names every key and keeps the defaults") {
     if (!key.fallback.empty()) CHECK(key.get(example, {}) == key.fallback);
   }
 }
+
+}  // namespace files_test

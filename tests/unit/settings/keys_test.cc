@@ -10,6 +10,8 @@
 #include "settings/load.h"
 #include "support/catch.h"
 
+namespace keys_test {
+
 using namespace tidemark;
 using namespace tidemark::settings;
 
@@ -82,3 +84,5 @@ TEST_CASE("docs/configuration.md has a line for every key, and none for others")
   }
   for (const auto& line : lines) CHECK(line == "a key that exists");
 }
+
+}  // namespace keys_test

@@ -10,8 +10,10 @@
 #include <string>
 #include <vector>
 
-#include "unit/settings/strict.h"
 #include "support/catch.h"
+#include "unit/settings/strict.h"
+
+namespace load_test {
 
 using namespace tidemark;
 using namespace tidemark::settings;
@@ -272,3 +274,5 @@ TEST_CASE("of a file that is something else the first mistakes do") {
   REQUIRE(lines.size() == 21);
   CHECK(lines[20] == "and 30 more");
 }
+
+}  // namespace load_test

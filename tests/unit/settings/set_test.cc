@@ -2,6 +2,8 @@
 #include "settings/load.h"
 #include "support/catch.h"
 
+namespace set_test {
+
 using namespace tidemark;
 using namespace tidemark::settings;
 
@@ -75,3 +77,5 @@ TEST_CASE("--set does not repeat a secret") {
   CHECK(complaint("clusters.0.auth.token_file=eyJsecret").find("eyJ") == std::string::npos);
   CHECK(complaint("clusters.0.auth.eyJsecret=1").find("eyJ") == std::string::npos);
 }
+
+}  // namespace set_test

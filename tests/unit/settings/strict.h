@@ -8,7 +8,8 @@
 
 namespace tidemark::testing {
 
-inline Result<settings::Settings> strict(const Result<settings::Settings>& loaded, const settings::ValidationErrors& mistakes) {
+inline Result<settings::Settings> strict(const Result<settings::Settings>& loaded,
+                                         const settings::ValidationErrors& mistakes) {
   if (loaded && !mistakes.empty()) return mistakes.all();
   return loaded;
 }

@@ -3,6 +3,8 @@
 
 #include "support/catch.h"
 
+namespace suggest_test {
+
 using namespace tidemark::settings;
 
 TEST_CASE("the nearest word is offered when it is near") {
@@ -25,3 +27,5 @@ TEST_CASE("quoted text stays on one short line") {
   CHECK(in_quotes("a\nb\x1b[31m") == "'a b [31m'");
   CHECK(in_quotes(std::string(100, 'x')) == "'" + std::string(60, 'x') + "...'");
 }
+
+}  // namespace suggest_test

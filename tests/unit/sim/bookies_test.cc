@@ -3,6 +3,8 @@
 
 #include "support/catch.h"
 
+namespace bookies_test {
+
 using namespace tidemark;
 using namespace tidemark::sim;
 
@@ -106,3 +108,5 @@ TEST_CASE("who catches up reads from the disk, and from the cache what was read 
                   "data/bookkeeper/ledgers/current\"} 600\n") != std::string::npos);
   CHECK(text.find("bookie_readahead_batch_count_count{success=\"true\"} 600\n") != std::string::npos);
 }
+
+}  // namespace bookies_test

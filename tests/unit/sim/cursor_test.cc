@@ -4,6 +4,8 @@
 
 #include "support/catch.h"
 
+namespace cursor_test {
+
 using namespace tidemark;
 using namespace tidemark::sim;
 
@@ -120,3 +122,5 @@ TEST_CASE_METHOD(Fixture, "a graceful unload stores the exact position, a crash 
   }
   CHECK((cursor.open() == (cursor.cursor_ledger_last_entry() >= 0)));
 }
+
+}  // namespace cursor_test

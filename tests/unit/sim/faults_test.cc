@@ -4,6 +4,8 @@
 
 #include "support/catch.h"
 
+namespace faults_test {
+
 using namespace tidemark;
 using namespace tidemark::sim;
 
@@ -93,3 +95,5 @@ TEST_CASE("chance repeats with the seed") {
   CHECK(std::count(text.begin(), text.end(), 'x') > 30);
   CHECK(std::count(text.begin(), text.end(), 'x') < 90);
 }
+
+}  // namespace faults_test

@@ -2,10 +2,12 @@
 // a broker that goes away.
 
 #include "http/client/client.h"
-#include "unit/http/io_run.h"
 #include "sim/clock.h"
 #include "sim/http_front.h"
 #include "support/catch.h"
+#include "unit/http/io_run.h"
+
+namespace front_test {
 
 using namespace tidemark;
 using namespace tidemark::sim;
@@ -154,3 +156,5 @@ TEST_CASE("a clock that is faster than the simulation waits for it") {
     REQUIRE(answer.has_value());
   }
 }
+
+}  // namespace front_test

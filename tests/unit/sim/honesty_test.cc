@@ -13,6 +13,8 @@
 #include "sim/responses/responses.h"
 #include "support/catch.h"
 
+namespace honesty_test {
+
 using namespace tidemark;
 using namespace tidemark::sim;
 
@@ -190,3 +192,5 @@ TEST_CASE_METHOD(Fixture, "lists and texts") {
     if (!path.empty()) CHECK(types == std::set<std::string>{"string"});
   }
 }
+
+}  // namespace honesty_test

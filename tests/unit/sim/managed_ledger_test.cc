@@ -5,6 +5,8 @@
 
 #include "support/catch.h"
 
+namespace managed_ledger_test {
+
 using namespace tidemark;
 using namespace tidemark::sim;
 
@@ -218,3 +220,5 @@ TEST_CASE("ledgers lie on as many bookies as the quorum says, and leave them whe
     for (std::int64_t id = 100; id < 150; ++id) CHECK(storage.place(id) == 0b101U);
   }
 }
+
+}  // namespace managed_ledger_test

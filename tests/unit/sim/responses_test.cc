@@ -2,11 +2,13 @@
 
 #include "sim/responses/responses.h"
 
-#include "sim/responses/request_handler.h"
 #include "sim/broker/broker.h"
 #include "sim/responses/java_json.h"
+#include "sim/responses/request_handler.h"
 #include "sim/world.h"
 #include "support/catch.h"
+
+namespace responses_test {
 
 using namespace tidemark;
 using namespace tidemark::sim;
@@ -138,3 +140,5 @@ TEST_CASE_METHOD(Fixture, "the oldest message that waits is told where it is ask
   CHECK(told(0, ""));
   CHECK(told(published, "?getEarliestTimeInBacklog=true"));
 }
+
+}  // namespace responses_test

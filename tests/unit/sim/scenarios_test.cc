@@ -11,6 +11,8 @@
 #include "sim/cluster.h"
 #include "support/catch.h"
 
+namespace scenarios_test {
+
 using namespace tidemark;
 using namespace tidemark::sim;
 
@@ -361,3 +363,5 @@ TEST_CASE("the cluster of the simulated weeks is large and has every archetype")
       "ttl_dead",      "unused",           "weekly",      "weekly_ended"};
   CHECK(told == all);
 }
+
+}  // namespace scenarios_test

@@ -5,6 +5,8 @@
 #include "sim/responses/responses.h"
 #include "support/catch.h"
 
+namespace topic_test {
+
 using namespace tidemark;
 using namespace tidemark::sim;
 
@@ -370,3 +372,5 @@ TEST_CASE_METHOD(Fixture, "a topic that the broker's check leaves out keeps what
   minutes(6);
   CHECK(backlog() == 0);
 }
+
+}  // namespace topic_test

@@ -5,6 +5,8 @@
 #include "sim/responses/request_handler.h"
 #include "support/catch.h"
 
+namespace world_test {
+
 using namespace tidemark;
 using namespace tidemark::sim;
 
@@ -172,3 +174,5 @@ TEST_CASE("a bookie's metrics are spelled as BookKeeper spells them") {
   // Usage is 0.0 until the first disk check.
   CHECK(bookie.metrics(kStart + 1000, 10, 3).find("ledgers_usage 0.0\n") != std::string::npos);
 }
+
+}  // namespace world_test

@@ -12,9 +12,11 @@
 #include <string>
 
 #include "storage/state.h"
-#include "unit/storage/state_files.h"
 #include "storage/state_folder.h"
 #include "support/catch.h"
+#include "unit/storage/state_files.h"
+
+namespace state_disk_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
@@ -271,7 +273,7 @@ TEST_CASE("who finds that somebody else writes the file leaves it alone") {
 TEST_CASE("no two daemons have one folder") {
   const Folder folder;
   const auto path = folder / "made/here";
-  auto first = std::make_unique<history::StateFolder>(std::move(history::StateFolder::open(path).value()));
+  auto first = std::make_unique<history::StateFolder>(history::StateFolder::open(path).value());
   CHECK(first->locked());
   // Over NFS a lock of the folder was known to one machine only.
   const int lock = ::open((path + "/lock").c_str(), O_RDWR);
@@ -304,3 +306,5 @@ TEST_CASE("a cluster's name is a file's name, whatever is in it") {
     CHECK(bytes_of(path + ".unreadable-20261201T000000Z-2") == "kept");
   }
 }
+
+}  // namespace state_disk_test

@@ -15,9 +15,9 @@
 #include <string_view>
 #include <vector>
 
-#include "unit/history/documents.h"
 #include "storage/state.h"
 #include "support/catch.h"
+#include "unit/history/documents.h"
 
 namespace tidemark::testing {
 

@@ -14,8 +14,10 @@
 #include <map>
 #include <set>
 
-#include "unit/storage/state_files.h"
 #include "support/catch.h"
+#include "unit/storage/state_files.h"
+
+namespace state_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
@@ -332,7 +334,8 @@ TEST_CASE("files of all formats are read") {
     CHECK(topic->whole.concluded.size() == static_cast<std::size_t>(has_findings));
     REQUIRE(gone.concluded.size() == static_cast<std::size_t>(has_findings));
     if (has_findings)
-      CHECK(gone.concluded[0] == history::LastFinding{"dangling_position", model::Severity::kWarning, kStart + kMinute});
+      CHECK(gone.concluded[0] ==
+            history::LastFinding{"dangling_position", model::Severity::kWarning, kStart + kMinute});
     CHECK(gone.frozen_since_ms == kStart);
     CHECK(gone.first_position_ms == kStart);
     CHECK(gone.position_ms == kStart + 3 * kDay);
@@ -384,3 +387,5 @@ TEST_CASE("kinds of records that are not known are left out") {
   CHECK_FALSE(restored->problem.has_value());
   CHECK(history.topics() == 0);
 }
+
+}  // namespace state_test

@@ -2,15 +2,13 @@
 // recovered.
 #include <fmt/format.h>
 
+#include "detect/rules/constants.h"
 #include "detect/rules/disk/disks.h"
 #include "detect/rules/facts.h"
 #include "detect/rules/rules.h"
 
 namespace tidemark::detect::rules {
 namespace {
-
-constexpr int kReadOnly = 0;
-constexpr double kPercent = 100;
 
 // Its disks are no reason any more.
 bool is_stuck(const model::BookieView& bookie) {

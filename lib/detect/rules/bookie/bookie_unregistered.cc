@@ -1,12 +1,9 @@
 // A bookie that is in no list of bookies, as it says itself or, where it answers nothing, another one.
+#include "detect/rules/constants.h"
 #include "detect/rules/rules.h"
 
 namespace tidemark::detect::rules {
-namespace {
-
-constexpr int kUnregistered = -1;
-
-}  // namespace
+namespace {}  // namespace
 
 void bookie_unregistered(const ClusterCase& c, Findings& out) {
   for (const auto& bookie : c.snapshot.bookies) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/units.h"
+#include "detect/rules/constants.h"
 #include "detect/rules/disk/disks.h"
 #include "detect/rules/facts.h"
 #include "detect/rules/rules.h"
@@ -12,8 +13,6 @@
 namespace tidemark::detect::rules {
 namespace {
 
-constexpr int kReadOnly = 0;
-constexpr double kPercent = 100;
 constexpr double kDefaultSuspendsAt = 0.90;         // BookKeeper's diskUsageWarnThreshold
 constexpr Duration kTwoRuns{30LL * 60000};          // of the garbage collection, every 15 minutes by Pulsar's default
 constexpr Duration kMinorCompaction{90LL * 60000};  // one and a run of the garbage collection, by the defaults

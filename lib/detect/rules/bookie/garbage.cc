@@ -6,12 +6,12 @@
 #include <string_view>
 
 #include "base/rounded.h"
+#include "detect/rules/constants.h"
 #include "history/series/series_handle.h"
 
 namespace tidemark::detect {
 namespace {
 
-constexpr double kMillion = 1e6;  // usage is kept in millionths
 constexpr std::string_view kStored = "logs stored";
 
 // Over all of its ledger directories; empty while none is known.

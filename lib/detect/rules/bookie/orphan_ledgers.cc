@@ -16,8 +16,8 @@ namespace tidemark::detect::rules {
 namespace {
 
 using model::LedgerUse;
-using model::UnreferencedLedger;
 using model::Unreferenced;
+using model::UnreferencedLedger;
 
 constexpr Duration kApart{3600000};  // two looks that are nearer may show the same deletion under way
 constexpr std::size_t kNamed = 100;  // in the evidence, the largest first

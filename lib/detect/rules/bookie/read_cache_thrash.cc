@@ -2,12 +2,11 @@
 // times what is asked of it, and consumers that catch up wait for it.
 #include <fmt/format.h>
 
+#include "detect/rules/constants.h"
 #include "detect/rules/rules.h"
 
 namespace tidemark::detect::rules {
 namespace {
-
-constexpr double kPercent = 100;
 
 double per(std::int64_t count, std::int64_t of) {
   return of == 0 ? 0 : static_cast<double>(count) / static_cast<double>(of);

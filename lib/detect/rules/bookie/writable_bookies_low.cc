@@ -7,14 +7,13 @@
 #include <string>
 
 #include "base/units.h"
+#include "detect/rules/constants.h"
 #include "detect/rules/disk/disks.h"
 #include "detect/rules/rules.h"
 
 namespace tidemark::detect::rules {
 namespace {
 
-constexpr int kReadOnly = 0;
-constexpr int kUnregistered = -1;
 constexpr Duration kStarting{5LL * 60000};  // a bookie that starts is unregistered for some seconds
 
 struct Bookies {

@@ -48,7 +48,8 @@ bool is_slow(const model::SlowCalls& calls) {
   return calls.p90_ms && calls.usual_ms && *calls.p90_ms >= std::max(kLeastMs, kTimes * *calls.usual_ms);
 }
 
-model::SlowCalls look(const model::BrokerView& broker, const model::Snapshot& snapshot, history::TimeSeriesStore& figures) {
+model::SlowCalls look(const model::BrokerView& broker, const model::Snapshot& snapshot,
+                      history::TimeSeriesStore& figures) {
   const auto now = snapshot.at_ms;
   model::SlowCalls calls;
   calls.broker = broker.name;

@@ -10,10 +10,11 @@
 
 #include "base/rounded.h"
 #include "base/units.h"
+#include "detect/rules/constants.h"
 #include "detect/rules/disk/disks.h"
+#include "detect/rules/disk/stored.h"
 #include "detect/rules/facts.h"
 #include "detect/rules/rules.h"
-#include "detect/rules/disk/stored.h"
 #include "model/lookup.h"
 #include "model/policies.h"
 
@@ -21,8 +22,6 @@ namespace tidemark::detect::rules {
 namespace {
 
 constexpr Duration kCritical{24LL * 3600000};
-constexpr double kPercent = 100;
-constexpr double kDayMs = 86400000;
 
 struct Group {
   std::string_view name;
@@ -92,7 +91,6 @@ void add_facts(model::Finding& finding, const model::DiskForecast& outlook) {
 }  // namespace
 
 void disk_full_forecast(const ClusterCase& c, Findings& out) {
-  constexpr int kReadOnly = 0;
   const auto now = c.snapshot.at_ms;
   const auto in_sight = [](const auto& outlook) { return is_within_horizon(outlook); };
   if (std::none_of(c.evaluation.disks.begin(), c.evaluation.disks.end(), in_sight)) return;

@@ -10,10 +10,11 @@
 #include <string_view>
 
 #include "base/rounded.h"
+#include "detect/rules/constants.h"
 #include "detect/rules/disk/disks.h"
 #include "detect/rules/disk/filling.h"
-#include "detect/trend/slopes.h"
 #include "detect/rules/disk/stored.h"
+#include "detect/trend/slopes.h"
 #include "detect/trend/traffic.h"
 #include "detect/trend/trend.h"
 #include "model/policies.h"
@@ -26,8 +27,6 @@ using model::GrowthCause;
 using Points = std::vector<history::Point>;
 using ByCause = std::array<std::int64_t, model::kGrowthCauses>;
 
-constexpr double kMillion = 1e6;
-constexpr double kDayMs = 86400000;
 constexpr double kLeastRise = 0.02;  // of a disk, over the window
 constexpr double kExplains = 0.8;    // of the growth, beside what there was: so much more traffic does
 

@@ -9,6 +9,7 @@
 
 #include "base/rounded.h"
 #include "base/units.h"
+#include "detect/rules/constants.h"
 #include "detect/rules/rules.h"
 
 namespace tidemark::detect::rules {
@@ -17,7 +18,6 @@ namespace {
 using model::DiskGrowth;
 using model::GrowthCause;
 
-constexpr double kPercent = 100;
 constexpr std::size_t kMostNamespaces = 10;
 
 // The names of the evidence, in the order of the causes.

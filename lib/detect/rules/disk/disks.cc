@@ -8,19 +8,17 @@
 #include <string_view>
 
 #include "base/rounded.h"
+#include "detect/rules/constants.h"
 #include "detect/rules/disk/filling.h"
-#include "history/series/series_handle.h"
 #include "detect/trend/slopes.h"
+#include "history/series/series_handle.h"
 
 namespace tidemark::detect {
 namespace {
 
 constexpr double kDefaultLimit = 0.95;  // BookKeeper's diskUsageThreshold
-constexpr double kMillion = 1e6;        // usage is kept in millionths
-constexpr double kDayMs = 86400000;
-constexpr int kUnregistered = -1;
 
-using Points = std::span<const history::Point>;
+using PointSpan = std::span<const history::Point>;
 
 std::string figure_name(std::string_view bookie, std::string_view dir) {
   return "disk " + std::string(bookie) + " " + std::string(dir);
@@ -101,7 +99,7 @@ void take(model::DiskForecast& outlook, const Trend& trend, const Known& known) 
 
 // Most of what it rose by are a lost bookie's ledgers, which end within hours. Where no admin API tells the size of the
 // disks, they are taken to hold what is alive and no more.
-bool was_copied(Points points, const Known& known) {
+bool was_copied(PointSpan points, const Known& known) {
   const auto* copies = known.figures.find(recovered_name(known.bookie.name));
   if (copies == nullptr) return false;
   const auto usage = static_cast<double>(points.back().value);
@@ -112,7 +110,7 @@ bool was_copied(Points points, const Known& known) {
 }
 
 // False: too little history.
-bool look_ahead(model::DiskForecast& outlook, Points points, const Known& known) {
+bool look_ahead(model::DiskForecast& outlook, PointSpan points, const Known& known) {
   const auto whole = whole_slope(points, known.limits);
   if (!whole) return false;
   const auto blank = outlook;
@@ -131,7 +129,7 @@ bool look_ahead(model::DiskForecast& outlook, Points points, const Known& known)
 
 std::string recovered_name(std::string_view bookie) { return "recovered " + std::string(bookie); }
 
-std::int64_t copied_bytes(Points points) {
+std::int64_t copied_bytes(PointSpan points) {
   std::int64_t sum = 0;
   for (std::size_t i = 1; i < points.size(); ++i)
     sum += std::max<std::int64_t>(0, points[i].value - points[i - 1].value);
@@ -142,8 +140,8 @@ bool is_within_horizon(const model::DiskForecast& outlook) {
   return outlook.full_ms && *outlook.full_ms - outlook.to_ms <= outlook.to_ms - outlook.from_ms;
 }
 
-void keep_in_sight(std::vector<model::DiskForecast>& outlooks, const model::Snapshot& snapshot, const Thresholds& limits,
-                   history::TimeSeriesStore& figures) {
+void keep_in_sight(std::vector<model::DiskForecast>& outlooks, const model::Snapshot& snapshot,
+                   const Thresholds& limits, history::TimeSeriesStore& figures) {
   constexpr Duration kDay{86400000};
   const auto weekend = limits.disk_min_history + kDay;
   for (auto& outlook : outlooks) {
@@ -209,7 +207,7 @@ void observe_disks(const model::Snapshot& snapshot, const Thresholds& limits, hi
 }
 
 std::vector<model::DiskForecast> disk_outlooks(const model::Snapshot& snapshot, const history::TimeSeriesStore& figures,
-                                              const Thresholds& limits) {
+                                               const Thresholds& limits) {
   std::vector<model::DiskForecast> outlooks;
   for (const auto& bookie : snapshot.bookies) {
     if (bookie.status == kUnregistered) continue;  // nobody writes there

@@ -31,7 +31,8 @@ std::optional<double> usage_of(const model::BookieView& bookie);
 void observe_disks(const model::Snapshot& snapshot, const Thresholds& limits, history::TimeSeriesStore& figures);
 
 // The usage of a ledger directory over time, in millionths.
-std::vector<history::Point> disk_points(const history::TimeSeriesStore& figures, std::string_view bookie, std::string_view dir);
+std::vector<history::Point> disk_points(const history::TimeSeriesStore& figures, std::string_view bookie,
+                                        std::string_view dir);
 
 // Full within as long a time as its slope was watched: no forecast goes further.
 bool is_within_horizon(const model::DiskForecast& outlook);
@@ -40,8 +41,8 @@ bool is_within_horizon(const model::DiskForecast& outlook);
 // until its usage is lower than it was then by more than it rises and loses within as long, as it did until then: a
 // clean-up is no wave. With less traffic at a weekend the slope is gone for as long. A slope of half disk_min_history
 // or less is not remembered: copies and imports of some hours are over by then.
-void keep_in_sight(std::vector<model::DiskForecast>& outlooks, const model::Snapshot& snapshot, const Thresholds& limits,
-                   history::TimeSeriesStore& figures);
+void keep_in_sight(std::vector<model::DiskForecast>& outlooks, const model::Snapshot& snapshot,
+                   const Thresholds& limits, history::TimeSeriesStore& figures);
 
 // The outlook of a bookie: of its ledger directory that is full last, since it takes writes until then. What is full
 // already has left its share to the others. Null where one that takes writes was not watched for long enough.
@@ -54,6 +55,6 @@ std::optional<TimeMs> first_full_ms(std::span<const model::BookieView> bookies,
 // Those that were watched for `limits.disk_min_history`. The present slope is that of the whole window, or a recent one
 // (detect/trend/slopes.h) that is in sight sooner and not made by copies from other bookies.
 std::vector<model::DiskForecast> disk_outlooks(const model::Snapshot& snapshot, const history::TimeSeriesStore& figures,
-                                              const Thresholds& limits);
+                                               const Thresholds& limits);
 
 }  // namespace tidemark::detect

@@ -86,8 +86,8 @@ void take(Group& group, const Survivor& one, const Cause& cause) {
 
 using Groups = std::map<std::pair<std::string, std::string_view>, Group>;  // by namespace and cause
 
-void look_at_topic(const ClusterCase& c, const model::TopicView& topic, std::span<const model::CursorVerdict> evaluation,
-                   Groups& groups) {
+void look_at_topic(const ClusterCase& c, const model::TopicView& topic,
+                   std::span<const model::CursorVerdict> evaluation, Groups& groups) {
   const auto ns = c.snapshot.namespaces.find(topic.ns);
   if (ns == c.snapshot.namespaces.end()) return;
   const auto minutes = model::expiration_minutes_of(c.snapshot, ns->second).value.value_or(0);

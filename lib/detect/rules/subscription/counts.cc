@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "detect/cursor/cursor_context.h"
+#include "detect/rules/constants.h"
 #include "detect/trend/traffic.h"
 #include "detect/trend/trend.h"
 #include "model/names.h"
@@ -138,7 +139,6 @@ All count_all(const model::Snapshot& snapshot, const history::TimeSeriesStore& f
 // While brokers or bookies are missing clients cannot connect, and that is not their leaving. A bookie that is gone for
 // a day is gone for good, and not what they wait for.
 bool is_outage(const model::Snapshot& snapshot, const All& all, const history::TimeSeriesStore& figures) {
-  constexpr int kUnregistered = -1;
   constexpr Duration kDay{86400000};
   const auto missing = [&](const model::BookieView& bookie) {
     if (bookie.status == kUnregistered) return snapshot.at_ms - bookie.status_since_ms < kDay.count();
@@ -156,8 +156,8 @@ class Adding {
       : at_(snapshot.at_ms), window_(limits.growth_window), figures_(figures) {}
 
   void add(model::Level level, std::string_view name, const Counts& counts) {
-    const auto places =
-        level == model::Level::kTopic ? history::TimeSeriesStore::Places::kMany : history::TimeSeriesStore::Places::kAll;
+    const auto places = level == model::Level::kTopic ? history::TimeSeriesStore::Places::kMany
+                                                      : history::TimeSeriesStore::Places::kAll;
     if (!figures_.add(figure_name(kIdle, level, name), at_, counts.idle, window_, places)) return;
     figures_.add(figure_name(kConnected, level, name), at_, counts.connected, window_, places);
   }

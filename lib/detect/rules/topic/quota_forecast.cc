@@ -9,17 +9,16 @@
 #include "base/rounded.h"
 #include "base/units.h"
 #include "detect/cursor/message_age.h"
-#include "detect/rules/topic/quotas.h"
+#include "detect/rules/constants.h"
 #include "detect/rules/facts.h"
 #include "detect/rules/rules.h"
+#include "detect/rules/topic/quotas.h"
 #include "detect/trend/slopes.h"
 #include "model/policies.h"
 
 namespace tidemark::detect::rules {
 namespace {
 
-constexpr double kMillion = 1e6;
-constexpr double kDayMs = 86400000;
 constexpr double kFarMs = 3650 * kDayMs;
 
 std::optional<TimeMs> reached_at(double left, double per_day, TimeMs now) {

@@ -5,6 +5,7 @@
 #include <unordered_set>
 
 #include "base/rounded.h"
+#include "detect/rules/constants.h"
 
 namespace tidemark::detect {
 namespace {
@@ -37,7 +38,6 @@ std::optional<AgeQuota> age_quota_of(const model::Snapshot& snapshot, const mode
 std::string quota_name(const model::TopicView& topic) { return std::string(kFront).append(topic.name); }
 
 void observe_quotas(const model::Snapshot& snapshot, const Thresholds& limits, history::TimeSeriesStore& figures) {
-  constexpr double kMillion = 1e6;
   constexpr double kUsed = 0.05 * kMillion;
   const auto known = known_topics(figures);
   for (const auto& topic : snapshot.topics) {

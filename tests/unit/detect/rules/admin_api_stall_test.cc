@@ -1,5 +1,7 @@
 #include "unit/detect/rules/topic_bench.h"
 
+namespace admin_api_stall_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 
@@ -133,3 +135,5 @@ TEST_CASE("a broker that stays slow is not stalled for ever, also where nobody l
     CHECK(bench.polls(3 * 60, 3000).empty());
   }
 }
+
+}  // namespace admin_api_stall_test

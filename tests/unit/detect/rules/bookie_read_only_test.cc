@@ -1,5 +1,7 @@
 #include "unit/detect/rules/bookie_bench.h"
 
+namespace bookie_read_only_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 
@@ -66,3 +68,5 @@ TEST_CASE("of what a bookie says of itself only 0 is read-only") {
     CHECK(findings_of(judge_bookie(bookie(status)), "bookie_read_only").empty());
   }
 }
+
+}  // namespace bookie_read_only_test

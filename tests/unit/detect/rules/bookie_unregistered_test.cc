@@ -1,5 +1,7 @@
 #include "unit/detect/rules/bookie_bench.h"
 
+namespace bookie_unregistered_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 
@@ -42,3 +44,5 @@ TEST_CASE("of one without a time it is not said since when") {
   REQUIRE(found.size() == 1);
   CHECK_FALSE(found[0].since_ms);
 }
+
+}  // namespace bookie_unregistered_test

@@ -2,6 +2,8 @@
 
 #include "unit/detect/rules/topic_bench.h"
 
+namespace creation_burst_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 
@@ -80,3 +82,5 @@ TEST_CASE("a burst on a topic where nothing waits") {
   CHECK(after(bench, 27, never).size() == (kept ? 0 : 1));
   CHECK(bench.poll(kStart + 28 * kHour).cursors.at(0).state == model::State::kOk);
 }
+
+}  // namespace creation_burst_test

@@ -1,5 +1,7 @@
 #include "unit/detect/rules/topic_bench.h"
 
+namespace deletion_blocked_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 
@@ -95,3 +97,5 @@ TEST_CASE("an unloaded topic has no producers for as long as it is known to be u
   CHECK_FALSE(blocked(bench.poll(kStart)));
   CHECK(blocked(bench.poll(kStart + 8 * kDay)));
 }
+
+}  // namespace deletion_blocked_test

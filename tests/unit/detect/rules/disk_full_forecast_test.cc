@@ -4,8 +4,10 @@
 
 #include "detect/rules/disk/disk_growth.h"
 #include "detect/rules/disk/disks.h"
-#include "unit/detect/rules/topic_bench.h"
 #include "detect/rules/disk/stored.h"
+#include "unit/detect/rules/topic_bench.h"
+
+namespace disk_full_forecast_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
@@ -379,3 +381,5 @@ TEST_CASE("what the worst group's removal would change") {
   const auto gained = days_left(found[0], "full_without_worst_group_ms", now) - days_left(found[0], "full_ms", now);
   CHECK(is_near(gained, freed / 2.5, 0.3));  // in percent of the only disk
 }
+
+}  // namespace disk_full_forecast_test

@@ -3,10 +3,12 @@
 
 #include "detect/rules/disk/disk_growth.h"
 #include "detect/rules/disk/disks.h"
-#include "detect/rules/rules.h"
-#include "unit/detect/rules/topic_bench.h"
 #include "detect/rules/disk/stored.h"
+#include "detect/rules/rules.h"
 #include "detect/trend/traffic.h"
+#include "unit/detect/rules/topic_bench.h"
+
+namespace disk_growth_flat_traffic_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
@@ -340,3 +342,5 @@ TEST_CASE("a rate of messages that cannot be one is none") {
     CHECK(bench.history.figures().find(detect::kDispatched)->last_value() == 500'000);
   }
 }
+
+}  // namespace disk_growth_flat_traffic_test

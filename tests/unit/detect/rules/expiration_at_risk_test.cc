@@ -1,5 +1,7 @@
 #include "unit/detect/rules/topic_bench.h"
 
+namespace expiration_at_risk_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 
@@ -73,3 +75,5 @@ TEST_CASE("expiration that does not wait for who comes now and then") {
     CHECK(visitor.on(11).empty());
   }
 }
+
+}  // namespace expiration_at_risk_test

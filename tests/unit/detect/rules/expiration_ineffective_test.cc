@@ -1,5 +1,7 @@
 #include "unit/detect/rules/topic_bench.h"
 
+namespace expiration_ineffective_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 
@@ -105,3 +107,5 @@ TEST_CASE("unloaded topics and replicated subscriptions never expire, on any ver
     CHECK(fact<std::string>(found[0], "cause") == "replicated");
   }
 }
+
+}  // namespace expiration_ineffective_test

@@ -1,5 +1,7 @@
 #include "unit/detect/rules/topic_bench.h"
 
+namespace expiration_rules_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 using model::State;
@@ -62,3 +64,5 @@ TEST_CASE("what is kept on purpose misses no expiration") {
   REQUIRE(late.cursors.at(0).state == State::kAbandoned);
   CHECK(findings_of(late, "expiration_unset").empty());
 }
+
+}  // namespace expiration_rules_test

@@ -1,5 +1,7 @@
 #include "unit/detect/rules/topic_bench.h"
 
+namespace growth_without_publishers_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 
@@ -135,3 +137,5 @@ TEST_CASE("a system topic grows by what the broker writes") {
   bench.topic.system = true;
   CHECK(bench.watch({{0, 100, 0}, {60, 900, 0}}).empty());
 }
+
+}  // namespace growth_without_publishers_test

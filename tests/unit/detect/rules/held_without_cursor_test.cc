@@ -3,6 +3,8 @@
 
 #include "unit/detect/rules/topic_bench.h"
 
+namespace held_without_cursor_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 using model::Severity;
@@ -208,3 +210,5 @@ TEST_CASE("2.x tell no close times: a ledger whose closing was watched is dated"
     CHECK_FALSE(first(kStart + 33 * kMinute));
   }
 }
+
+}  // namespace held_without_cursor_test

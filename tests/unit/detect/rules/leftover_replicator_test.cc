@@ -1,5 +1,7 @@
 #include "unit/detect/rules/topic_bench.h"
 
+namespace leftover_replicator_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 
@@ -58,3 +60,5 @@ TEST_CASE("a replicator of a topic's own list waits a day for its cluster") {
   CHECK_FALSE(fires(49 * kHour, false));
   CHECK(fires(50 * kHour, false));
 }
+
+}  // namespace leftover_replicator_test

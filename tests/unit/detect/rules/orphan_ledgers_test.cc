@@ -1,5 +1,7 @@
 #include "unit/detect/rules/topic_bench.h"
 
+namespace orphan_ledgers_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 using model::LedgerUse;
@@ -11,7 +13,7 @@ constexpr auto kUnlisted = Unreferenced::kUnlisted;
 constexpr auto kUnproven = Unreferenced::kUnproven;
 
 model::UnreferencedLedger loose(std::int64_t id, TimeMs created, Unreferenced why = kUnlisted,
-                         std::optional<std::int64_t> bytes = 1000) {
+                                std::optional<std::int64_t> bytes = 1000) {
   model::UnreferencedLedger made;
   made.ledger.id = id;
   made.ledger.use = LedgerUse::kData;
@@ -34,7 +36,8 @@ std::shared_ptr<const model::LedgerPass> pass(TimeMs at, std::vector<model::Unre
 constexpr TimeMs kFirst = kStart;
 constexpr TimeMs kSecond = kStart + kDay;
 
-model::Evaluation judged(std::shared_ptr<const model::LedgerPass> before, std::shared_ptr<const model::LedgerPass> now) {
+model::Evaluation judged(std::shared_ptr<const model::LedgerPass> before,
+                         std::shared_ptr<const model::LedgerPass> now) {
   TopicBench bench;
   bench.snapshot.cluster = "west";
   bench.snapshot.ledgers_before = std::move(before);
@@ -88,7 +91,7 @@ TEST_CASE("all orphans of a cluster are one finding, by their bytes") {
   auto schema = loose(31, old - kDay, kUnlisted, 856);
   schema.ledger.use = LedgerUse::kSchema;
   const std::vector<model::UnreferencedLedger> all{schema, loose(42, old, Unreferenced::kTopicGone, 5000),
-                                            loose(50, old, kUnlisted, {}), loose(60, old, kUnproven, 70000)};
+                                                   loose(50, old, kUnlisted, {}), loose(60, old, kUnproven, 70000)};
   const auto evaluation = judged(pass(kFirst, all), pass(kSecond, all));
   const auto found = findings_of(evaluation, "orphan_ledgers");
   REQUIRE(found.size() == 1);
@@ -114,8 +117,10 @@ TEST_CASE("what cannot be proven is counted and is no finding") {
   auto untold = loose(9, 0, kUnproven, {});  // of no metadata
   untold.ledger.created_ms.reset();
   const std::vector<model::UnreferencedLedger> all{loose(7, old), loose(8, old, kUnproven, 300), untold,
-                                            loose(10, kSecond - kHour, kUnproven)};
+                                                   loose(10, kSecond - kHour, kUnproven)};
   const auto evaluation = judged(nullptr, pass(kSecond, all));
   CHECK(findings_of(evaluation, "orphan_ledgers").empty());
   CHECK(evaluation.unattributed_ledgers == model::UnattributedLedgers{2, 300, old});
 }
+
+}  // namespace orphan_ledgers_test

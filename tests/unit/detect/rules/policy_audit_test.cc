@@ -2,6 +2,8 @@
 
 #include "unit/detect/rules/topic_bench.h"
 
+namespace policy_audit_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 using model::Retention;
@@ -113,3 +115,5 @@ TEST_CASE("left to a broker that does not tell") {
     CHECK(causes(bench).empty());
   }
 }
+
+}  // namespace policy_audit_test

@@ -1,5 +1,7 @@
 #include "unit/detect/rules/topic_bench.h"
 
+namespace positions_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 
@@ -155,3 +157,5 @@ TEST_CASE("a rule's finding about a cursor is silenced with it") {
   CHECK(fact<std::string>(found[0], "owner") == "anna");
   CHECK(fact<std::string>(found[0], "exception"));
 }
+
+}  // namespace positions_test

@@ -4,6 +4,8 @@
 #include "detect/rules/topic/quotas.h"
 #include "unit/detect/rules/topic_bench.h"
 
+namespace quota_forecast_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 
@@ -261,3 +263,5 @@ TEST_CASE("who comes each week is waited for") {
     CHECK(findings_of(bench.poll(last + 4 * kDay), "quota_forecast").empty() == comes);
   }
 }
+
+}  // namespace quota_forecast_test

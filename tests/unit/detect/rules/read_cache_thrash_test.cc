@@ -2,6 +2,8 @@
 
 #include "unit/detect/rules/topic_bench.h"
 
+namespace read_cache_thrash_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 
@@ -113,3 +115,5 @@ TEST_CASE("a bookie that starts anew, answers nothing, or keeps no such cache") 
   other.bookie().read_cache = {};
   CHECK(other.poll().empty());
 }
+
+}  // namespace read_cache_thrash_test

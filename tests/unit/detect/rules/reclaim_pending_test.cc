@@ -1,5 +1,7 @@
 #include "unit/detect/rules/bookie_bench.h"
 
+namespace reclaim_pending_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 
@@ -91,3 +93,5 @@ TEST_CASE("after a removal the brokers trim first, then the bookies reclaim") {
   CHECK(findings_of(bench.poll(kStart + kHour), "reclaim_pending").size() == 1);
   CHECK(findings_of(bench.poll(kStart + kHour + 2 * kMinute), "reclaim_pending").empty());
 }
+
+}  // namespace reclaim_pending_test

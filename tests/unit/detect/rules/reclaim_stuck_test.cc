@@ -1,5 +1,7 @@
 #include "unit/detect/rules/bookie_bench.h"
 
+namespace reclaim_stuck_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 
@@ -156,3 +158,5 @@ TEST_CASE("where the size of the logs is told, nothing need be remembered") {
   REQUIRE(found.size() == 1);
   CHECK(fact<std::int64_t>(found.front(), "stored_bytes") == 90 * kGb);
 }
+
+}  // namespace reclaim_stuck_test

@@ -1,5 +1,7 @@
 #include "unit/detect/rules/topic_bench.h"
 
+namespace stale_topic_metadata_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 using model::ListFault;
@@ -15,7 +17,7 @@ std::shared_ptr<const ListPass> pass(TimeMs at, ListFault fault, std::vector<std
 }
 
 std::vector<model::Finding> evaluate(std::shared_ptr<const ListPass> before, std::shared_ptr<const ListPass> now,
-                                  bool deleted = false) {
+                                     bool deleted = false) {
   TopicBench bench;
   bench.ns.lists = std::move(now);
   bench.ns.lists_before = std::move(before);
@@ -82,3 +84,5 @@ TEST_CASE("of many the first ones are named, and one is one") {
   REQUIRE(one.size() == 1);
   CHECK(one[0].summary == "1 topic loaded by a broker that no list has: the next load will not find it");
 }
+
+}  // namespace stale_topic_metadata_test

@@ -2,9 +2,11 @@
 #include <cmath>
 #include <functional>
 
-#include "detect/rules/subscription/counts.h"
 #include "detect/rules/rules.h"
+#include "detect/rules/subscription/counts.h"
 #include "unit/detect/rules/topic_bench.h"
+
+namespace subscription_count_growth_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
@@ -247,3 +249,5 @@ TEST_CASE("how fast is a range") {
     CHECK(high < 4.5);
   }
 }
+
+}  // namespace subscription_count_growth_test

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "detect/evaluate.h"
-#include "unit/history/topics.h"
 #include "support/catch.h"
+#include "unit/history/topics.h"
 
 namespace tidemark::testing {
 

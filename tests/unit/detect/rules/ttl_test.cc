@@ -1,6 +1,8 @@
 // Messages beyond their TTL, data beyond its policies, and delayed messages that the TTL takes.
 #include "unit/detect/rules/topic_bench.h"
 
+namespace ttl_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 using model::Position;
@@ -393,3 +395,5 @@ TEST_CASE("delayed messages that expired before anybody got them are a loss, for
   cursor.delayed_entries = 0;
   CHECK_FALSE(bench.fires(kStart + 26 * kHour, "delayed_outlives_ttl"));
 }
+
+}  // namespace ttl_test

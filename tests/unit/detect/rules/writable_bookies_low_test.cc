@@ -5,6 +5,8 @@
 #include "detect/rules/disk/disks.h"
 #include "unit/detect/rules/topic_bench.h"
 
+namespace writable_bookies_low_test {
+
 using namespace tidemark;
 using namespace tidemark::testing;
 
@@ -183,3 +185,5 @@ TEST_CASE("with the next disk that is full writes fail") {
   CHECK(found[0].severity == model::Severity::kWarning);
   CHECK(fact<std::int64_t>(found[0], "disks_will_be_full") == 1);
 }
+
+}  // namespace writable_bookies_low_test
