@@ -12,7 +12,7 @@ clusters:
     # The label `pulsar_cluster`. Default: what the cluster calls itself, else the URL's host. Of several clusters each needs one.
     name: blue
     # Default: every broker is polled. `sidecar`: only the broker at `url`, and of it what it has loaded; one beside each broker.
-    # `beside_sidecars`: one daemon for what they leave, unloaded topics, bookies and policies. docs/scale.md says which is for whom.
+    # `sidecar_companion`: one daemon for what they leave, unloaded topics, bookies and policies. docs/scale.md says which is for whom.
     mode: cluster
     # Default: one daemon for all of it. With 3, three daemons split the cluster by namespaces, each told here which it is;
     # without `shard` it is the number at the end of the host's name, as pods of a StatefulSet have it.
@@ -49,19 +49,19 @@ poll:
   # Brokers, namespaces, policies and topic lists change slowly and are the dearer question.
   topology_interval: 10m
   # Calls a second to one broker about single topics that look stuck: few enough not to be seen in its latency.
-  suspect_rate: 5
+  topic_requests_per_second: 5
   # Calls a second to the whole cluster about topics that are not loaded: each reads metadata, none loads the topic.
-  internal_info_rate: 20
+  metadata_requests_per_second: 20
   # To one broker at once. More only queues in its admin threads.
   requests_in_flight: 2
   # For one document.
-  document_timeout: 30s
+  request_timeout: 30s
   # A sweep may be hundreds of megabytes, so it is a silence that ends it early, not its length ...
-  sweep_idle_timeout: 30s
+  broker_stats_idle_timeout: 30s
   # ... but no sweep is waited for longer than this.
-  sweep_timeout: 5m
+  broker_stats_timeout: 5m
   # Topics and subscriptions, some 5 kB of memory each. What comes beyond is only counted: a hostile stream of names ends no container.
-  max_names: 5000000
+  max_tracked_objects: 5000000
   # One topic with more statistics than this (some 20,000 consumers) is reported as unknown; memory stays bounded.
   max_topic_bytes: 8MiB
   # Default: never. Ledgers that nothing refers to are found by two looks through all of the cluster's ledgers, this far
@@ -69,13 +69,13 @@ poll:
   # of all of them for each page, and one with little memory may not survive it. Once a day is often enough.
   ledger_list_interval: 0s
   # Any other document: a namespace's topic list is the largest.
-  max_document_bytes: 64MiB
+  max_response_bytes: 64MiB
   # gzip saves network and costs the broker CPU; worth it across zones. Brokers before 3.0 ignore it.
   compression: none
   # true asks unloaded topics for exact figures, which loads them: it writes metadata, opens a ledger, resets their clocks.
   load_topics: false
-  # Share of suspect_rate for topics that look healthy, so that one that hides from the suspicions is found in time.
-  audit_share: 0.02
+  # Share of topic_requests_per_second for topics that look healthy, so that one that hides from the suspicions is found in time.
+  healthy_sample_ratio: 0.02
 
 # When something is worth a word.
 detect:
@@ -112,7 +112,7 @@ owners:
   - {pattern: '^persistent://shop/orders/', owner: team-orders}
 
 # Default: none. What is meant to be as it is: its findings are only `info`, and it counts among no leftovers.
-exceptions:
+silences:
   - pattern: '^persistent://shop/audit/.* \[ledger-.*\]$'
     # Default: for good. To the end of that day in UTC; then it speaks again.
     until: 2026-12-31
@@ -130,7 +130,7 @@ history:
   # Those that are gone and remembered for `removed` and the receipts of clean-ups.
   max_removed: 100000
   # Followed over time: counts of topics, namespaces and tenants, storage, disks.
-  max_figures: 20000
+  max_series: 20000
 
 # Default: none, and a restart forgets. On a volume that outlives the pod: local or attached, not shared by two daemons.
 state:

@@ -111,7 +111,7 @@ Result<PollResult> one_pass(const settings::Settings& settings, const settings::
   boost::asio::io_context io(1);
   boost::asio::thread_pool pool(1);
   report::SelfMetrics metrics(TIDEMARK_VERSION, "");
-  Progress progress(settings.poll.suspect_rate);
+  Progress progress(settings.poll.topic_requests_per_second);
   WatchOptions options;
   options.one_pass = true;
   options.filter = filter;

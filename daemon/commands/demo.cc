@@ -144,7 +144,7 @@ Result<settings::Settings> demo_settings(const Demo& demo, const sim::HttpFront&
   // Polls are hours apart there, and a broker hangs for days: what is measured in minutes needs longer ones.
   common.sets.insert(common.sets.begin(),
                      {"listen=127.0.0.1:10920", "poll.interval=250ms", "poll.topology_interval=2s",
-                      "poll.document_timeout=2s", "poll.sweep_idle_timeout=2s", "detect.lag_window=1d",
+                      "poll.request_timeout=2s", "poll.broker_stats_idle_timeout=2s", "detect.lag_window=1d",
                       "detect.lag_floor=6h", "detect.growth_window=14d", "log.level=error"});
 
   const auto bookies = front.bookie_urls();

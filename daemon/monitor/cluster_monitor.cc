@@ -82,7 +82,7 @@ inventory::Options stretched(inventory::Options options, const WatchOptions& wat
 collect::PollOptions hurried(collect::PollOptions options, const WatchOptions& watch) {
   options.until_done = watch.one_pass;
   options.time_scale = watch.time_scale;
-  if (watch.time_scale > 1) options.suspect_rate = options.internal_info_rate = 0;
+  if (watch.time_scale > 1) options.topic_requests_per_second = options.metadata_requests_per_second = 0;
   return options;
 }
 

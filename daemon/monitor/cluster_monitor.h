@@ -85,7 +85,7 @@ class ClusterMonitor {
   // What Prometheus knew of when it was last asked; empty when it never answered.
   std::optional<std::size_t> exported_cursors() const { return exported_cursors_; }
   // Exceptions of the configuration that do not hold any more: one line each.
-  std::vector<std::string> ended_exceptions(TimeMs now) const { return patterns_.exceptions.ended(now); }
+  std::vector<std::string> ended_exceptions(TimeMs now) const { return patterns_.silences.ended(now); }
   // As of the last poll.
   const report::HistoryUse& history_use() const { return history_use_; }
 

@@ -80,8 +80,8 @@ detect::Thresholds limits_of(const settings::Settings& settings) {
     limits.origins.push_back({origin.pattern, model::origin_named(origin.origin).value_or(model::Origin::kNamed)});
   }
   for (const auto& [pattern, owner] : settings.owners) limits.owners.push_back({pattern, owner});
-  for (const auto& [pattern, until, reason] : settings.exceptions) {
-    limits.exceptions.push_back({pattern, {reason, end_of_day(until)}});
+  for (const auto& [pattern, until, reason] : settings.silences) {
+    limits.silences.push_back({pattern, {reason, end_of_day(until)}});
   }
   return limits;
 }
@@ -92,7 +92,7 @@ history::HistoryOptions tuning_of(const settings::Settings& settings) {
   tuning.lag_window = settings.detect.lag_window;
   tuning.max_bytes = static_cast<std::size_t>(settings.history.max_bytes);
   tuning.max_removed = static_cast<std::size_t>(settings.history.max_removed);
-  tuning.max_figures = static_cast<std::size_t>(settings.history.max_figures);
+  tuning.max_series = static_cast<std::size_t>(settings.history.max_series);
   return tuning;
 }
 
@@ -139,10 +139,10 @@ Result<Connection> connection_of(const settings::Settings& settings, const setti
   }
   made.credentials = credentials_of(cluster.auth);
   made.tls = tls_of(cluster.tls);
-  made.fetch.document_timeout = settings.poll.document_timeout;
-  made.fetch.sweep_idle_timeout = settings.poll.sweep_idle_timeout;
-  made.fetch.sweep_timeout = settings.poll.sweep_timeout;
-  made.fetch.max_document_bytes = static_cast<std::size_t>(settings.poll.max_document_bytes);
+  made.fetch.request_timeout = settings.poll.request_timeout;
+  made.fetch.broker_stats_idle_timeout = settings.poll.broker_stats_idle_timeout;
+  made.fetch.broker_stats_timeout = settings.poll.broker_stats_timeout;
+  made.fetch.max_response_bytes = static_cast<std::size_t>(settings.poll.max_response_bytes);
   made.fetch.gzip_sweeps = settings.poll.compression == settings::Compression::kGzip;
   return made;
 }
@@ -170,10 +170,10 @@ inventory::Options survey_options_of(const settings::Settings& settings, const s
   options.topology_interval = settings.poll.topology_interval;
   options.abandoned_after = settings.detect.abandoned_after;
   options.stuck_after = settings.detect.stuck_after;
-  options.suspect_rate = settings.poll.suspect_rate / cluster.shards;
-  options.internal_info_rate = settings.poll.internal_info_rate / cluster.shards;
-  options.audit_share = settings.poll.audit_share;
-  options.max_names = static_cast<std::size_t>(settings.poll.max_names);
+  options.topic_requests_per_second = settings.poll.topic_requests_per_second / cluster.shards;
+  options.metadata_requests_per_second = settings.poll.metadata_requests_per_second / cluster.shards;
+  options.healthy_sample_ratio = settings.poll.healthy_sample_ratio;
+  options.max_tracked_objects = static_cast<std::size_t>(settings.poll.max_tracked_objects);
   options.load_topics = settings.poll.load_topics;
   options.share = connection.share;
   for (const auto& [authority, origin] : connection.bookies) options.bookies.push_back(authority);
@@ -185,8 +185,8 @@ inventory::Options survey_options_of(const settings::Settings& settings, const s
 collect::PollOptions poll_options_of(const settings::Settings& settings, const settings::Cluster& cluster) {
   collect::PollOptions options;
   // Rates are the brokers' to bear: all shards together keep to them.
-  options.suspect_rate = settings.poll.suspect_rate / cluster.shards;
-  options.internal_info_rate = settings.poll.internal_info_rate / cluster.shards;
+  options.topic_requests_per_second = settings.poll.topic_requests_per_second / cluster.shards;
+  options.metadata_requests_per_second = settings.poll.metadata_requests_per_second / cluster.shards;
   options.requests_in_flight = settings.poll.requests_in_flight;
   options.max_topic_bytes = static_cast<std::size_t>(settings.poll.max_topic_bytes);
   options.suspects_until = settings.poll.interval * 9 / 10;

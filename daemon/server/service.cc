@@ -174,7 +174,7 @@ void Service::note(const ClusterMonitor& watch, const PollResult& outcome) {
   tell_problems(watch.name(), outcome.problems);
   tell_clock(watch.name(), outcome);
   for (const auto& line : watch.ended_exceptions(clock_.now())) {
-    if (told_exceptions_.insert(line).second) log::warning("exceptions", line);
+    if (told_exceptions_.insert(line).second) log::warning("silences", line);
   }
 }
 
@@ -187,12 +187,12 @@ void Service::note_limits(const PollResult& outcome, const std::string& cluster,
   const bool crowded = told_full_.contains(cluster + ": history.max_bytes");  // then they give way, however few
   tell_full(cluster, "history.max_removed", std::to_string(limits.max_removed), crowded ? 0 : use.forgotten,
             "of those that are gone the longest gone are forgotten before their time");
-  tell_full(cluster, "history.max_figures", std::to_string(limits.max_figures), use.refused_figures,
+  tell_full(cluster, "history.max_series", std::to_string(limits.max_series), use.refused_figures,
             counted(use.refused_figures, "topic, namespace or disk that is new is not followed",
                     "topics, namespaces or disks that are new are not followed"));
   std::int64_t topics = 0;
   for (const auto& [name, ns] : outcome.snapshot->namespaces) topics += ns.refused + ns.outgrown;
-  tell_full(cluster, "poll.max_names", std::to_string(settings_.poll.max_names), topics,
+  tell_full(cluster, "poll.max_tracked_objects", std::to_string(settings_.poll.max_tracked_objects), topics,
             counted(topics, "topic that is new, or has new subscriptions, is not looked at",
                     "topics that are new, or have new subscriptions, are not looked at"));
 }

@@ -9,12 +9,12 @@ data:
   tidemark.yml: |
     clusters:
       - url: http://pulsar-broker:8080                  # any broker, or a service before them
-        mode: beside_sidecars
+        mode: sidecar_companion
         name: blue                                      # as the sidecars are given it
         auth: {token_file: /run/secrets/tidemark/token} # leave out where the brokers ask for none
     state: {path: /var/lib/tidemark}                    # what is remembered outlives the pod
     history: {max_bytes: 64MiB}                         # of the container's memory, and ...
-    poll: {max_names: 90000}                            # ... some 5 kB for each topic and subscription: raise it together with the limit below
+    poll: {max_tracked_objects: 90000}                            # ... some 5 kB for each topic and subscription: raise it together with the limit below
     restore: {prometheus_url: "http://prometheus:9090"} # ages of topics that were a sidecar's until they were unloaded
 ---
 # The token's file is read again when the Secret changes; no restart is needed.

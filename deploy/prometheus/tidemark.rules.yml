@@ -45,8 +45,8 @@ groups:
         expr: sum by (pulsar_cluster, rule, severity) (tidemark_findings)
       - record: cluster:tidemark_topics_stale:sum
         expr: sum by (pulsar_cluster) (tidemark_topics_stale)
-      - record: cluster:tidemark_suspects_waiting:sum
-        expr: sum by (pulsar_cluster) (tidemark_suspects_waiting)
+      - record: cluster:tidemark_inspection_queue_length:sum
+        expr: sum by (pulsar_cluster) (tidemark_inspection_queue_length)
       - record: cluster:tidemark_series_suppressed:sum
         expr: sum by (pulsar_cluster) (tidemark_series_suppressed)
 
@@ -609,7 +609,7 @@ groups:
 
       - alert: TidemarkHistoryFull
         expr: |
-          sum by (pulsar_cluster) (last_over_time(tidemark_history_refused[5m])) > 0
+          sum by (pulsar_cluster) (last_over_time(tidemark_history_untracked[5m])) > 0
           or
           sum by (pulsar_cluster) (last_over_time(tidemark_topics{state="refused"}[5m])) > 0
         for: 1h
@@ -620,8 +620,8 @@ groups:
           summary: >-
             Tidemark has no room for {{ $value }} new names of {{ $labels.pulsar_cluster }}
           description: >-
-            A limit is met: history.max_bytes, history.max_figures or poll.max_names; the log says which. Who is known is watched on.
-            Who is new is judged as just seen at each poll, so what only watching proves is not found there; beyond poll.max_names not at all.
+            A limit is met: history.max_bytes, history.max_series or poll.max_tracked_objects; the log says which. Who is known is watched on.
+            Who is new is judged as just seen at each poll, so what only watching proves is not found there; beyond poll.max_tracked_objects not at all.
           runbook_url: docs/runbooks/daemon.md#tidemarkhistoryfull
 
       - alert: TidemarkStateNotWritten

@@ -27,7 +27,7 @@ std::string where(const http::Origin& origin, const inventory::Request& ask) {
 // What to do about what is too large.
 Error advised(const inventory::Request& ask, const Error& error) {
   if (error.code() != Errc::kTooLarge) return error;
-  auto text = error.text() + "; if that is no mistake, a larger poll.max_document_bytes takes it";
+  auto text = error.text() + "; if that is no mistake, a larger poll.max_response_bytes takes it";
   if (ask.target == model::Target::kBookie) {
     text +=
         ", but no bookie tells so much: give the port of the bookies' metrics as clusters[].bookies.metrics_port, or "
@@ -85,12 +85,12 @@ Result<http::Url> Fetcher::redirected(const http::Origin& from, const http::Head
 
 http::GetOptions Fetcher::options_for(const inventory::Request& ask) const {
   http::GetOptions options;
-  options.total = options.idle = options_.document_timeout;
-  options.connect = std::min(options.connect, options_.document_timeout);
-  options.max_body = options_.max_document_bytes;
+  options.total = options.idle = options_.request_timeout;
+  options.connect = std::min(options.connect, options_.request_timeout);
+  options.max_body = options_.max_response_bytes;
   if (is_streamed(ask.endpoint)) {
-    options.idle = options_.sweep_idle_timeout;
-    options.total = options_.sweep_timeout;
+    options.idle = options_.broker_stats_idle_timeout;
+    options.total = options_.broker_stats_timeout;
     options.max_body = kMaxListBytes;
     options.accept_gzip = options_.gzip_sweeps;
   }

@@ -17,10 +17,10 @@
 namespace tidemark::collect {
 
 struct FetchOptions {
-  Duration document_timeout{30000};
-  Duration sweep_idle_timeout{30000};
-  Duration sweep_timeout{300000};
-  std::size_t max_document_bytes = std::size_t{64} << 20;
+  Duration request_timeout{30000};
+  Duration broker_stats_idle_timeout{30000};
+  Duration broker_stats_timeout{300000};
+  std::size_t max_response_bytes = std::size_t{64} << 20;
   bool gzip_sweeps = false;
 };
 

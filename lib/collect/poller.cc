@@ -136,8 +136,8 @@ asio::awaitable<void> Poller::ask(inventory::Request ask) {
   }
   // For a topic that is gone internal-info answers 500 on every version: no trouble of the broker's.
   const bool gone = ask.endpoint == pulsar::Endpoint::kInternalInfo && exchange.status == 500;
-  auto& pace = is_metadata(ask.endpoint) ? pace_of(kInfoPace, options_.internal_info_rate)
-                                         : pace_of(ask.name, options_.suspect_rate);
+  auto& pace = is_metadata(ask.endpoint) ? pace_of(kInfoPace, options_.metadata_requests_per_second)
+                                         : pace_of(ask.name, options_.topic_requests_per_second);
   pace.answered(gone ? 404 : exchange.status, took);
   observer_.exchange(exchange);
   if (auto taken = inventory_.take(exchange); !taken) {
@@ -269,7 +269,7 @@ asio::awaitable<void> Poller::suspects() {
 }
 
 asio::awaitable<void> Poller::suspects_of(std::string broker) {
-  auto& pace = pace_of(broker, options_.suspect_rate);
+  auto& pace = pace_of(broker, options_.topic_requests_per_second);
   while (!time_is_up() && !is_in_vain(pace)) {
     auto asks = inventory_.next_suspect(broker);
     if (asks.empty()) co_return;
@@ -278,19 +278,19 @@ asio::awaitable<void> Poller::suspects_of(std::string broker) {
       if (!mine) co_return;
       co_await ask(std::move(one));
     }
-    observer_.progress(++asked_, inventory_.suspects_waiting() + inventory_.infos_waiting());
+    observer_.progress(++asked_, inventory_.inspection_queue_length() + inventory_.infos_waiting());
   }
 }
 
 asio::awaitable<void> Poller::infos() {
-  auto& pace = pace_of(kInfoPace, options_.internal_info_rate);
+  auto& pace = pace_of(kInfoPace, options_.metadata_requests_per_second);
   while (!time_is_up() && !is_in_vain(pace)) {
     auto next = inventory_.next_info();
     if (!next) co_return;
     const bool mine = co_await wait_turn(pace);
     if (!mine) co_return;
     co_await ask(std::move(*next));
-    observer_.progress(++asked_, inventory_.suspects_waiting() + inventory_.infos_waiting());
+    observer_.progress(++asked_, inventory_.inspection_queue_length() + inventory_.infos_waiting());
   }
 }
 

@@ -23,8 +23,8 @@
 namespace tidemark::collect {
 
 struct PollOptions {
-  double suspect_rate = 5;  // calls a second to one broker; 0 = as fast as it answers
-  double internal_info_rate = 20;
+  double topic_requests_per_second = 5;  // calls a second to one broker; 0 = as fast as it answers
+  double metadata_requests_per_second = 20;
   int requests_in_flight = 2;  // to one broker
   std::size_t max_topic_bytes = std::size_t{8} << 20;
   Duration suspects_until{54000};  // after the poll's start, and for a fourth of it at least; the rest waits

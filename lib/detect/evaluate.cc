@@ -228,7 +228,7 @@ class TopicEvaluator {
     if (!model::word_of(counted_state(verdict)).is_finding) return;  // patterns are for findings only
     const Subject subject(topic_.name, cursor.name);
     if (!verdict.owner) verdict.owner = patterns_.owners.by_pattern(subject);
-    verdict.exception = patterns_.exceptions.find(contract.kept_by, subject, snapshot_.at_ms);
+    verdict.exception = patterns_.silences.find(contract.kept_by, subject, snapshot_.at_ms);
     if (verdict.exception) verdict.severity = model::Severity::kInfo;
   }
 
@@ -241,7 +241,7 @@ class TopicEvaluator {
         cursor != nullptr ? contract_of(*cursor, past_.find(cursor->name)) : contract_of(kNobody, nullptr);
     auto owner = contract.owner.empty() ? patterns_.owners.by_pattern(subject) : contract.owner;
     if (owner) finding.evidence.emplace_back("owner", std::move(*owner));
-    if (const auto exception = patterns_.exceptions.find(contract.kept_by, subject, snapshot_.at_ms)) {
+    if (const auto exception = patterns_.silences.find(contract.kept_by, subject, snapshot_.at_ms)) {
       silence(finding, *exception);
     }
   }

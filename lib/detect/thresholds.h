@@ -44,7 +44,7 @@ struct Thresholds {
   bool report_gauges = false;
   std::vector<OriginPattern> origins;
   std::vector<OwnerPattern> owners;
-  std::vector<ExceptionPattern> exceptions;
+  std::vector<ExceptionPattern> silences;
 };
 
 }  // namespace tidemark::detect

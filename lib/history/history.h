@@ -29,12 +29,12 @@ namespace tidemark::history {
 class History {
  public:
   explicit History(HistoryOptions tuning = {})
-      : tuning_(tuning), store_(std::make_unique<Store>()), figures_(tuning.max_figures) {}
+      : tuning_(tuning), store_(std::make_unique<Store>()), figures_(tuning.max_series) {}
 
   // From the next observe() on.
   void retune(HistoryOptions tuning) {
     tuning_ = tuning;
-    figures_.limit(tuning.max_figures);
+    figures_.limit(tuning.max_series);
   }
 
   // What is remembered of a topic, and of its cursors in the order of the view; null for readers, which have no memory.

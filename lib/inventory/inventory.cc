@@ -244,7 +244,7 @@ std::shared_ptr<const model::Snapshot> Inventory::end_poll() {
   snapshot->ledgers = ledgers_;
   snapshot->ledgers_before = ledgers_before_;
   snapshot->topics_loaded_by_us = loaded_by_us_;
-  snapshot->suspects_waiting = static_cast<std::int64_t>(suspects_waiting());
+  snapshot->inspection_queue_length = static_cast<std::int64_t>(inspection_queue_length());
   for (const auto& [name, broker] : brokers_) {
     for (const auto& topic : broker.suspects) {
       const auto since = topics_.at(topic).schedule.waiting_since_ms;

@@ -59,7 +59,7 @@ class Inventory {
   // The next question about metadata that any broker answers: internal-info, a schema's, or how many partitions a topic
   // has. Empty when none is due.
   std::optional<Request> next_info();
-  std::size_t suspects_waiting() const;
+  std::size_t inspection_queue_length() const;
   std::size_t infos_waiting() const { return infos_.size() + schemas_.size() + partitions_.size(); }
 
   // A whole answer. Failures (status 0 or not 200) are taken too. An Error means the document was no good; it has been
@@ -125,7 +125,7 @@ class Inventory {
     CallTimes calls;
   };
 
-  // New topics of a namespace that Options::max_names had no place for.
+  // New topics of a namespace that Options::max_tracked_objects had no place for.
   struct Refused {
     std::int64_t swept = 0;    // in this poll
     std::int64_t listed = 0;   // in the newest whole list

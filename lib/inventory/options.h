@@ -28,10 +28,10 @@ struct Options {
   Duration topology_interval{600000};
   Duration abandoned_after{8LL * 86400000};  // the windows of the verdicts: how fresh their documents must be
   Duration stuck_after{30LL * 60000};
-  double suspect_rate = 5;         // calls a second to one broker
-  double internal_info_rate = 20;  // calls a second to the cluster
-  double audit_share = 0.02;
-  std::size_t max_names = 5000000;  // topics and subscriptions; who comes beyond it is counted only
+  double topic_requests_per_second = 5;      // calls a second to one broker
+  double metadata_requests_per_second = 20;  // calls a second to the cluster
+  double healthy_sample_ratio = 0.02;
+  std::size_t max_tracked_objects = 5000000;  // topics and subscriptions; who comes beyond it is counted only
   bool load_topics = false;
   model::MonitoringScope share;      // what is ours to judge
   bool one_pass = false;             // scan: everything suspicious at once, however long it takes

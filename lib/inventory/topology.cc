@@ -36,7 +36,7 @@ Topology::Topology(const Options& options) : options_(options), brokers_{options
 
 void Topology::begin_poll(TimeMs now) {
   const auto seconds = static_cast<double>(options_.interval.count()) / 1000;
-  const auto share = static_cast<std::size_t>(options_.internal_info_rate * seconds);
+  const auto share = static_cast<std::size_t>(options_.metadata_requests_per_second * seconds);
   allowance_ = options_.one_pass ? std::numeric_limits<std::size_t>::max() : std::max(kLeastQuestions, share);
   probing_ = false;
   if (in_round_) return;

@@ -304,7 +304,7 @@ struct Snapshot {
 
   // For the metrics about our own work.
   std::int64_t topics_loaded_by_us = 0;  // since start
-  std::int64_t suspects_waiting = 0;
+  std::int64_t inspection_queue_length = 0;
   std::optional<TimeMs> oldest_queued_ms;
 };
 

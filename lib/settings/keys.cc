@@ -20,7 +20,7 @@ constexpr Text kFile{is_file_name};
 constexpr Text kOptionalText{is_any_text};
 
 const Choice<Mode> kMode{
-    {{"cluster", Mode::kCluster}, {"sidecar", Mode::kSidecar}, {"beside_sidecars", Mode::kSidecarCompanion}}};
+    {{"cluster", Mode::kCluster}, {"sidecar", Mode::kSidecar}, {"sidecar_companion", Mode::kSidecarCompanion}}};
 const Choice<Compression> kCompression{{{"none", Compression::kNone}, {"gzip", Compression::kGzip}}};
 const Choice<log::Level> kLevel{{{"debug", log::Level::kDebug},
                                  {"info", log::Level::kInfo},
@@ -52,7 +52,7 @@ std::vector<Key> cluster_rows() {
   return {
       row("clusters[].url", in(&Cluster::url), Text{is_url, true}, "Admin URL of any broker, or of a service before them; the brokers are found from it."),
       row("clusters[].name", in(&Cluster::name), kOptionalText, "Label `pulsar_cluster` of its metrics; without it the cluster is asked, then the URL's host is used. Of several clusters each needs one."),
-      row("clusters[].mode", in(&Cluster::mode), kMode, "Which part of the cluster is watched: `cluster` is every broker, `sidecar` the broker at `url` with the topics it has loaded, `beside_sidecars` what they leave: unloaded topics, bookies, policies."),
+      row("clusters[].mode", in(&Cluster::mode), kMode, "Which part of the cluster is watched: `cluster` is every broker, `sidecar` the broker at `url` with the topics it has loaded, `sidecar_companion` what they leave: unloaded topics, bookies, policies."),
       row("clusters[].shards", in(&Cluster::shards), IntegerRange{1, 1000}, "So many daemons split the cluster by its namespaces; each is given the same number, and all together watch everything once."),
       row("clusters[].shard", in(&Cluster::shard), Text{is_shard}, "Which of them this one is, from 0; without it the number at the end of the host's name, as a StatefulSet gives it to its pods."),
       row("clusters[].bookies.urls[]", in(&Cluster::bookies, &Bookies::urls), Text{is_url, true}, "HTTP address of each bookie; without any the broker is asked for them."),
@@ -75,18 +75,18 @@ std::vector<Key> poll_rows() {
   return {
       row("poll.interval", in(&Poll::interval), kPeriod, "Between two sweeps of the topic statistics; brokers renew them once a minute."),
       row("poll.topology_interval", in(&Poll::topology_interval), kPeriod, "Between two listings of brokers, namespaces, policies and topics."),
-      row("poll.suspect_rate", in(&Poll::suspect_rate), kCallRate, "Calls a second to one broker for the documents of single topics that look stuck."),
-      row("poll.internal_info_rate", in(&Poll::internal_info_rate), kCallRate, "Calls a second to the whole cluster for `internal-info` of topics that are not loaded (metadata reads)."),
+      row("poll.topic_requests_per_second", in(&Poll::topic_requests_per_second), kCallRate, "Calls a second to one broker for the documents of single topics that look stuck."),
+      row("poll.metadata_requests_per_second", in(&Poll::metadata_requests_per_second), kCallRate, "Calls a second to the whole cluster for `internal-info` of topics that are not loaded (metadata reads)."),
       row("poll.requests_in_flight", in(&Poll::requests_in_flight), IntegerRange{1, 64}, "Requests to one broker at the same time."),
-      row("poll.document_timeout", in(&Poll::document_timeout), kDeadline, "For one document, from the connection to its last byte."),
-      row("poll.sweep_idle_timeout", in(&Poll::sweep_idle_timeout), kDeadline, "For a sweep to go without a byte."),
-      row("poll.sweep_timeout", in(&Poll::sweep_timeout), kDeadline, "For a sweep in all."),
-      row("poll.max_names", in(&Poll::max_names), IntegerRange{1, 1000000000}, "Topics and subscriptions of one cluster, counted together, that are looked at: a poll needs some 5 kB of memory for each. A topic that has no place with its subscriptions is unknown."),
+      row("poll.request_timeout", in(&Poll::request_timeout), kDeadline, "For one document, from the connection to its last byte."),
+      row("poll.broker_stats_idle_timeout", in(&Poll::broker_stats_idle_timeout), kDeadline, "For a sweep to go without a byte."),
+      row("poll.broker_stats_timeout", in(&Poll::broker_stats_timeout), kDeadline, "For a sweep in all."),
+      row("poll.max_tracked_objects", in(&Poll::max_tracked_objects), IntegerRange{1, 1000000000}, "Topics and subscriptions of one cluster, counted together, that are looked at: a poll needs some 5 kB of memory for each. A topic that has no place with its subscriptions is unknown."),
       row("poll.max_topic_bytes", in(&Poll::max_topic_bytes), kCap, "The largest statistics of one topic that are read in a sweep; a larger topic is unknown, the others are read on."),
-      row("poll.max_document_bytes", in(&Poll::max_document_bytes), kCap, "The largest other document that is read."),
+      row("poll.max_response_bytes", in(&Poll::max_response_bytes), kCap, "The largest other document that is read."),
       row("poll.compression", in(&Poll::compression), kCompression, "Of the sweep. `gzip` costs the broker CPU and saves network; brokers honour it from 3.0 on."),
       row("poll.load_topics", in(&Poll::load_topics), Flag{}, "Whether topics that are not loaded may be asked for what loads them: exact, but it writes metadata and restarts their clocks."),
-      row("poll.audit_share", in(&Poll::audit_share), Real{0, 1}, "Share of `poll.suspect_rate` that goes to topics that look healthy, in rotation; 0 for none."),
+      row("poll.healthy_sample_ratio", in(&Poll::healthy_sample_ratio), Real{0, 1}, "Share of `poll.topic_requests_per_second` that goes to topics that look healthy, in rotation; 0 for none."),
       row("poll.ledger_list_interval", in(&Poll::ledger_list_interval), Length{0s, 24h * 30}, "Between two looks through all ledgers of the cluster for `orphan_ledgers`; 0 for none: the list is read from a bookie and can kill a small one."),
   };
 }
@@ -110,13 +110,13 @@ std::vector<Key> other_rows() {
       row("origins[].origin", at(&Settings::origins, &Origin::origin), one_of({"per_instance", "batch_job", "test_or_dev", "function_or_sink", "reader_like", "named"}), "What made the subscriptions that match."),
       row("owners[].pattern", at(&Settings::owners, &Owner::pattern), Text{is_regex, true}, "Regular expression (RE2), searched for in `persistent://tenant/namespace/topic [subscription]`; looked at in order, behind the property `owner` of the subscription and of the namespace."),
       row("owners[].owner", at(&Settings::owners, &Owner::owner), Text{is_any_text, true}, "Whom to ask about what matches."),
-      row("exceptions[].pattern", at(&Settings::exceptions, &Silence::pattern), Text{is_regex, true}, "The same kind of pattern; findings about what matches are only `info`."),
-      row("exceptions[].until", at(&Settings::exceptions, &Silence::until), Text{is_date}, "The last day on which that holds, in UTC; without it for good."),
-      row("exceptions[].reason", at(&Settings::exceptions, &Silence::reason), Text{is_any_text, true}, "Why, for whoever finds it silenced."),
+      row("silences[].pattern", at(&Settings::silences, &Silence::pattern), Text{is_regex, true}, "The same kind of pattern; findings about what matches are only `info`."),
+      row("silences[].until", at(&Settings::silences, &Silence::until), Text{is_date}, "The last day on which that holds, in UTC; without it for good."),
+      row("silences[].reason", at(&Settings::silences, &Silence::reason), Text{is_any_text, true}, "Why, for whoever finds it silenced."),
       row("metrics.max_cursor_series", at(&Settings::metrics, &Metrics::max_cursor_series), IntegerRange{0, 1000000}, "Cursors with series of their own: those of the topics with most to reclaim."),
       row("history.max_bytes", at(&Settings::history, &History::max_bytes), Size{64LL << 10, 1LL << 50}, "Memory for what is remembered of one cluster's subscriptions, some 100 bytes each. Who comes when it is full is judged as just seen at each poll; nobody who is remembered is forgotten for it."),
       row("history.max_removed", at(&Settings::history, &History::max_removed), IntegerRange{0, 100000000}, "Subscriptions and topics that are gone and still remembered. Beyond that the longest gone are forgotten, leftovers with a receipt last."),
-      row("history.max_figures", at(&Settings::history, &History::max_figures), IntegerRange{1, 10000000}, "Figures that are followed over time: subscriptions of topics, namespaces and tenants, storage of namespaces, disks."),
+      row("history.max_series", at(&Settings::history, &History::max_series), IntegerRange{1, 10000000}, "Figures that are followed over time: subscriptions of topics, namespaces and tenants, storage of namespaces, disks."),
       row("state.path", at(&Settings::state, &State::path), kFile, "Folder of its own in which what is remembered outlives the daemon, one file a cluster; without it a restart forgets."),
       row("state.max_bytes", at(&Settings::state, &State::max_bytes), Size{1LL << 20, 1LL << 50}, "The largest such file; some 100 bytes a subscription are enough. What does not fit is not written, and said so."),
       row("log.level", at(&Settings::log, &Log::level), kLevel, "The least severe lines that are written to stderr."),

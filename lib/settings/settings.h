@@ -68,19 +68,19 @@ struct Cluster {
 struct Poll {
   Duration interval = std::chrono::seconds{60};
   Duration topology_interval = std::chrono::minutes{10};
-  double suspect_rate = 5;         // calls a second to one broker
-  int max_names = 5000000;         // topics and subscriptions of one cluster
-  double internal_info_rate = 20;  // calls a second to the whole cluster
-  int requests_in_flight = 2;      // to one broker
-  Duration document_timeout = std::chrono::seconds{30};
-  Duration sweep_idle_timeout = std::chrono::seconds{30};  // without a byte
-  Duration sweep_timeout = std::chrono::minutes{5};        // in all
-  std::int64_t max_topic_bytes = 8LL << 20;                // one topic in the sweep
-  std::int64_t max_document_bytes = 64LL << 20;            // any other document
-  Compression compression = Compression::kNone;            // of the sweep
+  double topic_requests_per_second = 5;      // calls a second to one broker
+  int max_tracked_objects = 5000000;         // topics and subscriptions of one cluster
+  double metadata_requests_per_second = 20;  // calls a second to the whole cluster
+  int requests_in_flight = 2;                // to one broker
+  Duration request_timeout = std::chrono::seconds{30};
+  Duration broker_stats_idle_timeout = std::chrono::seconds{30};  // without a byte
+  Duration broker_stats_timeout = std::chrono::minutes{5};        // in all
+  std::int64_t max_topic_bytes = 8LL << 20;                       // one topic in the sweep
+  std::int64_t max_response_bytes = 64LL << 20;                   // any other document
+  Compression compression = Compression::kNone;                   // of the sweep
   bool load_topics = false;
-  double audit_share = 0.02;         // 0 to 1, of suspect_rate
-  Duration ledger_list_interval{0};  // 0: never
+  double healthy_sample_ratio = 0.02;  // 0 to 1, of topic_requests_per_second
+  Duration ledger_list_interval{0};    // 0: never
 };
 
 struct Detect {
@@ -135,7 +135,7 @@ struct Restore {
 struct History {
   std::int64_t max_bytes = 1LL << 30;  // of cursors and topics
   int max_removed = 100000;            // cursors and topics that are gone
-  int max_figures = 20000;             // over time: of topics, namespaces, disks
+  int max_series = 20000;              // over time: of topics, namespaces, disks
 };
 
 // Where what is remembered outlives the daemon; nowhere without a path.
@@ -155,7 +155,7 @@ struct Settings {
   Detect detect;
   std::vector<Origin> origins;
   std::vector<Owner> owners;
-  std::vector<Silence> exceptions;
+  std::vector<Silence> silences;
   Metrics metrics;
   History history;
   State state;

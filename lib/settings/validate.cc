@@ -60,7 +60,7 @@ std::string without_slashes(const std::string& url) { return url.substr(0, url.f
 void check_part(const Cluster& cluster, const std::string& place, Validator& whole) {
   if (cluster.mode == Mode::kSidecar && !cluster.bookies.urls.empty()) {
     whole.refuse({place + ".mode"},
-                 place + ".bookies.urls: a sidecar looks at no bookies; list them where 'mode: beside_sidecars' is");
+                 place + ".bookies.urls: a sidecar looks at no bookies; list them where 'mode: sidecar_companion' is");
   }
   if (cluster.shards > 1 && cluster.mode != Mode::kCluster) {
     whole.refuse({place + ".mode", place + ".shards"},

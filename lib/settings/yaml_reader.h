@@ -13,7 +13,7 @@ namespace tidemark::settings {
 // "NAME:LINE:COLUMN: what", lines and columns from 1.
 Result<Settings> read_yaml(const std::string& text, const std::string& name, ValidationErrors& mistakes);
 
-// ":LINE:COLUMN" of a key such as "exceptions.0.reason", or of the innermost thing around it that is there; empty where
+// ":LINE:COLUMN" of a key such as "silences.0.reason", or of the innermost thing around it that is there; empty where
 // there is none.
 std::string find_place(const std::string& text, const std::string& key);
 

@@ -7,7 +7,7 @@ NAMESPACE = "acme/loss"
 LEFT = "left-behind"
 # As by default a broker that hangs costs half a poll.
 INTERVAL = "4s"
-SETTINGS = {"poll.document_timeout": "2s", "poll.sweep_idle_timeout": "2s", "poll.topology_interval": "8s"}
+SETTINGS = {"poll.request_timeout": "2s", "poll.broker_stats_idle_timeout": "2s", "poll.topology_interval": "8s"}
 
 
 def check_bookie_killed(checks, binary, cluster):

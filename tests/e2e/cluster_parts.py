@@ -39,7 +39,7 @@ class Parts:
 
     def start(self, index):
         beside = index == BESIDE
-        settings = {**SETTINGS, "clusters.0.mode": "beside_sidecars" if beside else "sidecar", "restore.prometheus_url": self.prometheus.url}
+        settings = {**SETTINGS, "clusters.0.mode": "sidecar_companion" if beside else "sidecar", "restore.prometheus_url": self.prometheus.url}
         if beside:
             settings.update(self.cluster.bookie_settings())
         self.stacks[index] = self.stack.enter_context(contextlib.ExitStack())

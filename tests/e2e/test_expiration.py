@@ -49,7 +49,7 @@ class Expiration(contextlib.ExitStack):
         self.checks, self.admin, self.clients = checks, Admin(broker), clients
         self.restarts = (3, 2, 4) <= number(broker.version) < (5,)  # such a line loses the clock with each load
         self.daemon = program.Daemon(binary, broker.url, abandoned_after="5s", interval="5s",
-                                     settings={"poll.suspect_rate": 100, "poll.topology_interval": "10s"})
+                                     settings={"poll.topic_requests_per_second": 100, "poll.topology_interval": "10s"})
         self.reloads = Reloads(self.admin, RELOADED)
         self.thread = threading.Thread(target=self._run, daemon=True)
 

@@ -24,7 +24,7 @@ BACK = ["revived", "came-by", "moved"]  # a consumer is there, one was there, an
 SURVIVORS = {*BACK, "worker"}
 NAMES = ["plain", "$(touch injected)", "`touch injected`", "; touch injected #", "' touch injected '", "two\nlines", "two words", "a+b", "a b", "50%off", "team/a", "été"]
 CURL_ONLY = ["-f", "@/etc/hostname", "..", " blank"]
-SETTINGS = ("--set", "detect.abandoned_after=3s", "--set", "poll.suspect_rate=100")
+SETTINGS = ("--set", "detect.abandoned_after=3s", "--set", "poll.topic_requests_per_second=100")
 ENTRIES = 90  # ledgers of 20
 
 

@@ -15,7 +15,7 @@ from client import Admin
 from states import ALL
 from waiting import wait_until
 
-WINDOWS = {"detect.stuck_after": "9s", "detect.lag_window": "6s", "detect.lag_floor": "2s", "poll.suspect_rate": 100}
+WINDOWS = {"detect.stuck_after": "9s", "detect.lag_window": "6s", "detect.lag_floor": "2s", "poll.topic_requests_per_second": 100}
 PATIENCE = {"patient": "1h", "short": "8s"}
 
 

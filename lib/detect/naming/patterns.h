@@ -14,7 +14,7 @@ namespace tidemark::detect {
 struct Patterns {
   OriginPatterns origins;
   Owners owners;
-  Silences exceptions;
+  Silences silences;
 
   // Origins alone: no owner but by property, nothing silenced but by property. Implicit, for who needs no more.
   Patterns(OriginPatterns only) : origins(std::move(only)) {}
@@ -25,11 +25,11 @@ struct Patterns {
     if (!origins) return origins.error();
     auto owners = Owners::compile(limits.owners);
     if (!owners) return owners.error();
-    auto exceptions = Silences::compile(limits.exceptions);
-    if (!exceptions) return exceptions.error();
+    auto silences = Silences::compile(limits.silences);
+    if (!silences) return silences.error();
     Patterns patterns(std::move(*origins));
     patterns.owners = std::move(*owners);
-    patterns.exceptions = std::move(*exceptions);
+    patterns.silences = std::move(*silences);
     return patterns;
   }
 };

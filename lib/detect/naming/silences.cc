@@ -14,13 +14,13 @@ std::string day_text(TimeMs end) { return format_iso8601(end - 1).substr(0, 10);
 }  // namespace
 
 Result<Silences> Silences::compile(const std::vector<ExceptionPattern>& patterns) {
-  Silences exceptions;
+  Silences silences;
   for (const auto& [text, exception] : patterns) {
     auto pattern = CursorPattern::compile(text);
-    if (!pattern) return pattern.error().at("exceptions");
-    exceptions.patterns_.emplace_back(std::move(*pattern), exception);
+    if (!pattern) return pattern.error().at("silences");
+    silences.patterns_.emplace_back(std::move(*pattern), exception);
   }
-  return exceptions;
+  return silences;
 }
 
 std::string Silences::kept_by(const Properties& subscription) {

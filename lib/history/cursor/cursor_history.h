@@ -73,7 +73,7 @@ struct HistoryOptions {
   // Whoever comes when so much is remembered of cursors and topics has no place, until those that are gone gave way.
   std::size_t max_bytes = std::size_t{1} << 30;
   std::size_t max_removed = 100000;  // of those that are gone; see Gone
-  std::size_t max_figures = 20000;   // see Figures
+  std::size_t max_series = 20000;    // see Figures
 };
 
 struct CounterCheck {

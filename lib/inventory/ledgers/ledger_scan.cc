@@ -24,7 +24,7 @@ void LedgerScan::begin_poll(TimeMs now) {
   now_ = now;
   if (!open_) forget_before(now);
   const auto seconds = static_cast<double>(options_.interval.count()) / 1000;
-  const auto pages = static_cast<std::size_t>(options_.internal_info_rate * seconds / kLedgersOfPage);
+  const auto pages = static_cast<std::size_t>(options_.metadata_requests_per_second * seconds / kLedgersOfPage);
   allowance_ = options_.one_pass ? std::numeric_limits<std::size_t>::max() : std::max<std::size_t>(1, pages);
   const bool sees_all =
       options_.share == model::MonitoringScope{};  // whose topics others judge, those it knows nothing of

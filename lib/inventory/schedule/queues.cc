@@ -137,9 +137,9 @@ void Inventory::queue_suspects() {
 
 // A few healthy topics each poll, in turn, so that a rewind or a slow loss is noticed on what looks well.
 void Inventory::queue_audits() {
-  if (options_.one_pass || topics_.empty() || options_.audit_share == 0) return;
+  if (options_.one_pass || topics_.empty() || options_.healthy_sample_ratio == 0) return;
   const auto seconds = static_cast<double>(options_.interval.count()) / 1000;
-  auto left = std::max(1L, std::lround(options_.audit_share * options_.suspect_rate * seconds));
+  auto left = std::max(1L, std::lround(options_.healthy_sample_ratio * options_.topic_requests_per_second * seconds));
   auto at = topics_.upper_bound(audit_after_);
   for (std::size_t looked = 0; looked < topics_.size() && left > 0; ++looked) {
     if (at == topics_.end()) at = topics_.begin();
@@ -186,7 +186,7 @@ void Inventory::queue_partitions() {
   for (auto& topic : lists_.uncounted(now_)) partitions_.push_back(std::move(topic));
 }
 
-std::size_t Inventory::suspects_waiting() const {
+std::size_t Inventory::inspection_queue_length() const {
   std::size_t count = 0;
   for (const auto& [name, broker] : brokers_) count += broker.suspects.size();
   return count;

@@ -45,7 +45,7 @@ TopicCacheEntry* Inventory::facts_for(const std::string& topic, std::int64_t Ref
   if (!options_.share.owns_namespace(name->ns)) return nullptr;
   const std::string ns{name->ns};
   topology_.note_namespace(ns);
-  if (std::max(names_, topics_.size()) >= options_.max_names) {
+  if (std::max(names_, topics_.size()) >= options_.max_tracked_objects) {
     if (refused != nullptr) ++(refused_[ns].*refused);
     return nullptr;
   }
@@ -63,7 +63,7 @@ TopicCacheEntry* Inventory::facts_for(const std::string& topic, std::int64_t Ref
 bool Inventory::has_place(TopicCacheEntry& facts, std::size_t subscriptions) {
   const auto names = 1 + subscriptions;
   const auto others = names_ - facts.names;
-  facts.outgrown = names > facts.names && others + names > options_.max_names;
+  facts.outgrown = names > facts.names && others + names > options_.max_tracked_objects;
   if (facts.outgrown) return false;
   facts.names = names;
   names_ = others + names;

@@ -194,11 +194,11 @@ void shards(MetricsWriter& out, const Prepared& part) {
   out.sample(part.cluster.with("shard", std::to_string(share.shard.index)), std::int64_t{share.shard.count});
 }
 
-void suspects_waiting(MetricsWriter& out, const Prepared& part) {
-  out.sample(part.cluster, part.snapshot->suspects_waiting);
+void inspection_queue_length(MetricsWriter& out, const Prepared& part) {
+  out.sample(part.cluster, part.snapshot->inspection_queue_length);
 }
 
-void suspect_oldest(MetricsWriter& out, const Prepared& part) {
+void inspection_queue_oldest(MetricsWriter& out, const Prepared& part) {
   if (part.snapshot->oldest_queued_ms) out.sample(part.cluster, seconds(*part.snapshot->oldest_queued_ms));
 }
 
@@ -237,7 +237,7 @@ constexpr auto kFamilies = std::to_array<MetricFamily>({
      subscription_growth},
     {"tidemark_topics", MetricKind::kGauge,
      "Topics and partitions that are in a topic list, that a broker has loaded, that are known to store nothing, for "
-     "which poll.max_names has no place.",
+     "which poll.max_tracked_objects has no place.",
      topics},
     {"tidemark_topics_stale", MetricKind::kGauge,
      "Topics with a cursor that no fresh document describes: its verdict is kept, not made.", topics_stale},
@@ -260,10 +260,10 @@ constexpr auto kFamilies = std::to_array<MetricFamily>({
     {"tidemark_shards", MetricKind::kGauge,
      "By the number of its shard, into how many this daemon takes the cluster to be split; not beside brokers.",
      shards},
-    {"tidemark_suspects_waiting", MetricKind::kGauge, "Topics that wait to be asked for their positions.",
-     suspects_waiting},
-    {"tidemark_suspect_oldest_timestamp_seconds", MetricKind::kGauge,
-     "Since when the longest waiting topic waits to be asked for its positions.", suspect_oldest},
+    {"tidemark_inspection_queue_length", MetricKind::kGauge, "Topics that wait to be asked for their positions.",
+     inspection_queue_length},
+    {"tidemark_inspection_queue_oldest_timestamp_seconds", MetricKind::kGauge,
+     "Since when the longest waiting topic waits to be asked for its positions.", inspection_queue_oldest},
     {"tidemark_snapshot_timestamp_seconds", MetricKind::kGauge, "Start of the newest poll in which a broker answered.",
      snapshot_time},
     {"tidemark_poll_interval_seconds", MetricKind::kGauge, "How far polls are apart: poll.interval.", poll_interval},

@@ -80,7 +80,7 @@ struct SelfMetrics::Impl {
       family(registry, prometheus::BuildHistogram(), "tidemark_request_duration_seconds",
              "How long requests to the cluster took, the body included.");
   Family<Counter>& rejected =
-      family(registry, prometheus::BuildCounter(), "tidemark_documents_rejected_total",
+      family(registry, prometheus::BuildCounter(), "tidemark_decode_errors_total",
              "Documents, or topics within one, that could not be used: malformed, truncated, too_large.");
   Family<Gauge>& brokers_partial = family(
       registry, prometheus::BuildGauge(), "tidemark_brokers_partial",
@@ -88,10 +88,10 @@ struct SelfMetrics::Impl {
   Family<Gauge>& history_bytes =
       family(registry, prometheus::BuildGauge(), "tidemark_history_bytes", "Size of what is remembered of cursors.");
   Family<Gauge>& refused =
-      family(registry, prometheus::BuildGauge(), "tidemark_history_refused",
-             "What has no place in memory (history.max_bytes, history.max_figures) and is judged as just seen.");
+      family(registry, prometheus::BuildGauge(), "tidemark_history_untracked",
+             "What has no place in memory (history.max_bytes, history.max_series) and is judged as just seen.");
   Family<Counter>& forgotten =
-      family(registry, prometheus::BuildCounter(), "tidemark_history_forgotten_total",
+      family(registry, prometheus::BuildCounter(), "tidemark_history_evictions_total",
              "Cursors and topics that are gone and were forgotten before their time (history.max_removed).");
   Family<Gauge>& state_bytes =
       family(registry, prometheus::BuildGauge(), "tidemark_state_bytes", "Size of the cluster's state file.");

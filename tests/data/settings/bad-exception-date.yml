@@ -1,3 +1,3 @@
 clusters: [{url: http://broker:8080}]
-exceptions:
+silences:
   - {pattern: '^a', until: 2026-02-30, reason: why}

@@ -1,4 +1,4 @@
 clusters: [{url: http://broker:8080}]
-exceptions:
+silences:
   - pattern: '*'
     reason: why

@@ -1,3 +1,3 @@
 clusters: [{url: http://broker:8080}]
 poll:
-  suspect_rate: 5/s
+  topic_requests_per_second: 5/s

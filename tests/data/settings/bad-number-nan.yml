@@ -1,3 +1,3 @@
 clusters: [{url: http://broker:8080}]
 poll:
-  audit_share: nan
+  healthy_sample_ratio: nan

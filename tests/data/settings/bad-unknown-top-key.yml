@@ -1,2 +1,2 @@
 clusters: [{url: http://broker:8080}]
-exception: []
+silence: []

@@ -12,7 +12,7 @@ from waiting import wait_until
 
 LEFTOVER = {"abandoned", "unused"}
 ABANDONED_AFTER = "1s"
-SETTINGS = {"detect.held_min_bytes": 1, "poll.suspect_rate": 100}
+SETTINGS = {"detect.held_min_bytes": 1, "poll.topic_requests_per_second": 100}
 DEADLINE = 120
 
 

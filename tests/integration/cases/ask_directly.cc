@@ -75,8 +75,8 @@ class Asker {
 void spend_freely(Asking& asking) {
   auto& sets = asking.common.sets;
   // What the case itself sets comes after and wins. The default share of the default rate is 6 audits a poll.
-  sets.insert(sets.begin(), {"poll.suspect_rate=10000", "poll.internal_info_rate=10000",
-                             asking.audits ? "poll.audit_share=0.00001" : "poll.audit_share=0",
+  sets.insert(sets.begin(), {"poll.topic_requests_per_second=10000", "poll.metadata_requests_per_second=10000",
+                             asking.audits ? "poll.healthy_sample_ratio=0.00001" : "poll.healthy_sample_ratio=0",
                              "poll.topology_interval=100ms", "detect.held_min_bytes=0"});
 }
 

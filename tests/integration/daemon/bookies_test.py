@@ -28,7 +28,7 @@ class Bookies(unittest.TestCase):
                 self.bookie.behave()
                 self.bookie.override(".*", **HTML)
                 with Daemon(self.broker.url, url_settings=settings) as daemon:
-                    daemon.wait_total(3, "tidemark_documents_rejected_total", endpoint="bookie_metrics", reason="malformed")
+                    daemon.wait_total(3, "tidemark_decode_errors_total", endpoint="bookie_metrics", reason="malformed")
                     said = self.warnings(daemon)
                     self.assertEqual(len(said), 1, said)
                     for words in (f"GET {self.bookie.url}/metrics: {NO_BOOKIE}", "clusters[].bookies.metrics_port"):
@@ -42,14 +42,14 @@ class Bookies(unittest.TestCase):
     def test_one_that_hangs_keeps_no_topic_from_being_asked(self):
         """It took all the time of each poll."""
         self.bookie.override(".*", hang=True)
-        with Daemon(self.broker.url, url_settings=self.ways["configured"], poll__interval="1s", poll__document_timeout="1s") as daemon:
+        with Daemon(self.broker.url, url_settings=self.ways["configured"], poll__interval="1s", poll__request_timeout="1s") as daemon:
             daemon.wait_states(gone="abandoned", live="ok")
 
     def test_more_directories_than_any_bookie_has(self):
         text = METRICS + "".join(f"bookie_ledger_dir_{i}_usage 1.0\n" for i in range(300))
         self.bookie.override("/metrics", body=text, content_type="text/plain")
         with Daemon(self.broker.url, url_settings=self.ways["configured"]) as daemon:
-            daemon.wait_total(3, "tidemark_documents_rejected_total", endpoint="bookie_metrics", reason="too_large")
+            daemon.wait_total(3, "tidemark_decode_errors_total", endpoint="bookie_metrics", reason="too_large")
             said = self.warnings(daemon)
             self.assertEqual(len(said), 1, said)
             self.assertIn("45 ledger directories more than 256", said[0])
@@ -61,7 +61,7 @@ class Bookies(unittest.TestCase):
             with self.subTest(bad):
                 self.bookie.override("/metrics", body=METRICS + f"bookie_ledger_dir__b_usage {bad}\n", content_type="text/plain")
                 with Daemon(self.broker.url, url_settings=self.ways["configured"]) as daemon:
-                    daemon.wait_total(3, "tidemark_documents_rejected_total", endpoint="bookie_metrics", reason="malformed")
+                    daemon.wait_total(3, "tidemark_decode_errors_total", endpoint="bookie_metrics", reason="malformed")
                     said = self.warnings(daemon)
                     self.assertEqual(len(said), 1, said)
                     self.assertIn(f"GET {self.bookie.url}/metrics: bookie_ledger_dir__b_usage is {bad.lower()}, which no such figure can be", said[0])
@@ -76,11 +76,11 @@ class Bookies(unittest.TestCase):
                 yield b"bookie_SERVER_STATUS 1\n" * 1000
 
         self.bookie.override("/metrics", pieces=endless, content_type="text/plain")
-        with Daemon(self.broker.url, url_settings=self.ways["configured"], poll__max_document_bytes="64KiB") as daemon:
-            daemon.wait_total(3, "tidemark_documents_rejected_total", endpoint="bookie_metrics", reason="too_large")
+        with Daemon(self.broker.url, url_settings=self.ways["configured"], poll__max_response_bytes="64KiB") as daemon:
+            daemon.wait_total(3, "tidemark_decode_errors_total", endpoint="bookie_metrics", reason="too_large")
             said = self.warnings(daemon)
             self.assertEqual(len(said), 1, said)
-            for words in (f"GET {self.bookie.url}/metrics: the body is larger than the cap of 65536 bytes", "poll.max_document_bytes",
+            for words in (f"GET {self.bookie.url}/metrics: the body is larger than the cap of 65536 bytes", "poll.max_response_bytes",
                           "clusters[].bookies.metrics_port"):
                 self.assertIn(words, said[0])
 

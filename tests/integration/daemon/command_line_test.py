@@ -26,7 +26,7 @@ class Usage(unittest.TestCase):
 
     def test_the_url_may_come_behind_settings(self):
         url = refusing_url()
-        ran = run("scan", "--set", "poll.interval=1s", "--set", "poll.suspect_rate=9", url)
+        ran = run("scan", "--set", "poll.interval=1s", "--set", "poll.topic_requests_per_second=9", url)
         self.assertEqual(ran.code, 3, ran)
         self.assertIn(url, ran.err)
         self.refused(run("replay", "x.ndjson", "--until", "noon"), "noon")
@@ -102,7 +102,7 @@ class Usage(unittest.TestCase):
 
 class ScanStatus(unittest.TestCase):
     def status(self, broker, *arguments):
-        return run("scan", broker.url, *options({"poll.suspect_rate": "1000"}), *arguments).code
+        return run("scan", broker.url, *options({"poll.topic_requests_per_second": "1000"}), *arguments).code
 
     def test_fail_on(self):
         with Broker() as broker:  # one warning

@@ -1,4 +1,4 @@
-"""What operators write about names, from the YAML file to what is printed, exported and logged: `origins`, `owners`, `exceptions`."""
+"""What operators write about names, from the YAML file to what is printed, exported and logged: `origins`, `owners`, `silences`."""
 import datetime
 import json
 import unittest
@@ -14,7 +14,7 @@ origins:
   - {pattern: '^nightly-', origin: batch_job}
 owners:
   - {pattern: '/audit \[', owner: team-audit}
-exceptions:
+silences:
   - {pattern: '/audit \[ledger-.*\]$', until: UNTIL, reason: read once a year}
 """
 
@@ -114,7 +114,7 @@ class Contract(unittest.TestCase):
 
     def test_bad_ones_are_refused_with_their_place(self):
         for text, place in (("owners:\n  - {pattern: '(', owner: a}\n", "3:15: owners.0.pattern: '(' is not"),
-                            ("exceptions:\n  - {pattern: a, until: soon, reason: b}\n", "3:25: exceptions.0.until: 'soon' is not a date"),
+                            ("silences:\n  - {pattern: a, until: soon, reason: b}\n", "3:25: silences.0.until: 'soon' is not a date"),
                             ("origins:\n  - {pattern: '', origin: named}\n", "3:15: origins.0.pattern: missing")):
             with self.subTest(place):
                 ran = self.scan(text)

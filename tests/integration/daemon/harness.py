@@ -27,7 +27,7 @@ CLUSTER = "fake"
 DAY = 86400
 SWEEP = "/admin/v2/broker-stats/topics"
 LOADED_TOPICS = "/admin/v2/broker-stats/bookieops"
-FAST = {"poll.interval": "300ms", "poll.suspect_rate": "1000", "poll.internal_info_rate": "1000"}
+FAST = {"poll.interval": "300ms", "poll.topic_requests_per_second": "1000", "poll.metadata_requests_per_second": "1000"}
 
 
 def wait_until(condition, what, deadline=PATIENCE):
@@ -70,7 +70,7 @@ OF_A_TOPIC = {
 }
 ALL = {**TOPOLOGY, **OF_A_TOPIC, "sweep": SWEEP}
 HTML = {"body": "<html><body>Sign in</body></html>", "content_type": "text/html"}
-HASTE = {"poll__document_timeout": "300ms", "poll__sweep_idle_timeout": "300ms", "poll__sweep_timeout": "1s"}  # for what hangs
+HASTE = {"poll__request_timeout": "300ms", "poll__broker_stats_idle_timeout": "300ms", "poll__broker_stats_timeout": "1s"}  # for what hangs
 
 
 # --- The documents of a small cluster ------------------------------------------------------------------------------------------------

@@ -23,9 +23,9 @@ class Names(unittest.TestCase):
         with Daemon(self.broker.url, history__max_bytes="64KiB") as daemon:
             before = next(one for one in daemon.wait_states(gone="abandoned")["cursors"] if one["cursor"] == "gone")
             for limit in ("cursors", "topics", "figures"):
-                self.assertEqual(daemon.total("tidemark_history_refused", what=limit), 0)
+                self.assertEqual(daemon.total("tidemark_history_untracked", what=limit), 0)
             self.broker.topics = default_topics() + [flood("many", 1000)]
-            daemon.wait_total(100, "tidemark_history_refused", what="cursors")
+            daemon.wait_total(100, "tidemark_history_untracked", what="cursors")
             daemon.wait_polls(3)
             self.assertLess(daemon.total("tidemark_history_bytes"), LIMIT * 1.5)
             self.assertEqual(len(daemon.log_lines("history.max_bytes (65.5 kB) is met")), 1)
@@ -39,13 +39,13 @@ class Names(unittest.TestCase):
             since = {one["cursor"]: one["state_since_ms"] for one in found}
             daemon.wait_polls(1)
             moved = [one for one in self.cursors(daemon, "many") if one["state_since_ms"] != since[one["cursor"]]]
-            self.assertEqual(len(moved), daemon.total("tidemark_history_refused", what="cursors"))
+            self.assertEqual(len(moved), daemon.total("tidemark_history_untracked", what="cursors"))
             # The flood ends, and there is room again.
             self.broker.topics = default_topics() + [flood("few", 1)]
-            wait_until(lambda: daemon.total("tidemark_history_refused", what="cursors") == 0, "nobody is refused")
+            wait_until(lambda: daemon.total("tidemark_history_untracked", what="cursors") == 0, "nobody is refused")
 
     def test_topics_beyond_the_limit_are_counted_and_not_looked_at(self):
-        with Daemon(self.broker.url, poll__max_names=NAMES) as daemon:
+        with Daemon(self.broker.url, poll__max_tracked_objects=NAMES) as daemon:
             before = daemon.wait_states(gone="abandoned")
             self.assertEqual(daemon.total("tidemark_topics", state="refused"), 0)
             self.broker.topics = default_topics() + [Topic(f"aa-{i}", Subscription("new", backlog=10)) for i in range(50)]
@@ -59,7 +59,7 @@ class Names(unittest.TestCase):
             wait_until(lambda: daemon.total("tidemark_topics", state="refused") == 0, "there is room again")
 
     def test_a_topic_with_more_subscriptions_than_there_is_place_for_is_unknown(self):
-        with Daemon(self.broker.url, poll__max_names=NAMES + 10) as daemon:
+        with Daemon(self.broker.url, poll__max_tracked_objects=NAMES + 10) as daemon:
             daemon.wait_states(gone="abandoned")
             few = self.broker.topics[0].subscriptions
             self.broker.topics[0].subscriptions = few + [Subscription(f"new-{i}", backlog=10) for i in range(50)]
@@ -81,7 +81,7 @@ class Names(unittest.TestCase):
             wait_until(lambda: not self.cursors(daemon, "wave"), "the last wave is gone")
             daemon.wait_polls(2)
             self.assertLessEqual(len(daemon.findings()["removed"]), 100)
-            self.assertGreater(daemon.total("tidemark_history_forgotten_total"), 500)
+            self.assertGreater(daemon.total("tidemark_history_evictions_total"), 500)
             self.assertLess(daemon.total("tidemark_history_bytes"), 300 * 300)
             self.assertEqual(len(daemon.log_lines("history.max_removed (100) is met")), 1)
             daemon.wait_states(gone="abandoned")

@@ -13,7 +13,7 @@ class OnePass(WithBroker):
     def test_a_broker_that_dies_in_mid_pass_is_not_waited_for(self):
         self.broker.topics = [Topic(f"orders-{i}", Subscription("gone", backlog=120, idle_days=40)) for i in range(40)]
         self.broker.override(".*/(stats|internalStats)", raw=b"")
-        ran = run("scan", self.broker.url, "--format", "json", "--strict", "--set", "poll.suspect_rate=1000")
+        ran = run("scan", self.broker.url, "--format", "json", "--strict", "--set", "poll.topic_requests_per_second=1000")
         self.assertEqual(ran.code, 4, ran)
         self.assertEqual(len(ran.json()["cursors"]), 40)
         self.assertLess(len(self.broker.asked(".*/(stats|internalStats)")), 40)
@@ -63,14 +63,14 @@ class Serve(WithBroker):
                 for how, reason in damage:
                     with self.subTest(endpoint, reason=reason):
                         self.broker.override(path, **how)
-                        daemon.wait_total(0, "tidemark_documents_rejected_total", endpoint=endpoint, reason=reason)
+                        daemon.wait_total(0, "tidemark_decode_errors_total", endpoint=endpoint, reason=reason)
                         self.broker.behave()
         for endpoint, path in OF_A_TOPIC.items():
             for how, reason in damage:
                 with self.subTest(endpoint, reason=reason), Broker() as broker:
                     broker.override(path, **how)
                     with Daemon(broker.url) as daemon:
-                        daemon.wait_total(0, "tidemark_documents_rejected_total", endpoint=endpoint, reason=reason)
+                        daemon.wait_total(0, "tidemark_decode_errors_total", endpoint=endpoint, reason=reason)
 
     def test_a_broker_that_comes_later(self):
         """It is asked again for what it did not answer, long before the next round of topology."""

@@ -82,7 +82,7 @@ def sidecar(cluster, index, **settings):
 
 
 def beside(cluster, **settings):
-    return Daemon(cluster.brokers[1].url, url_settings="    mode: beside_sidecars\n    name: fake", **SETTINGS, **settings)
+    return Daemon(cluster.brokers[1].url, url_settings="    mode: sidecar_companion\n    name: fake", **SETTINGS, **settings)
 
 
 def said(daemon):
@@ -268,13 +268,13 @@ class Sidecars(Parts):
                 self.assertEqual([path for path, _ in broker.requests if path.endswith(("/stats", "/internalStats"))], [])
 
     def test_check_tries_what_the_mode_asks_for(self):
-        for mode, has in (("beside_sidecars", "ok    loaded topics of a broker"), ("cluster", "ok    bulk statistics of a broker")):
+        for mode, has in (("sidecar_companion", "ok    loaded topics of a broker"), ("cluster", "ok    bulk statistics of a broker")):
             ran = run("check", self.cluster.brokers[0].url, "--set", f"clusters.0.mode={mode}")
             self.assertEqual(ran.code, 0, ran)
             self.assertIn(has, ran.out)
             self.assertEqual(("loaded topics" in ran.out, "bulk statistics" in ran.out), (mode != "cluster", mode == "cluster"), ran)
         self.cluster.brokers[0].override(LOADED_TOPICS, status=403, body="")
-        ran = run("check", self.cluster.brokers[0].url, "--set", "clusters.0.mode=beside_sidecars")
+        ran = run("check", self.cluster.brokers[0].url, "--set", "clusters.0.mode=sidecar_companion")
         self.assertEqual(ran.code, 1, ran)
         self.assertIn("FAIL  loaded topics of a broker", ran.out)
 

@@ -192,7 +192,7 @@ class Either:
         broker = self.broker(Topic("orders", left("kept", properties={"tidemark.keep": "by $(touch injected)\nunsubscribe x"}), left("silenced"), left("gone"),
                                    Subscription("young", backlog=10, idle_days=1), Subscription("live", consumers=1)), *partition)
         broker.override("/admin/v2/persistent/acme/shop/partitioned", body=f'["{topic_name("parts")}"]')
-        script = self.plan(broker, config="exceptions: [{pattern: 'silenced', reason: read once a year}]\n")
+        script = self.plan(broker, config="silences: [{pattern: 'silenced', reason: read once a year}]\n")
         commands = [line for line in script.splitlines() if line.startswith("unsubscribe '")]
         self.assertEqual(sorted(line.split()[1:3] for line in commands),
                          sorted([f"'{topic_name(topic)}'", "'gone'"] for topic in ("orders", "parts-partition-0", "parts-partition-1")))
@@ -291,7 +291,7 @@ class ByCurl(Either, Case):
         broker, owner, stranger = self.broker(), self.broker(), self.broker(token="eyVery.Secret")
         broker.brokers = [broker.authority, owner.authority]
         owner.brokers = broker.brokers
-        script = self.plan(broker, "--set", "poll.suspect_rate=1000")
+        script = self.plan(broker, "--set", "poll.topic_requests_per_second=1000")
         path = topic_path("orders", "(stats|internalStats|subscription/gone)")
 
         def sends_to(other):

@@ -107,7 +107,7 @@ class Scan(unittest.TestCase):
             with self.subTest(endpoint):
                 self.broker.behave()
                 self.broker.override(ALL[endpoint], pieces=endless)
-                ran = scan(self.broker.url, "--strict", "--fail-on", "never", poll__max_document_bytes="64KiB")
+                ran = scan(self.broker.url, "--strict", "--fail-on", "never", poll__max_response_bytes="64KiB")
                 self.assertEqual(ran.code, 4, ran)
                 self.one_line(ran, ALL[endpoint])
 

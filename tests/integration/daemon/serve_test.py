@@ -20,7 +20,7 @@ class Health(unittest.TestCase):
     def test_healthy_at_once_and_ready_after_the_first_poll(self):
         with Broker() as broker:
             broker.override("/admin/v2/broker-stats/topics", hang=True)
-            with Daemon(broker.url, url_settings="    name: fake", poll__sweep_idle_timeout="1h") as daemon:
+            with Daemon(broker.url, url_settings="    name: fake", poll__broker_stats_idle_timeout="1h") as daemon:
                 self.assertEqual(daemon.get("/-/healthy"), (200, "ok\n"))
                 self.assertEqual(daemon.get("/-/ready")[0], 503)
                 self.assertEqual(daemon.get("/api/v1/findings")[0], 503)
@@ -103,7 +103,7 @@ class Metrics(WithDaemon):
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
     def test_a_scrape_asks_no_broker(self):
-        with Broker() as broker, Daemon(broker.url, poll__interval="1h", poll__suspect_rate="1000") as daemon:
+        with Broker() as broker, Daemon(broker.url, poll__interval="1h", poll__topic_requests_per_second="1000") as daemon:
             daemon.wait_ready()
             before = len(broker.requests)
             for path in ("/metrics", "/api/v1/findings", "/api/v1/cursors", "/"):

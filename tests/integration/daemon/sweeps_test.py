@@ -42,7 +42,7 @@ class WithBroker(unittest.TestCase):
             daemon.wait_polls(2)
             self.assertEqual(daemon.total("tidemark_brokers_partial"), 1)
             self.assertEqual(daemon.total("tidemark_up"), 1)
-            self.assertGreater(daemon.total("tidemark_documents_rejected_total", endpoint="sweep", reason=reason), 0)
+            self.assertGreater(daemon.total("tidemark_decode_errors_total", endpoint="sweep", reason=reason), 0)
             self.assertEqual(len(daemon.log_lines(" warning ")), 1)
 
 
@@ -117,7 +117,7 @@ class Truncated(WithBroker):
                     daemon.wait_states(gone="unknown", live="unknown", billing="unknown")
                     daemon.wait_polls(2)
                     self.assertEqual(daemon.total("tidemark_brokers_partial"), 1)
-                    self.assertGreater(daemon.total("tidemark_documents_rejected_total", endpoint="sweep", reason="truncated"), 0)
+                    self.assertGreater(daemon.total("tidemark_decode_errors_total", endpoint="sweep", reason="truncated"), 0)
                     self.kept(daemon)
                     self.broker.behave()
                     daemon.wait_states(gone="abandoned", live="ok", billing="ok", lost="abandoned")
@@ -186,11 +186,11 @@ class Huge(WithBroker):
         with Broker(topics=self.broker.topics) as broker:
             if how:
                 broker.override(SWEEP, **how)
-            with Daemon(broker.url, poll__interval="1h", poll__suspect_rate="1000") as daemon:
+            with Daemon(broker.url, poll__interval="1h", poll__topic_requests_per_second="1000") as daemon:
                 daemon.wait_states(gone="abandoned", live="ok", billing="ok")
                 if how:
                     self.assertEqual(daemon.total("tidemark_brokers_partial"), 1)
-                    self.assertGreater(daemon.total("tidemark_documents_rejected_total", endpoint="sweep"), 0)
+                    self.assertGreater(daemon.total("tidemark_decode_errors_total", endpoint="sweep"), 0)
                 return daemon.peak_kb()
 
     def test_a_topic_of_a_hundred_megabytes(self):
@@ -212,7 +212,7 @@ class Huge(WithBroker):
                 yield b"".join(b'"persistent://acme/shop/t-%06d",' % (1000 * i + k) for k in range(1000))
             yield b'"persistent://acme/shop/orders","persistent://acme/shop/payments"]'
         self.broker.override("/admin/v2/persistent/acme/shop", pieces=pieces, chunked=True)
-        with Daemon(self.broker.url, poll__interval="3s", poll__internal_info_rate="10") as daemon:
+        with Daemon(self.broker.url, poll__interval="3s", poll__metadata_requests_per_second="10") as daemon:
             daemon.wait_states(gone="abandoned", live="ok", billing="ok")
             self.assertEqual(daemon.total("tidemark_topics", state="listed"), 50002)
 

@@ -71,7 +71,7 @@ class Demo:
     @staticmethod
     def command():
         # A poll waits twice for a broker that hangs, and series are shown for three polls: two polls that wait must fit in, as they do by default.
-        pace = ("poll.interval=1600ms", "poll.document_timeout=1100ms", "poll.sweep_idle_timeout=1100ms", "detect.growth_window=30d")
+        pace = ("poll.interval=1600ms", "poll.request_timeout=1100ms", "poll.broker_stats_idle_timeout=1100ms", "detect.growth_window=30d")
         # No faster: between two polls of a busy machine must be no day, else nobody can tell that a burst was used for no more than a day.
         return ["demo", "--days-per-second", "0.3", *(f"--set={one}" for one in pace)]
 

@@ -147,7 +147,7 @@ class FaultyCluster(contextlib.ExitStack):
         """One of two daemons that share `healthy`; the file's name."""
         return str(self.folder.write(f"half-{shard}.yml", json.dumps({  # which is YAML, too
             "clusters": [{"url": self.healthy.url, "name": "healthy", "shards": 2, "shard": shard}],
-            "poll": {"interval": "2s", "topology_interval": "2s", "document_timeout": "1s", "sweep_idle_timeout": "1s"},
+            "poll": {"interval": "2s", "topology_interval": "2s", "request_timeout": "1s", "broker_stats_idle_timeout": "1s"},
             "history": history, "state": {"path": str(self.folder.path / f"state-{shard}")}})))
 
     def daemons(self):
@@ -159,9 +159,9 @@ class FaultyCluster(contextlib.ExitStack):
         return {
             "faulty": ["serve", self.faulty.url, *options(
                 clusters__0__bookies__urls__0=self.bookie.url, clusters__0__bookies__urls__1=self.unreadable.url,
-                poll__interval="300ms", poll__topology_interval="1s", poll__suspect_rate=1000,
+                poll__interval="300ms", poll__topology_interval="1s", poll__topic_requests_per_second=1000,
                 detect__abandoned_after="1m", detect__rhythm_merge="1s", detect__disk_window="2m", detect__disk_min_history="15s", detect__held_min_bytes=1)],
-            "first half": ["serve", "--config", self.configure_half(0, max_figures=1)],
+            "first half": ["serve", "--config", self.configure_half(0, max_series=1)],
             "second half": ["serve", "--config", self.configure_half(1)],
             "ledgers": [*ledgers, *(f"--set=clusters.0.bookies.urls.{i}={self.bookie.url}" for i in range(4))],
         }

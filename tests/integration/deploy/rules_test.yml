@@ -913,7 +913,7 @@ tests:
         values: '0x11 stale 0x11 stale _x2 0x11 stale 0x10 stale _x2 0x19 stale 0x8 stale _x2 0x20'
       - series: tidemark_brokers_partial
         values: '1x11 stale 1x11 stale _x2 1x11 stale 1x10 stale _x2 1x19 stale 1x8 stale _x2 1x20'
-      - series: tidemark_history_refused{what="cursors"}
+      - series: tidemark_history_untracked{what="cursors"}
         values: '1x11 stale 1x11 stale _x2 1x11 stale 1x10 stale _x2 1x19 stale 1x8 stale _x2 1x20'
       - series: tidemark_state_write_errors_total
         values: '1+1x11 stale 1+1x11 stale _x2 1+1x11 stale 1+1x10 stale _x2 1+1x19 stale 1+1x8 stale _x2 1+1x20'
@@ -1149,7 +1149,7 @@ tests:
   - name: memory that is full is told once it is so for an hour
     interval: 1m
     input_series:
-      - series: tidemark_history_refused{what="cursors"}
+      - series: tidemark_history_untracked{what="cursors"}
         values: '7x90 0x60'
     alert_rule_test:
       - eval_time: 50m
@@ -1164,8 +1164,8 @@ tests:
             exp_annotations:
               summary: Tidemark has no room for 7 new names of demo
               description: >-
-                A limit is met: history.max_bytes, history.max_figures or poll.max_names; the log says which. Who is known is watched on.
-                Who is new is judged as just seen at each poll, so what only watching proves is not found there; beyond poll.max_names not at all.
+                A limit is met: history.max_bytes, history.max_series or poll.max_tracked_objects; the log says which. Who is known is watched on.
+                Who is new is judged as just seen at each poll, so what only watching proves is not found there; beyond poll.max_tracked_objects not at all.
               runbook_url: docs/runbooks/daemon.md#tidemarkhistoryfull
       - eval_time: 140m
         alertname: TidemarkHistoryFull

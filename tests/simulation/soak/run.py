@@ -34,9 +34,9 @@ SETTINGS = {
     "listen": "127.0.0.1:0",
     "poll.interval": "15m",
     "poll.topology_interval": "15m",
-    "poll.suspect_rate": "10000",
-    "poll.internal_info_rate": "10000",
-    "poll.audit_share": "0",
+    "poll.topic_requests_per_second": "10000",
+    "poll.metadata_requests_per_second": "10000",
+    "poll.healthy_sample_ratio": "0",
     # Short, so that days show what takes weeks, and places are read as often as the sweeps.
     "detect.abandoned_after": "1d",
     "history.max_removed": "300",

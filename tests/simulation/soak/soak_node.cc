@@ -178,7 +178,7 @@ int run_daemon(TimeMs start, const daemon::Common& common) {
   Said said;
   auto cpu_before = cpu_us();
   options.on_outcome = [&](const std::string&, const daemon::PollResult& outcome) {
-    said = {report::findings_json(*outcome.evaluation), outcome.snapshot->suspects_waiting};
+    said = {report::findings_json(*outcome.evaluation), outcome.snapshot->inspection_queue_length};
   };
   options.pause = [&](Duration) {
     say(said, cpu_us() - cpu_before);

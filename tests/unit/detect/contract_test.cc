@@ -95,7 +95,7 @@ TEST_CASE("an owner is told by the subscription, else by its namespace, else by 
 TEST_CASE("patterns are for what is not ok, properties for all") {
   Leftovers bench;
   bench.limits.owners = {{".", "platform"}};
-  bench.limits.exceptions = {{".", {"all is well", {}}}};
+  bench.limits.silences = {{".", {"all is well", {}}}};
   bench.add("alive", {103, 49}, 1);
   CHECK(bench.evaluate().cursors.at(0).state == State::kOk);
   CHECK_FALSE(bench.evaluate().cursors.at(0).owner);
@@ -107,7 +107,7 @@ TEST_CASE("patterns are for what is not ok, properties for all") {
 TEST_CASE("nothing is silenced where nothing is said yet") {
   Leftovers bench;
   bench.limits.owners = {{".", "platform"}};
-  bench.limits.exceptions = {{".", {"all is well", {}}}};
+  bench.limits.silences = {{".", {"all is well", {}}}};
   bench.add("new", {101, 19});
   bench.cursors.at(0).consumers.reset();
   bench.cursors.at(0).consumers_at_ms = 0;
@@ -125,7 +125,7 @@ TEST_CASE("an exception keeps state and figures and takes the finding down") {
   REQUIRE(finding_on(before, "slow").severity == Severity::kWarning);
   REQUIRE(before.cursors.at(0).topic_reclaimable_bytes > before.cursors.at(1).reclaimable_bytes);
 
-  bench.limits.exceptions = {{" \\[slow\\]$", {"read once a year", kNow + kDay}}};
+  bench.limits.silences = {{" \\[slow\\]$", {"read once a year", kNow + kDay}}};
   const auto evaluation = bench.evaluate();
   const auto& slow = evaluation.cursors.at(0);
   CHECK(slow.state == State::kAbandoned);
@@ -151,7 +151,7 @@ TEST_CASE("an exception keeps state and figures and takes the finding down") {
 TEST_CASE("a verdict that is only kept stays silenced") {
   Leftovers bench;
   bench.add("slow", {101, 19});
-  bench.limits.exceptions = {{"slow", {"why", {}}}};
+  bench.limits.silences = {{"slow", {"why", {}}}};
   REQUIRE(bench.evaluate().cursors.at(0).state == State::kAbandoned);
   const auto later = bench.evaluate(kNow + 3 * kDay);  // no document since
   CHECK(later.cursors.at(0).state == State::kUnknown);
@@ -187,23 +187,23 @@ TEST_CASE("the property tidemark.keep is an exception, unless it says false") {
 
 TEST_CASE("an exception ends, and the next one that matches takes its place") {
   detect::Thresholds limits;
-  limits.exceptions = {{"slow", {"first", kNow}}, {"slow", {"second", kNow + kDay}}, {"[", {"bad", {}}}};
-  const auto bad = detect::Silences::compile(limits.exceptions);
+  limits.silences = {{"slow", {"first", kNow}}, {"slow", {"second", kNow + kDay}}, {"[", {"bad", {}}}};
+  const auto bad = detect::Silences::compile(limits.silences);
   REQUIRE(bad.has_error());
-  CHECK(bad.error().text() == "exceptions: '[' is not a regular expression: a '[' is without its ']'");
-  limits.exceptions.pop_back();
-  const auto exceptions = detect::Silences::compile(limits.exceptions).value();
+  CHECK(bad.error().text() == "silences: '[' is not a regular expression: a '[' is without its ']'");
+  limits.silences.pop_back();
+  const auto silences = detect::Silences::compile(limits.silences).value();
   const auto reason = [&](TimeMs now) {
-    const auto found = exceptions.find(detect::Subject("persistent://acme/shop/orders", "slow"), now);
+    const auto found = silences.find(detect::Subject("persistent://acme/shop/orders", "slow"), now);
     return found ? found->reason : "none";
   };
   CHECK(reason(kNow - 1) == "first");
   CHECK(reason(kNow) == "second");
   CHECK(reason(kNow + kDay) == "none");
-  CHECK(exceptions.ended(kNow - 1).empty());
-  CHECK(exceptions.ended(kNow).size() == 1);
-  REQUIRE(exceptions.ended(kNow + kDay).size() == 2);
-  CHECK(exceptions.ended(kNow)[0] ==
+  CHECK(silences.ended(kNow - 1).empty());
+  CHECK(silences.ended(kNow).size() == 1);
+  REQUIRE(silences.ended(kNow + kDay).size() == 2);
+  CHECK(silences.ended(kNow)[0] ==
         "the exception 'slow' ended with 2025-01-21: what it silenced speaks again (it was: first)");
 }
 
@@ -212,7 +212,7 @@ TEST_CASE("a finding about a topic has an owner and an exception, too") {
   bench.seen.topic.ledger_open = true;
   bench.add("alive", {103, 49}, 1);
   bench.limits.owners = {{"/orders$", "team-shop"}};
-  bench.limits.exceptions = {{"/orders$", {"small", {}}}};
+  bench.limits.silences = {{"/orders$", {"small", {}}}};
   const auto evaluation = bench.evaluate();
   REQUIRE(evaluation.findings.size() == 1);
   CHECK(evaluation.findings[0].rule == "held_without_cursor");
@@ -234,7 +234,7 @@ TEST_CASE("a pattern for a topic is one for its partitions") {
 
 TEST_CASE("no name is too long for a pattern") {
   Leftovers bench;
-  bench.limits.exceptions = {{R"(\[(a|b)*c)", {"why", {}}}};
+  bench.limits.silences = {{R"(\[(a|b)*c)", {"why", {}}}};
   bench.add(std::string(1 << 20, 'a'), {101, 19});
   CHECK_FALSE(bench.evaluate().cursors.at(0).exception);
 }

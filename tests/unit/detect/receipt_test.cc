@@ -234,7 +234,7 @@ TEST_CASE("a name that is made anew keeps the receipt of the one before") {
 
 TEST_CASE("a leftover that an exception silenced has a receipt too") {
   CleanUp bench;
-  bench.limits.exceptions = {{" \\[slow\\]$", {"read once a year", {}}}};
+  bench.limits.silences = {{" \\[slow\\]$", {"read once a year", {}}}};
   bench.evaluate();
   SECTION("alone") {
     bench.remove("slow");

@@ -85,7 +85,7 @@ TEST_CASE("what was found ends with the load, whose cursors may be unknown for e
 
 TEST_CASE("an exception silences what is kept as it did before") {
   Dangling bench;
-  bench.limits.exceptions = {{" \\[sub\\]$", {"known", {}}}};
+  bench.limits.silences = {{" \\[sub\\]$", {"known", {}}}};
   const auto found = findings_of(bench.again(kStart + kDay), Dangling::kRule);
   REQUIRE(found.size() == 1);
   CHECK(found[0].severity == model::Severity::kInfo);

@@ -11,7 +11,7 @@ using namespace tidemark::testing;
 
 TEST_CASE("figures are kept by name, forgotten with time, and bounded") {
   history::HistoryOptions tuning;
-  tuning.max_figures = 100;
+  tuning.max_series = 100;
   history::History history(tuning);
   auto& figures = history.figures();
   const Duration window{kDay};

@@ -62,7 +62,7 @@ TEST_CASE("a subscription that went since an earlier run is worth a question") {
     answer_topology(inventory, kStart, "[\"" + kOrders + "\"]");
     sweep(inventory, kStart, sweep_of({{kOrders, {{"sub", 9, 1}}}}));
     inventory.end_sweeps();
-    CHECK(inventory.suspects_waiting() == (asked ? 1 : 0));
+    CHECK(inventory.inspection_queue_length() == (asked ? 1 : 0));
   }
 }
 

@@ -69,14 +69,14 @@ TEST_CASE("suspects are asked of the broker that listed them, healthy topics onl
   answer_topology(inventory, kStart);
   sweep(inventory, kStart, sweep_of({{kOrders, {{"gone", 40, 0}}}, {kOther, {{"live", 0, 1}}}}));
   inventory.end_sweeps();
-  CHECK(inventory.suspects_waiting() >= 1);
+  CHECK(inventory.inspection_queue_length() >= 1);
   CHECK(inventory.next_suspect("broker-9:8080").empty());
   CHECK(asked_topics(inventory).contains(kOrders));
 }
 
 TEST_CASE("no share for audits, no audits") {
   auto chosen = options();
-  chosen.audit_share = 0;
+  chosen.healthy_sample_ratio = 0;
   inventory::Inventory inventory(chosen);
   inventory.begin_poll(kStart);
   answer_topology(inventory, kStart);

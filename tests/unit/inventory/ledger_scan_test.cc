@@ -109,7 +109,7 @@ inventory::Options options(Duration interval = Duration{kDay}) {
   inventory::Options made;
   made.seed = kBroker;
   made.bookies = {kBookie};
-  made.audit_share = 0;
+  made.healthy_sample_ratio = 0;
   made.ledger_list_interval = interval;
   return made;
 }
@@ -257,7 +257,7 @@ TEST_CASE("a page that fails is tried again, and the list is given up after five
 
 TEST_CASE("as many pages are read in a poll as their ledgers are worth metadata reads") {
   auto slow = options();
-  slow.internal_info_rate = 5;  // 300 reads a minute
+  slow.metadata_requests_per_second = 5;  // 300 reads a minute
   Cluster cluster(slow);
   for (int page = 1; page <= 5; ++page) cluster.answers[pulsar::ledger_list_path(page)] = {200, "{" + data(page) + "}"};
   cluster.answers[pulsar::ledger_list_path(6)] = {200, "{}"};

@@ -81,7 +81,7 @@ TEST_CASE("since when a broker is away") {
 
 TEST_CASE("topics beyond the limit are counted, and who is known keeps the place") {
   auto small = options();
-  small.max_names = 4;
+  small.max_tracked_objects = 4;
   inventory::Inventory inventory(small);
   const auto poll = [&](TimeMs now, const std::vector<std::string>& listed, const std::vector<std::string>& loaded) {
     inventory.begin_poll(now);
@@ -114,7 +114,7 @@ TEST_CASE("topics beyond the limit are counted, and who is known keeps the place
 // Twenty topics were enough to need memory without end.
 TEST_CASE("a topic whose subscriptions have no place stays as it was known") {
   auto small = options();
-  small.max_names = 6;
+  small.max_tracked_objects = 6;
   inventory::Inventory inventory(small);
   const auto poll = [&](TimeMs now, int others) {
     std::vector<Sub> subs{{"gone", 40, 0}};

@@ -173,8 +173,8 @@ class Oracle final : public prometheus::Collectable {
     add("bookie_state", {{"bookie", "bookie-0:8000"}}, 1);
     add("bookie_state", {{"bookie", "bookie-1:8000"}}, 0);
     add("shards", {{"shard", "0"}}, 1);
-    add("suspects_waiting", {}, 17);
-    add("suspect_oldest_timestamp_seconds", {}, static_cast<double>(kNow - 4500) / 1000);
+    add("inspection_queue_length", {}, 17);
+    add("inspection_queue_oldest_timestamp_seconds", {}, static_cast<double>(kNow - 4500) / 1000);
     add("snapshot_timestamp_seconds", {}, static_cast<double>(kNow) / 1000);
     add("poll_interval_seconds", {}, 60);
     add("clock_offset_seconds", {}, 0);
@@ -287,7 +287,7 @@ TEST_CASE("an empty cluster still says when it was looked at") {
                                       {R"(tidemark_clock_offset_seconds{pulsar_cluster="c"})", 0},
                                       {R"(tidemark_series_suppressed{pulsar_cluster="c"})", 0},
                                       {R"(tidemark_shards{pulsar_cluster="c",shard="0"})", 1},
-                                      {R"(tidemark_suspects_waiting{pulsar_cluster="c"})", 0},
+                                      {R"(tidemark_inspection_queue_length{pulsar_cluster="c"})", 0},
                                       {R"(tidemark_topics_loaded_total{pulsar_cluster="c"})", 0},
                                       {R"(tidemark_topics_stale{pulsar_cluster="c"})", 0}});
 }
@@ -335,7 +335,7 @@ TEST_CASE("several clusters share one text, each family once") {
   const MetricsText both(
       render_cluster_metrics({{&first, &evaluation, &keepers[0]}, {&second, &evaluation, &keepers[1]}}, {}));
   CHECK(both.samples.size() == MetricsText(rendered(first, evaluation)).samples.size() * 2);
-  CHECK(both[R"(tidemark_suspects_waiting{pulsar_cluster="two"})"] == 17);
+  CHECK(both[R"(tidemark_inspection_queue_length{pulsar_cluster="two"})"] == 17);
 }
 
 TEST_CASE("the bounds of the last activity") {

@@ -46,16 +46,15 @@ TEST_CASE("polls, requests, documents and reloads") {
   CHECK(text[R"(tidemark_requests_total{code="200",endpoint="stats",pulsar_cluster="c"})"] == 2);
   CHECK(text[R"(tidemark_requests_total{code="timeout",endpoint="stats",pulsar_cluster="c"})"] == 1);
   CHECK(text[R"(tidemark_request_duration_seconds_count{endpoint="stats",pulsar_cluster="c"})"] == 3);
-  const std::string rejected =
-      R"(tidemark_documents_rejected_total{endpoint="broker-stats/topics",pulsar_cluster="c",)";
+  const std::string rejected = R"(tidemark_decode_errors_total{endpoint="broker-stats/topics",pulsar_cluster="c",)";
   CHECK(text[rejected + R"(reason="too_large"})"] == 3);
   CHECK(text[rejected + R"(reason="malformed"})"] == 1);
   CHECK(text[R"(tidemark_brokers_partial{pulsar_cluster="c"})"] == 2);
   CHECK(text[R"(tidemark_history_bytes{pulsar_cluster="c"})"] == 4096);
-  CHECK(text[R"(tidemark_history_refused{pulsar_cluster="c",what="topics"})"] == 2);
-  CHECK(text[R"(tidemark_history_refused{pulsar_cluster="c",what="cursors"})"] == 3);
-  CHECK(text[R"(tidemark_history_refused{pulsar_cluster="c",what="figures"})"] == 0);
-  CHECK(text[R"(tidemark_history_forgotten_total{pulsar_cluster="c"})"] == 15);
+  CHECK(text[R"(tidemark_history_untracked{pulsar_cluster="c",what="topics"})"] == 2);
+  CHECK(text[R"(tidemark_history_untracked{pulsar_cluster="c",what="cursors"})"] == 3);
+  CHECK(text[R"(tidemark_history_untracked{pulsar_cluster="c",what="figures"})"] == 0);
+  CHECK(text[R"(tidemark_history_evictions_total{pulsar_cluster="c"})"] == 15);
   CHECK(text[R"(tidemark_state_bytes{pulsar_cluster="c"})"] == 900);
   CHECK(text[R"(tidemark_state_last_write_timestamp_seconds{pulsar_cluster="c"})"] == 1736467200);
   CHECK(text[R"(tidemark_state_write_errors_total{pulsar_cluster="c"})"] == 2);

@@ -67,11 +67,11 @@ clusters:
     tls: {ca_file: ca.pem, verify: false, cert_file: a.crt, key_file: a.key}
     bookies: {urls: [http://bookie-0:8000, 'http://[::1]:8001'], metrics_port: 8001}
   - {name: green, url: http://green, auth: {token_file: /run/token}}
-poll: {interval: 1m30s, suspect_rate: 0.5, requests_in_flight: 3, max_topic_bytes: 1MiB, compression: gzip}
+poll: {interval: 1m30s, topic_requests_per_second: 0.5, requests_in_flight: 3, max_topic_bytes: 1MiB, compression: gzip}
 detect: {abandoned_after: 2w, held_min_bytes: 0}
 origins: [{pattern: "^spark-", origin: batch_job}]
 owners: [{pattern: "^persistent://shop/", owner: team-shop}]
-exceptions: [{pattern: "audit", until: 2026-12-31, reason: kept by law}, {pattern: "year-", reason: archive}]
+silences: [{pattern: "audit", until: 2026-12-31, reason: kept by law}, {pattern: "year-", reason: archive}]
 metrics: {max_cursor_series: 0}
 log: {level: off}
 )",
@@ -91,7 +91,7 @@ log: {level: off}
   CHECK(loaded->clusters[1].auth.token_file == "/run/token");
   CHECK(loaded->clusters[1].tls.verify);
   CHECK(loaded->poll.interval == std::chrono::seconds{90});
-  CHECK(loaded->poll.suspect_rate == 0.5);
+  CHECK(loaded->poll.topic_requests_per_second == 0.5);
   CHECK(loaded->poll.requests_in_flight == 3);
   CHECK(loaded->poll.max_topic_bytes == 1 << 20);
   CHECK(loaded->poll.compression == Compression::kGzip);
@@ -100,9 +100,9 @@ log: {level: off}
   CHECK(loaded->detect.held_min_bytes == 0);
   CHECK(loaded->origins.at(0).origin == "batch_job");
   CHECK(loaded->owners.at(0).owner == "team-shop");
-  CHECK(loaded->exceptions.at(0).until == "2026-12-31");
-  CHECK(loaded->exceptions.at(1).reason == "archive");
-  CHECK(loaded->exceptions.at(1).until.empty());
+  CHECK(loaded->silences.at(0).until == "2026-12-31");
+  CHECK(loaded->silences.at(1).reason == "archive");
+  CHECK(loaded->silences.at(1).until.empty());
   CHECK(loaded->metrics.max_cursor_series == 0);
   CHECK(loaded->log.level == log::Level::kOff);
 }
@@ -143,7 +143,7 @@ TEST_CASE("what is no configuration is said in one line") {
       << "clusters: [{url: http://h:8080}]\nexceptions:\n- {pattern: a, reason: b}\n- pattern: c\n";
   const auto valid = validate(*load_file(incomplete));
   REQUIRE_FALSE(valid.has_value());
-  CHECK(located(valid.error(), incomplete).text() == incomplete + ":4:3: exceptions.1.reason: missing");
+  CHECK(located(valid.error(), incomplete).text() == incomplete + ":4:3: silences.1.reason: missing");
   CHECK(located({Errc::kConfig, "no key: at all"}, incomplete).text() == incomplete + ": no key: at all");
   CHECK(located({Errc::kConfig, "a.0: b"}, missing).text() == missing + ": a.0: b");
   CHECK(failure(folder.path()).text() == folder.path() + ": is a directory; give the file in it");

@@ -28,7 +28,7 @@ bool is_still_unused(const CursorContext& one) {
 std::string group_of(const CursorContext& one, const model::CursorVerdict& verdict, const Patterns& patterns) {
   if (verdict.state != model::State::kOk) return verdict.exception ? std::string() : verdict.group;
   const auto kept_by = one.history.contract ? one.history.contract->kept_by : std::string();
-  if (patterns.exceptions.find(kept_by, Subject(one.topic.name, one.cursor.name), one.now)) return {};
+  if (patterns.silences.find(kept_by, Subject(one.topic.name, one.cursor.name), one.now)) return {};
   return patterns.origins.of(one.cursor.name).group;
 }
 

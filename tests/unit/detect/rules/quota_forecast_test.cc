@@ -161,7 +161,7 @@ TEST_CASE("under a TTL a backlog grows until it is as old") {
 
 TEST_CASE("an exception silences it") {
   QuotaBench bench;
-  bench.bench.limits.exceptions = {{bench.bench.topic.name, {"a queue that is let fill", {}}}};
+  bench.bench.limits.silences = {{bench.bench.topic.name, {"a queue that is let fill", {}}}};
   const auto found = bench.after(8, [](double day) { return 20 + 7 * day; });
   REQUIRE(found.size() == 1);
   CHECK(found[0].severity == model::Severity::kInfo);
