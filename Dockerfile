@@ -1,6 +1,7 @@
-# Tidemark's image: built and run on the same Debian, as a user without rights, with nothing but the binary and its libraries.
-#   docker build -t tidemark .            BASE: another Debian 12 image, such as one from your own registry
-# Configuration: mount it at /etc/tidemark/tidemark.yml; the one in the image expects a broker at localhost:8080.
+# Builds an image that contains only Tidemark and its libraries and runs as a non-root user:
+#   docker build -t tidemark .
+# Mount your configuration at /etc/tidemark/tidemark.yml. The default one expects a broker at localhost:8080.
+# BASE may name any Debian 12 image.
 ARG BASE=debian:bookworm-slim
 
 FROM ${BASE} AS build
@@ -11,8 +12,8 @@ COPY CMakeLists.txt CMakePresets.json ./
 COPY cmake cmake
 COPY lib lib
 COPY daemon daemon
-RUN cmake --preset release -DBUILD_TESTING=OFF \
-    && cmake --build --preset release --target tidemark \
+RUN cmake --preset release \
+    && cmake --build --preset release -j "$(nproc)" \
     && strip build/release/daemon/tidemark
 
 FROM ${BASE}
@@ -28,7 +29,7 @@ RUN echo 'state: {path: /var/lib/tidemark}' >>/etc/tidemark/tidemark.yml \
 VOLUME /var/lib/tidemark
 USER 10001:10001
 EXPOSE 10920
-# There is no curl here; bash opens the socket itself.
+# The image has no curl, so bash sends the request.
 HEALTHCHECK --interval=30s --timeout=5s --start-period=10s CMD ["bash", "-c", \
   "exec 3<>/dev/tcp/127.0.0.1/10920 && printf 'GET /-/healthy HTTP/1.0\\r\\n\\r\\n' >&3 && read -r line <&3 && [[ $line == *' 200 '* ]]"]
 ENTRYPOINT ["tidemark"]

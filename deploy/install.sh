@@ -1,8 +1,12 @@
 #!/usr/bin/env bash
-# Installs what Tidemark needs from Debian's own packages, on Debian 12 or 13, as root or through sudo:
-#   deploy/install.sh [build|test|all]
-# build (the default): what the daemon and the demo are compiled with. test: what tests/run.sh needs besides. all: both.
-# May be run at any time: what is there is left alone, and apt is asked only when something is missing.
+# Installs missing dependencies with apt, as root or through sudo.
+#
+# Usage: deploy/install.sh [GROUP...]
+#   build   compiler and libraries (the default)
+#   test    test frameworks, Prometheus and Alertmanager
+#   pulsar  Java and Maven, to run real Pulsar brokers
+#   lint    formatter and static analyzers
+#   image   tools that build the container image without a Docker engine
 set -euo pipefail
 
 die() {
@@ -10,75 +14,80 @@ die() {
   exit 1
 }
 
-what=${1:-build}
-[[ $what =~ ^(build|test|all)$ ]] || die "usage: deploy/install.sh [build|test|all]"
+# In "a|b", the first package that the system offers is used.
+declare -A groups=(
+  [build]="g++ cmake ninja-build mold libboost-url-dev|libboost-url1.83-dev|libboost-url1.81-dev libcli11-dev libre2-dev
+    libspdlog-dev libssl-dev libutf8proc-dev libyaml-cpp-dev libzstd-dev prometheus-cpp-dev rapidjson-dev zlib1g-dev"
+  [test]="libcatch2-dev|catch2 ca-certificates curl git jq libsqlite3-dev openssl python3-pytest python3-pytest-xdist python3-venv
+    python3-yaml"
+  [pulsar]="openjdk-21-jre-headless|openjdk-17-jre-headless maven"
+  [lint]="clang-format-19 clang-tidy-19 git pyflakes3 shellcheck"
+  [image]="buildah debootstrap"
+)
 
-# shellcheck source=/dev/null
-release=$(. /etc/os-release 2>/dev/null && echo "${ID:-} ${VERSION_ID:-}") || true
-case $release in
-  "debian 12") boost=libboost1.81-dev java=openjdk-17-jre-headless promtool= ;; # libboost-dev is 1.74 there: too old
-  "debian 13") boost=libboost-dev java=openjdk-21-jre-headless promtool=promtool ;;
-  *) die "knows the package names of Debian 12 and 13 only, this is '${release:-unknown}'. The lists are in $0." ;;
-esac
+# Installing these packages would start a server, so only the programs are unpacked, into /usr/local/bin.
+declare -A server_packages=([prometheus]=prometheus [promtool]="promtool|prometheus"
+  [prometheus-alertmanager]=prometheus-alertmanager [amtool]=prometheus-alertmanager)
 
-build=(g++ cmake ninja-build ccache mold "$boost" libcli11-dev libre2-dev libspdlog-dev libssl-dev libyaml-cpp-dev
-  libzstd-dev prometheus-cpp-dev rapidjson-dev zlib1g-dev)
-test=(catch2 ca-certificates clang-format-19 clang-tidy-19 curl git jq libsqlite3-dev openssl python3 python3-venv shellcheck # the checks
-  ${promtool:+"$promtool"}
-  "$java" maven        # a real Pulsar, and Maven to fetch it
-  buildah debootstrap) # the container image, and a Debian to build it on
-
-wanted=()
-[[ $what == test ]] || wanted+=("${build[@]}")
-[[ $what == build ]] || wanted+=("${test[@]}")
-
-missing=()
-for package in "${wanted[@]}"; do
-  status=$(dpkg-query -W -f='${db:Status-Status}' "$package" 2>/dev/null) || status=none
-  [[ $status == installed ]] || missing+=("$package")
-done
-templates=usr/share/prometheus/alertmanager # without which Alertmanager takes no configuration
-extract=() # PACKAGE:TOOL of servers, whose packages would start them once installed; in Debian 12 promtool is in one, too
-if [[ $what != build ]]; then
-  for entry in prometheus:prometheus prometheus:promtool prometheus-alertmanager:prometheus-alertmanager prometheus-alertmanager:amtool; do
-    command -v "${entry#*:}" >/dev/null && [[ ${entry#*:} != prometheus-alertmanager || -e /$templates ]] && continue
-    [[ ${entry#*:} == "$promtool" ]] || extract+=("$entry")
+is_installed() {
+  local package
+  for package in ${1//|/ }; do
+    [[ $(dpkg-query -W -f='${db:Status-Status}' "$package" 2>/dev/null) != installed ]] || return 0
   done
-fi
+  return 1
+}
 
-if ((${#missing[@]} + ${#extract[@]} == 0)); then
-  echo "install.sh: all there ($what)"
+first_available() {
+  local package
+  [[ $1 == *"|"* ]] || { echo "$1" && return; }
+  for package in ${1//|/ }; do
+    [[ $(LC_ALL=C apt-cache policy "$package") =~ Candidate:\ [0-9] ]] && echo "$package" && return
+  done
+  die "this system offers no package named ${1//|/ or }. Use a newer release, or build the Dockerfile."
+}
+
+run_apt() {
+  "${sudo[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=300 -o Acquire::Retries=3 \
+    -o Dpkg::Use-Pty=0 "$@" </dev/null >apt.log 2>&1 && return
+  grep -E '^(E|W|dpkg):' apt.log >&2 || tail -n 20 apt.log >&2
+  return 1
+}
+
+packages=() programs=()
+for group in "${@:-build}"; do
+  [[ -v groups[$group] ]] || die "unknown group '$group'. Use one of: ${!groups[*]}"
+  for entry in ${groups[$group]}; do is_installed "$entry" || packages+=("$entry"); done
+  [[ $group == test ]] || continue
+  for program in "${!server_packages[@]}"; do command -v "$program" >/dev/null || programs+=("$program"); done
+done
+((${#packages[@]} + ${#programs[@]} > 0)) || exit 0
+
+if ! command -v apt-get >/dev/null; then
+  echo "install.sh: apt-get was not found. Assuming that equivalents of these are installed: ${packages[*]} ${programs[*]}" >&2
   exit 0
 fi
-
-root=()
+sudo=()
 if ((EUID != 0)); then
-  command -v sudo >/dev/null || die "must install ${missing[*]} ${extract[*]}: run it as root, there is no sudo here"
-  root=(sudo)
+  command -v sudo >/dev/null || die "sudo was not found. Run 'deploy/install.sh $*' as root."
+  sudo=(sudo)
 fi
-apt() {
-  "${root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=300 -o Acquire::Retries=3 \
-    -o Dpkg::Use-Pty=0 "$@" </dev/null
-}
-log=$(mktemp)
-quietly() { "$@" >"$log" 2>&1 || {
-  grep -E '^(E|W|dpkg):' "$log" >&2 || tail -n 20 "$log" >&2
-  die "$* failed"
-}; }
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cd "$work"
 
-echo "install.sh: installing ${missing[*]} ${extract[*]}"
-apt update >"$log" 2>&1 || echo "install.sh: going on although: $(grep -m1 '^E' "$log")" >&2 # one foreign source of many may be down
-((${#missing[@]} == 0)) || quietly apt install -y --no-install-recommends "${missing[@]}"
-if ((${#extract[@]} > 0)); then
-  folder=$(mktemp -d)
-  for entry in "${extract[@]}"; do
-    package=${entry%:*} tool=${entry#*:}
-    compgen -G "$folder/${package}_*.deb" >/dev/null || (cd "$folder" && quietly apt-get -qq download "$package")
-    dpkg-deb --fsys-tarfile "$folder/$package"_*.deb | tar -x -C "$folder" "./usr/bin/$tool"
-    "${root[@]}" install -m 755 "$folder/usr/bin/$tool" "/usr/local/bin/$tool"
-    [[ $tool != prometheus-alertmanager ]] ||
-      dpkg-deb --fsys-tarfile "$folder/$package"_*.deb | "${root[@]}" tar -x -C / "./$templates"
-  done
-  rm -rf "$folder"
-fi
-rm -f "$log"
+echo "Updating the package lists"
+run_apt update || echo "install.sh: apt-get update failed; using the existing package lists." >&2
+for i in "${!packages[@]}"; do packages[i]=$(first_available "${packages[i]}"); done
+echo "Installing ${packages[*]} ${programs[*]}"
+run_apt install -y --no-install-recommends "${packages[@]}" || die "apt-get install failed; see the errors above."
+for program in "${programs[@]}"; do
+  package=$(first_available "${server_packages[$program]}")
+  if [[ ! -d $package ]]; then
+    run_apt download "$package" || die "cannot download $package; see the errors above."
+    dpkg-deb -x "$package"_*.deb "$package"
+  fi
+  if [[ $program == prometheus-alertmanager ]]; then # Debian's build reads its default templates from this folder
+    "${sudo[@]}" cp -r "$package/usr/share/prometheus" /usr/share/
+  fi
+  "${sudo[@]}" install -m 755 "$package/usr/bin/$program" /usr/local/bin/
+done

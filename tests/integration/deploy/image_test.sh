@@ -1,30 +1,30 @@
 #!/usr/bin/env bash
-# Builds the Dockerfile as it stands and looks at what came out: that the binary runs, as whom, and what the image tells an engine.
-# Needs neither an engine nor an image registry: buildah builds inside a chroot, on a Debian that debootstrap makes once and keeps in
-# ${TIDEMARK_CACHE:-~/.cache/tidemark}. Root only; exit 77 = cannot run here. Compiles what the release build did not leave in ccache: minutes without it.
+# Builds the Dockerfile and checks the image: binary, user, entry point and health check.
+# Needs root, but no Docker engine or image registry: buildah builds in a chroot, on a base image that debootstrap creates
+# and that is cached in ${TIDEMARK_CACHE:-~/.cache/tidemark}. Exit status 77 means that the test was skipped.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 
 for tool in buildah debootstrap; do
-  command -v $tool >/dev/null || PATH=$PATH:/usr/sbin command -v $tool >/dev/null || { echo "skipped: no $tool"; exit 77; }
+  command -v $tool >/dev/null || PATH=$PATH:/usr/sbin command -v $tool >/dev/null || { echo "$tool is not installed"; exit 77; }
 done
-((EUID == 0)) || { echo "skipped: must be root"; exit 77; }
+((EUID == 0)) || { echo "building the image needs root"; exit 77; }
 export PATH=$PATH:/usr/sbin
 cache=${TIDEMARK_CACHE:-$HOME/.cache/tidemark}
 base=$cache/debian-bookworm.tar
 work=$(mktemp -d /var/tmp/tidemark-image.XXXXXX) # not /tmp: it may be a small memory disk, and the layers take a gigabyte
 b() { buildah --root "$work/root" --runroot "$work/run" --storage-driver vfs "$@"; }
-leave() {
+clean_up() {
   b rm -a >/dev/null 2>&1
   b rmi -a -f >/dev/null 2>&1
-  findmnt -rno TARGET | grep -q "^$work" || rm -rf "$work" # never delete through a mount that stayed
+  findmnt -rno TARGET | grep -q "^$work" || rm -rf "$work" # a leftover mount could expose host files to rm
 }
-trap leave EXIT
+trap clean_up EXIT
 step() { printf '%4d s  %s\n' "$SECONDS" "$*"; }
 
 mkdir -p "$cache"
 if [[ ! -f $base ]]; then
-  step "making a Debian to build on"
+  step "running debootstrap"
   debootstrap --variant=minbase --include=ca-certificates bookworm "$work/debian" >"$work/debootstrap.log" 2>&1 || {
     tail -n 5 "$work/debootstrap.log"
     exit 1
@@ -42,15 +42,13 @@ printf 'FROM scratch\nADD base.tar /\nCMD ["bash"]\n' >"$work/base/Dockerfile"
 b bud --isolation chroot --format docker -q -t localhost/debian:bookworm "$work/base" >/dev/null
 
 step "tidemark's image"
-compiled=$(ccache --get-config cache_dir) # by the release build, with the same compiler and flags
-mkdir -p "$compiled"
 b bud --isolation chroot --format docker -t localhost/tidemark:test --build-arg BASE=localhost/debian:bookworm \
-  -v "$compiled:/root/.cache/ccache" . >"$work/build.log" 2>&1 || {
+  . >"$work/build.log" 2>&1 || {
   tail -n 40 "$work/build.log"
   exit 1
 }
 
-step "looking at it"
+step "checking the image"
 passed=0 failed=0
 check() { # check WHAT EXPECTED ACTUAL
   if [[ $3 == "$2" ]]; then
@@ -75,23 +73,23 @@ check "command" '["serve","--config","/etc/tidemark/tidemark.yml"]' "$(config Cm
 check "port" '{"10920/tcp":{}}' "$(config ExposedPorts)"
 check "configured user" '"10001:10001"' "$(config User)"
 
-# The health check's own words, against no daemon and against one that runs. The network is this machine's.
+# Run the image's health check with and without a daemon. The container uses the host's network.
 mapfile -t health < <(b inspect --type image localhost/tidemark:test | jq -r '.Docker.config.Healthcheck.Test[1:][] | @base64')
 for i in "${!health[@]}"; do health[i]=$(base64 -d <<<"${health[i]}"); done
 if (exec 3<>/dev/tcp/127.0.0.1/10920) 2>/dev/null; then
-  echo "port 10920 is taken here: the health check is not tried"
+  echo "port 10920 is in use; skipping the health check"
 else
-  said=$(inside bash -s -- "${health[@]}" 2>/dev/null <<'EOF'
-"$@" && echo well || echo sick
+  output=$(inside bash -s -- "${health[@]}" 2>/dev/null <<'EOF'
+"$@" && echo healthy || echo unhealthy
 tidemark serve --config /etc/tidemark/tidemark.yml >/dev/null &
 for _ in {1..50}; do "$@" && break; sleep 0.2; done
-"$@" && echo well || echo sick
+"$@" && echo healthy || echo unhealthy
 kill %1
 wait %1
 echo "exit $?"
 EOF
   ) || true
-  check "health without and with a daemon, which then ends as told" "sick well exit 0" "${said//$'\n'/ }"
+  check "health check before and after start, and exit status" "unhealthy healthy exit 0" "${output//$'\n'/ }"
 fi
 
 step "done"
