@@ -1,84 +1,117 @@
 #!/usr/bin/env bash
-# Everything that must be green before a change lands, from a fresh clone of Debian 12 or 13 on: installs, builds, tests.
-#   tests/run.sh           what CI runs
-#   tests/run.sh --quick   the dev build and its ctests, for the minutes in between
-#   tests/run.sh --all     CI's stages, and besides: the thread sanitizer, clang-tidy over the Asio and Beast files too, every line of real Pulsar in full
-# A stage that fails does not keep the others from running. The logs stay in build/logs; the last line sums all stages up.
+# Installs the dependencies, builds Tidemark and runs its tests. See --help.
+# shellcheck disable=SC2317  # the stage functions are called by name
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 2
 
-mode=${*:---ci}
-if [[ ! $mode =~ ^--(ci|quick|all)$ ]]; then
-  echo "usage: tests/run.sh [--quick | --all]" >&2
-  exit 2
-fi
-if ((EUID == 0)) && ! mountpoint -q /; then # a bare chroot: buildah and Java want / to be a mount, so it becomes one for this run only
-  exec unshare --mount --propagation unchanged sh -c 'mount --bind / /mnt && mount --make-rprivate /mnt &&
-    mount -t proc proc /mnt/proc && mount --rbind /dev /mnt/dev && exec chroot /mnt "$@"' sh "$PWD/tests/run.sh" "$@"
-fi
-logs=build/logs
-mkdir -p "$logs"
+usage() {
+  cat <<'TEXT'
+Usage: tests/run.sh [--all | STAGE...]
+
+Default stages (together named "default"):
+  unit         C++ unit tests, fuzz corpora and short simulations
+  integration  recorded cases, the daemon against fake brokers, alert rules and documentation
+  pulsar       smoke test on one real Pulsar broker
+
+Added by .ci/run and --all:
+  asan         unit, case and daemon tests under AddressSanitizer and UndefinedBehaviorSanitizer
+  lint         clang-format, shellcheck, pyflakes, and clang-tidy's coroutine checks
+
+Added by --all:
+  slow         slow case and daemon tests
+  simulation   100 simulated cluster-weeks, and disk forecasts
+  soak         11 simulated days with daily restarts
+  alerts       alerts through a real Prometheus and Alertmanager
+  versions     all real-broker tests on every supported Pulsar version
+  cluster      a real cluster with several brokers and bookies
+  tls          a real two-broker cluster with TLS and JWT
+  kubernetes   the Kubernetes manifests
+  image        the container image (needs root)
+  tsan         unit, case and daemon tests under ThreadSanitizer
+  tidy         all clang-tidy checks on every source file
+
+A failed stage does not stop later stages. Logs are in build/logs.
+TEXT
+}
+
 jobs=$(nproc)
-passed=0 failed=0 began=$SECONDS
+skip_status=77 # a stage that cannot run prints the reason and exits with this status
+export PYTHONDONTWRITEBYTECODE=1
 
-# stage NAME COMMAND...: counts what the command's own closing line says, else the command itself as one test.
-stage() {
-  local name=$1 log=$logs/${1// /-}.log from=$SECONDS status good bad
-  shift
-  "$@" >"$log" 2>&1 </dev/null
-  status=$?
-  read -r good bad < <(sed -nE \
-    -e 's/^[0-9]+% tests passed, ([0-9]+) tests failed out of ([0-9]+).*/\2 \1 ctest/p' \
-    -e 's/^([0-9]+) passed, ([0-9]+) failed.*/\1 \2/p' "$log" | tail -n 1 |
-    awk '$3 == "ctest" { print $1 - $2, $2; next } { print $1, $2 }')
-  ((status == 0)) && [[ -z ${good:-} ]] && good=1 bad=0
-  ((status != 0)) && [[ ${bad:-0} == 0 ]] && good=${good:-0} bad=1
-  passed=$((passed + good)) failed=$((failed + bad))
-  printf '%-4s %-22s %5d s %5d passed, %d failed\n' "$( ((bad)) && echo FAIL || echo ok)" "$name" $((SECONDS - from)) "$good" "$bad"
-  grep -E '\*\*\*(Skipped|Not Run)' "$log" | sed 's/^/     /'
-  ((bad == 0)) && return
-  {
-    grep -nE -A 6 '(error|ERROR|FAIL(ED)?|Error|WRONG|SUMMARY|Assertion)[: ]' "$log" | head -n 80
-    echo ...
-    tail -n 25 "$log"
-  } | cut -c1-300 | sed 's/^/     | /'
-  echo "     all of it: $log"
-  return 1
-}
-
+# build PRESET [TARGET...]: builds, and selects that build for the run_* functions.
 build() {
-  local preset=$1
-  stage "$preset build" sh -c "cmake --preset $preset && cmake --build --preset $preset -j $jobs" &&
-    stage "$preset ctest" ctest --preset "$preset" -j "$jobs" --timeout 900 --no-tests=error
+  export TIDEMARK_BUILD_DIR=$PWD/build/$1
+  deploy/install.sh build test && cmake --preset "$1" -DBUILD_TESTING=ON >/dev/null &&
+    ninja -C "build/$1" -j "$jobs" "${@:2}"
 }
+run_ctest() { ctest --test-dir "$TIDEMARK_BUILD_DIR" -j "$jobs" --timeout 900 --no-tests=error --output-on-failure "$@"; }
+run_pytest() { /usr/bin/python3 -m pytest -q -ra "$@"; }
+run_e2e() { deploy/install.sh pulsar && build default tidemark && tests/e2e/run.sh "$1"; }
 
-# What needs the processors alone, beside stages that mostly wait: beside COMMAND..., and later `stage NAME joined`.
-beside() { nice -n 19 "$@" >"$logs/beside.log" 2>&1 </dev/null & }
-joined() {
-  wait "$!"
-  local status=$?
-  cat "$logs/beside.log"
+# run_sanitized PRESET SANITIZERS
+run_sanitized() {
+  local status=0
+  build "$1" || return
+  run_ctest -LE simulation || status=1
+  TIDEMARK_SANITIZE=$2 run_pytest tests/integration/{cases,daemon} -m "not slow" -n $((2 * jobs)) || status=1
   return "$status"
 }
 
-if [[ $mode == --quick ]]; then
-  build dev
-else
-  stage "install" deploy/install.sh all
-  stage "lint" tests/lint.sh
-  build release
-  build asan
-  [[ $mode == --all ]] && build tsan
-  stage "kubernetes manifests" tests/integration/deploy/kubernetes_test.sh
-  stage "container image" tests/integration/deploy/image_test.sh
-  beside env TIDY_ALL="$([[ $mode == --all ]] && echo 1 || echo 0)" tests/lint.sh tidy build/release
-  stage "alerts end to end" tests/integration/deploy/alerts_test.py --tidemark build/release/daemon/tidemark
-  all=()
-  [[ $mode == --all ]] && all=(--all)
-  stage "real Pulsar" tests/e2e/run.sh --tidemark build/release/daemon/tidemark "${all[@]}"
-  stage "clang-tidy" joined
+stage_unit() { build default && run_ctest -LE simulation; }
+# These tests mostly wait for polls, so two of them share a core.
+stage_integration() { build default && run_pytest tests/integration -m "not slow" -n $((2 * jobs)); }
+stage_pulsar() { run_e2e smoke; }
+stage_asan() { run_sanitized asan address,undefined; }
+stage_lint() { deploy/install.sh build lint && tests/lint.sh; }
+stage_slow() { build default && run_pytest tests/integration/{cases,daemon} -m slow -n "$jobs"; }
+stage_simulation() { build default && run_ctest -L simulation; }
+stage_soak() { build default soak_node && run_pytest tests/simulation/soak; }
+stage_alerts() { build default tidemark && run_pytest tests/integration/deploy/alerts_test.py; }
+stage_versions() { run_e2e versions; }
+stage_cluster() { run_e2e cluster; }
+stage_tls() { run_e2e tls; }
+stage_kubernetes() { deploy/install.sh test && tests/integration/deploy/kubernetes_test.sh; }
+stage_image() { deploy/install.sh test image && tests/integration/deploy/image_test.sh; }
+stage_tsan() { run_sanitized tsan thread; }
+stage_tidy() { deploy/install.sh build lint && tests/lint.sh tidy; }
+
+stages=()
+for argument in "${@:-default}"; do
+  case $argument in
+    -h | --help) usage && exit ;;
+    --all) mapfile -t stages < <(usage | awk '/^  [a-z]/ { print $1 }') ;;
+    default) stages+=(unit integration pulsar) ;;
+    *)
+      [[ $(type -t "stage_$argument") == function ]] || { echo "Unknown stage '$argument'. See tests/run.sh --help." >&2 && exit 2; }
+      stages+=("$argument")
+      ;;
+  esac
+done
+
+# Java and buildah need / to be a mount point. In a plain chroot, make it one in a private mount namespace.
+if ((EUID == 0)) && ! mountpoint -q /; then
+  exec unshare --mount --propagation unchanged sh -c 'mount --bind / /mnt && mount --make-rprivate /mnt &&
+    mount -t proc proc /mnt/proc && mount --rbind /dev /mnt/dev && exec chroot /mnt "$@"' sh "$PWD/tests/run.sh" "$@"
 fi
 
-echo "wall time: $((SECONDS - began)) s"
-echo "$passed passed, $failed failed"
-((failed == 0 && passed > 0))
+mkdir -p build/logs
+if [[ " ${stages[*]} " == *" pulsar "* ]]; then
+  # Download Pulsar during the build. If this fails, the pulsar stage tries again and reports the error.
+  deploy/install.sh build test pulsar && { tests/e2e/run.sh fetch >build/logs/fetch.log 2>&1 & }
+fi
+
+passed=0 failed=0 skipped=0 summary=()
+for stage in "${stages[@]}"; do
+  echo "== Stage $((${#summary[@]} + 1))/${#stages[@]}: $stage"
+  log=build/logs/$stage.log start=$SECONDS
+  "stage_$stage" </dev/null 2>&1 | tee "$log"
+  case ${PIPESTATUS[0]} in
+    0) passed=$((passed + 1)) result=passed ;;
+    "$skip_status") skipped=$((skipped + 1)) result="skipped: $(tail -n 1 "$log")" ;;
+    *) failed=$((failed + 1)) result="FAILED, see $log" ;;
+  esac
+  summary+=("$(printf '%-12s %5d s  %s' "$stage" $((SECONDS - start)) "$result")")
+done
+
+printf '%s\n' "== Finished in $SECONDS s" "${summary[@]}" "stages: $passed passed, $failed failed, $skipped skipped"
+((failed == 0))
