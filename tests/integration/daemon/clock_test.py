@@ -6,9 +6,9 @@ import struct
 import time
 import unittest
 
-from harness import DAY, SWEEP, Broker, Daemon, Folder, Subscription, Topic, iso, wait_until
+from harness import BUILD_DIR, DAY, SWEEP, Broker, Daemon, Folder, Subscription, Topic, iso, wait_until
 
-SET_CLOCK = os.environ["TIDEMARK_SET_CLOCK_LIBRARY"]
+SET_CLOCK = str(BUILD_DIR / "bin" / "libset_clock.so")
 NAMED = "    name: fake"
 BORN = time.time()
 

@@ -2,7 +2,7 @@
 import os
 import unittest
 
-from harness import Broker, Daemon, Folder, wait_until
+from harness import BUILD_DIR, Broker, Daemon, Folder, wait_until
 from restore_test import forget
 
 WRITTEN = "tidemark_state_last_write_timestamp_seconds"
@@ -15,7 +15,7 @@ class HangingDisk(unittest.TestCase):
         self.broker = self.enterContext(Broker())
 
     def daemon(self):
-        environment = {"LD_PRELOAD": os.environ["TIDEMARK_HANGING_DISK_LIBRARY"], "TIDEMARK_HANGING_DISK": str(self.sign)}
+        environment = {"LD_PRELOAD": str(BUILD_DIR / "bin" / "libhanging_disk.so"), "TIDEMARK_HANGING_DISK": str(self.sign)}
         return Daemon(self.broker.url, url_settings="    name: fake", state__path=self.folder.path / "state", environment=environment)
 
     def hang(self, daemon):

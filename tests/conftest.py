@@ -1,0 +1,37 @@
+"""Fixtures shared by all Python tests. Run the tests with Debian's interpreter: /usr/bin/python3 -m pytest tests/integration
+
+Environment variables:
+  TIDEMARK_BUILD_DIR  build directory that contains daemon/tidemark and bin/ (default: build/default)
+  TIDEMARK_SANITIZE   non-empty if that build uses a sanitizer
+"""
+import contextlib
+
+import pytest
+
+from support.fake_broker import Broker
+from support.program import BINARY, BUILD_DIR, Daemon
+
+
+@pytest.fixture(scope="session")
+def build_dir():
+    return BUILD_DIR
+
+
+@pytest.fixture(scope="session")
+def tidemark():
+    """Path of the tidemark binary."""
+    return BINARY
+
+
+@pytest.fixture
+def broker():
+    """A running fake broker with the default topics."""
+    with Broker() as running:
+        yield running
+
+
+@pytest.fixture
+def serve():
+    """A function that starts a Daemon with the given arguments. The daemons are stopped after the test."""
+    with contextlib.ExitStack() as stack:
+        yield lambda *arguments, **settings: stack.enter_context(Daemon(*arguments, **settings))
