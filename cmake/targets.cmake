@@ -85,7 +85,11 @@ function(tidemark_unit_test name)
   target_compile_options(${name}_test PRIVATE -O0)
   target_compile_definitions(${name}_test PRIVATE TIDEMARK_TEST_DATA="tests/data" TIDEMARK_SOURCE_DIR=".")
   target_link_libraries(${name}_test PRIVATE Catch2::Catch2WithMain)
-  add_test(NAME ${name} COMMAND ${name}_test WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+  # Cases tagged [slow] take minutes in the unoptimized ASan build.
+  if(TIDEMARK_SANITIZE MATCHES address)
+    set(filter "~[slow]")
+  endif()
+  add_test(NAME ${name} COMMAND ${name}_test ${filter} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
   set_tests_properties(${name} PROPERTIES LABELS unit)
 endfunction()
 
