@@ -12,7 +12,7 @@
 namespace tidemark::daemon {
 namespace {
 
-history::Wanted wanted_by(const inventory::Filter& filter) {
+storage::Wanted wanted_by(const inventory::Filter& filter) {
   if (filter.tenant.empty() && filter.ns.empty() && filter.topic.empty()) return {};
   return [&filter](std::string_view topic) { return filter.lets_topic(std::string(topic)); };
 }
@@ -27,12 +27,12 @@ std::string without_it(const settings::Settings& settings) {
 
 std::string take_up_state(const settings::Settings& settings, ClusterMonitor& watch, TimeMs now) {
   if (settings.state.path.empty()) return {};
-  history::StateFile::Options options;
-  options.path = history::StateFolder::file_in(settings.state.path, watch.name());
+  storage::StateFile::Options options;
+  options.path = storage::StateFolder::file_in(settings.state.path, watch.name());
   options.version = TIDEMARK_VERSION;
   options.read_only = true;
-  history::StateFile file(options);
-  const auto read = history::restore(file, watch.history(), wanted_by(watch.inventory().options().filter));
+  storage::StateFile file(options);
+  const auto read = storage::restore(file, watch.history(), wanted_by(watch.inventory().options().filter));
   if (!read) return read.error().text() + "; " + without_it(settings);
   const auto problem = read->problem ? *read->problem + "; " : std::string();
   if (read->written_ms == 0)

@@ -80,7 +80,9 @@ std::optional<std::string> unread_list(const PollResult& outcome) {
 // were, a name that nothing bears is a slip of the pen.
 std::optional<Error> nothing_seen(const inventory::Filter& filter, const PollResult& outcome) {
   const auto& snapshot = *outcome.snapshot;
-  const auto is_there = [](const auto& topic) { return topic->listed || topic->sweep_at_ms != 0; };  // not only was
+  const auto is_there = [](const auto& topic) {
+    return topic->listed || topic->broker_stats_at_ms != 0;
+  };  // not only was
   if (std::any_of(snapshot.topics.begin(), snapshot.topics.end(), is_there)) return std::nullopt;
   if (const auto why = unread_list(outcome)) return Error{Errc::kNetwork, "nothing can be judged: " + *why};
   const auto unknown = [](const std::string& flag, const std::string& name) {

@@ -30,7 +30,7 @@ struct EvaluationInput {
 // Runs on the pool.
 asio::awaitable<std::shared_ptr<const model::Evaluation>> evaluate(EvaluationInput input) {
   auto evaluation = detect::evaluate(*input.snapshot, *input.history, *input.patterns, *input.limits);
-  input.history->forget_unseen(input.snapshot->at_ms);
+  input.history->evict_expired(input.snapshot->at_ms);
   co_return std::make_shared<const model::Evaluation>(std::move(evaluation));
 }
 
@@ -38,9 +38,10 @@ asio::awaitable<std::shared_ptr<const model::Evaluation>> evaluate(EvaluationInp
 asio::awaitable<std::vector<inventory::RestoredTopic>> former_topics(history::History* history, Duration lately) {
   std::vector<inventory::RestoredTopic> topics;
   TimeMs newest_ms = 0;
-  history->each_packed([&](const history::PackedTopic& topic) { newest_ms = std::max(newest_ms, topic.seen_ms()); });
+  history->for_each_packed(
+      [&](const history::PackedTopic& topic) { newest_ms = std::max(newest_ms, topic.seen_ms()); });
   history::Topic open;
-  history->each_packed([&](const history::PackedTopic& topic) {
+  history->for_each_packed([&](const history::PackedTopic& topic) {
     if (newest_ms - topic.seen_ms() > lately.count() || !topic.unpack(open)) return;
     auto& former = topics.emplace_back();
     former.name = topic.name();
@@ -58,13 +59,13 @@ asio::awaitable<std::vector<inventory::RestoredTopic>> former_topics(history::Hi
 }
 
 report::HistoryUse use_of(history::History& history) {
-  const auto overflow = history.take_overflow();
+  const auto overflow = history.release_overflow();
   report::HistoryUse use;
-  use.bytes = static_cast<std::int64_t>(history.bytes() + history.figures().bytes());
+  use.bytes = static_cast<std::int64_t>(history.bytes() + history.series().bytes());
   use.refused_topics = static_cast<std::int64_t>(overflow.topics);
   use.refused_cursors = static_cast<std::int64_t>(overflow.cursors);
-  use.refused_figures = static_cast<std::int64_t>(overflow.figures);
-  use.forgotten = static_cast<std::int64_t>(overflow.gone);
+  use.refused_figures = static_cast<std::int64_t>(overflow.series);
+  use.forgotten = static_cast<std::int64_t>(overflow.evicted);
   return use;
 }
 
@@ -168,7 +169,7 @@ asio::awaitable<void> ClusterMonitor::restore(const model::Snapshot& snapshot,
   const auto at = snapshot.at_ms;
   const bool due = !asked_exports_ms_ || at - *asked_exports_ms_ >= export_interval_.count();
   if (exports_ && strangers_ && due) {
-    auto answer = co_await exports_->ask(observer_.cluster(), at + snapshot.clock_offset.count());
+    auto answer = co_await exports_->fetch(observer_.cluster(), at + snapshot.clock_offset.count());
     // An answer says nothing of who comes later: while there is nobody it lets the first ones not wait for another.
     if (!answer || !snapshot.topics.empty()) asked_exports_ms_ = at;
     const auto problem = answer ? answer->problem : answer.error();
@@ -188,7 +189,7 @@ asio::awaitable<void> ClusterMonitor::recall() {
   auto job = former_topics(&history_, 2 * inventory_.options().interval);
   auto topics = co_await asio::co_spawn(pool_, std::move(job), asio::use_awaitable);
   for (auto& topic : topics) inventory_.remember(std::move(topic));
-  for (const auto& one : detect::known_bookies(history_.figures())) {
+  for (const auto& one : detect::known_bookies(history_.series())) {
     inventory_.remember_bookie(one.name, one.status, one.since_ms);
   }
 }
@@ -204,9 +205,9 @@ asio::awaitable<PollResult> ClusterMonitor::poll(TimeMs at) {
   co_await restore(*outcome.snapshot, outcome.problems);
   EvaluationInput input(outcome.snapshot, history_, patterns_, limits_);
   outcome.evaluation = co_await asio::co_spawn(pool_, evaluate(std::move(input)), asio::use_awaitable);
-  if (history_.take_strangers() > 0) strangers_ = true;
+  if (history_.release_unrestored_count() > 0) strangers_ = true;
   history_use_ = use_of(history_);
-  outcome.clock_shift = history_.take_clock_shift();
+  outcome.clock_shift = history_.release_clock_shift();
   outcome.took = std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - before);
   co_return outcome;
 }

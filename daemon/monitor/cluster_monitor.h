@@ -79,7 +79,7 @@ class ClusterMonitor {
   history::History take_history() { return std::move(history_); }
   void give_history(history::History history) {
     history_ = std::move(history);
-    history_.retune(tuning_);
+    history_.set_options(tuning_);
   }
   const history::HistoryOptions& tuning() const { return tuning_; }
   // What Prometheus knew of when it was last asked; empty when it never answered.
@@ -92,7 +92,7 @@ class ClusterMonitor {
  private:
   struct Parts {
     std::unique_ptr<http::Client> client;
-    std::unique_ptr<collect::PrometheusHistoryClient> exports;  // null: ages are restored from nowhere
+    std::unique_ptr<restore::PrometheusHistoryClient> exports;  // null: ages are restored from nowhere
   };
   ClusterMonitor(boost::asio::any_io_executor io, boost::asio::thread_pool& pool, const settings::Settings& settings,
                  const settings::Cluster& cluster, report::SelfMetrics& metrics, const WatchOptions& options,
@@ -111,7 +111,7 @@ class ClusterMonitor {
   history::History history_;
   report::HistoryUse history_use_;
   std::unique_ptr<http::Client> client_;
-  std::unique_ptr<collect::PrometheusHistoryClient> exports_;
+  std::unique_ptr<restore::PrometheusHistoryClient> exports_;
   Duration export_interval_;
   bool strangers_ = true;  // at the start all are
   std::optional<TimeMs> asked_exports_ms_;

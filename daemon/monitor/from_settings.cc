@@ -45,11 +45,11 @@ Result<model::MonitoringScope> share_of(const settings::Cluster& cluster, const 
     case settings::Mode::kCluster:
       break;
     case settings::Mode::kSidecar:
-      share.watch = model::DeploymentMode::kSidecar;
+      share.mode = model::DeploymentMode::kSidecar;
       share.broker = broker_beside(seed);
       break;
     case settings::Mode::kSidecarCompanion:
-      share.watch = model::DeploymentMode::kSidecarCompanion;
+      share.mode = model::DeploymentMode::kSidecarCompanion;
       break;
   }
   return share;
@@ -147,18 +147,18 @@ Result<Connection> connection_of(const settings::Settings& settings, const setti
   return made;
 }
 
-Result<std::unique_ptr<collect::PrometheusHistoryClient>> export_source_of(boost::asio::any_io_executor io,
+Result<std::unique_ptr<restore::PrometheusHistoryClient>> export_source_of(boost::asio::any_io_executor io,
                                                                            const settings::Restore& restore) {
-  if (restore.prometheus_url.empty()) return std::unique_ptr<collect::PrometheusHistoryClient>{};
+  if (restore.prometheus_url.empty()) return std::unique_ptr<restore::PrometheusHistoryClient>{};
   auto base = http::parse_url(restore.prometheus_url);
   if (!base) return base.error().at("restore.prometheus_url");
-  collect::ExportOptions options;
+  restore::ExportOptions options;
   options.base = *base;
   options.credentials = credentials_of(restore.auth);
   options.tls = tls_of(restore.tls);
   options.lookback = restore.lookback;
   options.timeout = restore.timeout;
-  return collect::PrometheusHistoryClient::create(std::move(io), std::move(options));
+  return restore::PrometheusHistoryClient::create(std::move(io), std::move(options));
 }
 
 inventory::Options survey_options_of(const settings::Settings& settings, const settings::Cluster& cluster,

@@ -34,7 +34,7 @@ Result<model::Shard> shard_of(const settings::Cluster& cluster, std::string_view
 Result<Connection> connection_of(const settings::Settings& settings, const settings::Cluster& cluster);
 
 // Null: ages are restored from nowhere.
-Result<std::unique_ptr<collect::PrometheusHistoryClient>> export_source_of(boost::asio::any_io_executor io,
+Result<std::unique_ptr<restore::PrometheusHistoryClient>> export_source_of(boost::asio::any_io_executor io,
                                                                            const settings::Restore& restore);
 
 inventory::Options survey_options_of(const settings::Settings& settings, const settings::Cluster& cluster,

@@ -21,19 +21,19 @@ namespace asio = boost::asio;
 
 struct Read {
   history::History history;
-  history::Restored restored;
+  storage::Restored restored;
   std::optional<Error> error;
   std::string set_aside;  // with it
   std::string other;      // a state file beside it, where there is none
 };
 
-using File = std::shared_ptr<history::StateFile>;
+using File = std::shared_ptr<storage::StateFile>;
 
 constexpr const char* kGoesOn = "monitoring goes on, and nothing is written until it does";
 constexpr const char* kBegins = "monitoring begins without what is remembered, and takes it up once it does";
 
 asio::awaitable<Result<void>> pack_job(File file, history::History* history, TimeMs at) {
-  co_return history::pack(*file, *history, at);
+  co_return storage::pack(*file, *history, at);
 }
 
 // Empty: none.
@@ -50,7 +50,7 @@ std::string file_beside(const std::string& path) {
 asio::awaitable<Read> read_job(File file, history::HistoryOptions tuning) {
   Read read;
   read.history = history::History(tuning);
-  auto restored = history::restore(*file, read.history);
+  auto restored = storage::restore(*file, read.history);
   if (restored) {
     read.restored = std::move(*restored);
   } else {
@@ -63,7 +63,7 @@ asio::awaitable<Read> read_job(File file, history::HistoryOptions tuning) {
 
 asio::awaitable<Result<void>> look_job(File file, File before) {
   if (before) file->follow(*before);
-  co_return file->look();
+  co_return file->check_ownership();
 }
 
 asio::awaitable<Result<void>> flush_job(File file) { co_return file->flush(); }
@@ -197,7 +197,7 @@ void Checkpointer::disk_answered() {
 void Checkpointer::note(const std::string& cluster, const Result<void>& saved) {
   if (saved) {
     context_.metrics.state_written(cluster, file_->bytes(), context_.clock.now());
-    if (const auto kept = file_->take_kept(); !kept.empty())
+    if (const auto kept = file_->release_backup_path(); !kept.empty())
       log::warning("state", fmt::format("{}: took the place of a file that is kept as {}", file_->path(), kept));
     if (!std::exchange(told_, {}).empty()) log::info("state", file_->path() + ": written again");
     return;

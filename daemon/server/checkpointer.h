@@ -31,8 +31,8 @@ struct StateContext {
 class Checkpointer : public std::enable_shared_from_this<Checkpointer> {
  public:
   // `named`: the file is, by the cluster's name; else by its URL. `patience`: so long a poll waits for the disk.
-  Checkpointer(history::StateFile::Options options, bool named, StateContext context, Duration patience)
-      : file_(std::make_shared<history::StateFile>(std::move(options))),
+  Checkpointer(storage::StateFile::Options options, bool named, StateContext context, Duration patience)
+      : file_(std::make_shared<storage::StateFile>(std::move(options))),
         named_(named),
         context_(std::move(context)),
         patience_(patience),
@@ -62,8 +62,8 @@ class Checkpointer : public std::enable_shared_from_this<Checkpointer> {
   void disk_answered();
   void note(const std::string& cluster, const Result<void>& saved);
 
-  std::shared_ptr<history::StateFile> file_;
-  std::shared_ptr<history::StateFile> before_;  // whose file it takes over, until it does
+  std::shared_ptr<storage::StateFile> file_;
+  std::shared_ptr<storage::StateFile> before_;  // whose file it takes over, until it does
   bool named_;
   StateContext context_;
   Duration patience_;

@@ -63,7 +63,7 @@ Service::~Service() {
 
 Result<void> Service::open_state() {
   if (settings_.state.path.empty()) return {};
-  auto folder = history::StateFolder::open(settings_.state.path);
+  auto folder = storage::StateFolder::open(settings_.state.path);
   if (!folder) return folder.error();
   state_.emplace(std::move(*folder));
   if (!state_->locked())
@@ -76,7 +76,7 @@ std::shared_ptr<Checkpointer> Service::state_of(const settings::Settings& settin
                                                 const ClusterMonitor& watch) {
   if (!state_) return nullptr;
   const auto& name = cluster.name.empty() ? watch.name() : cluster.name;
-  history::StateFile::Options options{state_->file_of(name), name, TIDEMARK_VERSION, settings.state.max_bytes};
+  storage::StateFile::Options options{state_->file_of(name), name, TIDEMARK_VERSION, settings.state.max_bytes};
   return std::make_shared<Checkpointer>(std::move(options), !cluster.name.empty(),
                                         StateContext{io_.get_executor(), pool_, disk_, metrics_, clock_},
                                         std::max(settings.poll.interval, kSlowDisk));
@@ -191,7 +191,7 @@ void Service::note_limits(const PollResult& outcome, const std::string& cluster,
             counted(use.refused_figures, "topic, namespace or disk that is new is not followed",
                     "topics, namespaces or disks that are new are not followed"));
   std::int64_t topics = 0;
-  for (const auto& [name, ns] : outcome.snapshot->namespaces) topics += ns.refused + ns.outgrown;
+  for (const auto& [name, ns] : outcome.snapshot->namespaces) topics += ns.refused + ns.oversized_topics;
   tell_full(cluster, "poll.max_tracked_objects", std::to_string(settings_.poll.max_tracked_objects), topics,
             counted(topics, "topic that is new, or has new subscriptions, is not looked at",
                     "topics that are new, or have new subscriptions, are not looked at"));

@@ -86,7 +86,7 @@ class Service {
   boost::asio::thread_pool pool_{1};
   boost::asio::thread_pool disk_{1};  // for the state files: may hang as long as their disk does
   report::SelfMetrics metrics_;
-  std::optional<history::StateFolder> state_;
+  std::optional<storage::StateFolder> state_;
   std::map<std::string, Watched> watches_;  // by URL
   std::uint64_t generation_ = 0;            // of the configuration; loops of an older one end
   std::shared_ptr<const Pages> pages_;

@@ -145,10 +145,10 @@ class TopicEvaluator {
     scratch_.cases.reserve(topic_.cursors.size());
     for (std::size_t i = 0; i < topic_.cursors.size(); ++i) {
       auto* history = histories_[i];
-      scratch_.cases.push_back(
-          make_case(snapshot_, topic_, topic_.cursors[i], history != nullptr ? *history : kNoHistory, limits_));
+      scratch_.cases.push_back(make_cursor_context(snapshot_, topic_, topic_.cursors[i],
+                                                   history != nullptr ? *history : kNoHistory, limits_));
       judge_cursor(scratch_.cases.back(), history, out.cursors.emplace_back());
-      const auto pause = history != nullptr ? history->rhythm.longest_gap() : std::nullopt;
+      const auto pause = history != nullptr ? history->activity_gaps.longest_gap() : std::nullopt;
       if (pause) out.pauses.push_back({out.cursors.back().topic, out.cursors.back().cursor, *pause});
     }
     const auto evaluation = std::span(out.cursors).subspan(first);
@@ -187,8 +187,8 @@ class TopicEvaluator {
 
  private:
   bool is_known(std::span<const model::CursorVerdict> evaluation) const {
-    const bool documents =
-        topic_.sweep_at_ms != 0 || topic_.stats_at_ms != 0 || topic_.internal_at_ms != 0 || topic_.info_at_ms != 0;
+    const bool documents = topic_.broker_stats_at_ms != 0 || topic_.stats_at_ms != 0 || topic_.internal_at_ms != 0 ||
+                           topic_.info_at_ms != 0;
     return documents && std::none_of(evaluation.begin(), evaluation.end(),
                                      [](const auto& verdict) { return verdict.state == State::kUnknown; });
   }
@@ -199,7 +199,7 @@ class TopicEvaluator {
     verdict.topic = {owner_, topic_.name};
     verdict.cursor = {owner_, cursor.name};
     fill_verdict(c, state, verdict);
-    weigh_stall(c, scratch_.disk_full_ms, verdict);
+    escalate_replicator_stall(c, scratch_.disk_full_ms, verdict);
     if (history != nullptr && c.position_fresh && c.pin.bytes) {
       history->pin_bytes = c.pin.bytes;
       history->pinned_bytes.add({snapshot_.at_ms, *c.pin.bytes}, limits_.abandoned_after);
@@ -208,7 +208,7 @@ class TopicEvaluator {
     if (history != nullptr) remember(*history, cursor, state, verdict);
     const auto contract = contract_of(cursor, history);
     if (history != nullptr)
-      history->contract = contract == history::SubscriptionAnnotations{} ? std::nullopt : std::optional(contract);
+      history->annotations = contract == history::SubscriptionAnnotations{} ? std::nullopt : std::optional(contract);
     if (!contract.owner.empty()) verdict.owner = contract.owner;
     if (state != State::kOk) match_patterns(cursor, contract, verdict);
   }
@@ -216,8 +216,9 @@ class TopicEvaluator {
   // After a restart nobody has told the properties yet: then those of before stand.
   history::SubscriptionAnnotations contract_of(const model::CursorView& cursor,
                                                const history::CursorHistory* history) const {
-    if (cursor.stats_at_ms == 0 && history != nullptr && history->contract) return *history->contract;
-    return {Silences::kept_by(cursor.properties), Owners::by_property(&cursor.properties, ns_properties_).value_or("")};
+    if (cursor.stats_at_ms == 0 && history != nullptr && history->annotations) return *history->annotations;
+    return {Silences::keep_reason(cursor.properties),
+            Owners::by_property(&cursor.properties, ns_properties_).value_or("")};
   }
 
   void match_patterns(const model::CursorView& cursor, const history::SubscriptionAnnotations& contract,
@@ -228,7 +229,7 @@ class TopicEvaluator {
     if (!model::word_of(counted_state(verdict)).is_finding) return;  // patterns are for findings only
     const Subject subject(topic_.name, cursor.name);
     if (!verdict.owner) verdict.owner = patterns_.owners.by_pattern(subject);
-    verdict.exception = patterns_.silences.find(contract.kept_by, subject, snapshot_.at_ms);
+    verdict.exception = patterns_.silences.find(contract.keep_reason, subject, snapshot_.at_ms);
     if (verdict.exception) verdict.severity = model::Severity::kInfo;
   }
 
@@ -241,7 +242,7 @@ class TopicEvaluator {
         cursor != nullptr ? contract_of(*cursor, past_.find(cursor->name)) : contract_of(kNobody, nullptr);
     auto owner = contract.owner.empty() ? patterns_.owners.by_pattern(subject) : contract.owner;
     if (owner) finding.evidence.emplace_back("owner", std::move(*owner));
-    if (const auto exception = patterns_.silences.find(contract.kept_by, subject, snapshot_.at_ms)) {
+    if (const auto exception = patterns_.silences.find(contract.keep_reason, subject, snapshot_.at_ms)) {
       silence(finding, *exception);
     }
   }
@@ -249,11 +250,11 @@ class TopicEvaluator {
   void remember(history::CursorHistory& history, const model::CursorView& cursor, State state,
                 model::CursorVerdict& verdict) const {
     if (state == State::kUnknown) {
-      if (history.judged) keep_last(history, cursor, verdict);
+      if (history.evaluated) keep_last(history, cursor, verdict);
       return;
     }
-    if (!history.judged || history.state != state) history.state_since_ms = snapshot_.at_ms;
-    history.judged = true;
+    if (!history.evaluated || history.state != state) history.state_since_ms = snapshot_.at_ms;
+    history.evaluated = true;
     history.state = state;
     history.severity = verdict.severity;
     history.drain = verdict.drain;
@@ -310,7 +311,7 @@ class TopicEvaluator {
   void add_finding(model::CursorVerdict& verdict, model::Evaluation& out) const {
     const auto state = counted_state(verdict);
     if (!model::word_of(state).is_finding) return;
-    add_figures(verdict);
+    add_storage_evidence(verdict);
     auto finding = finding_of(verdict, topic_, state);
     if (verdict.exception) silence(finding, *verdict.exception);
     out.findings.push_back(std::move(finding));
@@ -349,7 +350,7 @@ void judge_topics(const model::Snapshot& snapshot, history::History& history, co
   for (const auto& topic : snapshot.topics) {
     const auto seen = walk.observe(*topic);
     const bool known =
-        TopicEvaluator(snapshot, topic, seen, history.figures(), patterns, limits, scratch).run(evaluation);
+        TopicEvaluator(snapshot, topic, seen, history.series(), patterns, limits, scratch).run(evaluation);
     const model::Coverage one{1, known ? 1 : 0, known ? 0 : 1};
     evaluation.coverage += one;
     evaluation.coverage_by_namespace[topic->ns] += one;
@@ -359,7 +360,7 @@ void judge_topics(const model::Snapshot& snapshot, history::History& history, co
 void judge_cluster(const rules::ClusterCase& c, model::Evaluation& evaluation) {
   rules::Findings found;
   for (const auto rule : rules::kClusterRules) rule(c, found);
-  keep_ours(c.snapshot.share, found);
+  keep_ours(c.snapshot.scope, found);
   std::move(found.begin(), found.end(), std::back_inserter(evaluation.findings));
 }
 
@@ -379,33 +380,33 @@ void sort_worst_first(std::vector<model::Finding>& findings) {
 
 model::Evaluation evaluate(const model::Snapshot& snapshot, history::History& history, const Patterns& patterns,
                            const Thresholds& limits) {
-  if (snapshot.clock_measured) history.follow_clock({snapshot.at_ms, snapshot.clock_offset});
+  if (snapshot.clock_measured) history.adjust_to_clock({snapshot.at_ms, snapshot.clock_offset});
   model::Evaluation evaluation;
   evaluation.at_ms = snapshot.at_ms;
   evaluation.cursors.reserve(cursors_in(snapshot));
-  observe_quotas(snapshot, limits, history.figures());
+  observe_quotas(snapshot, limits, history.series());
   // Before the topics, whose weight depends on it; what they store is then that of the poll before.
-  observe_disks(snapshot, limits, history.figures());
-  observe_bookie_status(snapshot, history.figures());
-  evaluation.disks = disk_outlooks(snapshot, history.figures(), limits);
-  keep_in_sight(evaluation.disks, snapshot, limits, history.figures());
+  observe_disks(snapshot, limits, history.series());
+  observe_bookie_status(snapshot, history.series());
+  evaluation.disks = disk_outlooks(snapshot, history.series(), limits);
+  keep_in_sight(evaluation.disks, snapshot, limits, history.series());
   judge_topics(snapshot, history, patterns, limits, evaluation);
-  history.each_missing(snapshot.at_ms, [&](std::string_view topic, history::Topic& past) {
-    if (snapshot.share.knows_gone(topic)) {
+  history.for_each_missing(snapshot.at_ms, [&](std::string_view topic, history::Topic& past) {
+    if (snapshot.scope.can_confirm_deletion(topic)) {
       mark_removed(topic, past, snapshot.at_ms, evaluation);
     } else {
       add_removed(topic, past, snapshot.at_ms, evaluation);
     }
   });
-  observe_counts(snapshot, limits, history.figures());
-  observe_bookies(snapshot, limits, history.figures());
-  observe_stored(snapshot, evaluation.cursors, limits, history.figures());
-  observe_traffic(snapshot, limits, history.figures());
-  evaluation.growths = disk_growths(snapshot, evaluation.disks, history.figures(), limits);
-  evaluation.counts = count_growths(snapshot, history.figures(), limits);
-  evaluation.thrashing = observe_read_caches(snapshot, limits, history.figures());
-  evaluation.slow_calls = observe_calls(snapshot, history.figures());
-  evaluation.garbage = observe_garbage(snapshot, limits, history.figures());
+  observe_counts(snapshot, limits, history.series());
+  observe_bookies(snapshot, limits, history.series());
+  observe_stored(snapshot, evaluation.cursors, limits, history.series());
+  observe_traffic(snapshot, limits, history.series());
+  evaluation.growths = disk_growths(snapshot, evaluation.disks, history.series(), limits);
+  evaluation.counts = count_growths(snapshot, history.series(), limits);
+  evaluation.thrashing = observe_read_caches(snapshot, limits, history.series());
+  evaluation.slow_calls = observe_calls(snapshot, history.series());
+  evaluation.garbage = observe_garbage(snapshot, limits, history.series());
   evaluation.unattributed_ledgers = rules::unattributed_ledgers(snapshot);
   judge_cluster({snapshot, evaluation, history, limits}, evaluation);
   sort_worst_first(evaluation.findings);

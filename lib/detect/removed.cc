@@ -36,8 +36,8 @@ void follow_leftovers(const Leftovers& c, std::span<history::CursorHistory* cons
                       history::TopicHistory& past) {
   forget_returned(c, cursors);
   if (c.leftovers.empty()) return;
-  if (!past.receipt) past.receipt.emplace();
-  auto& receipt = *past.receipt;
+  if (!past.reclaim) past.reclaim.emplace();
+  auto& receipt = *past.reclaim;
   const auto& trim = c.trim.topic;
   receipt.follow(c.topic, retention::bound_without(trim, c.leftovers),
                  retention::reclaimable_together(trim, c.leftovers));
@@ -52,8 +52,8 @@ void follow_leftovers(const Leftovers& c, std::span<history::CursorHistory* cons
 }
 
 void settle(history::Topic& past, TimeMs now) {
-  if (!past.whole.receipt) return;
-  auto& receipt = *past.whole.receipt;
+  if (!past.whole.reclaim) return;
+  auto& receipt = *past.whole.reclaim;
   bool any = false;
   auto due = receipt.all_bytes();
   for (const auto& [name, history] : past.cursors) {
@@ -65,7 +65,7 @@ void settle(history::Topic& past, TimeMs now) {
     }
   }
   if (!any) return;
-  receipt.owe(due);
+  receipt.add_due(due);
   for (auto& [name, history] : past.cursors) {
     if (!history.leftover || history.removed_ms) continue;
     auto& stays = *history.leftover;
@@ -76,8 +76,8 @@ void settle(history::Topic& past, TimeMs now) {
 }
 
 void end_receipt(history::Topic& past) {
-  if (!past.whole.receipt) return;
-  past.whole.receipt.reset();
+  if (!past.whole.reclaim) return;
+  past.whole.reclaim.reset();
   for (auto& [name, history] : past.cursors) history.leftover.reset();
 }
 
@@ -85,7 +85,7 @@ bool add_removed(std::string_view topic, const history::Topic& past, TimeMs now,
   bool any = false;
   for (const auto& [name, history] : past.cursors) {
     const bool shown = history.removed_ms && now - *history.removed_ms < kShowRemoved.count();
-    if (!shown || !history.judged || !model::word_of(history.state).is_finding) continue;
+    if (!shown || !history.evaluated || !model::word_of(history.state).is_finding) continue;
     any = true;
     model::RemovedCursor removed;
     removed.topic = topic;
@@ -94,7 +94,7 @@ bool add_removed(std::string_view topic, const history::Topic& past, TimeMs now,
     removed.removed_ms = *history.removed_ms;
     removed.since_ms = history.activity ? std::optional(history.activity->latest) : history.no_activity_since_ms;
     removed.pinned_bytes = history.pin_bytes;
-    if (history.leftover && past.whole.receipt) add_receipt(*history.leftover, *past.whole.receipt, removed);
+    if (history.leftover && past.whole.reclaim) add_receipt(*history.leftover, *past.whole.reclaim, removed);
     out.removed.push_back(std::move(removed));
   }
   return any;
@@ -105,7 +105,7 @@ void mark_removed(std::string_view topic, history::Topic& past, TimeMs now, mode
     if (!history.removed_ms) history.removed_ms = now;
   }
   settle(past, now);
-  if (past.whole.receipt) past.whole.receipt->all_gone();
+  if (past.whole.reclaim) past.whole.reclaim->record_topic_deletion();
   add_removed(topic, past, now, out);
 }
 

@@ -38,18 +38,18 @@ class Keeper {
     rules::Findings untold;
     for (std::size_t i = 0; i < histories_.size(); ++i) {
       if (histories_[i] != nullptr && is_unknown(evaluation[i]))
-        keep(histories_[i]->concluded, &topic_.cursors[i], untold);
+        keep(histories_[i]->last_findings, &topic_.cursors[i], untold);
     }
     if (!evaluation.empty() && std::all_of(evaluation.begin(), evaluation.end(), is_unknown))
-      keep(past_.concluded, nullptr, untold);
+      keep(past_.last_findings, nullptr, untold);
     told_.clear();
     std::move(untold.begin(), untold.end(), std::back_inserter(found_));
   }
 
   void remember() {
-    past_.concluded.clear();
+    past_.last_findings.clear();
     for (auto* history : histories_) {
-      if (history != nullptr) history->concluded.clear();
+      if (history != nullptr) history->last_findings.clear();
     }
     for (const auto& finding : found_) {
       auto* kept = place_of(finding);
@@ -84,12 +84,12 @@ class Keeper {
   }
 
   Kept* place_of(const model::Finding& finding) const {
-    if (!finding.cursor) return &past_.concluded;
+    if (!finding.cursor) return &past_.last_findings;
     const auto at = std::lower_bound(topic_.cursors.begin(), topic_.cursors.end(), *finding.cursor,
                                      [](const auto& cursor, const auto& name) { return cursor.name < name; });
     if (at == topic_.cursors.end() || at->name != *finding.cursor) return nullptr;
     auto* history = histories_[static_cast<std::size_t>(at - topic_.cursors.begin())];
-    return history != nullptr ? &history->concluded : nullptr;
+    return history != nullptr ? &history->last_findings : nullptr;
   }
 
   const model::TopicView& topic_;
@@ -100,8 +100,8 @@ class Keeper {
 };
 
 bool is_any_kept(std::span<history::CursorHistory* const> histories, const history::TopicHistory& past) {
-  return !past.concluded.empty() || std::any_of(histories.begin(), histories.end(), [](const auto* history) {
-    return history != nullptr && !history->concluded.empty();
+  return !past.last_findings.empty() || std::any_of(histories.begin(), histories.end(), [](const auto* history) {
+    return history != nullptr && !history->last_findings.empty();
   });
 }
 

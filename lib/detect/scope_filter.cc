@@ -34,12 +34,12 @@ bool is_ours(const MonitoringScope& share, const Finding& finding) {
   switch (finding.level) {
     case Level::kBookie:
     case Level::kCluster:
-      return share.speaks_for_cluster() && (share == MonitoringScope{} || !weighs_topics(finding));
+      return share.reports_cluster() && (share == MonitoringScope{} || !weighs_topics(finding));
     case Level::kBroker:
-      return share.speaks_for_brokers();
+      return share.reports_brokers();
     case Level::kNamespace:
       if (finding.ns && !share.owns_namespace(*finding.ns)) return false;
-      return share.speaks_for_policies() || !rests_on_policies(finding);
+      return share.reports_policies() || !rests_on_policies(finding);
     case Level::kCursor:
     case Level::kSubscription:
     case Level::kTopic:

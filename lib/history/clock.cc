@@ -5,7 +5,7 @@
 
 namespace tidemark::history {
 
-Duration clock_shift(const ClockLook& then, const ClockLook& now) {
+Duration clock_shift(const ClockSample& then, const ClockSample& now) {
   constexpr Duration kLeast = std::chrono::minutes(1);
   if (then.at_ms == 0) return Duration{0};
   const Duration passed{now.at_ms - then.at_ms};

@@ -11,7 +11,7 @@
 namespace tidemark::history {
 namespace {
 
-Drains drains_of(const model::Snapshot& snapshot, const model::TopicView& topic) {
+DrainPolicies drains_of(const model::Snapshot& snapshot, const model::TopicView& topic) {
   return {model::ttl_seconds_of(snapshot, topic).value.value_or(0), model::quota_of(snapshot, topic).limits,
           model::expiry_check(snapshot.defaults)};
 }
@@ -40,7 +40,7 @@ void merge_into(std::vector<PackedTopic>& topics, std::vector<PackedTopic>& adde
 }  // namespace
 
 History::Walk::Walk(History& history, const model::Snapshot& snapshot) : history_(history), snapshot_(snapshot) {
-  history_.exported_.keep_watched(snapshot);
+  history_.exported_.retain_monitored(snapshot);
 }
 
 void History::Walk::open(const model::TopicView& topic) {
@@ -55,7 +55,7 @@ void History::Walk::open(const model::TopicView& topic) {
       ++history_.overflow_.topics;
       history_.crowded_ = true;
     } else {
-      place_ = &added_.emplace_back(history_.pieces(), topic.name);
+      place_ = &added_.emplace_back(history_.pool(), topic.name);
       history_.count(*place_, 1);
     }
   }
@@ -122,8 +122,8 @@ void History::Walk::refuse(const model::TopicView& topic) {
   for (std::size_t i = 0; i < topic.cursors.size(); ++i) {
     if (seen_[i] == nullptr || seen_[i]->seen_ms != 0) continue;
     const auto needed = place_of(topic.cursors[i].name);
-    seen_[i]->passing = place_ == nullptr || needed > room;
-    if (seen_[i]->passing) {
+    seen_[i]->untracked = place_ == nullptr || needed > room;
+    if (seen_[i]->untracked) {
       ++history_.overflow_.cursors;
       history_.crowded_ = true;
     } else {
@@ -143,7 +143,7 @@ void History::Walk::mark_removed(const model::TopicView& topic) {
 // Whoever has a consumer needs no past.
 void History::Walk::recognise(const model::TopicView& topic, const model::CursorView& cursor, bool placed,
                               CursorHistory& history) {
-  if (history.passing || (placed && history_.exported_.topics.empty())) return;
+  if (history.untracked || (placed && history_.exported_.topics.empty())) return;
   auto& topics = history_.exported_.topics;
   const auto of_topic = topics.find(topic.name);
   if (of_topic == topics.end() || !of_topic->second.cursors.contains(cursor.name)) {
@@ -154,8 +154,8 @@ void History::Walk::recognise(const model::TopicView& topic, const model::Cursor
   const auto& exports = cursors.at(cursor.name);
   history.handed_over = !exports.empty() && model::word_of(exports.front().state).is_finding;
   // Of a topic that comes back the place that is remembered is not the present one.
-  if (!history.mark_delete || !cursor.mark_delete) return take_conclusion(history, exports.front());
-  take_exported(history, topic, cursor, exports, asked_ms);
+  if (!history.mark_delete || !cursor.mark_delete) return restore_state(history, exports.front());
+  restore_activity(history, topic, cursor, exports, asked_ms);
   cursors.erase(cursor.name);
   if (cursors.empty()) topics.erase(of_topic);
 }
@@ -177,7 +177,7 @@ History::Seen History::Walk::observe(const model::TopicView& topic) {
     auto& history = *seen_[i];
     const bool placed = history.mark_delete.has_value();
     if (history.seen_ms != 0 && (was_blind || snapshot_.at_ms - history.seen_ms > sight))
-      history.lost_sight(snapshot_.at_ms);
+      history.record_monitoring_gap(snapshot_.at_ms);
     history.observe(topic, topic.cursors[i], history_.tuning_, snapshot_.at_ms, drains);
     keep_bounds(history, topic, topic.cursors[i]);
     recognise(topic, topic.cursors[i], placed, history);
@@ -186,7 +186,7 @@ History::Seen History::Walk::observe(const model::TopicView& topic) {
   return {open_, seen_};
 }
 
-void History::follow_clock(const ClockLook& now) {
+void History::adjust_to_clock(const ClockSample& now) {
   const auto by = clock_shift(std::exchange(clock_, now), now);
   if (by == Duration{0}) return;
   // What was exported is by the clock of when it was asked for: this poll's, or one that was wrong.
@@ -214,9 +214,9 @@ void History::observe(const model::Snapshot& snapshot) {
   for (const auto& topic : snapshot.topics) walk.observe(*topic);
 }
 
-History::Overflow History::take_overflow() {
-  overflow_.figures = figures_.take_refused();
-  overflow_.gone = gone_.take_forgotten();
+History::Overflow History::release_overflow() {
+  overflow_.series = figures_.release_rejected_count();
+  overflow_.evicted = gone_.release_evicted_count();
   return std::exchange(overflow_, {});
 }
 
@@ -250,13 +250,13 @@ std::optional<TopicHistory> History::topic(std::string_view topic) const {
 void History::drop_cursors(std::vector<Named>& cursors, TimeMs now) {
   std::erase_if(cursors, [&](const auto& cursor) {
     const auto& [name, history] = cursor;
-    if (!history.removed_ms) return history.passing;
+    if (!history.removed_ms) return history.untracked;
     return now - *history.removed_ms > tuning_.keep_removed.count() ||
            !gone_.stays(TombstoneEvictor::rank_of(history, now), TombstoneEvictor::weight_of(name));
   });
 }
 
-void History::each_missing(TimeMs now, const std::function<void(std::string_view, Topic&)>& visit) {
+void History::for_each_missing(TimeMs now, const std::function<void(std::string_view, Topic&)>& visit) {
   Topic open;
   Packer packer;
   std::string packed;
@@ -271,8 +271,8 @@ void History::each_missing(TimeMs now, const std::function<void(std::string_view
   }
 }
 
-void History::forget_unseen(TimeMs now) {
-  figures_.forget_unseen(now, tuning_.keep_removed);
+void History::evict_expired(TimeMs now) {
+  figures_.evict_expired(now, tuning_.keep_removed);
   std::erase_if(store_->topics, [&](const PackedTopic& topic) {
     const bool gone = topic.seen_ms() != now && drops(topic, now);
     if (gone) count(topic, -1);
@@ -293,15 +293,15 @@ bool History::drops(const PackedTopic& topic, TimeMs now) {
 
 // Topics that grow leave pieces behind that smaller ones do not take up again.
 void History::compact() {
-  const auto& pieces = store_->pieces;
-  if (pieces.kept_bytes() <= pieces.taken_bytes() * 5 / 4 + kWorthCompacting) return;
+  const auto& pool = store_->pool;
+  if (pool.kept_bytes() <= pool.taken_bytes() * 5 / 4 + kWorthCompacting) return;
   auto fresh = std::make_unique<Store>();
   fresh->topics.reserve(store_->topics.size());
-  for (const auto& topic : store_->topics) fresh->topics.emplace_back(fresh->pieces, topic);
+  for (const auto& topic : store_->topics) fresh->topics.emplace_back(fresh->pool, topic);
   store_ = std::move(fresh);
 }
 
-void History::each_packed(const std::function<void(PackedTopic&)>& visit) {
+void History::for_each_packed(const std::function<void(PackedTopic&)>& visit) {
   for (auto& topic : store_->topics) visit(topic);
 }
 

@@ -32,7 +32,7 @@ class History {
       : tuning_(tuning), store_(std::make_unique<Store>()), figures_(tuning.max_series) {}
 
   // From the next observe() on.
-  void retune(HistoryOptions tuning) {
+  void set_options(HistoryOptions tuning) {
     tuning_ = tuning;
     figures_.limit(tuning.max_series);
   }
@@ -45,12 +45,12 @@ class History {
   };
 
   // Before a poll that knows the brokers' clocks: all times are moved when our own one was set meanwhile.
-  void follow_clock(const ClockLook& now);
+  void adjust_to_clock(const ClockSample& now);
   // By how much since the last call.
-  Duration take_clock_shift() { return std::exchange(clock_shift_, Duration{0}); }
-  const ClockLook& clock() const { return clock_; }
+  Duration release_clock_shift() { return std::exchange(clock_shift_, Duration{0}); }
+  const ClockSample& clock() const { return clock_; }
   // As it was saved.
-  void put_clock(const ClockLook& clock) { clock_ = clock; }
+  void put_clock(const ClockSample& clock) { clock_ = clock; }
 
   // Takes in a snapshot topic by topic, once per poll; a topic is judged after it was observed. Both it and the memory
   // are ordered by topic and cursor, so that one walk along both finds all. The last topic is kept when the walk ends,
@@ -89,16 +89,16 @@ class History {
   // Who is waited for already has been watched since it was first asked for.
   void expect(ExportedCursors exported) { exported_.topics.merge(exported.topics); }
   // Cursors without a consumer that were first seen at a place since the last call, and of which nothing was exported.
-  std::size_t take_strangers() { return std::exchange(strangers_, 0); }
+  std::size_t release_unrestored_count() { return std::exchange(strangers_, 0); }
 
   // What had no place since the last call.
   struct Overflow {
     std::size_t topics = 0;
     std::size_t cursors = 0;  // those of such topics, too
-    std::size_t figures = 0;
-    std::size_t gone = 0;  // cursors and topics that are gone and were forgotten before their time
+    std::size_t series = 0;
+    std::size_t evicted = 0;  // cursors and topics that are gone and were forgotten before their time
   };
-  Overflow take_overflow();
+  Overflow release_overflow();
 
   // The whole walk at once.
   void observe(const model::Snapshot& snapshot);
@@ -110,24 +110,24 @@ class History {
 
   // Topics that the snapshot of `now`, which was walked through, does not have and one within kShowRemoved had.
   // `visit(name, memory)` may change the memory.
-  void each_missing(TimeMs now, const std::function<void(std::string_view, Topic&)>& visit);
+  void for_each_missing(TimeMs now, const std::function<void(std::string_view, Topic&)>& visit);
 
   // Of what is neither a topic nor a cursor. Whoever judges adds to them.
-  TimeSeriesStore& figures() { return figures_; }
-  const TimeSeriesStore& figures() const { return figures_; }
+  TimeSeriesStore& series() { return figures_; }
+  const TimeSeriesStore& series() const { return figures_; }
 
   // Ends the poll of `now`. Drops the topics that were in no snapshot, and the figures that had no look, for
   // Tuning::keep_removed, and what is too much.
-  void forget_unseen(TimeMs now);
+  void evict_expired(TimeMs now);
 
   // For who saves and restores it (storage/state.h): every topic as it is kept, whose bytes stay as they are; and one
   // as it was kept, made of pieces(), instead of what is known of it.
-  void each_packed(const std::function<void(PackedTopic&)>& visit);
+  void for_each_packed(const std::function<void(PackedTopic&)>& visit);
   void put_packed(PackedTopic topic);
   // Many that it does not know, at once: each alone would move all that come after it.
   void add_packed(std::vector<PackedTopic> topics);
   bool knows(std::string_view topic) const { return packed(topic) != nullptr; }
-  SizeClassPool& pieces() { return store_->pieces; }
+  SizeClassPool& pool() { return store_->pool; }
 
   std::size_t topics() const { return store_->topics.size(); }
   std::size_t cursors() const { return cursors_; }
@@ -135,7 +135,7 @@ class History {
 
  private:
   struct Store {
-    SizeClassPool pieces;
+    SizeClassPool pool;
     std::vector<PackedTopic> topics;  // by name, ascending
   };
 
@@ -148,7 +148,7 @@ class History {
   bool drops(const PackedTopic& topic, TimeMs now);
 
   HistoryOptions tuning_;
-  ClockLook clock_;
+  ClockSample clock_;
   Duration clock_shift_{0};
   std::unique_ptr<Store> store_;
   ExportedCursors exported_;

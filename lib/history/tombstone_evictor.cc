@@ -8,7 +8,7 @@ TombstoneEvictor::Rank TombstoneEvictor::rank_of(const CursorHistory& removed, T
   const auto at = removed.removed_ms.value_or(now);
   if (now - at >= kShowRemoved.count()) return {Rank::Worth::kNothing, at};
   if (removed.leftover) return {Rank::Worth::kReceipt, at};
-  const bool finding = removed.judged && model::word_of(removed.state).is_finding;
+  const bool finding = removed.evaluated && model::word_of(removed.state).is_finding;
   return {finding ? Rank::Worth::kFinding : Rank::Worth::kNothing, at};
 }
 

@@ -40,7 +40,7 @@ class TombstoneEvictor {
   void end_poll(std::size_t most, bool crowded);
 
   // How many were forgotten since the last call.
-  std::size_t take_forgotten() { return std::exchange(forgotten_, 0); }
+  std::size_t release_evicted_count() { return std::exchange(forgotten_, 0); }
 
  private:
   // The last that goes, and how much of its equals.

@@ -177,7 +177,7 @@ void Inventory::end_sweeps() {
   }
   take_held();
   for (auto& [name, broker] : brokers_) {
-    if (broker.plausible || broker.away_since_ms == 0) broker.away_since_ms = broker.plausible ? 0 : now_;
+    if (broker.plausible || broker.degraded_since_ms == 0) broker.degraded_since_ms = broker.plausible ? 0 : now_;
     if (broker.swept && (broker.shrunk || is_disturbance(broker.reloaded, broker.topics, 100)))
       broker.quiet_polls = kQuietPolls;
   }
@@ -207,7 +207,7 @@ std::shared_ptr<const model::Snapshot> Inventory::end_poll() {
   if (options_.replay && before_ != 0) snapshot->interval = std::max(options_.interval, Duration{now_ - before_});
   topology_.fix_label();
   snapshot->cluster = topology_.cluster();
-  snapshot->share = options_.share;
+  snapshot->scope = options_.share;
   snapshot->version = topology_.version();
   snapshot->namespaces = topology_.namespaces();
   lists_.tell(snapshot->namespaces);
@@ -230,13 +230,13 @@ std::shared_ptr<const model::Snapshot> Inventory::end_poll() {
     snapshot->topics.push_back(facts.view);
   }
   for (auto& [name, ns] : snapshot->namespaces) {
-    ns.outgrown = outgrown[name];
+    ns.oversized_topics = outgrown[name];
     if (!ns.deleted) ns.refused = refused_in(name);
   }
   for (const auto& [name, broker] : brokers_) {
     snapshot->brokers.push_back({name, broker.reachable, !broker.conclusive || broker.partial, broker.problem,
                                  broker.topics, broker.calls.p90(), broker.calls.timeouts(), clocks_.of(name),
-                                 broker.away_since_ms});
+                                 broker.degraded_since_ms});
   }
   if (!options_.replay) bookies_.keep_only(topology_.bookies());
   snapshot->bookies = bookies_.views();

@@ -119,7 +119,7 @@ class Inventory {
     std::optional<TimeMs> blank_since_ms;  // lost most of its topics at once
     bool plausible = false;                // neither failed nor blank
     bool conclusive = false;               // and it names all that are there: absence from it means something
-    TimeMs away_since_ms = 0;              // model::BrokerView
+    TimeMs degraded_since_ms = 0;          // model::BrokerView
     int quiet_polls = 0;                   // no suspect calls in so many polls, this one included
     std::deque<std::string> suspects;
     CallTimes calls;

@@ -31,7 +31,7 @@ bool Filter::lets_topic(const std::string& name) const {
 }
 
 Topology::Topology(const Options& options) : options_(options), brokers_{options.seed} {
-  if (options.share.speaks_for_cluster()) bookies_ = options.bookies;
+  if (options.share.reports_cluster()) bookies_ = options.bookies;
 }
 
 void Topology::begin_poll(TimeMs now) {
@@ -85,7 +85,7 @@ void Topology::want_namespace(std::vector<Request>& asks, const std::string& ns)
   const auto& share = options_.share;
   // Who speaks for the cluster needs all policies: the largest ensemble in use is a namespace's.
   const bool ours = share.owns_namespace(ns);
-  if (ours || share.speaks_for_cluster()) want(asks, pulsar::Endpoint::kPolicies, pulsar::policies_path(ns));
+  if (ours || share.reports_cluster()) want(asks, pulsar::Endpoint::kPolicies, pulsar::policies_path(ns));
   if (ours && share.discovers()) want(asks, pulsar::Endpoint::kTopics, pulsar::topics_path(ns));
 }
 
@@ -116,7 +116,7 @@ std::vector<Request> Topology::follow() {
   // With authorization a broker knows no cluster but its own. The label may be the name, where nothing tells that.
   const auto& name = own_name_.empty() && asked_for_name ? options_.cluster : own_name_;
   if (share.discovers() && !name.empty()) want(asks, pulsar::Endpoint::kBrokers, pulsar::brokers_path(name));
-  if (options_.bookies.empty() && share.speaks_for_cluster()) {
+  if (options_.bookies.empty() && share.reports_cluster()) {
     want(asks, pulsar::Endpoint::kBookies, pulsar::bookies_path());
   }
   if (!share.discovers()) {
@@ -187,7 +187,7 @@ void Topology::take_policies(const std::string& ns, model::NamespaceView policie
 }
 
 void Topology::remember_bookie(const std::string& name) {
-  const bool reads_lists = options_.bookies.empty() && options_.share.speaks_for_cluster();
+  const bool reads_lists = options_.bookies.empty() && options_.share.reports_cluster();
   if (reads_lists) bookies_.push_back(name);
 }
 

@@ -42,12 +42,6 @@ const Ledger* Ledgers::find(std::int64_t id) const {
   return at != list_.end() && at->id == id ? &*at : nullptr;
 }
 
-const Ledger* Ledgers::next_after(std::int64_t id) const {
-  const auto at =
-      std::upper_bound(list_.begin(), list_.end(), id, [](std::int64_t v, const Ledger& l) { return v < l.id; });
-  return at != list_.end() ? &*at : nullptr;
-}
-
 Position Ledgers::normalise(const Position& position) const {
   auto place = position;
   auto next = std::upper_bound(list_.begin(), list_.end(), place.ledger_id,
@@ -60,18 +54,6 @@ Position Ledgers::normalise(const Position& position) const {
     place = {own->id, -1};
   }
   return place;
-}
-
-std::optional<std::int64_t> Ledgers::entries_after(const Position& position) const {
-  const auto from = normalise(position);
-  std::int64_t sum = 0;
-  for (const auto& ledger : list_) {
-    if (ledger.id < from.ledger_id) continue;
-    if (!ledger.entries) return std::nullopt;
-    sum +=
-        ledger.id == from.ledger_id ? std::max<std::int64_t>(0, *ledger.entries - 1 - from.entry_id) : *ledger.entries;
-  }
-  return sum;
 }
 
 std::int64_t entries_between(const Ledgers& ledgers, const Position& from, bool from_was_at_end, const Position& to) {

@@ -30,15 +30,9 @@ class Ledgers {
   bool empty() const { return list_.empty(); }
   const Ledger* find(std::int64_t id) const;
 
-  // The first listed ledger with an id above `id`.
-  const Ledger* next_after(std::int64_t id) const;
-
   // The same place in its one spelling: the last entry of a ledger that has a successor is (successor:-1), a ledger
   // that is not listed resolves to the next listed one. With nothing after it the position stays as it is.
   Position normalise(const Position& position) const;
-
-  // Entries after `position` up to the end, as far as every ledger on the way tells its count.
-  std::optional<std::int64_t> entries_after(const Position& position) const;
 
  private:
   std::vector<Ledger> list_;

@@ -24,7 +24,7 @@ inline constexpr std::array<std::string_view, 5> kListFaults{"no_partitions", "m
 
 // One comparison.
 struct ListPass {
-  static constexpr std::size_t kMost = 1000;  // names of a fault; of more the first ones
+  static constexpr std::size_t kMaxNames = 1000;  // names of a fault; of more the first ones
 
   TimeMs at_ms = 0;
   std::array<std::vector<std::string>, kListFaults.size()> names;  // of topics by fault, ascending

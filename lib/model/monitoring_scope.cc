@@ -37,13 +37,13 @@ bool Shard::owns(std::string_view ns) const {
   return true;
 }
 
-bool MonitoringScope::knows_gone(std::string_view topic) const {
+bool MonitoringScope::can_confirm_deletion(std::string_view topic) const {
   const auto name = parse_topic(topic);
-  return watch == DeploymentMode::kCluster && name && owns_namespace(name->ns);
+  return mode == DeploymentMode::kCluster && name && owns_namespace(name->ns);
 }
 
 std::string MonitoringScope::part_of_namespace() const {
-  switch (watch) {
+  switch (mode) {
     case DeploymentMode::kSidecar:
       return "on " + broker;
     case DeploymentMode::kSidecarCompanion:
@@ -55,7 +55,7 @@ std::string MonitoringScope::part_of_namespace() const {
 }
 
 std::string MonitoringScope::part_of_tenant() const {
-  if (watch != DeploymentMode::kCluster || shard.count <= 1) return part_of_namespace();
+  if (mode != DeploymentMode::kCluster || shard.count <= 1) return part_of_namespace();
   return "shard " + std::to_string(shard.index) + " of " + std::to_string(shard.count);
 }
 

@@ -25,20 +25,20 @@ enum class DeploymentMode {
 };
 
 struct MonitoringScope {
-  DeploymentMode watch = DeploymentMode::kCluster;
+  DeploymentMode mode = DeploymentMode::kCluster;
   Shard shard;
   std::string broker;  // of a sidecar, "host:port"
 
   bool owns_namespace(std::string_view ns) const { return shard.owns(ns); }
-  bool sees_loaded_topics() const { return watch != DeploymentMode::kSidecarCompanion; }
-  bool discovers() const { return watch != DeploymentMode::kSidecar; }
+  bool sees_loaded_topics() const { return mode != DeploymentMode::kSidecarCompanion; }
+  bool discovers() const { return mode != DeploymentMode::kSidecar; }
   // Bookies, tenants' and namespaces' lists, the cluster.
-  bool speaks_for_cluster() const { return discovers() && shard.index == 0; }
+  bool reports_cluster() const { return discovers() && shard.index == 0; }
   // How the brokers themselves are.
-  bool speaks_for_brokers() const { return sees_loaded_topics() && shard.index == 0; }
-  bool speaks_for_policies() const { return discovers(); }
+  bool reports_brokers() const { return sees_loaded_topics() && shard.index == 0; }
+  bool reports_policies() const { return discovers(); }
   // Whether a topic that it does not have any more is nowhere: others may have it now.
-  bool knows_gone(std::string_view topic) const;
+  bool can_confirm_deletion(std::string_view topic) const;
 
   // What it calls its part of a namespace or of a tenant; empty: it has the whole.
   std::string part_of_namespace() const;

@@ -102,7 +102,7 @@ CursorKind kind_of_cursor(std::string_view name, bool system_topic, const Cursor
   return declared ? CursorKind::kSystem : CursorKind::kSubscription;
 }
 
-std::string_view generated_reader_front(std::string_view name) {
+std::string_view generated_reader_prefix(std::string_view name) {
   // The third reads system topics, 4.x.
   for (const std::string_view front : {"reader-", "multiTopicsReader-", "__system_reader-reader-"}) {
     if (!name.starts_with(front) || name.size() != front.size() + kReaderDigits) continue;
@@ -112,7 +112,7 @@ std::string_view generated_reader_front(std::string_view name) {
   return {};
 }
 
-std::vector<std::string> names_of_set(std::string_view printed) {
+std::vector<std::string> parse_java_set(std::string_view printed) {
   std::vector<std::string> names;
   if (printed.size() < 2 || printed.front() != '[' || printed.back() != ']') return names;
   auto rest = printed.substr(1, printed.size() - 2);

@@ -46,11 +46,11 @@ CursorKind kind_of_cursor(std::string_view decoded_name, bool system_topic, cons
 
 // The front of a name that a client made for a reader, "reader-" of "reader-8aa60f73f6"; empty for any other. Where no
 // document has a durable flag, readers are told by it.
-std::string_view generated_reader_front(std::string_view name);
+std::string_view generated_reader_prefix(std::string_view name);
 inline constexpr std::size_t kReaderDigits = 10;  // hexadecimal, behind that front
 
 // "[one, other]", as Java prints a set. Empty when it is none.
-std::vector<std::string> names_of_set(std::string_view printed);
+std::vector<std::string> parse_java_set(std::string_view printed);
 
 // internalStats and internal-info write cursor names by Java's URLEncoder: "%2F" for '/', '+' for ' '. Broken escapes
 // stay as they are, since a wrong name is better than a lost cursor.

@@ -44,15 +44,15 @@ Policy<std::int64_t> at_least_none(Policy<std::int64_t> policy) {
 // Kinds that nobody before gave.
 void take(Quota& quota, const std::optional<BacklogQuota>& given, PolicySource source) {
   if (!given) return;
-  if (given->gives_size && quota.size_source == PolicySource::kUnknown) {
+  if (given->size_configured && quota.size_source == PolicySource::kUnknown) {
     quota.size_source = source;
-    quota.limits.gives_size = true;
+    quota.limits.size_configured = true;
     quota.limits.bytes = given->bytes;
     quota.limits.evicts_by_size = given->evicts_by_size;
   }
-  if (given->gives_age && quota.age_source == PolicySource::kUnknown) {
+  if (given->age_configured && quota.age_source == PolicySource::kUnknown) {
     quota.age_source = source;
-    quota.limits.gives_age = true;
+    quota.limits.age_configured = true;
     quota.limits.seconds = given->seconds;
     quota.limits.evicts_by_age = given->evicts_by_age;
   }

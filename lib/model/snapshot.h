@@ -40,10 +40,10 @@ struct CursorView {
   // Position, from internalStats or (unloaded, exact only) internal-info.
   std::optional<Position> mark_delete;
   std::optional<Position> read_position;
-  TimeMs position_at_ms = 0;            // time of the document that gave it
-  bool position_stale_by_rule = false;  // internal-info with a cursor ledger: only a lower bound, never an advance
-  bool doubted = false;                 // a newer sweep speaks against the position: its backlog fell
-  std::vector<AckRange> acked;          // bounded by the decoder, see acked_ranges for their count
+  TimeMs position_at_ms = 0;             // time of the document that gave it
+  bool position_is_lower_bound = false;  // internal-info with a cursor ledger: only a lower bound, never an advance
+  bool position_outdated = false;        // a newer sweep speaks against the position: its backlog fell
+  std::vector<AckRange> acked;           // bounded by the decoder, see acked_ranges for their count
   std::int64_t acked_ranges = 0;
   std::int64_t cursor_ledger = -1;
   std::int64_t cursor_ledger_last_entry = -1;
@@ -99,8 +99,8 @@ struct BacklogQuota {
   std::optional<std::int64_t> seconds;
   bool evicts_by_age = false;
   // Whether each kind was given at all: what a namespace does not give falls to the broker, kind by kind.
-  bool gives_size = false;
-  bool gives_age = false;
+  bool size_configured = false;
+  bool age_configured = false;
 
   bool operator==(const BacklogQuota&) const = default;
 };
@@ -125,13 +125,13 @@ struct TopicView {
   bool system = false;
 
   // Times of the newest document of each kind; 0 = never.
-  TimeMs sweep_at_ms = 0;
+  TimeMs broker_stats_at_ms = 0;
   TimeMs stats_at_ms = 0;
   TimeMs internal_at_ms = 0;
   TimeMs info_at_ms = 0;
 
-  Ledgers ledgers;           // of the newest document that lists them; the open one with its confirmed size
-  std::vector<Ledger> gone;  // the document before listed them, with their sizes, and this one does not
+  Ledgers ledgers;                      // of the newest document that lists them; the open one with its confirmed size
+  std::vector<Ledger> deleted_ledgers;  // the document before listed them, with their sizes, and this one does not
   bool from_internal_info = false;
   bool ledger_open = false;  // the last ledger takes writes
   std::optional<Position> last_confirmed;
@@ -155,7 +155,7 @@ struct TopicView {
 
   // How long per-topic documents of this topic stay good: its current re-ask interval. 0 in a recording without a
   // schedule.
-  Duration reask{0};
+  Duration refresh_interval{0};
 
   std::uint64_t epoch = 0;  // counts the loads this daemon saw; equal numbers = the same load
   std::optional<TimeMs> epoch_started_ms;
@@ -169,7 +169,7 @@ struct NamespaceView {
   bool policies_known = false;
   TimeMs policies_at_ms = 0;  // start of the poll that read them
   bool deleted = false;
-  std::int32_t outgrown = 0;             // topics of the snapshot with more subscriptions than there is place for
+  std::int32_t oversized_topics = 0;     // topics of the snapshot with more subscriptions than there is place for
   std::int64_t evaluated_elsewhere = 0;  // topics in its list that are others' to judge (Snapshot::share)
   std::int64_t refused = 0;              // topics that are not looked at, for want of a place
   std::optional<Retention> retention;    // the namespace's own
@@ -222,7 +222,7 @@ struct BrokerView {
   std::optional<std::int64_t> calls_p90_ms = {};
   std::int64_t calls_timed_out = 0;  // of this poll, those for lists and sweeps included
   Duration clock_offset{0};          // of its clock to ours
-  TimeMs away_since_ms = 0;          // first poll in a row in which it told nothing, or of few topics; 0: it does
+  TimeMs degraded_since_ms = 0;      // first poll in a row in which it told nothing, or of few topics; 0: it does
 };
 
 // What a bookie's disks hold by its own garbage collection, over all of its ledger directories. Logs that are written
@@ -287,7 +287,7 @@ struct Snapshot {
   TimeMs reached_ms = 0;     // start of the newest poll in which a broker answered; 0 = none ever did
   Duration interval{60000};  // configured, or in a replay the distance of the last two polls when that is larger
   std::string cluster;
-  MonitoringScope share;                                 // of the cluster; others have the rest
+  MonitoringScope scope;                                 // of the cluster; others have the rest
   std::string version;                                   // as the brokers say it, e.g. "4.0.7"; empty when unknown
   std::vector<std::shared_ptr<const TopicView>> topics;  // by name, ascending
   std::map<std::string, NamespaceView> namespaces;

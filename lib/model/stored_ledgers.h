@@ -26,10 +26,10 @@ struct StoredLedger {
 
 // Why nothing refers to a ledger.
 enum class Unreferenced : std::uint8_t {
-  kUnproven,   // what would refer to it could not be read
-  kUnlisted,   // who made it was read whole and does not list it
-  kTopicGone,  // neither lists nor sweeps have its topic, nor does the metadata
-  kCursorGone  // its topic was read whole and has no such cursor
+  kUnproven,      // what would refer to it could not be read
+  kUnlisted,      // who made it was read whole and does not list it
+  kTopicDeleted,  // neither lists nor sweeps have its topic, nor does the metadata
+  kCursorDeleted  // its topic was read whole and has no such cursor
 };
 
 // Younger ledgers may be on their way into a document, or were made while it was read.
@@ -45,9 +45,9 @@ struct UnreferencedLedger {
 
 // One look through all ledgers.
 struct LedgerPass {
-  TimeMs at_ms = 0;                       // start of the poll that began the list
-  std::int64_t ledgers = 0;               // in the list
-  std::vector<UnreferencedLedger> loose;  // those that nothing refers to, by id
+  TimeMs at_ms = 0;                              // start of the poll that began the list
+  std::int64_t ledgers = 0;                      // in the list
+  std::vector<UnreferencedLedger> unreferenced;  // those that nothing refers to, by id
 };
 
 }  // namespace tidemark::model

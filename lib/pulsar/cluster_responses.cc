@@ -62,8 +62,8 @@ std::optional<std::int64_t> limit_of(std::optional<std::int64_t> value) {
 std::optional<model::BacklogQuota> quota_of(const QuotaMap& read) {
   if (!read.by_size && !read.by_age) return std::nullopt;
   model::BacklogQuota quota;
-  quota.gives_size = read.by_size.has_value();
-  quota.gives_age = read.by_age.has_value();
+  quota.size_configured = read.by_size.has_value();
+  quota.age_configured = read.by_age.has_value();
   if (read.by_size) {
     quota.bytes = limit_of(read.by_size->bytes ? read.by_size->bytes : read.by_size->bytes_before_2_9);
     quota.evicts_by_size = read.by_size->policy == kEvicts;
@@ -126,7 +126,7 @@ struct RuntimeConfiguration : model::BrokerDefaults {
 std::optional<model::BacklogQuota> quota_of(const RuntimeConfiguration& read) {
   if (!read.quota_bytes && !read.quota_gigabytes && !read.quota_seconds) return std::nullopt;
   model::BacklogQuota quota;
-  quota.gives_size = quota.gives_age = true;
+  quota.size_configured = quota.age_configured = true;
   quota.bytes = limit_of(read.quota_bytes);
   if (const auto bytes = read.quota_gigabytes.value_or(-1) * (1LL << 30); bytes > 0) {
     quota.bytes = static_cast<std::int64_t>(std::min(bytes, static_cast<double>(Scalar::kMostInteger)));
@@ -162,7 +162,7 @@ void set_replicator_prefix(RuntimeConfiguration& self, const Scalar& value) {
 }
 
 void set_system_cursors(RuntimeConfiguration& self, const Scalar& value) {
-  self.cursor_names.system = model::names_of_set(value.as_text().value_or(""));
+  self.cursor_names.system = model::parse_java_set(value.as_text().value_or(""));
 }
 
 const Shape<RuntimeConfiguration>& configuration_shape() {

@@ -130,7 +130,7 @@ std::string AnonymousNames::cursor(std::string_view name) {
       return std::string(kReplicatorPrefix) + "-" + (plain ? renamed : encode_cursor_name(renamed));
     }
   }
-  if (const auto front = model::generated_reader_front(name); !front.empty()) {
+  if (const auto front = model::generated_reader_prefix(name); !front.empty()) {
     return std::string(front) + reader_digits(name.substr(front.size()));
   }
   if (model::parse_topic(name)) return topic(name);
@@ -139,7 +139,7 @@ std::string AnonymousNames::cursor(std::string_view name) {
 
 std::string AnonymousNames::cursors(std::string_view set) {
   std::string out;
-  for (const auto& name : model::names_of_set(set)) out += (out.empty() ? "" : ", ") + cursor(name);
+  for (const auto& name : model::parse_java_set(set)) out += (out.empty() ? "" : ", ") + cursor(name);
   return "[" + out + "]";
 }
 

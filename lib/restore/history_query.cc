@@ -13,7 +13,7 @@
 #include "formats/json/shape.h"
 #include "formats/text/escape.h"
 
-namespace tidemark::history {
+namespace tidemark::restore {
 namespace {
 
 struct Row {
@@ -21,34 +21,34 @@ struct Row {
   std::vector<std::string> value;  // [time, "value"]; the time is a number and left out
 };
 
-struct Answer {
+struct Response {
   std::string status;
   std::string error;
   std::string type;
   std::vector<Row> rows;
 };
 
-const formats::Shape<Answer>& answer_shape() {
+const formats::Shape<Response>& answer_shape() {
   static const auto row = [] {
     formats::Shape<Row> made;
     made.texts<&Row::labels>("metric").strings<&Row::value>("value");
     return made;
   }();
   static const auto data = [] {
-    formats::Shape<Answer> made;
-    made.value<&Answer::type>("resultType").list<&Answer::rows>("result", row);
+    formats::Shape<Response> made;
+    made.value<&Response::type>("resultType").list<&Response::rows>("result", row);
     return made;
   }();
   static const auto answer = [] {
-    formats::Shape<Answer> made;
-    made.value<&Answer::status>("status").value<&Answer::error>("error").flat("data", data);
+    formats::Shape<Response> made;
+    made.value<&Response::status>("status").value<&Response::error>("error").flat("data", data);
     return made;
   }();
   return answer;
 }
 
-Result<Answer> read_answer(std::string_view document, std::string_view json) {
-  Answer answer;
+Result<Response> read_answer(std::string_view document, std::string_view json) {
+  Response answer;
   if (auto read = formats::read_shape(document, json, answer_shape(), answer); !read) return read.error();
   if (answer.status != "success" || answer.type != "vector") {
     return Error{Errc::kMalformed,
@@ -125,7 +125,7 @@ std::string exporters_query(std::string_view cluster, Duration lookback) {
   return "max_over_time((time() + 0 * " + exporter + ")[" + in_seconds(lookback) + ":5m])";
 }
 
-Result<std::vector<TimeMs>> exporters_gone(std::string_view document, std::string_view json, TimeMs now) {
+Result<std::vector<TimeMs>> parse_exporter_end_times(std::string_view document, std::string_view json, TimeMs now) {
   const auto answer = read_answer(document, json);
   if (!answer) return answer.error();
   std::vector<TimeMs> ends;
@@ -143,7 +143,7 @@ Result<std::vector<TimeMs>> exporters_gone(std::string_view document, std::strin
   return moments;
 }
 
-Result<void> ExportedAnswers::take(ExportQuery query, std::string_view document, std::string_view json) {
+Result<void> ExportResponses::take(ExportQuery query, std::string_view document, std::string_view json) {
   const auto answer = read_answer(document, json);
   if (!answer) return answer.error();
   for (const auto& row : answer->rows) {
@@ -168,13 +168,13 @@ Result<void> ExportedAnswers::take(ExportQuery query, std::string_view document,
   return {};
 }
 
-ExportedCursors ExportedAnswers::cursors(TimeMs now) const {
-  ExportedCursors found;
+history::ExportedCursors ExportResponses::cursors(TimeMs now) const {
+  history::ExportedCursors found;
   for (const auto& [key, part] : parts_) {
     const auto has = [&](ExportQuery query) { return part.values.contains(query); };
     if (!has(ExportQuery::kActivity) || !has(ExportQuery::kActivityTime)) continue;
     const auto value = [&](ExportQuery query) { return part.values.at(query); };
-    Exported exported;
+    history::Exported exported;
     exported.at = std::min(now, time_of(value(ExportQuery::kActivityTime)));
     exported.latest = std::min(exported.at, time_of(value(ExportQuery::kActivity)));
     if (part.earliest) exported.earliest = std::min(exported.latest, time_of(*part.earliest));
@@ -187,11 +187,11 @@ ExportedCursors ExportedAnswers::cursors(TimeMs now) const {
     topic.asked_ms = now;
     topic.cursors[part.cursor].push_back(exported);
   }
-  const auto newer = [](const Exported& a, const Exported& b) { return a.at > b.at; };
+  const auto newer = [](const history::Exported& a, const history::Exported& b) { return a.at > b.at; };
   for (auto& [name, topic] : found.topics) {
     for (auto& [cursor, exporters] : topic.cursors) std::stable_sort(exporters.begin(), exporters.end(), newer);
   }
   return found;
 }
 
-}  // namespace tidemark::history
+}  // namespace tidemark::restore

@@ -13,7 +13,7 @@
 #include "base/time.h"
 #include "history/cursor/exported.h"
 
-namespace tidemark::history {
+namespace tidemark::restore {
 
 // In the order of export_queries().
 enum class ExportQuery : std::uint8_t { kActivity, kActivityTime, kLedger, kEntry, kState };
@@ -28,15 +28,15 @@ std::array<std::string, 5> export_queries(std::string_view cluster, Duration win
 // And one that tells at which other moments to put them, for what exporters that are gone said last.
 std::string exporters_query(std::string_view cluster, Duration lookback);
 // The newest first. `now`: when export_queries() were put already. kMalformed, naming `document`.
-Result<std::vector<TimeMs>> exporters_gone(std::string_view document, std::string_view json, TimeMs now);
+Result<std::vector<TimeMs>> parse_exporter_end_times(std::string_view document, std::string_view json, TimeMs now);
 
-class ExportedAnswers {
+class ExportResponses {
  public:
   // kMalformed, naming `document`, for what is no success with a vector.
   Result<void> take(ExportQuery query, std::string_view document, std::string_view json);
 
   // All of the answers together; what has no activity, or no time of it, is left out. `now`: no sample is younger.
-  ExportedCursors cursors(TimeMs now) const;
+  history::ExportedCursors cursors(TimeMs now) const;
 
  private:
   struct Part {
@@ -51,4 +51,4 @@ class ExportedAnswers {
   std::map<std::string, Part> parts_;  // by exporter and cursor: all labels but `bound` and `state`
 };
 
-}  // namespace tidemark::history
+}  // namespace tidemark::restore

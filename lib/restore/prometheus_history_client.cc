@@ -7,7 +7,7 @@
 #include "collect/one_line.h"
 #include "restore/history_query.h"
 
-namespace tidemark::collect {
+namespace tidemark::restore {
 namespace {
 
 namespace asio = boost::asio;
@@ -15,7 +15,7 @@ namespace asio = boost::asio;
 // Some 160,000 series: of thousands of cursors, by as many exporters as there may have been within the lookback.
 constexpr std::size_t kMostBytes = std::size_t{64} << 20;
 
-Error on_one_line(const Error& error) { return {error.code(), one_line(error.text())}; }
+Error on_one_line(const Error& error) { return {error.code(), collect::one_line(error.text())}; }
 
 Error advised(const Error& error) {
   if (error.code() == Errc::kTimeout) {
@@ -52,7 +52,8 @@ PrometheusHistoryClient::PrometheusHistoryClient(ExportOptions options, std::uni
   path_ += "/api/v1/query";
 }
 
-asio::awaitable<Result<PrometheusHistoryClient::Answer>> PrometheusHistoryClient::ask(std::string cluster, TimeMs now) {
+asio::awaitable<Result<PrometheusHistoryClient::Response>> PrometheusHistoryClient::fetch(std::string cluster,
+                                                                                          TimeMs now) {
   const Task task{std::move(cluster), now, std::chrono::steady_clock::now() + options_.timeout};
   auto answer = co_await ask_until(task, 0);
   if (!answer && failed_ms_ == 0) failed_ms_ = now;
@@ -67,12 +68,12 @@ asio::awaitable<Result<PrometheusHistoryClient::Answer>> PrometheusHistoryClient
   co_return answer;
 }
 
-asio::awaitable<Result<PrometheusHistoryClient::Answer>> PrometheusHistoryClient::ask_until(const Task& task,
-                                                                                            TimeMs until) {
+asio::awaitable<Result<PrometheusHistoryClient::Response>> PrometheusHistoryClient::ask_until(const Task& task,
+                                                                                              TimeMs until) {
   auto exported = co_await ask_at(task, until);
   if (!exported) co_return exported.error();
-  Answer answer{std::move(*exported), {}};
-  if (options_.lookback > history::kExportWindow) {
+  Response answer{std::move(*exported), {}};
+  if (options_.lookback > kExportWindow) {
     const auto earlier = co_await ask_earlier(task, until, answer.exported);
     if (!earlier) answer.problem = earlier.error();
   }
@@ -81,9 +82,9 @@ asio::awaitable<Result<PrometheusHistoryClient::Answer>> PrometheusHistoryClient
 
 asio::awaitable<Result<void>> PrometheusHistoryClient::ask_earlier(const Task& task, TimeMs until,
                                                                    history::ExportedCursors& exported) {
-  auto exporters = co_await put(history::exporters_query(task.cluster, options_.lookback), until, task);
+  auto exporters = co_await put(exporters_query(task.cluster, options_.lookback), until, task);
   if (!exporters) co_return exporters.error();
-  const auto moments = history::exporters_gone("GET " + url(), *exporters, until != 0 ? until : task.now);
+  const auto moments = parse_exporter_end_times("GET " + url(), *exporters, until != 0 ? until : task.now);
   if (!moments) co_return on_one_line(moments.error());
   for (const auto moment : *moments) {
     auto earlier = co_await ask_at(task, moment);
@@ -94,12 +95,12 @@ asio::awaitable<Result<void>> PrometheusHistoryClient::ask_earlier(const Task& t
 }
 
 asio::awaitable<Result<history::ExportedCursors>> PrometheusHistoryClient::ask_at(const Task& task, TimeMs moment) {
-  history::ExportedAnswers answers;
-  const auto queries = history::export_queries(task.cluster, std::min(options_.lookback, history::kExportWindow));
+  ExportResponses answers;
+  const auto queries = export_queries(task.cluster, std::min(options_.lookback, kExportWindow));
   for (std::size_t i = 0; i < queries.size(); ++i) {
     auto body = co_await put(queries[i], moment, task);
     if (!body) co_return body.error();
-    const auto query = static_cast<history::ExportQuery>(i);
+    const auto query = static_cast<ExportQuery>(i);
     if (auto taken = answers.take(query, "GET " + url(), *body); !taken) co_return on_one_line(taken.error());
   }
   co_return answers.cursors(task.now);
@@ -122,4 +123,4 @@ asio::awaitable<Result<std::string>> PrometheusHistoryClient::put(std::string qu
   co_return std::move(response->body);
 }
 
-}  // namespace tidemark::collect
+}  // namespace tidemark::restore

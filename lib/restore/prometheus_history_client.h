@@ -15,7 +15,7 @@
 #include "http/client/credentials.h"
 #include "http/url.h"
 
-namespace tidemark::collect {
+namespace tidemark::restore {
 
 struct ExportOptions {
   http::Url base;  // "/api/v1/query" comes behind its path
@@ -31,14 +31,14 @@ class PrometheusHistoryClient {
   static Result<std::unique_ptr<PrometheusHistoryClient>> create(boost::asio::any_io_executor io,
                                                                  ExportOptions options);
 
-  struct Answer {
+  struct Response {
     history::ExportedCursors exported;
     std::optional<Error> problem;  // why what is older is missing, or some of it
   };
 
   // What was exported lately, and the last words of exporters that ended before, as far as the lookback goes. Errors
   // name the URL. `cluster`: the label `pulsar_cluster`.
-  boost::asio::awaitable<Result<Answer>> ask(std::string cluster, TimeMs now);
+  boost::asio::awaitable<Result<Response>> fetch(std::string cluster, TimeMs now);
 
   // Ends a running question soon.
   void stop() { client_->close(); }
@@ -54,7 +54,7 @@ class PrometheusHistoryClient {
   };
   std::string url() const { return options_.base.origin.url() + path_; }
   // As Prometheus would have answered at `until` or `moment`; 0 = now.
-  boost::asio::awaitable<Result<Answer>> ask_until(const Task& task, TimeMs until);
+  boost::asio::awaitable<Result<Response>> ask_until(const Task& task, TimeMs until);
   boost::asio::awaitable<Result<void>> ask_earlier(const Task& task, TimeMs until, history::ExportedCursors& exported);
   boost::asio::awaitable<Result<history::ExportedCursors>> ask_at(const Task& task, TimeMs moment);
   boost::asio::awaitable<Result<std::string>> put(std::string query, TimeMs moment, const Task& task);
@@ -65,4 +65,4 @@ class PrometheusHistoryClient {
   TimeMs failed_ms_ = 0;  // the first question of those that got no answer; 0 = none
 };
 
-}  // namespace tidemark::collect
+}  // namespace tidemark::restore

@@ -11,7 +11,7 @@ bool see_topic(const model::Snapshot& snapshot, const model::TopicView& view, To
   for (std::size_t i = 0; i < view.cursors.size(); ++i) {
     const auto& cursor = view.cursors[i];
     if (cursor.kind == model::CursorKind::kReader) continue;
-    if (!cursor.mark_delete || cursor.position_stale_by_rule) return false;
+    if (!cursor.mark_delete || cursor.position_is_lower_bound) return false;
     topic.durable.push_back(*cursor.mark_delete);
     cursor_of.push_back(i);
   }

@@ -9,7 +9,7 @@
 #include "base/units.h"
 #include "history/encoding/packing.h"
 
-namespace tidemark::history {
+namespace tidemark::storage {
 namespace {
 
 // A topic's value: a record of these, then its packed memory.
@@ -25,72 +25,72 @@ struct TopicHead {
 };
 
 template <class Archive>
-void clock_fields(ClockLook& clock, Archive& archive) {
+void clock_fields(history::ClockSample& clock, Archive& archive) {
   auto ahead = clock.ahead.count();
   archive.time(clock.at_ms);
   archive.number(ahead);
   clock.ahead = Duration{ahead};
 }
 
-PackedTopic::Saved as_of(const PackedTopic& topic, TimeMs at) {
-  return topic.seen_ms() == at ? PackedTopic::Saved::kSeen : PackedTopic::Saved::kMissed;
+history::PackedTopic::Saved as_of(const history::PackedTopic& topic, TimeMs at) {
+  return topic.seen_ms() == at ? history::PackedTopic::Saved::kSeen : history::PackedTopic::Saved::kMissed;
 }
 
 class Restoring final : public StateVisitor {
  public:
-  Restoring(History& history, const Wanted& wanted) : history_(history), wanted_(wanted) {}
+  Restoring(history::History& history, const Wanted& wanted) : history_(history), wanted_(wanted) {}
 
-  void record(const FrameAbout& about, const Record& record) override {
-    if (record.kind == Record::kFigure && !wanted_) put_figure(record);
+  void record(const FrameInfo& about, const Record& record) override {
+    if (record.kind == Record::kSeries && !wanted_) put_figure(record);
     if (record.kind == Record::kTopic && (!wanted_ || wanted_(record.key))) put_topic(about, record);
     if (record.kind == Record::kClock) put_clock(record);
   }
 
-  void end_of_poll(const FrameAbout& about) override { last_ms_ = about.at_ms; }
+  void end_of_poll(const FrameInfo& about) override { last_ms_ = about.at_ms; }
 
   // What was not changed before the gap may have been changed in it.
   void gap() override {
     settle();
-    history_.each_packed([](PackedTopic& topic) { topic.mark(PackedTopic::Saved::kNot); });
+    history_.for_each_packed([](history::PackedTopic& topic) { topic.mark(history::PackedTopic::Saved::kNot); });
   }
 
   std::size_t unreadable() const { return unreadable_; }
 
   // Whatever was seen once and not written again was seen in every poll up to the last.
   void settle() {
-    std::vector<PackedTopic> later;
+    std::vector<history::PackedTopic> later;
     for (auto& [name, topic] : std::exchange(later_, {})) later.push_back(std::move(topic));
     history_.add_packed(std::move(later));
-    history_.each_packed([this](PackedTopic& topic) {
-      if (topic.saved() != PackedTopic::Saved::kSeen) return;
-      if (topic.seen_ms() > last_ms_) topic.mark(PackedTopic::Saved::kNot);  // of a poll that is not whole
+    history_.for_each_packed([this](history::PackedTopic& topic) {
+      if (topic.saved() != history::PackedTopic::Saved::kSeen) return;
+      if (topic.seen_ms() > last_ms_) topic.mark(history::PackedTopic::Saved::kNot);  // of a poll that is not whole
       if (topic.seen_ms() < last_ms_) topic.seen_again(last_ms_);
     });
   }
 
  private:
-  void put_topic(const FrameAbout& about, const Record& record) {
-    Unpacker unpacker(record.value);
+  void put_topic(const FrameInfo& about, const Record& record) {
+    history::Unpacker unpacker(record.value);
     unpacker.start(about.at_ms);
     unpacker.begin();
     TopicHead head;
     head.fields(unpacker);
     const auto packed = unpacker.rest();
-    PackedTopic topic(history_.pieces(), record.key, head.seen_ms, head.cursors, packed);
+    history::PackedTopic topic(history_.pool(), record.key, head.seen_ms, head.cursors, packed);
     if (unpacker.failed() || !topic.unpack(open_)) {  // another program's, which should have another format
       ++unreadable_;
       return;
     }
-    if (head.seen_ms == about.at_ms) topic.mark(PackedTopic::Saved::kSeen);
+    if (head.seen_ms == about.at_ms) topic.mark(history::PackedTopic::Saved::kSeen);
     if (last_ms_ == 0 || history_.knows(record.key)) return history_.put_packed(std::move(topic));
     later_.insert_or_assign(std::string(record.key), std::move(topic));
   }
 
   void put_clock(const Record& record) {
-    Unpacker unpacker(record.value);
+    history::Unpacker unpacker(record.value);
     unpacker.start(0);
     unpacker.begin();
-    ClockLook clock;
+    history::ClockSample clock;
     clock_fields(clock, unpacker);
     if (unpacker.failed()) {
       ++unreadable_;
@@ -100,23 +100,24 @@ class Restoring final : public StateVisitor {
   }
 
   void put_figure(const Record& record) {
-    Series series;
+    history::Series series;
     if (!series.unpack(record.value)) {
       ++unreadable_;
       return;
     }
-    history_.figures().put(record.key, std::move(series));
+    history_.series().put(record.key, std::move(series));
   }
 
-  History& history_;
+  history::History& history_;
   const Wanted& wanted_;
-  std::map<std::string, PackedTopic> later_;  // that the first poll lacks, until they are settled
-  Topic open_;
+  std::map<std::string, history::PackedTopic> later_;  // that the first poll lacks, until they are settled
+  history::Topic open_;
   TimeMs last_ms_ = 0;
   std::size_t unreadable_ = 0;
 };
 
-void put_topic(const PackedTopic& topic, TimeMs at, Packer& packer, std::string& value, StateSink& sink) {
+void put_topic(const history::PackedTopic& topic, TimeMs at, history::Packer& packer, std::string& value,
+               StateSink& sink) {
   TopicHead head{topic.seen_ms(), topic.cursors()};
   value.clear();
   packer.start(at);
@@ -127,9 +128,9 @@ void put_topic(const PackedTopic& topic, TimeMs at, Packer& packer, std::string&
   sink.put({Record::kTopic, topic.name(), value});
 }
 
-void put_clock(ClockLook clock, StateSink& sink) {
+void put_clock(history::ClockSample clock, StateSink& sink) {
   std::string value;
-  Packer packer;
+  history::Packer packer;
   packer.start(0);
   packer.begin();
   clock_fields(clock, packer);
@@ -138,18 +139,18 @@ void put_clock(ClockLook clock, StateSink& sink) {
 }
 
 // Figures are few, and each of them moves with every poll.
-void put_figures(const TimeSeriesStore& figures, StateSink& sink) {
+void put_figures(const history::TimeSeriesStore& figures, StateSink& sink) {
   std::string value;
-  figures.each([&](std::string_view name, const Series& series) {
+  figures.each([&](std::string_view name, const history::Series& series) {
     value.clear();
     series.pack(value);
-    sink.put({Record::kFigure, name, value});
+    sink.put({Record::kSeries, name, value});
   });
 }
 
 }  // namespace
 
-Result<Restored> restore(StateFile& file, History& history, const Wanted& wanted) {
+Result<Restored> restore(StateFile& file, history::History& history, const Wanted& wanted) {
   Restoring restoring(history, wanted);
   auto found = file.read(restoring);
   if (!found) return found.error();
@@ -169,27 +170,27 @@ Result<Restored> restore(StateFile& file, History& history, const Wanted& wanted
   return restored;
 }
 
-Result<void> pack(StateFile& file, History& history, TimeMs at) {
+Result<void> pack(StateFile& file, history::History& history, TimeMs at) {
   const auto fill = [&](bool all) {
     return [&history, at, all](StateSink& sink) {
       put_clock(history.clock(), sink);
-      put_figures(history.figures(), sink);
-      Packer packer;
+      put_figures(history.series(), sink);
+      history::Packer packer;
       std::string value;
-      history.each_packed([&](PackedTopic& topic) {
+      history.for_each_packed([&](history::PackedTopic& topic) {
         if (all || topic.saved() != as_of(topic, at)) put_topic(topic, at, packer, value, sink);
       });
     };
   };
   auto packed = file.pack(at, history.topics(), fill(false), fill(true));
-  if (packed) history.each_packed([at](PackedTopic& topic) { topic.mark(as_of(topic, at)); });
+  if (packed) history.for_each_packed([at](history::PackedTopic& topic) { topic.mark(as_of(topic, at)); });
   return packed;
 }
 
-Result<void> save(StateFile& file, History& history, TimeMs at) {
-  if (auto ours = file.look(); !ours) return ours;
+Result<void> save(StateFile& file, history::History& history, TimeMs at) {
+  if (auto ours = file.check_ownership(); !ours) return ours;
   auto packed = pack(file, history, at);
   return packed ? file.flush() : packed;
 }
 
-}  // namespace tidemark::history
+}  // namespace tidemark::storage

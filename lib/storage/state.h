@@ -12,7 +12,7 @@
 #include "history/history.h"
 #include "storage/state_file.h"
 
-namespace tidemark::history {
+namespace tidemark::storage {
 
 // What came back from a file.
 struct Restored {
@@ -30,12 +30,12 @@ using Wanted = std::function<bool(std::string_view topic)>;
 
 // Fills an empty history; where not all is wanted without the figures, which are of more than a topic. kIo when there
 // is a file that cannot be read.
-Result<Restored> restore(StateFile& file, History& history, const Wanted& wanted = {});
+Result<Restored> restore(StateFile& file, history::History& history, const Wanted& wanted = {});
 
 // After the poll of `at` was walked through: takes what changed into the file's memory, without waiting for the disk.
-Result<void> pack(StateFile& file, History& history, TimeMs at);
+Result<void> pack(StateFile& file, history::History& history, TimeMs at);
 
 // Looks, packs and writes. What is not written because of an error is written next time.
-Result<void> save(StateFile& file, History& history, TimeMs at);
+Result<void> save(StateFile& file, history::History& history, TimeMs at);
 
-}  // namespace tidemark::history
+}  // namespace tidemark::storage

@@ -12,7 +12,7 @@
 
 #include "base/units.h"
 
-namespace tidemark::history {
+namespace tidemark::storage {
 namespace {
 
 constexpr std::size_t kFrameRecords = 2 << 20;  // what a damaged place costs
@@ -146,7 +146,7 @@ struct StateFile::Reading {
   bool take(const FrameHead& head) {
     const auto body = read(at + static_cast<std::int64_t>(kFrameHead), head.size);
     if (!body) return false;
-    const auto about = frames.read(*body, [this](const FrameAbout& of, const Record& record) {
+    const auto about = frames.read(*body, [this](const FrameInfo& of, const Record& record) {
       found.any = true;
       visitor.record(of, record);
     });
@@ -159,7 +159,7 @@ struct StateFile::Reading {
     return true;
   }
 
-  void end_poll(const FrameAbout& about) {
+  void end_poll(const FrameInfo& about) {
     found.topics = about.topics;
     visitor.end_of_poll(about);
     if (damaged != 0) return;
@@ -260,7 +260,7 @@ std::string StateFile::keep() {
 // Collects records to frames.
 class StateFile::Packing final : public StateSink {
  public:
-  Packing(FrameAbout about, std::size_t room, std::string& out) : about_(std::move(about)), room_(room), out_(out) {}
+  Packing(FrameInfo about, std::size_t room, std::string& out) : about_(std::move(about)), room_(room), out_(out) {}
 
   void put(const Record& record) override {
     put_record(record, records_);
@@ -284,7 +284,7 @@ class StateFile::Packing final : public StateSink {
     records_.clear();
   }
 
-  FrameAbout about_;
+  FrameInfo about_;
   std::size_t room_;
   std::string& out_;
   FrameWriter frames_;
@@ -293,7 +293,7 @@ class StateFile::Packing final : public StateSink {
 
 // Whoever removed the file wants it written anew. One that is another's, or grew, is written by somebody whom no lock
 // kept out: two who take turns would leave each other's half.
-Result<void> StateFile::look() {
+Result<void> StateFile::check_ownership() {
   struct stat there{};
   struct stat ours{};
   const bool is_there = ::stat(path().c_str(), &there) == 0;
@@ -381,4 +381,4 @@ Result<void> StateFile::replace() {
   return {};
 }
 
-}  // namespace tidemark::history
+}  // namespace tidemark::storage

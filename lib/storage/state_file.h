@@ -14,7 +14,7 @@
 #include "base/time.h"
 #include "storage/state_frames.h"
 
-namespace tidemark::history {
+namespace tidemark::storage {
 
 // Takes the records of one write. What goes wrong is kept until the end.
 class StateSink {
@@ -27,9 +27,9 @@ class StateSink {
 class StateVisitor {
  public:
   virtual ~StateVisitor() = default;
-  virtual void record(const FrameAbout& about, const Record& record) = 0;
+  virtual void record(const FrameInfo& about, const Record& record) = 0;
   // All of a poll was read: whatever was seen in the poll before and not changed was seen in this one.
-  virtual void end_of_poll(const FrameAbout& about) = 0;
+  virtual void end_of_poll(const FrameInfo& about) = 0;
   // Something is missing here.
   virtual void gap() = 0;
 };
@@ -74,7 +74,7 @@ class StateFile {
   // A write is these three, of which only the second needs what is written.
   using Fill = std::function<void(StateSink&)>;
   // Whether the file is as it was left; where it is gone everything is written anew. kIo: somebody else writes it.
-  Result<void> look();
+  Result<void> check_ownership();
   // Takes the poll of `at` into memory: `changes` since the last one that was taken, or `all`. kTooLarge.
   Result<void> pack(TimeMs at, std::uint64_t topics, const Fill& changes, const Fill& all);
   // Writes what was packed. The file is as it was when this fails, and what it could not take comes with the next
@@ -83,7 +83,7 @@ class StateFile {
 
   const std::string& path() const { return options_.path; }
   // Where a write kept the file whose place it took, once.
-  std::string take_kept() { return std::exchange(kept_, {}); }
+  std::string release_backup_path() { return std::exchange(kept_, {}); }
   std::int64_t bytes() const { return end_; }
   std::int64_t written_bytes() const { return written_; }  // in all writes
 
@@ -114,4 +114,4 @@ class StateFile {
   std::string kept_;
 };
 
-}  // namespace tidemark::history
+}  // namespace tidemark::storage

@@ -11,7 +11,7 @@
 #include <system_error>
 #include <utility>
 
-namespace tidemark::history {
+namespace tidemark::storage {
 namespace {
 
 bool is_plain(char c) {
@@ -74,4 +74,4 @@ std::string StateFolder::file_in(const std::string& folder, std::string_view clu
   return fmt::format("{}/{}.state", folder, name);
 }
 
-}  // namespace tidemark::history
+}  // namespace tidemark::storage

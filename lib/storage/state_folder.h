@@ -6,7 +6,7 @@
 
 #include "base/result.h"
 
-namespace tidemark::history {
+namespace tidemark::storage {
 
 class StateFolder {
  public:
@@ -32,4 +32,4 @@ class StateFolder {
   bool locked_;
 };
 
-}  // namespace tidemark::history
+}  // namespace tidemark::storage

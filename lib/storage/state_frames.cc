@@ -7,7 +7,7 @@
 
 #include "history/encoding/packing.h"
 
-namespace tidemark::history {
+namespace tidemark::storage {
 namespace {
 
 constexpr int kLevel = 1;  // docs/adr/0005-state.md
@@ -26,15 +26,15 @@ std::uint32_t number_at(std::string_view bytes, std::size_t at) {
 // Two numbers in 32 bits of check: a single wrong bit in any of the three shows.
 std::uint32_t check_of(std::uint32_t format, std::uint32_t size) { return ~(size ^ (format << 16U | format >> 16U)); }
 
-void put_about(const FrameAbout& about, std::string& out) {
+void put_about(const FrameInfo& about, std::string& out) {
   auto copy = about;
-  Packer packer;
+  history::Packer packer;
   packer.start(0);
   packer.begin();
   copy.fields(packer);
   packer.end(out);
-  put_text(about.cluster, out);
-  put_text(about.version, out);
+  history::put_text(about.cluster, out);
+  history::put_text(about.version, out);
 }
 
 }  // namespace
@@ -49,8 +49,8 @@ std::optional<FrameHead> read_frame_head(std::string_view bytes) {
 
 void put_record(const Record& record, std::string& records) {
   records += record.kind;
-  put_text(record.key, records);
-  put_text(record.value, records);
+  history::put_text(record.key, records);
+  history::put_text(record.value, records);
 }
 
 void FrameWriter::Close::operator()(void* context) const { ZSTD_freeCCtx(static_cast<ZSTD_CCtx*>(context)); }
@@ -62,7 +62,7 @@ FrameWriter::FrameWriter() : context_(ZSTD_createCCtx()) {
   ZSTD_CCtx_setParameter(context, ZSTD_c_checksumFlag, 1);
 }
 
-void FrameWriter::add(const FrameAbout& about, std::string_view records, std::string& out) {
+void FrameWriter::add(const FrameInfo& about, std::string_view records, std::string& out) {
   plain_.clear();
   put_about(about, plain_);
   plain_ += records;
@@ -86,16 +86,16 @@ FrameReader::FrameReader() : context_(ZSTD_createDCtx()) {
   if (context_ == nullptr) throw std::bad_alloc();
 }
 
-std::optional<FrameAbout> FrameReader::read(std::string_view body,
-                                            const std::function<void(const FrameAbout&, const Record&)>& visit) {
+std::optional<FrameInfo> FrameReader::read(std::string_view body,
+                                           const std::function<void(const FrameInfo&, const Record&)>& visit) {
   const auto size = ZSTD_getFrameContentSize(body.data(), body.size());
   if (size > kLargestFrame) return std::nullopt;  // or not told, or no frame: those are the largest numbers
   plain_.resize(size);
   const auto got =
       ZSTD_decompressDCtx(static_cast<ZSTD_DCtx*>(context_.get()), plain_.data(), size, body.data(), body.size());
   if (ZSTD_isError(got) != 0 || got != size) return std::nullopt;
-  Unpacker unpacker(plain_);
-  FrameAbout about;
+  history::Unpacker unpacker(plain_);
+  FrameInfo about;
   unpacker.start(0);
   unpacker.begin();
   about.fields(unpacker);
@@ -112,4 +112,4 @@ std::optional<FrameAbout> FrameReader::read(std::string_view body,
   return about;
 }
 
-}  // namespace tidemark::history
+}  // namespace tidemark::storage

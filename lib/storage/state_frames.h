@@ -13,13 +13,13 @@
 
 #include "base/time.h"
 
-namespace tidemark::history {
+namespace tidemark::storage {
 
 // Rises with any change of what a record means: docs/state.md.
 constexpr std::uint32_t kStateFormat = 3;
 
 // Who wrote a frame, when and which.
-struct FrameAbout {
+struct FrameInfo {
   TimeMs at_ms = 0;          // start of the poll
   std::uint64_t number = 0;  // counts the frames of a file from 0
   std::string cluster;
@@ -38,7 +38,7 @@ struct FrameAbout {
 
 // One thing that is remembered; the newest record of a kind and key counts. The letters of kinds stay what they are.
 struct Record {
-  enum Kind : char { kTopic = 't', kFigure = 'f', kClock = 'c' };
+  enum Kind : char { kTopic = 't', kSeries = 'f', kClock = 'c' };
   char kind = 0;
   std::string_view key;
   std::string_view value;
@@ -62,7 +62,7 @@ class FrameWriter {
  public:
   FrameWriter();
   // Appends a frame with these records to `out`.
-  void add(const FrameAbout& about, std::string_view records, std::string& out);
+  void add(const FrameInfo& about, std::string_view records, std::string& out);
 
  private:
   struct Close {
@@ -76,8 +76,8 @@ class FrameReader {
  public:
   FrameReader();
   // Of what follows a head. Empty: damaged, and nothing was visited. Views in a record are good during the call.
-  std::optional<FrameAbout> read(std::string_view body,
-                                 const std::function<void(const FrameAbout&, const Record&)>& visit);
+  std::optional<FrameInfo> read(std::string_view body,
+                                const std::function<void(const FrameInfo&, const Record&)>& visit);
 
  private:
   struct Close {
@@ -87,4 +87,4 @@ class FrameReader {
   std::string plain_;
 };
 
-}  // namespace tidemark::history
+}  // namespace tidemark::storage

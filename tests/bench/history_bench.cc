@@ -36,7 +36,7 @@ void poll_once(history::History& history, std::size_t topics, std::size_t poll) 
   static const detect::Patterns patterns(detect::OriginPatterns::compile({}).value());
   const auto snapshot = bench::snapshot_of(topics, poll, 5);
   detect::evaluate(*snapshot, history, patterns, detect::Thresholds{});
-  history.forget_unseen(snapshot->at_ms);
+  history.evict_expired(snapshot->at_ms);
 }
 
 void print(const char* what, double bytes, std::size_t cursors, double names) {

@@ -80,7 +80,7 @@ Made make_topic(std::size_t index, TimeMs now) {
   for (const auto at : {now - 3 * kDay - roll(kDay), now - kDay - roll(kDay), now}) {
     snapshot.at_ms = at;
     auto view = std::make_shared<model::TopicView>(*topic);
-    view->sweep_at_ms = at;
+    view->broker_stats_at_ms = at;
     view->messages_in = roll(1 << 30);
     for (std::size_t c = 0; c < kCursorsPerTopic; ++c) {
       auto& cursor = view->cursors[c];
@@ -96,17 +96,17 @@ Made make_topic(std::size_t index, TimeMs now) {
     history.observe(snapshot);
   }
   Made made;
-  history.each_packed([&](history::PackedTopic& of) { made = {std::string(of.packed()), of.cursors()}; });
+  history.for_each_packed([&](history::PackedTopic& of) { made = {std::string(of.packed()), of.cursors()}; });
   return made;
 }
 
 // The next poll: some topics as they are now, the others seen again.
 void change(history::History& history, const Arguments& arguments, TimeMs now) {
-  history.each_packed([&](history::PackedTopic& topic) {
+  history.for_each_packed([&](history::PackedTopic& topic) {
     const bool change = arguments.spread ? dice() % 2 == 0 : dice() % 10 == 0;
     if (!change) return topic.seen_again(now);
     const auto made = make_topic(static_cast<std::size_t>(dice() % 1000000), now);
-    topic = {history.pieces(), topic.name(), now, made.cursors, made.packed};
+    topic = {history.pool(), topic.name(), now, made.cursors, made.packed};
   });
 }
 
@@ -160,7 +160,7 @@ Measured measure(const Way& way, const Arguments& arguments) {
   history::History history;
   for (std::size_t i = 0; i < arguments.cursors / kCursorsPerTopic; ++i) {
     const auto made = make_topic(i, kStart);
-    history.put_packed({history.pieces(), topic_name(i), kStart, made.cursors, made.packed});
+    history.put_packed({history.pool(), topic_name(i), kStart, made.cursors, made.packed});
   }
   Measured measured;
   measured.first = seconds([&] { way.save(history, kStart); });
@@ -196,7 +196,7 @@ sqlite3_stmt* prepare(sqlite3* database, const char* sql) {
 void save_rows(sqlite3* database, history::History& history) {
   check(sqlite3_exec(database, "BEGIN", nullptr, nullptr, nullptr), database);
   auto* put = prepare(database, "INSERT OR REPLACE INTO topics VALUES (?, ?, ?)");
-  history.each_packed([&](history::PackedTopic& topic) {
+  history.for_each_packed([&](history::PackedTopic& topic) {
     if (topic.saved() == history::PackedTopic::Saved::kSeen) return;
     topic.mark(history::PackedTopic::Saved::kSeen);
     sqlite3_bind_text(put, 1, topic.name().data(), static_cast<int>(topic.name().size()), SQLITE_STATIC);
@@ -217,7 +217,7 @@ void restore_rows(sqlite3* database, history::History& history) {
                               static_cast<std::size_t>(sqlite3_column_bytes(get, column)));
     };
     history.put_packed(
-        {history.pieces(), text(0), kStart, static_cast<std::size_t>(sqlite3_column_int64(get, 1)), text(2)});
+        {history.pool(), text(0), kStart, static_cast<std::size_t>(sqlite3_column_int64(get, 1)), text(2)});
   }
   sqlite3_finalize(get);
 }
@@ -235,16 +235,16 @@ void must(const Result<void>& done) {
 }
 
 Measured state_file(const Arguments& arguments, bool whole) {
-  const history::StateFile::Options options{fresh(arguments, "x.state"), "bench", "0", 1LL << 40};
-  history::StateFile file(options);
+  const storage::StateFile::Options options{fresh(arguments, "x.state"), "bench", "0", 1LL << 40};
+  storage::StateFile file(options);
   const Way way{"state file",
                 [&](history::History& history, TimeMs at) {
                   if (whole) fs::remove(options.path);  // then everything is written anew
-                  must(history::save(file, history, at));
+                  must(storage::save(file, history, at));
                 },
                 [&](history::History& history) {
-                  history::StateFile reader(options);
-                  if (!history::restore(reader, history)) std::exit(1);
+                  storage::StateFile reader(options);
+                  if (!storage::restore(reader, history)) std::exit(1);
                 }};
   return measure(way, arguments);
 }

@@ -12,7 +12,7 @@ bool fresh(TimeMs document_ms, TimeMs now, Duration allowed) {
 }
 
 bool topic_is_fresh(const model::Snapshot& snapshot, const model::TopicView& topic) {
-  const auto newest = std::max({topic.sweep_at_ms, topic.stats_at_ms, topic.internal_at_ms});
+  const auto newest = std::max({topic.broker_stats_at_ms, topic.stats_at_ms, topic.internal_at_ms});
   return fresh(newest, snapshot.at_ms, 2 * snapshot.interval);
 }
 
@@ -25,12 +25,12 @@ bool waits_since(const model::Snapshot& snapshot, const model::TopicView& topic,
 
 bool position_is_fresh(const model::Snapshot& snapshot, const model::TopicView& topic,
                        const model::CursorView& cursor) {
-  if (!cursor.mark_delete || cursor.position_stale_by_rule || cursor.doubted) return false;
+  if (!cursor.mark_delete || cursor.position_is_lower_bound || cursor.position_outdated) return false;
   // What is unloaded stands still: its stored position is as good as the knowledge that it is unloaded.
   if (topic.loaded == model::Loaded::kNo && topic.read_since_absent) {
     return fresh(topic.absent_at_ms, snapshot.at_ms, 2 * snapshot.interval);
   }
-  return fresh(cursor.position_at_ms, snapshot.at_ms, topic.reask + 2 * snapshot.interval);
+  return fresh(cursor.position_at_ms, snapshot.at_ms, topic.refresh_interval + 2 * snapshot.interval);
 }
 
 }  // namespace
@@ -42,7 +42,7 @@ bool consumers_are_fresh(const model::Snapshot& snapshot, const model::TopicView
   return cursor.consumers && fresh(cursor.consumers_at_ms, snapshot.at_ms, 2 * snapshot.interval);
 }
 
-bool CursorContext::silent_for(Duration length) const {
+bool CursorContext::inactive_for(Duration length) const {
   return activity.latest && now - *activity.latest >= length.count();
 }
 
@@ -62,8 +62,8 @@ bool CursorContext::frozen_for(Duration length) const {
   return since && seen - *since >= length.count();
 }
 
-bool CursorContext::within_rhythm() const {
-  const auto gap = history.rhythm.longest_gap();
+bool CursorContext::within_usual_gap() const {
+  const auto gap = history.activity_gaps.longest_gap();
   return gap && activity.latest && now - *activity.latest <= gap->count() * 3 / 2;
 }
 
@@ -73,11 +73,12 @@ std::optional<bool> CursorContext::has_backlog() const {
   return std::nullopt;
 }
 
-CursorContext make_case(const model::Snapshot& snapshot, const model::TopicView& topic, const model::CursorView& cursor,
-                        const history::CursorHistory& history, const Thresholds& limits) {
+CursorContext make_cursor_context(const model::Snapshot& snapshot, const model::TopicView& topic,
+                                  const model::CursorView& cursor, const history::CursorHistory& history,
+                                  const Thresholds& limits) {
   CursorContext made{snapshot, topic, cursor, history, limits, snapshot.at_ms, {}, {}, {}, {}};
   made.activity = history::last_activity(history, topic, cursor);
-  if (cursor.mark_delete && !cursor.position_stale_by_rule) {
+  if (cursor.mark_delete && !cursor.position_is_lower_bound) {
     made.pin = retention::pinned(topic.ledgers, *cursor.mark_delete);
     made.hole = find_hole(topic.ledgers, *cursor.mark_delete, cursor.acked);
     made.pins = retention::pins_something(topic.ledgers, *cursor.mark_delete);
@@ -89,7 +90,7 @@ CursorContext make_case(const model::Snapshot& snapshot, const model::TopicView&
   made.consumers_fresh = consumers_are_fresh(snapshot, topic, cursor);
   made.backlog_fresh = cursor.backlog_entries && fresh(cursor.backlog_at_ms, snapshot.at_ms, 2 * snapshot.interval);
   made.topic_fresh = topic_is_fresh(snapshot, topic);
-  made.details_fresh = fresh(cursor.stats_at_ms, snapshot.at_ms, topic.reask + 2 * snapshot.interval);
+  made.details_fresh = fresh(cursor.stats_at_ms, snapshot.at_ms, topic.refresh_interval + 2 * snapshot.interval);
   made.position_fresh = position_is_fresh(snapshot, topic, cursor);
   return made;
 }

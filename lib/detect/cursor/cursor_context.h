@@ -35,9 +35,9 @@ struct CursorContext {
 
   bool consumerless() const { return consumers_fresh && cursor.consumers.value_or(0) == 0; }
   // No activity for `length`, proven by a bound.
-  bool silent_for(Duration length) const;
+  bool inactive_for(Duration length) const;
   // Its own longest pause has not been exceeded by half yet.
-  bool within_rhythm() const;
+  bool within_usual_gap() const;
   // The mark-delete had not moved for `length` when it was read last: since when it stands at the latest, by our own
   // looks or the broker's clock. What happened since then proves nothing, unless the topic is unloaded.
   bool frozen_for(Duration length) const;
@@ -50,7 +50,8 @@ struct CursorContext {
 bool consumers_are_fresh(const model::Snapshot& snapshot, const model::TopicView& topic,
                          const model::CursorView& cursor);
 
-CursorContext make_case(const model::Snapshot& snapshot, const model::TopicView& topic, const model::CursorView& cursor,
-                        const history::CursorHistory& history, const Thresholds& limits);
+CursorContext make_cursor_context(const model::Snapshot& snapshot, const model::TopicView& topic,
+                                  const model::CursorView& cursor, const history::CursorHistory& history,
+                                  const Thresholds& limits);
 
 }  // namespace tidemark::detect

@@ -8,7 +8,9 @@ namespace {
 // A backlog that is as large as before wavers, and so does one at the floor: who lags does so until it is clearly less.
 constexpr double kEnoughToStay = 0.8;
 
-bool is_lagging_still(const CursorContext& c) { return c.history.judged && c.history.state == model::State::kLagging; }
+bool is_lagging_still(const CursorContext& c) {
+  return c.history.evaluated && c.history.state == model::State::kLagging;
+}
 
 bool can_lag(const CursorContext& c) {
   if (c.cursor.kind == model::CursorKind::kReplicator) return c.backlog_fresh;

@@ -49,7 +49,7 @@ std::optional<Oldest> oldest_unacknowledged(const CursorContext& c, const histor
   return closed;
 }
 
-Duration expiry_patience(const CursorContext& c, std::chrono::seconds ttl, TimeMs until) {
+Duration expiry_grace(const CursorContext& c, std::chrono::seconds ttl, TimeMs until) {
   constexpr std::int64_t kFewEntries = 1000;
   const auto left = had_left_ms(c.history);
   const bool attended = !c.consumerless() || (left && until - *left < model::expiry_check(c.snapshot.defaults).count());

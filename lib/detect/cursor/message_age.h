@@ -25,6 +25,6 @@ std::optional<Oldest> closed_by(const model::TopicView& topic, const history::To
 
 // How much longer than the TTL the broker had let messages be by `until`: who is connected and has little to do is left
 // alone until half as long again, and so was, as far as we know, who left within a check of it.
-Duration expiry_patience(const CursorContext& c, std::chrono::seconds ttl, TimeMs until);
+Duration expiry_grace(const CursorContext& c, std::chrono::seconds ttl, TimeMs until);
 
 }  // namespace tidemark::detect

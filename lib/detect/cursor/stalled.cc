@@ -28,7 +28,7 @@ bool replicator_stalled(const CursorContext& c) {
 }
 
 bool stuck_for_long(const CursorContext& c) {
-  return c.pins == true && c.frozen_for(c.limits.internal_stuck_after) && !c.within_rhythm();
+  return c.pins == true && c.frozen_for(c.limits.internal_stuck_after) && !c.within_usual_gap();
 }
 
 // Without a threshold somebody has to start it; then only time tells.
@@ -57,7 +57,7 @@ bool dispatch_stalled(const CursorContext& c) {
   if (!c.consumers_fresh || !c.details_fresh || !c.position_fresh || c.topic.open_transactions > 0 ||
       c.cursor.rate_out > 0)
     return false;
-  const auto since = c.history.dispatch_stands_since_ms;
+  const auto since = c.history.dispatch_unchanged_since_ms;
   return since != 0 && c.history.dispatch_ms - since >= c.limits.stuck_after.count() && something_to_send(c) &&
          has_available_permits(c.cursor);
 }

@@ -9,7 +9,7 @@ using model::State;
 // What was concluded from a position stands as long as nothing newer speaks against it, but is not concluded again from
 // an old one, nor from one that an earlier run of the daemon read.
 bool outlived_its_documents(const CursorContext& c) {
-  if (!c.history.judged) return false;
+  if (!c.history.evaluated) return false;
   // How much a replicator has to send is in statistics and sweeps, not where its place is.
   const bool by_count = c.cursor.kind == model::CursorKind::kReplicator &&
                         (c.history.state == State::kStalled || c.history.state == State::kLagging);
@@ -38,7 +38,7 @@ bool outlived_its_documents(const CursorContext& c) {
 bool is_unknown(const CursorContext& c) {
   if (c.topic.loaded == model::Loaded::kNo) {
     // Behind it lies only the last ledger, whose size is in no document.
-    return !c.consumers_fresh || !c.position_fresh || c.cursor.position_stale_by_rule || !c.pins;
+    return !c.consumers_fresh || !c.position_fresh || c.cursor.position_is_lower_bound || !c.pins;
   }
   const bool has_consumers =
       c.cursor.kind == model::CursorKind::kSubscription || c.cursor.kind == model::CursorKind::kReader;

@@ -60,7 +60,7 @@ bool is_about_a_place(State state) {
 }
 
 void fill_age(const CursorContext& c, model::CursorVerdict& verdict) {
-  const bool kept = verdict.state == State::kUnknown && c.history.judged;
+  const bool kept = verdict.state == State::kUnknown && c.history.evaluated;
   if (is_about_a_place(kept ? c.history.state : verdict.state)) return fill_age_of_place(c, verdict);
   verdict.since_ms = c.activity.latest;
   if (c.has_backlog() == false) {
@@ -96,7 +96,8 @@ model::Evidence facts_of(const CursorContext& c) {
   time("position_document_ms", c.cursor.position_at_ms != 0 ? std::optional(c.cursor.position_at_ms) : std::nullopt);
   time("last_consumed_flow_ms", c.cursor.flow_ms);
   time("mark_delete_advanced_ms", c.cursor.mark_delete_advanced_ms);
-  if (const auto gap = c.history.rhythm.longest_gap()) facts.emplace_back("longest_pause_seconds", gap->count() / 1000);
+  if (const auto gap = c.history.activity_gaps.longest_gap())
+    facts.emplace_back("longest_pause_seconds", gap->count() / 1000);
   if (c.history.recovered_from) facts.emplace_back("recovered_from", model::to_string(*c.history.recovered_from));
   if (c.history.rewound_from) facts.emplace_back("rewound_from", model::to_string(*c.history.rewound_from));
   if (c.history.delayed_entries) facts.emplace_back("delayed_entries", *c.history.delayed_entries);
@@ -119,7 +120,7 @@ void add_stall_facts(const CursorContext& c, model::Evidence& facts) {
   if (c.cursor.kind != model::CursorKind::kSubscription) return;
   facts.emplace_back("false_block", false_block(c.cursor));
   facts.emplace_back("read_position", model::to_string(c.cursor.read_position.value_or(model::Position{})));
-  facts.emplace_back("nothing_dispatched_since_ms", c.history.dispatch_stands_since_ms);
+  facts.emplace_back("nothing_dispatched_since_ms", c.history.dispatch_unchanged_since_ms);
 }
 
 void add_lag_facts(const CursorContext& c, model::Evidence& facts) {
@@ -207,7 +208,7 @@ void fill_verdict(const CursorContext& c, State state, model::CursorVerdict& ver
   verdict.created_ms = c.cursor.created_ms;
   // A healthy cursor's place is read now and then; an old one would be shown as if it were the present one.
   const bool outdated = state == State::kOk && !c.position_fresh;
-  if (!outdated && !c.cursor.position_stale_by_rule) verdict.mark_delete = c.cursor.mark_delete;
+  if (!outdated && !c.cursor.position_is_lower_bound) verdict.mark_delete = c.cursor.mark_delete;
   verdict.last_confirmed = c.topic.last_confirmed;
   verdict.consumers = c.topic.loaded == model::Loaded::kNo ? std::optional(0) : c.cursor.consumers;
   verdict.backlog_entries = c.cursor.backlog_entries;
@@ -238,7 +239,8 @@ void fill_verdict(const CursorContext& c, State state, model::CursorVerdict& ver
     verdict.pinned_bytes = verdict.pinned_entries = verdict.reclaimable_bytes = 0;
 }
 
-void weigh_stall(const CursorContext& c, std::optional<TimeMs> disk_full_ms, model::CursorVerdict& verdict) {
+void escalate_replicator_stall(const CursorContext& c, std::optional<TimeMs> disk_full_ms,
+                               model::CursorVerdict& verdict) {
   const bool replicator = verdict.state == State::kStalled && c.cursor.kind == model::CursorKind::kReplicator;
   const auto& before = c.history.backlog_at_stop;
   if (!replicator || !disk_full_ms || !before || c.cursor.backlog_entries.value_or(0) <= *before) return;
@@ -246,7 +248,7 @@ void weigh_stall(const CursorContext& c, std::optional<TimeMs> disk_full_ms, mod
   verdict.evidence.emplace_back("disk_full_ms", *disk_full_ms);
 }
 
-void add_figures(model::CursorVerdict& verdict) {
+void add_storage_evidence(model::CursorVerdict& verdict) {
   if (verdict.pinned_bytes) verdict.evidence.emplace_back("pinned_bytes", *verdict.pinned_bytes);
   if (verdict.topic_reclaimable_bytes)
     verdict.evidence.emplace_back("topic_reclaimable_bytes", *verdict.topic_reclaimable_bytes);

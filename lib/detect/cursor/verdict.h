@@ -12,10 +12,11 @@ void fill_verdict(const CursorContext& c, model::State state, model::CursorVerdi
 
 // A replicator that stands while its backlog grows, and a disk is full in sight: no clean-up of subscriptions mends
 // that. Nothing about other verdicts.
-void weigh_stall(const CursorContext& c, std::optional<TimeMs> disk_full_ms, model::CursorVerdict& verdict);
+void escalate_replicator_stall(const CursorContext& c, std::optional<TimeMs> disk_full_ms,
+                               model::CursorVerdict& verdict);
 
 // Puts what was found out after the state among the facts. Before finding_of(), which shares them.
-void add_figures(model::CursorVerdict& verdict);
+void add_storage_evidence(model::CursorVerdict& verdict);
 
 // `state`: the one it is reported under, which for an `unknown` verdict is the one it kept.
 model::Finding finding_of(const model::CursorVerdict& verdict, const model::TopicView& topic, model::State state);

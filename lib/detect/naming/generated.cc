@@ -6,7 +6,7 @@ namespace tidemark::detect {
 namespace {
 
 // In order: what is longer or surer first.
-Part part_at(const NamePlace& place, bool after_part) {
+Part part_at(const NameScanner& place, bool after_part) {
   for (const auto find : {anonymous_at, uuid_at, timestamp_at, address_at, machine_at}) {
     if (const auto part = find(place); part.length > 0) return part;
   }
@@ -38,7 +38,7 @@ Generated find_generated(std::string_view name) {
       found.group += name[at++];
       continue;
     }
-    const NamePlace place(name, at);
+    const NameScanner place(name, at);
     const auto part = part_at(place, after_part);
     after_part = part.length > 0;
     if (!after_part) {

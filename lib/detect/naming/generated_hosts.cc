@@ -26,7 +26,7 @@ constexpr std::array<std::size_t, 5> kUuid{8, 4, 4, 4, 12};
 constexpr std::array<std::size_t, 6> kMac{2, 2, 2, 2, 2, 2};
 
 // 10.0.13.7, or as in ip-10-0-13-7.
-std::size_t ipv4_length(const NamePlace& place) {
+std::size_t ipv4_length(const NameScanner& place) {
   const auto text = place.rest();
   std::size_t at = 0;
   char separator = '\0';
@@ -47,7 +47,7 @@ std::size_t ipv4_length(const NamePlace& place) {
 }
 
 // Eight groups of up to four hex digits, or "::" in place of some; with '-' for ':' only when written out.
-std::size_t ipv6_length(const NamePlace& place) {
+std::size_t ipv6_length(const NameScanner& place) {
   const auto text = place.rest();
   for (const char separator : {':', '-'}) {
     std::size_t at = 0;
@@ -113,7 +113,7 @@ constexpr std::array<std::string_view, 4> kMachines{"instance", "host", "vm", "n
 
 }  // namespace
 
-Part uuid_at(const NamePlace& place) {
+Part uuid_at(const NameScanner& place) {
   for (const char separator : {'-', '_'}) {
     const auto length = hex_groups(place.rest(), separator, kUuid);
     if (length > 0 && place.ends_token(length)) return {length, PartKind::kRunId, 0};
@@ -121,7 +121,7 @@ Part uuid_at(const NamePlace& place) {
   return {};
 }
 
-Part address_at(const NamePlace& place) {
+Part address_at(const NameScanner& place) {
   for (const auto length : {ipv4_length(place), hex_groups(place.rest(), ':', kMac), ipv6_length(place),
                             hex_groups(place.rest(), '-', kMac)}) {
     if (length > 0 && place.ends_token(length)) return {length, PartKind::kInstance, 0};
@@ -130,7 +130,7 @@ Part address_at(const NamePlace& place) {
 }
 
 // A machine that is named by the time of its start is still a machine.
-Part timestamp_at(const NamePlace& place) {
+Part timestamp_at(const NameScanner& place) {
   const auto kind = is_one_of(place.token_before(), kMachines) ? PartKind::kInstance : PartKind::kDate;
   const auto date = date_length(place.rest());
   if (date == 0) return {};
@@ -139,7 +139,7 @@ Part timestamp_at(const NamePlace& place) {
   return place.ends_token(date) ? Part{date, kind, 0} : Part{};
 }
 
-Part machine_at(const NamePlace& place) {
+Part machine_at(const NameScanner& place) {
   const auto token = place.token();
   const auto before = place.token_before();
   const auto digits = count<is_digit>(token);

@@ -19,14 +19,14 @@ struct Part {
   std::size_t kept = 0;  // so much of it in front was chosen: the 'vmss' of vmss00001a
 };
 
-Part timestamp_at(const NamePlace& place);
-Part address_at(const NamePlace& place);  // IPv4, IPv6, MAC
-Part uuid_at(const NamePlace& place);
-Part machine_at(const NamePlace& place);               // instance names of clouds and Windows
-Part pod_at(const NamePlace& place, bool after_part);  // `after_part`: what stands before is generated, too
-Part number_at(const NamePlace& place);
-Part hash_at(const NamePlace& place);
-Part anonymous_at(const NamePlace& place);
+Part timestamp_at(const NameScanner& place);
+Part address_at(const NameScanner& place);  // IPv4, IPv6, MAC
+Part uuid_at(const NameScanner& place);
+Part machine_at(const NameScanner& place);               // instance names of clouds and Windows
+Part pod_at(const NameScanner& place, bool after_part);  // `after_part`: what stands before is generated, too
+Part number_at(const NameScanner& place);
+Part hash_at(const NameScanner& place);
+Part anonymous_at(const NameScanner& place);
 
 // Five characters as Kubernetes puts behind the name of a pod's maker.
 bool is_pod_suffix(std::string_view token);

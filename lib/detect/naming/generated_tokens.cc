@@ -39,7 +39,7 @@ bool is_cron_minute(std::string_view digits) {
   return digits.size() == 8 && value && *value >= 25'771'680 && *value < 34'187'040;
 }
 
-bool is_version(const NamePlace& place, std::string_view digits) {
+bool is_version(const NameScanner& place, std::string_view digits) {
   const auto before = place.token_before();
   if (place.before() == '.' && !before.empty() && is_digit(before.back())) return true;
   return place.after(digits.size()) == '.' && is_digit(place.after(digits.size() + 1));
@@ -82,7 +82,7 @@ bool is_pod_suffix(std::string_view token) {
   return letters != 1 || !all<is_digit>(token.substr(1));  // v2459, t4545: a version, a model
 }
 
-Part pod_at(const NamePlace& place, bool after_part) {
+Part pod_at(const NameScanner& place, bool after_part) {
   const auto token = place.token();
   const auto next = place.after(token.size()) == '-' ? place.token_after(token.size()) : std::string_view{};
   const bool before_five = next.size() == 5 && all<is_safe>(next) && place.ends_token(token.size() + 6);
@@ -103,7 +103,7 @@ Part pod_at(const NamePlace& place, bool after_part) {
   return {};
 }
 
-Part number_at(const NamePlace& place) {
+Part number_at(const NameScanner& place) {
   const auto digits = place.token();
   if (!all<is_digit>(digits)) return counted_token(digits);
   const auto length = digits.size();
@@ -126,14 +126,14 @@ Part number_at(const NamePlace& place) {
 }
 
 // Spring's anonymous consumers: 22 characters of base64, '-' and '_' among them.
-Part anonymous_at(const NamePlace& place) {
+Part anonymous_at(const NameScanner& place) {
   const auto text = place.rest();
   const auto is_base64 = [](char c) { return is_word(c) || c == '-' || c == '_'; };
   if (place.before() != '.' || !same_word(place.token_before(), "anonymous") || text.size() != 22) return {};
   return std::ranges::all_of(text, is_base64) ? Part{22, PartKind::kInstance, 0} : Part{};
 }
 
-Part hash_at(const NamePlace& place) {
+Part hash_at(const NameScanner& place) {
   const auto token = place.token();
   const auto length = token.size();
   const auto digits = count<is_digit>(token);

@@ -44,9 +44,9 @@ inline std::optional<int> number_of(std::string_view text) {
 }
 
 // One place in a name, at the start of a token. Views live as long as the name.
-class NamePlace {
+class NameScanner {
  public:
-  NamePlace(std::string_view name, std::size_t at) : name_(name), at_(at) {}
+  NameScanner(std::string_view name, std::size_t at) : name_(name), at_(at) {}
 
   std::string_view rest() const { return name_.substr(at_); }
   // '\0' beyond either end.
@@ -60,7 +60,7 @@ class NamePlace {
   // The token behind the separator that ends a part of `length`; empty when there is none.
   std::string_view token_after(std::size_t length) const {
     if (at_ + length >= name_.size()) return {};
-    return NamePlace(name_, at_ + length + 1).token();
+    return NameScanner(name_, at_ + length + 1).token();
   }
   // The token before the separator in front of this place.
   std::string_view token_before() const {

@@ -23,15 +23,15 @@ Result<Silences> Silences::compile(const std::vector<ExceptionPattern>& patterns
   return silences;
 }
 
-std::string Silences::kept_by(const Properties& subscription) {
+std::string Silences::keep_reason(const Properties& subscription) {
   const auto keep = subscription.find(kKeep);
   if (keep == subscription.end() || keep->second == "false") return {};
   const bool says_why = !keep->second.empty() && keep->second != "true";
   return says_why ? keep->second.substr(0, kLongestReason) : fmt::format("property {}", kKeep);
 }
 
-std::optional<model::Silence> Silences::find(std::string kept_by, const Subject& subject, TimeMs now) const {
-  if (!kept_by.empty()) return model::Silence{std::move(kept_by), std::nullopt};
+std::optional<model::Silence> Silences::find(std::string keep_reason, const Subject& subject, TimeMs now) const {
+  if (!keep_reason.empty()) return model::Silence{std::move(keep_reason), std::nullopt};
   return find(subject, now);
 }
 

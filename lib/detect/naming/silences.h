@@ -22,11 +22,11 @@ class Silences {
   static Result<Silences> compile(const std::vector<ExceptionPattern>& patterns);
 
   // Why the subscription is to be kept, by its property `tidemark.keep` (any value but "false"); empty = it is not.
-  static std::string kept_by(const Properties& subscription);
+  static std::string keep_reason(const Properties& subscription);
 
   // By its property, as kept_by() has it, else the first pattern that matches `subject` and has not ended at `now`. Ask
   // for what is not `ok` only.
-  std::optional<model::Silence> find(std::string kept_by, const Subject& subject, TimeMs now) const;
+  std::optional<model::Silence> find(std::string keep_reason, const Subject& subject, TimeMs now) const;
   std::optional<model::Silence> find(const Subject& subject, TimeMs now) const;
 
   // One line for each that ended before `now`.

@@ -28,7 +28,7 @@ bool takes_writes(const model::BookieView& bookie) { return bookie.status.value_
 bool is_broker_away(const model::Snapshot& snapshot) {
   constexpr Duration kDay{86400000};
   return std::any_of(snapshot.brokers.begin(), snapshot.brokers.end(), [&](const model::BrokerView& broker) {
-    return broker.away_since_ms != 0 && snapshot.at_ms - broker.away_since_ms < kDay.count();
+    return broker.degraded_since_ms != 0 && snapshot.at_ms - broker.degraded_since_ms < kDay.count();
   });
 }
 

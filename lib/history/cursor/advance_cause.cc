@@ -10,7 +10,7 @@ constexpr std::int64_t kSameAdvanceMs = 1000;  // the two clocks of one TTL move
 // Eviction stops at nine tenths of the quota, counted in entries of average size.
 constexpr double kEvictedDownTo = 0.8;
 
-bool nobody_came(const SeenBefore& before, const model::CursorView& cursor) {
+bool nobody_came(const PreviousObservation& before, const model::CursorView& cursor) {
   return cursor.consumers.value_or(0) == 0 && (!cursor.flow_ms || cursor.flow_ms == before.flow_ms);
 }
 
@@ -33,7 +33,8 @@ bool younger_than(const model::Ledgers& ledgers, const model::Position& position
 
 // What a load counted from the last look to its end no document tells: of an unloaded topic as little as of a new load.
 // A counter that fell is a load's too, noticed or not.
-bool counter_goes_on(const SeenBefore& before, const model::TopicView& topic, const model::CursorView& cursor) {
+bool counter_goes_on(const PreviousObservation& before, const model::TopicView& topic,
+                     const model::CursorView& cursor) {
   return topic.epoch == before.epoch && topic.loaded != model::Loaded::kNo &&
          cursor.expired_total.value_or(0) >= before.expired_total;
 }
@@ -41,8 +42,8 @@ bool counter_goes_on(const SeenBefore& before, const model::TopicView& topic, co
 // The counter rose by as much, or at least at the same moment; counters and clocks start anew at each load. Between the
 // last look and a load the counter may have risen, and is lost: where expiry is at work, it was that, unless what was
 // passed is too young. A job that commits from outside shows itself at its next reset within one load.
-bool expired(const SeenBefore& before, const model::TopicView& topic, const model::CursorView& cursor,
-             std::int64_t entries, const Drains& drains) {
+bool expired(const PreviousObservation& before, const model::TopicView& topic, const model::CursorView& cursor,
+             std::int64_t entries, const DrainPolicies& drains) {
   const bool same_load = counter_goes_on(before, topic, cursor);
   const auto count = cursor.expired_total.value_or(0) - (same_load ? before.expired_total : 0);
   const bool same_moment = cursor.expired_ms && cursor.mark_delete_advanced_ms &&
@@ -56,14 +57,14 @@ bool expired(const SeenBefore& before, const model::TopicView& topic, const mode
 bool is_slowest(const model::TopicView& topic, const model::CursorView& cursor) {
   const auto here = topic.ledgers.normalise(*cursor.mark_delete);
   return std::all_of(topic.cursors.begin(), topic.cursors.end(), [&](const model::CursorView& other) {
-    const bool pins = other.kind != model::CursorKind::kReader && other.mark_delete && !other.position_stale_by_rule;
+    const bool pins = other.kind != model::CursorKind::kReader && other.mark_delete && !other.position_is_lower_bound;
     return !pins || topic.ledgers.normalise(*other.mark_delete) >= here;
   });
 }
 
 // By size the broker skips entries until nine tenths are left, by age it skips whole ledgers that were closed too long
 // ago. Both take the slowest cursor only.
-bool evicted(const model::TopicView& topic, const model::CursorView& cursor, const Drains& drains) {
+bool evicted(const model::TopicView& topic, const model::CursorView& cursor, const DrainPolicies& drains) {
   if (!drains.quota || !is_slowest(topic, cursor)) return false;
   const auto& quota = *drains.quota;
   if (quota.evicts_by_size && quota.bytes && topic.backlog_bytes &&
@@ -78,8 +79,8 @@ bool evicted(const model::TopicView& topic, const model::CursorView& cursor, con
 
 }  // namespace
 
-AdvanceCause mover_of(const SeenBefore& before, const model::TopicView& topic, const model::CursorView& cursor,
-                      std::int64_t entries, const Drains& drains) {
+AdvanceCause advance_cause(const PreviousObservation& before, const model::TopicView& topic,
+                           const model::CursorView& cursor, std::int64_t entries, const DrainPolicies& drains) {
   if (!nobody_came(before, cursor)) return AdvanceCause::kClient;
   if (expired(before, topic, cursor, entries, drains)) return AdvanceCause::kExpiry;
   return evicted(topic, cursor, drains) ? AdvanceCause::kEviction : AdvanceCause::kClient;

@@ -11,14 +11,14 @@
 namespace tidemark::history {
 
 // What the broker may take away from the cursors of a topic: its effective policies.
-struct Drains {
+struct DrainPolicies {
   std::int64_t ttl_seconds = 0;  // 0 = none
   std::optional<model::BacklogQuota> quota;
   Duration expiry_check{0};  // between two looks for what is older than the TTL
 };
 
 // The cursor as it was seen before the move.
-struct SeenBefore {
+struct PreviousObservation {
   std::uint64_t epoch = 0;         // of its position
   std::int64_t expired_total = 0;  // then
   std::optional<TimeMs> flow_ms;
@@ -28,7 +28,7 @@ struct SeenBefore {
 enum class AdvanceCause { kClient, kExpiry, kEviction };
 
 // `cursor` as it is after a move forward by `entries`.
-AdvanceCause mover_of(const SeenBefore& before, const model::TopicView& topic, const model::CursorView& cursor,
-                      std::int64_t entries, const Drains& drains);
+AdvanceCause advance_cause(const PreviousObservation& before, const model::TopicView& topic,
+                           const model::CursorView& cursor, std::int64_t entries, const DrainPolicies& drains);
 
 }  // namespace tidemark::history

@@ -64,7 +64,7 @@ void bound_by_ledgers(LastActivity& bounds, const model::TopicView& topic, const
 
 }  // namespace
 
-LastActivity bounds_of_documents(const model::TopicView& topic, const model::CursorView& cursor) {
+LastActivity bounds_from_responses(const model::TopicView& topic, const model::CursorView& cursor) {
   LastActivity bounds;
   bound_by_ledgers(bounds, topic, cursor);
   if (topic.loaded == model::Loaded::kNo) {
@@ -87,7 +87,7 @@ LastActivity bounds_of_documents(const model::TopicView& topic, const model::Cur
 }
 
 void keep_bounds(CursorHistory& history, const model::TopicView& topic, const model::CursorView& cursor) {
-  const auto bounds = bounds_of_documents(topic, cursor);
+  const auto bounds = bounds_from_responses(topic, cursor);
   const bool outdated =
       cursor.position_at_ms != 0 && cursor.position_at_ms < history.first_position_ms;  // by lost_sight
   if (bounds.latest && !outdated)
@@ -98,7 +98,7 @@ void keep_bounds(CursorHistory& history, const model::TopicView& topic, const mo
 
 LastActivity last_activity(const CursorHistory& history, const model::TopicView& topic,
                            const model::CursorView& cursor) {
-  auto bounds = bounds_of_documents(topic, cursor);
+  auto bounds = bounds_from_responses(topic, cursor);
   const std::string_view earlier = history.from_export ? "an earlier export" : "an earlier document";
   if (history.no_activity_since_ms) not_after(bounds, *history.no_activity_since_ms, earlier);
   if (history.activity_at_ms) not_before(bounds, *history.activity_at_ms, earlier);

@@ -21,7 +21,7 @@ struct LastActivity {
 };
 
 // "Nothing happened after this", as the newest documents alone show it for the place they show.
-LastActivity bounds_of_documents(const model::TopicView& topic, const model::CursorView& cursor);
+LastActivity bounds_from_responses(const model::TopicView& topic, const model::CursorView& cursor);
 
 // Both together, the tighter bound on each side.
 LastActivity last_activity(const CursorHistory& history, const model::TopicView& topic,

@@ -45,10 +45,10 @@ void CursorHistory::forget_bounds() {
 void CursorHistory::active(Interval when, const HistoryOptions& tuning) {
   if (!activity || when.latest > activity->latest) activity = when;
   forget_bounds();
-  rhythm.add(when.latest, tuning.rhythm_merge);
+  activity_gaps.add(when.latest, tuning.rhythm_merge);
 }
 
-void CursorHistory::lost_sight(TimeMs now) {
+void CursorHistory::record_monitoring_gap(TimeMs now) {
   const bool waited = pin_bytes.value_or(0) > 0 && state != model::State::kDelayed;
   if (waited) return;
   const auto was_active = activity ? std::optional(activity->earliest) : activity_at_ms;
@@ -59,7 +59,7 @@ void CursorHistory::lost_sight(TimeMs now) {
 }
 
 void CursorHistory::observe(const model::TopicView& topic, const model::CursorView& cursor,
-                            const HistoryOptions& tuning, TimeMs now, const Drains& drains) {
+                            const HistoryOptions& tuning, TimeMs now, const DrainPolicies& drains) {
   const bool first = seen_ms == 0;
   const auto active_before = activity;
   seen_ms = now;
@@ -82,7 +82,7 @@ void CursorHistory::observe(const model::TopicView& topic, const model::CursorVi
 // Before any activity is taken: a pause ends when a consumer connects, not when we look and see it.
 void CursorHistory::observe_presence(const model::CursorView& cursor, const HistoryOptions& tuning) {
   if (cursor.consumers.value_or(0) == 0 || cursor.consumers_at_ms <= consumers_ms || !cursor.connected_since_ms) return;
-  rhythm.stay(*cursor.connected_since_ms, cursor.consumers_at_ms, tuning.rhythm_merge);
+  activity_gaps.stay(*cursor.connected_since_ms, cursor.consumers_at_ms, tuning.rhythm_merge);
 }
 
 // Reads one load only: at each the broker starts to read anew and its counters begin at 0.
@@ -91,16 +91,16 @@ void CursorHistory::observe_dispatch(const model::TopicView& topic, const model:
   if (!cursor.read_position || at <= dispatch_ms || cursor.stats_at_ms != at) return;
   const bool same =
       topic.epoch == stats_epoch && cursor.read_position == read_position && cursor.messages_out == messages_out;
-  if (!same) dispatch_stands_since_ms = at;
+  if (!same) dispatch_unchanged_since_ms = at;
   dispatch_ms = at;
   read_position = cursor.read_position;
   messages_out = cursor.messages_out;
 }
 
 void CursorHistory::moved_forward(const model::TopicView& topic, const model::CursorView& cursor, std::int64_t entries,
-                                  TimeMs before_ms, const HistoryOptions& tuning, const Drains& drains) {
+                                  TimeMs before_ms, const HistoryOptions& tuning, const DrainPolicies& drains) {
   const bool draining = expiry_moved_ms && (!activity || activity->latest <= *expiry_moved_ms);
-  switch (mover_of({position_epoch, expired_total, flow_ms, draining}, topic, cursor, entries, drains)) {
+  switch (advance_cause({position_epoch, expired_total, flow_ms, draining}, topic, cursor, entries, drains)) {
     case AdvanceCause::kExpiry:
       expiry_moved_ms = position_ms;
       break;
@@ -120,7 +120,7 @@ void CursorHistory::moved_forward(const model::TopicView& topic, const model::Cu
 // Before the position is taken. While its state is Open every move is written, if only once a second; in another state
 // a move without an entry in its own ledger is in memory only.
 void CursorHistory::observe_saving(const model::TopicView& topic, const model::CursorView& cursor) {
-  const bool told = !cursor.cursor_state.empty() && cursor.mark_delete && !cursor.position_stale_by_rule;
+  const bool told = !cursor.cursor_state.empty() && cursor.mark_delete && !cursor.position_is_lower_bound;
   if (!told || topic.loaded == model::Loaded::kNo || cursor.position_at_ms <= saving_ms_) return;
   const bool first = saving_ms_ == 0 || topic.epoch != saving_epoch_ || !mark_delete;
   const bool open = cursor.cursor_state == "Open";
@@ -151,8 +151,8 @@ void CursorHistory::compare_counter(const CounterCheck& check) {
 }
 
 void CursorHistory::observe_position(const model::TopicView& topic, const model::CursorView& cursor,
-                                     const HistoryOptions& tuning, const Drains& drains) {
-  if (!cursor.mark_delete || cursor.position_stale_by_rule || cursor.position_at_ms <= position_ms) return;
+                                     const HistoryOptions& tuning, const DrainPolicies& drains) {
+  if (!cursor.mark_delete || cursor.position_is_lower_bound || cursor.position_at_ms <= position_ms) return;
   // Who moved it, client or broker, only statistics of the same time tell; where those failed, the next pair of
   // documents does.
   const bool half = cursor.stats_at_ms != 0 && cursor.stats_at_ms < cursor.position_at_ms;

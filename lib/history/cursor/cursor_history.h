@@ -116,14 +116,14 @@ struct Leftover {
 
 // What its properties said of whoever it belongs to, which only its topic's own statistics tell.
 struct SubscriptionAnnotations {
-  std::string kept_by;  // why it is to be kept; empty = it is not
-  std::string owner;    // its own or its namespace's; empty = none
+  std::string keep_reason;  // why it is to be kept; empty = it is not
+  std::string owner;        // its own or its namespace's; empty = none
 
   bool operator==(const SubscriptionAnnotations&) const = default;
 
   template <class Archive>
   void fields(Archive& archive) {
-    archive.next_text(kept_by);
+    archive.next_text(keep_reason);
     archive.next_text(owner);
   }
 };
@@ -159,7 +159,7 @@ struct CursorHistory {
   std::optional<model::Position> read_position;
   std::optional<std::int64_t> messages_out;
   TimeMs dispatch_ms = 0;  // time of the newest documents that show both
-  TimeMs dispatch_stands_since_ms = 0;
+  TimeMs dispatch_unchanged_since_ms = 0;
 
   // Its backlog while somebody is there to take it, and what it was when the present place was first seen.
   TimeMs backlog_ms = 0;  // document time of the newest
@@ -184,33 +184,33 @@ struct CursorHistory {
   // difference two such polls in a row agree on.
   CounterCheck counter;
   std::int64_t counter_off_by = 0;
-  ActivityGaps rhythm;
+  ActivityGaps activity_gaps;
 
   model::State state = model::State::kUnknown;  // last concluded, never kUnknown once something was
   TimeMs state_since_ms = 0;
   model::Severity severity = model::Severity::kInfo;  // with that state
   model::Drain drain = model::Drain::kNone;
-  bool judged = false;
+  bool evaluated = false;
   TimeMs seen_ms = 0;                     // last poll that listed it
-  bool passing = false;                   // there is no place: this poll judges it as just seen, then it is forgotten
+  bool untracked = false;                 // there is no place: this poll judges it as just seen, then it is forgotten
   bool handed_over = false;               // this poll found an export with a finding of it; not packed
   std::optional<TimeMs> removed_ms;       // first poll with its topic and without it
   std::optional<std::int64_t> pin_bytes;  // newest known
 
   std::optional<Leftover> leftover;  // while it is one, and as it was when it went
-  std::optional<SubscriptionAnnotations> contract;
-  std::vector<LastFinding> concluded;  // by rules other than its state
+  std::optional<SubscriptionAnnotations> annotations;
+  std::vector<LastFinding> last_findings;  // by rules other than its state
 
   // Takes a comparison of the present place; what was published between two of them excuses as much.
   void compare_counter(const CounterCheck& check);
 
   // Nobody of ours watched until `now`. What waited shows that nobody was there: it would have been taken. Where
   // nothing did, somebody may have been, and a load since then has taken the broker's clocks: only documents tell more.
-  void lost_sight(TimeMs now);
+  void record_monitoring_gap(TimeMs now);
 
   // Takes what `cursor` newly says. Older or repeated documents change nothing. `drains`: what applies to the topic.
   void observe(const model::TopicView& topic, const model::CursorView& cursor, const HistoryOptions& tuning, TimeMs now,
-               const Drains& drains = {});
+               const DrainPolicies& drains = {});
 
   bool operator==(const CursorHistory&) const = default;
 
@@ -230,7 +230,7 @@ struct CursorHistory {
     archive.part(activity);
     archive.time(frozen_since_ms);
     archive.time(first_position_ms);
-    archive.time(dispatch_stands_since_ms);
+    archive.time(dispatch_unchanged_since_ms);
     archive.time(state_since_ms);
     archive.time(flow_ms);
     archive.time(no_activity_since_ms);
@@ -239,7 +239,7 @@ struct CursorHistory {
     archive.position(mark_delete);
     archive.position(read_position);
     archive.flag(at_end);
-    archive.flag(judged);
+    archive.flag(evaluated);
     archive.word(state, model::State::kOk);
     archive.word(severity, model::Severity::kCritical);
     archive.word(drain, model::Drain::kEviction);
@@ -255,7 +255,7 @@ struct CursorHistory {
     archive.number(messages_out);
     archive.number(backlog_at_stop);
     backlog.fields(archive);
-    rhythm.fields(archive);
+    activity_gaps.fields(archive);
     archive.number(delayed_entries);
     archive.number(expired_total);
     archive.time(expiry_moved_ms);
@@ -270,8 +270,8 @@ struct CursorHistory {
     archive.time(removed_ms);
     archive.part(leftover);
     archive.part(expiry);
-    archive.part(contract);
-    archive.list(concluded, [](Archive& each, LastFinding& one, const auto& /*before*/) { one.fields(each); });
+    archive.part(annotations);
+    archive.list(last_findings, [](Archive& each, LastFinding& one, const auto& /*before*/) { one.fields(each); });
     if (expiry) expiry->later_fields(archive);
   }
 
@@ -280,9 +280,9 @@ struct CursorHistory {
   void observe_dispatch(const model::TopicView& topic, const model::CursorView& cursor);
   void observe_backlog(const model::TopicView& topic, const model::CursorView& cursor, const HistoryOptions& tuning);
   void observe_position(const model::TopicView& topic, const model::CursorView& cursor, const HistoryOptions& tuning,
-                        const Drains& drains);
+                        const DrainPolicies& drains);
   void moved_forward(const model::TopicView& topic, const model::CursorView& cursor, std::int64_t entries,
-                     TimeMs before_ms, const HistoryOptions& tuning, const Drains& drains);
+                     TimeMs before_ms, const HistoryOptions& tuning, const DrainPolicies& drains);
   void observe_saving(const model::TopicView& topic, const model::CursorView& cursor);
   void observe_consumers(const model::CursorView& cursor, const HistoryOptions& tuning);
   void observe_clocks(const model::TopicView& topic, const model::CursorView& cursor, const HistoryOptions& tuning);

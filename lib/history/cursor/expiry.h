@@ -32,7 +32,7 @@ class Expiry {
 
   // Messages expired since the load, and since when that counter stands; both as of `at_ms()`, 0 = never.
   std::int64_t expired() const { return expired_; }
-  TimeMs stands_since_ms() const { return stands_since_ms_; }
+  TimeMs unchanged_since_ms() const { return stands_since_ms_; }
   TimeMs at_ms() const { return at_ms_; }
 
   // The newest look at which nothing had expired for a whole check within one load, and nothing did since; 0 = none. A

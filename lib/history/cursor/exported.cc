@@ -53,10 +53,10 @@ void ExportedCursors::shift(Duration by) {
 }
 
 TimeMs newest_list(const model::TopicView& topic) {
-  return std::max({topic.sweep_at_ms, topic.stats_at_ms, topic.internal_at_ms, topic.info_at_ms});
+  return std::max({topic.broker_stats_at_ms, topic.stats_at_ms, topic.internal_at_ms, topic.info_at_ms});
 }
 
-void ExportedCursors::keep_watched(const model::Snapshot& snapshot) {
+void ExportedCursors::retain_monitored(const model::Snapshot& snapshot) {
   if (topics.empty()) return;
   decltype(topics) kept;
   for (const auto& topic : snapshot.topics) {
@@ -73,16 +73,16 @@ void ExportedCursors::keep_watched(const model::Snapshot& snapshot) {
   topics = std::move(kept);
 }
 
-void take_conclusion(CursorHistory& history, const Exported& newest) {
-  if (history.judged || !model::is_leftover(newest.state)) return;
-  history.judged = true;
+void restore_state(CursorHistory& history, const Exported& newest) {
+  if (history.evaluated || !model::is_leftover(newest.state)) return;
+  history.evaluated = true;
   history.state = newest.state;
   history.severity = model::word_of(newest.state).severity;
   history.state_since_ms = newest.state_since_ms;
 }
 
-void take_exported(CursorHistory& history, const model::TopicView& topic, const model::CursorView& cursor,
-                   std::span<const Exported> newest_first, TimeMs asked_ms) {
+void restore_activity(CursorHistory& history, const model::TopicView& topic, const model::CursorView& cursor,
+                      std::span<const Exported> newest_first, TimeMs asked_ms) {
   if (!history.mark_delete) return;
   const auto known = last_activity(history, topic, cursor);
   // From here on nothing happened: by the documents, or because we watch.

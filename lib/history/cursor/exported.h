@@ -46,7 +46,7 @@ struct ExportedCursors {
   void shift(Duration by);
   // Drops whom `snapshot` does not have, or did not see for longer than kExportGap: from when it was asked for until it
   // is taken a topic must have been watched here, else somebody else has the last word on it.
-  void keep_watched(const model::Snapshot& snapshot);
+  void retain_monitored(const model::Snapshot& snapshot);
 };
 
 // Of the document that listed its cursors last; 0 = none came yet.
@@ -57,12 +57,12 @@ inline constexpr Duration kExportGap{15LL * 60000};
 
 // Until a document shows the place of a leftover that came with its topic, what was concluded of it last stands:
 // thousands may come at once, and are read one by one.
-void take_conclusion(CursorHistory& history, const Exported& newest);
+void restore_state(CursorHistory& history, const Exported& newest);
 
 // Takes what `newest_first` proves of the time before we looked. Call with the views that `history` has just observed,
 // once it has a position. Activity that was seen by ourselves is never overruled, only narrowed: of a topic that was
 // away we know no more than that it happened meanwhile.
-void take_exported(CursorHistory& history, const model::TopicView& topic, const model::CursorView& cursor,
-                   std::span<const Exported> newest_first, TimeMs asked_ms);
+void restore_activity(CursorHistory& history, const model::TopicView& topic, const model::CursorView& cursor,
+                      std::span<const Exported> newest_first, TimeMs asked_ms);
 
 }  // namespace tidemark::history

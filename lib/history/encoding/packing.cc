@@ -96,12 +96,12 @@ std::string_view Unpacker::rest() {
   return left;
 }
 
-std::uint64_t Unpacker::long_number() { return sevens<std::uint64_t>(64); }
+std::uint64_t Unpacker::long_number() { return read_varint<std::uint64_t>(64); }
 
-Mask Unpacker::mask() { return sevens<Mask>(kMaskBits); }
+Mask Unpacker::mask() { return read_varint<Mask>(kMaskBits); }
 
 template <class Number>
-Number Unpacker::sevens(unsigned bits) {
+Number Unpacker::read_varint(unsigned bits) {
   Number value = 0;
   for (unsigned shift = 0; at_ != end_ && shift < bits; shift += 7) {
     const auto byte = static_cast<unsigned char>(*at_++);

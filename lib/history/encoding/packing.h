@@ -30,16 +30,16 @@ inline std::int64_t wrapped(std::int64_t a, std::int64_t sign, std::int64_t b) {
                                    static_cast<std::uint64_t>(sign) * static_cast<std::uint64_t>(b));
 }
 
-inline std::uint64_t folded(std::int64_t value) {
+inline std::uint64_t zigzag_encode(std::int64_t value) {
   return (static_cast<std::uint64_t>(value) << 1U) ^ static_cast<std::uint64_t>(value >> 63);
 }
-inline std::int64_t unfolded(std::uint64_t value) {
+inline std::int64_t zigzag_decode(std::uint64_t value) {
   return static_cast<std::int64_t>(value >> 1U) ^ -static_cast<std::int64_t>(value & 1U);
 }
 
 // The poll's time always has this code: the distance that it stands for changes places with the poll's own.
 constexpr std::uint64_t kPollCode = 1;
-inline std::uint64_t poll_code(TimeMs poll_ms, TimeMs last) { return folded(wrapped(poll_ms, -1, last)); }
+inline std::uint64_t poll_code(TimeMs poll_ms, TimeMs last) { return zigzag_encode(wrapped(poll_ms, -1, last)); }
 inline std::uint64_t swapped(std::uint64_t code, std::uint64_t of_poll) {
   if (code == kPollCode) return of_poll;
   return code == of_poll ? kPollCode : code;
@@ -124,7 +124,7 @@ class Packer {
 
   // Inside of a list or a part, where every value is there: no bits of the mask.
   void next_time(TimeMs value) {
-    plain(swapped(folded(wrapped(value, -1, last_time_)), poll_code(poll_ms_, last_time_)));
+    plain(swapped(zigzag_encode(wrapped(value, -1, last_time_)), poll_code(poll_ms_, last_time_)));
     if (value != poll_ms_) last_time_ = value;
   }
   void next_to(std::int64_t value, std::int64_t other) { signed_number(wrapped(value, -1, other)); }
@@ -148,7 +148,7 @@ class Packer {
     *at_++ = static_cast<char>(value);
   }
   void make_room(std::size_t more = 0);
-  void signed_number(std::int64_t value) { plain(folded(value)); }
+  void signed_number(std::int64_t value) { plain(zigzag_encode(value)); }
   void next_position(const model::Position& value);
 
   Mask mask_ = 0;
@@ -235,7 +235,7 @@ class Unpacker {
   }
 
   void next_time(TimeMs& value) {
-    value = wrapped(last_time_, 1, unfolded(swapped(plain(), poll_code(poll_ms_, last_time_))));
+    value = wrapped(last_time_, 1, zigzag_decode(swapped(plain(), poll_code(poll_ms_, last_time_))));
     if (value != poll_ms_) last_time_ = value;
     if (value != 0) value = wrapped(value, 1, shift_.count());
   }
@@ -259,8 +259,8 @@ class Unpacker {
   std::uint64_t long_number();
   Mask mask();
   template <class Number>
-  Number sevens(unsigned bits);
-  std::int64_t signed_number() { return unfolded(plain()); }
+  Number read_varint(unsigned bits);
+  std::int64_t signed_number() { return zigzag_decode(plain()); }
   model::Position next_position();
 
   const char* at_;

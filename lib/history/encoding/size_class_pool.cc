@@ -20,12 +20,12 @@ char* SizeClassPool::take(std::size_t size) {
     kept_bytes_ += size;
     return static_cast<char*>(::operator new(size));
   }
-  auto& pieces = pools_[size / kStep];
-  if (!pieces) pieces.emplace(size);
-  auto* piece = pieces->pool.malloc();
+  auto& pool = pools_[size / kStep];
+  if (!pool) pool.emplace(size);
+  auto* piece = pool->pool.malloc();
   if (piece == nullptr) throw std::bad_alloc();
-  if (++pieces->taken > pieces->most) {
-    pieces->most = pieces->taken;
+  if (++pool->taken > pool->most) {
+    pool->most = pool->taken;
     kept_bytes_ += size;
   }
   return static_cast<char*>(piece);
@@ -38,9 +38,9 @@ void SizeClassPool::give_back(char* piece, std::size_t size) {
     ::operator delete(piece);
     return;
   }
-  auto& pieces = *pools_[size / kStep];
-  --pieces.taken;
-  pieces.pool.free(piece);
+  auto& pool = *pools_[size / kStep];
+  --pool.taken;
+  pool.pool.free(piece);
 }
 
 }  // namespace tidemark::history

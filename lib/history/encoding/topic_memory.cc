@@ -23,8 +23,8 @@ void PackedTopic::assign(std::string_view name, Head head, std::string_view pack
   head.packed = static_cast<std::uint32_t>(packed.size());
   const auto size = size_of(head);
   if (!piece_ || bytes() != size) {
-    const auto& pieces = piece_.get_deleter();
-    std::unique_ptr<char[], GiveBack> piece(pieces.pieces->take(size), pieces);
+    const auto& pool = piece_.get_deleter();
+    std::unique_ptr<char[], GiveBack> piece(pool.pool->take(size), pool);
     std::copy(name.begin(), name.end(), piece.get() + sizeof head);
     std::memcpy(piece.get(), &head, sizeof head);
     piece_ = std::move(piece);
@@ -33,9 +33,9 @@ void PackedTopic::assign(std::string_view name, Head head, std::string_view pack
   std::copy(packed.begin(), packed.end(), piece_.get() + sizeof head + head.name);
 }
 
-PackedTopic::PackedTopic(SizeClassPool& pieces, std::string_view name, TimeMs seen_ms, std::size_t cursors,
+PackedTopic::PackedTopic(SizeClassPool& pool, std::string_view name, TimeMs seen_ms, std::size_t cursors,
                          std::string_view packed)
-    : piece_(nullptr, {&pieces}) {
+    : piece_(nullptr, {&pool}) {
   assign(name, {seen_ms, 0, 0, static_cast<std::uint32_t>(cursors)}, packed);
 }
 

@@ -30,13 +30,12 @@ struct Topic {
 // Name and memory in one piece, which must not outlive the `pieces` it is of.
 class PackedTopic {
  public:
-  PackedTopic(SizeClassPool& pieces, std::string_view name) : piece_(nullptr, {&pieces}) { assign(name, {}, {}); }
-  PackedTopic(SizeClassPool& pieces, const PackedTopic& other) : piece_(nullptr, {&pieces}) {
+  PackedTopic(SizeClassPool& pool, std::string_view name) : piece_(nullptr, {&pool}) { assign(name, {}, {}); }
+  PackedTopic(SizeClassPool& pool, const PackedTopic& other) : piece_(nullptr, {&pool}) {
     assign(other.name(), other.head(), other.packed());
   }
   // As it was saved: `packed` came from packed().
-  PackedTopic(SizeClassPool& pieces, std::string_view name, TimeMs seen_ms, std::size_t cursors,
-              std::string_view packed);
+  PackedTopic(SizeClassPool& pool, std::string_view name, TimeMs seen_ms, std::size_t cursors, std::string_view packed);
 
   std::string_view name() const { return {piece_.get() + sizeof(Head), head().name}; }
   TimeMs seen_ms() const { return head().seen_ms; }
@@ -67,8 +66,8 @@ class PackedTopic {
   };
 
   struct GiveBack {
-    SizeClassPool* pieces;
-    void operator()(char* piece) const { pieces->give_back(piece, size_of(head_of(piece))); }
+    SizeClassPool* pool;
+    void operator()(char* piece) const { pool->give_back(piece, size_of(head_of(piece))); }
   };
 
   static Head head_of(const char* piece);

@@ -44,10 +44,10 @@ class SeriesHandle {
 };
 
 // A time of one place. Kept as how long ago it was at the look, so that it moves along when our clock is set.
-class KeptTime {
+class TimestampHandle {
  public:
-  KeptTime(history::TimeSeriesStore& figures, std::string_view what, std::string_view place, TimeMs now,
-           Duration window)
+  TimestampHandle(history::TimeSeriesStore& figures, std::string_view what, std::string_view place, TimeMs now,
+                  Duration window)
       : figure_(figures, what, place, now, window), now_(now) {}
 
   // Of the look before this one; 0 = none.

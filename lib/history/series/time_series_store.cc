@@ -6,10 +6,10 @@
 
 namespace tidemark::history {
 
-bool TimeSeriesStore::add(std::string_view name, TimeMs at, std::int64_t value, Duration window, Places places) {
+bool TimeSeriesStore::add(std::string_view name, TimeMs at, std::int64_t value, Duration window, Priority priority) {
   auto known = all_.find(name);
   if (known == all_.end()) {
-    if (all_.size() >= (places == Places::kAll ? most_ : most_ - most_ / 10)) {
+    if (all_.size() >= (priority == Priority::kHigh ? most_ : most_ - most_ / 10)) {
       ++refused_;
       return false;
     }
@@ -24,7 +24,7 @@ const Series* TimeSeriesStore::find(std::string_view name) const {
   return known != all_.end() ? &known->second : nullptr;
 }
 
-void TimeSeriesStore::forget_unseen(TimeMs now, Duration keep) {
+void TimeSeriesStore::evict_expired(TimeMs now, Duration keep) {
   std::erase_if(all_, [&](const auto& item) { return now - item.second.last_ms() > keep.count(); });
   if (refused_ > 0) make_room(now);
 }

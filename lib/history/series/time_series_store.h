@@ -17,27 +17,27 @@ namespace tidemark::history {
 class TimeSeriesStore {
  public:
   // What a new figure may take: the last tenth of all places is not for what there may be any number of.
-  enum class Places { kAll, kMany };
+  enum class Priority { kHigh, kLow };
 
   // `most`: of one cluster; 20,000 that move all the time are tens of megabytes.
   explicit TimeSeriesStore(std::size_t most) : most_(most) {}
   void limit(std::size_t most) { most_ = most; }
 
   // See Series::add(). False: there is no place.
-  bool add(std::string_view name, TimeMs at, std::int64_t value, Duration window, Places places = Places::kAll);
+  bool add(std::string_view name, TimeMs at, std::int64_t value, Duration window, Priority priority = Priority::kHigh);
 
   // Null: nothing is known of it.
   const Series* find(std::string_view name) const;
 
   // Drops what was not looked at for `keep`; and for a day, where places were missing since the last take_refused().
-  void forget_unseen(TimeMs now, Duration keep);
+  void evict_expired(TimeMs now, Duration keep);
 
   // See Series::shift(). A value that is itself a time does not move along: see history/series/series_handle.h.
   void shift(Duration by);
 
   std::size_t size() const { return all_.size(); }
   // How often there was no place since the last call.
-  std::size_t take_refused() { return std::exchange(refused_, 0); }
+  std::size_t release_rejected_count() { return std::exchange(refused_, 0); }
   std::size_t bytes() const;
 
   bool operator==(const TimeSeriesStore& other) const { return all_ == other.all_; }

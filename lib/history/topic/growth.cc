@@ -48,7 +48,7 @@ void Growth::pass_over(const Sample& now) {
 // window in which what was published explains the growth: all of it, or what came in that window, look by look. So a
 // burst ends a window later, and not when what is published has outgrown it.
 void Growth::observe(const model::TopicView& topic, Duration window, Duration apart) {
-  const auto at = std::max(topic.sweep_at_ms, topic.stats_at_ms);
+  const auto at = std::max(topic.broker_stats_at_ms, topic.stats_at_ms);
   if (!topic.total_bytes || !topic.bytes_in || at <= newest_.at) return;
   const Sample now{at, *topic.total_bytes, stored_bytes(topic)};
   const bool read = at - topic.internal_at_ms <= apart.count();

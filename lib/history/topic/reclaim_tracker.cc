@@ -16,11 +16,11 @@ void ReclaimTracker::follow(const model::TopicView& topic, std::int64_t bound, s
 void ReclaimTracker::observe(const model::TopicView& topic) {
   if (topic.internal_at_ms <= document_ms_) return;
   document_ms_ = topic.internal_at_ms;
-  for (const auto& ledger : topic.gone) freed_bytes_ += ledger.id < bound_ ? ledger.bytes.value_or(0) : 0;
+  for (const auto& ledger : topic.deleted_ledgers) freed_bytes_ += ledger.id < bound_ ? ledger.bytes.value_or(0) : 0;
   count_kept(topic);
 }
 
-void ReclaimTracker::owe(std::optional<std::int64_t> bytes) {
+void ReclaimTracker::add_due(std::optional<std::int64_t> bytes) {
   if (!bytes) untold_ = true;
   const auto due = bytes.value_or(0);
   due_bytes_ += due;
@@ -28,7 +28,7 @@ void ReclaimTracker::owe(std::optional<std::int64_t> bytes) {
   if (all_bytes_) *all_bytes_ -= due;
 }
 
-void ReclaimTracker::all_gone() {
+void ReclaimTracker::record_topic_deletion() {
   freed_bytes_ += std::exchange(kept_bytes_, 0);
   freed_open_bytes_ += std::exchange(open_bytes_, 0);
 }

@@ -19,9 +19,9 @@ class ReclaimTracker {
   // What the topic's newest document does not list any more; each document counts once.
   void observe(const model::TopicView& topic);
   // Some leftovers went, and that is to free so much; empty where it cannot be told.
-  void owe(std::optional<std::int64_t> bytes);
+  void add_due(std::optional<std::int64_t> bytes);
   // The topic went as a whole.
-  void all_gone();
+  void record_topic_deletion();
 
   std::optional<std::int64_t> all_bytes() const { return all_bytes_; }
   // What removals were to free. Empty if one of them cannot be told.

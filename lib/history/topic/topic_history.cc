@@ -8,7 +8,7 @@ namespace {
 // A cursor whose place is not known may need anything.
 bool needs(const model::TopicView& topic, const model::CursorView& cursor, std::int64_t ledger) {
   if (cursor.kind == model::CursorKind::kReader) return false;
-  if (!cursor.mark_delete || cursor.position_stale_by_rule) return true;
+  if (!cursor.mark_delete || cursor.position_is_lower_bound) return true;
   return topic.ledgers.normalise(*cursor.mark_delete).ledger_id <= ledger;
 }
 
@@ -18,7 +18,7 @@ void TopicHistory::observe(const model::TopicView& topic, Duration growth_window
   growth.observe(topic, growth_window, apart);
   observe_producers(topic);
   observe_ledgers(topic);
-  if (receipt) receipt->observe(topic);
+  if (reclaim) reclaim->observe(topic);
 }
 
 // The counter starts anew at each load; then only a fresh start of it says nothing of publishing.
@@ -30,7 +30,7 @@ void TopicHistory::observe_producers(const model::TopicView& topic) {
     if (!no_producer_since_ms_) no_producer_since_ms_ = producers_ms_;
     return;
   }
-  const auto at = std::max(topic.sweep_at_ms, topic.stats_at_ms);
+  const auto at = std::max(topic.broker_stats_at_ms, topic.stats_at_ms);
   if (!topic.publishers || at <= producers_ms_) return;
   const auto published = topic.messages_in.value_or(0);
   const bool silent = topic.epoch == epoch_ ? published == messages_in_ : published == 0;

@@ -52,13 +52,13 @@ class TopicHistory {
   Growth growth;
 
   // While there are leftovers, or were lately. Whoever judges begins and ends it.
-  std::optional<ReclaimTracker> receipt;
+  std::optional<ReclaimTracker> reclaim;
 
   // The first ledger that some durable cursor needs, as it was over the last retention checks. Whoever judges adds to
   // it.
   SampleWindow bound;
-  std::vector<LastFinding> concluded;  // about the topic as a whole
-  TimeMs seen_ms = 0;                  // last poll that had the topic
+  std::vector<LastFinding> last_findings;  // about the topic as a whole
+  TimeMs seen_ms = 0;                      // last poll that had the topic
 
   bool operator==(const TopicHistory&) const = default;
 
@@ -75,14 +75,14 @@ class TopicHistory {
     archive.time(first_unneeded_since_ms_);
     growth.fields(archive);
     bound.fields(archive);
-    archive.part(receipt);
+    archive.part(reclaim);
     archive.list(closings_, [](Archive& each, auto& closing, const auto& before) {
       each.next_to(closing.first, before.first);
       each.next_time(closing.second);
     });
     archive.number(last_entries_);
     archive.number(last_bytes_);
-    archive.list(concluded, [](Archive& each, LastFinding& one, const auto& /*before*/) { one.fields(each); });
+    archive.list(last_findings, [](Archive& each, LastFinding& one, const auto& /*before*/) { one.fields(each); });
   }
 
  private:

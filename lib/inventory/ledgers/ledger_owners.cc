@@ -69,7 +69,7 @@ class Reading {
     const bool is_new = at_ms >= since_ms_;
     if (word == Word::kListed) (is_new ? listed_ : was_listed_) = true;
     if (!is_new) return;
-    if (word == Word::kNoCursor) why_ = Unreferenced::kCursorGone;
+    if (word == Word::kNoCursor) why_ = Unreferenced::kCursorDeleted;
     if (word == Word::kMissing && why_ == Unreferenced::kUnproven) why_ = Unreferenced::kUnlisted;
   }
 
@@ -96,7 +96,7 @@ std::optional<Unreferenced> why_loose(const StoredLedger& ledger, const LedgerRe
   if (ledger.use == LedgerUse::kUnknown) return Unreferenced::kUnproven;
   if (ledger.use == LedgerUse::kSchema && papers.schema_ledgers != nullptr)
     return by_schema(ledger, *papers.schema_ledgers);
-  if (papers.gone) return Unreferenced::kTopicGone;
+  if (papers.gone) return Unreferenced::kTopicDeleted;
   Reading reading(papers.since_ms);
   for (const auto* facts : papers.facts) {
     if (facts->info.document && ledger.use != LedgerUse::kSchema)

@@ -117,10 +117,10 @@ void Inventory::conclude_ledgers() {
     if (!topic.empty() && !options_.filter.lets_topic(topic)) continue;
     const auto papers = papers_of(topic);
     for (const auto& ledger : ledgers) {
-      if (const auto why = why_loose(ledger, papers)) pass->loose.push_back({ledger, *why});
+      if (const auto why = why_loose(ledger, papers)) pass->unreferenced.push_back({ledger, *why});
     }
   }
-  auto& loose = pass->loose;
+  auto& loose = pass->unreferenced;
   std::sort(loose.begin(), loose.end(), [](const auto& a, const auto& b) { return a.ledger.id < b.ledger.id; });
   const auto same = [](const auto& a, const auto& b) { return a.ledger.id == b.ledger.id; };
   loose.erase(std::unique(loose.begin(), loose.end(), same), loose.end());

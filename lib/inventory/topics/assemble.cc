@@ -95,11 +95,11 @@ std::shared_ptr<const TopicView> assemble(const TopicCacheEntry& facts, const As
   view->system = facts.system;
   view->listed = facts.listed_ms != 0;
   view->loaded = loaded_state(facts, context);
-  view->sweep_at_ms = facts.sweep.at_ms;
+  view->broker_stats_at_ms = facts.sweep.at_ms;
   view->stats_at_ms = facts.stats.at_ms;
   view->internal_at_ms = facts.internal.at_ms;
   view->info_at_ms = facts.info.at_ms;
-  view->reask = view->loaded == Loaded::kNo ? facts.info_schedule.reask : facts.schedule.reask;
+  view->refresh_interval = view->loaded == Loaded::kNo ? facts.info_schedule.reask : facts.schedule.reask;
   // Without sweeps only the topic's own metadata speaks of its absence.
   view->absent_at_ms = context.sweeps_exist ? facts.missing_ms : facts.info.at_ms;
   view->read_since_absent =
@@ -107,7 +107,7 @@ std::shared_ptr<const TopicView> assemble(const TopicCacheEntry& facts, const As
   view->epoch = facts.epoch;
   if (facts.info.document) view->modified_ms = facts.info.document->modified_ms;
   view->ledgers = known_ledgers(facts, view->loaded);
-  view->gone = facts.gone;
+  view->deleted_ledgers = facts.gone;
   fill_counters(facts, *view);
   fill_internal(facts, *view);
   view->cursors = merge_cursors(facts, view->loaded, context);

@@ -103,7 +103,7 @@ class Merge {
     for (const auto& subscription : sweep.subscriptions) {
       // One below its poll: a document of the same poll that lacks it is newer and wins.
       auto& view = listed(subscription.name, at - 1).view;
-      if (!model::generated_reader_front(subscription.name).empty()) view.kind = CursorKind::kReader;
+      if (!model::generated_reader_prefix(subscription.name).empty()) view.kind = CursorKind::kReader;
       view.consumers = subscription.consumers;
       if (view.consumers) view.consumers_at_ms = at;
       view.connected_since_ms = subscription.connected_ms;
@@ -206,7 +206,7 @@ class Merge {
       view.mark_delete = cursor.mark_delete;
       view.read_position = cursor.read_position;
       view.position_at_ms = at;
-      view.doubted = facts_.doubted.contains(cursor.name);
+      view.position_outdated = facts_.doubted.contains(cursor.name);
       view.acked = cursor.acked;
       if (at >= facts_.sweep.at_ms) view.acked_ranges = cursor.acked_ranges;
       view.cursor_ledger = cursor.cursor_ledger.value_or(-1);
@@ -250,11 +250,11 @@ class Merge {
     }
     view.mark_delete = cursor.mark_delete;
     view.position_at_ms = at;
-    view.position_stale_by_rule = !exact;
+    view.position_is_lower_bound = !exact;
     view.acked = cursor.acked;
     view.acked_ranges = cursor.acked_ranges;
     view.cursor_ledger = cursor.cursor_ledger;
-    view.doubted = false;
+    view.position_outdated = false;
   }
 
   const TopicCacheEntry& facts_;

@@ -19,7 +19,7 @@ constexpr Duration kCountAge{24LL * 3600000};
 
 void add(ListPass& pass, ListFault fault, std::string name) {
   auto& names = pass.of(fault);
-  if (names.size() < ListPass::kMost) names.push_back(std::move(name));
+  if (names.size() < ListPass::kMaxNames) names.push_back(std::move(name));
 }
 
 bool is_system(const std::string& topic) {
@@ -31,7 +31,7 @@ bool is_system(const std::string& topic) {
 void add_missing(ListPass& pass, const std::string& topic, const std::set<int>& listed, int count) {
   if (listed.empty()) return add(pass, ListFault::kNoPartitions, topic);
   const auto last = std::max(count - 1, *listed.rbegin());
-  for (int i = 0; i <= last && pass.of(ListFault::kMissingPartition).size() < ListPass::kMost; ++i) {
+  for (int i = 0; i <= last && pass.of(ListFault::kMissingPartition).size() < ListPass::kMaxNames; ++i) {
     if (!listed.contains(i)) add(pass, ListFault::kMissingPartition, fmt::format("{}-partition-{}", topic, i));
   }
 }

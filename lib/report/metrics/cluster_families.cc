@@ -68,10 +68,10 @@ void topics(MetricsWriter& out, const Prepared& part) {
     if (stores_nothing(*topic)) ++counts.empty;
   }
   for (const auto& [name, ns] : part.snapshot->namespaces) {
-    if (ns.evaluated_elsewhere + ns.refused + ns.outgrown == 0) continue;
+    if (ns.evaluated_elsewhere + ns.refused + ns.oversized_topics == 0) continue;
     auto& counts = by_namespace[{name, tenant_of(name)}];
     counts.listed += ns.evaluated_elsewhere + ns.refused;
-    counts.refused = ns.refused + ns.outgrown;
+    counts.refused = ns.refused + ns.oversized_topics;
   }
   for (const auto& [key, counts] : by_namespace) {
     const auto labels = labels_of(part, key.second, key.first);
@@ -189,8 +189,8 @@ void bookie_up(MetricsWriter& out, const Prepared& part) {
 
 // Only where the cluster is split, or could be: sidecars are no shards.
 void shards(MetricsWriter& out, const Prepared& part) {
-  const auto& share = part.snapshot->share;
-  if (share.watch != model::DeploymentMode::kCluster) return;
+  const auto& share = part.snapshot->scope;
+  if (share.mode != model::DeploymentMode::kCluster) return;
   out.sample(part.cluster.with("shard", std::to_string(share.shard.index)), std::int64_t{share.shard.count});
 }
 

@@ -130,7 +130,8 @@ std::shared_ptr<const model::Snapshot> BySnapshots::poll(TimeMs at, const Inject
     const bool due =
         watched.asked_ms == 0 ? suspicious(*watched.view) : now_ - watched.asked_ms >= watched.reask.count();
     const bool audited = i == audit_ % topics.size();
-    if (watched.view->sweep_at_ms == now_ && broker.quiet_polls == 0 && (due || audited)) ask(*topics[i], watched);
+    if (watched.view->broker_stats_at_ms == now_ && broker.quiet_polls == 0 && (due || audited))
+      ask(*topics[i], watched);
   }
   ++audit_;
 
@@ -152,7 +153,7 @@ std::shared_ptr<const model::Snapshot> BySnapshots::poll(TimeMs at, const Inject
                                  .partial = !broker.sweeps,
                                  .problem = {},
                                  .topics = broker.topics,
-                                 .away_since_ms = broker.sweeps ? 0 : now_});
+                                 .degraded_since_ms = broker.sweeps ? 0 : now_});
   }
   snapshot->topics.reserve(topics_.size());
   for (const auto& watched : topics_) snapshot->topics.push_back(watched.view);
@@ -193,8 +194,8 @@ void BySnapshots::sweep(const sim::Topic& topic, Watched& watched, Broker& broke
   watched.loaded_ms = topic.loaded_ms();
   watched.missing_since.reset();
   view.loaded = model::Loaded::kYes;
-  view.sweep_at_ms = now_;
-  view.reask = watched.reask;
+  view.broker_stats_at_ms = now_;
+  view.refresh_interval = watched.reask;
   view.read_since_absent = false;
   view.total_bytes = topic.ledger().total_bytes();
   view.backlog_bytes = topic.backlog_bytes();
@@ -226,7 +227,7 @@ bool BySnapshots::sweep_cursor(const sim::Topic& topic, const sim::SimSubscripti
   const auto consumers = static_cast<int>(subscription.consumers.size());
   const bool fell = !first && backlog < cursor.backlog_entries.value_or(0) && consumers == 0;
   const bool moved = fell || (!first && cursor.consumers != consumers) || reloaded;
-  if (fell) cursor.doubted = true;
+  if (fell) cursor.position_outdated = true;
   cursor.consumers = consumers;
   cursor.consumers_at_ms = now_;
   cursor.type = subscription.dispatcher ? sim::name_of(subscription.wanted_type) : "None";
@@ -250,7 +251,7 @@ void BySnapshots::ask(const sim::Topic& topic, Watched& watched) {
   watched.asked_ms = positions && view.stats_at_ms == now_ ? now_ : 0;
   const bool moved = watched.reask.count() == 0 || before_ms == 0 || view.read_since_absent;
   watched.reask = reask_of(view, watched.reask, moved);
-  view.reask = watched.reask;
+  view.refresh_interval = watched.reask;
 }
 
 void BySnapshots::read_positions(const sim::Topic& topic, Watched& watched) {
@@ -266,7 +267,7 @@ void BySnapshots::read_positions(const sim::Topic& topic, Watched& watched) {
     cursor.mark_delete = one->cursor.mark_delete();
     cursor.read_position = topic.ledger().read_position_at(one->cursor.read_index());
     cursor.position_at_ms = now_;
-    cursor.position_stale_by_rule = cursor.doubted = false;
+    cursor.position_is_lower_bound = cursor.position_outdated = false;
     cursor.acked = ranges_of(topic, one->cursor);
     cursor.cursor_ledger = one->cursor.cursor_ledger();
     cursor.cursor_ledger_last_entry = one->cursor.cursor_ledger_last_entry();
@@ -320,7 +321,7 @@ void BySnapshots::miss(const sim::Topic& topic, Watched& watched) {
   const bool long_missing = now_ - *watched.missing_since >= kStatsPeriodMs;
   view.loaded = conclusive_ && long_missing ? model::Loaded::kNo : model::Loaded::kUnknown;
   view.read_since_absent = watched.info_ms >= *watched.missing_since;
-  view.reask = kHour;
+  view.refresh_interval = kHour;
   if (view.loaded != model::Loaded::kNo) return;
   for (auto& cursor : view.cursors) {
     cursor.consumers = 0;
@@ -342,12 +343,12 @@ void BySnapshots::read_stored(const sim::Topic& topic, Watched& watched) const {
     cursor.created_ms = stored.created_ms;
     cursor.modified_ms = stored.modified_ms;
     const bool exact = stored.cursors_ledger_id == -1;
-    const bool known = cursor.mark_delete && !cursor.doubted && cursor.consumers.value_or(0) == 0;
+    const bool known = cursor.mark_delete && !cursor.position_outdated && cursor.consumers.value_or(0) == 0;
     cursor.position_at_ms = now_;
     if (!exact && known) continue;
     cursor.mark_delete = stored.mark_delete;
-    cursor.position_stale_by_rule = !exact;
-    cursor.doubted = false;
+    cursor.position_is_lower_bound = !exact;
+    cursor.position_outdated = false;
     cursor.cursor_ledger = stored.cursors_ledger_id;
     cursor.acked.clear();
     for (const auto& range : stored.acked) cursor.acked.push_back({range.after, range.through});

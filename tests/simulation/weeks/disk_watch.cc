@@ -45,7 +45,7 @@ void DiskWatch::run(int days, const Sample& look) {
     add_calls(snapshot);
     if (leak_ == Leak::kMarkers && leaks()) add_markers(snapshot);
     const auto evaluation = detect::evaluate(snapshot, history_, patterns_, limits_);
-    history_.forget_unseen(snapshot.at_ms);
+    history_.evict_expired(snapshot.at_ms);
     leaked_[snapshot.at_ms] = leaked_bytes();
     look(at, evaluation);
   }

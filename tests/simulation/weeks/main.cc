@@ -84,9 +84,10 @@ std::string course_of(const model::TopicView& topic, const model::CursorView& cu
       "loaded={} epoch={} reask={} internal={} stats={} info={} consumers={} type={} doubted={} flow={} advanced={} "
       "expired={} "
       "at {}",
-      static_cast<int>(topic.loaded), topic.epoch, topic.reask.count() / 1000, topic.internal_at_ms, topic.stats_at_ms,
-      topic.info_at_ms, cursor.consumers.value_or(-1), cursor.type, cursor.doubted, time(cursor.flow_ms),
-      time(cursor.mark_delete_advanced_ms), cursor.expired_total.value_or(-1), time(cursor.expired_ms));
+      static_cast<int>(topic.loaded), topic.epoch, topic.refresh_interval.count() / 1000, topic.internal_at_ms,
+      topic.stats_at_ms, topic.info_at_ms, cursor.consumers.value_or(-1), cursor.type, cursor.position_outdated,
+      time(cursor.flow_ms), time(cursor.mark_delete_advanced_ms), cursor.expired_total.value_or(-1),
+      time(cursor.expired_ms));
 }
 
 class Run {
@@ -146,7 +147,7 @@ class Run {
     ++polls_;
     const auto snapshot = watcher_->poll(due + weather.phase.count(), weather, sky_);
     const auto evaluation = detect::evaluate(*snapshot, history_, origins_, limits_);
-    history_.forget_unseen(snapshot->at_ms);
+    history_.evict_expired(snapshot->at_ms);
     referee_.look(*snapshot, evaluation);
     count_rules(evaluation);
     for (; printed_ < referee_.wrong().size(); ++printed_) print(referee_.wrong()[printed_]);

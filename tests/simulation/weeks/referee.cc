@@ -92,7 +92,7 @@ void Oracle::look(const model::Snapshot& snapshot, const model::Evaluation& eval
     if (verdict.state != State::kAbandoned || explained.contains(&verdict)) continue;
     // Gone, and not yet known to be: the documents are as old as its topic's last sweep.
     const auto* view = model::find_topic(snapshot, verdict.topic);
-    if (view->sweep_at_ms != poll_ms_) continue;
+    if (view->broker_stats_at_ms != poll_ms_) continue;
     sim::GroundTruth nobody;
     nobody.topic = verdict.topic.str();
     nobody.subscription = verdict.cursor.str();
@@ -118,7 +118,7 @@ void Oracle::watch_comings(const model::Finding& finding) {
 void Oracle::look_at(Case& c) {
   const auto& view = c.view;
   const bool unloaded = view.loaded == model::Loaded::kNo && view.absent_at_ms == poll_ms_;
-  c.swept = view.sweep_at_ms == poll_ms_ || unloaded;
+  c.swept = view.broker_stats_at_ms == poll_ms_ || unloaded;
   const bool read = unloaded ? view.read_since_absent : view.internal_at_ms == poll_ms_ && view.stats_at_ms == poll_ms_;
   if (read) c.memo.last_documents_ms = now_;
   c.memo.polls_attended = c.truth.connected ? c.memo.polls_attended + (c.swept ? 1 : 0) : 0;
@@ -179,7 +179,7 @@ void Oracle::expected(Case& c) {
   }
   if (memo.unconfirmed_since_ms == 0) memo.unconfirmed_since_ms = now_;
   // As design section 4 has it: documents are good for as long as the topic's re-ask interval.
-  const auto good_for = c.view.reask + 2 * interval_;
+  const auto good_for = c.view.refresh_interval + 2 * interval_;
   const bool confirmed = memo.first_documents_ms != 0 && now_ - memo.last_documents_ms <= good_for.count();
   if (confirmed && memo.polls_due++ >= 1) return note(c, "missed");
   if (now_ - memo.unconfirmed_since_ms >= kUnconfirmed.count()) note(c, "unconfirmed for a day");

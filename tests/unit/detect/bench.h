@@ -44,7 +44,7 @@ struct Bench {
     snapshot.defaults.dedup_interval_entries = dedup_interval;
     snapshot.namespaces["acme/shop"] = ns;
     auto topic = std::make_shared<model::TopicView>(seen.topic);
-    topic->sweep_at_ms = topic->internal_at_ms = seen.cursor.position_at_ms;
+    topic->broker_stats_at_ms = topic->internal_at_ms = seen.cursor.position_at_ms;
     topic->absent_at_ms = std::max(absent_at, seen.cursor.position_at_ms);
     if (listed) topic->cursors = {seen.cursor};
     snapshot.topics = {topic};

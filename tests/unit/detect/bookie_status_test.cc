@@ -19,12 +19,12 @@ TEST_CASE("the last status of the bookies that were there last is known after a 
       view.status = status;
       view.status_since_ms = at - kMinute;
     }
-    detect::observe_bookie_status(snapshot, history.figures());
+    detect::observe_bookie_status(snapshot, history.series());
   };
-  CHECK(detect::known_bookies(history.figures()).empty());
+  CHECK(detect::known_bookies(history.series()).empty());
   look(kStart, {{"bookie-0:8000", 1}, {"bookie-1:8000", 0}, {"bookie-2:8000", {}}});
   look(kStart + kMinute, {{"bookie-1:8000", 0}, {"bookie-3:8000", -1}});
-  const auto known = detect::known_bookies(history.figures());
+  const auto known = detect::known_bookies(history.series());
   REQUIRE(known.size() == 2);
   CHECK(known[0].name == "bookie-1:8000");
   CHECK(known[0].status == 0);

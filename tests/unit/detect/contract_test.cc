@@ -44,7 +44,7 @@ struct Leftovers {
     snapshot.version = "4.0.7";
     snapshot.namespaces["acme/shop"] = ns;
     auto topic = std::make_shared<model::TopicView>(seen.topic);
-    topic->sweep_at_ms = topic->internal_at_ms = kNow;
+    topic->broker_stats_at_ms = topic->internal_at_ms = kNow;
     topic->cursors = cursors;
     snapshot.topics = {topic};
     const auto patterns = detect::Patterns::compile(limits);

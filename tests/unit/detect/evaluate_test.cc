@@ -177,7 +177,7 @@ TEST_CASE("after a restart whoever is kept stays kept, and owners and places sta
   bench.seen.cursor = {};
   bench.seen.cursor.name = name;
   bench.seen.cursor.position_at_ms = kStart + 9 * kDay + kMinute;
-  bench.seen.cursor.position_stale_by_rule = true;
+  bench.seen.cursor.position_is_lower_bound = true;
   const auto after = bench.poll(kStart + 9 * kDay + kMinute, {}, 0, false);
   const auto& cursor = after.cursors.at(0);
   CHECK(cursor.last_state == State::kAbandoned);
@@ -200,7 +200,7 @@ TEST_CASE("a doubt does not clear what was concluded before it is settled") {
   Bench bench;
   bench.poll(kStart, {101, 19});
   REQUIRE(bench.state(kStart + 9 * kDay, {101, 19}) == State::kAbandoned);
-  bench.seen.cursor.doubted = true;
+  bench.seen.cursor.position_outdated = true;
   bench.seen.cursor.backlog_entries = 100;
   const auto cursor = bench.poll(kStart + 9 * kDay + kMinute, {101, 19}).cursors.at(0);
   CHECK(cursor.state == State::kUnknown);
@@ -210,7 +210,7 @@ TEST_CASE("a doubt does not clear what was concluded before it is settled") {
 TEST_CASE("a position that a newer sweep speaks against is not enough for abandoned") {
   Bench bench;
   bench.poll(kStart, {101, 19});
-  bench.seen.cursor.doubted = true;
+  bench.seen.cursor.position_outdated = true;
   bench.seen.cursor.backlog_entries = 100;
   CHECK(bench.state(kStart + 9 * kDay, {101, 19}) == State::kIdle);
 }
@@ -229,7 +229,7 @@ TEST_CASE("an unloaded topic is judged by its stored position, or not at all") {
     CHECK(bench.state(kStart + kMinute, {101, 99}) == State::kUnknown);
   }
   SECTION("the stored position is only a lower bound") {
-    bench.seen.cursor.position_stale_by_rule = true;
+    bench.seen.cursor.position_is_lower_bound = true;
     cursor = bench.poll(kStart + kMinute, {101, 19}).cursors.at(0);
     CHECK(cursor.state == State::kUnknown);
     CHECK_FALSE(cursor.mark_delete);
@@ -285,7 +285,7 @@ TEST_CASE("TTL alone at work is a drain, and no more than information") {
 TEST_CASE("what came after the ledgers were read is no less a backlog for a place read since") {
   Bench bench;
   CHECK(bench.state(kStart, {103, 49}) == State::kOk);
-  bench.seen.topic.reask = Duration{kHour};
+  bench.seen.topic.refresh_interval = Duration{kHour};
   auto& cursor = bench.seen.cursor;
   cursor.consumers_at_ms = cursor.backlog_at_ms = kStart + kMinute;
   cursor.backlog_entries = 10;
@@ -333,7 +333,7 @@ TEST_CASE("delayed messages, while more come than the last statistics told of") 
     cursor.backlog_entries = backlog;
     return bench.poll(now, {101, 19}, 1, false).cursors.at(0);
   };
-  bench.seen.topic.reask = Duration{10 * kMinute};
+  bench.seen.topic.refresh_interval = Duration{10 * kMinute};
   CHECK(swept(kStart + kMinute, 240).state == State::kDelayed);
   SECTION("the next statistics do") {
     CHECK(bench.state(kStart + 10 * kMinute, {101, 19}, 1) == State::kOk);
@@ -419,10 +419,10 @@ TEST_CASE("a clean-up ends with what it was to free and what went") {
   CHECK(removed.freed_bytes == 0);
   auto& topic = bench.seen.topic;
   topic.ledgers = model::Ledgers{{{102, 100, 1000, {}, false}, {103, 50, 500, {}, false}}};
-  topic.gone = {{101, 100, 1000, {}, false}};
+  topic.deleted_ledgers = {{101, 100, 1000, {}, false}};
   CHECK(bench.poll(gone + kMinute, {101, 19}).removed.at(0).freed_bytes == 1000);
   topic.ledgers = model::Ledgers{{{103, 50, 500, {}, false}, {104, 50, 500, {}, false}}};
-  topic.gone = {{102, 100, 1000, {}, false}};
+  topic.deleted_ledgers = {{102, 100, 1000, {}, false}};
   CHECK(bench.poll(gone + 2 * kMinute, {101, 19}).removed.at(0).freed_bytes == 2000);
   CHECK(bench.poll(gone + kHour, {101, 19}, 0, false).removed.at(0).freed_bytes == 2000);
   SECTION("a document counts once, also when its topic is unloaded and its metadata are read again") {
@@ -430,7 +430,7 @@ TEST_CASE("a clean-up ends with what it was to free and what went") {
     topic.info_at_ms = gone + 2 * kHour;
     CHECK(bench.poll(gone + 2 * kHour, {101, 19}, 0, false).removed.at(0).freed_bytes == 2000);
   }
-  topic.gone.clear();
+  topic.deleted_ledgers.clear();
   SECTION("one that comes later counts from its own time") {
     bench.listed = true;
     bench.seen.cursor.flow_ms = kStart;

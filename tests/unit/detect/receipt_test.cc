@@ -52,10 +52,10 @@ struct CleanUp {
   // In the documents of the next poll; only once each.
   void trim(std::int64_t ledger) {
     auto list = seen.topic.ledgers.list();
-    seen.topic.gone.clear();
+    seen.topic.deleted_ledgers.clear();
     std::erase_if(list, [&](const auto& one) {
       if (one.id > ledger) return false;
-      seen.topic.gone.push_back(one);
+      seen.topic.deleted_ledgers.push_back(one);
       return true;
     });
     seen.topic.ledgers = model::Ledgers(list);
@@ -73,10 +73,10 @@ struct CleanUp {
       cursor.position_at_ms = cursor.consumers_at_ms = cursor.stats_at_ms = cursor.backlog_at_ms = now;
     }
     auto topic = std::make_shared<model::TopicView>(seen.topic);
-    topic->sweep_at_ms = topic->internal_at_ms = now;
+    topic->broker_stats_at_ms = topic->internal_at_ms = now;
     topic->cursors = cursors;
     if (listed) snapshot.topics = {topic};
-    seen.topic.gone.clear();
+    seen.topic.deleted_ledgers.clear();
     now += kMinute;
     const auto patterns = detect::Patterns::compile(limits);
     REQUIRE(patterns.has_value());
@@ -187,7 +187,7 @@ TEST_CASE("a topic that goes as a whole gives its open ledger too, which is told
     bench.cursors.clear();
     bench.seen.topic.ledgers =
         model::Ledgers{{{103, 100, 1000, {}, false}, {104, 50, 500, {}, false}, {105, 1, 10, {}, false}}};
-    bench.seen.topic.gone = {{101, 100, 1000, {}, false}, {102, 100, 1000, {}, false}};
+    bench.seen.topic.deleted_ledgers = {{101, 100, 1000, {}, false}, {102, 100, 1000, {}, false}};
     bench.evaluate();
     const auto evaluation = bench.evaluate(false);
     const auto& receipt = receipt_of(evaluation, "slow");

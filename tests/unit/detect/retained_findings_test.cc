@@ -77,7 +77,7 @@ TEST_CASE("what was found stands over a restart, before any document of its topi
 TEST_CASE("what was found ends with the load, whose cursors may be unknown for ever") {
   Dangling bench;
   bench.topic.loaded = model::Loaded::kNo;
-  for (auto& cursor : bench.topic.cursors) cursor.position_stale_by_rule = true;
+  for (auto& cursor : bench.topic.cursors) cursor.position_is_lower_bound = true;
   const auto evaluation = bench.poll(kStart + kHour);
   CHECK(evaluation.cursors.at(0).state == model::State::kUnknown);
   CHECK(findings_of(evaluation, Dangling::kRule).empty());
@@ -121,7 +121,7 @@ TEST_CASE("what sweeps alone tell is not kept for the sake of documents") {
   history::LastFinding grew{"growth_without_publishers", model::Severity::kInfo, kStart};
   {
     history::History::Walk walk(bench.history, bench.snapshot);
-    walk.observe(bench.topic).topic.whole.concluded = {grew};
+    walk.observe(bench.topic).topic.whole.last_findings = {grew};
   }
   CHECK(findings_of(bench.again(kStart + kDay), grew.rule).empty());
 }

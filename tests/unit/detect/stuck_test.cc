@@ -73,7 +73,7 @@ TEST_CASE("a hole that stands for a while, with somebody there or not needed") {
 // A broker that is left alone, or a topic that is asked for rarely: what came of it meanwhile nobody knows.
 TEST_CASE("what stands is proven by when it was read, not by the time since") {
   Bench bench;
-  bench.seen.topic.reask = Duration{kHour};
+  bench.seen.topic.refresh_interval = Duration{kHour};
   bench.seen.cursor.acked = {{{101, 29}, {101, 99}}};
   const auto unread = [&](TimeMs now, TimeMs read_at) {
     bench.seen.at(now, {101, 19}, 2);
@@ -192,7 +192,7 @@ TEST_CASE("a dispatcher that sends nothing to those who ask") {
 TEST_CASE("what consumers ask for stands until it is due to be asked again, however often sweeps come") {
   auto bench = unsent();
   auto& cursor = bench.seen.cursor;
-  bench.seen.topic.reask = Duration{10 * kMinute};
+  bench.seen.topic.refresh_interval = Duration{10 * kMinute};
   bench.state(kStart, {101, 19}, 1);
   bench.seen.topic.messages_in = 1'000'000;
   const auto read = kStart + 30 * kMinute;
@@ -249,7 +249,7 @@ TEST_CASE("a replicator that is cut off, or stands while its backlog grows") {
     CHECK(bench.state(kStart + 15 * kMinute, {103, 49}) == State::kOk);
   }
   SECTION("stood because all was sent, and its place was not read since something waits") {
-    bench.seen.topic.reask = Duration{6 * kHour};
+    bench.seen.topic.refresh_interval = Duration{6 * kHour};
     cursor.backlog_entries = 0;
     bench.state(kStart, {103, 49});
     bench.state(kStart + kHour, {103, 49});
@@ -261,7 +261,7 @@ TEST_CASE("a replicator that is cut off, or stands while its backlog grows") {
     CHECK(swept(30, 1) == State::kOk);
     CHECK(swept(31, 0) == State::kOk);
     for (int minute = 32; minute < 60; ++minute) CHECK(swept(minute, minute) == State::kOk);
-    bench.seen.topic.reask = Duration{0};
+    bench.seen.topic.refresh_interval = Duration{0};
     CHECK(bench.state(kStart + 2 * kHour, {103, 49}) == State::kStalled);
   }
   SECTION("stands, and more comes") {
@@ -298,7 +298,7 @@ TEST_CASE("a replicator that is cut off while a disk fills is critical") {
       model::Snapshot snapshot;
       snapshot.at_ms = kStart - (7 * 24 - hour) * 60 * kMinute;
       snapshot.bookies = {bookie};
-      detect::observe_disks(snapshot, bench.limits, bench.history.figures());
+      detect::observe_disks(snapshot, bench.limits, bench.history.series());
     }
     bench.bookies = {bookie};
     (void)bench.poll(kStart, {101, 19});

@@ -48,17 +48,17 @@ void poll(history::History& history, TimeMs now, const std::vector<std::shared_p
     history::History::Walk walk(history, snapshot);
     for (const auto& topic : topics) {
       for (auto* cursor : walk.observe(*topic).cursors) {
-        cursor->judged = true;
+        cursor->evaluated = true;
         cursor->state = model::State::kIdle;
       }
     }
   }
-  history.each_missing(now, [now](std::string_view, history::Topic& past) {
+  history.for_each_missing(now, [now](std::string_view, history::Topic& past) {
     for (auto& [name, cursor] : past.cursors) {
       if (!cursor.removed_ms) cursor.removed_ms = now;
     }
   });
-  history.forget_unseen(now);
+  history.evict_expired(now);
 }
 
 std::vector<std::string> names(const std::string& front, std::size_t count) {
@@ -86,8 +86,8 @@ TEST_CASE("a stream of cursors that come and go on one topic stays bounded, and 
   CHECK(history.cursors() >= 500);
   CHECK(history.bytes() < early_bytes + early_bytes / 5);
   CHECK(history.find(kTopic, "old")->first_position_ms == kStart);
-  const auto overflow = history.take_overflow();
-  CHECK(overflow.gone > 400 * 50 - 500 - 200);
+  const auto overflow = history.release_overflow();
+  CHECK(overflow.evicted > 400 * 50 - 500 - 200);
   CHECK(overflow.cursors == 0);
   // The longest gone went.
   CHECK_FALSE(history.find(kTopic, "s100-7"));
@@ -144,7 +144,7 @@ TEST_CASE("who is gone, of one moment and too many, is cut to the limit") {
   poll(history, kStart, {topic_of(topic, with_old(names("s", 1000)), kStart)});
   for (int i = 1; i < 4; ++i) poll(history, kStart + i * kMinute, {topic_of(topic, {"old"}, kStart + i * kMinute)});
   CHECK(history.cursors() == 101);
-  CHECK(history.take_overflow().gone == 900);
+  CHECK(history.release_overflow().evicted == 900);
 }
 
 TEST_CASE("memory that is full takes nobody new: each is just seen at each poll, until there is room") {
@@ -161,7 +161,7 @@ TEST_CASE("memory that is full takes nobody new: each is just seen at each poll,
          {topic_of(topic, listed, now), topic_of("persistent://acme/shop/t" + std::to_string(i), {"s"}, now)});
     CHECK(history.bytes() <= kMost + kMost / 5);  // those who are remembered may grow
   }
-  const auto refused = history.take_overflow();
+  const auto refused = history.release_overflow();
   CHECK(refused.cursors > 1000);
   CHECK(refused.topics > 0);
   CHECK(history.find(topic, "old")->first_position_ms == kStart);
@@ -175,11 +175,11 @@ TEST_CASE("memory that is full takes nobody new: each is just seen at each poll,
     history::History::Walk walk(history, snapshot);
     const auto seen = walk.observe(*view).cursors;
     REQUIRE(seen.size() == listed.size());
-    CHECK(seen.back()->passing);
+    CHECK(seen.back()->untracked);
     CHECK(seen.back()->first_position_ms == snapshot.at_ms);  // not since it was seen first
-    CHECK_FALSE(seen.front()->passing);
+    CHECK_FALSE(seen.front()->untracked);
   }
-  CHECK(history.take_strangers() < listed.size());  // nobody is asked for those without a place
+  CHECK(history.release_unrestored_count() < listed.size());  // nobody is asked for those without a place
 
   // Most of them go; then there is room for who is there.
   for (int i = 2; i < 6; ++i) {
@@ -187,9 +187,9 @@ TEST_CASE("memory that is full takes nobody new: each is just seen at each poll,
     poll(history, now, {topic_of(topic, {"old", "s159-0"}, now)});
   }
   CHECK(history.find(topic, "s159-0"));
-  history.take_overflow();
+  history.release_overflow();
   poll(history, now + kMinute, {topic_of(topic, {"old", "s159-0"}, now + kMinute)});
-  CHECK(history.take_overflow().cursors == 0);
+  CHECK(history.release_overflow().cursors == 0);
 }
 
 TEST_CASE("a topic without a place leaves nothing behind") {
@@ -197,7 +197,7 @@ TEST_CASE("a topic without a place leaves nothing behind") {
   for (int i = 0; i < 3; ++i) poll(history, kStart + i * kMinute, {topic_of(std::string(kTopic), {"a", "b"}, kStart)});
   CHECK(history.topics() == 0);
   CHECK(history.bytes() == 0);
-  const auto refused = history.take_overflow();
+  const auto refused = history.release_overflow();
   CHECK(refused.topics == 3);
   CHECK(refused.cursors == 6);
 }
@@ -212,7 +212,7 @@ TEST_CASE("who is gone gives way to who is there and has no place, but for recei
     history::History::Walk(history, snapshot).observe(*view).cursors[0]->leftover.emplace();
   }
   poll(history, kStart + kMinute, {topic_of(topic, names("first-", 400), kStart + kMinute)});
-  CHECK(history.take_overflow().cursors > 0);
+  CHECK(history.release_overflow().cursors > 0);
   TimeMs now = kStart + kMinute;
   for (int i = 0; i < 20; ++i) {
     now += kMinute;

@@ -49,8 +49,8 @@ TEST_CASE("all that is remembered moves along when our clock was behind") {
   constexpr auto kBehind = 10 * kDay;
   history::History right;
   history::History set;  // lived with a clock that was behind
-  right.follow_clock({kStart, Duration{0}});
-  set.follow_clock({kStart - kBehind, Duration{kBehind}});
+  right.adjust_to_clock({kStart, Duration{0}});
+  set.adjust_to_clock({kStart - kBehind, Duration{kBehind}});
   for (const auto& [history, from] : {std::pair{&right, kStart}, std::pair{&set, kStart - kBehind}}) {
     Documents documents(5);
     for (int poll = 0; poll < 50; ++poll) {
@@ -58,17 +58,17 @@ TEST_CASE("all that is remembered moves along when our clock was behind") {
       snapshot.at_ms = from + poll * kMinute;
       snapshot.topics = {documents.at(snapshot.at_ms)};
       history->observe(snapshot);
-      history->figures().add("disk", snapshot.at_ms, poll, Duration{kDay});
+      history->series().add("disk", snapshot.at_ms, poll, Duration{kDay});
     }
   }
   const auto now = kStart + kHour;
-  right.follow_clock({now, Duration{0}});
-  set.follow_clock({now, Duration{0}});
-  CHECK(right.take_clock_shift() == Duration{0});
-  CHECK(set.take_clock_shift() == Duration{kBehind});
-  CHECK(set.take_clock_shift() == Duration{0});
+  right.adjust_to_clock({now, Duration{0}});
+  set.adjust_to_clock({now, Duration{0}});
+  CHECK(right.release_clock_shift() == Duration{0});
+  CHECK(set.release_clock_shift() == Duration{kBehind});
+  CHECK(set.release_clock_shift() == Duration{0});
   int topics = 0;
-  right.each_packed([&](const history::PackedTopic& topic) {
+  right.for_each_packed([&](const history::PackedTopic& topic) {
     ++topics;
     history::Topic one;
     REQUIRE(topic.unpack(one));
@@ -79,7 +79,7 @@ TEST_CASE("all that is remembered moves along when our clock was behind") {
     CHECK(other->cursors == one.cursors);
   });
   CHECK(topics == 1);
-  CHECK(set.figures().find("disk")->last_ms() == right.figures().find("disk")->last_ms());
+  CHECK(set.series().find("disk")->last_ms() == right.series().find("disk")->last_ms());
   CHECK(set.cursors() == right.cursors());
 }
 

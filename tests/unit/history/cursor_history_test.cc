@@ -8,7 +8,7 @@ namespace cursor_history_test {
 using namespace tidemark;
 using namespace tidemark::testing;
 using history::CursorHistory;
-using history::Drains;
+using history::DrainPolicies;
 using history::SampleWindow;
 
 namespace {
@@ -113,7 +113,7 @@ TEST_CASE("a first drain across a load is one where a TTL applies, and activity 
   OneCursor seen;
   CursorHistory history;
   const bool expires = GENERATE(true, false);
-  const Drains drains{expires ? 3600 : 0, {}};
+  const DrainPolicies drains{expires ? 3600 : 0, {}};
   history.observe(seen.topic, seen.at(kStart, {101, 19}).cursor, {}, kStart, drains);
   ++seen.topic.epoch;
   history.observe(seen.topic, seen.at(kStart + kHour, {101, 49}).cursor, {}, kStart + kHour, drains);
@@ -123,7 +123,7 @@ TEST_CASE("a first drain across a load is one where a TTL applies, and activity 
 TEST_CASE("under a TTL a position without statistics of the same time waits for them") {
   OneCursor seen;
   CursorHistory history;
-  const auto poll = [&](TimeMs now) { history.observe(seen.topic, seen.cursor, {}, now, Drains{3600, {}}); };
+  const auto poll = [&](TimeMs now) { history.observe(seen.topic, seen.cursor, {}, now, DrainPolicies{3600, {}}); };
   seen.at(kStart, {101, 19});
   poll(kStart);
   seen.at(kStart + kHour, {101, 49});
@@ -146,7 +146,7 @@ TEST_CASE("under a TTL a position without statistics of the same time waits for 
 TEST_CASE("under a TTL statistics without a position of the same time take nothing away from the next pair") {
   OneCursor seen;
   CursorHistory history;
-  const auto poll = [&](TimeMs now) { history.observe(seen.topic, seen.cursor, {}, now, Drains{3600, {}}); };
+  const auto poll = [&](TimeMs now) { history.observe(seen.topic, seen.cursor, {}, now, DrainPolicies{3600, {}}); };
   seen.at(kStart, {101, 19});
   poll(kStart);
   // Expiry moved it, and only the counter was read then.
@@ -280,23 +280,23 @@ TEST_CASE("a stale stored position is no position") {
   CursorHistory history;
   OneCursor seen;
   observe(history, seen.at(kStart, {102, 40}));
-  seen.cursor.position_stale_by_rule = true;
+  seen.cursor.position_is_lower_bound = true;
   observe(history, seen.at(kStart + kHour, {101, -1}));
   CHECK(history.mark_delete == model::Position{102, 40});
   CHECK_FALSE(history.rewound_ms);
 }
 
 TEST_CASE("rhythm: the longest of the last eight pauses, activities close together counted once") {
-  history::ActivityGaps rhythm;
+  history::ActivityGaps activity_gaps;
   const Duration merge{kHour};
-  rhythm.add(kStart, merge);
-  rhythm.add(kStart + 10 * kMinute, merge);
-  rhythm.add(kStart + kDay, merge);
-  CHECK_FALSE(rhythm.longest_gap());
-  rhythm.add(kStart + 8 * kDay, merge);
-  CHECK(rhythm.longest_gap() == Duration{7 * kDay});
-  for (int day = 9; day <= 16; ++day) rhythm.add(kStart + day * kDay, merge);
-  CHECK(rhythm.longest_gap() == Duration{kDay});
+  activity_gaps.add(kStart, merge);
+  activity_gaps.add(kStart + 10 * kMinute, merge);
+  activity_gaps.add(kStart + kDay, merge);
+  CHECK_FALSE(activity_gaps.longest_gap());
+  activity_gaps.add(kStart + 8 * kDay, merge);
+  CHECK(activity_gaps.longest_gap() == Duration{7 * kDay});
+  for (int day = 9; day <= 16; ++day) activity_gaps.add(kStart + day * kDay, merge);
+  CHECK(activity_gaps.longest_gap() == Duration{kDay});
 }
 
 TEST_CASE("who is connected between two looks makes no pause, however far they are apart") {
@@ -304,7 +304,7 @@ TEST_CASE("who is connected between two looks makes no pause, however far they a
   OneCursor seen;
   seen.cursor.connected_since_ms = kStart - kHour;
   for (int week = 0; week < 4; ++week) observe(history, seen.at(kStart + week * 7 * kDay, {101, 10 + week}, 1));
-  CHECK_FALSE(history.rhythm.longest_gap());
+  CHECK_FALSE(history.activity_gaps.longest_gap());
   SECTION("a pause lasts until somebody connects, not until we look") {
     for (int time = 0; time < 2; ++time) {
       const auto left = kStart + (30 + time * 10) * kDay;
@@ -313,12 +313,12 @@ TEST_CASE("who is connected between two looks makes no pause, however far they a
       seen.cursor.connected_since_ms = left + 3 * kDay;
       observe(history, seen.at(left + 8 * kDay, {102, time * 2 + 1}, 1));
     }
-    CHECK(history.rhythm.longest_gap() == Duration{3 * kDay});
+    CHECK(history.activity_gaps.longest_gap() == Duration{3 * kDay});
   }
   SECTION("where nobody tells since when, the looks are what is known") {
     seen.cursor.connected_since_ms.reset();
     for (int week = 4; week < 7; ++week) observe(history, seen.at(kStart + week * 7 * kDay, {102, week}, 1));
-    CHECK(history.rhythm.longest_gap() == Duration{7 * kDay});
+    CHECK(history.activity_gaps.longest_gap() == Duration{7 * kDay});
   }
 }
 
@@ -392,7 +392,7 @@ TEST_CASE("across a load under a TTL, what is too young for it was taken by some
   CursorHistory history;
   seen.topic.ledgers = model::Ledgers{
       {{101, 100, 1000, kStart - kMinute, false}, {102, 100, 1000, {}, false}, {103, 50, 500, {}, false}}};
-  const Drains drains{2 * 3600, {}};
+  const DrainPolicies drains{2 * 3600, {}};
   history.observe(seen.topic, seen.at(kStart, {101, 19}).cursor, {}, kStart, drains);
   ++seen.topic.epoch;
   history.observe(seen.topic, seen.at(kStart + kHour, {102, 5}).cursor, {}, kStart + kHour, drains);
@@ -419,28 +419,28 @@ TEST_CASE("a trail always has a look from a whole window ago") {
 }
 
 TEST_CASE("rhythm: who is there for days has no pause of days") {
-  history::ActivityGaps rhythm;
+  history::ActivityGaps activity_gaps;
   const Duration merge{kHour};
   // Seen every five minutes, but for two times of two hours in which nobody looked.
   auto now = kStart;
   for (const auto length : {9 * kDay, 9 * kDay, kDay}) {
-    for (const auto until = now + length; now < until; now += 5 * kMinute) rhythm.add(now, merge);
+    for (const auto until = now + length; now < until; now += 5 * kMinute) activity_gaps.add(now, merge);
     now += 2 * kHour;
   }
-  REQUIRE(rhythm.longest_gap());
-  CHECK(*rhythm.longest_gap() <= Duration{2 * kHour + 5 * kMinute});
+  REQUIRE(activity_gaps.longest_gap());
+  CHECK(*activity_gaps.longest_gap() <= Duration{2 * kHour + 5 * kMinute});
 }
 
 TEST_CASE("what an unloaded topic's last load took away under a TTL, no counter tells") {
   OneCursor seen;
   CursorHistory history;
   seen.cursor.expired_total = 5000;
-  history.observe(seen.topic, seen.at(kStart, {101, 19}).cursor, {}, kStart, Drains{3600, {}});
+  history.observe(seen.topic, seen.at(kStart, {101, 19}).cursor, {}, kStart, DrainPolicies{3600, {}});
   // Read from the metadata: statistics are those of before.
   seen.topic.loaded = model::Loaded::kNo;
   seen.at(kStart + kHour, {101, 49});
   seen.cursor.stats_at_ms = kStart;
-  history.observe(seen.topic, seen.cursor, {}, kStart + kHour, Drains{3600, {}});
+  history.observe(seen.topic, seen.cursor, {}, kStart + kHour, DrainPolicies{3600, {}});
   CHECK_FALSE(history.activity);
   CHECK(history.expiry_moved_ms == kStart + kHour);
 }
@@ -449,9 +449,9 @@ TEST_CASE("an expired counter that fell belongs to a load, also to one that nobo
   OneCursor seen;
   CursorHistory history;
   seen.cursor.expired_total = 13142;
-  history.observe(seen.topic, seen.at(kStart, {101, 19}).cursor, {}, kStart, Drains{3600, {}});
+  history.observe(seen.topic, seen.at(kStart, {101, 19}).cursor, {}, kStart, DrainPolicies{3600, {}});
   seen.cursor.expired_total = 30;
-  history.observe(seen.topic, seen.at(kStart + kHour, {101, 49}).cursor, {}, kStart + kHour, Drains{3600, {}});
+  history.observe(seen.topic, seen.at(kStart + kHour, {101, 49}).cursor, {}, kStart + kHour, DrainPolicies{3600, {}});
   CHECK_FALSE(history.activity);
   CHECK(history.expiry_moved_ms == kStart + kHour);
 }

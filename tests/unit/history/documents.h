@@ -26,7 +26,8 @@ class Documents {
     topic_.publishers = one_in(3) ? 1 : 0;
     topic_.total_bytes = topic_.total_bytes.value_or(0) + roll(0, 900);
     topic_.bytes_in = topic_.bytes_in.value_or(0) + roll(0, 900);
-    topic_.sweep_at_ms = topic_.stats_at_ms = topic_.internal_at_ms = topic_.info_at_ms = topic_.absent_at_ms = now;
+    topic_.broker_stats_at_ms = topic_.stats_at_ms = topic_.internal_at_ms = topic_.info_at_ms = topic_.absent_at_ms =
+        now;
     auto list = topic_.ledgers.list();
     list.back().entries = *list.back().entries + roll(0, 30);
     if (one_in(10)) list.push_back({list.back().id + roll(1, 1000), 0, 0, {}, false});

@@ -84,14 +84,14 @@ TEST_CASE("losses less than a day apart are one") {
 TEST_CASE("since when the expired counter stands") {
   Expiry expiry;
   show(expiry, kStart, {0, 50, 7, 5});
-  CHECK(expiry.stands_since_ms() == kStart);
+  CHECK(expiry.unchanged_since_ms() == kStart);
   show(expiry, kStart + kHour, {0, 50, 7, 5});
-  CHECK(expiry.stands_since_ms() == kStart);
+  CHECK(expiry.unchanged_since_ms() == kStart);
   CHECK(expiry.at_ms() == kStart + kHour);
   show(expiry, kStart + 2 * kHour, {0, 49, 8, 5});
-  CHECK(expiry.stands_since_ms() == kStart + 2 * kHour);
+  CHECK(expiry.unchanged_since_ms() == kStart + 2 * kHour);
   show(expiry, kStart + 3 * kHour, {0, 49, 8, 5, 1});
-  CHECK(expiry.stands_since_ms() == kStart + 3 * kHour);
+  CHECK(expiry.unchanged_since_ms() == kStart + 3 * kHour);
   show(expiry, kStart + kHour, {0, 49, 9, 5});  // older
   CHECK(expiry.expired() == 8);
 }

@@ -183,7 +183,7 @@ TEST_CASE("who had a topic while it was away tells when it moved") {
 
 TEST_CASE("a cursor may show its position long after Prometheus was asked") {
   auto seen = standing().at(kStart + kHour, kPlace);
-  seen.topic.sweep_at_ms = kStart + kHour;
+  seen.topic.broker_stats_at_ms = kStart + kHour;
   CHECK(after(seen, {{kStart, kPlace, {}, kStart - 20 * kDay}}).latest == kStart - 20 * kDay);
 }
 
@@ -197,7 +197,7 @@ TEST_CASE("what was exported before a topic came here says nothing of who was th
   const auto seen = standing().at(came, kPlace);
   history.observe(snapshot_of(seen, came));
   CHECK(activity_of(history, seen).latest == came);
-  CHECK(history.take_strangers() == 1);
+  CHECK(history.release_unrestored_count() == 1);
   // Asked for now it is what the other daemon said last: a client had been there.
   history.expect(of_one({{came, kPlace, {}, came - kMinute}}, came + kMinute));
   history.observe(snapshot_of(seen, came + kMinute));
@@ -211,7 +211,7 @@ TEST_CASE("an exported age waits for a position only as long as its topic is wat
   seen.cursor.mark_delete.reset();
   const auto look = [&](TimeMs now) { history.observe(snapshot_of(seen, now)); };
   SECTION("its broker answers") {
-    for (auto now = kStart; now < kStart + kHour; now += kMinute) look(seen.topic.sweep_at_ms = now);
+    for (auto now = kStart; now < kStart + kHour; now += kMinute) look(seen.topic.broker_stats_at_ms = now);
     seen.at(kStart + kHour, kPlace);
     look(kStart + kHour);
     CHECK(activity_of(history, seen).latest == kStart - 20 * kDay);
@@ -225,17 +225,17 @@ TEST_CASE("an exported age waits for a position only as long as its topic is wat
   SECTION("its broker is away for an hour") {
     for (auto now = kStart; now < kStart + kHour; now += kMinute) look(now);
     seen.at(kStart + kHour, kPlace);
-    look(seen.topic.sweep_at_ms = kStart + kHour);
+    look(seen.topic.broker_stats_at_ms = kStart + kHour);
     CHECK(activity_of(history, seen).latest == kStart + kHour);
   }
   SECTION("it goes and one of its name is made") {
     auto without = snapshot_of(seen, kStart);
     auto topic = std::make_shared<model::TopicView>(seen.topic);
-    topic->sweep_at_ms = kStart;
+    topic->broker_stats_at_ms = kStart;
     without.topics = {topic};
     history.observe(without);
     seen.at(kStart + kMinute, kPlace);
-    look(seen.topic.sweep_at_ms = kStart + kMinute);
+    look(seen.topic.broker_stats_at_ms = kStart + kMinute);
     CHECK(activity_of(history, seen).latest == kStart + kMinute);
   }
 }
@@ -246,7 +246,7 @@ TEST_CASE("a later answer does not shorten the time that a topic was watched") {
   seen.cursor.mark_delete.reset();
   for (const auto now : {kStart, kStart + kHour}) {
     history.expect(of_one({{kStart, kPlace, {}, kStart - 20 * kDay}}, now));
-    history.observe(snapshot_of(seen, seen.topic.sweep_at_ms = now));
+    history.observe(snapshot_of(seen, seen.topic.broker_stats_at_ms = now));
   }
   seen.at(kStart + kHour + kMinute, kPlace);
   history.observe(snapshot_of(seen, kStart + kHour + kMinute));
@@ -257,12 +257,12 @@ TEST_CASE("what was exported is not taken by a clock that was wrong when it was 
   history::History history;
   auto seen = standing();
   seen.cursor.mark_delete.reset();
-  history.follow_clock({kStart - 30 * kDay, Duration{30 * kDay}});
+  history.adjust_to_clock({kStart - 30 * kDay, Duration{30 * kDay}});
   history.expect(of_one({{kStart - 30 * kDay, kPlace, {}, kStart - 31 * kDay}}, kStart - 30 * kDay));
-  history.observe(snapshot_of(seen, seen.topic.sweep_at_ms = kStart - 30 * kDay));
-  history.follow_clock({kStart, Duration{0}});
+  history.observe(snapshot_of(seen, seen.topic.broker_stats_at_ms = kStart - 30 * kDay));
+  history.adjust_to_clock({kStart, Duration{0}});
   seen.at(kStart, kPlace);
-  history.observe(snapshot_of(seen, seen.topic.sweep_at_ms = kStart));
+  history.observe(snapshot_of(seen, seen.topic.broker_stats_at_ms = kStart));
   CHECK(activity_of(history, seen).latest == kStart);
 }
 
@@ -271,9 +271,9 @@ TEST_CASE("cursors without consumer and past are counted, once") {
   const auto seen = standing();
   const auto snapshot = snapshot_of(seen, kStart);
   history.observe(snapshot);
-  CHECK(history.take_strangers() == 1);
+  CHECK(history.release_unrestored_count() == 1);
   history.observe(snapshot);
-  CHECK(history.take_strangers() == 0);
+  CHECK(history.release_unrestored_count() == 0);
   // Asked for now, it is recognised although its position is known already.
   history.expect(of_one({{kStart, kPlace, {}, kStart - 20 * kDay}}, kStart + kMinute));
   history.observe(snapshot);
@@ -288,8 +288,8 @@ TEST_CASE("a leftover that comes is one until its place is read") {
   history.expect(of_one({{kStart, kPlace, {}, kStart - 20 * kDay, state, kStart - 12 * kDay}}, kStart));
   history.observe(snapshot_of(seen, kStart));
   auto known = *history.find(seen.topic.name, "sub");
-  CHECK(known.judged == (state == model::State::kAbandoned));
-  if (known.judged) {
+  CHECK(known.evaluated == (state == model::State::kAbandoned));
+  if (known.evaluated) {
     CHECK(known.state == state);
     CHECK(known.severity == model::Severity::kWarning);
     CHECK(known.state_since_ms == kStart - 12 * kDay);
@@ -301,13 +301,13 @@ TEST_CASE("a leftover that comes is one until its place is read") {
 }
 
 TEST_CASE("a cluster's name cannot break the questions") {
-  const auto queries = history::export_queries("a\"b\\c\nd", Duration{90000});
+  const auto queries = restore::export_queries("a\"b\\c\nd", Duration{90000});
   CHECK(queries[2] ==
         "last_over_time(tidemark_cursor_mark_delete_ledger_id{pulsar_cluster=\"a\\\"b\\\\\\\\c\\\\nd\"}[90s])");
 }
 
 TEST_CASE("what exporters that are gone said last is asked for once a time") {
-  CHECK(history::exporters_query("blue", Duration{7 * kDay}) ==
+  CHECK(restore::exporters_query("blue", Duration{7 * kDay}) ==
         "max_over_time((time() + 0 * tidemark_snapshot_timestamp_seconds{pulsar_cluster=\"blue\"})[604800s:5m])");
   std::string rows;
   const auto ended = [&](TimeMs at) {
@@ -319,10 +319,10 @@ TEST_CASE("what exporters that are gone said last is asked for once a time") {
   ended(kStart - 2 * kHour - 10 * kMinute);
   ended(kStart - 2 * kHour);
   const auto answer = R"({"status":"success","data":{"resultType":"vector","result":[)" + rows + "]}}";
-  const auto moments = history::exporters_gone("p", answer, kStart);
+  const auto moments = restore::parse_exporter_end_times("p", answer, kStart);
   REQUIRE(moments.has_value());
   CHECK(*moments == std::vector<TimeMs>{kStart - 2 * kHour + 5 * kMinute, kStart - 3 * kDay + 5 * kMinute});
-  CHECK(history::exporters_gone("p", "{}", kStart).has_error());
+  CHECK(restore::parse_exporter_end_times("p", "{}", kStart).has_error());
 }
 
 TEST_CASE("answers as of several moments are one, the newest first") {
@@ -333,8 +333,8 @@ TEST_CASE("answers as of several moments are one, the newest first") {
 }
 
 TEST_CASE("the answers of a real Prometheus make one past a cursor and exporter") {
-  history::ExportedAnswers answers;
-  using Query = history::ExportQuery;
+  restore::ExportResponses answers;
+  using Query = restore::ExportQuery;
   const auto take = [&](Query query, const std::string& name) {
     return answers.take(query, name, read_data("prometheus-2.42.0/" + name));
   };
@@ -352,7 +352,7 @@ TEST_CASE("the answers of a real Prometheus make one past a cursor and exporter"
 }
 
 TEST_CASE("names come back as they were before they were made visible") {
-  history::ExportedAnswers answers;
+  restore::ExportResponses answers;
   const auto row = [](const char* bound, const char* value) {
     return std::string(R"({"metric":{)") + bound +
            R"("topic":"persistent://acme/shop/a\\\\b","subscription":"c\\x00d"},"value":[1,")" + value + R"("]})";
@@ -360,7 +360,7 @@ TEST_CASE("names come back as they were before they were made visible") {
   const auto answer = [](const std::string& rows) {
     return R"({"status":"success","data":{"resultType":"vector","result":[)" + rows + "]}}";
   };
-  using history::ExportQuery;
+  using restore::ExportQuery;
   const auto latest = answer(row(R"("bound":"latest",)", "1735776000"));
   REQUIRE(answers.take(ExportQuery::kActivity, "p", latest).has_value());
   REQUIRE(answers.take(ExportQuery::kActivityTime, "p", latest).has_value());
@@ -380,9 +380,9 @@ TEST_CASE("names come back as they were before they were made visible") {
 }
 
 TEST_CASE("what is no answer of Prometheus is one clear error") {
-  history::ExportedAnswers answers;
+  restore::ExportResponses answers;
   const auto error = [&](std::string_view json) {
-    return answers.take(history::ExportQuery::kLedger, "GET http://prom:9090/api/v1/query", json).error().text();
+    return answers.take(restore::ExportQuery::kLedger, "GET http://prom:9090/api/v1/query", json).error().text();
   };
   CHECK(error("{}") == "GET http://prom:9090/api/v1/query: not an answer of Prometheus' query API");
   CHECK(error(R"({"status":"error","errorType":"execution","error":"too many samples"})") ==

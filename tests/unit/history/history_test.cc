@@ -39,9 +39,9 @@ TEST_CASE("what is gone is kept for a while and then forgotten") {
   OneCursor seen;
   history.observe(snapshot_of(seen.at(kStart, {101, 19}), kStart));
   CHECK(history.bytes() > 0);
-  history.forget_unseen(kStart + 30 * kDay);
+  history.evict_expired(kStart + 30 * kDay);
   CHECK(history.cursors() == 1);
-  history.forget_unseen(kStart + 30 * kDay + 1);
+  history.evict_expired(kStart + 30 * kDay + 1);
   CHECK(history.cursors() == 0);
   CHECK(history.bytes() == 0);
 }
@@ -59,11 +59,11 @@ TEST_CASE("polls that the broker does not answer watch nothing") {
   history::History history;
   OneCursor seen;
   seen.topic.publishers = 0;
-  seen.topic.sweep_at_ms = kStart;
+  seen.topic.broker_stats_at_ms = kStart;
   seen.at(kStart, {103, 49}).cursor.flow_ms = kStart - 20 * kDay;
   for (auto now = kStart; now < back; now += kMinute) history.observe(snapshot_of(seen, now));
-  history.observe(snapshot_of(seen, seen.topic.sweep_at_ms = back));  // beside its own documents of before
-  seen.at(back + kMinute, {103, 49}).cursor.flow_ms.reset();          // it was loaded anew meanwhile
+  history.observe(snapshot_of(seen, seen.topic.broker_stats_at_ms = back));  // beside its own documents of before
+  seen.at(back + kMinute, {103, 49}).cursor.flow_ms.reset();                 // it was loaded anew meanwhile
   history.observe(snapshot_of(seen, back + kMinute));
   const auto known = history::last_activity(*history.find(seen.topic.name, "sub"), seen.topic, seen.cursor);
   CHECK(known.latest == (back == kStart + kHour ? back : kStart - 20 * kDay));
@@ -120,7 +120,7 @@ TEST_CASE("a topic of which no document has come yet has lost no cursor") {
   history.observe(blank);
   CHECK_FALSE(history.find(seen.topic.name, "sub")->removed_ms.has_value());
   blank.at_ms += kMinute;
-  topic->sweep_at_ms = blank.at_ms;
+  topic->broker_stats_at_ms = blank.at_ms;
   history.observe(blank);
   CHECK(history.find(seen.topic.name, "sub")->removed_ms == blank.at_ms);
 }

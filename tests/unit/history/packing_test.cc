@@ -22,7 +22,7 @@ struct Unpacked {
   std::map<std::string, CursorHistory> cursors;
   history::TopicHistory whole;
 
-  void observe(const model::TopicView& topic, TimeMs now, const history::Drains& drains) {
+  void observe(const model::TopicView& topic, TimeMs now, const history::DrainPolicies& drains) {
     whole.observe(topic, history::HistoryOptions{}.lag_window, 2 * model::Snapshot{}.interval);
     whole.seen_ms = now;
     for (const auto& cursor : topic.cursors) {
@@ -40,7 +40,7 @@ struct Unpacked {
 
 // What judging adds.
 void conclude(CursorHistory& history, TimeMs now, std::int64_t number) {
-  history.judged = true;
+  history.evaluated = true;
   history.state = static_cast<model::State>(number % 9);
   history.severity = static_cast<model::Severity>(number % 3);
   history.drain = static_cast<model::Drain>(number % 3);
@@ -48,7 +48,7 @@ void conclude(CursorHistory& history, TimeMs now, std::int64_t number) {
   history.pin_bytes = number * 1000;
   history.pinned_bytes.add({now, number * 1000, 0}, Duration{kHour});
   history.compare_counter({now, number % 5 - 2, number, 0});
-  history.concluded = {{"dangling_position", static_cast<model::Severity>(number % 3), now - number}};
+  history.last_findings = {{"dangling_position", static_cast<model::Severity>(number % 3), now - number}};
 }
 
 }  // namespace
@@ -63,7 +63,7 @@ TEST_CASE("a memory that is packed at every poll is the one that never was") {
       const auto topic = documents.at(now);
       const auto snapshot = snapshot_of(topic, now);
       INFO("seed " << seed << " poll " << poll);
-      plain.observe(*topic, now, history::Drains{3600, model::BacklogQuota{}, Duration{5 * kMinute}});
+      plain.observe(*topic, now, history::DrainPolicies{3600, model::BacklogQuota{}, Duration{5 * kMinute}});
       {
         history::History::Walk walk(history, snapshot);
         const auto seen = walk.observe(*topic);
@@ -93,7 +93,7 @@ TEST_CASE("any number can be remembered") {
     history.activity = history::Interval{number, number / 2};
     history.pin_bytes = number;
     history.leftover = history::Leftover{number, {}, number, number / 2, number};
-    history.contract = history::SubscriptionAnnotations{std::string(200, 'k'), "team-ä"};
+    history.annotations = history::SubscriptionAnnotations{std::string(200, 'k'), "team-ä"};
     history.position_epoch = static_cast<std::uint64_t>(number);
     std::string bytes;
     history::Packer packer;
@@ -134,7 +134,7 @@ TEST_CASE("a record has up to 128 members") {
 TEST_CASE("bytes that nobody packed are refused, not read beyond") {
   CursorHistory history;
   history.mark_delete = model::Position{101, 19};
-  for (int i = 0; i < 5; ++i) history.rhythm.add(kStart + i * kDay, Duration{kHour});
+  for (int i = 0; i < 5; ++i) history.activity_gaps.add(kStart + i * kDay, Duration{kHour});
   std::string bytes;
   history::Packer packer;
   packer.start(kStart);

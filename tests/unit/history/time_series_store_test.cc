@@ -13,7 +13,7 @@ TEST_CASE("figures are kept by name, forgotten with time, and bounded") {
   history::HistoryOptions tuning;
   tuning.max_series = 100;
   history::History history(tuning);
-  auto& figures = history.figures();
+  auto& figures = history.series();
   const Duration window{kDay};
   CHECK(figures.find("a") == nullptr);
   REQUIRE(figures.add("a", kStart, 1, window));
@@ -23,7 +23,7 @@ TEST_CASE("figures are kept by name, forgotten with time, and bounded") {
   CHECK(figures.find("a")->points().size() == 1);
   const auto before = figures.bytes();
   CHECK(before > 0);
-  history.forget_unseen(kStart + kHour + 30 * kDay + 1);
+  history.evict_expired(kStart + kHour + 30 * kDay + 1);
   CHECK(figures.find("a") == nullptr);
   CHECK(figures.find("b") != nullptr);
   CHECK(figures.bytes() < before);
@@ -34,21 +34,21 @@ TEST_CASE("figures are bounded: who is new has no place, disks rather than topic
   history::TimeSeriesStore figures(100);
   const auto add = [&](const std::string& name, TimeMs at) { return figures.add(name, at, 1, window); };
   const auto add_topic = [&](std::size_t i, TimeMs at) {
-    return figures.add("topic " + std::to_string(i), at, 1, window, history::TimeSeriesStore::Places::kMany);
+    return figures.add("topic " + std::to_string(i), at, 1, window, history::TimeSeriesStore::Priority::kLow);
   };
   for (std::size_t i = 0; i < 90; ++i) REQUIRE(add_topic(i, kStart + static_cast<TimeMs>(i)));
   CHECK_FALSE(add_topic(90, kStart));
   for (std::size_t i = 0; i < 10; ++i) REQUIRE(add("disk " + std::to_string(i), kStart + kDay));
   CHECK_FALSE(add("one more", kStart + kDay));
-  CHECK(figures.take_refused() == 2);
-  CHECK(figures.take_refused() == 0);
+  CHECK(figures.release_rejected_count() == 2);
+  CHECK(figures.release_rejected_count() == 0);
   CHECK(add("disk 3", kStart + 2 * kDay));
 
   // Nobody was refused since, and nobody goes; then three go, for three that were.
-  figures.forget_unseen(kStart + 2 * kDay, 30 * window);
+  figures.evict_expired(kStart + 2 * kDay, 30 * window);
   CHECK(figures.size() == 100);
   for (std::size_t i = 0; i < 3; ++i) CHECK_FALSE(add("new " + std::to_string(i), kStart + 2 * kDay));
-  figures.forget_unseen(kStart + 2 * kDay, 30 * window);
+  figures.evict_expired(kStart + 2 * kDay, 30 * window);
   CHECK(figures.size() == 97);
   CHECK(figures.find("topic 2") == nullptr);
   CHECK(figures.find("topic 3") != nullptr);

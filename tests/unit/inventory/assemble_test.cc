@@ -51,7 +51,7 @@ TEST_CASE("documents of one poll are merged, the topic's own win over the sweep"
   REQUIRE(view->cursors.size() == 1);
   const auto& cursor = view->cursors[0];
   CHECK(cursor.mark_delete == model::Position{7, 19});
-  CHECK_FALSE(cursor.position_stale_by_rule);
+  CHECK_FALSE(cursor.position_is_lower_bound);
   CHECK(cursor.backlog_entries == 130);
   CHECK(cursor.created_ms.has_value());
   // The open ledger has its confirmed size, the closed one its close time.
@@ -148,8 +148,8 @@ TEST_CASE("one subscription's move casts no doubt on its neighbours") {
   facts.take_internal(internal, kStart);
   facts.take_sweep(swept({{"a", 60, 0}, {"b", 80, 0}}), "broker-0:8080", kStart + kMinute);
   const auto view = inventory::assemble(facts, at(kStart + kMinute));
-  CHECK(view->cursors.at(0).doubted);
-  CHECK_FALSE(view->cursors.at(1).doubted);
+  CHECK(view->cursors.at(0).position_outdated);
+  CHECK_FALSE(view->cursors.at(1).position_outdated);
 }
 
 // It was called a reader until the next documents came, and had no history.
@@ -209,7 +209,7 @@ TEST_CASE("the stored position of a topic that is loaded, or was closed uncleanl
   facts.missing_since_ms = kStart - 2 * kMinute;
   const auto view = inventory::assemble(facts, at(kStart));
   CHECK(view->loaded == Loaded::kNo);
-  CHECK(view->cursors.at(0).position_stale_by_rule);
+  CHECK(view->cursors.at(0).position_is_lower_bound);
 }
 
 TEST_CASE("what consumers ask for is in statistics alone, and stands while a sweep shows the same ones") {
@@ -304,9 +304,9 @@ TEST_CASE("a backlog that fell without a consumer casts doubt on the position un
   auto facts = orders();
   take_all(facts, kStart);
   facts.take_sweep(swept({{"sub", 60, 0}}), "broker-0:8080", kStart + kMinute);
-  CHECK(inventory::assemble(facts, at(kStart + kMinute))->cursors.at(0).doubted);
+  CHECK(inventory::assemble(facts, at(kStart + kMinute))->cursors.at(0).position_outdated);
   facts.take_internal(pulsar::decode_internal_stats(internal_of("7:39")).value(), kStart + kMinute);
-  CHECK_FALSE(inventory::assemble(facts, at(kStart + kMinute))->cursors.at(0).doubted);
+  CHECK_FALSE(inventory::assemble(facts, at(kStart + kMinute))->cursors.at(0).position_outdated);
 }
 
 TEST_CASE("an empty name is a name, a reader's too") {
@@ -401,7 +401,7 @@ TEST_CASE("positions of the same poll are newer than its sweep, whichever is tak
   take_all(facts, kStart);
   facts.take_internal(pulsar::decode_internal_stats(internal_of("7:39")).value(), kStart + kMinute);
   facts.take_sweep(swept({{"sub", 60, 0}}), "broker-0:8080", kStart + kMinute);
-  CHECK_FALSE(inventory::assemble(facts, at(kStart + kMinute))->cursors.at(0).doubted);
+  CHECK_FALSE(inventory::assemble(facts, at(kStart + kMinute))->cursors.at(0).position_outdated);
 }
 
 }  // namespace assemble_test

@@ -66,7 +66,7 @@ TEST_CASE("each broker has its own, and who told nothing has the middle one") {
 
 TEST_CASE("every time that a broker told is put onto our clock, our own are left alone") {
   model::TopicView view;
-  view.sweep_at_ms = kNow;
+  view.broker_stats_at_ms = kNow;
   view.epoch_started_ms = kNow;
   view.ledgers = model::Ledgers{{{7, 10, 100, kNow, false}, {8, {}, {}, {}, false}}};
   model::CursorView cursor;
@@ -74,7 +74,7 @@ TEST_CASE("every time that a broker told is put onto our clock, our own are left
   cursor.flow_ms = cursor.mark_delete_advanced_ms = cursor.created_ms = cursor.connected_since_ms = kNow;
   view.cursors = {cursor};
   inventory::onto_our_clock(view, Duration{60 * kSecond});
-  CHECK(view.sweep_at_ms == kNow);
+  CHECK(view.broker_stats_at_ms == kNow);
   CHECK(view.epoch_started_ms == kNow - 60 * kSecond);
   CHECK(view.ledgers.list().at(0).closed_ms == kNow - 60 * kSecond);
   CHECK_FALSE(view.ledgers.list().at(1).closed_ms);

@@ -228,7 +228,7 @@ TEST_CASE("in a replay a document is good for as long as it was when it was reco
     inventory.end_sweeps();
     CHECK(inventory.take(from_broker(kStart, pulsar::internal_stats_path(kOrders), internal_of("7:19"))).has_value());
     CHECK(inventory.take(from_broker(kStart, pulsar::stats_path(kOrders), stats_of({"gone", 40, 0}))).has_value());
-    return find(*inventory.end_poll(), kOrders)->reask;
+    return find(*inventory.end_poll(), kOrders)->refresh_interval;
   };
   CHECK(reask(true) == reask(false));
   CHECK(reask(true) == kHour * Duration{1});

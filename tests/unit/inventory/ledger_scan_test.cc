@@ -116,7 +116,7 @@ inventory::Options options(Duration interval = Duration{kDay}) {
 
 // What of `id` was concluded; empty: something refers to it.
 std::optional<Unreferenced> why(const model::LedgerPass& pass, std::int64_t id) {
-  for (const auto& loose : pass.loose) {
+  for (const auto& loose : pass.unreferenced) {
     if (loose.ledger.id == id) return loose.why;
   }
   return std::nullopt;
@@ -135,14 +135,14 @@ TEST_CASE("ledgers are held against the documents of whom they name") {
   CHECK(pass->ledgers == 12);
   CHECK(why(*pass, 5) == Unreferenced::kUnlisted);
   CHECK_FALSE(why(*pass, 7));
-  CHECK(why(*pass, 11) == Unreferenced::kTopicGone);
+  CHECK(why(*pass, 11) == Unreferenced::kTopicDeleted);
   CHECK_FALSE(why(*pass, 9));
   CHECK(why(*pass, 12) == Unreferenced::kUnlisted);
-  CHECK(why(*pass, 13) == Unreferenced::kCursorGone);
+  CHECK(why(*pass, 13) == Unreferenced::kCursorDeleted);
   CHECK_FALSE(why(*pass, 30));
   CHECK(why(*pass, 31) == Unreferenced::kUnlisted);
-  CHECK(why(*pass, 40) == Unreferenced::kCursorGone);  // without a cursor of compaction nothing refers to it
-  CHECK(why(*pass, 41) == Unreferenced::kTopicGone);
+  CHECK(why(*pass, 40) == Unreferenced::kCursorDeleted);  // without a cursor of compaction nothing refers to it
+  CHECK(why(*pass, 41) == Unreferenced::kTopicDeleted);
   CHECK(why(*pass, 50) == Unreferenced::kUnproven);
   CHECK(why(*pass, 60) == Unreferenced::kUnlisted);  // how old it is is for who judges
 }
@@ -167,7 +167,7 @@ TEST_CASE("a compacted ledger is held against what the broker uses, a delayed in
   CHECK(why(*pass, 40) == Unreferenced::kUnlisted);
   CHECK_FALSE(why(*pass, 42));
   CHECK(why(*pass, 50) == Unreferenced::kUnproven);  // no document shows what its cursor refers to
-  CHECK(why(*pass, 51) == Unreferenced::kCursorGone);
+  CHECK(why(*pass, 51) == Unreferenced::kCursorDeleted);
 }
 
 TEST_CASE("without the document that would refer to it nothing is proven") {

@@ -105,7 +105,7 @@ TEST_CASE("the lists of a namespace against each other") {
 
 TEST_CASE("a list that names things without end is kept to the first ones") {
   const auto found = faults({{"p-partition-0"}, {"p-partition-999999"}}, {{"p", 0}});
-  CHECK(found.at(static_cast<std::size_t>(ListFault::kMissingPartition)).size() == model::ListPass::kMost);
+  CHECK(found.at(static_cast<std::size_t>(ListFault::kMissingPartition)).size() == model::ListPass::kMaxNames);
 }
 
 TEST_CASE("a namespace is compared once both its lists came anew") {

@@ -103,7 +103,7 @@ std::shared_ptr<const model::Snapshot> poll_beside(inventory::Inventory& invento
 
 inventory::Options beside() {
   auto made = options();
-  made.share.watch = model::DeploymentMode::kSidecarCompanion;
+  made.share.mode = model::DeploymentMode::kSidecarCompanion;
   return made;
 }
 

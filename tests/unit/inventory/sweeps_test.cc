@@ -61,7 +61,7 @@ TEST_CASE("a topic that cannot be used is there, and what no sweep names is not"
   CHECK(find(*snapshot, kOrders)->loaded == model::Loaded::kUnknown);
   CHECK(find(*snapshot, kOther)->loaded == model::Loaded::kNo);
   CHECK(snapshot->brokers.at(0).partial);
-  CHECK(snapshot->brokers.at(0).away_since_ms == 0);
+  CHECK(snapshot->brokers.at(0).degraded_since_ms == 0);
 }
 
 TEST_CASE("since when a broker is away") {
@@ -70,7 +70,7 @@ TEST_CASE("since when a broker is away") {
     const auto now = kStart + minute * kMinute;
     inventory.begin_poll(now);
     sweep(inventory, now, sweep_of({{kOrders, {{"live", 0, 1}}}}), status);
-    return inventory.end_poll()->brokers.at(0).away_since_ms;
+    return inventory.end_poll()->brokers.at(0).degraded_since_ms;
   };
   CHECK(away_since(0, 200) == 0);
   CHECK(away_since(1, 0) == kStart + kMinute);
@@ -126,17 +126,17 @@ TEST_CASE("a topic whose subscriptions have no place stays as it was known") {
   };
   CHECK(find(*poll(kStart, 1), kOrders)->cursors.size() == 2);
   const auto full = poll(kStart + kMinute, 4);
-  CHECK(full->namespaces.at("acme/shop").outgrown == 1);
+  CHECK(full->namespaces.at("acme/shop").oversized_topics == 1);
   CHECK(full->namespaces.at("acme/shop").refused == 0);
   CHECK(find(*full, kOrders)->cursors.size() == 2);
-  CHECK(find(*full, kOrders)->sweep_at_ms == kStart);
+  CHECK(find(*full, kOrders)->broker_stats_at_ms == kStart);
   CHECK(find(*full, kOrders)->loaded == model::Loaded::kUnknown);  // nobody takes it for unloaded
-  CHECK(find(*full, kOther)->sweep_at_ms == kStart + kMinute);
+  CHECK(find(*full, kOther)->broker_stats_at_ms == kStart + kMinute);
   // Its own documents would be as large.
   for (auto asks = inventory.next_suspect(kBroker); !asks.empty(); asks = inventory.next_suspect(kBroker))
     CHECK(asks.front().path.find("orders") == std::string::npos);
   const auto later = poll(kStart + 2 * kMinute, 2);
-  CHECK(later->namespaces.at("acme/shop").outgrown == 0);
+  CHECK(later->namespaces.at("acme/shop").oversized_topics == 0);
   CHECK(find(*later, kOrders)->cursors.size() == 3);
 }
 

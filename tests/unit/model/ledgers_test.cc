@@ -39,16 +39,6 @@ TEST_CASE("any number of empty ledgers is passed over") {
   CHECK(Ledgers{list}.normalise({0, -1}) == Position{299999, -1});
 }
 
-TEST_CASE("entries after a position") {
-  const auto ledgers = three();
-  CHECK(ledgers.entries_after({101, 19}) == 80 + 50 + 7);
-  CHECK(ledgers.entries_after({101, 99}) == 57);
-  CHECK(ledgers.entries_after({105, 6}) == 0);
-  CHECK(ledgers.entries_after({99, 0}) == 157);
-  const Ledgers unknown_tail{{{1, 10, 10, {}, false}, {2, {}, {}, {}, false}}};
-  CHECK_FALSE(unknown_tail.entries_after({1, 3}));
-}
-
 TEST_CASE("a move over a border without an entry is no move") {
   const auto ledgers = three();
   CHECK(entries_between(ledgers, {101, 99}, true, {102, -1}) == 0);
@@ -66,10 +56,8 @@ TEST_CASE("a place before the first ledger and one behind the last") {
   const auto ledgers = three();
   CHECK(ledgers.normalise({-1, -2}) == Position{101, -1});
   CHECK(ledgers.normalise({-1, -1}) == Position{101, -1});
-  CHECK(ledgers.entries_after({-1, -2}) == 157);
   CHECK(entries_between(ledgers, {-1, -2}, true, {101, -1}) == 0);
   CHECK(ledgers.normalise({106, -1}) == Position{106, -1});
-  CHECK(ledgers.entries_after({106, 3}) == 0);
   CHECK(at_end_of_ledger(ledgers, {106, 3}));
 }
 
@@ -78,7 +66,7 @@ TEST_CASE("figures that no ledger can have") {
   const Ledgers ledgers{{{1, kHuge, kHuge, {}, false}, {2, -5, -7, {}, false}, {3, kHuge, kHuge, {}, false}}};
   CHECK(ledgers.find(2)->entries == 0);
   CHECK(ledgers.find(2)->bytes == 0);
-  CHECK(ledgers.entries_after({1, -1}) > std::int64_t{1} << 60);
+  CHECK(*ledgers.find(1)->entries + *ledgers.find(3)->entries > std::int64_t{1} << 60);
   CHECK(entries_between(ledgers, {1, 0}, false, {3, std::int64_t{1} << 53}) > std::int64_t{1} << 53);
   CHECK(ledgers.normalise({2, 0}) == Position{3, -1});
 }

@@ -89,9 +89,9 @@ TEST_CASE("who speaks of what") {
       Case{{DeploymentMode::kSidecarCompanion, {}, ""}, true, false, true, "not loaded", "not loaded"},
   };
   for (const auto& one : kCases) {
-    CHECK(one.share.speaks_for_cluster() == one.cluster);
-    CHECK(one.share.speaks_for_brokers() == one.brokers);
-    CHECK(one.share.speaks_for_policies() == one.policies);
+    CHECK(one.share.reports_cluster() == one.cluster);
+    CHECK(one.share.reports_brokers() == one.brokers);
+    CHECK(one.share.reports_policies() == one.policies);
     CHECK(one.share.part_of_namespace() == one.part_of_namespace);
     CHECK(one.share.part_of_tenant() == one.part_of_tenant);
   }
@@ -99,12 +99,12 @@ TEST_CASE("who speaks of what") {
 
 TEST_CASE("only who has every topic of a namespace knows that one is gone") {
   const std::string topic = "persistent://acme/shop/orders";
-  CHECK(MonitoringScope{}.knows_gone(topic));
-  CHECK_FALSE(MonitoringScope{DeploymentMode::kSidecar, {}, "b:8080"}.knows_gone(topic));
-  CHECK_FALSE(MonitoringScope{DeploymentMode::kSidecarCompanion, {}, ""}.knows_gone(topic));
+  CHECK(MonitoringScope{}.can_confirm_deletion(topic));
+  CHECK_FALSE(MonitoringScope{DeploymentMode::kSidecar, {}, "b:8080"}.can_confirm_deletion(topic));
+  CHECK_FALSE(MonitoringScope{DeploymentMode::kSidecarCompanion, {}, ""}.can_confirm_deletion(topic));
   const auto owner = owner_of("acme/shop", 3);
   for (int i = 0; i < 3; ++i)
-    CHECK(MonitoringScope{DeploymentMode::kCluster, {i, 3}, ""}.knows_gone(topic) == (i == owner));
+    CHECK(MonitoringScope{DeploymentMode::kCluster, {i, 3}, ""}.can_confirm_deletion(topic) == (i == owner));
 }
 
 }  // namespace monitoring_scope_test

@@ -96,21 +96,21 @@ TEST_CASE("cursor names come out of Java's URLEncoder") {
 }
 
 TEST_CASE("names that clients make for readers") {
-  CHECK(generated_reader_front("reader-8aa60f73f6") == "reader-");
-  CHECK(generated_reader_front("multiTopicsReader-0123456789") == "multiTopicsReader-");
-  CHECK(generated_reader_front("__system_reader-reader-470c80df07") == "__system_reader-reader-");
+  CHECK(generated_reader_prefix("reader-8aa60f73f6") == "reader-");
+  CHECK(generated_reader_prefix("multiTopicsReader-0123456789") == "multiTopicsReader-");
+  CHECK(generated_reader_prefix("__system_reader-reader-470c80df07") == "__system_reader-reader-");
   for (const auto* other : {"", "reader-", "reader-8aa60f73f", "reader-8aa60f73f66", "reader-8aa60f73fg",
                             "reader-8AA60F73F6", "my-reader-8aa60f73f6", "reader"}) {
     INFO(other);
-    CHECK(generated_reader_front(other).empty());
+    CHECK(generated_reader_prefix(other).empty());
   }
 }
 
 TEST_CASE("sets as Java prints them") {
   using Names = std::vector<std::string>;
-  CHECK(names_of_set("[one, the other]") == Names{"one", "the other"});
-  CHECK(names_of_set("[one]") == Names{"one"});
-  for (const auto* none : {"", "[", "[]", "one", "[one"}) CHECK(names_of_set(none).empty());
+  CHECK(parse_java_set("[one, the other]") == Names{"one", "the other"});
+  CHECK(parse_java_set("[one]") == Names{"one"});
+  for (const auto* none : {"", "[", "[]", "one", "[one"}) CHECK(parse_java_set(none).empty());
 }
 
 }  // namespace names_test

@@ -25,7 +25,7 @@ struct Bench {
 
 BacklogQuota by_size(std::int64_t bytes) {
   BacklogQuota quota;
-  quota.gives_size = true;
+  quota.size_configured = true;
   quota.bytes = bytes;
   quota.evicts_by_size = true;
   return quota;
@@ -33,7 +33,7 @@ BacklogQuota by_size(std::int64_t bytes) {
 
 BacklogQuota by_age(std::int64_t seconds) {
   BacklogQuota quota;
-  quota.gives_age = true;
+  quota.age_configured = true;
   quota.seconds = seconds;
   return quota;
 }

@@ -113,7 +113,7 @@ TEST_CASE("runtime configuration: what decides when ledgers roll over and are de
     CHECK(defaults.write_quorum == 1);
     CHECK(defaults.precise_age_quota == false);
     REQUIRE(defaults.quota);  // told that there is none
-    CHECK(defaults.quota->gives_size);
+    CHECK(defaults.quota->size_configured);
     CHECK_FALSE(defaults.quota->bytes);
     CHECK_FALSE(defaults.quota->seconds);
   }
@@ -141,8 +141,8 @@ TEST_CASE("policies: which kinds of quota are given, and how ledgers are spread"
                       R"("persistence":{"bookkeeperEnsemble":3,"bookkeeperWriteQuorum":2}})")
           .value();
   REQUIRE(policies.quota);
-  CHECK(policies.quota->gives_age);
-  CHECK_FALSE(policies.quota->gives_size);
+  CHECK(policies.quota->age_configured);
+  CHECK_FALSE(policies.quota->size_configured);
   CHECK(policies.ensemble == 3);
   CHECK(policies.write_quorum == 2);
   CHECK_FALSE(decode_policies(R"({"backlog_quota_map":{},"persistence":null})").value().write_quorum);
@@ -164,7 +164,7 @@ TEST_CASE("a topic's own policies") {
   REQUIRE(own.quota);
   CHECK(own.quota->bytes == 5);
   CHECK(own.quota->evicts_by_size);
-  CHECK_FALSE(own.quota->gives_age);
+  CHECK_FALSE(own.quota->age_configured);
   for (const auto* none : {"", "null"}) {
     for (const auto endpoint :
          {Endpoint::kTopicRetention, Endpoint::kTopicTtl, Endpoint::kTopicCompaction, Endpoint::kTopicQuotas}) {

@@ -27,15 +27,15 @@ TEST_CASE("a limit keeps the file as it was") {
   const auto path = folder / "blue.state";
   history::History history;
   history.observe(frozen(50, kStart));
-  history::StateFile file(options(path));
-  REQUIRE(history::save(file, history, kStart).has_value());
+  storage::StateFile file(options(path));
+  REQUIRE(storage::save(file, history, kStart).has_value());
   const auto good = bytes_of(path);
   history::History larger;
-  history::StateFile limited(options(path, static_cast<std::int64_t>(good.size()) + 100));
-  REQUIRE(history::restore(limited, larger).has_value());
+  storage::StateFile limited(options(path, static_cast<std::int64_t>(good.size()) + 100));
+  REQUIRE(storage::restore(limited, larger).has_value());
   Cluster cluster(1, 300);
   larger.observe(cluster.poll(kStart + kMinute));
-  const auto written = history::save(limited, larger, kStart + kMinute);
+  const auto written = storage::save(limited, larger, kStart + kMinute);
   REQUIRE_FALSE(written.has_value());
   CHECK(written.error().code() == Errc::kTooLarge);
   CHECK(written.error().text().find("state.max_bytes") != std::string::npos);
@@ -48,9 +48,9 @@ TEST_CASE("a disk that is full for a while costs nothing but that while") {
   const auto path = folder / "blue.state";
   Cluster cluster(4, 200);
   history::History history;
-  history::StateFile file(options(path));
+  storage::StateFile file(options(path));
   history.observe(cluster.poll(kStart));
-  REQUIRE(history::save(file, history, kStart).has_value());
+  REQUIRE(storage::save(file, history, kStart).has_value());
   const auto good = bytes_of(path);
   history.observe(cluster.poll(kStart + kMinute));
   {
@@ -60,7 +60,7 @@ TEST_CASE("a disk that is full for a while costs nothing but that while") {
     const auto old = std::signal(SIGXFSZ, SIG_IGN);
     const struct rlimit tight{good.size() + 100, before.rlim_max};
     REQUIRE(::setrlimit(RLIMIT_FSIZE, &tight) == 0);
-    const auto failed = history::save(file, history, kStart + kMinute);
+    const auto failed = storage::save(file, history, kStart + kMinute);
     REQUIRE(::setrlimit(RLIMIT_FSIZE, &before) == 0);
     std::signal(SIGXFSZ, old);
     REQUIRE_FALSE(failed.has_value());
@@ -68,21 +68,21 @@ TEST_CASE("a disk that is full for a while costs nothing but that while") {
   }
   CHECK(bytes_of(path) == good);
   history.observe(cluster.poll(kStart + 2 * kMinute));
-  REQUIRE(history::save(file, history, kStart + 2 * kMinute).has_value());
+  REQUIRE(storage::save(file, history, kStart + 2 * kMinute).has_value());
   history::History again;
-  history::StateFile reader(options(path));
-  REQUIRE(history::restore(reader, again).has_value());
+  storage::StateFile reader(options(path));
+  REQUIRE(storage::restore(reader, again).has_value());
   check_same(history, again);
 }
 
 TEST_CASE("a folder that cannot be written is an error with its name") {
   history::History history;
   history.observe(frozen(1, kStart));
-  history::StateFile file(options("/proc/tidemark/blue.state"));
-  const auto written = history::save(file, history, kStart);
+  storage::StateFile file(options("/proc/tidemark/blue.state"));
+  const auto written = storage::save(file, history, kStart);
   REQUIRE_FALSE(written.has_value());
   CHECK(written.error().text().find("/proc/tidemark/blue.state: cannot be written: ") == 0);
-  const auto folder = history::StateFolder::open("/proc/tidemark");
+  const auto folder = storage::StateFolder::open("/proc/tidemark");
   REQUIRE_FALSE(folder.has_value());
   CHECK(folder.error().text().find("/proc/tidemark: cannot be used as state.path: ") == 0);
 }
@@ -92,15 +92,15 @@ TEST_CASE("polls that could not be written come with the first that can") {
   const auto path = folder / "later/blue.state";
   Cluster cluster(5, 50);
   history::History history;
-  history::StateFile file(options(path));
+  storage::StateFile file(options(path));
   for (int poll = 0; poll < 4; ++poll) {
     history.observe(cluster.poll(kStart + poll * kMinute));
     if (poll == 3) fs::create_directory(folder / "later");
-    CHECK(history::save(file, history, kStart + poll * kMinute).has_value() == (poll == 3));
+    CHECK(storage::save(file, history, kStart + poll * kMinute).has_value() == (poll == 3));
   }
   history::History again;
-  history::StateFile reader(options(path));
-  REQUIRE(history::restore(reader, again).has_value());
+  storage::StateFile reader(options(path));
+  REQUIRE(storage::restore(reader, again).has_value());
   check_same(history, again);
 }
 
@@ -110,22 +110,22 @@ TEST_CASE("a file that cannot be read stays until it has another name") {
   const auto path = folder / std::string(250, 'b');  // too long for one more
   write_bytes(path, "something else");
   history::History history;
-  history::StateFile file(options(path));
-  const auto restored = history::restore(file, history);
+  storage::StateFile file(options(path));
+  const auto restored = storage::restore(file, history);
   REQUIRE(restored.has_value());
   CHECK(restored->problem.has_value());
   CHECK(restored->set_aside.empty());
   history.observe(frozen(5, kStart));
-  history::StateFile next(options(path));  // after a reload
+  storage::StateFile next(options(path));  // after a reload
   next.follow(file);
   for (auto* one : {&file, &next}) {
-    const auto saved = history::save(*one, history, kStart);
+    const auto saved = storage::save(*one, history, kStart);
     REQUIRE_FALSE(saved.has_value());
     CHECK(saved.error().text().starts_with(path + ": cannot be kept under another name, and stays: "));
     CHECK(bytes_of(path) == "something else");
   }
   fs::remove(path);
-  CHECK(history::save(next, history, kStart).has_value());
+  CHECK(storage::save(next, history, kStart).has_value());
 }
 
 // Under a new name a cluster wrote over the file of the one that had it before.
@@ -134,19 +134,19 @@ TEST_CASE("a file that nobody read is kept when its place is taken") {
   const auto path = folder / "green.state";
   write_bytes(path, "green's");
   history::History history;
-  history::StateFile blue(options(folder / "blue.state"));
+  storage::StateFile blue(options(folder / "blue.state"));
   history.observe(frozen(5, kStart));
-  REQUIRE(history::save(blue, history, kStart).has_value());
-  CHECK(blue.take_kept().empty());
-  history::StateFile green(options(path));
+  REQUIRE(storage::save(blue, history, kStart).has_value());
+  CHECK(blue.release_backup_path().empty());
+  storage::StateFile green(options(path));
   green.follow(blue);
-  REQUIRE(history::save(green, history, kStart + kMinute).has_value());
-  const auto kept = green.take_kept();
+  REQUIRE(storage::save(green, history, kStart + kMinute).has_value());
+  const auto kept = green.release_backup_path();
   CHECK(kept.starts_with(path + ".replaced-2"));
   CHECK(bytes_of(kept) == "green's");
-  history::StateFile next(options(path));  // after a reload that changed nothing
+  storage::StateFile next(options(path));  // after a reload that changed nothing
   next.follow(green);
-  REQUIRE(history::save(next, history, kStart + 2 * kMinute).has_value());
+  REQUIRE(storage::save(next, history, kStart + 2 * kMinute).has_value());
   CHECK(folder.files().size() == 3);
 }
 
@@ -170,9 +170,9 @@ TEST_CASE("who only reads a file leaves it as it is") {
     write_bytes(path, bytes);
     auto reading = options(path);
     reading.read_only = true;
-    history::StateFile file(reading);
+    storage::StateFile file(reading);
     history::History history;
-    const auto restored = history::restore(file, history);
+    const auto restored = storage::restore(file, history);
     REQUIRE(restored.has_value());
     CHECK(restored->problem.has_value());
     CHECK(restored->set_aside.empty());
@@ -185,13 +185,13 @@ TEST_CASE("who only reads a file leaves it as it is") {
 TEST_CASE("a file that grows while it is read is as it was at the start") {
   const Recorded recorded(4);
   const auto bytes = bytes_of(recorded.path);
-  const auto third = bytes.find(history::kFrameMark, bytes.find(history::kFrameMark, 1) + 1);
+  const auto third = bytes.find(storage::kFrameMark, bytes.find(storage::kFrameMark, 1) + 1);
   write_bytes(recorded.path, bytes.substr(0, third + 60));
-  class Growing : public history::StateVisitor {
+  class Growing : public storage::StateVisitor {
    public:
     Growing(const std::string& path, const std::string& whole) : path_(path), whole_(whole) {}
-    void record(const history::FrameAbout&, const history::Record&) override {}
-    void end_of_poll(const history::FrameAbout&) override { ++polls; }
+    void record(const storage::FrameInfo&, const storage::Record&) override {}
+    void end_of_poll(const storage::FrameInfo&) override { ++polls; }
     void gap() override { write_bytes(path_, whole_); }
     int polls = 0;
 
@@ -199,7 +199,7 @@ TEST_CASE("a file that grows while it is read is as it was at the start") {
     const std::string& path_;
     const std::string& whole_;
   } visitor(recorded.path, bytes);
-  history::StateFile file(options(recorded.path));
+  storage::StateFile file(options(recorded.path));
   const auto found = file.read(visitor);
   REQUIRE(found.has_value());
   CHECK_FALSE(found->problem.has_value());
@@ -211,8 +211,8 @@ TEST_CASE("of a part of the topics only they come back, and no figures") {
   const Recorded recorded(3);
   const auto& whole = recorded.after.back();
   history::History history;
-  history::StateFile file(options(recorded.path));
-  const auto restored = history::restore(file, history, [](std::string_view topic) { return topic.ends_with("-1"); });
+  storage::StateFile file(options(recorded.path));
+  const auto restored = storage::restore(file, history, [](std::string_view topic) { return topic.ends_with("-1"); });
   REQUIRE(restored.has_value());
   CHECK(restored->lost == 0);
   const auto all = all_of(history);
@@ -220,22 +220,22 @@ TEST_CASE("of a part of the topics only they come back, and no figures") {
   const auto& [name, topic] = *all.begin();
   CHECK(name.ends_with("-1"));
   CHECK(topic.cursors == whole.all_of(name)->cursors);
-  CHECK(history.figures().size() == 0);
+  CHECK(history.series().size() == 0);
 }
 
 TEST_CASE("a file that was removed while the daemon runs is written anew") {
   const Folder folder;
   const auto path = folder / "blue.state";
   history::History history;
-  history::StateFile file(options(path));
+  storage::StateFile file(options(path));
   history.observe(frozen(5, kStart));
-  REQUIRE(history::save(file, history, kStart).has_value());
+  REQUIRE(storage::save(file, history, kStart).has_value());
   fs::remove(path);
   history.observe(frozen(5, kStart + kMinute));
-  REQUIRE(history::save(file, history, kStart + kMinute).has_value());
+  REQUIRE(storage::save(file, history, kStart + kMinute).has_value());
   history::History again;
-  history::StateFile reader(options(path));
-  REQUIRE(history::restore(reader, again).has_value());
+  storage::StateFile reader(options(path));
+  REQUIRE(storage::restore(reader, again).has_value());
   check_same(history, again);
 }
 
@@ -246,50 +246,50 @@ TEST_CASE("who finds that somebody else writes the file leaves it alone") {
   Cluster cluster(6, 50);
   history::History history;
   history::History other;
-  history::StateFile ours(options(path));
+  storage::StateFile ours(options(path));
   history.observe(cluster.poll(kStart));
-  REQUIRE(history::save(ours, history, kStart).has_value());
-  history::StateFile theirs(options(path));
-  REQUIRE(history::restore(theirs, other).has_value());
+  REQUIRE(storage::save(ours, history, kStart).has_value());
+  storage::StateFile theirs(options(path));
+  REQUIRE(storage::restore(theirs, other).has_value());
   const bool anew = GENERATE(false, true);
   if (anew) fs::remove(path);
   other.observe(cluster.poll(kStart + kMinute));
-  REQUIRE(history::save(theirs, other, kStart + kMinute).has_value());
+  REQUIRE(storage::save(theirs, other, kStart + kMinute).has_value());
   const auto good = bytes_of(path);
-  history::StateFile next(options(path));  // after a reload
+  storage::StateFile next(options(path));  // after a reload
   history.observe(cluster.poll(kStart + kMinute));
   for (auto* one : {&ours, &next}) {
-    const auto saved = history::save(*one, history, kStart + kMinute);
+    const auto saved = storage::save(*one, history, kStart + kMinute);
     REQUIRE_FALSE(saved.has_value());
     CHECK(saved.error().text().starts_with(path + ": is written by somebody else, too"));
     CHECK(bytes_of(path) == good);
     if (one == &ours) next.follow(ours);
   }
-  CHECK(history::save(theirs, other, kStart + 2 * kMinute).has_value());
+  CHECK(storage::save(theirs, other, kStart + 2 * kMinute).has_value());
   fs::remove(path);
-  CHECK(history::save(next, history, kStart + 2 * kMinute).has_value());
+  CHECK(storage::save(next, history, kStart + 2 * kMinute).has_value());
 }
 
 TEST_CASE("no two daemons have one folder") {
   const Folder folder;
   const auto path = folder / "made/here";
-  auto first = std::make_unique<history::StateFolder>(history::StateFolder::open(path).value());
+  auto first = std::make_unique<storage::StateFolder>(storage::StateFolder::open(path).value());
   CHECK(first->locked());
   // Over NFS a lock of the folder was known to one machine only.
   const int lock = ::open((path + "/lock").c_str(), O_RDWR);
   CHECK(::flock(lock, LOCK_EX | LOCK_NB) != 0);
   ::close(lock);
-  const auto second = history::StateFolder::open(path);
+  const auto second = storage::StateFolder::open(path);
   REQUIRE_FALSE(second.has_value());
   CHECK(second.error().text() ==
         path + ": another tidemark keeps its state there; give each one a state.path of its own");
   first.reset();
-  CHECK(history::StateFolder::open(path).has_value());
+  CHECK(storage::StateFolder::open(path).has_value());
 }
 
 TEST_CASE("a cluster's name is a file's name, whatever is in it") {
   const Folder folder;
-  const auto state = history::StateFolder::open(folder / "s");
+  const auto state = storage::StateFolder::open(folder / "s");
   REQUIRE(state.has_value());
   CHECK(state->file_of("blue") == (folder / "s/blue.state"));
   CHECK(state->file_of("broker-0:8080") == (folder / "s/broker-0%3A8080.state"));

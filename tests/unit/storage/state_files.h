@@ -48,14 +48,14 @@ inline void write_bytes(const std::string& path, std::string_view bytes) {
   std::ofstream(path, std::ios::binary).write(bytes.data(), static_cast<std::streamsize>(bytes.size()));
 }
 
-inline history::StateFile::Options options(const std::string& path, std::int64_t max_bytes = 1 << 30) {
+inline storage::StateFile::Options options(const std::string& path, std::int64_t max_bytes = 1 << 30) {
   return {path, "blue", "1.2.3", max_bytes};
 }
 
 // Everything that is remembered.
 inline std::map<std::string, history::Topic> all_of(history::History& history) {
   std::map<std::string, history::Topic> all;
-  history.each_packed([&](history::PackedTopic& topic) { CHECK(topic.unpack(all[std::string(topic.name())])); });
+  history.for_each_packed([&](history::PackedTopic& topic) { CHECK(topic.unpack(all[std::string(topic.name())])); });
   return all;
 }
 
@@ -71,7 +71,7 @@ inline void check_same(history::History& a, history::History& b) {
     REQUIRE(again.cursors == topic.cursors);
   }
   CHECK(a.cursors() == b.cursors());
-  CHECK(a.figures() == b.figures());
+  CHECK(a.series() == b.series());
 }
 
 // Several topics, of which some stand still, some move, some are away now and then.
@@ -122,14 +122,14 @@ struct Recorded {
   explicit Recorded(int polls, int topics = 3) {
     Cluster cluster(7, topics);
     history::History history;
-    history::StateFile file(options(path));
+    storage::StateFile file(options(path));
     for (int poll = 0; poll < polls; ++poll) {
       const auto now = kStart + poll * kMinute;
       history.observe(cluster.poll(now));
-      REQUIRE(history::save(file, history, now).has_value());
+      REQUIRE(storage::save(file, history, now).has_value());
       history::History copy;
-      history.each_packed([&](history::PackedTopic& topic) {
-        copy.put_packed({copy.pieces(), topic.name(), topic.seen_ms(), topic.cursors(), topic.packed()});
+      history.for_each_packed([&](history::PackedTopic& topic) {
+        copy.put_packed({copy.pool(), topic.name(), topic.seen_ms(), topic.cursors(), topic.packed()});
       });
       after.push_back(std::move(copy));
     }
@@ -151,20 +151,20 @@ inline void check_is_past(const std::vector<history::History>& after, history::H
 }
 
 // A file that was damaged still does its work: it is read, and the next write makes a whole one of it.
-inline history::Restored check_goes_on(const Recorded& recorded, bool write = true) {
+inline storage::Restored check_goes_on(const Recorded& recorded, bool write = true) {
   history::History history;
-  history::StateFile file(options(recorded.path));
-  const auto restored = history::restore(file, history);
+  storage::StateFile file(options(recorded.path));
+  const auto restored = storage::restore(file, history);
   REQUIRE(restored.has_value());
   check_is_past(recorded.after, history);
   if (!write) return *restored;
   const auto now = kStart + 1000 * kMinute;
   Cluster cluster(8);
   history.observe(cluster.poll(now));
-  REQUIRE(history::save(file, history, now).has_value());
+  REQUIRE(storage::save(file, history, now).has_value());
   history::History again;
-  history::StateFile reader(options(recorded.path));
-  const auto whole = history::restore(reader, again);
+  storage::StateFile reader(options(recorded.path));
+  const auto whole = storage::restore(reader, again);
   REQUIRE(whole.has_value());
   CHECK_FALSE(whole->problem.has_value());
   CHECK_FALSE(whole->torn);

@@ -30,24 +30,24 @@ TEST_CASE("a memory that is saved at every poll and read again is the one that n
     Cluster cluster(seed);
     history::History one;
     auto other = std::make_unique<history::History>();
-    auto file = std::make_unique<history::StateFile>(options(path));
+    auto file = std::make_unique<storage::StateFile>(options(path));
     for (int poll = 0; poll < 120; ++poll) {
       const auto now = kStart + poll * 10 * kMinute;
       const auto snapshot = cluster.poll(now);
       INFO("seed " << seed << " poll " << poll);
       for (auto* history : {&one, other.get()}) {
-        history->figures().add("a", now, poll / 7, Duration{kDay});
-        if (poll % 3 == 1) history->figures().add("b" + std::to_string(poll), now, poll, Duration{kDay});
+        history->series().add("a", now, poll / 7, Duration{kDay});
+        if (poll % 3 == 1) history->series().add("b" + std::to_string(poll), now, poll, Duration{kDay});
       }
       one.observe(snapshot);
-      one.forget_unseen(now);
+      one.evict_expired(now);
       other->observe(snapshot);
-      other->forget_unseen(now);
-      REQUIRE(history::save(*file, *other, now).has_value());
+      other->evict_expired(now);
+      REQUIRE(storage::save(*file, *other, now).has_value());
       if (poll % 3 != 0) continue;
       other = std::make_unique<history::History>();
-      file = std::make_unique<history::StateFile>(options(path));
-      const auto restored = history::restore(*file, *other);
+      file = std::make_unique<storage::StateFile>(options(path));
+      const auto restored = storage::restore(*file, *other);
       REQUIRE(restored.has_value());
       CHECK_FALSE(restored->problem.has_value());
       CHECK_FALSE(restored->torn);
@@ -60,25 +60,25 @@ TEST_CASE("a memory that is saved at every poll and read again is the one that n
 
 TEST_CASE("what did not change is not written again") {
   const Folder folder;
-  history::StateFile file(options(folder / "blue.state"));
+  storage::StateFile file(options(folder / "blue.state"));
   history::History history;
   for (int poll = 0; poll < 20; ++poll) {
     const auto now = kStart + poll * kMinute;
     history.observe(frozen(1000, now));
     const auto before = file.bytes();
-    REQUIRE(history::save(file, history, now).has_value());
+    REQUIRE(storage::save(file, history, now).has_value());
     // At first the memory of some is still settling.
     if (poll >= 10) CHECK(file.bytes() - before < 150);
   }
   history::History again;
-  history::StateFile reader(options(folder / "blue.state"));
-  REQUIRE(history::restore(reader, again).has_value());
+  storage::StateFile reader(options(folder / "blue.state"));
+  REQUIRE(storage::restore(reader, again).has_value());
   check_same(history, again);
 }
 
 TEST_CASE("a file that has grown to twice what is needed is written anew") {
   const Folder folder;
-  history::StateFile file(options(folder / "blue.state"));
+  storage::StateFile file(options(folder / "blue.state"));
   Cluster cluster(3, 2000);
   history::History history;
   std::int64_t first = 0;
@@ -86,7 +86,7 @@ TEST_CASE("a file that has grown to twice what is needed is written anew") {
   for (int poll = 0; poll < 12; ++poll) {
     const auto now = kStart + poll * kMinute;
     history.observe(cluster.poll(now));
-    REQUIRE(history::save(file, history, now).has_value());
+    REQUIRE(storage::save(file, history, now).has_value());
     if (first == 0) first = file.bytes();
     most = std::max(most, file.bytes());
   }
@@ -123,7 +123,7 @@ TEST_CASE("of a file that ends anywhere all whole polls are kept") {
   const Recorded recorded(4);
   const auto good = bytes_of(recorded.path);
   std::vector<std::size_t> ends{good.size()};  // of polls, the newest first
-  for (auto at = good.rfind(history::kFrameMark); at != 0; at = good.rfind(history::kFrameMark, at - 1))
+  for (auto at = good.rfind(storage::kFrameMark); at != 0; at = good.rfind(storage::kFrameMark, at - 1))
     ends.push_back(at);
   REQUIRE(ends.size() == 4);
   for (std::size_t size = 0; size < good.size(); ++size) {
@@ -144,7 +144,7 @@ TEST_CASE("of a file that ends anywhere all whole polls are kept") {
 TEST_CASE("what no unfinished write leaves is damage, at the end too") {
   const Recorded recorded(4);
   const auto good = bytes_of(recorded.path);
-  const auto newest = good.rfind(history::kFrameMark);
+  const auto newest = good.rfind(storage::kFrameMark);
   auto flipped = good;
   flipped[good.size() - 5] = static_cast<char>(flipped[good.size() - 5] ^ 1);
   const auto cut = good.substr(0, good.size() - 5);
@@ -177,26 +177,26 @@ TEST_CASE("what no unfinished write leaves is damage, at the end too") {
 TEST_CASE("the clock that times were taken with is kept, and a clock that goes back writes all anew") {
   const Folder folder;
   history::History history;
-  history::StateFile file(options(folder / "blue.state"));
-  const history::ClockLook clock{kStart + 10 * kDay, Duration{-10 * kDay}};  // ours is ahead
-  history.follow_clock(clock);
+  storage::StateFile file(options(folder / "blue.state"));
+  const history::ClockSample clock{kStart + 10 * kDay, Duration{-10 * kDay}};  // ours is ahead
+  history.adjust_to_clock(clock);
   history.observe(frozen(1, clock.at_ms));
-  REQUIRE(history::save(file, history, clock.at_ms).has_value());
+  REQUIRE(storage::save(file, history, clock.at_ms).has_value());
 
   history::History again;
-  history::StateFile reader(options(folder / "blue.state"));
-  REQUIRE(history::restore(reader, again).has_value());
+  storage::StateFile reader(options(folder / "blue.state"));
+  REQUIRE(storage::restore(reader, again).has_value());
   CHECK(again.clock().at_ms == clock.at_ms);
   CHECK(again.clock().ahead == clock.ahead);
   const auto now = kStart + kMinute;
-  again.follow_clock({now, Duration{0}});
-  CHECK(again.take_clock_shift() == Duration{-10 * kDay});
+  again.adjust_to_clock({now, Duration{0}});
+  CHECK(again.release_clock_shift() == Duration{-10 * kDay});
   again.observe(frozen(1, now));
-  REQUIRE(history::save(reader, again, now).has_value());
+  REQUIRE(storage::save(reader, again, now).has_value());
 
   history::History third;
-  history::StateFile last(options(folder / "blue.state"));
-  const auto restored = history::restore(last, third);
+  storage::StateFile last(options(folder / "blue.state"));
+  const auto restored = storage::restore(last, third);
   REQUIRE(restored.has_value());
   CHECK_FALSE(restored->problem.has_value());
   CHECK(restored->written_ms == now);
@@ -215,8 +215,8 @@ TEST_CASE("two damaged files of one second are both kept") {
     write_bytes(recorded.path, bytes);
     fs::last_write_time(recorded.path, time);
     history::History history;
-    history::StateFile file(options(recorded.path));
-    const auto restored = history::restore(file, history);
+    storage::StateFile file(options(recorded.path));
+    const auto restored = storage::restore(file, history);
     REQUIRE(restored.has_value());
     CHECK(bytes_of(restored->set_aside) == bytes);
     kept.insert(restored->set_aside);
@@ -229,44 +229,44 @@ TEST_CASE("what is no file is not waited for") {
   const auto path = folder / "blue.state";
   REQUIRE(::mkfifo(path.c_str(), 0600) == 0);
   history::History history;
-  history::StateFile file(options(path));
-  CHECK_FALSE(history::restore(file, history).has_value());
+  storage::StateFile file(options(path));
+  CHECK_FALSE(storage::restore(file, history).has_value());
 }
 
 TEST_CASE("what was not changed behind a gap is not taken for seen there") {
   const Folder folder;
   const auto path = folder / "blue.state";
   history::History history;
-  history::StateFile file(options(path));
+  storage::StateFile file(options(path));
   for (int poll = 0; poll < 3; ++poll) {
     history.observe(frozen(3, kStart + poll * kMinute));
-    REQUIRE(history::save(file, history, kStart + poll * kMinute).has_value());
+    REQUIRE(storage::save(file, history, kStart + poll * kMinute).has_value());
   }
   auto bytes = bytes_of(path);
-  const auto middle = bytes.find(history::kFrameMark, 1);
+  const auto middle = bytes.find(storage::kFrameMark, 1);
   bytes[middle + 40] = static_cast<char>(bytes[middle + 40] ^ 4);
   write_bytes(path, bytes);
   history::History again;
-  history::StateFile reader(options(path));
-  REQUIRE(history::restore(reader, again)->problem.has_value());
+  storage::StateFile reader(options(path));
+  REQUIRE(storage::restore(reader, again)->problem.has_value());
   for (const auto& [name, topic] : all_of(again)) CHECK(topic.whole.seen_ms == kStart);
 }
 
 TEST_CASE("a file of a newer version is kept and said so") {
   Recorded recorded(2);
   auto bytes = bytes_of(recorded.path);
-  history::FrameWriter writer;
+  storage::FrameWriter writer;
   std::string newer;
   writer.add({kStart, 0, "blue", "9.0", true, 0}, "", newer);
-  constexpr auto kNewer = history::kStateFormat + 1;
+  constexpr auto kNewer = storage::kStateFormat + 1;
   for (const auto at : {16U, 26U})  // its format, and the check of it
-    newer[at] = static_cast<char>(newer[at] ^ static_cast<char>(kNewer ^ history::kStateFormat));
+    newer[at] = static_cast<char>(newer[at] ^ static_cast<char>(kNewer ^ storage::kStateFormat));
   newer += bytes;
   write_bytes(recorded.path, newer);
   const auto restored = check_goes_on(recorded);
   REQUIRE(restored.problem.has_value());
   CHECK(*restored.problem ==
-        fmt::format("is of format {}, this Tidemark 1.2.3 knows {} and older", kNewer, history::kStateFormat));
+        fmt::format("is of format {}, this Tidemark 1.2.3 knows {} and older", kNewer, storage::kStateFormat));
   CHECK(restored.topics == 0);
   CHECK(restored.set_aside.find("blue.state.newer-20") != std::string::npos);
   CHECK(bytes_of(restored.set_aside) == newer);
@@ -277,14 +277,14 @@ namespace {
 // What the files in tests/data/state hold: one cursor that stands and was judged, one that somebody works with daily.
 void remember_two(const std::string& path) {
   history::History history;
-  history::StateFile file(options(path));
+  storage::StateFile file(options(path));
   OneCursor seen;
   for (int day = 0; day < 4; ++day) {
     const auto now = kStart + day * kDay;
     auto topic = std::make_shared<model::TopicView>(seen.topic);
     topic->publishers = 0;
     topic->messages_in = 5000;
-    topic->sweep_at_ms = topic->internal_at_ms = now;
+    topic->broker_stats_at_ms = topic->internal_at_ms = now;
     topic->epoch = 2;
     seen.cursor.name = "gone";
     topic->cursors.push_back(seen.at(now, {101, 19}).cursor);
@@ -296,16 +296,16 @@ void remember_two(const std::string& path) {
     {
       history::History::Walk walk(history, snapshot);
       const auto walked = walk.observe(*topic);
-      walked.topic.whole.concluded = {{"held_without_cursor", model::Severity::kInfo, 0}};
+      walked.topic.whole.last_findings = {{"held_without_cursor", model::Severity::kInfo, 0}};
       auto& gone = *walked.cursors[0];
-      gone.concluded = {{"dangling_position", model::Severity::kWarning, kStart + kMinute}};
-      gone.judged = true;
+      gone.last_findings = {{"dangling_position", model::Severity::kWarning, kStart + kMinute}};
+      gone.evaluated = true;
       gone.state = model::State::kAbandoned;
       gone.severity = model::Severity::kWarning;
       gone.state_since_ms = kStart + kHour;
       gone.pin_bytes = 2301;
     }
-    REQUIRE(history::save(file, history, now).has_value());
+    REQUIRE(storage::save(file, history, now).has_value());
   }
 }
 
@@ -313,12 +313,12 @@ void remember_two(const std::string& path) {
 
 TEST_CASE("files of all formats are read") {
   if (const char* to = std::getenv("TIDEMARK_WRITE_STATE"))
-    remember_two(fmt::format("{}/format-{}.state", to, history::kStateFormat));
-  for (std::uint32_t format = 1; format <= history::kStateFormat; ++format) {
+    remember_two(fmt::format("{}/format-{}.state", to, storage::kStateFormat));
+  for (std::uint32_t format = 1; format <= storage::kStateFormat; ++format) {
     history::History history;
-    history::StateFile file(options(fmt::format("{}/state/format-{}.state", TIDEMARK_TEST_DATA, format)));
+    storage::StateFile file(options(fmt::format("{}/state/format-{}.state", TIDEMARK_TEST_DATA, format)));
     INFO(file.path());
-    const auto restored = history::restore(file, history);
+    const auto restored = storage::restore(file, history);
     REQUIRE(restored.has_value());
     CHECK_FALSE(restored->problem.has_value());
     CHECK(restored->written_ms == kStart + 3 * kDay);
@@ -331,10 +331,10 @@ TEST_CASE("files of all formats are read") {
     if (format >= 2) CHECK(topic->whole.last_ledger()->bytes == 500);
     const auto& gone = *topic->find("gone");
     const bool has_findings = format >= 3;
-    CHECK(topic->whole.concluded.size() == static_cast<std::size_t>(has_findings));
-    REQUIRE(gone.concluded.size() == static_cast<std::size_t>(has_findings));
+    CHECK(topic->whole.last_findings.size() == static_cast<std::size_t>(has_findings));
+    REQUIRE(gone.last_findings.size() == static_cast<std::size_t>(has_findings));
     if (has_findings)
-      CHECK(gone.concluded[0] ==
+      CHECK(gone.last_findings[0] ==
             history::LastFinding{"dangling_position", model::Severity::kWarning, kStart + kMinute});
     CHECK(gone.frozen_since_ms == kStart);
     CHECK(gone.first_position_ms == kStart);
@@ -350,22 +350,22 @@ TEST_CASE("files of all formats are read") {
     CHECK(worker.consumer_seen_ms == kStart + 3 * kDay);
     CHECK(worker.activity->latest == kStart + 3 * kDay);
     CHECK(worker.mark_delete == model::Position{102, 3});
-    CHECK(worker.rhythm.longest_gap() == Duration{kDay});
+    CHECK(worker.activity_gaps.longest_gap() == Duration{kDay});
   }
 }
 
 TEST_CASE("records that are whole and mean nothing are said so") {
   const Folder folder;
   const auto path = folder / "blue.state";
-  history::FrameWriter writer;
+  storage::FrameWriter writer;
   std::string records;
-  history::put_record({history::Record::kTopic, "persistent://a/b/c", std::string(9, '\x7f')}, records);
+  storage::put_record({storage::Record::kTopic, "persistent://a/b/c", std::string(9, '\x7f')}, records);
   std::string bytes;
   writer.add({kStart, 0, "blue", "1", true, 1}, records, bytes);
   write_bytes(path, bytes);
   history::History history;
-  history::StateFile file(options(path));
-  const auto restored = history::restore(file, history);
+  storage::StateFile file(options(path));
+  const auto restored = storage::restore(file, history);
   REQUIRE(restored.has_value());
   CHECK(restored->problem == "has 1 record that cannot be read");
   CHECK(bytes_of(restored->set_aside) == bytes);
@@ -374,15 +374,15 @@ TEST_CASE("records that are whole and mean nothing are said so") {
 
 TEST_CASE("kinds of records that are not known are left out") {
   const Folder folder;
-  history::FrameWriter writer;
+  storage::FrameWriter writer;
   std::string records;
-  history::put_record({'?', "key", "value"}, records);
+  storage::put_record({'?', "key", "value"}, records);
   std::string bytes;
   writer.add({kStart, 0, "blue", "1", true, 0}, records, bytes);
   write_bytes(folder / "blue.state", bytes);
   history::History history;
-  history::StateFile file(options(folder / "blue.state"));
-  const auto restored = history::restore(file, history);
+  storage::StateFile file(options(folder / "blue.state"));
+  const auto restored = storage::restore(file, history);
   REQUIRE(restored.has_value());
   CHECK_FALSE(restored->problem.has_value());
   CHECK(history.topics() == 0);

@@ -18,7 +18,7 @@ void observe_bookie_status(const model::Snapshot& snapshot, history::TimeSeriesS
   for (const auto& bookie : snapshot.bookies) {
     if (!bookie.status) continue;
     SeriesHandle(figures, kStatus, bookie.name, snapshot.at_ms, kWindow).put(*bookie.status);
-    KeptTime(figures, kSince, bookie.name, snapshot.at_ms, kWindow).put(bookie.status_since_ms);
+    TimestampHandle(figures, kSince, bookie.name, snapshot.at_ms, kWindow).put(bookie.status_since_ms);
   }
 }
 
@@ -31,7 +31,7 @@ std::vector<KnownBookie> known_bookies(const history::TimeSeriesStore& figures) 
     const auto name = figure.starts_with(front) ? figure.substr(front.size()) : std::string_view();
     const auto* since = figures.find(std::string(kSince) + " " + std::string(name));
     if (name.empty() || since == nullptr) return;
-    known.push_back({std::string(name), static_cast<int>(series.last_value()), KeptTime::newest(*since)});
+    known.push_back({std::string(name), static_cast<int>(series.last_value()), TimestampHandle::newest(*since)});
     seen.push_back(series.last_ms());
     newest = std::max(newest, series.last_ms());
   });

@@ -111,7 +111,7 @@ class Sample {
   SeriesHandle reclaimed_;
   SeriesHandle usage_;
   SeriesHandle dirs_;
-  KeptTime since_;
+  TimestampHandle since_;
   SeriesHandle reclaimed_then_;
   SeriesHandle runs_;
   TimeMs since_ms_ = 0;

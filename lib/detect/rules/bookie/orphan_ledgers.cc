@@ -27,16 +27,16 @@ bool is_proven(const UnreferencedLedger& loose, TimeMs at_ms) {
 }
 
 const UnreferencedLedger* find(const model::LedgerPass& pass, std::int64_t id) {
-  const auto at = std::lower_bound(pass.loose.begin(), pass.loose.end(), id,
+  const auto at = std::lower_bound(pass.unreferenced.begin(), pass.unreferenced.end(), id,
                                    [](const auto& loose, auto wanted) { return loose.ledger.id < wanted; });
-  return at != pass.loose.end() && at->ledger.id == id ? &*at : nullptr;
+  return at != pass.unreferenced.end() && at->ledger.id == id ? &*at : nullptr;
 }
 
 // Of both looks, the largest first; those whose size is not told come last.
 std::vector<const UnreferencedLedger*> orphans_of(const model::LedgerPass& now, const model::LedgerPass& before) {
   std::vector<const UnreferencedLedger*> orphans;
   if (now.at_ms - before.at_ms < kApart.count()) return orphans;
-  for (const auto& loose : now.loose) {
+  for (const auto& loose : now.unreferenced) {
     const auto* then = find(before, loose.ledger.id);
     if (then != nullptr && is_proven(loose, now.at_ms) && is_proven(*then, before.at_ms)) orphans.push_back(&loose);
   }
@@ -64,8 +64,8 @@ Sums sum(const std::vector<const UnreferencedLedger*>& orphans) {
     sums.bytes += ledger.bytes.value_or(0);
     sums.physical_bytes += ledger.bytes.value_or(0) * ledger.copies;
     sums.unsized += ledger.bytes ? 0 : 1;
-    sums.topic_gone += orphan->why == Unreferenced::kTopicGone ? 1 : 0;
-    sums.cursor_gone += orphan->why == Unreferenced::kCursorGone ? 1 : 0;
+    sums.topic_gone += orphan->why == Unreferenced::kTopicDeleted ? 1 : 0;
+    sums.cursor_gone += orphan->why == Unreferenced::kCursorDeleted ? 1 : 0;
     ++sums.by_use.at(static_cast<std::size_t>(ledger.use));
     sums.oldest_ms = std::min(sums.oldest_ms, *ledger.created_ms);
   }
@@ -119,7 +119,7 @@ void orphan_ledgers(const ClusterCase& c, Findings& out) {
 std::optional<model::UnattributedLedgers> unattributed_ledgers(const model::Snapshot& snapshot) {
   if (!snapshot.ledgers) return std::nullopt;
   model::UnattributedLedgers sums;
-  for (const auto& [ledger, why] : snapshot.ledgers->loose) {
+  for (const auto& [ledger, why] : snapshot.ledgers->unreferenced) {
     const bool young = ledger.created_ms && !model::is_settled(ledger, snapshot.ledgers->at_ms);
     if (why != Unreferenced::kUnproven || young) continue;
     ++sums.count;

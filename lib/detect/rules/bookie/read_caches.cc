@@ -36,7 +36,7 @@ std::optional<model::CacheThrash> look(const model::BookieView& bookie, TimeMs n
   (void)counter("cache fills", *cache.fills, use.fills);
   (void)counter("cache entries", *cache.entries, use.entries);
   if (before != 0) use.seconds = static_cast<double>(now - before) / 1000;
-  KeptTime since(figures, "thrash for", bookie.name, now, window);
+  TimestampHandle since(figures, "thrash for", bookie.name, now, window);
   const auto since_before = since.before();
   if (is_thrash(use)) use.since_ms = since_before != 0 ? since_before : before;
   since.put(use.since_ms);

@@ -74,7 +74,8 @@ struct Failing {
 Failing failing_topics(const model::Snapshot& snapshot) {
   Failing failing;
   for (const auto& topic : snapshot.topics) {
-    const bool fresh = snapshot.at_ms - topic->internal_at_ms <= (topic->reask + 2 * snapshot.interval).count();
+    const bool fresh =
+        snapshot.at_ms - topic->internal_at_ms <= (topic->refresh_interval + 2 * snapshot.interval).count();
     if (!topic->last_ledger_failed || !fresh || topic->loaded == model::Loaded::kNo) continue;
     if (failing.topics++ == 0) failing.first = topic->name;
   }

@@ -62,7 +62,7 @@ model::SlowCalls look(const model::BrokerView& broker, const model::Snapshot& sn
   calls.usual_ms = middle ? middle : usual.before();
   if (calls.p90_ms) SeriesHandle(figures, "calls p90", broker.name, now, kDay).put(*calls.p90_ms);
   SeriesHandle polls(figures, "calls slow", broker.name, now, kDay);
-  KeptTime since(figures, "calls slow for", broker.name, now, kDay);
+  TimestampHandle since(figures, "calls slow for", broker.name, now, kDay);
   SeriesHandle timed_out(figures, "calls timed out", broker.name, now, kDay);
   // A poll without a call tells nothing, neither way; but who did not answer in time and now gives its sweep, answers.
   const bool answers_again = timed_out.before().value_or(0) > 0 && broker.reachable;

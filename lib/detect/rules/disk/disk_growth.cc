@@ -360,7 +360,7 @@ void observe_bookies(const model::Snapshot& snapshot, const Thresholds& limits, 
 std::vector<DiskGrowth> disk_growths(const model::Snapshot& snapshot, const std::vector<model::DiskForecast>& disks,
                                      const history::TimeSeriesStore& figures, const Thresholds& limits) {
   // Whoever has a part of the topics would take the others' for unexplained.
-  if (snapshot.share != model::MonitoringScope{}) return {};
+  if (snapshot.scope != model::MonitoringScope{}) return {};
   return Growths(snapshot, figures, limits).find(disks);
 }
 

@@ -49,7 +49,7 @@ std::optional<TimeMs> stays_ms(const model::Snapshot& snapshot, const model::Nam
 std::vector<Filling> fillings(const model::Snapshot& snapshot, const history::TimeSeriesStore& figures, TimeMs from) {
   std::vector<Filling> found;
   // Of a part nobody knows what the others grew by; a forecast without this comes early, not late.
-  if (snapshot.share != model::MonitoringScope{}) return found;
+  if (snapshot.scope != model::MonitoringScope{}) return found;
   std::int64_t all = 0;
   for (const auto& [name, ns] : snapshot.namespaces) {
     const auto add = [&](const Points& points, std::int64_t bytes, bool acknowledged) {

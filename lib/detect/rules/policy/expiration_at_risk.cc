@@ -19,7 +19,7 @@ bool can_expire(const TopicContext& c, const CursorContext& one) {
 Absence absence_of(const CursorContext& one) {
   Absence absence;
   if (one.activity.latest) absence.present = Duration{one.now - *one.activity.latest};
-  absence.longest = one.history.rhythm.longest_gap();
+  absence.longest = one.history.activity_gaps.longest_gap();
   return absence;
 }
 

@@ -57,7 +57,7 @@ void audit_bounds(const Audit& audit) {
   const auto quota = model::quota_of(audit.ns, audit.broker);
   const auto expiration = model::expiration_minutes_of(audit.snapshot, audit.ns);
   const bool no_quota =
-      quota.limits.gives_size && quota.limits.gives_age && !quota.limits.bytes && !quota.limits.seconds;
+      quota.limits.size_configured && quota.limits.age_configured && !quota.limits.bytes && !quota.limits.seconds;
   if (ttl.value == 0 && no_quota && expiration.value.value_or(0) == 0) {
     report(audit, "unbounded_backlog",
            "neither TTL nor a backlog quota nor expiration bounds what a subscription piles up",

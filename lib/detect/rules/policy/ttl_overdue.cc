@@ -20,7 +20,7 @@ namespace {
 std::optional<TimeMs> nothing_expired_until(const CursorContext& c) {
   const auto& expiry = c.history.expiry;
   if (c.topic.loaded == model::Loaded::kNo || !expiry || expiry->at_ms() == 0) return std::nullopt;
-  if (c.now - expiry->at_ms() > (c.topic.reask + 2 * c.snapshot.interval).count()) return std::nullopt;
+  if (c.now - expiry->at_ms() > (c.topic.refresh_interval + 2 * c.snapshot.interval).count()) return std::nullopt;
   const auto until = expiry->nothing_expired_ms(model::expiry_check(c.snapshot.defaults));
   if (until == 0) return std::nullopt;
   return until;
@@ -32,7 +32,7 @@ void evaluate(const CursorContext& c, const history::TopicHistory& past, std::ch
   const auto oldest = stands_until ? oldest_unacknowledged(c, past) : std::nullopt;
   if (!oldest) return;
   const auto until = std::min(*stands_until, oldest->seen_ms);
-  const Duration allowed = ttl + expiry_patience(c, ttl, until) + model::expiry_check(c.snapshot.defaults);
+  const Duration allowed = ttl + expiry_grace(c, ttl, until) + model::expiry_check(c.snapshot.defaults);
   if (until - oldest->at <= allowed.count()) return;
   auto finding = cursor_finding(model::Rule::kTtlOverdue, c.topic, c.cursor);
   finding.since_ms = oldest->at + allowed.count();
@@ -42,7 +42,7 @@ void evaluate(const CursorContext& c, const history::TopicHistory& past, std::ch
                       {"oldest_source", std::string(oldest->source)},
                       {"ttl_seconds", ttl.count()},
                       {"expired", c.history.expiry->expired()},
-                      {"expired_stands_since_ms", c.history.expiry->stands_since_ms()},
+                      {"expired_stands_since_ms", c.history.expiry->unchanged_since_ms()},
                       {"connected", !c.consumerless()}};
   out.push_back(std::move(finding));
 }

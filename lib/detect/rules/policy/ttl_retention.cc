@@ -61,10 +61,10 @@ std::optional<Old> oldest_unacknowledged_of(const ClusterCase& c, const model::T
     if (cursor.kind != model::CursorKind::kSubscription) continue;
     const auto* known = past.find(cursor.name);
     if (known == nullptr) continue;
-    const auto one = make_case(c.snapshot, topic, cursor, *known, c.limits);
+    const auto one = make_cursor_context(c.snapshot, topic, cursor, *known, c.limits);
     const auto oldest = oldest_unacknowledged(one, past.whole);
     if (!oldest) continue;
-    const auto allowed = *life.unacknowledged + expiry_patience(one, life.ttl, oldest->seen_ms);
+    const auto allowed = *life.unacknowledged + expiry_grace(one, life.ttl, oldest->seen_ms);
     if (oldest->seen_ms - oldest->at <= allowed.count() || (worst && worst->at <= oldest->at)) continue;
     worst = Old{oldest->at, oldest->seen_ms, allowed, &topic, cursor.name};
   }
@@ -77,7 +77,7 @@ std::optional<Old> oldest_acknowledged_of(const ClusterCase& c, const model::Top
   const auto unneeded = past.first_unneeded();
   if (!unneeded) return std::nullopt;
   const auto [since, seen] = *unneeded;
-  const bool fresh = c.snapshot.at_ms - seen <= (topic.reask + 2 * c.snapshot.interval).count();
+  const bool fresh = c.snapshot.at_ms - seen <= (topic.refresh_interval + 2 * c.snapshot.interval).count();
   if (!fresh || seen - since < 2000 * retention_check_seconds(c.snapshot)) return std::nullopt;
   const auto closed = closed_by(topic, past, topic.ledgers.list().front());
   if (!closed || seen - closed->at <= allowed.count()) return std::nullopt;

@@ -156,8 +156,8 @@ class Adding {
       : at_(snapshot.at_ms), window_(limits.growth_window), figures_(figures) {}
 
   void add(model::Level level, std::string_view name, const Counts& counts) {
-    const auto places = level == model::Level::kTopic ? history::TimeSeriesStore::Places::kMany
-                                                      : history::TimeSeriesStore::Places::kAll;
+    const auto places = level == model::Level::kTopic ? history::TimeSeriesStore::Priority::kLow
+                                                      : history::TimeSeriesStore::Priority::kHigh;
     if (!figures_.add(figure_name(kIdle, level, name), at_, counts.idle, window_, places)) return;
     figures_.add(figure_name(kConnected, level, name), at_, counts.connected, window_, places);
   }

@@ -21,14 +21,14 @@ constexpr Duration kFirstDay{24LL * 3600000};
 bool is_still_unused(const CursorContext& one) {
   if (one.cursor.kind != model::CursorKind::kSubscription) return false;
   if (!one.cursor.created_ms || !one.consumerless() || !one.activity.latest) return false;
-  return *one.activity.latest - *one.cursor.created_ms <= kFirstDay.count() && one.silent_for(one.limits.burst_after);
+  return *one.activity.latest - *one.cursor.created_ms <= kFirstDay.count() && one.inactive_for(one.limits.burst_after);
 }
 
 // Empty for one that is kept by contract. Where nothing waits it is still `ok`, and its verdict tells neither.
 std::string group_of(const CursorContext& one, const model::CursorVerdict& verdict, const Patterns& patterns) {
   if (verdict.state != model::State::kOk) return verdict.exception ? std::string() : verdict.group;
-  const auto kept_by = one.history.contract ? one.history.contract->kept_by : std::string();
-  if (patterns.silences.find(kept_by, Subject(one.topic.name, one.cursor.name), one.now)) return {};
+  const auto keep_reason = one.history.annotations ? one.history.annotations->keep_reason : std::string();
+  if (patterns.silences.find(keep_reason, Subject(one.topic.name, one.cursor.name), one.now)) return {};
   return patterns.origins.of(one.cursor.name).group;
 }
 

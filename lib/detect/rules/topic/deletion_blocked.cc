@@ -22,7 +22,7 @@ struct Since {
 bool nobody_produces(const TopicContext& c) {
   const auto allowed = 2 * c.snapshot.interval.count();
   if (c.topic.loaded == model::Loaded::kNo) return c.snapshot.at_ms - c.topic.absent_at_ms <= allowed;
-  const auto told_ms = std::max(c.topic.sweep_at_ms, c.topic.stats_at_ms);
+  const auto told_ms = std::max(c.topic.broker_stats_at_ms, c.topic.stats_at_ms);
   return told_ms != 0 && c.snapshot.at_ms - told_ms <= allowed && c.topic.publishers == 0 && c.topic.rate_in <= 0;
 }
 

@@ -21,7 +21,7 @@ std::string replicated_subscriptions(const model::TopicView& topic) {
 }  // namespace
 
 void growth_without_publishers(const TopicContext& c, Findings& out) {
-  const auto told_ms = std::max(c.topic.sweep_at_ms, c.topic.stats_at_ms);
+  const auto told_ms = std::max(c.topic.broker_stats_at_ms, c.topic.stats_at_ms);
   if (c.topic.system || c.snapshot.at_ms - told_ms > 2 * c.snapshot.interval.count()) return;
   const auto growth = c.past.whole.growth.unexplained(c.limits.lag_window);
   if (!growth) return;

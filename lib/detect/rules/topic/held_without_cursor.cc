@@ -63,7 +63,7 @@ bool is_fresh(const TopicContext& c) {
     durable = true;
   }
   const auto read_ms = std::max(c.topic.internal_at_ms, c.topic.info_at_ms);
-  return durable || c.snapshot.at_ms - read_ms <= (c.topic.reask + 2 * c.snapshot.interval).count();
+  return durable || c.snapshot.at_ms - read_ms <= (c.topic.refresh_interval + 2 * c.snapshot.interval).count();
 }
 
 bool is_full(const TopicContext& c, const model::Ledger& last) {

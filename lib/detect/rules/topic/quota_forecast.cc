@@ -127,7 +127,7 @@ void by_age(const TopicContext& c, Findings& out) {
   const auto reached_ms = oldest.at + Duration{quota->age}.count();
   const auto left = reached_ms - c.snapshot.at_ms;
   const auto since = holder->history.frozen_since_ms;
-  const bool stands = since != 0 && left <= c.snapshot.at_ms - since && !holder->within_rhythm();
+  const bool stands = since != 0 && left <= c.snapshot.at_ms - since && !holder->within_usual_gap();
   const auto ttl = acting_ttl(c, oldest);
   if (left > 0 && (!stands || (ttl && *ttl <= quota->age))) return;
   auto finding = topic_finding(model::Rule::kQuotaForecast, c.topic);

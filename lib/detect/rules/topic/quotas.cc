@@ -42,7 +42,7 @@ void observe_quotas(const model::Snapshot& snapshot, const Thresholds& limits, h
   const auto known = known_topics(figures);
   for (const auto& topic : snapshot.topics) {
     // Of a broker that is away nothing is new: a backlog that seems to rest and then leaps has no slope.
-    const bool is_new = std::max(topic->sweep_at_ms, topic->stats_at_ms) == snapshot.at_ms;
+    const bool is_new = std::max(topic->broker_stats_at_ms, topic->stats_at_ms) == snapshot.at_ms;
     if (topic->loaded != model::Loaded::kYes || !is_new || topic->backlog_bytes.value_or(-1) < 0) continue;
     const auto quota = producer_quota_of(snapshot, *topic);
     if (!quota) continue;

@@ -44,10 +44,10 @@ struct DiskBench {
     bench.snapshot.at_ms = kStart + static_cast<TimeMs>(day * kDay);
     bench.snapshot.topics = {std::make_shared<model::TopicView>(bench.topic)};
     bench.snapshot.namespaces[bench.topic.ns] = bench.ns;
-    detect::observe_disks(bench.snapshot, bench.limits, bench.history.figures());
-    if (copied) detect::observe_bookies(bench.snapshot, bench.limits, bench.history.figures());
+    detect::observe_disks(bench.snapshot, bench.limits, bench.history.series());
+    if (copied) detect::observe_bookies(bench.snapshot, bench.limits, bench.history.series());
     const std::vector<model::CursorVerdict> cursors(bench.topic.cursors.size());
-    detect::observe_stored(bench.snapshot, cursors, bench.limits, bench.history.figures());
+    detect::observe_stored(bench.snapshot, cursors, bench.limits, bench.history.series());
   }
 
   std::vector<model::Finding> after(double days, const Usage& usage) {
@@ -346,8 +346,8 @@ TEST_CASE("a new bookie fills up to the others, and from there on as they do") {
         bookie.dir_usage_ratio["_data"] = (joined ? row.joins : row.others)(day) / 100;
         bench.snapshot.bookies.push_back(bookie);
       }
-      detect::observe_disks(bench.snapshot, bench.limits, bench.history.figures());
-      detect::observe_bookies(bench.snapshot, bench.limits, bench.history.figures());
+      detect::observe_disks(bench.snapshot, bench.limits, bench.history.series());
+      detect::observe_bookies(bench.snapshot, bench.limits, bench.history.series());
     }
     const auto now = bench.snapshot.at_ms + 1;
     auto found = findings_of(bench.poll(now), "disk_full_forecast");

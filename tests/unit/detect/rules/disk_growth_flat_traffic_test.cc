@@ -88,7 +88,8 @@ struct GrowthBench {
     snapshot.at_ms = kStart + static_cast<TimeMs>(day * kDay);
     snapshot.cluster = "c1";
     snapshot.version = "4.0.7";
-    snapshot.brokers = {{.name = "broker-0:8080", .problem = {}, .away_since_ms = outage(day) ? snapshot.at_ms : 0}};
+    snapshot.brokers = {
+        {.name = "broker-0:8080", .problem = {}, .degraded_since_ms = outage(day) ? snapshot.at_ms : 0}};
     snapshot.bookies = {bookie(0, day), bookie(1, day), bookie(2, day)};
     const auto pub = outage(day) ? 0 : published(day) / 2;
     snapshot.topics = {topic("acme/other", kOther, 0, pub)};
@@ -106,7 +107,7 @@ struct GrowthBench {
     cursors[0].state = State::kOk;
     cursors[1].state = state;
     cursors[1].kind = kind;
-    auto& figures = history.figures();
+    auto& figures = history.series();
     detect::observe_disks(snapshot, limits, figures);
     detect::observe_bookies(snapshot, limits, figures);
     detect::observe_stored(snapshot, cursors, limits, figures);
@@ -116,8 +117,8 @@ struct GrowthBench {
   std::vector<model::Finding> after(double days) {
     for (double day = 0; day < days; day += 1.0 / 48) look(day);
     evaluation = {};
-    evaluation.disks = detect::disk_outlooks(snapshot, history.figures(), limits);
-    evaluation.growths = detect::disk_growths(snapshot, evaluation.disks, history.figures(), limits);
+    evaluation.disks = detect::disk_outlooks(snapshot, history.series(), limits);
+    evaluation.growths = detect::disk_growths(snapshot, evaluation.disks, history.series(), limits);
     std::vector<model::Finding> found;
     detect::rules::disk_growth_flat_traffic({snapshot, evaluation, history, limits}, found);
     return found;
@@ -180,7 +181,7 @@ TEST_CASE("what makes disks grow while traffic is flat, and who needs to act") {
       {"one daemon of several sees a part of the topics",
        [](auto& b) {
          b.backlog = rising(1, 1);
-         b.snapshot.share.shard.count = 2;
+         b.snapshot.scope.shard.count = 2;
        },
        14, nullptr},
       {"what is published is not known",
@@ -337,9 +338,9 @@ TEST_CASE("a rate of messages that cannot be one is none") {
     odd->rate_in = odd->cursors.front().rate_out = rate;
     bench.snapshot.topics.push_back(odd);
     bench.snapshot.at_ms += kHour;
-    detect::observe_traffic(bench.snapshot, bench.limits, bench.history.figures());
-    CHECK(bench.history.figures().find(detect::kPublished)->last_value() == 1'000'000);
-    CHECK(bench.history.figures().find(detect::kDispatched)->last_value() == 500'000);
+    detect::observe_traffic(bench.snapshot, bench.limits, bench.history.series());
+    CHECK(bench.history.series().find(detect::kPublished)->last_value() == 1'000'000);
+    CHECK(bench.history.series().find(detect::kDispatched)->last_value() == 500'000);
   }
 }
 

@@ -189,7 +189,7 @@ TEST_CASE("nobody trims an unloaded topic") {
 TEST_CASE("old positions prove nothing") {
   TopicBench bench;
   auto& sub = bench.add("sub", {103, 49});
-  sub.doubted = true;
+  sub.position_outdated = true;
   CHECK(held(bench.poll(kStart)).empty());
 }
 

@@ -29,7 +29,7 @@ std::shared_ptr<const model::LedgerPass> pass(TimeMs at, std::vector<model::Unre
   auto made = std::make_shared<model::LedgerPass>();
   made->at_ms = at;
   made->ledgers = 500;
-  made->loose = std::move(ledgers);
+  made->unreferenced = std::move(ledgers);
   return made;
 }
 
@@ -58,8 +58,9 @@ TEST_CASE("a ledger is an orphan when two looks prove it and it is a day old at 
   const std::vector<Row> rows{
       {"at both", loose(7, old), loose(7, old), true},
       {"a day old to the millisecond", loose(7, kFirst - kDay), loose(7, kFirst - kDay), true},
-      {"its topic is gone", loose(7, old, Unreferenced::kTopicGone), loose(7, old, Unreferenced::kTopicGone), true},
-      {"its cursor went between the two", loose(7, old), loose(7, old, Unreferenced::kCursorGone), true},
+      {"its topic is gone", loose(7, old, Unreferenced::kTopicDeleted), loose(7, old, Unreferenced::kTopicDeleted),
+       true},
+      {"its cursor went between the two", loose(7, old), loose(7, old, Unreferenced::kCursorDeleted), true},
       {"of an open one the size is not known", loose(7, old, kUnlisted, {}), loose(7, old, kUnlisted, {}), true},
       {"too young at the first look", loose(7, kFirst - kDay + 1), loose(7, kFirst - kDay + 1), false},
       {"no proof at the first look", loose(7, old, kUnproven), loose(7, old), false},
@@ -90,7 +91,7 @@ TEST_CASE("all orphans of a cluster are one finding, by their bytes") {
   const auto old = kFirst - 2 * kDay;
   auto schema = loose(31, old - kDay, kUnlisted, 856);
   schema.ledger.use = LedgerUse::kSchema;
-  const std::vector<model::UnreferencedLedger> all{schema, loose(42, old, Unreferenced::kTopicGone, 5000),
+  const std::vector<model::UnreferencedLedger> all{schema, loose(42, old, Unreferenced::kTopicDeleted, 5000),
                                                    loose(50, old, kUnlisted, {}), loose(60, old, kUnproven, 70000)};
   const auto evaluation = judged(pass(kFirst, all), pass(kSecond, all));
   const auto found = findings_of(evaluation, "orphan_ledgers");

@@ -26,7 +26,7 @@ Causes causes(TopicBench& bench) {
 
 model::BacklogQuota quota(std::optional<std::int64_t> bytes, std::optional<std::int64_t> seconds) {
   model::BacklogQuota made;
-  made.gives_size = made.gives_age = true;
+  made.size_configured = made.age_configured = true;
   made.bytes = bytes;
   made.seconds = seconds;
   return made;

@@ -31,10 +31,10 @@ struct QuotaBench {
     bench.topic.backlog_bytes = std::llround(gib * static_cast<double>(kGiB));
     now = kStart + static_cast<TimeMs>(day * kDay);
     bench.snapshot.at_ms = now;
-    if (answers) bench.topic.sweep_at_ms = now;
+    if (answers) bench.topic.broker_stats_at_ms = now;
     bench.snapshot.topics = {std::make_shared<model::TopicView>(bench.topic)};
     bench.snapshot.namespaces[bench.topic.ns] = bench.ns;
-    detect::observe_quotas(bench.snapshot, bench.limits, bench.history.figures());
+    detect::observe_quotas(bench.snapshot, bench.limits, bench.history.series());
   }
 
   std::vector<model::Finding> after(double days, const OfDay& backlog) {
@@ -117,7 +117,8 @@ TEST_CASE("while nobody tells of the topic nothing is forgotten") {
 // One broker that was away, or a topic too large to be read, had ended all forecasts.
 TEST_CASE("a broker that is away is no matter of another one's topics") {
   QuotaBench bench;
-  bench.bench.snapshot.brokers = {{.name = "broker-9:8080", .partial = true, .problem = {}, .away_since_ms = kStart}};
+  bench.bench.snapshot.brokers = {
+      {.name = "broker-9:8080", .partial = true, .problem = {}, .degraded_since_ms = kStart}};
   CHECK(bench.after(0.5, [](double) { return 130; }).size() == 1);
 }
 

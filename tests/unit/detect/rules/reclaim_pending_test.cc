@@ -84,10 +84,10 @@ TEST_CASE("after a removal the brokers trim first, then the bookies reclaim") {
   const auto to_free = fact<std::int64_t>(removed.front(), "to_free_bytes").value_or(0);
   CHECK(to_free > 0);
 
-  bench.topic.gone = {bench.topic.ledgers.list().begin(), bench.topic.ledgers.list().end() - 1};
+  bench.topic.deleted_ledgers = {bench.topic.ledgers.list().begin(), bench.topic.ledgers.list().end() - 1};
   bench.topic.ledgers = model::Ledgers({bench.topic.ledgers.list().back()});
   const auto trimmed = findings_of(bench.poll(kStart + 3 * kMinute), "reclaim_pending");
-  bench.topic.gone.clear();
+  bench.topic.deleted_ledgers.clear();
   CHECK(cause(trimmed) == "reclaiming");
   CHECK(fact<std::int64_t>(trimmed.at(0), "freed_bytes") == to_free);
   CHECK(findings_of(bench.poll(kStart + kHour), "reclaim_pending").size() == 1);

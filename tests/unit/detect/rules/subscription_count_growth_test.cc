@@ -194,12 +194,12 @@ TEST_CASE("an outage fills no window, though every consumer is gone") {
   };
   const auto of_brokers = [](model::Snapshot& snapshot, bool out) {
     model::BrokerView broker;
-    broker.away_since_ms = out ? snapshot.at_ms : 0;
+    broker.degraded_since_ms = out ? snapshot.at_ms : 0;
     snapshot.brokers = {broker};
   };
   const auto of_a_broker_long_gone = [](model::Snapshot& snapshot, bool) {
     model::BrokerView broker;
-    broker.away_since_ms = kStart - 24 * kHour;
+    broker.degraded_since_ms = kStart - 24 * kHour;
     snapshot.brokers = {broker};
   };
   const auto of_one_long_gone = [](model::Snapshot& snapshot, bool) {

@@ -50,7 +50,7 @@ struct TopicBench {
       view->absent_at_ms = view->info_at_ms = now;
       view->read_since_absent = true;
     } else {
-      view->sweep_at_ms = now;
+      view->broker_stats_at_ms = now;
       if (!sweep_only) topic.stats_at_ms = topic.internal_at_ms = view->stats_at_ms = view->internal_at_ms = now;
     }
     for (std::size_t i = 0; i < view->cursors.size(); ++i) {

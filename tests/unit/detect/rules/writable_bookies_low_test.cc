@@ -125,7 +125,7 @@ struct FillingBench : TopicBench {
       model::Snapshot seen;
       seen.at_ms = kStart - (hours - hour) * kHour;
       seen.bookies = {view};
-      detect::observe_disks(seen, limits, history.figures());
+      detect::observe_disks(seen, limits, history.series());
     }
     snapshot.defaults.ensemble = 3;
   }
