@@ -46,4 +46,6 @@ Result<Configuration> decode_configuration(std::string_view body) {
   return read;
 }
 
+bool is_decoded_setting(std::string_view key) { return configuration_shape().find(key) != nullptr; }
+
 }  // namespace tidemark::bookie

@@ -18,4 +18,7 @@ struct Configuration {
 
 Result<Configuration> decode_configuration(std::string_view body);
 
+// True if decode_configuration() reads this key. Recordings keep only these bookie settings.
+bool is_decoded_setting(std::string_view key);
+
 }  // namespace tidemark::bookie

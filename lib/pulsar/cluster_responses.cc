@@ -310,6 +310,8 @@ Result<model::BrokerDefaults> decode_runtime_configuration(std::string_view body
   return model::BrokerDefaults(std::move(read));
 }
 
+bool is_decoded_setting(std::string_view key) { return configuration_shape().find(key) != nullptr; }
+
 Result<int> decode_partitions(std::string_view body) {
   constexpr std::int64_t kMost = 1'000'000;
   Partitions read;

@@ -49,6 +49,9 @@ Result<void> decode_topic_policy(Endpoint endpoint, std::string_view body, model
 // /brokers/configuration/runtime: a flat map of strings. Keys that are absent stay empty.
 Result<model::BrokerDefaults> decode_runtime_configuration(std::string_view body);
 
+// True if decode_runtime_configuration() reads this key. Recordings keep only these broker settings.
+bool is_decoded_setting(std::string_view key);
+
 // How many partitions a topic has; 0: it is none that is partitioned.
 Result<int> decode_partitions(std::string_view body);
 

@@ -2,7 +2,10 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
+#include <vector>
 
+#include "bookie/configuration.h"
 #include "formats/json/json_writer.h"
 #include "formats/json/sax_reader.h"
 #include "pulsar/cluster_responses.h"
@@ -10,41 +13,17 @@
 namespace tidemark::inventory {
 namespace {
 
-// The last two are no members of any document: who sends the request back puts them there.
-constexpr std::array<std::string_view, 8> kBlanked{"address",       "clientAddress",      "proxyAddress",
-                                                   "clientHost",    "connectedSinceHost", "password",
-                                                   "authorization", "Authorization"};
-constexpr std::array<std::string_view, 3> kEmptied{"metadata", "auth_policies", "authPolicies"};
+// Fields whose values are emptied. The authorization fields appear when a server echoes the request headers.
+constexpr std::array<std::string_view, 11> kSensitiveFields{
+    "address",       "clientAddress", "proxyAddress", "clientHost",    "connectedSinceHost", "password",
+    "authorization", "Authorization", "metadata",     "auth_policies", "authPolicies"};
 
-// Allowed by the front of the name: configurations are full of secrets under names that nobody can list.
-constexpr std::array<std::string_view, 20> kConfiguration{"managedLedger",
-                                                          "retention",
-                                                          "defaultRetention",
-                                                          "ttlDuration",
-                                                          "subscriptionExp",
-                                                          "statsUpdate",
-                                                          "backlogQuota",
-                                                          "preciseTimeBased",
-                                                          "clusterName",
-                                                          "brokerDeleteInactive",
-                                                          "messageExpiry",
-                                                          "topicLevelPolicies",
-                                                          "systemTopicEnabled",
-                                                          "expose",
-                                                          "brokerServiceCompaction",
-                                                          "brokerDeduplication",
-                                                          "replicatorPrefix",
-                                                          "additionalSystemCursorNames",
-                                                          "isForceGC",
-                                                          "diskUsage"};
+// Objects whose keys are names chosen by users. A subscription named "metadata" is not a sensitive field.
+constexpr std::array<std::string_view, 3> kNameMaps{"subscriptions", "cursors", "replication"};
 
 template <std::size_t N>
 bool has(const std::array<std::string_view, N>& names, std::string_view name) {
   return std::find(names.begin(), names.end(), name) != names.end();
-}
-
-bool is_about_storage(std::string_view key) {
-  return std::any_of(kConfiguration.begin(), kConfiguration.end(), [&](auto front) { return key.starts_with(front); });
 }
 
 bool is_list(pulsar::Endpoint endpoint) {
@@ -53,12 +32,12 @@ bool is_list(pulsar::Endpoint endpoint) {
          endpoint == Endpoint::kNamespaces || endpoint == Endpoint::kTopics || endpoint == Endpoint::kPartitionedTopics;
 }
 
-// Copies events into a writer and leaves out what is secret.
+// Copies JSON events to a writer, without sensitive values.
 class Scrubber final : public formats::SaxHandler {
  public:
   explicit Scrubber(bool configuration) : configuration_(configuration) {}
 
-  std::string take() { return writer_.take(); }
+  std::string release() { return writer_.take(); }
 
   bool start_object() override { return open(&formats::JsonWriter::begin_object, &formats::JsonWriter::end_object); }
   bool start_array() override { return open(&formats::JsonWriter::begin_array, &formats::JsonWriter::end_array); }
@@ -66,69 +45,63 @@ class Scrubber final : public formats::SaxHandler {
   bool end_array() override { return close(&formats::JsonWriter::end_array); }
 
   bool key(std::string_view name) override {
-    if (hidden_ > 0) return true;
-    drop_value_ = configuration_ && !is_about_storage(name);
-    blank_text_ = has(kBlanked, name);
-    empty_value_ = has(kEmptied, name);
-    if (!drop_value_) writer_.key(name);
+    if (hidden_depth_ > 0) return true;
+    action_ = action_for(name);
+    if (action_ != Action::kDrop) writer_.key(name);
     return true;
   }
-  bool integer(std::int64_t v) override {
-    return put([&] { writer_.value(v); });
-  }
-  bool real(double v) override {
-    return put([&] { writer_.value(v); });
-  }
-  bool text(std::string_view v) override {
-    return put([&] { writer_.value(blank_text_ ? std::string_view{} : v); });
-  }
-  bool boolean(bool v) override {
-    return put([&] { writer_.value(v); });
-  }
-  bool null() override {
-    return put([&] { writer_.null(); });
-  }
+  bool integer(std::int64_t value) override { return put(value, nullptr); }
+  bool real(double value) override { return put(value, nullptr); }
+  bool text(std::string_view value) override { return put(value, std::string_view()); }
+  bool boolean(bool value) override { return put(value, nullptr); }
+  bool null() override { return put(nullptr, nullptr); }
 
  private:
   using Bracket = void (formats::JsonWriter::*)();
+  enum class Action { kCopy, kCopyNameMap, kEmpty, kDrop };
 
-  // A hidden container is copied as an empty one, or not at all.
-  bool open(Bracket begin, Bracket end) {
-    if (hidden_ > 0) return ++hidden_, true;
-    if (drop_value_ || empty_value_) {
-      if (!drop_value_) {
-        (writer_.*begin)();
-        (writer_.*end)();
-      }
-      hidden_ = 1;
-      return true;
+  Action action_for(std::string_view key) const {
+    if (configuration_) {
+      return pulsar::is_decoded_setting(key) || bookie::is_decoded_setting(key) ? Action::kCopy : Action::kDrop;
     }
+    if (parents_.back() == Action::kCopyNameMap) return Action::kCopy;
+    if (has(kSensitiveFields, key)) return Action::kEmpty;
+    return has(kNameMaps, key) ? Action::kCopyNameMap : Action::kCopy;
+  }
+
+  bool open(Bracket begin, Bracket end) {
+    const auto action = std::exchange(action_, Action::kCopy);
+    if (hidden_depth_ > 0 || action == Action::kDrop) return ++hidden_depth_, true;
     (writer_.*begin)();
+    if (action == Action::kEmpty) {
+      (writer_.*end)();
+      hidden_depth_ = 1;
+    } else {
+      parents_.push_back(action);
+    }
     return true;
   }
 
   bool close(Bracket end) {
-    if (hidden_ > 0) {
-      if (--hidden_ == 0) drop_value_ = empty_value_ = false;
-      return true;
-    }
+    if (hidden_depth_ > 0) return --hidden_depth_, true;
+    parents_.pop_back();
     (writer_.*end)();
     return true;
   }
 
-  template <class Write>
-  bool put(Write write) {
-    if (hidden_ == 0 && !drop_value_) write();
-    if (hidden_ == 0) drop_value_ = empty_value_ = blank_text_ = false;
+  template <class Value, class Empty>
+  bool put(Value value, Empty empty) {
+    const auto action = std::exchange(action_, Action::kCopy);
+    if (hidden_depth_ > 0 || action == Action::kDrop) return true;
+    action == Action::kEmpty ? writer_.value(empty) : writer_.value(value);
     return true;
   }
 
   formats::JsonWriter writer_;
   bool configuration_;
-  int hidden_ = 0;           // brackets open inside a hidden container
-  bool drop_value_ = false;  // the member just named is left out
-  bool blank_text_ = false;
-  bool empty_value_ = false;
+  std::vector<Action> parents_;    // one entry per open object or array that is being copied
+  Action action_ = Action::kCopy;  // applies to the next value
+  int hidden_depth_ = 0;           // nesting depth inside an omitted object or array
 };
 
 }  // namespace
@@ -143,7 +116,7 @@ Result<std::string> scrub(pulsar::Endpoint endpoint, std::string_view json) {
   }
   Scrubber scrubber(is_configuration(endpoint));
   if (auto done = formats::read_json(pulsar::name_of(endpoint), json, scrubber); !done) return done.error();
-  return scrubber.take();
+  return scrubber.release();
 }
 
 }  // namespace tidemark::inventory
