@@ -32,7 +32,7 @@ struct PlanCommand {
   Recording from;
   std::string via = "pulsar-admin";
   std::string what_if;
-  bool json = false;
+  std::string format = "text";
   std::string out;
 };
 
@@ -118,20 +118,20 @@ int run(const PlanCommand& command) {
       recorded ? known_by_recording(command, *settings, *filter) : known_by_asking(command, *settings, *filter);
   if (!known) return recorded ? fail_recording(known.error()) : fail(known.error());
 
+  const bool json = command.format == "json";
   if (*expire) {
     const auto what = report::what_if(*known->snapshot, *known->evaluation, **expire);
-    const auto written =
-        write(command.json ? report::what_if_json(what) + "\n" : report::what_if_text(what), command.out);
+    const auto written = write(json ? report::what_if_json(what) + "\n" : report::what_if_text(what), command.out);
     return written ? static_cast<int>(kClean) : fail(written.error());
   }
-  const auto plan = report::plan_of(*known->snapshot, *known->evaluation, command.via == "curl");
+  const auto plan = report::plan_of(*known->snapshot, *known->evaluation, json || command.via == "curl");
   report::ScriptOptions options;
   options.by_curl = command.via == "curl";
   options.url = recorded ? std::string() : web_service(command, *settings);
   options.version = TIDEMARK_VERSION;
   options.abandoned_after = settings->detect.abandoned_after;
-  if (const auto written = write(report::plan_script(plan, options), command.out); !written)
-    return fail(written.error());
+  const auto text = json ? report::plan_json(plan) + "\n" : report::plan_script(plan, options);
+  if (const auto written = write(text, command.out); !written) return fail(written.error());
   const bool remembers = recorded || !settings->state.path.empty();
   std::cerr << "tidemark: " << told(plan) << told_of_idle(*known->evaluation, remembers) << "\n";
   return kClean;
@@ -151,11 +151,13 @@ void add_plan(CLI::App& app, int& status) {
       ->needs("--from");
   auto* via = command->add_option("--via", plan->via, "what the script calls: pulsar-admin or curl")
                   ->check(CLI::IsMember({"pulsar-admin", "curl"}));
-  auto* what_if =
-      command->add_option("--what-if", plan->what_if, "no script: what an expiration time would have done, and to whom")
-          ->type_name("expire=TIME")
-          ->excludes(via);
-  command->add_flag("--json", plan->json, "the answer to --what-if as JSON")->needs(what_if);
+  command->add_option("--what-if", plan->what_if, "no script: what an expiration time would have done, and to whom")
+      ->type_name("expire=TIME")
+      ->excludes(via);
+  auto* format =
+      command->add_option("--format", plan->format, "Output format; the text form of a plan is a Bash script")
+          ->check(CLI::IsMember({"text", "json"}));
+  command->add_flag_callback("--json", [plan] { plan->format = "json"; }, "Same as --format json")->excludes(format);
   command->add_option("--out,-o", plan->out, "write it there, - for standard output")->type_name("FILE");
   add_common(*command, plan->common);
   from->excludes(add_cluster(*command, plan->common));

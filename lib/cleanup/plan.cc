@@ -8,10 +8,11 @@
 
 #include "cleanup/shell_text.h"
 #include "cleanup/topic_trim.h"
-#include "model/lookup.h"
+#include "formats/json/json_writer.h"
 #include "model/names.h"
 #include "report/logical.h"
 #include "report/summaries.h"
+#include "retention/protection.h"
 
 namespace tidemark::report {
 namespace {
@@ -74,7 +75,7 @@ void sort_worst_first(std::vector<const CursorVerdict*>& leftovers) {
   std::transform(ranked.begin(), ranked.end(), leftovers.begin(), [](const auto& one) { return one.second; });
 }
 
-PlannedRemoval removal_of(const model::Snapshot& snapshot, const CursorVerdict& verdict, const Summaries& summaries) {
+PlannedRemoval removal_of(const CursorVerdict& verdict, const Summaries& summaries) {
   PlannedRemoval removal;
   removal.topic = verdict.topic.str();
   removal.subscription = verdict.cursor.str();
@@ -82,9 +83,6 @@ PlannedRemoval removal_of(const model::Snapshot& snapshot, const CursorVerdict& 
   removal.mark_delete = *verdict.mark_delete;
   removal.pinned_bytes = verdict.pinned_bytes;
   if (const auto at = summaries.find({verdict.topic, verdict.cursor}); at != summaries.end()) removal.why = at->second;
-  const auto* topic = model::find_topic(snapshot, verdict.topic);
-  const auto* cursor = topic != nullptr ? model::find_cursor(*topic, verdict.cursor) : nullptr;
-  removal.replicated = cursor != nullptr && cursor->replicated;
   return removal;
 }
 
@@ -112,10 +110,13 @@ void add_namespaces(Plan& plan, const model::Snapshot& snapshot, const model::Ev
   std::map<std::string_view, std::vector<LeftOut>> kept;
   for (const auto& one : evaluation.cursors) {
     if (one.kind != model::CursorKind::kSubscription || !one.exception) continue;
+    if (one.exception->reason == retention::kReplicatedReason) continue;  // replicated subscriptions never expire
     kept[place_of(one.topic).ns].push_back({one.topic.str(), one.cursor.str(), one.exception->reason});
   }
+  const retention::Protections protections(snapshot);
   for (const auto& name : names) {
-    PlanNamespace ns{name, false, {}, snapshot.defaults.expiration_minutes, {}, {}};
+    PlanNamespace ns{name, false, {}, snapshot.defaults.expiration_minutes, {}, protections.expiration_is_unsafe(name),
+                     {}};
     if (const auto known = snapshot.namespaces.find(name); known != snapshot.namespaces.end()) {
       ns.policies_known = known->second.policies_known;
       ns.expiration_minutes = known->second.expiration_minutes;
@@ -142,7 +143,7 @@ Plan plan_of(const model::Snapshot& snapshot, const model::Evaluation& evaluatio
     const auto alive = life_elsewhere(subscription);
     for (const auto* one : subscription.partitions) {
       if (one->kind != model::CursorKind::kSubscription || !is_leftover(counted_state(*one))) continue;
-      namespaces.emplace(subscription.place.ns);
+      if (!one->exception) namespaces.emplace(subscription.place.ns);
       auto why = obstacle(*one, by_curl);
       if (why.empty()) why = alive;
       if (why.empty()) {
@@ -158,7 +159,7 @@ Plan plan_of(const model::Snapshot& snapshot, const model::Evaluation& evaluatio
     const bool goes_on = !plan.sections.empty() && plan.sections.back().owner == owner_of(*one) &&
                          plan.sections.back().group == std::string_view(one->group);
     if (!goes_on) plan.sections.push_back({owner_of(*one), std::string(one->group), {}});
-    plan.sections.back().removals.push_back(removal_of(snapshot, *one, summaries));
+    plan.sections.back().removals.push_back(removal_of(*one, summaries));
   }
   fill_figures(plan, snapshot);
   for (const auto& section : plan.sections) {
@@ -174,6 +175,41 @@ Plan plan_of(const model::Snapshot& snapshot, const model::Evaluation& evaluatio
       plan.stale.push_back(finding.subject + ": " + finding.summary);
   }
   return plan;
+}
+
+std::string plan_json(const Plan& plan) {
+  formats::JsonWriter json;
+  json.begin_object();
+  json.key("remove");
+  json.begin_array();
+  for (const auto& section : plan.sections) {
+    for (const auto& removal : section.removals) {
+      json.begin_object();
+      json.member("topic", removal.topic);
+      json.member("subscription", removal.subscription);
+      json.member("state", model::name_of(removal.state));
+      json.member("owner", section.owner.empty() ? std::nullopt : std::optional(section.owner));
+      json.member("group", section.group);
+      json.member("mark_delete", model::to_string(removal.mark_delete));
+      json.member("pinned_bytes", removal.pinned_bytes);
+      json.member("frees_bytes", removal.frees_bytes);
+      json.member("reason", removal.why);
+      json.end_object();
+    }
+  }
+  json.end_array();
+  json.key("skipped");
+  json.begin_array();
+  for (const auto& skipped : plan.left_out) {
+    json.begin_object();
+    json.member("topic", skipped.topic);
+    json.member("subscription", skipped.subscription);
+    json.member("reason", skipped.why);
+    json.end_object();
+  }
+  json.end_array();
+  json.end_object();
+  return json.take();
 }
 
 }  // namespace tidemark::report

@@ -22,7 +22,6 @@ struct PlannedRemoval {
   std::optional<std::int64_t> pinned_bytes;  // logical, as everywhere
   std::optional<std::int64_t> frees_bytes;   // by this step, when those before it are done; empty = cannot be told
   std::string why;                           // the finding's summary; not escaped
-  bool replicated = false;                   // the other clusters keep theirs
 };
 
 // The leftovers of one group of one owner.
@@ -46,6 +45,7 @@ struct PlanNamespace {
   std::optional<std::int64_t> expiration_minutes;  // its own; empty: the broker's
   std::optional<std::int64_t> broker_expiration_minutes;
   std::optional<Duration> longest_pause;  // of a subscription that came back; empty: none was seen
+  bool has_protected = false;             // an expiration policy could delete a protected subscription
   std::vector<LeftOut> kept;              // what an exception keeps, and an expiration would not
 };
 
@@ -66,5 +66,8 @@ struct Plan {
 
 // `by_curl`: the script can name any subscription; pulsar-admin cannot.
 Plan plan_of(const model::Snapshot& snapshot, const model::Evaluation& evaluation, bool by_curl);
+
+// Renders the plan as a JSON object with the arrays `remove` and `skipped`.
+std::string plan_json(const Plan& plan);
 
 }  // namespace tidemark::report

@@ -8,9 +8,9 @@ namespace tidemark::report {
 inline constexpr std::string_view kPlanStart = R"bash(set -u
 export LC_ALL=C.UTF-8 # Java reads its arguments by it
 yes=0
-case ${1-} in
-  '') ;;
-  --yes) yes=1 ;;
+case $#,${1-} in
+  0,) ;;
+  1,--yes) yes=1 ;;
   *) echo "usage: bash $0 [--yes]" >&2; exit 2 ;;
 esac
 need() { command -v "$1" >/dev/null || { echo "$0: $1 not found" >&2; exit 2; }; }
@@ -207,7 +207,7 @@ if ((yes)); then did=removed; else did='to be removed'; fi
 echo "$removed of $total $did, $alive alive, $moved moved, $gone already gone, $failed failed"
 ((removed == total)) && most='' || most='at most '
 ((untold)) && of_untold=" and what is untold of $untold" || of_untold=''
-echo "frees ${most}$(bytes "$freed") of $(bytes "$freed_all")$of_untold (logical bytes of one copy; the broker deletes them within its next retention checks)"
+echo "frees ${most}$(bytes "$freed") of $(bytes "$freed_all")$of_untold (logical bytes of one copy; the broker deletes them immediately)"
 ((yes)) || echo "nothing was changed; with --yes it is done"
 ((failed == 0))
 )bash";

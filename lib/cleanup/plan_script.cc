@@ -56,7 +56,6 @@ std::string line_of(const PlannedRemoval& removal) {
                                    shell_word(removal.subscription), model::to_string(removal.mark_delete),
                                    removal.frees_bytes ? std::to_string(*removal.frees_bytes) : "-");
   auto why = fmt::format("{}: {}; frees {}", model::name_of(removal.state), removal.why, bytes_of(removal.frees_bytes));
-  if (removal.replicated) why += "; replicated: other clusters keep theirs";
   text += comment(why);
   return text + command + "\n";
 }
@@ -129,6 +128,8 @@ std::string prevention_of(const PlanNamespace& ns, const ScriptOptions& options)
                          : std::string("nobody was seen to come back after a pause");
   auto text = comment(fmt::format("{}: {}; {}", ns.name, expiration_text(ns), pause));
   if (!ns.kept.empty()) return text + kept_by_exceptions(ns);
+  if (ns.has_protected)
+    return text + comment("  Do not set an expiration time: it could delete protected subscriptions.");
   const auto place = shell_word(ns.name);
   const bool legacy_zero = ns.expiration_minutes == 0;
   if (!options.by_curl) {

@@ -15,6 +15,7 @@
 #include "model/lookup.h"
 #include "report/logical.h"
 #include "report/text/display_text.h"
+#include "retention/protection.h"
 
 namespace tidemark::report {
 namespace {
@@ -31,7 +32,7 @@ detect::Absence absence_of(const model::CursorVerdict& verdict, TimeMs now, cons
   return absence;
 }
 
-Expired expired_of(const model::CursorVerdict& verdict, Duration pause) {
+Expired expired_of(const model::CursorVerdict& verdict, std::string_view protection, Duration pause) {
   Expired one;
   one.topic = verdict.topic.str();
   one.subscription = verdict.cursor.str();
@@ -39,13 +40,17 @@ Expired expired_of(const model::CursorVerdict& verdict, Duration pause) {
   one.pause = pause;
   one.pinned_bytes = verdict.pinned_bytes;
   one.frees_bytes = 0;
+  one.is_protected = !protection.empty();
+  if (one.is_protected) one.exception = protection;
   if (verdict.exception) one.exception = verdict.exception->reason;
   return one;
 }
 
 void fill_figures(WhatIf& what, const model::Snapshot& snapshot) {
   std::map<std::string_view, std::vector<Expired*>> of_topic;
-  for (auto& one : what.deleted) of_topic[one.topic].push_back(&one);
+  for (auto& one : what.deleted) {
+    if (!one.is_protected) of_topic[one.topic].push_back(&one);
+  }
   for (const auto& [topic, expired] : of_topic) {
     std::vector<std::string_view> names;
     for (const auto* one : expired) names.push_back(one->subscription);
@@ -102,6 +107,7 @@ Result<Duration> parse_expiration(std::string_view text) {
 WhatIf what_if(const model::Snapshot& snapshot, const model::Evaluation& evaluation, Duration expire) {
   WhatIf what;
   what.expire = expire;
+  const retention::Protections protections(snapshot);
   std::map<Key, Duration> pauses;
   for (const auto& one : evaluation.pauses) pauses[{one.topic, one.cursor}] = one.longest;
   for (const auto& verdict : evaluation.cursors) {
@@ -123,12 +129,13 @@ WhatIf what_if(const model::Snapshot& snapshot, const model::Evaluation& evaluat
       continue;
     }
     if (topic != nullptr && topic->loaded == model::Loaded::kNo) fate.gone = false;
-    if (at_risk) what.at_risk.push_back(expired_of(verdict, *absence.longest));
-    if (fate.missed) what.hurt.push_back(expired_of(verdict, *absence.longest));
+    const auto protection = cursor != nullptr ? protections.reason(*topic, *cursor) : std::string_view();
+    if (at_risk) what.at_risk.push_back(expired_of(verdict, protection, *absence.longest));
+    if (fate.missed) what.hurt.push_back(expired_of(verdict, protection, *absence.longest));
     if (fate.missed) what.hurt.back().away_again = fate.gone;
-    if (fate.gone) what.deleted.push_back(expired_of(verdict, *absence.present));
+    if (fate.gone) what.deleted.push_back(expired_of(verdict, protection, *absence.present));
     if (fate.missed && fate.gone) ++what.away_again;
-    if ((fate.missed || fate.gone) && verdict.exception) ++what.silenced;
+    if ((fate.missed || fate.gone) && (verdict.exception || !protection.empty())) ++what.silenced;
   }
   what.would_go = what.hurt.size() + what.deleted.size() - what.away_again;
   fill_figures(what, snapshot);

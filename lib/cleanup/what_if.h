@@ -24,6 +24,7 @@ struct Expired {
   std::optional<std::int64_t> frees_bytes;  // 0 where it came back: it is in use
   bool away_again = false;                  // of one that was hurt: it is among the deleted, too
   std::optional<std::string> exception;     // why it shall stay all the same
+  bool is_protected = false;                // protected subscriptions do not count towards freed bytes
 };
 
 struct WhatIf {

@@ -28,6 +28,7 @@
 #include "detect/trend/traffic.h"
 #include "model/lookup.h"
 #include "model/policies.h"
+#include "retention/protection.h"
 #include "retention/reclaim.h"
 #include "retention/view.h"
 
@@ -111,6 +112,9 @@ std::shared_ptr<const model::Tie> tie_of(const rules::TrimView& trim, const std:
 
 // What one topic's judgement needs and the next one's can use again.
 struct Scratch {
+  explicit Scratch(const model::Snapshot& snapshot) : protections(snapshot) {}
+
+  retention::Protections protections;
   std::vector<CursorContext> cases;
   rules::TrimView trim;
   std::vector<std::size_t> leftovers;  // but the silenced ones
@@ -155,7 +159,8 @@ class TopicEvaluator {
     scratch_.leftovers.clear();
     scratch_.followed.clear();
     settle(past_, snapshot_.at_ms);
-    const bool trims = see_trim(snapshot_, topic_, past_.whole, scratch_.trim);
+    const bool trims =
+        !scratch_.protections.is_shadow(topic_) && see_trim(snapshot_, topic_, past_.whole, scratch_.trim);
     if (trims) {
       const auto slowest = retention::slowest(scratch_.trim.topic);
       fill_reclaimable(scratch_.trim, slowest, evaluation);
@@ -206,7 +211,8 @@ class TopicEvaluator {
     }
     if (history != nullptr) remember_counter(c, *history);
     if (history != nullptr) remember(*history, cursor, state, verdict);
-    const auto contract = contract_of(cursor, history);
+    auto contract = contract_of(cursor, history);
+    scratch_.protections.annotate(topic_, cursor, counted_state(verdict), contract.keep_reason);
     if (history != nullptr)
       history->annotations = contract == history::SubscriptionAnnotations{} ? std::nullopt : std::optional(contract);
     if (!contract.owner.empty()) verdict.owner = contract.owner;
@@ -338,7 +344,7 @@ std::size_t cursors_in(const model::Snapshot& snapshot) {
 void judge_topics(const model::Snapshot& snapshot, history::History& history, const Patterns& patterns,
                   const Thresholds& limits, model::Evaluation& evaluation) {
   history::History::Walk walk(history, snapshot);
-  Scratch scratch;
+  Scratch scratch(snapshot);
   scratch.trim.topic.habits = retention::habits_of(snapshot.version);
   scratch.disk_full_ms = first_full_ms(snapshot.bookies, evaluation.disks);
   for (const auto& [name, ns] : snapshot.namespaces) {

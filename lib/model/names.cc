@@ -72,6 +72,26 @@ bool is_excluded_topic(const TopicName& name) {
   return !name.persistent || v1_heartbeat || is_excluded_namespace(name.ns);
 }
 
+std::string full_topic_name(std::string_view name) {
+  if (parse_topic(name)) return std::string(name);
+  return std::string(kPersistent)
+      .append(name.find('/') == std::string_view::npos ? "public/default/" : "")
+      .append(name);
+}
+
+std::string_view dead_letter_suffix(std::string_view name) {
+  for (const std::string_view suffix : {"-DLQ", "-RETRY", "-dlq", "-retry"}) {
+    if (name.ends_with(suffix)) return suffix;
+  }
+  return {};
+}
+
+std::string_view shadow_source_of_producer(std::string_view producer) {
+  const auto begin = producer.find("-persistent://");
+  const auto end = producer.find("-->", begin);
+  return end == std::string_view::npos ? std::string_view() : producer.substr(begin + 1, end - begin - 1);
+}
+
 const char* name_of(CursorKind kind) {
   switch (kind) {
     case CursorKind::kSubscription:

@@ -161,6 +161,10 @@ struct TopicView {
   std::optional<TimeMs> epoch_started_ms;
   std::optional<TimeMs> modified_ms;  // of its stored ledger list: the newest ledger was made or the oldest deleted
 
+  std::string shadow_source;               // source topic if this is a shadow topic, otherwise empty
+  std::vector<std::string> shadow_topics;  // shadow topics that have this topic as their source
+  bool dead_letter_producer = false;       // a client's dead-letter producer is connected
+
   std::vector<CursorView> cursors;
 };
 

@@ -33,6 +33,14 @@ void set_position(T& self, const formats::Scalar& value) {
   self.*Member = text ? model::parse_position(*text) : std::nullopt;
 }
 
+// Cursor property that is 1 for a replicated subscription.
+inline constexpr std::string_view kReplicatedProperty = "pulsar.replicated.subscription";
+
+template <class Cursor>
+void set_replicated(Cursor& self, const formats::Scalar& value) {
+  self.replicated = value.as_integer() != 0;
+}
+
 // What internalStats and internal-info both write of a ledger.
 inline formats::Shape<model::Ledger> ledger_shape() {
   using L = model::Ledger;

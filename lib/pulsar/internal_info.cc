@@ -59,7 +59,8 @@ const Shape<RangeParts>& range_shape() {
 
 const Shape<BuildingCursor>& cursor_shape() {
   using C = BuildingCursor;
-  static const auto properties = Shape<C>().value<&C::compacted_ledger>("CompactedTopicLedger");
+  static const auto properties =
+      Shape<C>().value<&C::compacted_ledger>("CompactedTopicLedger").set<set_replicated<C>>(kReplicatedProperty);
   static const auto shape = [] {
     Shape<C> made;
     made.object<&C::stored>("markDelete", position_shape())
@@ -75,6 +76,7 @@ const Shape<BuildingCursor>& cursor_shape() {
 
 const Shape<Building>& info_shape() {
   static const Shape<Partition> nothing;
+  static const auto properties = Shape<Building>().value<&Building::shadow_source>("PULSAR.SHADOW_SOURCE");
   static const auto ledger = [] {
     using L = model::Ledger;
     auto made = ledger_shape();
@@ -91,6 +93,7 @@ const Shape<Building>& info_shape() {
         .needed()
         .named<&I::read, &InfoCursor::name>("cursors", cursor_shape())
         .needed()
+        .flat("properties", properties)
         .object<&I::partitions>("partitions", nothing);
     return made;
   }();

@@ -26,6 +26,7 @@ struct InfoCursor {
   std::optional<TimeMs> created_ms;
   std::optional<TimeMs> modified_ms;
   std::optional<std::int64_t> compacted_ledger;  // a property of __compaction, told of unloaded topics on 3.0+
+  bool replicated = false;
 };
 
 struct InternalInfo {
@@ -36,6 +37,7 @@ struct InternalInfo {
   // request).
   std::vector<model::Ledger> ledgers;
   std::vector<InfoCursor> cursors;
+  std::string shadow_source;  // source topic if this is a shadow topic, otherwise empty
 };
 
 // The parent of a partitioned topic answers with `partitions`; that form is refused as malformed, ask each partition.

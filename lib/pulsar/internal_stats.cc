@@ -14,6 +14,7 @@ void set_acked(InternalCursor& self, const Scalar& value) {
 }
 
 const Shape<InternalCursor>& internal_cursor_shape() {
+  static const auto properties = Shape<InternalCursor>().set<set_replicated<InternalCursor>>(kReplicatedProperty);
   static const auto shape = [] {
     using C = InternalCursor;
     Shape<C> made;
@@ -24,6 +25,7 @@ const Shape<InternalCursor>& internal_cursor_shape() {
         .value<&C::cursor_ledger>("cursorLedger")
         .value<&C::cursor_ledger_last_entry>("cursorLedgerLastEntry")
         .value<&C::state>("state")
+        .flat("properties", properties)
         .set<set_iso<&C::ledger_switched_ms, C>>("lastLedgerSwitchTimestamp");
     return made;
   }();
@@ -66,6 +68,15 @@ Result<InternalStats> decode_internal_stats(std::string_view body) {
   }
   decode_names(stats.cursors);
   return stats;
+}
+
+std::vector<std::string> shadow_topics(const InternalStats& stats, const std::string& replicator_prefix) {
+  const auto prefix = replicator_prefix + "-";
+  std::vector<std::string> topics;
+  for (const auto& cursor : stats.cursors) {
+    if (cursor.name.starts_with(prefix)) topics.push_back(cursor.name.substr(prefix.size()));
+  }
+  return topics;
 }
 
 }  // namespace tidemark::pulsar

@@ -27,6 +27,7 @@ struct InternalCursor {
   std::int64_t cursor_ledger_last_entry = -1;
   std::string state;
   std::optional<TimeMs> ledger_switched_ms;
+  bool replicated = false;
 };
 
 // The text of the ranges can be megabytes; a verdict needs the front of it.
@@ -54,5 +55,8 @@ Result<InternalStats> decode_internal_stats(std::string_view body);
 // "(100:19..100:60],[...)": every spelling of the bounds that brokers print ('..' and the one-character ellipsis).
 // Reads at most `most` ranges and never copies the text.
 std::vector<model::AckRange> parse_ack_ranges(std::string_view text, std::size_t most);
+
+// Returns the shadow topics of a source topic, which has one cursor "<replicator_prefix>-<shadow topic>" for each.
+std::vector<std::string> shadow_topics(const InternalStats& stats, const std::string& replicator_prefix);
 
 }  // namespace tidemark::pulsar

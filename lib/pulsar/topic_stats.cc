@@ -57,8 +57,15 @@ const Shape<StatsSubscription>& subscription_shape() {
   return shape;
 }
 
+// The Java client ends the name of a dead-letter producer with "-DLQ", even if the topic has a custom name.
+void classify_producer(TopicStats& self, const Scalar& value) {
+  const auto name = value.as_text().value_or("");
+  if (const auto source = model::shadow_source_of_producer(name); !source.empty()) self.shadow_source = source;
+  if (name.ends_with("-DLQ")) self.dead_letter_producer = true;
+}
+
 const Shape<TopicStats>& topic_shape() {
-  static const Shape<TopicStats> nothing;
+  static const auto publisher = Shape<TopicStats>().set<classify_producer>("producerName");
   static const auto shape = [] {
     using T = TopicStats;
     Shape<T> made;
@@ -66,7 +73,7 @@ const Shape<TopicStats>& topic_shape() {
         .value<&T::backlog_bytes>("backlogSize")
         .value<&T::messages_in>("msgInCounter")
         .value<&T::bytes_in>("bytesInCounter")
-        .each<&T::publishers>("publishers", nothing)
+        .each<&T::publishers>("publishers", publisher)
         .value<&T::rate_in>("msgRateIn")
         .value<&T::open_transactions>("ongoingTxnCount")
         .value<&T::owner_broker>("ownerBroker")

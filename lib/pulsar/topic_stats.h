@@ -60,6 +60,8 @@ struct TopicStats {
   std::optional<std::int64_t> quota_seconds;
   std::vector<StatsSubscription> subscriptions;
   std::vector<Replicator> replicators;
+  std::string shadow_source;          // source topic if a shadow replicator publishes to this topic
+  bool dead_letter_producer = false;  // a client's dead-letter producer is connected
 };
 
 Result<TopicStats> decode_topic_stats(std::string_view body);

@@ -96,7 +96,9 @@ Use use_of_member(std::string_view name) {
 Use use_of_property(std::string_view name) {
   if (name == "owner") return named(NameKind::kOwner);
   if (name == "tidemark.keep") return {true, Shape::kMembers, Texts::kFlag, {}};  // silences; its text is somebody's
-  return name == "CompactedTopicLedger" ? map_of(Shape::kMembers) : kDropped;
+  if (name == "PULSAR.SHADOW_SOURCE") return named(NameKind::kShadowTopic);
+  return name == "CompactedTopicLedger" || name == "pulsar.replicated.subscription" ? map_of(Shape::kMembers)
+                                                                                    : kDropped;
 }
 
 // Already narrowed by scrub(): settings of storage and statistics.

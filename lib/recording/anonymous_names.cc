@@ -99,6 +99,9 @@ std::string AnonymousNames::local_part(std::string_view name) {
   if (partition != std::string_view::npos && is_number(name.substr(partition + kPartition.size()))) {
     return local_part(name.substr(0, partition)) + std::string(name.substr(partition));
   }
+  if (const auto suffix = model::dead_letter_suffix(name); !suffix.empty()) {
+    return local_part(name.substr(0, name.size() - suffix.size())).append(suffix);
+  }
   if (name.size() > kPendingAck.size() && name.ends_with(kPendingAck)) {
     name.remove_suffix(kPendingAck.size());
     return one("topic", name) + std::string(kPendingAck);
@@ -125,7 +128,7 @@ std::string AnonymousNames::cursor(std::string_view name) {
     if (remote.starts_with('-')) {
       // A shadow topic, whose name may be encoded on its own.
       const auto shadow = model::decode_cursor_name(remote.substr(1));
-      const auto renamed = topic(shadow);
+      const auto renamed = replace(NameKind::kShadowTopic, shadow);
       const bool plain = shadow == remote.substr(1);
       return std::string(kReplicatorPrefix) + "-" + (plain ? renamed : encode_cursor_name(renamed));
     }
@@ -135,6 +138,14 @@ std::string AnonymousNames::cursor(std::string_view name) {
   }
   if (model::parse_topic(name)) return topic(name);
   return each("sub", "sub", name);
+}
+
+// Keeps the parts of a producer name that identify shadow topics and dead-letter topics.
+std::string AnonymousNames::producer(std::string_view name) {
+  auto replacement = one("producer", name);
+  const auto source = model::shadow_source_of_producer(name);
+  if (!source.empty()) replacement.append("-").append(topic(source)).append("-->");
+  return replacement.append(model::dead_letter_suffix(name));
 }
 
 std::string AnonymousNames::cursors(std::string_view set) {
@@ -164,6 +175,8 @@ std::string AnonymousNames::replace(NameKind kind, std::string_view name) {
       return each("tenant", "namespace", name);
     case NameKind::kTopic:
       return topic(name);
+    case NameKind::kShadowTopic:
+      return topic(model::full_topic_name(name));
     case NameKind::kCursor:
       return cursor(name);
     case NameKind::kEncodedCursor:
@@ -176,7 +189,7 @@ std::string AnonymousNames::replace(NameKind kind, std::string_view name) {
     case NameKind::kHost:
       return host(name);
     case NameKind::kProducer:
-      return one("producer", name);
+      return producer(name);
     case NameKind::kConsumer:
       return one("consumer", name);
     case NameKind::kOwner:

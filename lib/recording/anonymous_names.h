@@ -15,8 +15,9 @@ namespace tidemark::inventory {
 enum class NameKind {
   kCluster,
   kTenant,
-  kNamespace,  // "tenant/namespace", of V1 with the cluster between
-  kTopic,      // the whole name, "persistent://..."
+  kNamespace,    // "tenant/namespace", of V1 with the cluster between
+  kTopic,        // the whole name, "persistent://..."
+  kShadowTopic,  // a shadow topic or its source, which Pulsar may store under a short name
   kCursor,
   kEncodedCursor,     // as internalStats writes it, by Java's URLEncoder
   kCursorSet,         // as Java prints one, "[one, other]"
@@ -39,6 +40,7 @@ class AnonymousNames {
   std::string topic(std::string_view name);
   std::string local_part(std::string_view name);
   std::string cursor(std::string_view name);
+  std::string producer(std::string_view name);
   std::string cursors(std::string_view set);
   std::string reader_digits(std::string_view digits);
 

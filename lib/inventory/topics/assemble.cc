@@ -50,6 +50,8 @@ void fill_counters(const TopicCacheEntry& facts, TopicView& view) {
     view.open_transactions = stats->open_transactions;
     view.quota_bytes = stats->quota_bytes;
     view.quota_seconds = stats->quota_seconds;
+    view.dead_letter_producer = stats->dead_letter_producer;
+    if (view.shadow_source.empty()) view.shadow_source = stats->shadow_source;
   }
   // Both count since the load, so documents of one poll give the average batch.
   const auto* internal = facts.internal.document.get();
@@ -106,6 +108,9 @@ std::shared_ptr<const TopicView> assemble(const TopicCacheEntry& facts, const As
       !context.sweeps_exist || (facts.missing_since_ms && facts.info.at_ms >= *facts.missing_since_ms);
   view->epoch = facts.epoch;
   if (facts.info.document) view->modified_ms = facts.info.document->modified_ms;
+  if (facts.info.document) view->shadow_source = facts.info.document->shadow_source;
+  if (facts.internal.document)
+    view->shadow_topics = pulsar::shadow_topics(*facts.internal.document, context.cursor_names.replicator_prefix);
   view->ledgers = known_ledgers(facts, view->loaded);
   view->deleted_ledgers = facts.gone;
   fill_counters(facts, *view);

@@ -212,6 +212,7 @@ class Merge {
       view.cursor_ledger = cursor.cursor_ledger.value_or(-1);
       view.cursor_ledger_last_entry = cursor.cursor_ledger_last_entry;
       view.cursor_state = cursor.state;
+      view.replicated = view.replicated || cursor.replicated;
       view.ledger_switched_ms = cursor.ledger_switched_ms;
     }
   }
@@ -233,6 +234,7 @@ class Merge {
       if (!entry.durable_told && view.kind == CursorKind::kReader) view.kind = kind_of(cursor.name);
       view.created_ms = cursor.created_ms;
       view.modified_ms = cursor.modified_ms;
+      view.replicated = view.replicated || cursor.replicated;
       stored_position(cursor, view);
     }
   }

@@ -12,6 +12,7 @@
 #include "base/units.h"
 #include "detect/rules/rules.h"
 #include "model/policies.h"
+#include "retention/protection.h"
 
 namespace tidemark::detect::rules {
 namespace {
@@ -64,7 +65,8 @@ bool is_unattended(const model::CursorVerdict& verdict) {
   const auto state = verdict.state;
   const bool nobody =
       state == model::State::kAbandoned || state == model::State::kIdle || state == model::State::kUnused;
-  return nobody && verdict.kind == model::CursorKind::kSubscription && verdict.since_ms && !verdict.exception;
+  return nobody && verdict.kind == model::CursorKind::kSubscription && verdict.since_ms &&
+         (!verdict.exception || verdict.exception->reason == retention::kReplicatedReason);
 }
 
 struct Group {

@@ -8,6 +8,7 @@
 #include "base/units.h"
 #include "detect/rules/rules.h"
 #include "model/policies.h"
+#include "retention/protection.h"
 
 namespace tidemark::detect::rules {
 namespace {
@@ -24,11 +25,12 @@ std::map<std::string, std::int64_t> left_behind(const model::Evaluation& evaluat
 }  // namespace
 
 void expiration_unset(const ClusterCase& c, Findings& out) {
+  const retention::Protections protections(c.snapshot);
   for (const auto& [name, count] : left_behind(c.evaluation)) {
     const auto ns = c.snapshot.namespaces.find(name);
     if (ns == c.snapshot.namespaces.end()) continue;
     const auto expiration = model::expiration_minutes_of(c.snapshot, ns->second);
-    if (expiration.value != 0) continue;
+    if (expiration.value != 0 || protections.expiration_is_unsafe(name)) continue;
     auto finding = namespace_finding(model::Rule::kExpirationUnset, name);
     finding.summary = counted(count, "abandoned subscription") + ", and none here ever expires";
     finding.evidence = {{"abandoned", count}, {"source", std::string(model::name_of(expiration.source))}};
@@ -38,8 +40,10 @@ void expiration_unset(const ClusterCase& c, Findings& out) {
 
 void expiration_legacy_zero(const ClusterCase& c, Findings& out) {
   if (!model::zero_expiration_is_off(c.snapshot.version)) return;
+  const retention::Protections protections(c.snapshot);
   for (const auto& [name, ns] : c.snapshot.namespaces) {
-    if (!ns.policies_known || ns.deleted || ns.expiration_minutes != 0) continue;
+    if (!ns.policies_known || ns.deleted || ns.expiration_minutes != 0 || protections.expiration_is_unsafe(name))
+      continue;
     auto finding = namespace_finding(model::Rule::kExpirationLegacyZero, name);
     finding.summary = "a stored 0 turns expiration off here, whatever the brokers' default is";
     if (const auto broker = c.snapshot.defaults.expiration_minutes) {

@@ -1,0 +1,183 @@
+"""Protected subscriptions and recording secrets, tested on real broker recordings and edited copies of them."""
+import json
+import pathlib
+import subprocess
+import sys
+
+import pytest
+
+from support.program import run
+
+CASES = pathlib.Path(__file__).resolve().parents[1] / "cases"
+SHADOW, STANDBY, DEAD_LETTERS = "01a-shadow-beside-live-source", "02a-standby-behind", "03a-dead-letters"
+THRESHOLD = ["--set", "detect.abandoned_after=10m"]
+
+# Text replacements that each remove one marker from a recording.
+NO_SHADOW_PROPERTY = ("PULSAR.SHADOW_SOURCE", "other")
+NO_SHADOW_CURSOR = ("pulsar.repl-persistent%3A%2F%2Facme%2Fshadow2%2Fquotes-view", "reader-0123456789")
+NO_SHADOW_PRODUCER = ("-->", "-")
+NO_REPLICATED_FLAG = ('eplicated":true', 'eplicated":false')
+NO_REPLICATED_PROPERTY = ("pulsar.replicated.subscription", "other")
+NO_DEAD_LETTER_PRODUCER = ('"producerName"', '"other"')
+
+
+def load(case, *replacements):
+    text = (CASES / "field" / f"{case}.ndjson").read_text()
+    for old, new in replacements:
+        assert old in text
+        text = text.replace(old, new)
+    return [json.loads(line) for line in text.splitlines()]
+
+
+def body(lines, path_suffix):
+    return next(line["body"] for line in lines[1:] if line["path"].endswith(path_suffix))
+
+
+def dead_letters_in(topic):
+    return load(DEAD_LETTERS, NO_DEAD_LETTER_PRODUCER, ("orders-billing-DLQ", topic))
+
+
+def unloaded(lines):
+    """Returns the responses that a broker would give after unloading all topics."""
+    broker_stats = body(lines, "broker-stats/topics")
+    broker_stats.clear()
+    # An empty response would look like a broker that has just started.
+    broker_stats["acme/other"] = {"0x0_0x1": {"persistent": {"persistent://acme/other/busy": {"subscriptions": {}}}}}
+    for line in lines[1:]:
+        if line["path"].endswith("internal-info"):
+            for cursor in line["body"]["cursors"].values():
+                cursor["cursorsLedgerId"] = -1
+    return [line for line in lines if not line.get("path", "").endswith(("/stats", "/internalStats"))]
+
+
+def with_second_topic(lines, topic, copy, *replacements):
+    """Adds an edited copy of an unloaded topic."""
+    info = json.dumps(next(line for line in lines[1:] if line["path"].endswith(f"/{topic}/internal-info")))
+    for old, new in [(topic, copy), *replacements]:
+        info = info.replace(old, new)
+    topics = body(lines, "includeSystemTopic=true")
+    topics.append(f"{topics[0].rsplit('/', 1)[0]}/{copy}")
+    return [*lines, json.loads(info)]
+
+
+def output(*arguments):
+    result = run(*arguments, *THRESHOLD)
+    assert result.code in (0, 1), result
+    return result.out
+
+
+def plan(recording, *arguments):
+    return json.loads(output("plan", "--from", recording, "--format", "json", *arguments))
+
+
+def replay(recording):
+    return json.loads(output("replay", recording, "--format", "json"))
+
+
+@pytest.fixture(params=[[], ["--anonymize"]], ids=["plain", "anonymized"])
+def record(request, tmp_path):
+    """Passes responses through `tidemark record` and returns the path of the new recording."""
+    def write(lines):
+        source, copy = tmp_path / "source.ndjson", tmp_path / "copy.ndjson"
+        source.write_text("".join(json.dumps(line) + "\n" for line in lines))
+        result = run("record", "--from", str(source), "--out", str(copy), *request.param)
+        assert result.code == 0, result
+        assert ("acme" in copy.read_text()) != bool(request.param)
+        return str(copy)
+    return write
+
+
+@pytest.mark.parametrize("case", [SHADOW, STANDBY, DEAD_LETTERS])
+def test_field_case(case):
+    base = CASES / "field" / case
+    subprocess.run([sys.executable, CASES / "check_case.py", "-", f"{base}.expect.json"],
+                   input=json.dumps(replay(f"{base}.ndjson")), text=True, check=True)
+    actual = plan(f"{base}.ndjson")
+    expected = json.loads(pathlib.Path(f"{base}.plan.json").read_text())
+    assert actual["remove"] == []
+    assert [{key: row[key] for key in ("topic", "subscription")} for row in actual["skipped"]] == expected["skipped"]
+
+
+# Each entry holds a recording, a phrase of the expected reason, and the number of protected subscriptions.
+PROTECTED = {
+    "shadow property": (load(SHADOW, NO_SHADOW_CURSOR, NO_SHADOW_PRODUCER), "shadow", 1),
+    "shadow cursor": (load(SHADOW, NO_SHADOW_PROPERTY, NO_SHADOW_PRODUCER), "shadow", 1),
+    "shadow producer": (load(SHADOW, NO_SHADOW_PROPERTY, NO_SHADOW_CURSOR), "shadow", 1),
+    "unloaded shadow and source": (unloaded(load(SHADOW)), "shadow", 2),
+    "short source name": (unloaded(load(SHADOW, ('SOURCE":"persistent://', 'SOURCE":"'))), "shadow", 2),
+    "source partition": (with_second_topic(unloaded(load(SHADOW)), "quotes", "quotes-partition-1"), "shadow", 3),
+    "replicated flag": (load(STANDBY, NO_REPLICATED_PROPERTY), "replicated", 1),
+    "replicated property": (load(STANDBY, NO_REPLICATED_FLAG), "replicated", 1),
+    "unloaded replicated": (unloaded(load(STANDBY)), "replicated", 1),
+    "replicated on one partition": (
+        with_second_topic(unloaded(load(STANDBY, ("orders", "orders-partition-0"))),
+                          "orders-partition-0", "orders-partition-1", NO_REPLICATED_PROPERTY), "replicated", 2),
+    "dead-letter producer": (load(DEAD_LETTERS, ("orders-billing-DLQ", "failed")), "dead-letter", 1),
+    "unloaded dead letters": (unloaded(load(DEAD_LETTERS)), "dead-letter", 1),
+    **{topic: (dead_letters_in(topic), "dead-letter or retry", 1)
+       for topic in ["billing-DLQ", "orders-billing-RETRY", "orders-dlq", "orders-billing-DLQ-partition-2",
+                     "orders-partition-2-billing-DLQ"]},
+}
+
+ORDINARY = {
+    "no shadow marker": load(SHADOW, NO_SHADOW_PROPERTY, NO_SHADOW_CURSOR, NO_SHADOW_PRODUCER),
+    "local subscription on a replicated topic": load(STANDBY, NO_REPLICATED_FLAG, NO_REPLICATED_PROPERTY),
+    **{topic: dead_letters_in(topic) for topic in ["orders-DLQ-report", "RETRY-orders", "ordersDLQ"]},
+}
+
+
+@pytest.mark.parametrize("name", PROTECTED)
+def test_protected_subscription_is_skipped_and_not_reclaimable(record, name):
+    lines, reason, count = PROTECTED[name]
+    recording = record(lines)
+    actual, report = plan(recording), replay(recording)
+    assert actual["remove"] == []
+    assert [reason in row["reason"] for row in actual["skipped"]] == [True] * count
+    findings = [finding for finding in report["findings"] if finding["rule"] in ("abandoned", "unused")]
+    assert [(finding["severity"], reason in finding["summary"]) for finding in findings] == [("info", True)] * count
+    assert not any(cursor["topic_reclaimable_bytes"] for cursor in report["cursors"])
+    assert plan(recording, "--what-if", "expire=5m")["frees_bytes"] == 0
+
+
+@pytest.mark.parametrize("name", ORDINARY)
+def test_similar_subscription_is_removed(record, name):
+    actual = plan(record(ORDINARY[name]))
+    assert actual["skipped"] == []
+    assert [row["frees_bytes"] > 0 for row in actual["remove"]] == [True]
+
+
+@pytest.mark.parametrize("topic, advised", [("failed-DLQ", False), ("archive", True)])
+def test_expiration_is_advised_only_without_protected_subscriptions(record, topic, advised):
+    recording = record(with_second_topic(unloaded(dead_letters_in(topic)), topic, "ordinary"))
+    assert ("set-subscription-expiration-time" in output("plan", "--from", recording)) == advised
+    assert ("expiration_unset" in [finding["rule"] for finding in replay(recording)["findings"]]) == advised
+
+
+def test_what_if_warns_about_protected_subscriptions(record):
+    result = plan(record(load(DEAD_LETTERS)), "--what-if", "expire=5m")
+    assert result["silenced"] == 1
+    assert "dead-letter" in result["deleted"][0]["exception"]
+
+
+@pytest.mark.parametrize("arguments", [["--yes", "--dry-run"], ["--yes", ""], ["", "--yes"], ["--dry-run", "--yes"]])
+def test_script_rejects_extra_arguments(arguments):
+    script = output("plan", "--from", str(CASES / "field" / f"{DEAD_LETTERS}.ndjson"))
+    result = subprocess.run(["bash", "-c", script, "plan.sh", *arguments], capture_output=True, text=True, check=False)
+    assert (result.returncode, result.stdout, result.stderr) == (2, "", "usage: bash plan.sh [--yes]\n")
+
+
+@pytest.mark.parametrize("secret", ["hunter2", "86420975", 86420975])
+def test_recording_omits_passwords(record, secret):
+    lines = load(STANDBY)
+    body(lines, "configuration/runtime").update(managedLedgerPassword=secret, clusterNameSecret=secret)
+    body(lines, "/stats")["password"] = secret
+    assert str(secret) not in pathlib.Path(record(lines)).read_text()
+
+
+@pytest.mark.parametrize("name", ["metadata", "auth_policies", "address", "password", "subscriptions"])
+def test_recording_keeps_subscription_named_like_a_sensitive_field(record, name):
+    lines = load(DEAD_LETTERS, ("parked", name))
+    body(lines, "-DLQ/stats")["subscriptions"][name]["metadata"] = {"token": "hunter2"}
+    recording = record(lines)
+    assert [row["pinned_bytes"] for row in replay(recording)["cursors"] if row["state"] == "abandoned"] == [82884]
+    assert "hunter2" not in pathlib.Path(recording).read_text()
