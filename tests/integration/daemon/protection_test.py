@@ -46,7 +46,7 @@ def unloaded(lines):
     for line in lines[1:]:
         if line["path"].endswith("internal-info"):
             for cursor in line["body"]["cursors"].values():
-                cursor["cursorsLedgerId"] = -1
+                cursor.update(cursorsLedgerId=-1, modificationDate="2026-12-25T05:40:00Z")
     return [line for line in lines if not line.get("path", "").endswith(("/stats", "/internalStats"))]
 
 
