@@ -1,6 +1,6 @@
 # Everything comes from Debian's packages (12 and 13); the few names that differ between the two are levelled here.
 find_package(Threads REQUIRED)
-find_package(Boost 1.81 REQUIRED)
+find_package(Boost 1.81 REQUIRED COMPONENTS url)
 find_package(OpenSSL REQUIRED)
 find_package(ZLIB REQUIRED)
 find_package(zstd REQUIRED)

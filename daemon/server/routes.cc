@@ -5,10 +5,10 @@
 #include <utility>
 #include <vector>
 
+#include "base/url.h"
 #include "cleanup/what_if.h"
 #include "formats/json/json_writer.h"
 #include "formats/text/gzip.h"
-#include "http/url.h"
 #include "report/web/api_json.h"
 #include "report/web/landing_page.h"
 
@@ -46,26 +46,6 @@ http::ServerResponse refuse(int status, const std::string& why) {
   json.member("error", why);
   json.end_object();
   return answer(status, kJsonType, json.take());
-}
-
-std::string decoded(std::string_view part) {
-  std::string spaced(part);
-  for (auto& c : spaced) c = c == '+' ? ' ' : c;
-  auto text = http::percent_decode(spaced);
-  return text ? *text : spaced;
-}
-
-Query parse_query(std::string_view query) {
-  Query pairs;
-  while (!query.empty()) {
-    const auto end = std::min(query.find('&'), query.size());
-    const auto pair = query.substr(0, end);
-    query.remove_prefix(std::min(end + 1, query.size()));
-    const auto equals = std::min(pair.find('='), pair.size());
-    if (!pair.empty())
-      pairs.emplace_back(decoded(pair.substr(0, equals)), equals < pair.size() ? decoded(pair.substr(equals + 1)) : "");
-  }
-  return pairs;
 }
 
 // The first that is given twice; null when none is.
@@ -112,7 +92,7 @@ http::ServerResponse what_if(const PollResult& outcome, const Query& query) {
 
 http::ServerResponse api(const Pages* pages, const std::string& path, const std::string& query_text) {
   if (pages == nullptr) return refuse(503, "the first poll has not ended yet");
-  auto query = parse_query(query_text);
+  auto query = urls::parse_query(query_text);
   if (const auto* name = repeated(query)) return refuse(400, *name + " is given twice");
   std::string why;
   const auto* cluster = choose_cluster(*pages, query, why);

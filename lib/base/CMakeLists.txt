@@ -1,1 +1,1 @@
-tidemark_library(base LIBS tidemark_boost fmt::fmt spdlog::spdlog re2::re2)
+tidemark_library(base LIBS tidemark_boost Boost::url fmt::fmt spdlog::spdlog re2::re2)

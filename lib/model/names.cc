@@ -3,18 +3,14 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/url.h"
+
 namespace tidemark::model {
 namespace {
 
 constexpr std::string_view kPersistent = "persistent://";
 constexpr std::string_view kNonPersistent = "non-persistent://";
 constexpr std::string_view kPartition = "-partition-";
-
-int hex_value(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  const char lower = static_cast<char>(c | 0x20);
-  return lower >= 'a' && lower <= 'f' ? lower - 'a' + 10 : -1;
-}
 
 void split_partition(std::string_view text, TopicName& name) {
   name.parent = text;
@@ -145,20 +141,6 @@ std::vector<std::string> parse_java_set(std::string_view printed) {
   return names;
 }
 
-std::string decode_cursor_name(std::string_view encoded) {
-  if (encoded.find_first_of("%+") == std::string_view::npos) return std::string(encoded);
-  std::string out;
-  out.reserve(encoded.size());
-  for (std::size_t i = 0; i < encoded.size(); ++i) {
-    const char c = encoded[i];
-    if (c == '%' && i + 2 < encoded.size() && hex_value(encoded[i + 1]) >= 0 && hex_value(encoded[i + 2]) >= 0) {
-      out += static_cast<char>(hex_value(encoded[i + 1]) * 16 + hex_value(encoded[i + 2]));
-      i += 2;
-    } else {
-      out += c == '+' ? ' ' : c;
-    }
-  }
-  return out;
-}
+std::string decode_cursor_name(std::string_view encoded) { return urls::form_decode(encoded); }
 
 }  // namespace tidemark::model

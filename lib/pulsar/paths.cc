@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/url.h"
 #include "model/names.h"
 
 namespace tidemark::pulsar {
@@ -18,28 +19,10 @@ constexpr std::string_view kLedgerList = "/api/v1/ledger/list";
 constexpr std::string_view kRegistered = "/api/v1/bookie/list_bookies";
 constexpr std::string_view kV1 = "/admin";  // namespaces of three parts, up to Pulsar 4.0
 
-bool unreserved(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '.' ||
-         c == '_' || c == '~';
-}
-
-// One path segment. A segment of dots would be taken for a directory by whoever normalises the path.
+// Percent-encodes one path segment. "." and ".." are encoded too, so that path normalization does not remove them.
 std::string encode(std::string_view text) {
-  constexpr std::string_view kHex = "0123456789ABCDEF";
-  const bool dots = text == "." || text == "..";
-  std::string out;
-  out.reserve(text.size());
-  for (const char c : text) {
-    if (unreserved(c) && !dots) {
-      out += c;
-      continue;
-    }
-    const auto byte = static_cast<unsigned char>(c);
-    out += '%';
-    out += kHex[byte >> 4U];
-    out += kHex[byte & 15U];
-  }
-  return out;
+  if (text == ".") return "%2E";
+  return text == ".." ? "%2E%2E" : urls::percent_encode(text);
 }
 
 std::vector<std::string_view> split(std::string_view text) {

@@ -115,7 +115,7 @@ asio::awaitable<Result<std::string>> PrometheusHistoryClient::put(std::string qu
   get.total = get.idle = std::chrono::duration_cast<Duration>(task.end - std::chrono::steady_clock::now());
   get.connect = std::min(get.connect, get.total);
   if (get.total.count() <= 0) co_return advised({Errc::kTimeout, "GET " + url() + ": not answered in time"});
-  auto asked = path_ + "?query=" + http::percent_encode(query);
+  auto asked = path_ + "?query=" + urls::percent_encode(query);
   if (moment != 0) asked += "&time=" + std::to_string(moment / 1000);
   auto response = co_await client_->get(options_.base.origin, std::move(asked), get);
   if (!response) co_return advised(response.error());

@@ -1,6 +1,7 @@
 // Documents about the cluster and its namespaces, error bodies, and Java's ways with times and names.
 #include <fmt/format.h>
 
+#include "base/url.h"
 #include "sim/random.h"
 #include "sim/responses/java_json.h"
 #include "sim/responses/responses.h"
@@ -200,20 +201,6 @@ std::string java_nano_time(TimeMs at, std::string_view salt) {
   return text + 'Z';
 }
 
-std::string url_encode(std::string_view text) {
-  std::string out;
-  for (const char c : text) {
-    const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' ||
-                       c == '-' || c == '*' || c == '_';
-    if (plain) {
-      out += c;
-    } else if (c == ' ') {
-      out += '+';
-    } else {
-      out += fmt::format("%{:02X}", static_cast<unsigned>(static_cast<unsigned char>(c)));
-    }
-  }
-  return out;
-}
+std::string url_encode(std::string_view text) { return urls::form_encode(text); }
 
 }  // namespace tidemark::sim

@@ -1,16 +1,13 @@
-// Tables of URLs as people write them, right and wrong; what is refused must not be repeated when it may hold a
-// password.
-
-#include "http/url.h"
+#include "base/url.h"
 
 #include "support/catch.h"
 
 namespace url_test {
 
 using namespace tidemark;
-using namespace tidemark::http;
+using namespace tidemark::urls;
 
-TEST_CASE("URLs that are understood") {
+TEST_CASE("parse_url accepts valid URLs") {
   struct Row {
     const char* text;
     Origin origin;
@@ -26,6 +23,7 @@ TEST_CASE("URLs that are understood") {
       {"http://broker/a#part", {false, "broker", 80}, "/a"},
       {"http://broker#part", {false, "broker", 80}, "/"},
       {"http://10.0.0.1:65535/x", {false, "10.0.0.1", 65535}, "/x"},
+      {"http://10.0.0.1.nip.io:8080", {false, "10.0.0.1.nip.io", 8080}, "/"},
       {"https://[2001:DB8::1]:8443/x", {true, "2001:db8::1", 8443}, "/x"},
       {"http://[::1]", {false, "::1", 80}, "/"},
       {"http://[fe80::1%eth0]:8080", {false, "fe80::1%eth0", 8080}, "/"},
@@ -40,7 +38,7 @@ TEST_CASE("URLs that are understood") {
   }
 }
 
-TEST_CASE("URLs that are refused") {
+TEST_CASE("parse_url rejects invalid URLs") {
   const char* const texts[] = {
       "",
       "broker",
@@ -53,6 +51,7 @@ TEST_CASE("URLs that are refused") {
       "http://broker:",
       "http://broker:0",
       "http://broker:65536",
+      "http://broker:80800",
       "http://broker:-1",
       "http://broker:+80",
       "http://broker:80x",
@@ -76,7 +75,7 @@ TEST_CASE("URLs that are refused") {
   }
 }
 
-TEST_CASE("of a URL that is refused path and query are not repeated") {
+TEST_CASE("URL errors omit the path and query") {
   for (const auto* text :
        {"ftp://broker/hunter2", "http://broker:0/?token=hunter2", "broker/hunter2", "http://?hunter2"}) {
     const auto got = parse_url(text);
@@ -85,9 +84,9 @@ TEST_CASE("of a URL that is refused path and query are not repeated") {
   }
 }
 
-TEST_CASE("a password in a URL is refused and not repeated") {
+TEST_CASE("URL errors omit the password") {
   for (const auto* text : {"http://user:hunter2@broker:8080/", "http://hunter2@broker", "ftp://a:hunter2@b",
-                           "user:hunter2@broker", "http://us er:hunter2@broker"}) {
+                           "user:hunter2@broker", "http://user:hunter2/x@broker", "http://us er:hunter2@broker"}) {
     INFO(text);
     const auto got = parse_url(text);
     REQUIRE(got.has_error());
@@ -103,19 +102,25 @@ TEST_CASE("authority and URL of an origin") {
   CHECK(Origin(false, "a", 1) != Origin(true, "a", 1));
 }
 
-TEST_CASE("percent coding") {
+TEST_CASE("percent-encoding and lenient decoding") {
   CHECK(percent_encode("AZaz09-._~") == "AZaz09-._~");
   CHECK(percent_encode("a/b+c d%") == "a%2Fb%2Bc%20d%25");
   CHECK(percent_encode("\xc3\xa9") == "%C3%A9");
-  CHECK(percent_decode("a%2Fb%2bc+d%25").value() == "a/b+c+d%");
-  for (const auto* text : {"%", "%4", "a%", "%zz", "%4g", "%%41"}) {
+  CHECK(form_decode("a%2Fb%2bc+d%25") == "a/b+c d%");
+  CHECK(form_decode("%%41") == "%A");
+  CHECK(form_encode("a b*~+") == "a+b*%7E%2B");
+  for (const auto* text : {"%", "%4", "a%", "%zz", "%4g"}) {
     INFO(text);
-    REQUIRE(percent_decode(text).has_error());
-    CHECK(percent_decode(text).error().code() == Errc::kMalformed);
+    CHECK(form_decode(text) == text);
   }
   std::string all;
   for (int c = 0; c < 256; ++c) all += static_cast<char>(c);
-  CHECK(percent_decode(percent_encode(all)).value() == all);
+  CHECK(form_decode(percent_encode(all)) == all);
+}
+
+TEST_CASE("parse_query decodes parameters and skips empty ones") {
+  const std::vector<std::pair<std::string, std::string>> expected{{"a", "b c=/"}, {"flag", ""}, {"a", "[5%]"}};
+  CHECK(parse_query("a=b+c=%2F&&flag&a=[5%]&") == expected);
 }
 
 }  // namespace url_test

@@ -1,0 +1,120 @@
+#include "base/url.h"
+
+#include <algorithm>
+#include <boost/url/authority_view.hpp>
+#include <boost/url/encode.hpp>
+#include <boost/url/grammar/ci_string.hpp>
+#include <boost/url/parse.hpp>
+#include <boost/url/pct_string_view.hpp>
+#include <boost/url/rfc/unreserved_chars.hpp>
+#include <charconv>
+
+namespace tidemark::urls {
+namespace {
+
+namespace grammar = boost::urls::grammar;
+using boost::urls::unreserved_chars;
+
+// Returns the offsets at which the authority (user, host and port) starts and ends. Also works on invalid URLs.
+std::pair<std::size_t, std::size_t> find_authority(std::string_view url) {
+  const auto scheme_end = url.find("://");
+  const auto begin = scheme_end < url.find_first_of("/?#") ? scheme_end + 3 : 0;
+  return {begin, std::min(url.find_first_of("/?#", begin), url.size())};
+}
+
+}  // namespace
+
+std::string Origin::authority() const {
+  return (host.find(':') != std::string::npos ? "[" + host + "]" : host) + ":" + std::to_string(port);
+}
+
+std::string Origin::url() const { return (tls ? "https://" : "http://") + authority(); }
+
+std::optional<HostPort> parse_host_port(std::string_view text) {
+  constexpr std::size_t kMaxHostLength = 253;
+  constexpr auto kHostChars = unreserved_chars - grammar::lut_chars('~') + grammar::lut_chars(':');
+  const bool ipv6 = text.starts_with('[');
+  // Boost 1.81 rejects IPv6 zones ("%eth0") and host names that start with an IPv4 address ("10.0.0.1.nip.io").
+  // The parser therefore gets an IPv6 address without its zone, or a host name with a letter prepended.
+  auto input = std::string(ipv6 ? "" : "x").append(text);
+  std::string zone;
+  if (const auto percent = input.find('%'); ipv6 && percent < input.find(']')) {
+    zone = input.substr(percent + 1, input.find(']') - percent - 1);
+    input.erase(percent, zone.size() + 1);
+  }
+  const auto parsed = boost::urls::parse_authority(input);
+  if (!parsed || parsed->has_userinfo()) return std::nullopt;
+  HostPort result{input.substr(1, parsed->encoded_host().size() - (ipv6 ? 2 : 1)), {}};
+  auto& host = result.host;
+  if (host.empty() || host.size() > kMaxHostLength || !std::ranges::all_of(host + zone, kHostChars))
+    return std::nullopt;
+  for (auto& c : host) c = grammar::to_lower(c);
+  if (!zone.empty()) host.append("%").append(zone);
+  if (!parsed->has_port()) return result;
+  // Boost's port_number() cannot distinguish port 0 from a port that is out of range.
+  const auto port = parsed->port();
+  if (std::from_chars(port.begin(), port.end(), result.port.emplace()).ec != std::errc{}) return std::nullopt;
+  return result;
+}
+
+std::string redact(std::string_view url) {
+  constexpr std::size_t kMaxLength = 100;
+  if (url.find('@') != std::string_view::npos) return "the URL";
+  std::string shown(url.substr(0, std::min(find_authority(url).second + 1, kMaxLength)));
+  std::ranges::replace_if(shown, [](unsigned char c) { return c < ' ' || c == 0x7f; }, ' ');
+  return "'" + shown + (shown.size() < url.size() ? "...'" : "'");
+}
+
+Result<Url> parse_url(std::string_view text) {
+  const auto invalid = [text](const char* problem) { return Error{Errc::kConfig, redact(text) + problem}; };
+  const auto [begin, end] = find_authority(text);
+  const auto authority = text.substr(begin, end - begin);
+  if (authority.find('@') != std::string_view::npos) {
+    return invalid(" must not contain a user name or password; set credentials under 'auth'");
+  }
+  const bool tls = grammar::ci_is_equal(text.substr(0, begin), std::string_view("https://"));
+  if (!tls && !grammar::ci_is_equal(text.substr(0, begin), std::string_view("http://"))) {
+    return invalid(" must start with http:// or https://, e.g. http://HOST:8080");
+  }
+  const auto server = parse_host_port(authority);
+  if (!server || server->port == 0) {
+    return invalid(" has an invalid host or port; expected HOST:PORT or [IPv6]:PORT with a port from 1 to 65535");
+  }
+  std::string path(text.substr(end, text.find('#') - end));
+  if (!path.starts_with('/')) path.insert(path.begin(), '/');
+  if (!boost::urls::parse_origin_form(path)) return invalid(" has an invalid character in its path or query");
+  return Url({tls, server->host, server->port.value_or(tls ? 443 : 80)}, std::move(path));
+}
+
+std::string percent_encode(std::string_view text) { return boost::urls::encode(text, unreserved_chars); }
+
+std::string form_encode(std::string_view text) {
+  auto encoded = boost::urls::encode(text, unreserved_chars - grammar::lut_chars('~') + grammar::lut_chars("* "));
+  std::ranges::replace(encoded, ' ', '+');
+  return encoded;
+}
+
+std::string form_decode(std::string_view text) {
+  if (text.find_first_of("%+") == std::string_view::npos) return std::string(text);
+  std::string valid;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    valid += text[i] == '+' ? ' ' : text[i];
+    if (text[i] == '%' && (i + 2 >= text.size() || !boost::urls::make_pct_string_view(text.substr(i, 3))))
+      valid += "25";
+  }
+  return boost::urls::pct_string_view(valid).decode();
+}
+
+std::vector<std::pair<std::string, std::string>> parse_query(std::string_view query) {
+  std::vector<std::pair<std::string, std::string>> parameters;
+  while (!query.empty()) {
+    const auto pair = query.substr(0, query.find('&'));
+    query.remove_prefix(std::min(pair.size() + 1, query.size()));
+    const auto name = pair.substr(0, pair.find('='));
+    const auto value = pair.substr(std::min(name.size() + 1, pair.size()));
+    if (!pair.empty()) parameters.emplace_back(form_decode(name), form_decode(value));
+  }
+  return parameters;
+}
+
+}  // namespace tidemark::urls

@@ -1,0 +1,70 @@
+#pragma once
+// URL parsing and percent-encoding. Wraps Boost.URL, which is slow to compile. All functions are thread-safe.
+
+#include <compare>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/result.h"
+
+namespace tidemark::urls {
+
+// The scheme, host and port of a server. It has constructors because g++ 12 destroys a temporary aggregate twice in a
+// co_await expression.
+struct Origin {
+  Origin() = default;
+  Origin(bool tls_in, std::string host_in, std::uint16_t port_in)
+      : tls(tls_in), host(std::move(host_in)), port(port_in) {}
+
+  auto operator<=>(const Origin&) const = default;
+
+  std::string authority() const;  // Returns "host:port" or "[::1]:port".
+  std::string url() const;        // Returns "http://host:port" or "https://host:port".
+
+  bool tls = false;
+  std::string host;  // Lowercase host name, or an IP address without brackets.
+  std::uint16_t port = 0;
+};
+
+struct Url {
+  Url() = default;
+  Url(Origin origin_in, std::string path_in) : origin(std::move(origin_in)), path(std::move(path_in)) {}
+
+  bool operator==(const Url&) const = default;
+
+  Origin origin;
+  std::string path;  // Percent-encoded path and query. Always starts with '/'.
+};
+
+struct HostPort {
+  std::string host;  // Same format as Origin::host.
+  std::optional<std::uint16_t> port;
+};
+
+// Parses "host", "host:port" or "[IPv6]:port". Port 0 is allowed. Returns nullopt if the text is invalid.
+std::optional<HostPort> parse_host_port(std::string_view text);
+
+// Parses an http:// or https:// URL and drops its fragment. The default port is 80 or 443. Returns kConfig if the URL
+// is invalid or contains credentials. Error messages never include the credentials, path or query.
+Result<Url> parse_url(std::string_view text);
+
+// Quotes a URL for an error message. Omits the credentials, path and query, which may contain secrets.
+std::string redact(std::string_view url);
+
+// Encodes every byte except A-Z, a-z, 0-9 and "-._~" as %XX.
+std::string percent_encode(std::string_view text);
+
+// Encodes text like Java's URLEncoder, which Pulsar applies to cursor names.
+std::string form_encode(std::string_view text);
+
+// Decodes %XX escapes and turns '+' into a space. A '%' that does not start a valid escape is kept.
+std::string form_decode(std::string_view text);
+
+// Splits a query string, given without the '?', into decoded name-value pairs in their original order.
+std::vector<std::pair<std::string, std::string>> parse_query(std::string_view query);
+
+}  // namespace tidemark::urls
