@@ -22,6 +22,9 @@ find_path(RE2_INCLUDE_DIR re2/re2.h REQUIRED)
 add_library(re2::re2 UNKNOWN IMPORTED)
 set_target_properties(re2::re2 PROPERTIES IMPORTED_LOCATION ${RE2_LIBRARY} INTERFACE_INCLUDE_DIRECTORIES ${RE2_INCLUDE_DIR})
 
+# Debian's utf8proc has no CMake package file.
+find_library(UTF8PROC_LIBRARY utf8proc REQUIRED)
+
 # RapidJSON ships no target. kParse flags are given per call; std::string support is wanted everywhere.
 add_library(tidemark_rapidjson INTERFACE)
 target_include_directories(tidemark_rapidjson SYSTEM INTERFACE ${RAPIDJSON_INCLUDE_DIRS})

@@ -1,7 +1,6 @@
-# Text in and out. Sources are added here as they come; headers never show RapidJSON or zlib.
-tidemark_library(formats DEPS base LIBS tidemark_rapidjson ZLIB::ZLIB)
+tidemark_library(formats DEPS base LIBS tidemark_rapidjson ZLIB::ZLIB OpenSSL::Crypto ${UTF8PROC_LIBRARY})
 
-# RapidJSON 1.1.0 adds to a null pointer before its first allocation.
+# RapidJSON 1.1.0 does arithmetic on a null pointer before its first allocation, which UBSan reports.
 if(TIDEMARK_SANITIZE)
   target_compile_options(tidemark_formats PRIVATE -fno-sanitize=pointer-overflow)
 endif()

@@ -7,9 +7,9 @@
 namespace tidemark::formats {
 namespace {
 
-constexpr int kGzipWindow = 15 + 16;  // zlib: the largest window, in gzip framing
+constexpr int kGzipWindow = 15 + 16;  // zlib's windowBits value for the largest window with a gzip header.
 
-// zlib's interface predates const.
+// zlib takes a non-const input pointer but does not write through it.
 Bytef* input_of(std::string_view text) { return reinterpret_cast<Bytef*>(const_cast<char*>(text.data())); }
 
 }  // namespace
@@ -27,28 +27,33 @@ std::string gzip(std::string_view text) {
   const int done = deflate(&stream, Z_FINISH);
   out.resize(stream.total_out);
   deflateEnd(&stream);
-  if (done != Z_STREAM_END) throw std::logic_error("gzip: the bound was too small");
+  if (done != Z_STREAM_END) throw std::logic_error("gzip output exceeded the size predicted by deflateBound");
   return out;
 }
 
-Result<std::string> gunzip(std::string_view bytes, std::size_t max_bytes) {
-  z_stream stream{};
-  if (inflateInit2(&stream, kGzipWindow) != Z_OK) throw std::bad_alloc();
-  stream.next_in = input_of(bytes);
-  stream.avail_in = static_cast<uInt>(bytes.size());
-  std::string out;
-  int done = Z_OK;
-  char piece[16384];
-  while (done == Z_OK && out.size() <= max_bytes) {
-    stream.next_out = reinterpret_cast<Bytef*>(piece);
-    stream.avail_out = sizeof piece;
-    done = inflate(&stream, Z_NO_FLUSH);
-    out.append(piece, sizeof piece - stream.avail_out);
+Inflater::Inflater() : stream_(std::make_unique<z_stream_s>()) {
+  if (inflateInit2(stream_.get(), kGzipWindow) != Z_OK) throw std::bad_alloc();
+}
+
+Inflater::~Inflater() { inflateEnd(stream_.get()); }
+
+Result<void> Inflater::feed(std::string_view bytes, const std::function<Result<void>(std::string_view)>& sink) {
+  stream_->next_in = input_of(bytes);
+  stream_->avail_in = static_cast<uInt>(bytes.size());
+  while (stream_->avail_in > 0 || (stream_->avail_out == 0 && !complete_)) {
+    if (complete_) inflateReset(stream_.get());
+    stream_->next_out = reinterpret_cast<Bytef*>(output_.data());
+    stream_->avail_out = static_cast<uInt>(output_.size());
+    const int code = inflate(stream_.get(), Z_NO_FLUSH);
+    if (code != Z_OK && code != Z_STREAM_END && code != Z_BUF_ERROR) {
+      return Error{Errc::kMalformed,
+                   std::string("invalid gzip data: ") + (stream_->msg != nullptr ? stream_->msg : zError(code))};
+    }
+    complete_ = code == Z_STREAM_END;
+    if (stream_->avail_out == output_.size()) continue;
+    if (auto result = sink({output_.data(), output_.size() - stream_->avail_out}); !result) return result;
   }
-  inflateEnd(&stream);
-  if (out.size() > max_bytes) return Error{Errc::kTooLarge, "gzip: the text is larger than allowed"};
-  if (done == Z_STREAM_END) return out;
-  return Error{done == Z_BUF_ERROR ? Errc::kTruncated : Errc::kMalformed, "gzip: damaged or cut off"};
+  return {};
 }
 
 }  // namespace tidemark::formats

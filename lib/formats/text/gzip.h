@@ -1,17 +1,35 @@
 #pragma once
-// Gzip of whole texts: /metrics is compressed once per poll and served many times.
 
+#include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 
 #include "base/result.h"
 
+struct z_stream_s;  // NOLINT(readability-identifier-naming): declared by zlib
+
 namespace tidemark::formats {
 
-// Level 6. Never fails for inputs below 4 GiB.
+// Compresses `text`, which must be smaller than 4 GiB, at zlib's default level.
 std::string gzip(std::string_view text);
 
-// For tests and recordings; refuses results over `max_bytes`.
-Result<std::string> gunzip(std::string_view bytes, std::size_t max_bytes);
+// Streaming gzip decompressor. Emits at most 64 KiB at a time, so the caller can enforce a size limit. Not thread-safe.
+class Inflater {
+ public:
+  Inflater();
+  ~Inflater();
+
+  // Decompresses `bytes` into `sink`. Accepts concatenated gzip members. Returns kMalformed or the sink's error.
+  Result<void> feed(std::string_view bytes, const std::function<Result<void>(std::string_view)>& sink);
+
+  // Returns true if the input so far ends with a complete gzip member.
+  bool complete() const { return complete_; }
+
+ private:
+  std::unique_ptr<z_stream_s> stream_;
+  std::string output_ = std::string(std::size_t{64} << 10, '\0');
+  bool complete_ = false;
+};
 
 }  // namespace tidemark::formats

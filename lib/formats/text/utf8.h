@@ -25,4 +25,7 @@ std::string valid_utf8(std::string_view text);
 
 void append_utf8(std::string& out, char32_t value);
 
+// Returns the terminal columns of a code point: 2 if it is wide, 0 for combining and control characters, otherwise 1.
+std::size_t display_width(char32_t value);
+
 }  // namespace tidemark::formats

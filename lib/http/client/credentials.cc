@@ -1,8 +1,4 @@
-// Secrets from files, read again when they were rotated, and the two header forms that brokers and proxies take.
-
 #include "http/client/credentials.h"
-
-#include <openssl/evp.h>
 
 #include <algorithm>
 #include <fstream>
@@ -11,16 +7,10 @@
 #include <system_error>
 #include <utility>
 
+#include "formats/text/base64.h"
+
 namespace tidemark::http {
 namespace {
-
-std::string base64(std::string_view text) {
-  std::string out((text.size() + 2) / 3 * 4 + 1, '\0');  // EVP_EncodeBlock writes a closing zero
-  const auto* in = reinterpret_cast<const unsigned char*>(text.data());
-  const int length = EVP_EncodeBlock(reinterpret_cast<unsigned char*>(out.data()), in, static_cast<int>(text.size()));
-  out.resize(static_cast<std::size_t>(length));
-  return out;
-}
 
 void trim_line_end(std::string& text) {
   while (!text.empty() && (text.back() == '\n' || text.back() == '\r' || text.back() == ' ')) text.pop_back();
@@ -32,14 +22,6 @@ bool has_control_character(std::string_view text) {
 }
 
 }  // namespace
-
-Credentials Credentials::token(std::string secret) {
-  Credentials made;
-  made.kind_ = Kind::kToken;
-  made.secret_ = std::move(secret);
-  trim_line_end(made.secret_);
-  return made;
-}
 
 Credentials Credentials::token_file(std::filesystem::path path) {
   Credentials made;
@@ -78,15 +60,9 @@ Result<void> Credentials::refresh() {
 
 Result<std::string> Credentials::authorization() {
   if (kind_ == Kind::kNone) return std::string();
-  if (kind_ == Kind::kToken) {
-    if (secret_.empty() || has_control_character(secret_)) {
-      return Error{Errc::kConfig, "the token given in the configuration is empty or not a single line"};
-    }
-    return "Bearer " + secret_;
-  }
   if (const auto fresh = refresh(); !fresh) return fresh.error();
   if (kind_ == Kind::kTokenFile) return "Bearer " + secret_;
-  return "Basic " + base64(user_ + ":" + secret_);
+  return "Basic " + formats::encode_base64(user_ + ":" + secret_);
 }
 
 }  // namespace tidemark::http

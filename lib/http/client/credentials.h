@@ -15,7 +15,6 @@ class Credentials {
  public:
   Credentials() = default;  // none: authorization() is ""
 
-  static Credentials token(std::string secret);               // Bearer, given in the configuration
   static Credentials token_file(std::filesystem::path path);  // Bearer, one line
   static Credentials basic(std::string user, std::filesystem::path password_file);
 
@@ -26,7 +25,7 @@ class Credentials {
   Result<std::string> authorization();
 
  private:
-  enum class Kind : std::uint8_t { kNone, kToken, kTokenFile, kBasic };
+  enum class Kind : std::uint8_t { kNone, kTokenFile, kBasic };
 
   Result<void> refresh();
 

@@ -8,9 +8,9 @@
 #include <string>
 #include <utility>
 
+#include "formats/text/gzip.h"
 #include "http/beast_quirk.h"
 #include "http/http_date.h"
-#include "http/inflate.h"
 
 namespace tidemark::http {
 namespace {
@@ -133,7 +133,7 @@ class ResponseReader::Parser final : public beast::http::basic_parser<false> {
 
   void use_coding(const std::string& name, beast::error_code& ec) {
     if (name == "gzip" || name == "x-gzip") {
-      inflater_ = std::make_unique<Inflater>();
+      inflater_ = std::make_unique<formats::Inflater>();
     } else if (name != "identity" && !name.empty()) {
       fail({Errc::kMalformed, "Content-Encoding '" + name + "' that was not asked for"}, ec);
     }
@@ -161,7 +161,7 @@ class ResponseReader::Parser final : public beast::http::basic_parser<false> {
   std::size_t max_body_;
   BodySink sink_;
   Head head_;
-  std::unique_ptr<Inflater> inflater_;
+  std::unique_ptr<formats::Inflater> inflater_;
   std::size_t raw_bytes_ = 0;
   bool abandoned_ = false;
   Error failure_;
@@ -174,7 +174,6 @@ ResponseReader::~ResponseReader() = default;
 Result<std::size_t> ResponseReader::feed(std::string_view bytes) { return parser_->feed(bytes); }
 Result<void> ResponseReader::end_of_stream() { return parser_->end_of_stream(); }
 bool ResponseReader::started() const { return parser_->got_some(); }
-bool ResponseReader::head_done() const { return parser_->is_header_done(); }
 bool ResponseReader::done() const { return parser_->finished(); }
 bool ResponseReader::keep_alive() const { return parser_->reusable(); }
 Head& ResponseReader::head() { return parser_->head(); }

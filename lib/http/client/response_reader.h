@@ -26,8 +26,7 @@ class ResponseReader {
   // The peer closed. kTruncated when the response needed more.
   Result<void> end_of_stream();
 
-  bool started() const;  // any byte was taken
-  bool head_done() const;
+  bool started() const;     // any byte was taken
   bool done() const;        // the body is complete, or is an error page too long to be worth reading on
   bool keep_alive() const;  // once done: the connection may carry another request
 

@@ -1,6 +1,7 @@
 #include "formats/text/gzip.h"
 
 #include "support/catch.h"
+#include "support/gunzip.h"
 
 namespace gzip_test {
 

@@ -17,16 +17,6 @@ TEST_CASE("no credentials") {
   CHECK(none.authorization().value().empty());
 }
 
-TEST_CASE("a token from the configuration") {
-  auto token = Credentials::token("abc.def\n");
-  CHECK_FALSE(token.none());
-  CHECK(token.authorization().value() == "Bearer abc.def");
-  CHECK(Credentials::token("").authorization().error().code() == Errc::kConfig);
-  const auto split = Credentials::token("abc\r\nX-Evil: 1").authorization();
-  REQUIRE(split.has_error());
-  CHECK(split.error().text().find("Evil") == std::string::npos);
-}
-
 TEST_CASE("a token file is read again when it changed") {
   TempFolder folder;
   const auto path = folder.write("token", "first\n");

@@ -3,7 +3,6 @@
 
 #include "http/client/response_reader.h"
 #include "http/http_date.h"
-#include "http/inflate.h"
 #include "http/server/request_reader.h"
 #include "http/server/response_text.h"
 #include "support/catch.h"
