@@ -6,6 +6,7 @@
 
 #include "base/log.h"
 #include "formats/text/gzip.h"
+#include "sim/http_faults.h"
 #include "sim/responses/responses.h"
 
 namespace tidemark::sim {
@@ -17,16 +18,13 @@ constexpr std::size_t kInOnePiece = 32768;  // up to here a Content-Length is se
 http::ServerResponse respond(const Reply& reply, bool gzip) {
   http::ServerResponse response;
   response.status = reply.status;
-  response.dated = false;
   response.content_type = reply.content_type;
-  response.delay = reply.delay;
-  response.hang = reply.lost;
-  response.cut_after = reply.cut_after;
+  HttpFaults faults{.cut_after = reply.cut_after, .delay = reply.delay, .hang = reply.lost};
   response.gzip_body = gzip && reply.status == 200;
   response.body = std::make_shared<const std::string>(response.gzip_body ? formats::gzip(reply.body) : reply.body);
-  if (response.body->size() > kInOnePiece) response.chunk_bytes = kChunk;
+  if (response.body->size() > kInOnePiece) faults.chunk_bytes = kChunk;
   if (!reply.location.empty()) response.headers.emplace_back("Location", reply.location);
-  return response;
+  return with_faults(response, faults);
 }
 
 http::ServerResponse refuse(const http::ServerRequest& request) {
@@ -66,7 +64,7 @@ std::string HttpFront::name_of(const Node& node) const { return options_.address
 
 Result<void> HttpFront::listen(Node& node, model::Target target, std::size_t index) {
   http::ServerLimits limits;
-  limits.simulates = true;
+  limits.allow_delete = true;
   auto server = http::Server::listen(
       executor_, options_.address, node.port,
       [this, target, index](const http::ServerRequest& request) { return handle(target, index, request); }, limits);

@@ -1,6 +1,3 @@
-// The acceptor, and one coroutine a connection: read a request, ask the handler, write, again. All of them are counted
-// by a Tasks, which is what drained() waits for.
-
 #include "http/server/server.h"
 
 #include <algorithm>
@@ -13,15 +10,23 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/asio/write.hpp>
 #include <boost/beast/core/tcp_stream.hpp>
+#include <boost/beast/http/empty_body.hpp>
+#include <boost/beast/http/parser.hpp>
+#include <boost/beast/http/rfc7230.hpp>
+#include <boost/beast/http/string_body.hpp>
+#include <boost/beast/http/write.hpp>
+#include <cstdlib>
 #include <exception>
 #include <set>
+#include <sstream>
 #include <string_view>
 
 #include "async/spawn.h"
 #include "base/log.h"
+#include "base/url.h"
+#include "http/beast_quirk.h"
+#include "http/http_date.h"
 #include "http/read_buffer.h"
-#include "http/server/request_reader.h"
-#include "http/server/response_text.h"
 
 namespace tidemark::http {
 namespace {
@@ -29,60 +34,77 @@ namespace {
 namespace asio = boost::asio;
 namespace beast = boost::beast;
 using asio::ip::tcp;
+using beast::http::field;
+using beast::http::verb;
 using boost::system::error_code;
+using RequestParser = beast::http::request_parser<beast::http::string_body>;
 
 constexpr std::size_t kMinBuffer = std::size_t{16} * 1024;
-constexpr Duration kAcceptPause{100};  // after a failed accept, e.g. no file descriptor left
+constexpr Duration kAcceptPause{100};  // Delay before retrying a failed accept, e.g. when out of file descriptors.
 constexpr Duration kLinger{1'000};
 constexpr Duration kCloseGrace{1'000};
 constexpr std::size_t kMaxDropped = std::size_t{1} << 20;
-constexpr int kStatusMethodNotAllowed = 405;
-constexpr int kStatusHeaderTooLarge = 431;
+constexpr std::size_t kMaxWrite = std::size_t{64} * 1024;
 
-// A connection and what is done on it; Server::State has the order of things.
+// One client connection.
 struct Session {
   Session(tcp::socket socket, const ServerLimits& limits_in)
-      : limits(limits_in),
-        stream(std::move(socket)),
-        timer(stream.get_executor()),
-        buffer(std::max(limits.head_bytes, kMinBuffer)) {}
+      : limits(limits_in), stream(std::move(socket)), buffer(std::max(limits.head_bytes, kMinBuffer)) {}
 
   asio::awaitable<error_code> read();
   asio::awaitable<bool> write(std::string_view bytes);
-  asio::awaitable<bool> send(ServerResponse response, Framing framing);
-  asio::awaitable<void> refuse(int status);
-  asio::awaitable<void> linger();
-  asio::awaitable<void> stay_silent();
-  asio::awaitable<void> pause(Duration length);
-
-  void close() {
-    closed = true;
-    stream.close();
-    timer.cancel();
-  }
+  asio::awaitable<std::optional<ServerRequest>> read_request();
+  asio::awaitable<bool> send(ServerResponse response, bool header_only);
+  asio::awaitable<void> reject(int status);
+  int parse_buffered(RequestParser& parser);
 
   ServerLimits limits;
   beast::tcp_stream stream;
-  asio::steady_timer timer;  // for ServerResponse::delay
   ReadBuffer buffer;
-  bool at_rest = false;  // nobody would miss it: no byte of a request yet, or an answer that never comes
-  bool closed = false;
+  bool close_on_stop = false;  // True if the server can close this connection without waiting for a response.
+  bool keep_alive = false;
 };
+
+// Returns true if an Accept-Encoding header value lists gzip with a non-zero weight.
+bool accepts_gzip(beast::string_view value) {
+  for (const auto& [name, parameters] : beast::http::ext_list{value}) {
+    bool accepted = name == "gzip" || name == "x-gzip" || name == "*";
+    for (const auto& [key, weight] : parameters) {
+      if (beast::iequals(key, "q") && std::strtod(std::string(weight).c_str(), nullptr) <= 0) accepted = false;
+    }
+    if (accepted) return true;
+  }
+  return false;
+}
+
+ServerRequest to_request(RequestParser::value_type& message) {
+  std::string target(message.target());
+  // A proxy sends an absolute URL as the request target.
+  if (const auto url = urls::parse_url(target)) target = url->path;
+  const auto query = target.find('?');
+  return {.method = message.method_string(),
+          .path = target.substr(0, query),
+          .query = query == std::string::npos ? "" : target.substr(query + 1),
+          .accepts_gzip = accepts_gzip(message[field::accept_encoding]),
+          .accept = message[field::accept],
+          .authorization = message[field::authorization],
+          .body = std::move(message.body())};
+}
 
 asio::awaitable<std::string> call(std::function<std::string()> make) { co_return make(); }
 
-ServerResponse plain(int status, const std::string& text) {
+ServerResponse text_response(int status, const std::string& text) {
   ServerResponse response;
   response.status = status;
   response.body = std::make_shared<const std::string>(text + "\n");
   return response;
 }
 
-// Within a catch.
-ServerResponse failed(const ServerRequest& request) {
-  log::error("http",
-             "handler of " + request.method + " " + request.path + " failed: " + reason_of(std::current_exception()));
-  return plain(500, "internal error; see the log");
+// Logs the current exception and returns an HTTP 500 response. Call only inside a catch block.
+ServerResponse internal_error(const ServerRequest& request) {
+  log::error("http", "Request handler failed method=" + request.method + " path=" + request.path + " error=\"" +
+                         http::reason_of(std::current_exception()) + "\"");
+  return text_response(500, "Internal server error. See the Tidemark log for details.");
 }
 
 asio::awaitable<error_code> Session::read() {
@@ -96,36 +118,72 @@ asio::awaitable<error_code> Session::read() {
 
 asio::awaitable<bool> Session::write(std::string_view bytes) {
   error_code ec;
-  const auto data = asio::buffer(bytes.data(), bytes.size());
-  stream.expires_after(limits.idle);
-  co_await asio::async_write(stream, data, asio::redirect_error(asio::use_awaitable, ec));
+  for (std::size_t offset = 0; offset < bytes.size() && !ec; offset += kMaxWrite) {
+    const auto data = asio::buffer(bytes.data() + offset, std::min(kMaxWrite, bytes.size() - offset));
+    stream.expires_after(limits.idle);
+    co_await asio::async_write(stream, data, asio::redirect_error(asio::use_awaitable, ec));
+  }
   co_return !ec;
 }
 
-// False when the connection cannot carry on.
-asio::awaitable<bool> Session::send(ServerResponse response, Framing framing) {
-  const auto head = response_head(response, framing, SystemClock().now());
-  if (!co_await write(head)) co_return false;
-  BodyPieces pieces(response, framing);
-  for (auto piece = pieces.next(); !piece.empty(); piece = pieces.next()) {
-    if (!co_await write(piece)) co_return false;
-  }
-  if (!pieces.cut()) co_return true;
+// Passes the buffered bytes to `parser`. Returns an HTTP error status if the request must be rejected, otherwise 0.
+int Session::parse_buffered(RequestParser& parser) {
   error_code ec;
-  stream.socket().shutdown(tcp::socket::shutdown_both, ec);
-  co_return false;
+  while (!ec && !parser.is_done() && !buffer.data().empty() &&
+         !waits_for_first_chunk(parser, parser.get().body().size(), buffer.data().size())) {
+    buffer.consume(parser.put(asio::buffer(buffer.data().data(), buffer.data().size()), ec));
+  }
+  if (ec == beast::http::error::header_limit) return 431;
+  if (ec == beast::http::error::body_limit) return 413;
+  if (ec && ec != beast::http::error::need_more) return 400;
+  if (!parser.is_done()) return buffer.full() ? 431 : 0;
+  const auto method = parser.get().method();
+  if (method == verb::delete_ && limits.allow_delete) return 0;
+  return method == verb::get || method == verb::head || method == verb::post || method == verb::put ? 0 : 405;
 }
 
-asio::awaitable<void> Session::refuse(int status) {
-  auto response = plain(status, "request refused");
-  if (status == kStatusMethodNotAllowed) response.headers.emplace_back("Allow", "GET, HEAD, POST, PUT");
-  Framing framing;
-  framing.keep_alive = false;
-  if (co_await send(std::move(response), framing)) co_await linger();
+// Returns nullopt if the connection closed, the request timed out or the request was rejected.
+asio::awaitable<std::optional<ServerRequest>> Session::read_request() {
+  RequestParser parser;
+  parser.header_limit(static_cast<std::uint32_t>(limits.head_bytes));
+  parser.body_limit(limits.body_bytes);
+  close_on_stop = buffer.data().empty();
+  // One deadline covers the whole request, so a client cannot hold the connection by sending bytes slowly.
+  stream.expires_after(limits.idle);
+  for (;;) {
+    if (const int status = parse_buffered(parser); status != 0) {
+      co_await reject(status);
+      co_return std::nullopt;
+    }
+    if (parser.is_done()) break;
+    const auto ec = co_await read();
+    if (ec) co_return std::nullopt;
+    close_on_stop = false;
+  }
+  keep_alive = parser.keep_alive();
+  co_return to_request(parser.get());
 }
 
-// Reads and drops what still comes, so that closing does not destroy an answer that is under way.
-asio::awaitable<void> Session::linger() {
+// Sends a response. Returns false if the connection is no longer usable.
+asio::awaitable<bool> Session::send(ServerResponse response, bool header_only) {
+  if (response.custom_writer && !header_only) {
+    close_on_stop = true;
+    co_return co_await response.custom_writer(stream.socket());
+  }
+  response.headers.emplace_back("Date", format_http_date(SystemClock().now()));
+  if (!keep_alive) response.headers.emplace_back("Connection", "close");
+  const auto header = serialize_header(response, false);
+  const bool sent = co_await write(header);
+  if (!sent || header_only) co_return sent;
+  co_return co_await write(response.payload());
+}
+
+asio::awaitable<void> Session::reject(int status) {
+  auto response = text_response(status, beast::http::obsolete_reason(static_cast<beast::http::status>(status)));
+  if (status == 405) response.headers.emplace_back("Allow", "GET, HEAD, POST, PUT");
+  keep_alive = false;
+  co_await send(std::move(response), false);
+  // Discard the rest of the request. Closing a socket with unread data resets it, and the client may lose the response.
   error_code ec;
   stream.socket().shutdown(tcp::socket::shutdown_send, ec);
   stream.expires_after(kLinger);
@@ -137,39 +195,40 @@ asio::awaitable<void> Session::linger() {
   }
 }
 
-// Until the client gives up or the server closes.
-asio::awaitable<void> Session::stay_silent() {
-  at_rest = true;
-  stream.expires_never();
-  error_code ec;
-  while (!ec) {
-    buffer.consume(buffer.data().size());
-    ec = co_await read();
-  }
-}
-
-asio::awaitable<void> Session::pause(Duration length) {
-  error_code ec;
-  timer.expires_after(length);
-  co_await timer.async_wait(asio::redirect_error(asio::use_awaitable, ec));
-}
-
 Error cannot_listen(const std::string& where, const error_code& ec) {
   if (ec == asio::error::address_in_use) {
-    return {Errc::kNetwork, "cannot listen on " + where + ": address in use; set listen to a free one"};
+    return {Errc::kNetwork, "cannot listen on " + where + ": address in use; set 'listen' to a different port"};
   }
   return {Errc::kNetwork, "cannot listen on " + where + ": " + ec.message() +
-                              "; set listen to an address of this host and a port that this user may open"};
+                              "; set 'listen' to a local IP address and a port that this user may bind"};
 }
 
 }  // namespace
+
+std::string serialize_header(const ServerResponse& response, bool chunked) {
+  beast::http::response<beast::http::empty_body> message;
+  message.result(static_cast<unsigned>(response.status));
+  if (response.allows_body()) {
+    message.set(field::content_type, response.content_type);
+    message.content_length(response.payload().size());
+    if (chunked) message.chunked(true);
+    if (response.gzip_body) {
+      message.set(field::content_encoding, "gzip");
+      message.set(field::vary, "Accept-Encoding");
+    }
+  }
+  for (const auto& [name, value] : response.headers) message.insert(name, value);
+  std::ostringstream text;
+  text << message.base();
+  return text.str();
+}
 
 struct Server::State : std::enable_shared_from_this<Server::State> {
   State(const asio::any_io_executor& executor, Handler handler_in, ServerLimits limits_in)
       : acceptor(executor), tasks(executor), handler(std::move(handler_in)), limits(limits_in) {}
 
   tcp::acceptor acceptor;
-  Tasks tasks;
+  http::Tasks tasks;
   Handler handler;
   ServerLimits limits;
   std::uint16_t port = 0;
@@ -179,13 +238,10 @@ struct Server::State : std::enable_shared_from_this<Server::State> {
   error_code open(const tcp::endpoint& endpoint);
   void stop();
   void close_all();
-  ServerResponse answer(const ServerRequest& request) const;
-  asio::awaitable<void> make_body(const ServerRequest& request, ServerResponse& response);
+  asio::awaitable<ServerResponse> respond(ServerRequest request);
 
   static asio::awaitable<void> accept_loop(std::shared_ptr<State> self);
   static asio::awaitable<void> serve(std::shared_ptr<State> self, std::shared_ptr<Session> session);
-  asio::awaitable<bool> serve_one(std::shared_ptr<Session> session);
-  asio::awaitable<bool> read_request(std::shared_ptr<Session> session, std::shared_ptr<RequestReader> reader);
 };
 
 error_code Server::State::open(const tcp::endpoint& endpoint) {
@@ -203,12 +259,12 @@ void Server::State::stop() {
   error_code ec;
   acceptor.close(ec);
   for (const auto& session : sessions) {
-    if (session->at_rest) session->close();
+    if (session->close_on_stop) session->stream.close();
   }
 }
 
 void Server::State::close_all() {
-  for (const auto& session : sessions) session->close();
+  for (const auto& session : sessions) session->stream.close();
 }
 
 asio::awaitable<void> Server::State::accept_loop(std::shared_ptr<State> self) {
@@ -218,12 +274,12 @@ asio::awaitable<void> Server::State::accept_loop(std::shared_ptr<State> self) {
     auto socket = co_await self->acceptor.async_accept(asio::redirect_error(asio::use_awaitable, ec));
     if (self->stopping) break;
     if (ec) {
-      if (!warned) log::warning("http", "cannot accept a connection: " + ec.message());
+      if (!warned) log::warning("http", "Failed to accept a connection; retrying error=\"" + ec.message() + "\"");
       warned = true;
-      co_await sleep_for(kAcceptPause);
+      co_await http::sleep_for(kAcceptPause);
       continue;
     }
-    if (self->sessions.size() >= self->limits.connections) continue;  // closes it
+    if (self->sessions.size() >= self->limits.connections) continue;  // Destroying the socket closes it.
     socket.set_option(tcp::no_delay(true), ec);
     auto session = std::make_shared<Session>(std::move(socket), self->limits);
     self->sessions.insert(session);
@@ -232,79 +288,43 @@ asio::awaitable<void> Server::State::accept_loop(std::shared_ptr<State> self) {
 }
 
 asio::awaitable<void> Server::State::serve(std::shared_ptr<State> self, std::shared_ptr<Session> session) {
-  bool again = true;
-  while (again) {
-    again = co_await self->serve_one(session) && !self->stopping;
-  }
-  session->close();
+  do {
+    auto request = co_await session->read_request();
+    if (!request) break;
+    const bool header_only = request->method == "HEAD";
+    auto response = co_await self->respond(std::move(*request));
+    if (self->stopping) session->keep_alive = false;
+    const bool sent = co_await session->send(std::move(response), header_only);
+    if (!sent) break;
+  } while (session->keep_alive && !self->stopping);
+  session->stream.close();
   self->sessions.erase(session);
 }
 
-// True when the connection may carry another request.
-asio::awaitable<bool> Server::State::serve_one(std::shared_ptr<Session> session) {
-  const auto reader = std::make_shared<RequestReader>(limits);
-  if (!co_await read_request(session, reader)) co_return false;
-  auto response = answer(reader->request());
-  if (response.make_body) co_await make_body(reader->request(), response);
-  if (response.hang) {
-    co_await session->stay_silent();
-    co_return false;
-  }
-  if (response.delay.count() > 0) co_await session->pause(response.delay);
-  if (session->closed) co_return false;
-  Framing framing;
-  framing.head_only = reader->request().method == "HEAD";
-  framing.keep_alive = reader->keep_alive() && !stopping;
-  co_return co_await session->send(std::move(response), framing) && framing.keep_alive;
-}
-
-// False when there is no request to answer: closed, too slow, or refused.
-asio::awaitable<bool> Server::State::read_request(std::shared_ptr<Session> session,
-                                                  std::shared_ptr<RequestReader> reader) {
-  session->at_rest = session->buffer.data().empty();
-  // One deadline for the whole request: a sender of one byte a minute gets no extension.
-  session->stream.expires_after(limits.idle);
-  for (;;) {
-    const auto used = reader->feed(session->buffer.data());
-    if (used) session->buffer.consume(*used);
-    if (used && reader->done()) break;
-    if (!used || session->buffer.full()) {
-      co_await session->refuse(used ? kStatusHeaderTooLarge : reader->refusal());
-      co_return false;
+asio::awaitable<ServerResponse> Server::State::respond(ServerRequest request) {
+  if (!handler) co_return text_response(503, "Server is shutting down.");
+  ServerResponse response;
+  try {
+    response = handler(request);
+    if (response.make_body) {
+      auto job = call(std::move(response.make_body));
+      const auto executor = limits.workers ? limits.workers : asio::any_io_executor(acceptor.get_executor());
+      auto text = co_await asio::co_spawn(executor, std::move(job), asio::use_awaitable);
+      response.body = std::make_shared<const std::string>(std::move(text));
     }
-    const auto ec = co_await session->read();
-    if (ec) co_return false;
-    session->at_rest = false;
-  }
-  co_return true;
-}
-
-ServerResponse Server::State::answer(const ServerRequest& request) const {
-  if (!handler) return plain(503, "shutting down");
-  try {
-    return handler(request);
   } catch (...) {
-    return failed(request);
+    response = internal_error(request);
   }
+  co_return response;
 }
 
-asio::awaitable<void> Server::State::make_body(const ServerRequest& request, ServerResponse& response) {
-  auto job = call(std::move(response.make_body));
-  const auto executor = limits.workers ? limits.workers : asio::any_io_executor(acceptor.get_executor());
-  try {
-    auto text = co_await asio::co_spawn(executor, std::move(job), asio::use_awaitable);
-    response.body = std::make_shared<const std::string>(std::move(text));
-  } catch (...) {
-    response = failed(request);
-  }
-}
-
-// NOLINTNEXTLINE(performance-unnecessary-value-param): executors are passed by value, as Asio does it
+// NOLINTNEXTLINE(performance-unnecessary-value-param): Asio passes executors by value
 Result<std::unique_ptr<Server>> Server::listen(asio::any_io_executor executor, std::string address, std::uint16_t port,
                                                Handler handler, ServerLimits limits) {
   error_code ec;
   const auto ip = asio::ip::make_address(address, ec);
-  if (ec) return Error{Errc::kConfig, "cannot listen on '" + address + "': set listen to an IP address and a port"};
+  if (ec)
+    return Error{Errc::kConfig, "cannot listen on '" + address + "': 'listen' needs an IP address, not a host name"};
   auto state = std::make_shared<State>(executor, std::move(handler), limits);
   const auto where = (ip.is_v6() ? "[" + address + "]" : address) + ":" + std::to_string(port);
   ec = state->open(tcp::endpoint(ip, port));
@@ -316,7 +336,7 @@ Result<std::unique_ptr<Server>> Server::listen(asio::any_io_executor executor, s
 Server::Server(std::shared_ptr<State> state) : state_(std::move(state)) {}
 
 Server::~Server() {
-  state_->handler = nullptr;  // it may point to things that end together with us
+  state_->handler = nullptr;  // The handler may reference objects that are destroyed with the server.
   state_->stop();
   state_->close_all();
 }

@@ -1,15 +1,15 @@
 #pragma once
-// A small HTTP/1.1 server: metrics, API and web page of the daemon, and the simulated brokers of `demo` and the tests.
-// One coroutine a connection, all on the io thread of the given executor. No TLS: put a proxy in front.
+// An HTTP/1.1 server without TLS. Each connection is a coroutine on the executor's thread. Not thread-safe.
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
+#include <boost/asio/ip/tcp.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -19,52 +19,55 @@
 namespace tidemark::http {
 
 struct ServerRequest {
-  std::string
-      method;  // GET, HEAD, POST, PUT, and DELETE with ServerLimits::simulates; anything else was answered with 405
-  std::string path;   // as sent, still encoded, without the query
-  std::string query;  // as sent, without the '?'
+  std::string method;
+  std::string path;   // Percent-encoded path without the query.
+  std::string query;  // Percent-encoded query without the '?'.
   bool accepts_gzip = false;
   std::string accept;
-  std::string authorization;  // for simulated brokers that want a token; never log it
-  std::string body;           // with ServerLimits::simulates
+  std::string authorization;  // Value of the Authorization header. Never log it.
+  std::string body;
 };
 
 struct ServerResponse {
   int status = 200;
   std::string content_type = "text/plain; charset=utf-8";
-  std::shared_ptr<const std::string> body;  // null = empty
-  std::function<std::string()> make_body;   // instead of it, for what takes long: called on ServerLimits::workers
-  bool gzip_body = false;                   // `body` is gzip already: sets Content-Encoding and Vary
+  std::shared_ptr<const std::string> body;  // Null means an empty body.
+  std::function<std::string()> make_body;   // If set, builds the body on ServerLimits::workers.
+  bool gzip_body = false;                   // True if the body is already gzip-compressed.
   std::vector<std::pair<std::string, std::string>> headers;
 
-  // For simulated brokers.
-  bool dated = true;                     // false: no Date, for who lives in another time
-  std::size_t chunk_bytes = 0;           // > 0: chunked, in pieces of this size
-  std::optional<std::size_t> cut_after;  // close the socket after so many body bytes
-  Duration delay{0};                     // before the first byte
-  bool hang = false;                     // never answer
+  // If set, writes the whole response to the socket instead of the server, and returns true if the connection can be
+  // reused. It is not called for HEAD requests, and Server::stop() closes its socket immediately.
+  std::function<boost::asio::awaitable<bool>(boost::asio::ip::tcp::socket&)> custom_writer;
+
+  bool allows_body() const { return status >= 200 && status != 204 && status != 304; }
+  std::string_view payload() const { return body && allows_body() ? std::string_view(*body) : std::string_view(); }
 };
+
+// Returns the status line and header fields of `response`, including the terminating empty line.
+std::string serialize_header(const ServerResponse& response, bool chunked);
 
 struct ServerLimits {
-  std::size_t connections = 512;  // one more is closed at once
+  std::size_t connections = 512;  // Connections beyond this limit are closed immediately.
   std::size_t head_bytes = std::size_t{16} << 10;
-  std::size_t body_bytes = std::size_t{64} << 10;  // bodies are read and dropped
-  bool simulates = false;                          // a broker or bookie: takes DELETE, and bodies are kept
-  boost::asio::any_io_executor workers = {};       // join them before the io_context goes; none: the io thread
-  Duration idle{60'000};  // a whole request must arrive within it, and each 64 KiB of an answer must leave within it
+  std::size_t body_bytes = std::size_t{64} << 10;
+  bool allow_delete = false;  // Accepts DELETE in addition to GET, HEAD, POST and PUT.
+  // Runs ServerResponse::make_body; the default is the I/O thread. Join the workers before destroying the io_context.
+  boost::asio::any_io_executor workers = {};
+  Duration idle{60'000};  // Timeout for receiving a complete request, and for sending each 64 KiB of a response.
 };
 
-// Called on the io thread: must not block. What it throws becomes a 500 and a log line. HEAD gets the handler's headers
-// without the body.
+// Handles a request on the I/O thread and must not block. An exception is logged and results in HTTP 500. For HEAD
+// requests the server omits the body.
 using Handler = std::function<ServerResponse(const ServerRequest&)>;
 
 class Server {
  public:
-  // `address` is an IPv4 or IPv6 literal; port 0 takes any free one. kNetwork when it cannot listen, kConfig when
-  // `address` is not one; the text says what to set.
+  // Starts listening. Port 0 selects a free port. Returns kConfig if `address` is not an IP address, and kNetwork if
+  // the socket cannot be bound.
   static Result<std::unique_ptr<Server>> listen(boost::asio::any_io_executor executor, std::string address,
                                                 std::uint16_t port, Handler handler, ServerLimits limits = {});
-  ~Server();  // closes every socket; the handler is not called any more
+  ~Server();  // Closes all sockets. The handler is not called afterwards.
 
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;
@@ -72,10 +75,10 @@ class Server {
   std::uint16_t port() const;
   std::size_t connections() const;
 
-  // Stops accepting, closes connections without a request and lets running answers end.
+  // Stops accepting connections and closes idle ones. Requests in progress are completed.
   void stop();
 
-  // After stop(): waits until every connection ended; those left at the deadline are closed.
+  // Call after stop(). Waits for all connections to end, and closes those still open after `deadline`.
   boost::asio::awaitable<void> drained(Duration deadline);
 
  private:

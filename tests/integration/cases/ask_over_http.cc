@@ -14,6 +14,7 @@
 #include "http/client/client.h"
 #include "http/server/server.h"
 #include "sim/clock.h"
+#include "sim/http_faults.h"
 
 namespace tidemark::cases {
 namespace {
@@ -81,15 +82,15 @@ class Front {
   static http::ServerResponse respond(const model::Exchange& exchange, std::size_t chunk_bytes) {
     http::ServerResponse response;
     response.status = exchange.status;
-    response.dated = false;
     response.content_type = "application/json";
     response.body = std::make_shared<const std::string>(exchange.body);
-    response.chunk_bytes = chunk_bytes;
+    sim::HttpFaults faults;
+    faults.chunk_bytes = chunk_bytes;
     if (exchange.status == 0) {
       response.status = 200;
-      response.cut_after = 0;
+      faults.cut_after = 0;
     }
-    return response;
+    return sim::with_faults(response, faults);
   }
 
   std::vector<Node> nodes_;

@@ -1,1 +1,1 @@
-tidemark_unit_test(http DEPS http)
+tidemark_unit_test(http DEPS http sim)

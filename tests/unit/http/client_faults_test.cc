@@ -5,6 +5,7 @@
 
 #include "http/client/client.h"
 #include "http/server/server.h"
+#include "sim/http_faults.h"
 #include "support/catch.h"
 #include "unit/http/io_run.h"
 #include "unit/http/samples.h"
@@ -22,8 +23,9 @@ using Sizes = std::initializer_list<std::size_t>;
 
 struct Pair {
   Pair()
-      : server(
-            Server::listen(io.executor(), "127.0.0.1", 0, [this](const ServerRequest&) { return response; }).value()),
+      : server(Server::listen(io.executor(), "127.0.0.1", 0,
+                              [this](const ServerRequest&) { return sim::with_faults(response, faults); })
+                   .value()),
         client(Client::create(io.executor(), TlsOptions{}).value()) {}
 
   Origin origin() const { return {false, "127.0.0.1", server->port()}; }
@@ -36,6 +38,7 @@ struct Pair {
 
   Io io;
   ServerResponse response;
+  sim::HttpFaults faults;
   std::unique_ptr<Server> server;
   std::unique_ptr<Client> client;
 };
@@ -54,7 +57,7 @@ bool has(const Error& error, const std::string& text) { return error.text().find
 
 TEST_CASE("a server that accepts and never answers") {
   Pair pair;
-  pair.response.hang = true;
+  pair.faults.hang = true;
   const auto idle = pair.failure(within(5000, 60, 5000), "/x?token=hunter2");
   CHECK(idle.code() == Errc::kTimeout);
   CHECK(has(idle, "GET http://127.0.0.1:"));
@@ -67,9 +70,9 @@ TEST_CASE("a server that accepts and never answers") {
 
 TEST_CASE("a server that answers too late") {
   Pair pair;
-  pair.response.delay = Duration{10'000};
+  pair.faults.delay = Duration{10'000};
   CHECK(pair.failure(within(5000, 60, 5000)).code() == Errc::kTimeout);
-  pair.response.delay = Duration{20};
+  pair.faults.delay = Duration{20};
   CHECK(pair.io.run(pair.client->get(pair.origin(), "/", within(5000, 5000, 5000))).has_value());
 }
 
@@ -112,12 +115,12 @@ TEST_CASE("bodies that are cut") {
   for (const auto chunk : Sizes{0, 1000}) {
     for (const auto cut : Sizes{0, 1, 999, 1000, 50'000, 99'999}) {
       INFO("chunks of " << chunk << ", cut after " << cut);
-      pair.response.chunk_bytes = chunk;
-      pair.response.cut_after = cut;
+      pair.faults.chunk_bytes = chunk;
+      pair.faults.cut_after = cut;
       CHECK(pair.failure().code() == Errc::kTruncated);
     }
   }
-  pair.response.cut_after = 100'000;  // all of it, but not the final chunk
+  pair.faults.cut_after = 100'000;  // all of it, but not the final chunk
   CHECK(pair.failure().code() == Errc::kTruncated);
 }
 
@@ -137,7 +140,7 @@ TEST_CASE("bodies over the cap") {
   GetOptions options;
   options.max_body = 99'999;
   CHECK(pair.failure(options).code() == Errc::kTooLarge);
-  pair.response.chunk_bytes = 1000;
+  pair.faults.chunk_bytes = 1000;
   CHECK(pair.failure(options).code() == Errc::kTooLarge);
   options.max_body = 100'000;
   CHECK(pair.io.run(pair.client->get(pair.origin(), "/", options)).has_value());
@@ -226,7 +229,7 @@ TEST_CASE("paths and credentials that would break the request line") {
 
 TEST_CASE("close ends what is running and refuses what comes") {
   Pair pair;
-  pair.response.hang = true;
+  pair.faults.hang = true;
   Errc code = Errc::kNone;
   const auto one = [&]() -> boost::asio::awaitable<void> {
     auto path = std::string("/");
@@ -261,7 +264,7 @@ TEST_CASE("close ends what is running and refuses what comes") {
 
 TEST_CASE("coroutines left behind at the end are destroyed without harm") {
   auto pair = std::make_unique<Pair>();
-  pair->response.hang = true;
+  pair->faults.hang = true;
   const auto one = [](Client& client, Origin origin) -> boost::asio::awaitable<void> {
     auto path = std::string("/");
     co_await client.get(std::move(origin), std::move(path), GetOptions{});

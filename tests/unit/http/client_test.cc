@@ -5,6 +5,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "http/server/server.h"
+#include "sim/http_faults.h"
 #include "support/catch.h"
 #include "unit/http/io_run.h"
 #include "unit/http/samples.h"
@@ -26,7 +27,7 @@ struct Pair {
       : server(Server::listen(io.executor(), "127.0.0.1", 0,
                               [this](const ServerRequest& request) {
                                 requests.push_back(request);
-                                return response;
+                                return faults ? sim::with_faults(response, *faults) : response;
                               })
                    .value()),
         client(Client::create(io.executor(), TlsOptions{}).value()) {}
@@ -38,6 +39,7 @@ struct Pair {
 
   Io io;
   ServerResponse response;
+  std::optional<sim::HttpFaults> faults;
   std::vector<ServerRequest> requests;
   std::unique_ptr<Server> server;
   std::unique_ptr<Client> client;
@@ -88,7 +90,7 @@ TEST_CASE("stream takes chunks of every size") {
     INFO("chunks of " << chunk);
     const auto body = sample_text(chunk < 16 ? 20'000 : 300'000);
     pair.response.body = shared(body);
-    pair.response.chunk_bytes = chunk;
+    pair.faults.emplace().chunk_bytes = chunk;
     std::string got;
     BodySink sink = [&got](std::string_view bytes) -> Result<void> {
       got += bytes;
@@ -119,7 +121,7 @@ TEST_CASE("gzip is unpacked while it arrives") {
   GetOptions options;
   options.accept_gzip = true;
   for (const auto chunk : Sizes{0, 1000}) {
-    pair.response.chunk_bytes = chunk;
+    pair.faults.emplace().chunk_bytes = chunk;
     const auto got = pair.get("/", options);
     REQUIRE(got.has_value());
     CHECK((got->body == body));
@@ -139,7 +141,7 @@ TEST_CASE("connections are kept, and shared by nobody at the same time") {
     const auto got = co_await pair.client->get(pair.origin(), std::move(path), GetOptions{});
     if (got) ++ended;
   };
-  pair.response.delay = Duration{20};
+  pair.faults.emplace().delay = Duration{20};
   for (int i = 0; i < 10; ++i) spawn(pair.io.executor(), "one", one());
   REQUIRE(pair.io.until([&] { return ended == 10; }));
   CHECK(pair.io.until([&] { return pair.server->connections() == 4; }));  // the others were one too many to keep

@@ -3,8 +3,7 @@
 
 #include "http/client/response_reader.h"
 #include "http/http_date.h"
-#include "http/server/request_reader.h"
-#include "http/server/response_text.h"
+#include "http/server/server.h"
 #include "support/catch.h"
 #include "unit/http/samples.h"
 
@@ -218,135 +217,17 @@ TEST_CASE("an error of the sink ends the response") {
   CHECK(got.error().code() == Errc::kForbidden);
 }
 
-TEST_CASE("requests are read") {
-  const std::string text =
-      "GET /a/b%20c?x=1&y HTTP/1.1\r\nHost: h\r\nAccept: text/plain\r\nAccept-Encoding: br, gzip;q=0.8\r\n"
-      "Authorization: Bearer t\r\n\r\n";
-  for (std::size_t cut = 0; cut <= text.size(); ++cut) {
-    RequestReader reader(ServerLimits{});
-    const auto used = reader.feed(std::string_view(text).substr(0, cut)).value();
-    if (cut < text.size()) {
-      REQUIRE_FALSE(reader.done());
-      reader.feed(std::string_view(text).substr(used)).value();
-    }
-    REQUIRE(reader.done());
-    CHECK(reader.keep_alive());
-    CHECK(reader.request().method == "GET");
-    CHECK(reader.request().path == "/a/b%20c");
-    CHECK(reader.request().query == "x=1&y");
-    CHECK(reader.request().accept == "text/plain");
-    CHECK(reader.request().authorization == "Bearer t");
-    CHECK(reader.request().accepts_gzip);
-  }
-}
-
-TEST_CASE("which requests take gzip") {
-  const auto takes = [](const std::string& value) {
-    RequestReader reader(ServerLimits{});
-    reader.feed("GET / HTTP/1.1\r\nAccept-Encoding: " + value + "\r\n\r\n").value();
-    return reader.request().accepts_gzip;
-  };
-  CHECK(takes("gzip"));
-  CHECK(takes("deflate, gzip"));
-  CHECK(takes("*"));
-  CHECK_FALSE(takes("gzip;q=0"));
-  CHECK_FALSE(takes("gzip; q=0.0"));
-  CHECK_FALSE(takes("identity"));
-  CHECK_FALSE(takes(""));
-}
-
-TEST_CASE("bodies of requests are dropped, forms of the target are understood") {
-  RequestReader post(ServerLimits{});
-  const std::string text = "POST http://h:1/-/reload?x HTTP/1.1\r\nHost: h\r\nContent-Length: 3\r\n\r\nabcGET /next";
-  CHECK(post.feed(text).value() == text.size() - 9);
-  CHECK(post.done());
-  CHECK(post.request().path == "/-/reload");
-  RequestReader chunked(ServerLimits{});
-  const std::string put = "PUT / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n";
-  std::string pending;
-  for (const char c : put) {
-    pending += c;
-    pending.erase(0, chunked.feed(pending).value());
-  }
-  CHECK(chunked.done());
-}
-
-TEST_CASE("requests that are refused") {
-  const auto refusal = [](const std::string& text) {
-    RequestReader reader(ServerLimits{});
-    return reader.feed(text).has_error() ? reader.refusal() : 0;
-  };
-  CHECK(refusal("garbage\r\n\r\n") == 400);
-  CHECK(refusal("\x16\x03\x01\x02garbage") == 400);
-  CHECK(refusal("GET / HTTP/1.1\r\nno colon\r\n\r\n") == 400);
-  CHECK(refusal("POST / HTTP/1.1\r\nContent-Length: 3\r\nTransfer-Encoding: chunked\r\n\r\n") == 400);
-  CHECK(refusal("DELETE / HTTP/1.1\r\n\r\n") == 405);
-  CHECK(refusal("BREW / HTTP/1.1\r\n\r\n") == 405);
-  CHECK(refusal("GET / HTTP/1.1\r\nX: " + std::string(20'000, 'x')) == 431);
-  CHECK(refusal("POST / HTTP/1.1\r\nContent-Length: 70000\r\n\r\n") == 413);
-}
-
-TEST_CASE("a simulated broker takes DELETE, and bodies are kept for it alone") {
-  const std::string put = "PUT /state HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n1\r\nd\r\n0\r\n\r\n";
-  RequestReader daemon(ServerLimits{});
-  REQUIRE(daemon.feed(put).has_value());
-  CHECK(daemon.request().body.empty());
-  ServerLimits limits;
-  limits.simulates = true;
-  RequestReader broker(limits);
-  REQUIRE(broker.feed(put).has_value());
-  CHECK(broker.request().body == "abcd");
-  RequestReader deleted(limits);
-  REQUIRE(deleted.feed("DELETE /a HTTP/1.1\r\n\r\n").has_value());
-  CHECK(deleted.request().method == "DELETE");
-  RequestReader unknown(limits);
-  CHECK(unknown.feed("BREW / HTTP/1.1\r\n\r\n").has_error());
-}
-
-TEST_CASE("responses are written") {
+TEST_CASE("response headers are serialized") {
   ServerResponse response;
   response.body = shared("hello");
   response.gzip_body = true;
   response.headers.emplace_back("X-A", "b");
-  const auto head = response_head(response, Framing{}, 1736467200000);
-  CHECK(head ==
-        "HTTP/1.1 200 OK\r\nDate: Fri, 10 Jan 2025 00:00:00 GMT\r\nContent-Type: text/plain; charset=utf-8\r\n"
+  CHECK(serialize_header(response, false) ==
+        "HTTP/1.1 200 OK\r\nContent-Type: text/plain; charset=utf-8\r\n"
         "Content-Length: 5\r\nContent-Encoding: gzip\r\nVary: Accept-Encoding\r\nX-A: b\r\n\r\n");
   response.status = 204;
-  CHECK(response_head(response, Framing{}, 0).find("Content-") == std::string::npos);
-  response.dated = false;
-  CHECK(response_head(response, Framing{}, 0) == "HTTP/1.1 204 No Content\r\nX-A: b\r\n\r\n");
-}
-
-TEST_CASE("bodies are written whole, chunked and cut") {
-  const auto wire = [](const ServerResponse& response, bool& cut) {
-    BodyPieces pieces(response, Framing{});
-    std::string all;
-    for (auto piece = pieces.next(); !piece.empty(); piece = pieces.next()) all += piece;
-    cut = pieces.cut();
-    return all;
-  };
-  bool cut = false;
-  ServerResponse response;
-  CHECK(wire(response, cut).empty());
-  response.body = shared("hello");
-  CHECK(wire(response, cut) == "hello");
-  CHECK_FALSE(cut);
-  response.cut_after = 2;
-  CHECK(wire(response, cut) == "he");
-  CHECK(cut);
-  response.chunk_bytes = 3;
-  CHECK(wire(response, cut) == "3\r\nhe");
-  CHECK(cut);
-  response.cut_after = 5;
-  CHECK(wire(response, cut) == "3\r\nhel\r\n2\r\nlo\r\n");
-  CHECK(cut);
-  response.cut_after.reset();
-  CHECK(wire(response, cut) == "3\r\nhel\r\n2\r\nlo\r\n0\r\n\r\n");
-  CHECK_FALSE(cut);
-  response.body = shared(sample_text(200'000));
-  response.chunk_bytes = 0;
-  CHECK(wire(response, cut) == *response.body);
+  CHECK(serialize_header(response, false) == "HTTP/1.1 204 No Content\r\nX-A: b\r\n\r\n");
+  CHECK(response.payload().empty());
 }
 
 TEST_CASE("dates of HTTP") {

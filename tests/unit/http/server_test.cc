@@ -13,6 +13,7 @@
 #include "async/spawn.h"
 #include "base/log.h"
 #include "http/client/client.h"
+#include "sim/http_faults.h"
 #include "support/catch.h"
 #include "unit/http/io_run.h"
 #include "unit/http/samples.h"
@@ -37,8 +38,7 @@ struct Fixture {
     requests.push_back(request);
     if (request.path == "/throw") throw std::runtime_error("a bug");
     if (request.path == "/throw-int") throw 7;
-    if (request.path == "/slow") response.delay = Duration{50};
-    return response;
+    return faults ? sim::with_faults(response, *faults) : response;
   }
 
   tcp::socket connect() {
@@ -67,6 +67,7 @@ struct Fixture {
 
   Io io;
   ServerResponse response;
+  std::optional<sim::HttpFaults> faults;
   std::vector<ServerRequest> requests;
   std::unique_ptr<Server> server;
 };
@@ -78,6 +79,69 @@ std::string body_of(const std::string& answer) { return answer.substr(answer.fin
 constexpr const char* kClose = "Host: h\r\nConnection: close\r\n\r\n";
 
 }  // namespace
+
+TEST_CASE("a request is parsed wherever the input is split") {
+  const std::string body = GENERATE("", "3\r\nabc\r\n1\r\nd\r\n");
+  const auto text = std::string(
+                        "PUT /a/b%20c?x=1&y HTTP/1.1\r\nAccept: text/plain\r\nAccept-Encoding: br, gzip;q=0.8\r\n"
+                        "Authorization: Bearer t\r\nTransfer-Encoding: chunked\r\n") +
+                    kClose + body + "0\r\n\r\n";
+  Fixture f;
+  for (std::size_t split = 0; split < text.size(); ++split) {
+    auto socket = f.connect();
+    socket.set_option(tcp::no_delay(true));
+    asio::write(socket, asio::buffer(text.substr(0, split)));
+    f.io.poll();
+    REQUIRE(f.requests.size() == split);
+    asio::write(socket, asio::buffer(text.substr(split)));
+    REQUIRE(status_of(f.rest(socket)) == "HTTP/1.1 200 OK");
+    const auto& request = f.requests.back();
+    CHECK(request.method == "PUT");
+    CHECK(request.path == "/a/b%20c");
+    CHECK(request.query == "x=1&y");
+    CHECK(request.accept == "text/plain");
+    CHECK(request.authorization == "Bearer t");
+    CHECK(request.accepts_gzip);
+    CHECK(request.body == (body.empty() ? "" : "abcd"));
+  }
+}
+
+TEST_CASE("Accept-Encoding determines whether gzip is accepted") {
+  const auto accepts = [](const std::string& value) {
+    Fixture f;
+    f.talk("GET / HTTP/1.1\r\nAccept-Encoding: " + value + "\r\n" + kClose);
+    return f.requests.at(0).accepts_gzip;
+  };
+  for (const auto* value : {"gzip", "deflate, gzip", "*"}) CHECK(accepts(value));
+  for (const auto* value : {"gzip;q=0", "gzip; q=0.0", "identity", ""}) CHECK_FALSE(accepts(value));
+}
+
+TEST_CASE("an absolute URL is accepted as the request target") {
+  Fixture f;
+  f.talk("POST http://h:1/-/reload?x HTTP/1.1\r\nContent-Length: 3\r\n\r\nabcGET /next HTTP/1.0\r\n\r\n");
+  CHECK(f.requests.at(0).path == "/-/reload");
+  CHECK(f.requests.at(1).path == "/next");
+}
+
+TEST_CASE("allow_delete permits DELETE but not unknown methods") {
+  Fixture f({.allow_delete = true});
+  CHECK(status_of(f.talk("DELETE / HTTP/1.0\r\n\r\n")) == "HTTP/1.1 200 OK");
+  CHECK(status_of(f.talk("BREW / HTTP/1.0\r\n\r\n")) == "HTTP/1.1 405 Method Not Allowed");
+}
+
+TEST_CASE("injected faults chunk and truncate the body") {
+  const auto wire = [](std::size_t chunk_bytes, std::optional<std::size_t> cut_after) {
+    Fixture f;
+    f.response.body = shared("hello");
+    f.faults = sim::HttpFaults{chunk_bytes, cut_after};
+    return body_of(f.talk(std::string("GET / HTTP/1.1\r\n") + (cut_after ? "\r\n" : kClose)));
+  };
+  CHECK(wire(0, {}) == "hello");
+  CHECK(wire(0, 2) == "he");
+  CHECK(wire(3, 2) == "3\r\nhe");
+  CHECK(wire(3, 5) == "3\r\nhel\r\n2\r\nlo\r\n");
+  CHECK(wire(3, {}) == "3\r\nhel\r\n2\r\nlo\r\n0\r\n\r\n");
+}
 
 TEST_CASE("a body that takes long is made by a worker, and one that fails is a 500") {
   asio::thread_pool pool(1);
@@ -111,7 +175,7 @@ TEST_CASE("HEAD has the headers of GET and no body") {
   CHECK(body_of(head).empty());
   CHECK(head.find("Content-Length: 5\r\n") != std::string::npos);
   CHECK(status_of(head) == "HTTP/1.1 200 OK");
-  f.response.chunk_bytes = 2;
+  f.faults.emplace().chunk_bytes = 2;
   CHECK(body_of(f.talk(std::string("HEAD / HTTP/1.1\r\n") + kClose)).empty());
 }
 
@@ -150,6 +214,9 @@ TEST_CASE("garbage") {
   CHECK(status_of(f.talk("garbage\r\n\r\n")) == "HTTP/1.1 400 Bad Request");
   CHECK(status_of(f.talk(std::string("\x16\x03\x01\x00\xa5", 5) + "hello, TLS\r\n")) == "HTTP/1.1 400 Bad Request");
   CHECK(status_of(f.talk(std::string(200'000, 'x'))).rfind("HTTP/1.1 4", 0) == 0);
+  for (const std::string fields : {"no colon", "Content-Length: 3\r\nTransfer-Encoding: chunked"}) {
+    CHECK(status_of(f.talk("POST / HTTP/1.1\r\n" + fields + "\r\n\r\n")) == "HTTP/1.1 400 Bad Request");
+  }
   CHECK(f.requests.empty());
 }
 
@@ -228,7 +295,7 @@ TEST_CASE("errors of listen") {
   const auto twice = Server::listen(f.io.executor(), "127.0.0.1", f.server->port(), handler);
   REQUIRE(twice.has_error());
   CHECK(twice.error().code() == Errc::kNetwork);
-  CHECK(twice.error().text() == "cannot listen on " + where + ": address in use; set listen to a free one");
+  CHECK(twice.error().text() == "cannot listen on " + where + ": address in use; set 'listen' to a different port");
   const auto no_address = Server::listen(f.io.executor(), "example", 80, handler);
   REQUIRE(no_address.has_error());
   CHECK(no_address.error().code() == Errc::kConfig);
@@ -240,12 +307,14 @@ TEST_CASE("errors of listen") {
 
 TEST_CASE("stop lets a running answer end and closes the idle") {
   Fixture f;
-  f.response.body = shared("hello");
+  f.response.make_body = [&] {
+    f.server->stop();
+    return std::string("hello");
+  };
   auto idle = f.connect();
   auto busy = f.connect();
-  asio::write(busy, asio::buffer(std::string("GET /slow HTTP/1.1\r\nHost: h\r\n\r\n")));
-  REQUIRE(f.io.until([&] { return f.requests.size() == 1 && f.server->connections() == 2; }));
-  f.server->stop();
+  REQUIRE(f.io.until([&] { return f.server->connections() == 2; }));
+  asio::write(busy, asio::buffer(std::string("GET / HTTP/1.1\r\nHost: h\r\n\r\n")));
   f.io.run(f.server->drained(Duration{20'000}));
   CHECK(f.server->connections() == 0);
   CHECK(f.rest(idle).empty());
@@ -260,14 +329,14 @@ TEST_CASE("stop lets a running answer end and closes the idle") {
 
 TEST_CASE("drained closes what does not end") {
   Fixture f;
-  f.response.delay = Duration{60'000};
+  f.response.body = shared(std::string(std::size_t{32} << 20, 'x'));
   auto stuck = f.connect();
   asio::write(stuck, asio::buffer(std::string("GET / HTTP/1.1\r\nHost: h\r\n\r\n")));
   REQUIRE(f.io.until([&] { return f.requests.size() == 1; }));
   f.server->stop();
   f.io.run(f.server->drained(Duration{30}));
   CHECK(f.server->connections() == 0);
-  CHECK(f.rest(stuck).empty());
+  CHECK(f.rest(stuck).size() < f.response.body->size());
 }
 
 TEST_CASE("a reader that does not read is given up") {
@@ -283,7 +352,7 @@ TEST_CASE("a reader that does not read is given up") {
 
 TEST_CASE("the server may go while connections are open") {
   Fixture f;
-  f.response.hang = true;
+  f.faults.emplace().hang = true;
   auto hanging = f.connect();
   auto idle = f.connect();
   asio::write(hanging, asio::buffer(std::string("GET / HTTP/1.1\r\nHost: h\r\n\r\n")));
