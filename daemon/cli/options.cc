@@ -45,7 +45,7 @@ void add_shards(const settings::Settings& settings, const Common& common, const 
   for (std::size_t i = 0; i < settings.clusters.size(); ++i) {
     const auto& cluster = settings.clusters[i];
     const auto place = "clusters." + std::to_string(i);
-    const bool unclear = mistakes.concern(place + ".shards") || mistakes.concern(place + ".shard");
+    const bool unclear = mistakes.affects(place + ".shards") || mistakes.affects(place + ".shard");
     if (!is_meant(cluster, common) || !cluster.shard.empty() || unclear) continue;
     if (auto shard = shard_of(cluster, host_name()); !shard) add(shard.error().at(place + ".shard"));
   }
@@ -120,12 +120,12 @@ Result<settings::Settings> load_settings(const Common& common, bool need_cluster
       mistakes.add(done.error(), assignment.substr(0, assignment.find('=')));
     }
   }
-  if (settings.clusters.empty() && !mistakes.concern("clusters")) {
+  if (settings.clusters.empty() && !mistakes.affects("clusters")) {
     mistakes.add({Errc::kConfig, "no cluster: give the URL of a broker, e.g. http://localhost:8080, or --config FILE"},
                  "clusters");
   }
   const auto add = [&](const Error& error) {
-    mistakes.add(common.config.empty() ? error : settings::located(error, common.config));
+    mistakes.add(common.config.empty() ? error : settings::with_locations(error, common.config));
   };
   if (auto done = settings::validate(settings, mistakes); !done) add(done.error());
   if (need_cluster) add_shards(settings, common, mistakes, add);

@@ -52,7 +52,8 @@ class Player {
     }
     // A damaged document is part of what happened: it is said and the rest goes on.
     if (auto taken = inventory_->take(exchange); !taken) {
-      std::cerr << "tidemark: " << report::visible(exchange.name + exchange.path + ": " + taken.error().text()) << "\n";
+      std::cerr << "tidemark: "
+                << report::escape_unprintable(exchange.name + exchange.path + ": " + taken.error().text()) << "\n";
       played_.damaged = true;
     }
     return true;
@@ -60,7 +61,7 @@ class Player {
 
   // With --until what was written whole is judged, whichever poll the cut line belonged to.
   void cut_off(const Error& error) {
-    std::cerr << "tidemark: " << report::visible(error.text()) << "\n";
+    std::cerr << "tidemark: " << report::escape_unprintable(error.text()) << "\n";
     played_.damaged = true;
   }
 

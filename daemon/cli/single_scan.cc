@@ -47,7 +47,8 @@ class Progress final : public collect::Observer {
   void show() const {
     if (!shown_ || underway_.empty()) return;
     const auto& [endpoint, name] = underway_.front();
-    std::cerr << fmt::format("\r{}waiting for {} ({})\x1b[K", done_, report::visible(name), pulsar::name_of(endpoint))
+    std::cerr << fmt::format("\r{}waiting for {} ({})\x1b[K", done_, report::escape_unprintable(name),
+                             pulsar::name_of(endpoint))
               << std::flush;
   }
 
@@ -122,7 +123,7 @@ Result<PollResult> one_pass(const settings::Settings& settings, const settings::
   if (!watch) return watch.error();
   auto* running = watch->get();
   const auto state = take_up_state(settings, *running, SystemClock{}.now());
-  if (!state.empty()) std::cerr << "tidemark: " << report::visible(state) << std::endl;
+  if (!state.empty()) std::cerr << "tidemark: " << report::escape_unprintable(state) << std::endl;
   bool interrupted = false;
   auto outcome = run_to_end(io, look(running), [running, &interrupted] {
     interrupted = true;

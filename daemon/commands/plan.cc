@@ -48,7 +48,8 @@ Result<Known> known_by_asking(const PlanCommand& command, const settings::Settin
   if (!cluster) return cluster.error();
   const auto outcome = one_pass(settings, *cluster, filter);
   if (!outcome) return outcome.error();
-  for (const auto& line : outcome->problem_lines()) std::cerr << "tidemark: " << report::visible(line) << "\n";
+  for (const auto& line : outcome->problem_lines())
+    std::cerr << "tidemark: " << report::escape_unprintable(line) << "\n";
   return Known{outcome->snapshot, outcome->evaluation};
 }
 

@@ -51,7 +51,7 @@ class Tee final : public collect::Observer {
 struct Job {
   ClusterMonitor* watch = nullptr;
   std::ostream* out = nullptr;
-  http::Timers* timers = nullptr;
+  async::Timers* timers = nullptr;
   Duration interval{0};
   Duration length{0};
   bool reached = false;
@@ -169,7 +169,7 @@ int run(const Record& record_options) {
   if (!watch) return fail(watch.error());
   tee.writer().head(known.name, known.version);
 
-  http::Timers timers(io.get_executor());
+  async::Timers timers(io.get_executor());
   auto job = std::make_shared<Job>();
   job->watch = watch->get();
   job->out = &file.stream();

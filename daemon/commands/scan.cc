@@ -30,7 +30,7 @@ int run(const Scan& scan) {
   if (!outcome) return fail(outcome.error(), scan.printing);
   const auto problems = outcome->problem_lines();
   if (!scan.printing.shows_problems()) {
-    for (const auto& line : problems) std::cerr << "tidemark: " << report::visible(line) << "\n";
+    for (const auto& line : problems) std::cerr << "tidemark: " << report::escape_unprintable(line) << "\n";
   }
   const Shown shown{
       *outcome->snapshot,         *outcome->evaluation, problems, outcome->partial() || !problems.empty(), false,

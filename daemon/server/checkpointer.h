@@ -67,7 +67,7 @@ class Checkpointer : public std::enable_shared_from_this<Checkpointer> {
   bool named_;
   StateContext context_;
   Duration patience_;
-  http::Tasks on_disk_;                    // one at a time
+  async::Tasks on_disk_;                   // one at a time
   bool restored_ = false;                  // the file was read, or our history is that of who did
   std::optional<history::History> found_;  // in it, until the watch takes it up
   bool ours_ = true;                       // the file, when it was looked at last

@@ -126,7 +126,7 @@ Result<void> Service::start() {
 
 void Service::start_watches() {
   ++generation_;
-  timers_ = std::make_unique<http::Timers>(io_.get_executor());
+  timers_ = std::make_unique<async::Timers>(io_.get_executor());
   for (const auto& [key, watched] : watches_) {
     watch_tasks_.spawn("watch " + watched.watch->name(), watch(key, generation_));
   }
@@ -295,7 +295,7 @@ void Service::stop() {
   for (auto& [key, watched] : watches_) watched.watch->stop();
   if (server_) server_->stop();
   if (signals_) signals_->set.cancel();
-  http::spawn(io_.get_executor(), "finish", finish());
+  async::spawn(io_.get_executor(), "finish", finish());
 }
 
 asio::awaitable<void> Service::finish() {

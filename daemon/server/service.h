@@ -96,10 +96,10 @@ class Service {
   std::set<std::string> told_clocks_;        // clusters whose clocks differ from ours
   Duration clock_before_{0};                 // of our clock to the one that nobody sets
   std::unique_ptr<http::Server> server_;
-  std::unique_ptr<http::Timers> timers_;  // pauses between polls; a new one for each generation
-  http::Timers end_timer_;
-  http::Tasks watch_tasks_;
-  http::Tasks tasks_;
+  std::unique_ptr<async::Timers> timers_;  // pauses between polls; a new one for each generation
+  async::Timers end_timer_;
+  async::Tasks watch_tasks_;
+  async::Tasks tasks_;
   bool rendering_ = false;
   bool render_again_ = false;
   bool reloading_ = false;

@@ -16,7 +16,7 @@
 
 #include "base/log.h"
 
-namespace tidemark::http {
+namespace tidemark::async {
 namespace {
 
 namespace asio = boost::asio;
@@ -26,7 +26,7 @@ std::atomic<std::uint64_t> failures{0};
 void report(const std::string& name, const std::exception_ptr& thrown) {
   if (!thrown) return;
   ++failures;
-  log::error("http", "task '" + name + "' ended with an exception: " + reason_of(thrown));
+  log::error("http", "task '" + name + "' ended with an exception: " + exception_message(thrown));
 }
 
 void start(const asio::any_io_executor& executor, std::string name, asio::awaitable<void> task,
@@ -71,7 +71,7 @@ void spawn(asio::any_io_executor executor, std::string name, asio::awaitable<voi
   start(executor, std::move(name), std::move(task), {});
 }
 
-std::string reason_of(const std::exception_ptr& thrown) {
+std::string exception_message(const std::exception_ptr& thrown) {
   try {
     std::rethrow_exception(thrown);
   } catch (const std::exception& e) {
@@ -147,4 +147,4 @@ void Timers::close() {
   for (auto* timer : state_->sleeping) timer->cancel();
 }
 
-}  // namespace tidemark::http
+}  // namespace tidemark::async

@@ -13,13 +13,13 @@
 
 #include "base/time.h"
 
-namespace tidemark::http {
+namespace tidemark::async {
 
 // Starts `task`. What it throws is logged under `name` and counted in failed_tasks(). `name` must hold no secret.
 void spawn(boost::asio::any_io_executor executor, std::string name, boost::asio::awaitable<void> task);
 
 // What an exception of any type says, for the log. `thrown` is not null. Any thread.
-std::string reason_of(const std::exception_ptr& thrown);
+std::string exception_message(const std::exception_ptr& thrown);
 
 // Coroutines of this process that ended with an exception: a bug each. Any thread.
 std::uint64_t failed_tasks();
@@ -60,4 +60,4 @@ class Timers {
   std::shared_ptr<State> state_;
 };
 
-}  // namespace tidemark::http
+}  // namespace tidemark::async

@@ -35,9 +35,9 @@ spdlog::level::level_enum to_spdlog(Level level) {
 }  // namespace
 
 void set_level(Level level) { logger().set_level(to_spdlog(level)); }
-void debug(std::string_view room, std::string_view text) { logger().debug("[{}] {}", room, text); }
-void info(std::string_view room, std::string_view text) { logger().info("[{}] {}", room, text); }
-void warning(std::string_view room, std::string_view text) { logger().warn("[{}] {}", room, text); }
-void error(std::string_view room, std::string_view text) { logger().error("[{}] {}", room, text); }
+void debug(std::string_view module_name, std::string_view text) { logger().debug("[{}] {}", module_name, text); }
+void info(std::string_view module_name, std::string_view text) { logger().info("[{}] {}", module_name, text); }
+void warning(std::string_view module_name, std::string_view text) { logger().warn("[{}] {}", module_name, text); }
+void error(std::string_view module_name, std::string_view text) { logger().error("[{}] {}", module_name, text); }
 
 }  // namespace tidemark::log

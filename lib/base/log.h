@@ -13,9 +13,9 @@ enum class Level { kDebug, kInfo, kWarning, kError, kOff };
 void set_level(Level level);
 
 // Thread safe.
-void debug(std::string_view room, std::string_view text);
-void info(std::string_view room, std::string_view text);
-void warning(std::string_view room, std::string_view text);
-void error(std::string_view room, std::string_view text);
+void debug(std::string_view module_name, std::string_view text);
+void info(std::string_view module_name, std::string_view text);
+void warning(std::string_view module_name, std::string_view text);
+void error(std::string_view module_name, std::string_view text);
 
 }  // namespace tidemark::log

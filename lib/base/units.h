@@ -23,10 +23,10 @@ Result<std::int64_t> parse_size(std::string_view text);
 std::string format_duration(Duration length);
 
 // "1 topic", "2 topics"; `many` where that is not `one` and an s: "1 entry is", "2 entries are".
-std::string counted_number(std::int64_t count, std::string_view one, std::string_view many);
+std::string counted_number(std::int64_t count, std::string_view singular, std::string_view plural);
 template <std::integral Count>
-std::string counted(Count count, std::string_view one, std::string_view many = {}) {
-  return counted_number(static_cast<std::int64_t>(count), one, many);
+std::string counted(Count count, std::string_view singular, std::string_view plural = {}) {
+  return counted_number(static_cast<std::int64_t>(count), singular, plural);
 }
 
 // "3.4 MB" with powers of 1000 for people; exact figures belong to JSON and metrics.

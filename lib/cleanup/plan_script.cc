@@ -16,7 +16,7 @@ namespace {
 constexpr std::int64_t kDayMinutes = 24LL * 60;
 
 // A comment: one line, whatever the names in it hold.
-std::string comment(const std::string& text) { return "# " + visible(text) + "\n"; }
+std::string comment(const std::string& text) { return "# " + escape_unprintable(text) + "\n"; }
 
 std::string bytes_of(const std::optional<std::int64_t>& bytes) {
   return bytes ? format_bytes(*bytes) : std::string("an untold amount");

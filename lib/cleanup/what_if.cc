@@ -66,12 +66,12 @@ void fill_figures(WhatIf& what, const model::Snapshot& snapshot) {
 std::string lines_of(const std::vector<Expired>& expired) {
   std::string text;
   for (const auto& one : expired) {
-    text += visible(fmt::format("  {} [{}]: {}, a pause of {}; pins {}, frees {}{}{}", one.topic, one.subscription,
-                                model::name_of(one.state), format_duration(one.pause),
-                                one.pinned_bytes ? format_bytes(*one.pinned_bytes) : "an unknown amount",
-                                one.frees_bytes ? format_bytes(*one.frees_bytes) : "an unknown amount",
-                                one.away_again ? "; away again" : "",
-                                one.exception ? "; shall stay: " + *one.exception : "")) +
+    text += escape_unprintable(fmt::format("  {} [{}]: {}, a pause of {}; pins {}, frees {}{}{}", one.topic,
+                                           one.subscription, model::name_of(one.state), format_duration(one.pause),
+                                           one.pinned_bytes ? format_bytes(*one.pinned_bytes) : "an unknown amount",
+                                           one.frees_bytes ? format_bytes(*one.frees_bytes) : "an unknown amount",
+                                           one.away_again ? "; away again" : "",
+                                           one.exception ? "; shall stay: " + *one.exception : "")) +
             "\n";
   }
   return text;

@@ -6,7 +6,7 @@ namespace tidemark::collect {
 
 std::string one_line(std::string_view text) {
   constexpr std::size_t kLongest = 1000;
-  return formats::visible(text.substr(0, kLongest)) + (text.size() > kLongest ? "..." : "");
+  return formats::escape_unprintable(text.substr(0, kLongest)) + (text.size() > kLongest ? "..." : "");
 }
 
 }  // namespace tidemark::collect

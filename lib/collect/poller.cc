@@ -97,7 +97,7 @@ asio::awaitable<void> Poller::topology() {
 }
 
 asio::awaitable<void> Poller::all(std::vector<inventory::Request> asks) {
-  http::Tasks tasks(executor_);
+  async::Tasks tasks(executor_);
   auto shared = std::make_shared<std::vector<inventory::Request>>(std::move(asks));
   auto next = std::make_shared<std::size_t>(0);
   for (int i = 0; i < options_.requests_in_flight; ++i) tasks.spawn("ask", ask_from(shared, next));
@@ -197,7 +197,7 @@ asio::awaitable<void> Poller::sweeps() {
     for (auto& one : asks) co_await sweep(std::move(one));
     co_return;
   }
-  http::Tasks tasks(executor_);
+  async::Tasks tasks(executor_);
   for (auto& one : asks) tasks.spawn("sweep", sweep(std::move(one)));
   co_await tasks.idle(kForever);
 }
@@ -260,7 +260,7 @@ asio::awaitable<void> Poller::ledger_list() {
 asio::awaitable<void> Poller::suspects() {
   // A broker or bookie that hangs may have taken all the time, poll after poll: the others' topics would go stale.
   ends_ms_ = std::max(ends_ms_, steady_ms() + options_.suspects_until.count() / 4);
-  http::Tasks tasks(executor_);
+  async::Tasks tasks(executor_);
   for (const auto& broker : inventory_.known().brokers()) {
     for (int i = 0; i < options_.requests_in_flight; ++i) tasks.spawn("suspects", suspects_of(broker));
   }

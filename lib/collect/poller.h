@@ -93,7 +93,7 @@ class Poller {
   inventory::Inventory& inventory_;
   Observer& observer_;
   PollOptions options_;
-  http::Timers timers_;
+  async::Timers timers_;
   std::map<std::string, AdaptiveRateLimiter> paces_;
   std::map<std::string, std::string> problems_;
   std::map<std::string, std::string> problems_now_;  // of the poll that runs

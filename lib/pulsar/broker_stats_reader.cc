@@ -25,7 +25,7 @@ BrokerStatsReader::BrokerStatsReader(std::size_t max_topic_bytes, Sink sink, Raw
       splitter_(splitter_of(of, max_topic_bytes, [this](std::span<const std::string> path, std::string_view item) {
         return take(path, item);
       })) {
-  splitter_.tell_left_out([this](std::span<const std::string> path) { leave_out(path.back()); });
+  splitter_.on_skipped_item([this](std::span<const std::string> path) { leave_out(path.back()); });
 }
 
 Result<void> BrokerStatsReader::feed(std::string_view chunk) {

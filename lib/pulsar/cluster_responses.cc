@@ -129,7 +129,7 @@ std::optional<model::BacklogQuota> quota_of(const RuntimeConfiguration& read) {
   quota.size_configured = quota.age_configured = true;
   quota.bytes = limit_of(read.quota_bytes);
   if (const auto bytes = read.quota_gigabytes.value_or(-1) * (1LL << 30); bytes > 0) {
-    quota.bytes = static_cast<std::int64_t>(std::min(bytes, static_cast<double>(Scalar::kMostInteger)));
+    quota.bytes = static_cast<std::int64_t>(std::min(bytes, static_cast<double>(Scalar::kMaxInteger)));
   }
   quota.seconds = limit_of(read.quota_seconds);
   quota.evicts_by_size = quota.evicts_by_age = read.quota_policy == kEvicts;

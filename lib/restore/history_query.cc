@@ -73,7 +73,7 @@ std::string in_promql(std::string_view text) {
 
 // Open, for further labels.
 std::string of_cluster(std::string_view cluster) {
-  return "{pulsar_cluster=" + in_promql(formats::visible_name(cluster));
+  return "{pulsar_cluster=" + in_promql(formats::escape_name(cluster));
 }
 
 std::string in_seconds(Duration length) {
@@ -152,8 +152,8 @@ Result<void> ExportResponses::take(ExportQuery query, std::string_view document,
     const auto cursor = row.labels.find("subscription");
     if (!value || topic == row.labels.end() || cursor == row.labels.end()) continue;
     auto& part = parts_[key_of(row.labels)];
-    part.topic = formats::name_of_visible(topic->second);
-    part.cursor = formats::name_of_visible(cursor->second);
+    part.topic = formats::unescape_name(topic->second);
+    part.cursor = formats::unescape_name(cursor->second);
     const auto bound = row.labels.find("bound");
     if (query == ExportQuery::kState) {
       const auto state = row.labels.find("state");

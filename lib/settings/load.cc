@@ -64,7 +64,7 @@ Result<Settings> load_file(const std::string& path, ValidationErrors& mistakes) 
   return load_text(*text, path, mistakes);
 }
 
-Error located(const Error& error, const std::string& path) {
+Error with_locations(const Error& error, const std::string& path) {
   std::error_code ignored;
   const bool again = std::filesystem::is_regular_file(path, ignored);  // a pipe is read once
   const auto text = again ? read_file(path) : Result<std::string>(Error{});

@@ -17,7 +17,7 @@ namespace tidemark::settings {
 Result<Settings> load_file(const std::string& path, ValidationErrors& mistakes);
 
 // An error of validate() ("key: what") with the place in `path` where that key stands, or else what it is missing from.
-Error located(const Error& error, const std::string& path);
+Error with_locations(const Error& error, const std::string& path);
 
 // The same for text at hand; `name` stands for the file in errors.
 Result<Settings> load_text(std::string_view text, const std::string& name, ValidationErrors& mistakes);

@@ -25,7 +25,7 @@ class Validator {
 
   // `what` begins with a key. `rests_on`: the keys whose values it goes by.
   void refuse(const std::vector<std::string>& rests_on, std::string what) {
-    if (std::any_of(rests_on.begin(), rests_on.end(), [&](const auto& key) { return before_.concern(key); })) return;
+    if (std::any_of(rests_on.begin(), rests_on.end(), [&](const auto& key) { return before_.affects(key); })) return;
     found_.add(Error(Errc::kConfig, std::move(what)));
   }
   // Of a value alone.

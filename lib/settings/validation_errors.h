@@ -23,7 +23,7 @@ class ValidationErrors {
   }
 
   // Whether there was one about `key`, about what it is in, or about what is in it.
-  bool concern(std::string_view key) const {
+  bool affects(std::string_view key) const {
     return std::any_of(keys_.begin(), keys_.end(),
                        [key](const std::string& one) { return key == one || is_in(one, key) || is_in(key, one); });
   }

@@ -31,7 +31,7 @@ asio::awaitable<bool> send_with_faults(asio::ip::tcp::socket* socket, http::Serv
   // Sleep in short steps so that a long delay ends soon after the server closes the socket.
   constexpr Duration kStep{50};
   for (auto left = faults.delay; left.count() > 0 && socket->is_open(); left -= kStep) {
-    co_await http::sleep_for(std::min(left, kStep));
+    co_await async::sleep_for(std::min(left, kStep));
   }
   char ignored = 0;
   while (faults.hang && !ec) {

@@ -42,7 +42,7 @@ class MemberSplitter {
   MemberSplitter(int depth, std::size_t max_item_bytes, Sink sink, Resync resync = {});
 
   // Is told the path of each item that is whole, as far as anybody can see, and left out for its size or depth.
-  void tell_left_out(std::function<void(Path path)> told) { left_out_ = std::move(told); }
+  void on_skipped_item(std::function<void(Path path)> told) { left_out_ = std::move(told); }
 
   // After an error every further call returns the same one: kMalformed, or the sink's.
   Result<void> feed(std::string_view chunk);

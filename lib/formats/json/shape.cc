@@ -10,10 +10,10 @@
 namespace tidemark::formats {
 
 std::optional<std::int64_t> Scalar::as_integer() const {
-  if (kind == Kind::kInteger) return std::clamp(integer, -kMostInteger, kMostInteger);
+  if (kind == Kind::kInteger) return std::clamp(integer, -kMaxInteger, kMaxInteger);
   constexpr double kLimit = 9223372036854775808.0;  // 2^63
   if (kind != Kind::kReal || !(real >= -kLimit && real < kLimit)) return std::nullopt;
-  return std::clamp(static_cast<std::int64_t>(real), -kMostInteger, kMostInteger);
+  return std::clamp(static_cast<std::int64_t>(real), -kMaxInteger, kMaxInteger);
 }
 
 std::optional<double> Scalar::as_real() const {

@@ -35,7 +35,7 @@ struct Scalar {
   std::optional<std::string_view> as_text() const { return kind == Kind::kText ? std::optional(text) : std::nullopt; }
   // Brokers write some counts as 5 in one version and 5.0 in another. Cut to what a double holds exactly: nothing in a
   // cluster counts that far, and nobody who adds a few needs to mind an overflow. Empty beyond 64 bits.
-  static constexpr std::int64_t kMostInteger = std::int64_t{1} << 53;
+  static constexpr std::int64_t kMaxInteger = std::int64_t{1} << 53;
   std::optional<std::int64_t> as_integer() const;
   // Finite only.
   std::optional<double> as_real() const;

@@ -46,7 +46,7 @@ void LabelSet::add(std::string_view name, std::string_view value) {
   if (std::all_of(value.begin(), value.end(), shows)) {
     append_escaped(text_, value, true);
   } else {
-    append_escaped(text_, visible_name(value), true);
+    append_escaped(text_, escape_name(value), true);
   }
   text_ += '"';
 }

@@ -64,7 +64,7 @@ std::optional<std::uint32_t> hex_of(std::string_view text, std::size_t digits) {
   return bad == std::errc{} && end == text.data() + digits ? std::optional(value) : std::nullopt;
 }
 
-// Appends what the escape behind a backslash stands for and takes it off; one that visible_name() does not make stands
+// Appends what the escape behind a backslash stands for and takes it off; one that escape_name() does not make stands
 // for itself.
 void append_unescaped(std::string& out, std::string_view& escape) {
   const auto letter = escape.empty() ? '\0' : escape[0];
@@ -87,7 +87,7 @@ void append_unescaped(std::string& out, std::string_view& escape) {
 
 }  // namespace
 
-std::string visible(std::string_view text) {
+std::string escape_unprintable(std::string_view text) {
   std::string out;
   out.reserve(text.size());
   while (!text.empty()) {
@@ -102,7 +102,7 @@ std::string visible(std::string_view text) {
   return out;
 }
 
-std::string visible_name(std::string_view name) {
+std::string escape_name(std::string_view name) {
   std::string out;
   out.reserve(name.size());
   while (!name.empty()) {
@@ -121,7 +121,7 @@ std::string visible_name(std::string_view name) {
   return out;
 }
 
-std::string name_of_visible(std::string_view text) {
+std::string unescape_name(std::string_view text) {
   std::string name;
   name.reserve(text.size());
   while (!text.empty()) {

@@ -8,11 +8,11 @@ namespace tidemark::formats {
 
 // Control, bidirectional and invisible characters as \n, \t, \x1b, \u202e, \U000e0041; backslash stays as it is. Valid
 // UTF-8.
-std::string visible(std::string_view text);
+std::string escape_unprintable(std::string_view text);
 
 // The same for whoever tells names apart by it: no two names look alike. A backslash is \\, garbage \xff byte by byte.
-std::string visible_name(std::string_view name);
+std::string escape_name(std::string_view name);
 // The name that looks so.
-std::string name_of_visible(std::string_view text);
+std::string unescape_name(std::string_view text);
 
 }  // namespace tidemark::formats

@@ -103,7 +103,7 @@ ServerResponse text_response(int status, const std::string& text) {
 // Logs the current exception and returns an HTTP 500 response. Call only inside a catch block.
 ServerResponse internal_error(const ServerRequest& request) {
   log::error("http", "Request handler failed method=" + request.method + " path=" + request.path + " error=\"" +
-                         http::reason_of(std::current_exception()) + "\"");
+                         async::exception_message(std::current_exception()) + "\"");
   return text_response(500, "Internal server error. See the Tidemark log for details.");
 }
 
@@ -228,7 +228,7 @@ struct Server::State : std::enable_shared_from_this<Server::State> {
       : acceptor(executor), tasks(executor), handler(std::move(handler_in)), limits(limits_in) {}
 
   tcp::acceptor acceptor;
-  http::Tasks tasks;
+  async::Tasks tasks;
   Handler handler;
   ServerLimits limits;
   std::uint16_t port = 0;
@@ -276,7 +276,7 @@ asio::awaitable<void> Server::State::accept_loop(std::shared_ptr<State> self) {
     if (ec) {
       if (!warned) log::warning("http", "Failed to accept a connection; retrying error=\"" + ec.message() + "\"");
       warned = true;
-      co_await http::sleep_for(kAcceptPause);
+      co_await async::sleep_for(kAcceptPause);
       continue;
     }
     if (self->sessions.size() >= self->limits.connections) continue;  // Destroying the socket closes it.

@@ -29,10 +29,10 @@ const Histogram::BucketBoundaries kRequestBounds{0.005, 0.01, 0.025, 0.05, 0.1, 
 double to_seconds(Duration length) { return static_cast<double>(length.count()) / 1000; }
 double to_seconds(TimeMs at) { return static_cast<double>(at) / 1000; }
 
-Labels of_cluster(const std::string& cluster) { return {{"pulsar_cluster", formats::visible_name(cluster)}}; }
+Labels of_cluster(const std::string& cluster) { return {{"pulsar_cluster", formats::escape_name(cluster)}}; }
 
 Labels of_endpoint(const std::string& cluster, const std::string& endpoint) {
-  return {{"pulsar_cluster", formats::visible_name(cluster)}, {"endpoint", formats::visible_name(endpoint)}};
+  return {{"pulsar_cluster", formats::escape_name(cluster)}, {"endpoint", formats::escape_name(endpoint)}};
 }
 
 void add_process_metric(std::vector<prometheus::MetricFamily>& families, const char* name, const char* help,

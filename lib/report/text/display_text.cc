@@ -37,7 +37,7 @@ std::size_t suffix_offset(std::string_view text, std::size_t width) {
 
 std::string html(std::string_view text) {
   std::string out;
-  for (const char c : visible(text)) {
+  for (const char c : escape_unprintable(text)) {
     switch (c) {
       case '&':
         out += "&amp;";

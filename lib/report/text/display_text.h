@@ -9,7 +9,7 @@
 
 namespace tidemark::report {
 
-using formats::visible;
+using formats::escape_unprintable;
 
 // Escapes unprintable characters and HTML metacharacters. The result is safe in element text and quoted attributes.
 std::string html(std::string_view text);

@@ -34,7 +34,7 @@ std::string_view word_of(CheckStatus status) {
 // On one line, without the bar.
 std::string safe(std::string_view text) {
   std::string out;
-  for (const char c : visible(text)) {
+  for (const char c : escape_unprintable(text)) {
     if (c == '|') {
       out += "\\x7c";
     } else {

@@ -80,10 +80,10 @@ std::string finish(std::string line, std::size_t width) {
 
 void escape(TableRow& row) {
   for (auto* cells : {&row.names, &row.figures}) {
-    for (auto& cell : *cells) cell = visible(cell);
+    for (auto& cell : *cells) cell = escape_unprintable(cell);
   }
-  row.head = visible(row.head);
-  row.note = visible(row.note);
+  row.head = escape_unprintable(row.head);
+  row.note = escape_unprintable(row.note);
 }
 
 std::string colored(std::string line, std::size_t head_bytes, model::Severity severity) {

@@ -111,8 +111,8 @@ std::string findings_table(const model::Evaluation& evaluation, const TableOptio
   if (overview.groups.empty() && overview.rows.empty() && overview.findings.empty()) {
     text += title("No findings.", options);
   }
-  text += "\n" + wrap(visible(coverage_text(evaluation)), options.width);
-  for (const auto& problem : options.problems) text += wrap("Not whole: " + visible(problem), options.width);
+  text += "\n" + wrap(escape_unprintable(coverage_text(evaluation)), options.width);
+  for (const auto& problem : options.problems) text += wrap("Not whole: " + escape_unprintable(problem), options.width);
   return text;
 }
 

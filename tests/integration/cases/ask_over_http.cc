@@ -110,7 +110,7 @@ class Course {
       clock_.set(cluster_.polls()[ended_]);
       cluster_.go_to(clock_.now());
     } else if (ended_ == cluster_.polls().size()) {
-      http::spawn(io_.get_executor(), "read findings", read(service));
+      async::spawn(io_.get_executor(), "read findings", read(service));
     }
   }
 

@@ -262,7 +262,7 @@ TEST_CASE("coroutines destroyed while suspended free what they hold") {
       const Tracked tracked(1);
       for (;;) co_await take(WithConstructor(Tracked(2)));
     };
-    http::spawn(io.executor(), "never ends", never_ends());
+    async::spawn(io.executor(), "never ends", never_ends());
     for (int i = 0; i < 10; ++i) io.context().run_one();
     CHECK(Tracked::live > 0);
   }

@@ -11,7 +11,7 @@
 namespace spawn_test {
 
 using namespace tidemark;
-using namespace tidemark::http;
+using namespace tidemark::async;
 using namespace tidemark::test;
 namespace asio = boost::asio;
 

@@ -29,8 +29,8 @@ TEST_CASE("names as text, and back") {
   };
   for (const auto& row : rows) {
     INFO(row.text);
-    CHECK(visible_name(row.name) == row.text);
-    CHECK(name_of_visible(row.text) == row.name);
+    CHECK(escape_name(row.name) == row.text);
+    CHECK(unescape_name(row.text) == row.name);
   }
 }
 
@@ -53,15 +53,15 @@ TEST_CASE("no two names look alike") {
   };
   std::set<std::string> texts;
   for (const auto& name : names) {
-    texts.insert(visible_name(name));
-    CHECK(name_of_visible(visible_name(name)) == name);
+    texts.insert(escape_name(name));
+    CHECK(unescape_name(escape_name(name)) == name);
   }
   CHECK(texts.size() == names.size());
 }
 
 TEST_CASE("a text that nobody wrote is a name as it stands") {
   for (const std::string text : {"a\\", "a\\q", "a\\x1", "a\\u12", "a\\U11000000", "a\\xg0"}) {
-    CHECK(name_of_visible(text) == text);
+    CHECK(unescape_name(text) == text);
   }
 }
 

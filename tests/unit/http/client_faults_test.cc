@@ -97,10 +97,10 @@ TEST_CASE("a body that trickles is bounded by the total only") {
       co_await boost::asio::async_write(socket, boost::asio::buffer(bytes),
                                         boost::asio::redirect_error(boost::asio::use_awaitable, ec));
       bytes = "x";
-      co_await sleep_for(Duration{5});
+      co_await async::sleep_for(Duration{5});
     }
   };
-  spawn(io.executor(), "trickle", trickle());
+  async::spawn(io.executor(), "trickle", trickle());
   auto client = Client::create(io.executor(), TlsOptions{}).value();
   const Origin origin(false, "127.0.0.1", acceptor.local_endpoint().port());
   const auto got = io.run(client->get(origin, "/", within(5000, 5000, 150)));
@@ -237,7 +237,7 @@ TEST_CASE("close ends what is running and refuses what comes") {
     code = got.has_error() ? got.error().code() : Errc::kNone;
   };
   SECTION("close") {
-    spawn(pair.io.executor(), "one", one());
+    async::spawn(pair.io.executor(), "one", one());
     REQUIRE(pair.io.until([&] { return pair.server->connections() == 1; }));
     pair.client->close();
     REQUIRE(pair.io.until([&] { return code != Errc::kNone; }));
@@ -245,7 +245,7 @@ TEST_CASE("close ends what is running and refuses what comes") {
     CHECK(pair.failure().code() == Errc::kCancelled);
   }
   SECTION("destruction") {
-    spawn(pair.io.executor(), "one", one());
+    async::spawn(pair.io.executor(), "one", one());
     REQUIRE(pair.io.until([&] { return pair.server->connections() == 1; }));
     pair.client.reset();
     REQUIRE(pair.io.until([&] { return code != Errc::kNone; }));
@@ -254,7 +254,7 @@ TEST_CASE("close ends what is running and refuses what comes") {
   SECTION("in the middle of connecting") {
     // After each number of steps that it takes to connect, in turn.
     const int steps = GENERATE(range(0, 6));
-    spawn(pair.io.executor(), "one", one());
+    async::spawn(pair.io.executor(), "one", one());
     for (int i = 0; i < steps; ++i) pair.io.context().run_one();
     pair.client->close();
     REQUIRE(pair.io.until([&] { return code != Errc::kNone; }));
@@ -269,7 +269,7 @@ TEST_CASE("coroutines left behind at the end are destroyed without harm") {
     auto path = std::string("/");
     co_await client.get(std::move(origin), std::move(path), GetOptions{});
   };
-  spawn(pair->io.executor(), "one", one(*pair->client, pair->origin()));
+  async::spawn(pair->io.executor(), "one", one(*pair->client, pair->origin()));
   REQUIRE(pair->io.until([&] { return pair->server->connections() == 1; }));
   pair.reset();  // the client and the server first, then the io_context with what is still suspended
 }

@@ -142,7 +142,7 @@ TEST_CASE("connections are kept, and shared by nobody at the same time") {
     if (got) ++ended;
   };
   pair.faults.emplace().delay = Duration{20};
-  for (int i = 0; i < 10; ++i) spawn(pair.io.executor(), "one", one());
+  for (int i = 0; i < 10; ++i) async::spawn(pair.io.executor(), "one", one());
   REQUIRE(pair.io.until([&] { return ended == 10; }));
   CHECK(pair.io.until([&] { return pair.server->connections() == 4; }));  // the others were one too many to keep
 }

@@ -49,7 +49,7 @@ TEST_CASE("many may wait for one lookup, each as long as it likes") {
     if (got.has_value()) ++answered;
     if (got.has_error() && got.error().code() == Errc::kTimeout) ++late;
   };
-  for (const int limit : {20'000, 0, 20'000, 0}) spawn(io.executor(), "wait", wait(Duration{limit}));
+  for (const int limit : {20'000, 0, 20'000, 0}) async::spawn(io.executor(), "wait", wait(Duration{limit}));
   REQUIRE(io.until([&] { return answered + late == 4; }));
   CHECK(answered >= 2);  // the two in a hurry may have been lucky
 }
@@ -62,7 +62,7 @@ TEST_CASE("close wakes who waits") {
     const auto got = co_await resolver.find("localhost", in(Duration{20'000}));
     code = got.has_error() ? got.error().code() : Errc::kIo;
   };
-  spawn(io.executor(), "wait", wait());
+  async::spawn(io.executor(), "wait", wait());
   io.context().run_one();  // as far as the lookup
   resolver.close();
   REQUIRE(io.until([&] { return code != Errc::kNone; }));

@@ -22,7 +22,7 @@ class ScriptedServer {
       : io_(io),
         acceptor_(io.context(), {boost::asio::ip::make_address("127.0.0.1"), 0}),
         answers_(std::move(answers)) {
-    http::spawn(io.executor(), "scripted server", accept());
+    async::spawn(io.executor(), "scripted server", accept());
   }
 
   http::Origin origin() const { return {false, "127.0.0.1", acceptor_.local_endpoint().port()}; }
@@ -40,7 +40,7 @@ class ScriptedServer {
       if (ec) break;
       auto script = connections_ < answers_.size() ? answers_[connections_] : std::vector<std::string>{};
       ++connections_;
-      http::spawn(io_.executor(), "scripted connection", answer(std::move(socket), std::move(script)));
+      async::spawn(io_.executor(), "scripted connection", answer(std::move(socket), std::move(script)));
     }
   }
 

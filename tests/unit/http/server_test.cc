@@ -265,11 +265,11 @@ TEST_CASE("senders that are too slow are closed") {
     boost::system::error_code ec;
     while (!ec) {
       co_await asio::async_write(drip, asio::buffer("G", 1), asio::redirect_error(asio::use_awaitable, ec));
-      co_await sleep_for(Duration{10});
+      co_await async::sleep_for(Duration{10});
     }
     closed = true;
   };
-  spawn(f.io.executor(), "drip", send());
+  async::spawn(f.io.executor(), "drip", send());
   CHECK(f.io.until([&] { return closed; }));
 }
 

@@ -65,7 +65,7 @@ class TlsServer {
       context_.load_verify_file(certificate("ca.pem"));
       context_.set_verify_mode(asio::ssl::verify_peer | asio::ssl::verify_fail_if_no_peer_cert);
     }
-    spawn(io.executor(), "tls server", accept());
+    async::spawn(io.executor(), "tls server", accept());
   }
 
   Origin origin(const std::string& host = "localhost") const { return {true, host, acceptor_.local_endpoint().port()}; }
@@ -78,7 +78,7 @@ class TlsServer {
     boost::system::error_code ec;
     while (!ec) {
       auto socket = co_await acceptor_.async_accept(asio::redirect_error(asio::use_awaitable, ec));
-      if (!ec) spawn(io_.executor(), "tls session", serve(std::move(socket)));
+      if (!ec) async::spawn(io_.executor(), "tls session", serve(std::move(socket)));
     }
   }
 

@@ -48,7 +48,7 @@ class Oracle final : public prometheus::Collectable {
     family.type = counter ? prometheus::MetricType::Counter : prometheus::MetricType::Gauge;
     prometheus::ClientMetric metric;
     metric.label.push_back({"pulsar_cluster", cluster_});
-    for (const auto& [label, its_value] : labels) metric.label.push_back({label, formats::visible_name(its_value)});
+    for (const auto& [label, its_value] : labels) metric.label.push_back({label, formats::escape_name(its_value)});
     (counter ? metric.counter.value : metric.gauge.value) = value;
     family.metric.push_back(std::move(metric));
   }

@@ -36,7 +36,7 @@ TEST_CASE("nothing reaches the terminal but text") {
       {"\xFF", "\xEF\xBF\xBD"},
       {"back\\slash", "back\\slash"},
   };
-  for (const auto& row : rows) CHECK(visible(row.name) == row.shown);
+  for (const auto& row : rows) CHECK(escape_unprintable(row.name) == row.shown);
 }
 
 TEST_CASE("HTML") {

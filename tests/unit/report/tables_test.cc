@@ -99,7 +99,7 @@ TEST_CASE("never wider than the terminal, whatever the names") {
     for (const auto& line : lines_of(findings_table(report_samples::evaluation(), options))) {
       INFO(width << ": " << line);
       CHECK(columns(line) <= width);
-      CHECK(visible(line) == line);
+      CHECK(escape_unprintable(line) == line);
     }
   }
 }

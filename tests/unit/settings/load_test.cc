@@ -143,9 +143,9 @@ TEST_CASE("what is no configuration is said in one line") {
       << "clusters: [{url: http://h:8080}]\nexceptions:\n- {pattern: a, reason: b}\n- pattern: c\n";
   const auto valid = validate(*load_file(incomplete));
   REQUIRE_FALSE(valid.has_value());
-  CHECK(located(valid.error(), incomplete).text() == incomplete + ":4:3: silences.1.reason: missing");
-  CHECK(located({Errc::kConfig, "no key: at all"}, incomplete).text() == incomplete + ": no key: at all");
-  CHECK(located({Errc::kConfig, "a.0: b"}, missing).text() == missing + ": a.0: b");
+  CHECK(with_locations(valid.error(), incomplete).text() == incomplete + ":4:3: silences.1.reason: missing");
+  CHECK(with_locations({Errc::kConfig, "no key: at all"}, incomplete).text() == incomplete + ": no key: at all");
+  CHECK(with_locations({Errc::kConfig, "a.0: b"}, missing).text() == missing + ": a.0: b");
   CHECK(failure(folder.path()).text() == folder.path() + ": is a directory; give the file in it");
   const auto empty = folder.write("empty.yml", "");
   CHECK(failure(empty).text() == empty + ": says nothing; the least is  clusters: [{url: http://HOST:8080}]");
@@ -223,7 +223,7 @@ TEST_CASE("what only the whole can get wrong is told at once, too") {
   REQUIRE(loaded.has_value());
   const auto checked = validate(*loaded);
   REQUIRE(checked.has_error());
-  const auto lines = lines_of(located(checked.error(), path));
+  const auto lines = lines_of(with_locations(checked.error(), path));
   REQUIRE(lines.size() == 5);
   CHECK(lines[0].starts_with(path + ":4:25: restore.auth.basic: needs both"));
   CHECK(lines[1].starts_with(path + ":3:33: clusters.1.tls: a client certificate"));
