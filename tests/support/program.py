@@ -64,6 +64,23 @@ def states(report):
     return {(cursor["topic"].rpartition("/")[2], cursor["cursor"]): cursor["state"] for cursor in report["cursors"]}
 
 
+class Report:
+    """The JSON output of scan, replay or /api/v1/findings, with cursors indexed by (topic, cursor name)."""
+
+    def __init__(self, document):
+        self.document = document
+        self.at = document["at_ms"] / 1000
+        self.cursors = {(cursor["topic"], cursor["cursor"]): cursor for cursor in document["cursors"]}
+        self.findings = document["findings"]
+
+    def state(self, topic, cursor):
+        """Returns the cursor's state, or None if the report does not contain the cursor."""
+        return self.cursors.get((topic, cursor), {}).get("state")
+
+    def rules_of(self, topic, cursor):
+        return {finding["rule"] for finding in self.findings if (finding["topic"], finding["cursor"]) == (topic, cursor)}
+
+
 def parse_metrics(text):
     """Parses the Prometheus text format into a list of (name, labels, value)."""
     samples = []
@@ -102,10 +119,11 @@ class Daemon:
     """Context manager that runs `tidemark serve` on a free port. On exit it sends SIGTERM and requires exit code 0.
 
     The configuration file is `config` if given. Otherwise it is generated from `url`, `url_settings` (YAML lines for the cluster entry)
-    and `defaults` overridden by `settings`.
+    and `defaults` updated with `settings`. `overrides` are passed with --set.
     """
 
-    def __init__(self, url, config=None, url_settings="", environment=None, defaults=FAST, **settings):
+    def __init__(self, url, config=None, url_settings="", environment=None, defaults=FAST, overrides=None, **settings):
+        self.overrides = overrides or {}
         self.settings = {**defaults, **dotted(settings)}
         self.folder = Folder()
         self.text = config
@@ -131,13 +149,14 @@ class Daemon:
         self.folder.__enter__()
         self.config = self.folder.write("tidemark.yaml", self.text or self.config_text())
         with open(self.folder.path / "stdout", "wb") as out, open(self.folder.path / "stderr", "wb") as log:
-            self.process = subprocess.Popen([BINARY, "serve", "--config", str(self.config)], stdin=subprocess.DEVNULL, stdout=out,
-                                            stderr=log, env=self.environment)
+            self.process = subprocess.Popen([BINARY, "serve", "--config", str(self.config), *options(self.overrides)],
+                                            stdin=subprocess.DEVNULL, stdout=out, stderr=log, env=self.environment)
         try:
             self.port = int(wait_until(self._listening, "the daemon logs its port").group(1))
         except BaseException:
             self.kill()
             raise
+        self.address = f"127.0.0.1:{self.port}"
         return self
 
     def _listening(self):
@@ -191,6 +210,22 @@ class Daemon:
         status, text = self.get("/api/v1/findings")
         assert status == 200, f"/api/v1/findings: {status} {text[:300]}"
         return json.loads(text)
+
+    def report(self):
+        return Report(self.findings())
+
+    def follow(self, done, description, deadline=TIMEOUT, polls=1):
+        """Waits for at least `polls` new polls and until `done(report)` is true. Returns all Reports seen, oldest first."""
+        seen = []
+
+        def finished():
+            report = self.report()
+            if seen and report.at <= seen[-1].at:
+                return False
+            seen.append(report)
+            return len(seen) > polls and done(report)
+        wait_until(finished, description, deadline, every=0.1)
+        return seen
 
     def wait_states(self, **expected):
         """Waits for a poll in which every named cursor has the given state, and returns its JSON report."""

@@ -1,8 +1,8 @@
-"""Clients that subscribe under a new name at each start and never unsubscribe: one after the other, or many at once."""
+"""Clients that use a new subscription name at each start and never unsubscribe."""
 import uuid
 
-from states.repeated import Repeated
-from states.scenario import Found, Scenario
+from e2e.infra.background import Repeated
+from e2e.states.scenario import Finding, Scenario
 
 
 def instance():
@@ -19,13 +19,13 @@ class CountGrowth(Scenario):
             self.clients.subscribe(leaks, instance()).close()
             self.clients.subscribe(tidy, instance()).unsubscribe()
         self.starts = Repeated(2, start)
-        places = (leaks, self.namespace)
-        self.expect([Found("subscription_count_growth", one) for one in places] + [Found("subscription_count_growth", tidy, there=False)])
+        subjects = (leaks, self.namespace)
+        self.expect([Finding("subscription_count_growth", item) for item in subjects] + [Finding("subscription_count_growth", tidy, present=False)])
 
         self.close()
         for name in self.admin.subscriptions(leaks):
             self.admin.remove_subscription(leaks, name)
-        self.expect([Found("subscription_count_growth", one, there=False) for one in places], polls=5)
+        self.expect([Finding("subscription_count_growth", item, present=False) for item in subjects], polls=5)
 
     def close(self):
         if self.starts:
@@ -33,18 +33,18 @@ class CountGrowth(Scenario):
 
 
 class CreationBurst(Scenario):
-    """On a topic whose metadata was read before, and with nothing that waits: each of the two once hid it."""
+    """The burst must be detected even if the topic's metadata is cached and the subscriptions have no backlog."""
 
     def play(self):
         left, used = self.new_topic("left", ["older"]), self.new_topic("used")
-        self.expect([Found("creation_burst", left, there=False)], polls=10)
+        self.expect([Finding("creation_burst", left, present=False)], polls=10)
 
         names = [instance() for _ in range(6)]
         self.workers = [self.clients.live(used, name) for name in names]
         for name in names:
             self.clients.subscribe(left, name).close()
-        self.expect([Found("creation_burst", left, subscriptions=6), Found("creation_burst", used, there=False)], polls=5)
+        self.expect([Finding("creation_burst", left, subscriptions=6), Finding("creation_burst", used, present=False)], polls=5)
 
         for name in names:
             self.admin.remove_subscription(left, name)
-        self.expect([Found("creation_burst", left, there=False)], polls=5)
+        self.expect([Finding("creation_burst", left, present=False)], polls=5)

@@ -1,9 +1,9 @@
-"""Many who catch up at once: what a bookie reads ahead for one, the others have pushed out of its cache before it is asked for."""
+"""Concurrent catch-up readers evict each other's entries from the bookie's read-ahead cache."""
 import pulsar
 
-from client import PATIENCE
-from states.repeated import Repeated
-from states.scenario import Found, Scenario
+from e2e.infra.background import Repeated
+from e2e.infra.client import REQUEST_TIMEOUT
+from e2e.states.scenario import Finding, Scenario
 
 TOPICS, MESSAGES, SIZE = 8, 1000, 10_000
 
@@ -19,20 +19,20 @@ class ReadCacheThrash(Scenario):
                 producer.send_async(bytes(SIZE), None)
             producer.flush()
             producer.close()
-        self.expect([Found("read_cache_thrash", there=False)])
+        self.expect([Finding("read_cache_thrash", present=False)])
 
         self.catch_up(topics)
-        self.expect([Found("read_cache_thrash")])
+        self.expect([Finding("read_cache_thrash")])
 
         self.catch_up(topics[:1])
-        self.expect([Found("read_cache_thrash", there=False)], polls=15)
+        self.expect([Finding("read_cache_thrash", present=False)], polls=15)
 
     def catch_up(self, topics):
-        """From here on these are read, in step and again and again, and no others."""
+        """Stops the current readers, then reads the given topics round-robin in a loop."""
         def once():
             readers = [self.clients.client.create_reader(topic, pulsar.MessageId.earliest, receiver_queue_size=1) for topic in topics]
             for reader in readers * MESSAGES:
-                reader.read_next(1000 * PATIENCE)
+                reader.read_next(1000 * REQUEST_TIMEOUT)
             for reader in readers:
                 reader.close()
         self.close()

@@ -1,20 +1,20 @@
-"""What replication to a second, real cluster leaves behind: a cursor after that cluster was taken out, and markers that nobody published."""
-from broker import Broker
-from client import Admin, path_of_subscription
-from states.repeated import Repeated
-from states.scenario import TENANT, Found, Scenario
-from waiting import wait_until
+"""Geo-replication problems: a replicator cursor for a removed cluster, and backlog growth from replication markers."""
+from e2e.infra.background import Repeated
+from e2e.infra.client import Admin, path_of_subscription
+from e2e.infra.standalone import Standalone
+from e2e.states.scenario import TENANT, Finding, Scenario
+from support.waiting import wait_until
 
-OTHER = Broker.cluster
+OTHER = Standalone.cluster
 
 
-def introduce(*brokers):
-    """The clusters of these brokers know each other, and the tenant of the scenarios may use all of them."""
+def connect_clusters(*brokers):
+    """Registers the brokers' clusters with each other and allows the scenario tenant on all of them."""
     for here in brokers:
         admin = Admin(here)
         for other in set(brokers) - {here}:
             admin.call("PUT", f"clusters/{other.cluster}", {"serviceUrl": other.url, "brokerServiceUrl": other.binary_url})
-        admin.call("PUT", f"tenants/{TENANT}", {"adminRoles": [], "allowedClusters": [one.cluster for one in brokers]})
+        admin.call("PUT", f"tenants/{TENANT}", {"adminRoles": [], "allowedClusters": [broker.cluster for broker in brokers]})
         if here.cluster == OTHER:
             for kind in (LeftoverReplicator, Markers):
                 admin.make_namespace(f"{TENANT}/{kind.__name__}")
@@ -26,29 +26,29 @@ class Replicated(Scenario):
 
     def replicated_topic(self, name):
         topic = self.new_topic(name, ["left"], 10)
-        wait_until(lambda: self.admin.stats(topic)["replication"].get(OTHER, {}).get("connected"), 120, f"{topic} is replicated")
+        wait_until(lambda: self.admin.stats(topic)["replication"].get(OTHER, {}).get("connected"), f"{topic} is replicated", 120)
         return topic
 
 
 class LeftoverReplicator(Replicated):
-    """A broker removes the replicators of the topics that it has loaded, and of no other."""
+    """When a cluster is removed, the broker deletes its replicator cursors only on loaded topics."""
 
     def play(self):
         self.replicate_to(OTHER)
-        sleeps, loaded = self.replicated_topic("sleeps"), self.replicated_topic("loaded")
-        self.admin.wait_loaded([sleeps])
-        self.admin.unload_for_good(sleeps)
-        self.expect([Found("leftover_replicator", one, there=False) for one in (sleeps, loaded)], polls=10)
+        unloaded, loaded = self.replicated_topic("sleeps"), self.replicated_topic("loaded")
+        self.admin.wait_loaded([unloaded])
+        self.admin.unload_and_wait(unloaded)
+        self.expect([Finding("leftover_replicator", item, present=False) for item in (unloaded, loaded)], polls=10)
 
         self.replicate_to()
-        self.expect([Found("leftover_replicator", sleeps, cluster=OTHER), Found("leftover_replicator", loaded, there=False)], polls=5)
+        self.expect([Finding("leftover_replicator", unloaded, cluster=OTHER), Finding("leftover_replicator", loaded, present=False)], polls=5)
 
-        self.admin.stats(sleeps)
-        self.expect([Found("leftover_replicator", sleeps, there=False)], polls=5)
+        self.admin.stats(unloaded)
+        self.expect([Finding("leftover_replicator", unloaded, present=False)], polls=5)
 
 
 class Markers(Replicated):
-    """Replication goes one way, so the snapshots of a replicated subscription are never answered, and asked for anew each second."""
+    """With one-way replication, snapshot requests of a replicated subscription get no response and repeat every second."""
     traffic = None
 
     def play(self):
@@ -59,11 +59,11 @@ class Markers(Replicated):
         self.clients.publish(marked, 1)
         producer = self.clients.producer(plain)
         self.traffic = Repeated(0.5, lambda: producer.send(b"small"))
-        self.expect([Found("growth_without_publishers", marked, replicated_subscriptions="left"), Found("growth_without_publishers", plain, there=False)],
+        self.expect([Finding("growth_without_publishers", marked, replicated_subscriptions="left"), Finding("growth_without_publishers", plain, present=False)],
                     polls=5)
 
         self.admin.call("POST", status, False)
-        self.expect([Found("growth_without_publishers", marked, there=False)], polls=15)
+        self.expect([Finding("growth_without_publishers", marked, present=False)], polls=15)
 
     def close(self):
         if self.traffic:

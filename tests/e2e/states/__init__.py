@@ -1,19 +1,19 @@
-"""The troubles that an operator meets, each made by real clients and admin calls on a live broker, judged by us before and after its remedy.
+"""Scenarios that put a cursor into a problem state on a real broker and then apply the remedy. Run by states_test.py.
 
-A file is one trouble and holds one `Scenario` of it, or two. `test_states.py` plays all of them at once against two daemons. To add one: a class with a `play` and a
-line in `ALL`.
+To add one, subclass Scenario, implement `play` and list the class in ALL.
 """
-from states.ack_hole import AckHole
-from states.compaction import StalledCompaction
-from states.delayed import Delayed
-from states.dispatch import StalledDispatch
-from states.lagging import Lagging
-from states.moved_by_admin import MovedByAdmin
-from states.names import Names
-from states.partitions import Partitions
-from states.policies import DelayedBeyondTtl, QuotaReached
-from states.rewound import Rewound
-from states.ttl import TtlDrain
-from states.unacked import BlockedConsumer, BlockedSubscription
+from e2e.states.ack_hole import AckHole
+from e2e.states.compaction import StalledCompaction
+from e2e.states.delayed import Delayed
+from e2e.states.dispatch import StalledDispatch
+from e2e.states.lagging import Lagging
+from e2e.states.moved_by_admin import MovedByAdmin
+from e2e.states.names import Names
+from e2e.states.partitions import Partitions
+from e2e.states.policies import DelayedBeyondTtl, QuotaReached
+from e2e.states.rewound import Rewound
+from e2e.states.ttl import TtlDrain
+from e2e.states.unacked import BlockedConsumer, BlockedSubscription
 
-ALL = [AckHole, Rewound, TtlDrain, Delayed, BlockedConsumer, BlockedSubscription, StalledCompaction, StalledDispatch, Lagging, MovedByAdmin, Names, Partitions, QuotaReached, DelayedBeyondTtl]
+ALL = [AckHole, Rewound, TtlDrain, Delayed, BlockedConsumer, BlockedSubscription, StalledCompaction, StalledDispatch, Lagging,
+       MovedByAdmin, Names, Partitions, QuotaReached, DelayedBeyondTtl]

@@ -1,6 +1,6 @@
-"""A compacted topic that grew past twice its threshold, and the broker's check that should start the compaction does not run (its interval is a week here)."""
-from states.scenario import Scenario, Want
-from waiting import wait_until
+"""A topic exceeds twice its compaction threshold, and the broker does not start a compaction."""
+from e2e.states.scenario import Scenario, CursorState
+from support.waiting import wait_until
 
 THRESHOLD = 1000  # bytes
 
@@ -10,12 +10,12 @@ class StalledCompaction(Scenario):
         self.admin.call("PUT", f"namespaces/{self.namespace}/compactionThreshold", THRESHOLD)
         topic = self.new_topic("changelog")
         self.publish(topic, 10)
-        self.compact(topic)  # the first one makes the cursor
+        self.compact(topic)  # the first compaction creates the __compaction cursor
         self.publish(topic, 60)
-        self.expect([Want(topic, "__compaction", "stalled", kind="compaction", pinned_entries=60)])
+        self.expect([CursorState(topic, "__compaction", "stalled", kind="compaction", pinned_entries=60)])
 
         self.compact(topic)
-        self.expect([Want(topic, "__compaction", "ok", kind="compaction")])
+        self.expect([CursorState(topic, "__compaction", "ok", kind="compaction")])
 
     def publish(self, topic, count):
         producer = self.clients.producer(topic)
@@ -25,5 +25,5 @@ class StalledCompaction(Scenario):
 
     def compact(self, topic):
         self.admin.compact(topic)
-        wait_until(lambda: self.admin.compaction(topic)["status"] == "SUCCESS", 60, "the compaction ends well")
-        wait_until(lambda: self.admin.stats(topic)["subscriptions"]["__compaction"]["msgBacklog"] == 0, 60, "its cursor is at the end")
+        wait_until(lambda: self.admin.compaction(topic)["status"] == "SUCCESS", "the compaction succeeds", 60)
+        wait_until(lambda: self.admin.stats(topic)["subscriptions"]["__compaction"]["msgBacklog"] == 0, "__compaction has no backlog", 60)

@@ -1,8 +1,8 @@
-"""All that waits is not due yet. A topic that is loaded anew with nobody connected no longer says so: the broker then counts none as delayed."""
+"""The backlog contains only delayed messages. After a topic reload, the broker reports msgDelayed=0 until a consumer connects."""
 import datetime
 
-from states.scenario import Scenario, Want
-from waiting import wait_until
+from e2e.states.scenario import Scenario, CursorState
+from support.waiting import wait_until
 
 COUNT = 30
 
@@ -15,23 +15,23 @@ class Delayed(Scenario):
         for _ in range(COUNT):
             producer.send(b"later" * 20, deliver_after=datetime.timedelta(hours=1))
         producer.close()
-        wait_until(lambda: all(self.delayed(topic, name) == COUNT for name in ("waits", "left")), 60, "the broker counts all of them as delayed")
+        wait_until(lambda: all(self.delayed(topic, name) == COUNT for name in ("waits", "left")), "all messages are delayed", 60)
         leaver.close()
-        both = [Want(topic, "waits", "delayed", consumers=1, pinned_entries=COUNT), Want(topic, "left", "delayed", consumers=0, pinned_entries=COUNT)]
-        self.expect(both + [Want(topic, "waits", "delayed", daemon="short"), Want(topic, "left", "abandoned", daemon="short")])
+        both = [CursorState(topic, "waits", "delayed", consumers=1, pinned_entries=COUNT), CursorState(topic, "left", "delayed", consumers=0, pinned_entries=COUNT)]
+        self.expect(both + [CursorState(topic, "waits", "delayed", daemon="short"), CursorState(topic, "left", "abandoned", daemon="short")])
 
         ledgers = self.admin.internal_stats(topic)["ledgers"]
         self.admin.unload(topic)
-        self.admin.wait_loaded([topic])  # by the client that waits
-        wait_until(lambda: self.admin.internal_stats(topic)["ledgers"] != ledgers and self.delayed(topic, "waits") == COUNT, 60, "the topic is loaded anew")
+        self.admin.wait_loaded([topic])  # the connected consumer reloads the topic
+        wait_until(lambda: self.admin.internal_stats(topic)["ledgers"] != ledgers and self.delayed(topic, "waits") == COUNT, "the topic is reloaded", 60)
         if self.delayed(topic, "left") != 0:
-            self.cannot("a load that forgets who is delayed", "this version still knows after it")
+            self.not_tested("loss of msgDelayed on reload", "this Pulsar version keeps the count")
         self.expect(both, polls=5)
         self.never(topic, "left", ("abandoned", "ack_hole", "unused"))
 
         for name in ("waits", "left"):
             self.admin.skip_all(topic, name)
-        self.expect([Want(topic, "waits", "ok", consumers=1), Want(topic, "left", "ok", consumers=0)])
+        self.expect([CursorState(topic, "waits", "ok", consumers=1), CursorState(topic, "left", "ok", consumers=0)])
         waiter.close()
 
     def delayed(self, topic, name):

@@ -1,6 +1,6 @@
-"""A consumer that works, and slower than the publishers."""
-from states.repeated import Repeated
-from states.scenario import Scenario, Want
+"""A consumer is slower than the producer."""
+from e2e.infra.background import Repeated
+from e2e.states.scenario import Scenario, CursorState
 
 
 class Lagging(Scenario):
@@ -12,14 +12,14 @@ class Lagging(Scenario):
         consumer = self.clients.subscribe(topic, "slow")
         self.traffic = Repeated(0.2, lambda: producer.send(b"l" * 100))
         self.work = Repeated(1, lambda: consumer.acknowledge(consumer.receive(10000)))
-        self.expect([Want(topic, "slow", "lagging", consumers=1)], polls=3)
+        self.expect([CursorState(topic, "slow", "lagging", consumers=1)], polls=3)
 
         self.work.stop()
         consumer.close()
         self.worker = self.clients.live(topic, "slow")
-        self.expect([Want(topic, "slow", "ok", consumers=1)], polls=3)
+        self.expect([CursorState(topic, "slow", "ok", consumers=1)], polls=3)
 
     def close(self):
-        for one in (self.traffic, self.work):
-            if one:
-                one.stop()
+        for task in (self.traffic, self.work):
+            if task:
+                task.stop()

@@ -1,7 +1,7 @@
-"""Jobs that keep a subscription, never a consumer, and commit from outside, as Spark's and Flink's connectors do. No clock of the broker's moves with it."""
-from client import Committer
-from states.repeated import Repeated
-from states.scenario import Scenario, Want
+"""Jobs advance their subscriptions through the admin API without a consumer, as the Spark and Flink connectors do."""
+from e2e.infra.background import Repeated
+from e2e.infra.client import Committer
+from e2e.states.scenario import Scenario, CursorState
 
 
 class MovedByAdmin(Scenario):
@@ -11,15 +11,15 @@ class MovedByAdmin(Scenario):
         topic = self.new_topic("committed", ["by-reset", "by-skip"], 400)
         job = Committer(self.admin, topic, "by-reset", every=1)
         self.movers = [Repeated(1, job.commit), Repeated(1, lambda: self.admin.skip(topic, "by-skip", 1))]
-        alive = [Want(topic, name, "idle", daemon="short", consumers=0) for name in ("by-reset", "by-skip")]
-        self.expect(alive, polls=10)  # longer than the short daemon's patience
+        alive = [CursorState(topic, name, "idle", daemon="short", consumers=0) for name in ("by-reset", "by-skip")]
+        self.expect(alive, polls=10)  # longer than this daemon's detect.abandoned_after
         for name in ("by-reset", "by-skip"):
             self.never(topic, name, ("abandoned", "unused"), daemon="short")
 
         self.close()
-        # A move over the border of a ledger leaves some brokers' own count wrong, for good, from the moment on that the ledger is deleted.
-        self.expect([Want(topic, name, "abandoned", daemon="short", consumers=0, maybe=["counter_mismatch"]) for name in ("by-reset", "by-skip")])
+        # Some Pulsar versions miscount the backlog after a cursor is moved out of a ledger that is then deleted.
+        self.expect([CursorState(topic, name, "abandoned", daemon="short", consumers=0, maybe=["counter_mismatch"]) for name in ("by-reset", "by-skip")])
 
     def close(self):
-        for one in self.movers:
-            one.stop()
+        for task in self.movers:
+            task.stop()

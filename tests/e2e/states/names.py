@@ -1,6 +1,6 @@
-"""Subscriptions whose names are written differently in every document: a slash, a percent sign, a plus, a blank, a quote, a letter that is not ASCII."""
-from client import consume_and_vanish
-from states.scenario import Scenario, Want
+"""Subscription names with special characters, which the admin API endpoints encode differently."""
+from e2e.infra.client import consume_and_disconnect
+from e2e.states.scenario import Scenario, CursorState
 
 NAMES = ["team/a", "50%off", "a%2Fb", "a+b", "two words", 'say "hi"', "back\\slash", "été"]
 MESSAGES, ACKED = 25, 5
@@ -18,15 +18,15 @@ class Names(Scenario):
         for topic, names in made.items():
             self.clients.publish(topic, MESSAGES)
             for name in names:
-                consume_and_vanish(self.clients, topic, name, ACKED)
-        self.expect([Want(topic, name, "abandoned", daemon="short", consumers=0, pinned_entries=MESSAGES - ACKED) for topic, names in made.items() for name in names])
+                consume_and_disconnect(self.clients, topic, name, ACKED)
+        self.expect([CursorState(topic, name, "abandoned", daemon="short", consumers=0, pinned_entries=MESSAGES - ACKED) for topic, names in made.items() for name in names])
 
         self.workers = [self.clients.live(topic, name) for topic, names in made.items() for name in names]
-        self.expect([Want(topic, name, "ok", daemon="short", consumers=1) for topic, names in made.items() for name in names])
+        self.expect([CursorState(topic, name, "ok", daemon="short", consumers=1) for topic, names in made.items() for name in names])
 
     def make_by_admin(self, topic, name):
         self.admin.make_subscription(topic, name)
-        there = self.admin.subscriptions(topic)
-        if name not in there:
-            self.cannot(f"a subscription {name!r} made by an admin call", f"the broker made another of it: {there}")
-        return name in there
+        existing = self.admin.subscriptions(topic)
+        if name not in existing:
+            self.not_tested(f"creating {name!r} through the admin API", f"the broker changed the name: {existing}")
+        return name in existing

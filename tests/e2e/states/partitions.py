@@ -1,9 +1,9 @@
-"""A topic of three partitions: each has cursors and verdicts of its own, and the subscription over all of them counts once, with the worst."""
-from states.hoarder import Hoarder
-from states.scenario import Counted, Scenario, Want
-from waiting import wait_until
+"""Each partition's cursor has its own state. Metrics count the subscription once, in its worst state."""
+from e2e.states.scenario import SubscriptionCount, Scenario, CursorState
+from e2e.states.withholding_consumer import WithholdingConsumer
+from support.waiting import wait_until
 
-COUNT = 30  # a partition
+COUNT = 30  # messages per partition
 
 
 class Partitions(Scenario):
@@ -16,21 +16,21 @@ class Partitions(Scenario):
                 self.admin.make_subscription(part, name)
         for part in parts:
             self.clients.publish(part, COUNT)
-            self.leave(part, "left", 5)
-        holder = Hoarder(self.clients, topic, "holed", first_of(parts[1]))
-        wait_until(lambda: holder.count == 3 * COUNT, 60, "the holder has all messages")
+            self.abandon(part, "left", 5)
+        holder = WithholdingConsumer(self.clients, topic, "holed", first_of(parts[1]))
+        wait_until(lambda: holder.count == 3 * COUNT, "the holder has all messages", 60)
         self.worker = self.clients.live(topic, "works")
-        self.expect([Want(part, "left", "abandoned", daemon="short", pinned_entries=COUNT - 5) for part in parts] +
-                     [Want(parts[0], "holed", "ok"), Want(parts[1], "holed", "ack_hole", hole__entries=1, pinned_entries=COUNT), Want(parts[2], "holed", "ok")] +
-                     [Want(part, "works", "ok", consumers=1) for part in parts] +
-                     [Counted(self.namespace, "ack_hole", 1), Counted(self.namespace, "idle", 1), Counted(self.namespace, "ok", 1),
-                      Counted(self.namespace, "abandoned", 1, daemon="short")])
+        self.expect([CursorState(part, "left", "abandoned", daemon="short", pinned_entries=COUNT - 5) for part in parts] +
+                     [CursorState(parts[0], "holed", "ok"), CursorState(parts[1], "holed", "ack_hole", hole__entries=1, pinned_entries=COUNT), CursorState(parts[2], "holed", "ok")] +
+                     [CursorState(part, "works", "ok", consumers=1) for part in parts] +
+                     [SubscriptionCount(self.namespace, "ack_hole", 1), SubscriptionCount(self.namespace, "idle", 1), SubscriptionCount(self.namespace, "ok", 1),
+                      SubscriptionCount(self.namespace, "abandoned", 1, daemon="short")])
 
         holder.release()
         self.successor = self.clients.live(topic, "left")
-        self.expect([Want(part, name, "ok", consumers=1) for part in parts for name in ("left", "holed", "works")] +
-                     [Counted(self.namespace, "ok", 3), Counted(self.namespace, "ack_hole", None), Counted(self.namespace, "idle", None),
-                      Counted(self.namespace, "abandoned", None, daemon="short")])
+        self.expect([CursorState(part, name, "ok", consumers=1) for part in parts for name in ("left", "holed", "works")] +
+                     [SubscriptionCount(self.namespace, "ok", 3), SubscriptionCount(self.namespace, "ack_hole", None), SubscriptionCount(self.namespace, "idle", None),
+                      SubscriptionCount(self.namespace, "abandoned", None, daemon="short")])
 
 
 def first_of(part):

@@ -1,8 +1,8 @@
-"""What a namespace's policies do to a backlog that nobody takes: a quota that stops producers, and a time to live that is shorter than the delay of messages."""
+"""Namespace policies that act on a backlog: a quota that blocks producers, and a TTL shorter than the delivery delay."""
 import datetime
 
-from states.scenario import Found, Scenario, Want
-from waiting import wait_until
+from e2e.states.scenario import Finding, Scenario, CursorState
+from support.waiting import wait_until
 
 QUOTA = {"limitSize": 5000, "limitTime": -1, "policy": "producer_exception"}
 
@@ -12,14 +12,14 @@ class QuotaReached(Scenario):
         self.admin.set_policy(self.namespace, "backlogQuota?backlogQuotaType=destination_storage", QUOTA)
         topic = self.new_topic("full", ["left"], 100)
         beside = self.new_topic("beside", ["left"], 10)
-        self.expect([Found("quota_forecast", topic), Found("quota_forecast", beside, there=False)])
+        self.expect([Finding("quota_forecast", topic), Finding("quota_forecast", beside, present=False)])
 
         self.admin.skip_all(topic, "left")
-        self.expect([Found("quota_forecast", topic, there=False)])
+        self.expect([Finding("quota_forecast", topic, present=False)])
 
 
 class DelayedBeyondTtl(Scenario):
-    """First it is a risk, then a loss: the broker expires what nobody was ever sent."""
+    """The TTL will expire delayed messages before they are delivered."""
     ttl_seconds = 60
     waiter = None
 
@@ -31,9 +31,9 @@ class DelayedBeyondTtl(Scenario):
         for _ in range(10):
             producer.send(b"later", deliver_after=datetime.timedelta(hours=1))
         producer.close()
-        wait_until(lambda: self.admin.stats(topic)["subscriptions"]["waits"]["msgDelayed"] == 10, 60, "the broker counts all of them as delayed")
-        self.expect([Want(topic, "waits", "delayed", maybe=["delayed_outlives_ttl"])])
-        self.expect([Found("delayed_outlives_ttl", topic)])
+        wait_until(lambda: self.admin.stats(topic)["subscriptions"]["waits"]["msgDelayed"] == 10, "all messages are delayed", 60)
+        self.expect([CursorState(topic, "waits", "delayed", maybe=["delayed_outlives_ttl"])])
+        self.expect([Finding("delayed_outlives_ttl", topic)])
 
     def close(self):
         waiter, self.waiter = self.waiter, None

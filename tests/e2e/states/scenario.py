@@ -1,36 +1,88 @@
-"""What a scenario is made of: a `play` that makes the trouble, and the wants that must come true before it goes on.
+"""Base class and expectations for scenarios that run concurrently against shared daemons.
 
-All scenarios play at once, each in a thread of its own; so one waits while the others go on. What a scenario does before its first `expect` is there before
-the daemons start. Consumers that must stay are kept in attributes, else they are collected and close.
+The daemons start once every scenario has reached its first `expect`. Store long-lived consumers in attributes, because garbage
+collection closes them.
 """
 import contextlib
 import threading
 import time
+import warnings
+from concurrent.futures import ThreadPoolExecutor
 
-from client import consume_and_vanish
-from waiting import wait_until
+from e2e.infra import monitor
+from e2e.infra.background import Background
+from e2e.infra.client import Admin, consume_and_disconnect
+from support.waiting import wait_until
 
-TENANT = "troubled"
-ACCUSATIONS = {"abandoned", "ack_hole", "unacked_blocked", "stalled"}
-
-
-class Missed(Exception):
-    """A want did not come true; said already. The rest of the scenario would tell nothing."""
+TENANT = "scenarios"
+PROBLEM_STATES = {"abandoned", "ack_hole", "unacked_blocked", "stalled"}
 
 
-class Want:
-    """A cursor that a daemon must report in this state (or one of these), and whose other fields ("hole.entries" reaches inside) must be these.
-    A state that is a finding needs its finding too, and `ok` must have none; `maybe`: rules that may be found as well."""
+class ReportFeed(Background):
+    """Keeps a daemon's latest report and every state that each cursor has had."""
 
-    def __init__(self, topic, cursor, state, daemon="patient", maybe=(), **fields):
+    def __init__(self, daemon):
+        self.daemon = daemon
+        self.report = daemon.report()
+        self._seen = {}
+        super().__init__()
+
+    def report_time(self):
+        """Returns the Unix time of the latest report."""
+        self.raise_if_failed()
+        return self.report.at
+
+    def states_of(self, topic, cursor):
+        return set(self._seen.get((topic, cursor), ()))
+
+    def _run(self):
+        while not self._end.wait(0.3):
+            report = self.daemon.report()
+            for key, cursor in report.cursors.items():
+                self._seen.setdefault(key, set()).add(cursor["state"])
+            self.report = report
+
+
+@contextlib.contextmanager
+def run_scenarios(broker, clients, kinds, daemons):
+    """Starts a thread per scenario class and yields {class: Future}. `daemons` maps each daemon's name to its settings."""
+    feeds = {}
+    scenarios = [kind(Admin(broker), clients, feeds) for kind in kinds]
+    for scenario in scenarios:
+        scenario.admin.make_namespace(scenario.namespace)
+    with contextlib.ExitStack() as stack:
+        with ThreadPoolExecutor(len(scenarios)) as pool:
+            futures = {type(scenario): pool.submit(scenario.run) for scenario in scenarios}
+            try:
+                wait_until(lambda: all(scenario.set_up.is_set() for scenario in scenarios), "every scenario is set up", 300)
+                for name, settings in daemons.items():
+                    daemon = stack.enter_context(monitor.daemon(broker.url, settings=settings))
+                    daemon.wait_ready()
+                    feeds[name] = stack.enter_context(ReportFeed(daemon))
+            finally:
+                for scenario in scenarios:
+                    scenario.daemons_ready.set()
+            yield futures
+        for name, feed in feeds.items():
+            # A stats request that races with a scenario's unload can load that one topic.
+            assert monitor.topics_loaded_by(feed.daemon) <= 1, name
+
+
+class CursorState:
+    """Expects a cursor's state (or one of several) and field values. hole__entries means the nested field hole.entries.
+
+    The cursor must have exactly the finding that matches its state, apart from the optional rules in `maybe`.
+    """
+
+    def __init__(self, topic, cursor, state, daemon="long", maybe=(), **fields):
         self.topic, self.cursor, self.daemon = topic, cursor, daemon
         self.states = {state} if isinstance(state, str) else set(state)
         self.maybe = set(maybe)
         self.fields = {name.replace("__", "."): value for name, value in fields.items()}
 
-    def fault(self, watched):
-        """None when it holds in the newest report, else what is there instead."""
-        report = watched.report
+    def mismatch(self, feed):
+        """Returns None if the latest report meets the expectation, otherwise a description of the actual values."""
+        report = feed.report
         cursor = report.cursors.get((self.topic, self.cursor))
         if cursor is None:
             return "not reported"
@@ -46,28 +98,29 @@ class Want:
         return f"{short(self.topic)} [{self.cursor}] is {' or '.join(sorted(self.states))}{fields}"
 
 
-class Found:
-    """Findings of a rule with this evidence are there, or not. `about`: a topic, or their subject; without it, whatever they are about."""
+class Finding:
+    """Expects a finding with the given rule and evidence to be present or absent. `about` restricts it to a topic or subject."""
 
-    def __init__(self, rule, about=None, there=True, daemon="patient", **evidence):
-        self.rule, self.about, self.there, self.daemon, self.evidence = rule, about, there, daemon, evidence
+    def __init__(self, rule, about=None, present=True, daemon="long", **evidence):
+        self.rule, self.about, self.present, self.daemon, self.evidence = rule, about, present, daemon, evidence
 
-    def fault(self, watched):
-        found = [one for one in watched.report.findings if one["rule"] == self.rule and self.about in (None, one["topic"], one["subject"])]
-        return None if any(self.evidence.items() <= one["evidence"].items() for one in found) == self.there else f"found {found}"
+    def mismatch(self, feed):
+        found = [finding for finding in feed.report.findings if finding["rule"] == self.rule and self.about in (None, finding["topic"], finding["subject"])]
+        return None if any(self.evidence.items() <= item["evidence"].items() for item in found) == self.present else f"found {found}"
 
     def __str__(self):
-        return f"{short(self.about or 'the cluster')} has {'a' if self.there else 'no'} finding {self.rule}"
+        return f"{short(self.about or 'the cluster')} has {'a' if self.present else 'no'} finding {self.rule}"
 
 
-class Counted:
-    """How many logical subscriptions of a namespace the metrics count in a state; None: none, no series."""
+class SubscriptionCount:
+    """Expects the value of tidemark_subscriptions for a namespace and state. None expects no series."""
 
-    def __init__(self, namespace, state, count, daemon="patient"):
+    def __init__(self, namespace, state, count, daemon="long"):
         self.namespace, self.state, self.count, self.daemon = namespace, state, count, daemon
 
-    def fault(self, watched):
-        got = watched.daemon.total("tidemark_subscriptions", pulsar_namespace=self.namespace, state=self.state)
+    def mismatch(self, feed):
+        values = feed.daemon.values("tidemark_subscriptions", pulsar_namespace=self.namespace, state=self.state)
+        got = sum(values) if values else None
         return None if got == self.count else f"counted {got}"
 
     def __str__(self):
@@ -78,21 +131,21 @@ def short(topic):
     return topic.removeprefix(f"persistent://{TENANT}/")
 
 
-def member(document, path):
+def member(value, path):
     for name in path.split("."):
-        document = (document or {}).get(name)
-    return document
+        value = (value or {}).get(name)
+    return value
 
 
 class Scenario:
-    deadline = 150  # seconds for a want; on two quiet cores most come true within 40
+    deadline = 150  # seconds per call to expect()
 
-    def __init__(self, checks, admin, clients, watched):
-        self.checks, self.admin, self.clients = checks, admin, clients
-        self.watched = watched  # daemon -> Watched, from the moment on that `watching` is set
-        self.watching = threading.Event()
-        self.made = threading.Event()
-        self.wanted = {}  # (daemon, topic, cursor) -> the states that were right at some time
+    def __init__(self, admin, clients, feeds):
+        self.admin, self.clients = admin, clients
+        self.feeds = feeds  # daemon name -> ReportFeed; filled when the daemons start
+        self.daemons_ready = threading.Event()
+        self.set_up = threading.Event()
+        self.expected = {}  # (daemon, topic, cursor) -> all states expected so far
         self.name = type(self).__name__
         self.namespace = f"{TENANT}/{self.name}"
 
@@ -100,75 +153,64 @@ class Scenario:
         raise NotImplementedError
 
     def close(self):
-        """Ends what `play` left running, threads above all. Called whatever happened."""
+        """Stops the threads that `play` started. Also called after a failure."""
 
     def run(self):
-        """Plays it; whatever goes wrong is a failed check."""
         try:
-            with self.checks.section(self.name), contextlib.suppress(Missed):
-                self.play()
-                self.close()
-                self._check_accusations()
+            self.play()
         finally:
-            self.made.set()
+            self.set_up.set()
+            self.close()
+        self._assert_no_false_positives()
 
-    def expect(self, wants, polls=1):
-        """Waits until all wants hold at once, in `polls` reports one after the other that are newer than this call."""
-        self.made.set()
-        self.watching.wait()
-        for want in wants:
-            if isinstance(want, Want):
-                self.wanted.setdefault((want.daemon, want.topic, want.cursor), set()).update(want.states)
-        daemons = {name: self.watched[name] for name in {want.daemon for want in wants}}
+    def expect(self, expectations, polls=1):
+        """Waits until all expectations hold in `polls` consecutive reports that are newer than this call."""
+        self.set_up.set()
+        self.daemons_ready.wait()
+        for expectation in expectations:
+            if isinstance(expectation, CursorState):
+                self.expected.setdefault((expectation.daemon, expectation.topic, expectation.cursor), set()).update(expectation.states)
+        daemons = {name: self.feeds[name] for name in {expectation.daemon for expectation in expectations}}
         begun = time.time()
-        held, last, faults = 0, None, {}
+        held, last, mismatches = 0, None, {}
 
-        def look():
-            nonlocal held, last, faults
-            moments = [one.moment() for one in daemons.values()]
-            if moments != last and min(moments) > begun:
-                last = moments
-                faults = {want: want.fault(daemons[want.daemon]) for want in wants}
-                held = 0 if any(faults.values()) else held + 1
+        def poll():
+            nonlocal held, last, mismatches
+            report_times = [daemon.report_time() for daemon in daemons.values()]
+            if report_times != last and min(report_times) > begun:
+                last = report_times
+                mismatches = {expectation: expectation.mismatch(daemons[expectation.daemon]) for expectation in expectations}
+                held = 0 if any(mismatches.values()) else held + 1
             return held >= polls
-        try:
-            wait_until(look, self.deadline, f"{self.name}: {polls} polls of what is wanted", every=0.2)
-        except TimeoutError:
-            for want in wants:
-                self.checks.that(faults.get(want) is None, f"{self.name}: {want}", f"not within {self.deadline} s: {faults.get(want)}")
-            if not any(faults.values()):
-                raise
-            raise Missed from None
-        for want in wants:
-            self.checks.that(True, f"{self.name}: {want}")
+        wait_until(poll, lambda: f"{polls} matching polls; " + "; ".join(
+            f"expected {expectation}, got {mismatch}" for expectation, mismatch in mismatches.items() if mismatch), self.deadline, every=0.2)
 
-    def _check_accusations(self):
-        """No report on the way, however unsettled things were, may accuse a cursor of what it never did."""
-        false = {f"{daemon}: {short(topic)} [{cursor}]": seen for (daemon, topic, cursor), states in self.wanted.items()
-                 if (seen := self.watched[daemon].states_of(topic, cursor) & ACCUSATIONS - states)}
-        if self.wanted:
-            self.checks.that(not false, f"{self.name}: no false accusation on the way", false)
+    def _assert_no_false_positives(self):
+        """Fails if any report, even a transient one, gave a cursor a problem state that the scenario never expected."""
+        unexpected = {f"{daemon}: {short(topic)} [{cursor}]": seen for (daemon, topic, cursor), states in self.expected.items()
+                 if (seen := self.feeds[daemon].states_of(topic, cursor) & PROBLEM_STATES - states)}
+        assert not unexpected
 
-    def never(self, topic, name, states, daemon="patient"):
-        """That no report so far had the cursor in one of these states."""
-        seen = self.watched[daemon].states_of(topic, name) & set(states)
-        self.checks.that(not seen, f"{self.name}: {short(topic)} [{name}] was never {' or '.join(sorted(states))}", seen)
+    def never(self, topic, name, states, daemon="long"):
+        """Asserts that the cursor has not had any of these states so far."""
+        seen = self.feeds[daemon].states_of(topic, name) & set(states)
+        assert not seen
 
     def topic(self, name):
         return f"persistent://{self.namespace}/{name}"
 
-    def cannot(self, what, why):
-        """What this version does not do, by name."""
-        self.checks.skip(f"{self.name}: {what}", why)
+    def not_tested(self, description, why):
+        """Notes in pytest's summary that a part of the scenario cannot be tested."""
+        warnings.warn(f"{self.name}: not tested: {description} ({why})")
 
     def new_topic(self, name, subscriptions=(), messages=0):
         topic = self.topic(name)
         self.admin.make_topic(topic)
-        for one in subscriptions:  # first: without one a topic's closed ledgers are deleted as they fill
-            self.admin.make_subscription(topic, one)
+        for subscription in subscriptions:  # subscribe first, or the broker deletes closed ledgers
+            self.admin.make_subscription(topic, subscription)
         if messages:
             self.clients.publish(topic, messages)
         return topic
 
-    def leave(self, topic, name, count):
-        consume_and_vanish(self.clients, topic, name, count)
+    def abandon(self, topic, name, count):
+        consume_and_disconnect(self.clients, topic, name, count)

@@ -1,7 +1,7 @@
-"""Consumers that take and never acknowledge, until a limit stops them: of the consumer, whose own flag alone says so, and of the whole subscription."""
-from states.hoarder import Hoarder
-from states.scenario import Scenario, Want
-from waiting import wait_until
+"""Consumers reach the limit of unacknowledged messages, per consumer or per subscription."""
+from e2e.states.scenario import Scenario, CursorState
+from e2e.states.withholding_consumer import WithholdingConsumer
+from support.waiting import wait_until
 
 LIMIT = 20
 MESSAGES = 70
@@ -15,20 +15,20 @@ class BlockedConsumer(Scenario):
         for policy, limit in self.policies.items():
             self.admin.set_policy(self.namespace, policy, limit)
         topic = self.new_topic("hoarded", ["hoarders"])
-        hoarders = [Hoarder(self.clients, topic, "hoarders", consumer_name=f"hoarder-{i}") for i in range(self.consumers)]
+        consumers = [WithholdingConsumer(self.clients, topic, "hoarders", consumer_name=f"hoarder-{i}") for i in range(self.consumers)]
         producer = self.clients.producer(topic)
-        for _ in range(MESSAGES):  # one by one: a broker looks at the limits between two dispatches
+        for _ in range(MESSAGES):  # send synchronously; the broker checks the limits only between dispatches
             producer.send(b"h" * 100)
         producer.close()
-        wait_until(lambda: self.is_blocked(topic), 60, "the broker says that it is blocked")
-        self.expect([Want(topic, "hoarders", "unacked_blocked", consumers=self.consumers, pinned_entries=MESSAGES)])
+        wait_until(lambda: self.is_blocked(topic), "the broker sets the blocked flag", 60)
+        self.expect([CursorState(topic, "hoarders", "unacked_blocked", consumers=self.consumers, pinned_entries=MESSAGES)])
 
-        for one in hoarders:
-            one.release()
-        self.expect([Want(topic, "hoarders", "ok", consumers=self.consumers)])
+        for consumer in consumers:
+            consumer.release()
+        self.expect([CursorState(topic, "hoarders", "ok", consumers=self.consumers)])
 
     def is_blocked(self, topic):
-        return any(one["blockedConsumerOnUnackedMsgs"] for one in self.admin.stats(topic)["subscriptions"]["hoarders"]["consumers"])
+        return any(consumer["blockedConsumerOnUnackedMsgs"] for consumer in self.admin.stats(topic)["subscriptions"]["hoarders"]["consumers"])
 
 
 class BlockedSubscription(BlockedConsumer):

@@ -8,7 +8,7 @@ import unittest.mock
 from collections import Counter
 
 from harness import DAY, LOADED_TOPICS, SWEEP, Broker, Daemon, Folder, Subscription, Topic, run, topic_path, wait_until
-from prometheus import Prometheus
+from support.prometheus import Prometheus
 
 NAMESPACES = [f"acme/ns-{i}" for i in range(8)]
 POLICIES = {"replication_clusters": ["fake"], "retention_policies": {"retentionTimeInMinutes": 60, "retentionSizeInMB": 0}}  # a policy_audit

@@ -5,7 +5,7 @@ import time
 import unittest
 
 from harness import DAY, Broker, Daemon, Folder, Subscription, Topic, refusing_url, run, scan, topic_path
-from prometheus import Prometheus
+from support.prometheus import Prometheus
 
 LATEST = 'tidemark_cursor_last_activity_timestamp_seconds{bound="latest",subscription="gone"}'
 

@@ -1,0 +1,1 @@
+"""End-to-end tests against real Pulsar. Run them with tests/e2e/run.sh."""

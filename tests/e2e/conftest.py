@@ -1,0 +1,94 @@
+"""Fixtures that start real Pulsar processes. Each test module gets fresh processes for each Pulsar version."""
+import pathlib
+import signal
+
+import pytest
+
+pytest.register_assert_rewrite("e2e.infra", "e2e.reclaim", "e2e.rules", "e2e.states")
+
+from e2e.infra.client import Admin, Clients  # noqa: E402
+from e2e.infra.cluster import Cluster  # noqa: E402
+from e2e.infra.standalone import Standalone  # noqa: E402
+from e2e.infra.workload import Workload  # noqa: E402
+
+DEFAULT_VERSION = "4.0.7"
+ALL_SKIPPED = 77  # the exit status that tests/run.sh reports as a skipped stage
+
+
+def pytest_addoption(parser):
+    parser.addoption("--pulsar", action="append", metavar="VERSION", help=f"Pulsar version; repeatable (default: {DEFAULT_VERSION})")
+    parser.addoption("--reclaim-table", type=pathlib.Path, metavar="FILE", help="write predicted and freed bytes to this Markdown file")
+
+
+def pytest_configure():
+    signal.signal(signal.SIGTERM, signal.default_int_handler)  # run fixture teardown on SIGTERM too
+
+
+def pytest_generate_tests(metafunc):
+    if "version" in metafunc.fixturenames:
+        metafunc.parametrize("version", metafunc.config.getoption("pulsar") or [DEFAULT_VERSION], indirect=True)
+
+
+def pytest_collection_modifyitems(items):
+    for item in items:
+        if item.get_closest_marker("single_version") and item.callspec.params["version"] != DEFAULT_VERSION:
+            item.add_marker(pytest.mark.skip(f"runs only on Pulsar {DEFAULT_VERSION}"))
+
+
+@pytest.hookimpl(hookwrapper=True, tryfirst=True)
+def pytest_sessionfinish(session):
+    yield
+    reporter = session.config.pluginmanager.get_plugin("terminalreporter")
+    if session.exitstatus == 0 and "skipped" in reporter.stats and "passed" not in reporter.stats:
+        session.exitstatus = ALL_SKIPPED
+        reporter.write_line(reporter.stats["skipped"][0].longrepr[2].removeprefix("Skipped: "))
+
+
+@pytest.fixture(scope="module")
+def version(request):
+    return request.param
+
+
+@pytest.fixture(scope="module")
+def standalone(version):
+    with Standalone(version) as broker:
+        yield broker
+
+
+@pytest.fixture(scope="module")
+def admin(standalone):
+    return Admin(standalone)
+
+
+@pytest.fixture(scope="module")
+def clients(standalone):
+    with Clients(standalone) as connected:
+        yield connected
+
+
+@pytest.fixture(scope="module")
+def workload(admin, clients):
+    created = Workload(admin, clients)
+    created.build()
+    return created
+
+
+@pytest.fixture(scope="module")
+def cluster(version):
+    """Two brokers and three bookies, without authentication."""
+    with Cluster(version, disks_mb=(1024, 1024, 1024), copies=2) as running:
+        yield running
+
+
+@pytest.fixture(scope="module")
+def secure_cluster(version):
+    """Two brokers with plain and TLS ports and JWT authentication, and one bookie."""
+    # The bookie shares the machine's disk, which may be nearly full.
+    with Cluster(version, secure=True, bookie_config={"diskUsageThreshold": 0.999, "diskUsageWarnThreshold": 0.99}) as running:
+        yield running
+
+
+@pytest.fixture(scope="module")
+def selected_scenarios(request):
+    """The `scenario` parameters of this module's selected tests, so that a fixture can start them all concurrently."""
+    return list(dict.fromkeys(item.callspec.params["scenario"] for item in request.session.items if item.module is request.module))

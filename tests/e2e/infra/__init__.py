@@ -1,0 +1,1 @@
+"""Starts Pulsar processes and clients for the end-to-end tests."""

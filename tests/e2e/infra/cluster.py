@@ -1,0 +1,345 @@
+"""Runs a Pulsar cluster on loopback. ZooKeeper, bookies and brokers are separate processes that tests can suspend or kill.
+
+Short check and garbage collection intervals reproduce in minutes what takes days in production.
+"""
+import contextlib
+import json
+import os
+import pathlib
+import shutil
+import signal
+import socket
+import subprocess
+import tempfile
+
+import pytest
+
+from e2e.infra.client import Admin, Clients, get, path_of
+from e2e.infra.jvm import data_directory, fetch_jars, java_command, java_for, print_log_tail, write_settings
+from e2e.infra.security import Certificate, Tokens
+from support.processes import free_ports, kill_group, start_process
+from support.waiting import wait_until
+
+START_DEADLINE = 240  # seconds per process
+
+BOOKIE = {
+    "allowLoopback": "true",
+    "zkLedgersRootPath": "/ledgers",
+    "zkTimeout": 10000,
+    "ledgerStorageClass": "org.apache.bookkeeper.bookie.storage.ldb.DbLedgerStorage",
+    "dbStorage_writeCacheMaxSizeMb": 16,
+    "dbStorage_readAheadCacheMaxSizeMb": 16,
+    "dbStorage_rocksDB_blockCacheSize": 8388608,
+    "dbStorage_rocksDB_writeBufferSizeMB": 4,
+    "logSizeLimit": 8388608,
+    "flushInterval": 1000,  # frequent flushes spread low-rate topics over every entry log
+    "journalMaxSizeMB": 32,
+    "journalMaxBackups": 1,
+    "journalPreAllocSizeMB": 4,
+    "journalSyncData": "false",
+    "gcWaitTime": 10000,
+    "minorCompactionThreshold": 0.2,
+    "minorCompactionInterval": 20,
+    "majorCompactionThreshold": 0.8,
+    "majorCompactionInterval": 40,
+    "diskUsageThreshold": 0.90,
+    "diskUsageWarnThreshold": 0.80,
+    "diskUsageLwmThreshold": 0.85,
+    "diskCheckInterval": 2000,
+    "isForceGCAllowWhenNoSpace": "false",  # BookKeeper's default
+    "autoRecoveryDaemonEnabled": "false",
+    "httpServerEnabled": "true",
+    "httpServerClass": "org.apache.bookkeeper.http.vertx.VertxHttpServer",
+    "statsProviderClass": "org.apache.bookkeeper.stats.prometheus.PrometheusMetricsProvider",
+    "numAddWorkerThreads": 1,
+    "numReadWorkerThreads": 1,
+    "numHighPriorityWorkerThreads": 1,
+    "serverNumIOThreads": 2,
+}
+
+BROKER = {
+    "managedLedgerMaxEntriesPerLedger": 100,  # small ledgers spread data evenly over the bookies
+    "managedLedgerMinLedgerRolloverTimeMinutes": 0,
+    "managedLedgerMaxLedgerRolloverTimeMinutes": 1,
+    "managedLedgerCacheSizeMB": 32,
+    "allowAutoTopicCreationType": "non-partitioned",
+    "brokerDeleteInactiveTopicsEnabled": "false",
+    "functionsWorkerEnabled": "false",
+    "webSocketServiceEnabled": "false",
+    "loadBalancerOverrideBrokerNicSpeedGbps": 1,
+    "loadBalancerAutoBundleSplitEnabled": "false",  # topics move only when a test moves them
+    "loadBalancerSheddingEnabled": "false",
+    "numHttpServerThreads": 8,
+    "bookkeeperNumberOfChannelsPerBookie": 2,
+    "retentionCheckIntervalInSeconds": 5,
+    "statsUpdateInitialDelayInSecs": 1,
+    "statsUpdateFrequencyInSecs": 2,
+}
+
+
+class Process:
+    """A cluster process. freeze() simulates a long GC pause: connections stay open but get no response."""
+
+    def __init__(self, name, folder, command, is_ready):
+        self.name = name
+        self.folder = folder
+        self.log_path = folder / "log"
+        self._command = command
+        self._is_ready = is_ready
+        self._process = None
+
+    @property
+    def pid(self):
+        return self._process.pid
+
+    def start(self):
+        command = self._command() if callable(self._command) else self._command
+        self._process = start_process(command, self.folder, self.log_path)
+
+    def wait_ready(self):
+        wait_until(self._has_started, f"{self.name} is ready", START_DEADLINE)
+
+    def freeze(self):
+        os.killpg(self._process.pid, signal.SIGSTOP)
+
+    def resume(self):
+        os.killpg(self._process.pid, signal.SIGCONT)
+
+    def kill(self):
+        """Sends SIGKILL. The process stays registered in ZooKeeper until its session expires."""
+        if self._process is not None:
+            kill_group(self._process)
+            self._process = None
+
+    def _has_started(self):
+        if self._process.poll() is not None:
+            raise RuntimeError(f"{self.name} exited with {self._process.returncode} during startup")
+        return self._is_ready()
+
+
+class Bookie(Process):
+    """`url` serves the bookie's metrics and admin API. `address` is its bookie ID."""
+
+    def __init__(self, index, folder, host, port, http_port, command):
+        self.url = f"http://{host}:{http_port}"
+        self.address = f"{host}:{port}"
+        super().__init__(f"bookie {index}", folder, command, lambda: get(f"{self.url}/api/v1/bookie/is_ready") is not None)
+
+
+class ClusterBroker(Process):
+    """A broker of a Cluster. Like a Standalone, it can be passed to Admin and Clients."""
+
+    cluster = "c1"
+
+    def __init__(self, index, folder, version, config, token, command):
+        host = config["advertisedAddress"]
+        self.version = version
+        self.token = token
+        self.address = f"{host}:{config['webServicePort']}"
+        self.url = f"http://{self.address}"
+        self.tls_url = f"https://{host}:{config['webServicePortTls']}" if "webServicePortTls" in config else None
+        self.binary_url = f"pulsar://{host}:{config['brokerServicePort']}"
+        super().__init__(f"broker {index}", folder, command, self._is_registered)
+
+    def _is_registered(self):
+        return self.address in (get(f"{self.url}/admin/v2/brokers/{self.cluster}", self.token) or "")
+
+
+class Cluster:
+    """Context manager for a running cluster.
+
+    disks_mb  One bookie per element, on a private tmpfs of that size (at least 160). None uses an ordinary directory.
+    copies    Ensemble size, write quorum and ack quorum.
+    secure    Configures brokers as the official Helm chart does with TLS and JWT enabled: each has its own address, and all use
+              the same plain and TLS ports. See the attributes `certificate` and `tokens`.
+    """
+
+    def __init__(self, version, disks_mb=(None,), brokers=2, copies=1, secure=False, bookie_config=None, broker_config=None):
+        self.version = version
+        self.disks_mb = disks_mb
+        self.copies = copies
+        self.broker_count = brokers
+        self.bookie_config = bookie_config or {}
+        self.broker_config = broker_config or {}
+        self.tokens = Tokens() if secure else None
+        self.token = self.tokens.admin if secure else None
+        self.folder = self.certificate = self.zookeeper = self._disks = None
+        self.bookies = []
+        self.brokers = []
+
+    def __enter__(self):
+        try:
+            self.start()
+        except BaseException:
+            self.stop()
+            raise
+        return self
+
+    def __exit__(self, *_):
+        self.stop()
+
+    def start(self):
+        self._java = java_for(self.version)
+        self.jars = fetch_jars(self.version)
+        self.folder = pathlib.Path(tempfile.mkdtemp(prefix=f"tidemark-cluster-{self.version}-", dir=data_directory()))
+        zookeeper, self.bookie_http_port, *ports = free_ports(4 + len(self.disks_mb) + 2 * self.broker_count)
+        self._zookeeper_address = f"127.0.0.1:{zookeeper}"
+        self.zookeeper = self._make_zookeeper(zookeeper)
+        self.bookies = [self._make_bookie(i, f"127.0.0.{2 + i}", ports.pop()) for i in range(len(self.disks_mb))]
+        self.brokers = [self._make_broker(i, config) for i, config in enumerate(self._listener_configs(ports))]
+        if any(self.disks_mb):
+            self._disks = self._make_disks()
+            start_all([self._disks])
+        start_all([self.zookeeper])
+        self._write_metadata()
+        start_all(self.bookies)
+        start_all(self.brokers)
+
+    def stop(self):
+        for process in self._processes():
+            process.kill()
+            print_log_tail(process.name, process.log_path, lines=15)
+        if self.folder is not None:
+            shutil.rmtree(self.folder, ignore_errors=True)
+
+    def spread_topics(self, namespace, subscription, entries):
+        """Creates eight loaded topics across all brokers, each with a backlog on `subscription`. Returns them grouped by bundle."""
+        admin = Admin(self.brokers[0])
+        admin.make_namespace(namespace)
+        topics = [f"persistent://{namespace}/left-{i}" for i in range(8)]
+        bundles = {}
+        for topic in topics:
+            admin.make_topic(topic)
+            admin.make_subscription(topic, subscription)
+            bundles.setdefault(self.bundle(topic), []).append(topic)
+        for i, group in enumerate(bundles.values()):
+            self.move(group[0], self.brokers[i % len(self.brokers)])
+        with Clients(self.brokers[0]) as clients:
+            for topic in topics:
+                clients.publish(topic, entries)
+        wait_until(lambda: set(topics) <= self.loaded_topics(), "the brokers list all topics as loaded", 150)
+        return list(bundles.values())
+
+    def loaded_topics(self):
+        return {topic for broker in self.brokers for topic in Admin(broker).broker_stats()}
+
+    def move(self, topic, broker):
+        """Moves the topic's bundle to `broker`. Topics of that bundle without clients stay unloaded."""
+        namespace = "/".join(path_of(topic).split("/")[1:3])
+
+        def try_move():
+            Admin(broker).call("PUT", f"namespaces/{namespace}/{self.bundle(topic)}/unload?destinationBroker={broker.address}")
+            with contextlib.suppress(TimeoutError):  # another broker can acquire the bundle first
+                return wait_until(lambda: self.owner(topic) is broker, "the bundle has moved", 15)
+            return False
+        wait_until(try_move, f"{broker.name} serves {topic}", 120)
+
+    def bundle(self, topic):
+        url = f"{self.brokers[0].url}/lookup/v2/topic/{path_of(topic)}/bundle"
+        return wait_until(lambda: get(url, self.token), f"the bundle of {topic}")
+
+    def owner(self, topic):
+        """Returns the broker that owns the topic, or None if the lookup fails. A lookup assigns an unowned bundle."""
+        response = get(f"{self.brokers[0].url}/lookup/v2/topic/{path_of(topic)}", self.token)
+        found = [broker for broker in self.brokers if response and json.loads(response)["httpUrl"] == broker.url]
+        return found[0] if found else None
+
+    def bookie_settings(self):
+        """Returns the Tidemark settings needed to scrape the bookies."""
+        return {"clusters.0.bookies.metrics_port": self.bookie_http_port}
+
+    def _processes(self):
+        return [*self.brokers, *self.bookies, *filter(None, (self.zookeeper, self._disks))]
+
+    def _folder(self, name):
+        folder = self.folder / name
+        folder.mkdir()
+        return folder
+
+    def _make_zookeeper(self, port):
+        folder = self._folder("zookeeper")
+        write_settings(folder / "zoo.cfg", {"tickTime": 2000, "dataDir": folder / "data", "clientPortAddress": "127.0.0.1", "clientPort": port,
+                                            "admin.enableServer": "false", "maxClientCnxns": 0})
+        command = java_command(self._java, self.jars, 128, 64, "org.apache.zookeeper.server.quorum.QuorumPeerMain", str(folder / "zoo.cfg"))
+        return Process("ZooKeeper", folder, command, lambda: listens(port))
+
+    def _write_metadata(self):
+        log = self.folder / "metadata.log"
+        command = java_command(self._java, self.jars, 128, 64, "org.apache.pulsar.PulsarClusterMetadataSetup", "--cluster", ClusterBroker.cluster,
+                               "--metadata-store", f"zk:{self._zookeeper_address}", "--configuration-metadata-store", f"zk:{self._zookeeper_address}",
+                               "--web-service-url", self.brokers[0].url, "--broker-service-url", self.brokers[0].binary_url)
+        done = start_process(command, self.folder, log)
+        try:
+            status = done.wait(START_DEADLINE)
+        finally:
+            kill_group(done)
+        if status != 0:
+            print_log_tail("the metadata setup", log)
+            raise RuntimeError(f"PulsarClusterMetadataSetup exited with {status}")
+
+    def _make_disks(self):
+        """A separate process holds the mounts, so that a killed bookie finds its data when it restarts."""
+        folder = self._folder("disks")
+        mounts = "".join(f"mkdir {i} && mount -t tmpfs -o size={size}m tmpfs {i} && " for i, size in enumerate(self.disks_mb) if size)
+        command = [*unshare_command(), "sh", "-c", mounts + "touch mounted && exec sleep infinity"]
+        return Process("the disks' mount namespace", folder, command, (folder / "mounted").exists)
+
+    def _make_bookie(self, index, host, port):
+        folder = self._folder(f"bookie-{index}")
+        disk = self.folder / "disks" / str(index) if self.disks_mb[index] else folder
+        write_settings(folder / "conf", {**BOOKIE, "advertisedAddress": host, "bookiePort": port,
+                                         "httpServerHost": host, "httpServerPort": self.bookie_http_port,
+                                         "prometheusStatsHttpPort": self.bookie_http_port, "zkServers": self._zookeeper_address,
+                                         "journalDirectory": folder / "journal", "ledgerDirectories": disk / "ledgers",
+                                         **self.bookie_config})
+        java = java_command(self._java, self.jars, 200, 200, "org.apache.bookkeeper.server.Main", "-c", str(folder / "conf"))
+        command = (lambda: [*enter_command(self._disks.pid), *java]) if self.disks_mb[index] else java
+        return Bookie(index, folder, host, port, self.bookie_http_port, command)
+
+    def _listener_configs(self, ports):
+        """Returns the address, port and security settings of each broker."""
+        if not self.tokens:
+            return [{"advertisedAddress": "127.0.0.1", "webServicePort": ports.pop(), "brokerServicePort": ports.pop()}
+                    for _ in range(self.broker_count)]
+        hosts = [f"127.0.0.{2 + i}" for i in range(self.broker_count)]
+        self.certificate = Certificate(self.folder, hosts)
+        shared = dict(zip(("webServicePort", "brokerServicePort", "webServicePortTls", "brokerServicePortTls"), ports))
+        return [{"advertisedAddress": host, **shared, **self.certificate.broker_config(), **self.tokens.broker_config()} for host in hosts]
+
+    def _make_broker(self, index, listener):
+        folder = self._folder(f"broker-{index}")
+        store = f"zk:{self._zookeeper_address}"
+        config = {**BROKER, **listener, "bindAddress": listener["advertisedAddress"], "clusterName": ClusterBroker.cluster,
+                  "metadataStoreUrl": store, "configurationMetadataStoreUrl": store, "managedLedgerDefaultEnsembleSize": self.copies,
+                  "managedLedgerDefaultWriteQuorum": self.copies, "managedLedgerDefaultAckQuorum": self.copies, **self.broker_config}
+        write_settings(folder / "conf", config)
+        command = java_command(self._java, self.jars, 400, 256, "org.apache.pulsar.PulsarBrokerStarter", "-c", str(folder / "conf"))
+        return ClusterBroker(index, folder, self.version, config, self.token, command)
+
+
+def start_all(processes):
+    for process in processes:
+        process.start()
+    for process in processes:
+        process.wait_ready()
+
+
+def unshare_command():
+    """Returns the command prefix that creates a mount namespace. Skips the test if that is not permitted."""
+    command = ["unshare", "--mount", "--propagation", "private"] if os.geteuid() == 0 else ["unshare", "--map-root-user", "--mount"]
+    with tempfile.TemporaryDirectory() as folder, contextlib.suppress(OSError):
+        if subprocess.run([*command, "mount", "-t", "tmpfs", "tmpfs", folder], capture_output=True, check=False).returncode == 0:
+            return command
+    pytest.skip("mounting a tmpfs for the bookies needs root or user namespaces")
+
+
+def enter_command(pid):
+    """Returns the command prefix that enters the mount namespace of process `pid`."""
+    more = [] if os.geteuid() == 0 else ["--user", "--preserve-credentials"]
+    return ["nsenter", "--target", str(pid), "--mount", *more, "--root", "--wd", "--"]  # --root is needed inside a chroot
+
+
+def listens(port):
+    with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", port), timeout=2):
+        return True
+    return False

@@ -1,0 +1,100 @@
+"""Runs Pulsar standalone (broker, bookie and metadata store in one JVM) on free loopback ports.
+
+Small ledgers and short check intervals reproduce in minutes what takes days in production.
+"""
+import pathlib
+import shutil
+import tempfile
+
+from e2e.infra.client import get
+from e2e.infra.jvm import data_directory, fetch_jars, java_command, java_for, version_tuple, print_log_tail, write_settings
+from e2e.infra.security import Tokens
+from support.processes import free_ports, kill_group, start_process
+from support.waiting import wait_until
+
+# Pulsar 2.8 to 5.0 accept all of these keys.
+CONFIG = {
+    "clusterName": "standalone",
+    "bindAddress": "127.0.0.1",
+    "advertisedAddress": "127.0.0.1",
+    "managedLedgerDefaultEnsembleSize": 1,
+    "managedLedgerDefaultWriteQuorum": 1,
+    "managedLedgerDefaultAckQuorum": 1,
+    "allowAutoTopicCreationType": "non-partitioned",
+    "brokerDeleteInactiveTopicsEnabled": "false",
+    "managedLedgerMaxEntriesPerLedger": 20,
+    "managedLedgerMinLedgerRolloverTimeMinutes": 0,
+    "retentionCheckIntervalInSeconds": 2,
+    "statsUpdateInitialDelayInSecs": 1,  # by default, broker stats are empty for the first minute
+    "statsUpdateFrequencyInSecs": 2,
+    "messageExpiryCheckIntervalInMinutes": 1,
+    "subscriptionExpiryCheckIntervalInMinutes": 1,
+    "brokerServiceCompactionMonitorIntervalInSeconds": 7 * 86400,  # tests trigger compaction explicitly
+    "loadBalancerEnabled": "false",
+    "loadBalancerOverrideBrokerNicSpeedGbps": 1,
+    "allowLoopback": "true",
+    "webSocketServiceEnabled": "false",
+}
+
+
+class Standalone:
+    """Context manager. With `auth`, the broker requires a JWT and `token` is a superuser's."""
+
+    cluster = "standalone"
+
+    def __init__(self, version, auth=False):
+        self.version = version
+        self.tokens = Tokens() if auth else None
+        self.token = self.tokens.admin if auth else None
+        self.process = None
+        self.folder = None
+
+    def __enter__(self):
+        try:
+            self.start()
+        except BaseException:
+            self.stop()
+            raise
+        return self
+
+    def __exit__(self, *_):
+        self.stop()
+
+    def start(self):
+        java = java_for(self.version)
+        jars = fetch_jars(self.version)
+        self.folder = pathlib.Path(tempfile.mkdtemp(prefix=f"tidemark-pulsar-{self.version}-", dir=data_directory()))
+        (self.folder / "data").mkdir()
+        web, binary, bookie, zookeeper = free_ports(4)
+        self.url = f"http://127.0.0.1:{web}"
+        self.binary_url = f"pulsar://127.0.0.1:{binary}"
+
+        settings = dict(CONFIG, webServicePort=web, brokerServicePort=binary)
+        # Pulsar 2.x trims by the persisted cursor position, which by default can lag by a minute.
+        if version_tuple(self.version) < (3,):
+            settings["managedLedgerCursorPositionFlushSeconds"] = 1
+        if self.tokens:
+            settings.update(self.tokens.broker_config())
+        conf = self.folder / "broker.conf"
+        write_settings(conf, settings)
+
+        command = java_command(java, jars, 500, 500, "org.apache.pulsar.PulsarStandaloneStarter", "--config", str(conf),
+                               "--no-functions-worker", "--no-stream-storage", "--bookkeeper-port", str(bookie))
+        if version_tuple(self.version) < (2, 11):  # later versions use RocksDB as the metadata store
+            command += ["--zookeeper-port", str(zookeeper)]
+
+        self.process = start_process(command, self.folder, self.folder / "broker.log")
+        wait_until(self._is_ready, f"Pulsar {self.version} is ready at {self.url}", 300)
+
+    def stop(self):
+        if self.process is not None:
+            kill_group(self.process)
+        if self.folder is not None:
+            print_log_tail(f"Pulsar {self.version}", self.folder / "broker.log")
+            shutil.rmtree(self.folder, ignore_errors=True)
+
+    def _is_ready(self):
+        if self.process.poll() is not None:
+            raise RuntimeError(f"Pulsar {self.version} exited with {self.process.returncode} during startup")
+        # Creating the default namespace is the last step of startup. The port opens much earlier.
+        return "public/default" in (get(f"{self.url}/admin/v2/namespaces/public", self.token) or "")

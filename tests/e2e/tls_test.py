@@ -1,0 +1,80 @@
+"""HTTPS with a token on two brokers that also have plain ports. The broker list contains only the plain ports."""
+import time
+import types
+
+import pytest
+
+from e2e.infra import monitor
+from e2e.infra.client import Admin, Clients
+from support.program import Report, options, run
+from support.waiting import wait_until
+
+pytestmark = pytest.mark.tls
+
+
+@pytest.fixture(scope="module")
+def topics(secure_cluster):
+    """Eight topics with an abandoned subscription. On each broker one is unloaded and the others also have a live consumer."""
+    bundles = secure_cluster.spread_topics("acme/secure", "old", 250)
+    owners = {topic: wait_until(lambda: secure_cluster.owner(topic), f"the owner of {topic}") for group in bundles for topic in group}
+    loaded, unloaded = [], []
+    for broker in secure_cluster.brokers:
+        first, *others = [topic for topic, owner in owners.items() if owner is broker]
+        assert others, f"{broker.name} must own at least two topics"
+        Admin(broker).unload_and_wait(first)
+        unloaded.append(first)
+        loaded += others
+    with Clients(secure_cluster.brokers[0]) as clients:
+        consumers = [clients.live(topic, "live") for topic in loaded]
+        created = time.time()
+
+        def caught_up(topic):
+            return Admin(owners[topic]).broker_stats()[topic]["subscriptions"].get("live", {}).get("msgBacklog") == 0
+        wait_until(lambda: all(map(caught_up, loaded)), "broker stats show that the consumers have caught up", every=0.5)
+        wait_until(lambda: time.time() - created > 7, "all subscriptions are older than detect.abandoned_after")
+        yield types.SimpleNamespace(loaded=loaded, unloaded=unloaded, consumers=consumers)
+
+
+@pytest.fixture
+def settings(secure_cluster, tmp_path):
+    (tmp_path / "token").write_text(secure_cluster.token)
+    return {"clusters.0.auth.token_file": tmp_path / "token", "clusters.0.tls.ca_file": secure_cluster.certificate.path,
+            **secure_cluster.bookie_settings()}
+
+
+def abandoned(report):
+    return {key for key, cursor in report.cursors.items() if cursor["state"] == "abandoned"}
+
+
+@pytest.mark.parametrize("entry_broker", [0, 1])
+def test_scan_finds_every_abandoned_subscription_and_no_live_one(secure_cluster, topics, settings, entry_broker):
+    result = monitor.scan(secure_cluster.brokers[entry_broker].tls_url, *options(settings))
+    assert result.code == 1, result
+    report = Report(result.json())
+    assert abandoned(report) == {(topic, "old") for topic in topics.loaded + topics.unloaded}
+    for topic in topics.loaded:
+        assert report.state(topic, "live") == "ok"
+        assert not report.rules_of(topic, "live")
+    assert report.document["coverage"]["unknown"] == 0
+    secure_cluster.tokens.assert_not_in(result.out, result.err)
+
+
+def test_check_succeeds(secure_cluster, topics, settings):
+    result = run("check", secure_cluster.brokers[0].tls_url, *options(settings))
+    assert result.code == 0, result
+
+
+def test_daemon_finds_every_abandoned_subscription_without_loading_topics(secure_cluster, topics, settings):
+    expected = {(topic, "old") for topic in topics.loaded + topics.unloaded}
+    with monitor.daemon(secure_cluster.brokers[0].tls_url, settings=settings) as daemon:
+        daemon.wait_ready()
+        daemon.follow(lambda report: abandoned(report) == expected, "all eight subscriptions are abandoned", polls=2)
+        assert daemon.total("tidemark_up") == 1
+    assert not secure_cluster.loaded_topics() & set(topics.unloaded)
+
+
+@pytest.mark.parametrize("missing, error", [("auth.token_file", "401"), ("tls.ca_file", "certificate")])
+def test_scan_fails_without_credentials(secure_cluster, settings, missing, error):
+    del settings[f"clusters.0.{missing}"]
+    result = monitor.scan(secure_cluster.brokers[0].tls_url, *options(settings))
+    assert result.code == 3 and error in result.err, result
