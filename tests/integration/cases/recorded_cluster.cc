@@ -6,7 +6,7 @@
 #include <span>
 #include <utility>
 
-#include "folded_sweep.h"
+#include "derived_broker_stats.h"
 #include "model/names.h"
 #include "pulsar/broker_stats_reader.h"
 #include "pulsar/internal_info.h"
@@ -18,37 +18,37 @@ namespace {
 using model::Target;
 using pulsar::Endpoint;
 
-constexpr const char* kNobody = "recording:8080";
+constexpr const char* kDefaultBroker = "recording:8080";
 constexpr std::size_t kNoCap = std::numeric_limits<std::size_t>::max();
 
-// Spellings of one path are one key: escapes and queries differ between recorders.
+// Returns a lookup key that ignores differences in percent-encoding and query parameters.
 std::string key_of(Target target, std::string_view path) {
   const auto route = pulsar::parse_path(path);
   const std::string front = std::string(model::name_of(target)) + '\n';
-  // Pages differ by their query alone.
+  // Pages of the ledger list differ only in their query, so it is kept.
   if (route.endpoint == Endpoint::kOther || route.endpoint == Endpoint::kLedgerList) return front + std::string(path);
   return front + pulsar::name_of(route.endpoint) + '\n' + route.tenant + '\n' + route.ns + '\n' + route.topic;
 }
 
-bool is_of_topic(Endpoint endpoint) {
+bool is_topic_request(Endpoint endpoint) {
   return endpoint == Endpoint::kStats || endpoint == Endpoint::kInternalStats || endpoint == Endpoint::kInternalInfo;
 }
 
-bool is_of_topic(const std::string& key) {
+bool is_topic_request(const std::string& key) {
   return key.starts_with("broker\nstats\n") || key.starts_with("broker\ninternal_");
 }
 
-// What does not change unless it is recorded again.
-bool stays(Endpoint endpoint) {
-  return !is_of_topic(endpoint) && endpoint != Endpoint::kBrokerStats && endpoint != Endpoint::kBookieMetrics &&
+// Whether a response from an earlier poll is still served when the current poll has none.
+bool persists_across_polls(Endpoint endpoint) {
+  return !is_topic_request(endpoint) && endpoint != Endpoint::kBrokerStats && endpoint != Endpoint::kBookieMetrics &&
          endpoint != Endpoint::kOther;
 }
 
-// A recording has a few topics of a broker that has many. Without the others, a case that unloads its topics would look
-// like a broker that goes down. They are in a namespace that nobody judges.
-void add_bystanders(const std::string& broker, std::map<std::string, std::string>& topics) {
-  constexpr int kBystanders = 1000;
-  for (int i = 0; i < kBystanders; ++i) {
+// Adds health check topics, which detection ignores. Without them, unloading the few topics of a case would look like a
+// broker shutdown.
+void add_filler_topics(const std::string& broker, std::map<std::string, std::string>& topics) {
+  constexpr int kFillerTopics = 1000;
+  for (int i = 0; i < kFillerTopics; ++i) {
     topics["persistent://pulsar/" + broker + "/healthcheck-" + std::to_string(i)] =
         R"({"publishers":[],"replication":{},"subscriptions":{},"producerCount":0,"msgInCount":0,"storageSize":0})";
   }
@@ -63,24 +63,23 @@ std::string json_list(const Names& names) {
 
 }  // namespace
 
-Result<RecordedCluster> RecordedCluster::load(const std::string& file, std::optional<TimeMs> until, Sweeps sweeps) {
-  RecordedCluster made;
-  made.sweeps_ = sweeps;
+Result<RecordedCluster> RecordedCluster::load(const std::string& file, std::optional<TimeMs> until) {
+  RecordedCluster result;
   auto done = inventory::RecordingReader::read_file(
       file,
       [&](const auto& head) -> Result<void> {
-        made.cluster_ = head.cluster;
-        made.version_ = head.version;
+        result.cluster_ = head.cluster;
+        result.version_ = head.version;
         return {};
       },
       [&](model::Exchange exchange) -> Result<bool> {
-        if (!until || exchange.at_ms <= *until) made.add(std::move(exchange));
+        if (!until || exchange.at_ms <= *until) result.add(std::move(exchange));
         return true;
       });
   if (!done) return done.error();
-  if (made.polls_.empty()) return Error{Errc::kMalformed, file + ": no exchange in it"};
-  made.now_ = made.polls_.front();
-  return made;
+  if (result.polls_.empty()) return Error{Errc::kMalformed, file + ": the recording is empty"};
+  result.now_ = result.polls_.front();
+  return result;
 }
 
 void RecordedCluster::add(model::Exchange exchange) {
@@ -92,10 +91,10 @@ void RecordedCluster::add(model::Exchange exchange) {
     brokers_at_[at].insert(exchange.name);
   }
   const auto route = pulsar::parse_path(exchange.path);
-  if (is_of_topic(route.endpoint)) {
+  if (is_topic_request(route.endpoint)) {
     if (exchange.status == 200) note_topic(route.topic, at);
     if (auto known = topics_.find(route.topic); known != topics_.end()) {
-      known->second.answers[at] = known->second.answers[at] || exchange.status == 200;
+      known->second.exists[at] = known->second.exists[at] || exchange.status == 200;
     }
   } else if (!route.ns.empty() && exchange.status == 200) {
     namespaces_[route.tenant].insert(route.ns);
@@ -104,7 +103,7 @@ void RecordedCluster::add(model::Exchange exchange) {
                                      [&](const pulsar::BrokerStatsTopic& topic) { note_topic(topic.name, at); });
     if (reader.feed(exchange.body)) (void)reader.finish();
   }
-  documents_[key_of(exchange.target, exchange.path)].push_back(
+  responses_[key_of(exchange.target, exchange.path)].push_back(
       {at, exchange.name, exchange.status, std::move(exchange.body)});
 }
 
@@ -114,73 +113,75 @@ void RecordedCluster::note_topic(const std::string& name, TimeMs at) {
   auto& topic = topics_[name];
   topic.tenant = parsed->tenant;
   topic.ns = parsed->ns;
-  topic.answers[at] = true;
+  topic.exists[at] = true;
 }
 
 std::vector<std::string> RecordedCluster::brokers() const {
   std::set<std::string> names;
-  for (const auto& [at, here] : brokers_at_) names.insert(here.begin(), here.end());
-  if (names.empty()) names.insert(kNobody);
+  for (const auto& [at, in_poll] : brokers_at_) names.insert(in_poll.begin(), in_poll.end());
+  if (names.empty()) names.insert(kDefaultBroker);
   return {names.begin(), names.end()};
 }
 
 std::vector<std::string> RecordedCluster::bookies() const { return {bookies_.begin(), bookies_.end()}; }
 
-// All that were heard of by now: one that a poll does not have is silent, which is not the same as gone.
+// Returns every broker seen so far. A broker that is missing from a poll stays listed but does not respond.
 std::vector<std::string> RecordedCluster::brokers_now() const {
   std::set<std::string> names;
-  for (const auto& [at, here] : brokers_at_) {
-    if (at <= now_) names.insert(here.begin(), here.end());
+  for (const auto& [at, in_poll] : brokers_at_) {
+    if (at <= now_) names.insert(in_poll.begin(), in_poll.end());
   }
   if (names.empty()) return brokers();
   return {names.begin(), names.end()};
 }
 
-// The newest not older than `from_ms`; of one poll what was answered, and by this name, if there is a choice.
-const RecordedCluster::Document* RecordedCluster::find(const std::string& key, const std::string& name,
-                                                       TimeMs from_ms) const {
-  const auto all = documents_.find(key);
-  if (all == documents_.end()) return nullptr;
-  const Document* found = nullptr;
-  const auto rank = [&](const Document& document) { return 2 * (document.status == 200) + (document.name == name); };
-  for (const auto& document : all->second) {
-    if (document.at_ms > now_ || document.at_ms < from_ms) continue;
-    const bool newer = found == nullptr || document.at_ms > found->at_ms;
-    if (newer || rank(document) > rank(*found)) found = &document;
+// Returns the newest response since `from_ms`, or nullptr. Within a poll it prefers HTTP 200, then the broker `name`.
+const RecordedCluster::RecordedResponse* RecordedCluster::find(const std::string& key, const std::string& name,
+                                                               TimeMs from_ms) const {
+  const auto all = responses_.find(key);
+  if (all == responses_.end()) return nullptr;
+  const RecordedResponse* found = nullptr;
+  const auto rank = [&](const RecordedResponse& response) {
+    return 2 * (response.status == 200) + (response.name == name);
+  };
+  for (const auto& response : all->second) {
+    if (response.at_ms > now_ || response.at_ms < from_ms) continue;
+    const bool newer = found == nullptr || response.at_ms > found->at_ms;
+    if (newer || rank(response) > rank(*found)) found = &response;
   }
   return found;
 }
 
-model::Exchange RecordedCluster::answer(Target target, const std::string& name, std::string_view path) const {
+model::Exchange RecordedCluster::respond(Target target, const std::string& name, std::string_view path) const {
   model::Exchange exchange{now_, target, name, std::string(path), 404, {}};
   if (target == Target::kBroker) {
-    auto answer = broker_answer(name == kService ? brokers_now().front() : name, path);
-    exchange.status = answer.status;
-    exchange.body = std::move(answer.body);
+    auto reply = broker_reply(name == kService ? brokers_now().front() : name, path);
+    exchange.status = reply.status;
+    exchange.body = std::move(reply.body);
     return exchange;
   }
-  const auto all = documents_.find(key_of(target, path));
-  if (all == documents_.end()) return exchange;
-  for (const auto& document : all->second) {
-    if (document.at_ms != now_ || document.name != name) continue;
-    exchange.status = document.status;
-    exchange.body = document.body;
+  const auto all = responses_.find(key_of(target, path));
+  if (all == responses_.end()) return exchange;
+  for (const auto& response : all->second) {
+    if (response.at_ms != now_ || response.name != name) continue;
+    exchange.status = response.status;
+    exchange.body = response.body;
   }
   return exchange;
 }
 
-RecordedCluster::Answer RecordedCluster::broker_answer(const std::string& name, std::string_view path) const {
+RecordedCluster::Reply RecordedCluster::broker_reply(const std::string& name, std::string_view path) const {
   const auto route = pulsar::parse_path(path);
-  if (route.endpoint == Endpoint::kBrokerStats) return sweep_of(name);
-  // Recorded addresses are nobody's here.
-  if (route.endpoint == Endpoint::kBrokers || route.endpoint == Endpoint::kBookies) return made_up(route);
-  const auto* document = find(key_of(Target::kBroker, path), name, stays(route.endpoint) ? 0 : now_);
-  if (document != nullptr) return {document->status, document->body};
-  return made_up(route);
+  if (route.endpoint == Endpoint::kBrokerStats) return broker_stats_of(name);
+  // The recorded lists contain addresses that are unreachable in a test.
+  if (route.endpoint == Endpoint::kBrokers || route.endpoint == Endpoint::kBookies) return synthesize(route);
+  const auto* response = find(key_of(Target::kBroker, path), name, persists_across_polls(route.endpoint) ? 0 : now_);
+  if (response != nullptr) return {response->status, response->body};
+  return synthesize(route);
 }
 
-// Every topic of a recorded sweep; false when it cannot be read.
-bool RecordedCluster::read_sweep(const Document& recorded, std::map<std::string, std::string>& topics) {
+// Adds the topics of a recorded broker stats response to `topics`. Returns false if it is malformed.
+bool RecordedCluster::read_broker_stats(const RecordedResponse& recorded, std::map<std::string, std::string>& topics) {
   pulsar::BrokerStatsReader reader(
       kNoCap, [](const auto&) {},
       [&](std::span<const std::string>, std::string_view object, const std::string& name) {
@@ -189,65 +190,65 @@ bool RecordedCluster::read_sweep(const Document& recorded, std::map<std::string,
   return reader.feed(recorded.body).has_value() && reader.finish().has_value();
 }
 
-// Its metadata of this poll shows every cursor's place put down, as an unload does.
+// Whether the current poll's metadata shows a clean unload: no cursor has a cursor ledger.
 bool RecordedCluster::is_closed(const std::string& topic) const {
-  const auto* document = find(key_of(Target::kBroker, pulsar::internal_info_path(topic)), {}, now_);
-  const auto info = pulsar::decode_internal_info(document == nullptr ? "" : document->body);
+  const auto* response = find(key_of(Target::kBroker, pulsar::internal_info_path(topic)), {}, now_);
+  const auto info = pulsar::decode_internal_info(response == nullptr ? "" : response->body);
   return info && std::all_of(info->cursors.begin(), info->cursors.end(),
                              [](const auto& cursor) { return cursor.cursor_ledger == -1; });
 }
 
-// Puts what this poll's documents of `broker` say of each topic in the place of what a sweep says, which may be older.
-// False when they say nothing of any.
-bool RecordedCluster::fold(const std::string& broker, std::map<std::string, std::string>& topics) const {
+// Updates `topics` from the broker's per-topic responses in the current poll, which are newer than its broker stats.
+// Returns false if the poll has no per-topic data for this broker.
+bool RecordedCluster::merge_topic_stats(const std::string& broker, std::map<std::string, std::string>& topics) const {
   bool any = false;
-  std::map<std::string, std::string> folded;
-  for (const auto& [key, documents] : documents_) {
-    if (!is_of_topic(key)) continue;
+  std::map<std::string, std::string> derived;
+  for (const auto& [key, responses] : responses_) {
+    if (!is_topic_request(key)) continue;
     const auto topic = key.substr(key.rfind('\n') + 1);
     const bool stats = key.starts_with("broker\nstats\n");
     bool had_stats = false;
     bool has_now = false;
-    for (const auto& document : documents) {
-      if (document.name != broker || document.at_ms > now_) continue;
-      has_now = has_now || document.at_ms == now_;
+    for (const auto& response : responses) {
+      if (response.name != broker || response.at_ms > now_) continue;
+      has_now = has_now || response.at_ms == now_;
       if (!stats) continue;
-      had_stats = had_stats || document.status == 200;
-      if (document.at_ms == now_) topics.erase(topic);
-      if (document.at_ms == now_ && document.status == 200) folded[topic] = folded_topic(document.body);
+      had_stats = had_stats || response.status == 200;
+      if (response.at_ms == now_) topics.erase(topic);
+      if (response.at_ms == now_ && response.status == 200) derived[topic] = to_broker_stats_topic(response.body);
     }
     const bool unloaded = had_stats && !has_now && is_closed(topic);
     if (unloaded) topics.erase(topic);
     any = any || has_now || unloaded;
   }
-  std::erase_if(folded, [](const auto& item) { return item.second.empty(); });
-  topics.merge(folded);
+  std::erase_if(derived, [](const auto& item) { return item.second.empty(); });
+  topics.merge(derived);
   return any;
 }
 
-RecordedCluster::Answer RecordedCluster::sweep_of(const std::string& broker) const {
+RecordedCluster::Reply RecordedCluster::broker_stats_of(const std::string& broker) const {
   std::map<std::string, std::string> topics;
-  const Document* recorded = nullptr;
-  const auto sweeps = documents_.find(key_of(Target::kBroker, pulsar::broker_stats_path()));
-  if (sweeps != documents_.end()) {
-    for (const auto& document : sweeps->second) {
-      if (document.at_ms <= now_ && document.name == broker) recorded = &document;
+  const RecordedResponse* recorded = nullptr;
+  const auto responses = responses_.find(key_of(Target::kBroker, pulsar::broker_stats_path()));
+  if (responses != responses_.end()) {
+    for (const auto& response : responses->second) {
+      if (response.at_ms <= now_ && response.name == broker) recorded = &response;
     }
   }
   const bool is_new = recorded != nullptr && recorded->at_ms == now_;
-  if (is_new && (sweeps_ == Sweeps::kAsRecorded || recorded->status != 200)) return {recorded->status, recorded->body};
-  if (recorded != nullptr && recorded->status == 200 && !read_sweep(*recorded, topics) && is_new)
+  if (is_new && recorded->status != 200) return {recorded->status, recorded->body};
+  if (recorded != nullptr && recorded->status == 200 && !read_broker_stats(*recorded, topics) && is_new)
     return {recorded->status, recorded->body};
   const bool blank = topics.empty();
-  const bool spoken_of = fold(broker, topics);
-  // Empty as recorded: just started, its statistics are not there yet. Without a word about any topic it is silent.
-  if (!spoken_of && is_new && blank) return {recorded->status, recorded->body};
-  if (!spoken_of && !is_new) return {0, {}};
-  add_bystanders(broker, topics);
-  return {200, sweep_document(topics)};
+  const bool has_topic_data = merge_topic_stats(broker, topics);
+  // Empty broker stats stay empty, as after a broker start. A broker without any data in this poll does not respond.
+  if (!has_topic_data && is_new && blank) return {recorded->status, recorded->body};
+  if (!has_topic_data && !is_new) return {0, {}};
+  add_filler_topics(broker, topics);
+  return {200, broker_stats_response(topics)};
 }
 
-RecordedCluster::Answer RecordedCluster::made_up(const pulsar::Route& route) const {
+RecordedCluster::Reply RecordedCluster::synthesize(const pulsar::Route& route) const {
   std::set<std::string> names;
   switch (route.endpoint) {
     case Endpoint::kVersion:
@@ -274,9 +275,9 @@ RecordedCluster::Answer RecordedCluster::made_up(const pulsar::Route& route) con
       break;
     case Endpoint::kTopics:
       for (const auto& [name, topic] : topics_) {
-        const auto after = topic.answers.upper_bound(now_);
-        const bool there = after != topic.answers.begin() && std::prev(after)->second;
-        if (topic.ns == route.ns && there) names.insert(name);
+        const auto after = topic.exists.upper_bound(now_);
+        const bool exists = after != topic.exists.begin() && std::prev(after)->second;
+        if (topic.ns == route.ns && exists) names.insert(name);
       }
       break;
     default:

@@ -1,4 +1,4 @@
-#include "folded_sweep.h"
+#include "derived_broker_stats.h"
 
 #include <limits>
 #include <utility>
@@ -13,7 +13,7 @@ namespace {
 
 constexpr const char* kBundle = "0x00000000_0xffffffff";
 
-// Name in `stats` -> name in the sweep.
+// Maps a field name in topic stats to its name in broker stats.
 using Names = std::map<std::string, std::string, std::less<>>;
 using Members = std::vector<std::pair<std::string, std::string>>;
 
@@ -50,7 +50,7 @@ const Names kReplicator = {{"connected", "connected"},
                            {"replicationBacklog", "replicationBacklog"},
                            {"replicationDelayInSeconds", "replicationDelayInSeconds"}};
 
-// Keys stay escaped as they are. False when `json` is no whole object.
+// Splits a JSON object into its members without unescaping the keys. Returns false if it is malformed.
 bool read_members(std::string_view json, Members& members) {
   formats::MemberSplitter splitter(1, std::numeric_limits<std::size_t>::max(),
                                    [&](formats::MemberSplitter::Path path, std::string_view item) -> Result<void> {
@@ -74,8 +74,8 @@ std::string renamed(std::string_view json, const Names& names) {
   return object + "}";
 }
 
-// {"sub":{...},...} with each inner object renamed.
-std::string each_renamed(std::string_view json, const Names& names) {
+// Renames the fields of each nested object in {"name":{...},...}.
+std::string nested_renamed(std::string_view json, const Names& names) {
   Members members;
   if (!read_members(json, members)) return "{}";
   std::string object = "{";
@@ -91,22 +91,22 @@ std::string json_text(std::string_view text) {
   return writer.take();
 }
 
-std::string folded_topic(std::string_view stats) {
+std::string to_broker_stats_topic(std::string_view stats) {
   Members members;
   if (!read_members(stats, members)) return {};
   std::string object = "{";
   for (const auto& [key, value] : members) {
     const auto name = kTopic.find(key);
     if (name == kTopic.end()) {
-      if (key == "subscriptions") append(object, key, each_renamed(value, kSubscription));
+      if (key == "subscriptions") append(object, key, nested_renamed(value, kSubscription));
     } else {
-      append(object, name->second, key == "replication" ? each_renamed(value, kReplicator) : value);
+      append(object, name->second, key == "replication" ? nested_renamed(value, kReplicator) : value);
     }
   }
   return object + "}";
 }
 
-std::string sweep_document(const std::map<std::string, std::string>& topics) {
+std::string broker_stats_response(const std::map<std::string, std::string>& topics) {
   std::map<std::string, std::string> namespaces;
   for (const auto& [topic, object] : topics) {
     const auto name = model::parse_topic(topic);
@@ -114,12 +114,12 @@ std::string sweep_document(const std::map<std::string, std::string>& topics) {
     auto& inner = namespaces[std::string(name->ns)];
     inner += (inner.empty() ? "" : ",") + json_text(topic) + ":" + object;
   }
-  std::string document = "{";
+  std::string response = "{";
   for (const auto& [ns, inner] : namespaces) {
-    document +=
-        (document.size() > 1 ? "," : "") + json_text(ns) + ":{\"" + kBundle + "\":{\"persistent\":{" + inner + "}}}";
+    response +=
+        (response.size() > 1 ? "," : "") + json_text(ns) + ":{\"" + kBundle + "\":{\"persistent\":{" + inner + "}}}";
   }
-  return document + "}";
+  return response + "}";
 }
 
 }  // namespace tidemark::cases

@@ -1,5 +1,5 @@
-// The daemon as it is, beside brokers and bookies that answer from the recording on ports of their own. Its clock
-// stands at a poll of the recording until the daemon has published that poll, then jumps to the next one.
+// Runs the daemon against HTTP servers that serve the recording. A virtual clock jumps from one recorded poll to the
+// next.
 #include <boost/asio/io_context.hpp>
 #include <chrono>
 #include <memory>
@@ -7,45 +7,45 @@
 #include <utility>
 #include <vector>
 
-#include "asked.h"
 #include "async/spawn.h"
 #include "base/log.h"
 #include "daemon/server/service.h"
 #include "http/client/client.h"
 #include "http/server/server.h"
+#include "polling.h"
 #include "sim/clock.h"
 #include "sim/http_faults.h"
 
 namespace tidemark::cases {
 namespace {
 
-constexpr const char* kHere = "127.0.0.1";
+constexpr const char* kLoopback = "127.0.0.1";
 constexpr Duration kForever = std::chrono::hours{24};
 
-// Everybody of the recording, listening. Lives on the io thread; `cluster` must outlive it.
-class Front {
+// One HTTP server per recorded broker and bookie. Use it on the I/O thread only; `cluster` must outlive it.
+class FakeServers {
  public:
-  static Result<std::unique_ptr<Front>> open(boost::asio::any_io_executor io, RecordedCluster& cluster,
-                                             std::size_t chunk_bytes) {
-    auto front = std::make_unique<Front>();
+  static Result<std::unique_ptr<FakeServers>> open(boost::asio::any_io_executor io, RecordedCluster& cluster,
+                                                   std::size_t chunk_bytes) {
+    auto servers = std::make_unique<FakeServers>();
     for (const auto target : {model::Target::kBroker, model::Target::kBookie}) {
       auto names = target == model::Target::kBroker ? cluster.brokers() : cluster.bookies();
       if (target == model::Target::kBroker) names.insert(names.begin(), kService);
       for (const auto& name : names) {
-        // Addresses in the order of the names, as findings about them are.
-        const auto host = "127.0.1." + std::to_string(100 + front->nodes_.size());
+        // Addresses sort in the same order as the names, so the order of findings is preserved.
+        const auto host = "127.0.1." + std::to_string(100 + servers->nodes_.size());
         auto server = http::Server::listen(io, host, 0, [&cluster, target, name, chunk_bytes](const auto& request) {
           return respond(
-              cluster.answer(target, name, request.path + (request.query.empty() ? "" : '?' + request.query)),
+              cluster.respond(target, name, request.path + (request.query.empty() ? "" : '?' + request.query)),
               chunk_bytes);
         });
         if (!server) return server.error();
         const auto address = host + ':' + std::to_string((*server)->port());
         if (target == model::Target::kBroker) cluster.publish(name, address);
-        front->nodes_.push_back({target, name, address, std::move(*server)});
+        servers->nodes_.push_back({target, name, address, std::move(*server)});
       }
     }
-    return front;
+    return servers;
   }
 
   std::vector<std::string> addresses(model::Target target) const {
@@ -56,7 +56,7 @@ class Front {
     return found;
   }
 
-  // The recording's names again, where a text has our ports.
+  // Replaces the servers' addresses in `text` with the recorded names.
   std::string with_names(std::string text) const {
     for (const auto& node : nodes_) {
       for (auto at = text.find(node.address); at != std::string::npos; at = text.find(node.address, at)) {
@@ -96,10 +96,10 @@ class Front {
   std::vector<Node> nodes_;
 };
 
-// Turns the clock, and reads the findings after the last poll.
-class Course {
+// Advances the clock after each poll, and fetches the findings after the last one.
+class PollDriver {
  public:
-  Course(boost::asio::io_context& io, RecordedCluster& cluster, sim::VirtualClock& clock)
+  PollDriver(boost::asio::io_context& io, RecordedCluster& cluster, sim::VirtualClock& clock)
       : io_(io), cluster_(cluster), clock_(clock) {}
 
   void listening(std::uint16_t port) { port_ = port; }
@@ -108,7 +108,7 @@ class Course {
     ++ended_;
     if (ended_ < cluster_.polls().size()) {
       clock_.set(cluster_.polls()[ended_]);
-      cluster_.go_to(clock_.now());
+      cluster_.select_poll(clock_.now());
     } else if (ended_ == cluster_.polls().size()) {
       async::spawn(io_.get_executor(), "read findings", read(service));
     }
@@ -125,7 +125,7 @@ class Course {
       findings_ = client.error();
     } else {
       http::Origin origin;
-      origin.host = kHere;
+      origin.host = kLoopback;
       origin.port = port_;
       http::GetOptions options;
       auto response = co_await (*client)->get(origin, "/api/v1/findings", options);
@@ -150,37 +150,37 @@ class Course {
 
 }  // namespace
 
-Result<std::string> ask_over_http(RecordedCluster& cluster, Asking asking) {
+Result<std::string> poll_over_http(RecordedCluster& cluster, PollOptions polling) {
   boost::asio::io_context io(1);
-  auto front = Front::open(io.get_executor(), cluster, asking.chunk_bytes);
-  if (!front) return front.error();
-  asking.common.url = "http://" + (*front)->addresses(model::Target::kBroker).front();  // the service
-  spend_freely(asking);
-  auto& sets = asking.common.sets;
+  auto servers = FakeServers::open(io.get_executor(), cluster, polling.chunk_bytes);
+  if (!servers) return servers.error();
+  polling.common.url = "http://" + (*servers)->addresses(model::Target::kBroker).front();  // kService
+  raise_rate_limits(polling);
+  auto& sets = polling.common.sets;
   sets.insert(sets.begin(), {"listen=127.0.0.1:0", "log.level=error"});
   if (!cluster.cluster().empty()) sets.insert(sets.begin(), "clusters.0.name=" + cluster.cluster());
-  const auto bookies = (*front)->addresses(model::Target::kBookie);
+  const auto bookies = (*servers)->addresses(model::Target::kBookie);
   for (std::size_t i = 0; i < bookies.size(); ++i) {
     sets.push_back("clusters.0.bookies.urls." + std::to_string(i) + "=http://" + bookies[i]);
   }
-  auto settings = daemon::load_settings(asking.common);
+  auto settings = daemon::load_settings(polling.common);
   if (!settings) return settings.error();
   log::set_level(settings->log.level);
 
   sim::VirtualClock clock(cluster.polls().front());
-  Course course(io, cluster, clock);
+  PollDriver driver(io, cluster, clock);
   std::unique_ptr<daemon::Service> service;
   daemon::ServiceOptions options;
-  options.on_listening = [&](std::uint16_t port) { course.listening(port); };
-  options.on_outcome = [&](const std::string&, const daemon::PollResult&) { course.poll_ended(*service); };
-  options.pause = [&](Duration) { return course.pause(); };
+  options.on_listening = [&](std::uint16_t port) { driver.listening(port); };
+  options.on_outcome = [&](const std::string&, const daemon::PollResult&) { driver.poll_ended(*service); };
+  options.pause = [&](Duration) { return driver.pause(); };
   service = std::make_unique<daemon::Service>(io, clock, std::move(*settings), std::move(options));
   if (auto started = service->start(); !started) return started.error();
   io.run();
-  (*front)->stop();
-  if (!course.findings()) return Error{Errc::kCancelled, "ended before the last poll did"};
-  if (!course.findings()->has_value()) return course.findings()->error();
-  return (*front)->with_names(**course.findings());
+  (*servers)->stop();
+  if (!driver.findings()) return Error{Errc::kCancelled, "the daemon stopped before the last poll"};
+  if (!driver.findings()->has_value()) return driver.findings()->error();
+  return (*servers)->with_names(**driver.findings());
 }
 
 }  // namespace tidemark::cases

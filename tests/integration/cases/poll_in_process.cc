@@ -1,14 +1,14 @@
-// What lib/collect does over HTTP, without it: whatever the survey wants to know next is taken from the recording.
+// Drives the inventory as lib/collect does, but with function calls instead of HTTP requests.
 #include <algorithm>
 #include <optional>
 #include <string_view>
 #include <utility>
 
-#include "asked.h"
 #include "daemon/monitor/from_settings.h"
 #include "detect/evaluate.h"
 #include "history/history.h"
 #include "inventory/inventory.h"
+#include "polling.h"
 #include "pulsar/broker_stats_reader.h"
 #include "report/web/api_json.h"
 
@@ -17,13 +17,13 @@ namespace {
 
 constexpr std::size_t kMaxTopicBytes = std::size_t{64} << 20;
 
-class Asker {
+class Poller {
  public:
-  Asker(RecordedCluster& cluster, inventory::Options options, std::size_t chunk_bytes)
+  Poller(RecordedCluster& cluster, inventory::Options options, std::size_t chunk_bytes)
       : cluster_(cluster), inventory_(std::move(options)), chunk_bytes_(chunk_bytes) {}
 
   std::shared_ptr<const model::Snapshot> poll(TimeMs at) {
-    cluster_.go_to(at);
+    cluster_.select_poll(at);
     inventory_.begin_poll(at);
     topology();
     for (const auto& ask : inventory_.sweeps()) sweep(ask);
@@ -48,11 +48,11 @@ class Asker {
     for (const auto& ask : asks) take(ask);
   }
 
-  // A document that is no good is part of what happened.
-  void take(const inventory::Request& ask) { (void)inventory_.take(cluster_.answer(ask.target, ask.name, ask.path)); }
+  // Decode errors are ignored, because some cases contain malformed responses on purpose.
+  void take(const inventory::Request& ask) { (void)inventory_.take(cluster_.respond(ask.target, ask.name, ask.path)); }
 
   void sweep(const inventory::Request& ask) {
-    const auto exchange = cluster_.answer(ask.target, ask.name, ask.path);
+    const auto exchange = cluster_.respond(ask.target, ask.name, ask.path);
     if (exchange.status != 200) return take(ask);
     inventory_.begin_sweep(ask.name);
     pulsar::BrokerStatsReader reader(
@@ -72,30 +72,31 @@ class Asker {
 
 }  // namespace
 
-void spend_freely(Asking& asking) {
-  auto& sets = asking.common.sets;
-  // What the case itself sets comes after and wins. The default share of the default rate is 6 audits a poll.
-  sets.insert(sets.begin(), {"poll.topic_requests_per_second=10000", "poll.metadata_requests_per_second=10000",
-                             asking.audits ? "poll.healthy_sample_ratio=0.00001" : "poll.healthy_sample_ratio=0",
-                             "poll.topology_interval=100ms", "detect.held_min_bytes=0"});
+void raise_rate_limits(PollOptions& polling) {
+  auto& sets = polling.common.sets;
+  // Inserted first, so that a case can override them. The ratio keeps the default of 6 sampled topics per poll.
+  sets.insert(sets.begin(),
+              {"poll.topic_requests_per_second=10000", "poll.metadata_requests_per_second=10000",
+               polling.sample_healthy ? "poll.healthy_sample_ratio=0.00001" : "poll.healthy_sample_ratio=0",
+               "poll.topology_interval=100ms", "detect.held_min_bytes=0"});
 }
 
-Result<std::string> ask_directly(RecordedCluster& cluster, Asking asking) {
-  spend_freely(asking);
-  auto settings = daemon::load_settings(asking.common, false);
+Result<std::string> poll_in_process(RecordedCluster& cluster, PollOptions polling) {
+  raise_rate_limits(polling);
+  auto settings = daemon::load_settings(polling.common, false);
   if (!settings) return settings.error();
   auto limits = daemon::limits_of(*settings);
-  limits.report_gauges = true;  // as in a replay
+  limits.report_gauges = true;  // matches `tidemark replay`
   auto origins = detect::OriginPatterns::compile(limits.origins);
   if (!origins) return origins.error();
   auto options = daemon::survey_options_of(*settings, settings->clusters.front(), {});
   options.seed = kService;
   options.cluster = cluster.cluster();
   options.bookies = cluster.bookies();
-  Asker asker(cluster, std::move(options), asking.chunk_bytes);
+  Poller poller(cluster, std::move(options), polling.chunk_bytes);
   history::History history(daemon::tuning_of(*settings));
   model::Evaluation evaluation;
-  for (const auto at : cluster.polls()) evaluation = detect::evaluate(*asker.poll(at), history, *origins, limits);
+  for (const auto at : cluster.polls()) evaluation = detect::evaluate(*poller.poll(at), history, *origins, limits);
   return report::findings_json(evaluation);
 }
 

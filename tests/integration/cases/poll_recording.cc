@@ -1,0 +1,29 @@
+// Polls a fake cluster built from a recording and prints the last poll's findings as JSON. Used by cases_test.py.
+#include <CLI/CLI.hpp>
+#include <iostream>
+#include <optional>
+
+#include "polling.h"
+
+int main(int argc, char** argv) {
+  using namespace tidemark;
+  CLI::App app{"Poll a fake cluster built from a recording"};
+  std::string mode;
+  std::string file;
+  std::optional<TimeMs> until;
+  cases::PollOptions polling;
+  app.add_option("mode", mode)->required()->check(CLI::IsMember({"in-process", "http"}));
+  app.add_option("file", file)->required();
+  app.add_option("--until", until);
+  app.add_option("--chunk", polling.chunk_bytes);
+  app.add_flag("!--no-sampling", polling.sample_healthy);
+  daemon::add_common(app, polling.common);
+  CLI11_PARSE(app, argc, argv);
+  auto cluster = cases::RecordedCluster::load(file, until);
+  if (!cluster) return daemon::fail(cluster.error());
+  const auto evaluation =
+      mode == "in-process" ? cases::poll_in_process(*cluster, polling) : cases::poll_over_http(*cluster, polling);
+  if (!evaluation) return daemon::fail(evaluation.error());
+  std::cout << *evaluation << "\n";
+  return daemon::kClean;
+}
