@@ -64,7 +64,11 @@ class Topology {
   // The label of everything about this cluster: the configured name, else what the cluster called itself by the end of
   // the first poll, else the URL's host. It does not change afterwards, or series would break off.
   std::string cluster() const;
-  void fix_label() { label_ = cluster(); }
+  void fix_label() {
+    if (label_.empty()) label_ = own_name_;
+  }
+  // The cluster name to use in admin API paths.
+  const std::string& pulsar_name() const { return own_name_.empty() ? options_.cluster : own_name_; }
 
  private:
   std::vector<Request> follow();

@@ -125,7 +125,9 @@ void Inventory::queue_suspects() {
     // Only what its broker listed in this very poll: asking for an unloaded topic would load it.
     if (due && facts.sweep.at_ms == now_) brokers_[facts.owner].suspects.push_back(name);
     if (options_.load_topics && facts.missing_since_ms && facts.listed_ms != 0 && facts.schedule.asked_ms == 0) {
-      brokers_[options_.seed].suspects.push_back(name);
+      // An unloaded topic has no owner. Any broker accepts the request and redirects it.
+      const auto& listed = topology_.brokers();
+      brokers_[listed[std::hash<std::string>{}(name) % listed.size()]].suspects.push_back(name);
     }
   }
   for (auto& [name, broker] : brokers_) {
