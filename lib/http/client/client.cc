@@ -4,9 +4,12 @@
 #include "http/client/client.h"
 
 #include <algorithm>
+#include <atomic>
+#include <boost/asio/ip/address.hpp>
 #include <chrono>
 #include <utility>
 
+#include "base/log.h"
 #include "base/units.h"
 #include "http/client/connection.h"
 #include "http/client/connection_pool.h"
@@ -20,6 +23,15 @@ namespace {
 
 namespace asio = boost::asio;
 using Clock = std::chrono::steady_clock;
+
+// Warns, once per process, if credentials for `origin` leave this host without TLS.
+void warn_if_unencrypted(const Origin& origin) {
+  static std::atomic_flag warned;
+  boost::system::error_code ignored;
+  if (origin.tls || origin.host == "localhost" || asio::ip::make_address(origin.host, ignored).is_loopback()) return;
+  if (!warned.test_and_set())
+    log::warning("http", "Sending credentials unencrypted; use an https:// URL url=" + origin.url());
+}
 
 bool printable(std::string_view text) {
   return std::all_of(text.begin(), text.end(), [](char c) { return c > ' ' && c < 0x7f; });
@@ -149,6 +161,7 @@ asio::awaitable<Result<std::shared_ptr<Connection>>> Client::State::connect(Call
 asio::awaitable<AttemptResult> Client::State::exchange(std::shared_ptr<Connection> connection, CallPointer call) {
   AttemptResult outcome;
   const auto& authorization = call->options.authorization;
+  if (!authorization.empty()) warn_if_unencrypted(call->origin);
   const auto reader = std::make_shared<ResponseReader>(call->options.max_body, guarded(authorization, call->sink));
   const auto request = call->request();
   auto ok = co_await connection->write(request, call->next_by());
