@@ -1,17 +1,13 @@
 #include "collect/fetch.h"
 
 #include <algorithm>
-#include <charconv>
-#include <limits>
 #include <utility>
 
 namespace tidemark::collect {
 namespace {
 
-namespace asio = boost::asio;
-
-constexpr int kMostRedirects = 5;
-constexpr std::size_t kMaxListBytes = std::size_t{1} << 40;  // streamed, so the size is the cluster's affair
+constexpr int kMaxRedirects = 5;
+constexpr std::size_t kMaxStreamedBytes = std::size_t{1} << 40;  // effectively unlimited: the body is not buffered
 
 bool is_redirect(int status) { return status == 301 || status == 302 || status == 307 || status == 308; }
 
@@ -20,123 +16,108 @@ bool is_streamed(pulsar::Endpoint endpoint) {
          endpoint == pulsar::Endpoint::kTopics;
 }
 
-std::string where(const http::Origin& origin, const inventory::Request& ask) {
-  return "GET " + origin.url() + ask.path.substr(0, ask.path.find('?'));
+std::string url_without_query(const http::Origin& origin, const inventory::Request& request) {
+  return origin.url() + request.path.substr(0, request.path.find('?'));
 }
 
-// What to do about what is too large.
-Error advised(const inventory::Request& ask, const Error& error) {
+Error with_size_advice(const inventory::Request& request, const Error& error) {
   if (error.code() != Errc::kTooLarge) return error;
-  auto text = error.text() + "; if that is no mistake, a larger poll.max_response_bytes takes it";
-  if (ask.target == model::Target::kBookie) {
-    text +=
-        ", but no bookie tells so much: give the port of the bookies' metrics as clusters[].bookies.metrics_port, or "
-        "their URLs";
+  auto text = error.text() + "; raise poll.max_response_bytes if this size is expected";
+  if (request.target == model::Target::kBookie) {
+    text += ". This may not be a bookie: check clusters[].bookies.metrics_port or clusters[].bookies.urls";
   }
   return {error.code(), std::move(text)};
 }
 
-Error circle(const http::Origin& origin, const inventory::Request& ask) {
-  return {Errc::kHttpStatus, where(origin, ask) + ": redirected in a circle"};
-}
-
 }  // namespace
+
+namespace asio = boost::asio;
 
 Fetcher::Fetcher(http::Client& client, http::Credentials credentials, http::Origin seed,
                  std::map<std::string, http::Origin> bookies, FetchOptions options)
     : client_(client),
       credentials_(std::move(credentials)),
-      seed_(std::move(seed)),
+      brokers_(client, std::move(seed)),
       bookies_(std::move(bookies)),
       options_(options) {}
 
-http::Origin Fetcher::origin_of(const inventory::Request& ask) const {
-  if (ask.target == model::Target::kBookie) {
-    const auto at = bookies_.find(ask.name);
-    if (at != bookies_.end()) return at->second;
-    auto parsed = http::parse_url("http://" + ask.name);
-    return parsed ? parsed->origin : http::Origin{};
-  }
-  // A lone broker is reached by the URL that was configured: what it calls itself may resolve nowhere from here.
-  if (ask.name == seed_.authority() || brokers_.size() <= 1) return seed_;
-  auto parsed = http::parse_url((seed_.tls ? "https://" : "http://") + ask.name);
-  return parsed ? parsed->origin : seed_;
+asio::awaitable<void> Fetcher::update_brokers(std::string cluster, std::vector<std::string> brokers) {
+  brokers_.set_brokers(brokers);
+  // If the credentials are unreadable, the requests that follow report the error.
+  const auto options = options_for({});
+  if (options) co_await brokers_.discover_tls_ports(std::move(cluster), *options);
 }
 
-std::string Fetcher::url_of(const inventory::Request& ask) const {
-  return origin_of(ask).url() + ask.path.substr(0, ask.path.find('?'));
+http::Origin Fetcher::origin_of(const inventory::Request& request) const {
+  if (request.target == model::Target::kBroker) return brokers_.origin_of(request.name);
+  if (const auto configured = bookies_.find(request.name); configured != bookies_.end()) return configured->second;
+  const auto url = http::parse_url("http://" + request.name);
+  return url ? url->origin : http::Origin{};
 }
 
-bool Fetcher::is_known(const http::Origin& origin) const {
-  return origin == seed_ || std::find(brokers_.begin(), brokers_.end(), origin.authority()) != brokers_.end();
+std::string Fetcher::url_of(const inventory::Request& request) const {
+  return url_without_query(origin_of(request), request);
 }
 
-Result<http::Url> Fetcher::redirected(const http::Origin& from, const http::Head& head) const {
-  const bool other_host = head.location.starts_with("//");
-  if (head.location.starts_with('/') && !other_host) return http::Url{from, head.location};
-  auto url = http::parse_url(head.location);
-  if (!url) return Error{Errc::kMalformed, "redirected to what is no URL"};
-  if (!is_known(url->origin) || (from.tls && !url->origin.tls)) {
-    return Error{Errc::kHttpStatus,
-                 "redirected to " + url->origin.url() + ", which is no broker of this cluster; not followed"};
-  }
-  return *url;
+Result<http::Url> Fetcher::redirect_target(const inventory::Request& request, const http::Origin& from,
+                                           const std::string& location) const {
+  if (location.starts_with('/') && !location.starts_with("//")) return http::Url{from, location};
+  auto url = http::parse_url(location);
+  if (!url) return Error{Errc::kMalformed, "redirect has an invalid Location header"};
+  const auto reject = [&](const char* reason) {
+    return Error{Errc::kHttpStatus, "redirect to " + url->origin.url() + " not followed: " + reason};
+  };
+  if (from.tls && !url->origin.tls) return reject("it would downgrade HTTPS to HTTP");
+  if (!brokers_.contains(url->origin)) return reject("not a broker of this cluster");
+  if (request.endpoint == pulsar::Endpoint::kBrokerStats && url->origin != from)
+    return reject("it would return the stats of another broker");
+  return url;
 }
 
-http::GetOptions Fetcher::options_for(const inventory::Request& ask) const {
+Result<http::GetOptions> Fetcher::options_for(const inventory::Request& request) {
   http::GetOptions options;
   options.total = options.idle = options_.request_timeout;
   options.connect = std::min(options.connect, options_.request_timeout);
   options.max_body = options_.max_response_bytes;
-  if (is_streamed(ask.endpoint)) {
+  if (is_streamed(request.endpoint)) {
     options.idle = options_.broker_stats_idle_timeout;
     options.total = options_.broker_stats_timeout;
-    options.max_body = kMaxListBytes;
+    options.max_body = kMaxStreamedBytes;
     options.accept_gzip = options_.gzip_sweeps;
+  }
+  if (request.target == model::Target::kBroker) {
+    auto authorization = credentials_.authorization();
+    if (!authorization) return authorization.error();
+    options.authorization = std::move(*authorization);
   }
   return options;
 }
 
-asio::awaitable<Result<http::Response>> Fetcher::get(inventory::Request ask) {
-  auto options = options_for(ask);
-  auto authorization =
-      ask.target == model::Target::kBroker ? credentials_.authorization() : Result<std::string>(std::string{});
-  if (!authorization) co_return authorization.error();
-  options.authorization = *authorization;
-  auto origin = origin_of(ask);
-  auto path = ask.path;
-  for (int hop = 0; hop <= kMostRedirects; ++hop) {
-    auto response = co_await client_.get(origin, path, options);
-    if (!response) co_return advised(ask, response.error());
-    if (!is_redirect(response->head.status)) co_return response;
-    auto next = redirected(origin, response->head);
-    if (!next) co_return next.error().at(where(origin, ask));
-    origin = next->origin;
-    path = next->path;
-  }
-  co_return circle(origin, ask);
+asio::awaitable<Result<http::Response>> Fetcher::get(inventory::Request request) {
+  http::Response response;
+  http::BodySink sink = [&response](std::string_view chunk) -> Result<void> {
+    response.body.append(chunk);
+    return {};
+  };
+  auto head = co_await stream(request, std::move(sink));
+  if (!head) co_return with_size_advice(request, head.error());
+  response.head = std::move(*head);
+  co_return response;
 }
 
-asio::awaitable<Result<http::Head>> Fetcher::stream(inventory::Request ask, http::BodySink sink) {
-  auto options = options_for(ask);
-  auto authorization = credentials_.authorization();
-  if (!authorization) co_return authorization.error();
-  options.authorization = *authorization;
-  auto origin = origin_of(ask);
-  auto path = ask.path;
-  for (int hop = 0; hop <= kMostRedirects; ++hop) {
-    auto head = co_await client_.stream(origin, path, options, sink);  // a redirect's body goes to no sink
+asio::awaitable<Result<http::Head>> Fetcher::stream(inventory::Request request, http::BodySink sink) {
+  const auto options = options_for(request);
+  if (!options) co_return options.error();
+  http::Url url(origin_of(request), request.path);
+  for (int hop = 0; hop <= kMaxRedirects; ++hop) {
+    auto head = co_await client_.stream(url.origin, url.path, *options, sink);
+    if (!head) brokers_.invalidate(request.name);
     if (!head || !is_redirect(head->status)) co_return head;
-    auto next = redirected(origin, *head);
-    if (next && ask.endpoint == pulsar::Endpoint::kBrokerStats && next->origin != origin) {
-      next =
-          Error{Errc::kHttpStatus, "redirected to " + next->origin.url() + ", whose topics are others; not followed"};
-    }
-    if (!next) co_return next.error().at(where(origin, ask));
-    origin = next->origin;
-    path = next->path;
+    auto target = redirect_target(request, url.origin, head->location);
+    if (!target) co_return target.error().at("GET " + url_without_query(url.origin, request));
+    url = std::move(*target);
   }
-  co_return circle(origin, ask);
+  co_return Error{Errc::kHttpStatus, "GET " + url_without_query(url.origin, request) + ": too many redirects"};
 }
 
 }  // namespace tidemark::collect

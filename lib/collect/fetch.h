@@ -1,14 +1,12 @@
 #pragma once
-// One question to one broker: resolves who is meant, sends the credentials, follows a redirect to a known broker and to
-// nobody else, since the token goes along.
 
 #include <boost/asio/awaitable.hpp>
-#include <functional>
 #include <map>
 #include <string>
 #include <vector>
 
 #include "base/result.h"
+#include "collect/broker_directory.h"
 #include "http/client/client.h"
 #include "http/client/credentials.h"
 #include "http/url.h"
@@ -16,6 +14,7 @@
 
 namespace tidemark::collect {
 
+// Timeouts and size limits, from the poll.* settings. The broker stats options also apply to topic lists.
 struct FetchOptions {
   Duration request_timeout{30000};
   Duration broker_stats_idle_timeout{30000};
@@ -24,33 +23,35 @@ struct FetchOptions {
   bool gzip_sweeps = false;
 };
 
+// Sends requests to brokers and bookies. Only brokers receive credentials. Redirects are followed only to brokers of
+// the cluster, and never from HTTPS to HTTP. I/O thread only.
 class Fetcher {
  public:
-  // `client` must outlive the fetcher. `bookies`: origins by authority, for those given as URLs.
+  // `client` must outlive the fetcher. `seed` is the configured URL. `bookies` maps "host:port" to configured URLs.
   Fetcher(http::Client& client, http::Credentials credentials, http::Origin seed,
           std::map<std::string, http::Origin> bookies, FetchOptions options);
 
-  // Who may be asked and redirected to besides the seed: "host:port" each.
-  void know_brokers(const std::vector<std::string>& brokers) { brokers_ = brokers; }
+  // Sets the broker IDs of the Pulsar cluster and discovers their TLS ports if needed. Calls must not overlap.
+  boost::asio::awaitable<void> update_brokers(std::string cluster, std::vector<std::string> brokers);
 
-  // Where a question goes, without its query: the part of a URL where secrets are put.
-  std::string url_of(const inventory::Request& ask) const;
+  // The request's URL for use in messages. The query is omitted because it could contain secrets.
+  std::string url_of(const inventory::Request& request) const;
 
-  boost::asio::awaitable<Result<http::Response>> get(inventory::Request ask);
-  // Streams a 200 body into `sink`; other statuses have a Head only.
-  boost::asio::awaitable<Result<http::Head>> stream(inventory::Request ask, http::BodySink sink);
+  // Any HTTP status is a success. Fails on transport errors, unreadable credentials and rejected redirects.
+  boost::asio::awaitable<Result<http::Response>> get(inventory::Request request);
+  // Like get(), but passes the body of a 2xx response to `sink` as it arrives.
+  boost::asio::awaitable<Result<http::Head>> stream(inventory::Request request, http::BodySink sink);
 
  private:
-  http::Origin origin_of(const inventory::Request& ask) const;
-  Result<http::Url> redirected(const http::Origin& from, const http::Head& head) const;
-  bool is_known(const http::Origin& origin) const;
-  http::GetOptions options_for(const inventory::Request& ask) const;
+  http::Origin origin_of(const inventory::Request& request) const;
+  Result<http::Url> redirect_target(const inventory::Request& request, const http::Origin& from,
+                                    const std::string& location) const;
+  Result<http::GetOptions> options_for(const inventory::Request& request);
 
   http::Client& client_;
   http::Credentials credentials_;
-  http::Origin seed_;
+  BrokerDirectory brokers_;
   std::map<std::string, http::Origin> bookies_;
-  std::vector<std::string> brokers_;
   FetchOptions options_;
 };
 

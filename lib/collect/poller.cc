@@ -78,6 +78,7 @@ asio::awaitable<std::shared_ptr<const model::Snapshot>> Poller::poll(TimeMs at) 
   problems_now_.clear();
   asked_kinds_.clear();
   inventory_.begin_poll(at);
+  co_await fetcher_.update_brokers(inventory_.known().pulsar_name(), inventory_.known().brokers());
   co_await topology();
   co_await sweeps();
   inventory_.end_sweeps();
@@ -92,7 +93,7 @@ asio::awaitable<std::shared_ptr<const model::Snapshot>> Poller::poll(TimeMs at) 
 asio::awaitable<void> Poller::topology() {
   for (auto asks = inventory_.topology(); !asks.empty() && !stopped_; asks = inventory_.topology()) {
     co_await all(std::move(asks));
-    fetcher_.know_brokers(inventory_.known().brokers());  // whom what comes next may be redirected to
+    co_await fetcher_.update_brokers(inventory_.known().pulsar_name(), inventory_.known().brokers());
   }
 }
 

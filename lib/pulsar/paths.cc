@@ -242,6 +242,9 @@ Route parse_path(std::string_view path) {
 
 std::string clusters_path() { return "/admin/v2/clusters"; }
 std::string brokers_path(std::string_view cluster) { return "/admin/v2/brokers/" + encode(cluster); }
+std::string owned_namespaces_path(std::string_view cluster, std::string_view broker) {
+  return brokers_path(cluster) + "/" + encode(broker) + "/ownedNamespaces";
+}
 std::string version_path() { return "/admin/v2/brokers/version"; }
 std::string runtime_configuration_path() { return "/admin/v2/brokers/configuration/runtime"; }
 std::string tenants_path() { return "/admin/v2/tenants"; }

@@ -56,6 +56,7 @@ Route parse_path(std::string_view path);
 
 std::string clusters_path();
 std::string brokers_path(std::string_view cluster);
+std::string owned_namespaces_path(std::string_view cluster, std::string_view broker);
 std::string version_path();
 std::string runtime_configuration_path();
 std::string tenants_path();

@@ -53,7 +53,7 @@ class Redirects(unittest.TestCase):
                 self.broker.behave()
                 self.broker.override(path, status=307, body="", location=f"{self.other.url}{path}")
                 ran = self.scan("--fail-on", "never")
-                self.assertIn(f"{path}: redirected to {self.other.url}, which is no broker of this cluster; not followed\n", ran.err)
+                self.assertIn(f"{path}: redirect to {self.other.url} not followed: not a broker of this cluster\n", ran.err)
                 self.assertEqual(self.other.requests, [])
 
     def test_a_sweep_is_not_taken_from_another_broker(self):
@@ -62,7 +62,7 @@ class Redirects(unittest.TestCase):
         self.other.loaded = []
         self.broker.override(SWEEP, status=307, body="", location=f"{self.other.url}{SWEEP}")
         ran = self.scan("--fail-on", "never")
-        self.assertIn(f"{self.broker.url}{SWEEP}: redirected to {self.other.url}, whose topics are others; not followed\n", ran.err)
+        self.assertIn(f"{self.broker.url}{SWEEP}: redirect to {self.other.url} not followed: it would return the stats of another broker\n", ran.err)
 
     def test_a_list_comes_from_whom_it_is_redirected_to(self):
         path = "/admin/v2/persistent/acme/shop"
@@ -94,7 +94,7 @@ class Redirects(unittest.TestCase):
                     before = len(self.broker.asked(path))
                     ran = self.scan("--strict", "--fail-on", "never")
                     self.assertEqual(ran.code, 3 if path == SWEEP else 4, ran)
-                    self.assertIn("circle", ran.err)
+                    self.assertIn("too many redirects", ran.err)
                     self.assertLessEqual(len(self.broker.asked(path)) - before, 10)
 
     def test_between_two_brokers_for_ever(self):
@@ -103,7 +103,7 @@ class Redirects(unittest.TestCase):
         self.broker.override(STATS, status=307, body="", location=f"{self.other.url}{STATS}")
         self.other.override(STATS, status=307, body="", location=f"{self.broker.url}{STATS}")
         ran = self.scan("--fail-on", "never")
-        self.assertIn("circle", ran.err)
+        self.assertIn("too many redirects", ran.err)
         self.assertLessEqual(len(self.other.asked(STATS)), 10)
 
 

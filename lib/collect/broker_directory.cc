@@ -1,0 +1,80 @@
+#include "collect/broker_directory.h"
+
+#include <algorithm>
+
+#include "pulsar/paths.h"
+#include "pulsar/web_ports.h"
+
+namespace tidemark::collect {
+
+namespace asio = boost::asio;
+
+void BrokerDirectory::set_brokers(const std::vector<std::string>& ids) {
+  std::erase_if(brokers_, [&](const auto& item) { return std::find(ids.begin(), ids.end(), item.first) == ids.end(); });
+  for (const auto& id : ids) {
+    const auto url = http::parse_url((seed_.tls ? "https://" : "http://") + id);
+    if (url) brokers_.try_emplace(id, Broker{url->origin, url->origin.port, url->origin != seed_});
+  }
+}
+
+void BrokerDirectory::invalidate(const std::string& id) {
+  if (const auto broker = brokers_.find(id); broker != brokers_.end()) broker->second.needs_lookup = true;
+}
+
+http::Origin BrokerDirectory::origin_of(const std::string& id) const {
+  // A single broker is reached through the configured URL, because its advertised name may not resolve from here.
+  const auto broker = brokers_.find(id);
+  return brokers_.size() <= 1 || broker == brokers_.end() ? seed_ : broker->second.origin;
+}
+
+bool BrokerDirectory::contains(const http::Origin& origin) const {
+  const auto matches = [&](const auto& item) { return item.second.origin.authority() == origin.authority(); };
+  return origin == seed_ || std::any_of(brokers_.begin(), brokers_.end(), matches);
+}
+
+bool BrokerDirectory::needs_lookup() const {
+  return std::any_of(brokers_.begin(), brokers_.end(), [](const auto& item) { return item.second.needs_lookup; });
+}
+
+asio::awaitable<void> BrokerDirectory::discover_tls_ports(std::string cluster, http::GetOptions options) {
+  if (!seed_.tls || brokers_.size() <= 1 || !needs_lookup()) co_return;
+  const bool seed_responds = co_await look_up_by_redirect(seed_, cluster, options);
+  // The broker behind the configured URL does not redirect to itself, but any other broker redirects to it.
+  const auto peer =
+      std::find_if(brokers_.begin(), brokers_.end(), [](const auto& item) { return !item.second.needs_lookup; });
+  if (peer != brokers_.end()) co_await look_up_by_redirect(peer->second.origin, cluster, options);
+  if (seed_responds && needs_lookup()) co_await look_up_in_configuration(options);
+  for (auto& [id, broker] : brokers_) broker.needs_lookup = false;
+}
+
+// A broker redirects a request for another broker's ownedNamespaces to that broker's TLS URL. Only the port is taken
+// from the redirect, so it cannot divert credentials to another host. Returns false if `server` does not respond.
+asio::awaitable<bool> BrokerDirectory::look_up_by_redirect(http::Origin server, std::string cluster,
+                                                           http::GetOptions options) {
+  for (auto& item : brokers_) {
+    auto& broker = item.second;
+    if (!broker.needs_lookup) continue;
+    const auto response = co_await client_.get(server, pulsar::owned_namespaces_path(cluster, item.first), options);
+    if (!response) co_return false;
+    const auto url = http::parse_url(response->head.location);
+    if (!url || !url->origin.tls || url->origin.host != broker.origin.host) continue;
+    // A redirect that merely repeats the broker ID does not prove that this port accepts TLS.
+    if (url->origin.port == broker.id_port) continue;
+    broker.origin.port = url->origin.port;
+    broker.needs_lookup = false;
+  }
+  co_return true;
+}
+
+// Fallback: assumes that a broker with the same plain port as the responding broker also has the same TLS port.
+asio::awaitable<void> BrokerDirectory::look_up_in_configuration(http::GetOptions options) {
+  const auto response = co_await client_.get(seed_, pulsar::runtime_configuration_path(), options);
+  if (!response) co_return;
+  const auto ports = pulsar::decode_web_ports(response->body);
+  if (!ports || ports->tls == 0) co_return;
+  for (auto& [id, broker] : brokers_) {
+    if (broker.needs_lookup && broker.id_port == ports->plain) broker.origin.port = ports->tls;
+  }
+}
+
+}  // namespace tidemark::collect

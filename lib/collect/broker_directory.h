@@ -1,0 +1,54 @@
+#pragma once
+
+#include <boost/asio/awaitable.hpp>
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "http/client/client.h"
+#include "http/url.h"
+
+namespace tidemark::collect {
+
+// Maps broker IDs to the addresses of their admin APIs. I/O thread only.
+//
+// Pulsar identifies a broker as "host:port" with its plain HTTP port, even in responses sent over HTTPS. If the
+// configured URL uses HTTPS, each broker's TLS port has to be discovered. Every address has the scheme of the
+// configured URL, so a failed discovery never causes credentials to be sent unencrypted.
+class BrokerDirectory {
+ public:
+  // `seed` is the configured URL. `client` must outlive the directory.
+  BrokerDirectory(http::Client& client, http::Origin seed) : client_(client), seed_(std::move(seed)) {}
+
+  // Replaces the broker list. Brokers that remain keep their discovered ports.
+  void set_brokers(const std::vector<std::string>& ids);
+
+  // Looks up the TLS ports of new and invalidated brokers. A broker keeps its previous address if the lookup fails.
+  boost::asio::awaitable<void> discover_tls_ports(std::string cluster, http::GetOptions options);
+
+  // Makes the next discovery look up this broker again. Call it after a connection to the broker fails.
+  void invalidate(const std::string& id);
+
+  http::Origin origin_of(const std::string& id) const;
+
+  // Whether the host and port are those of the configured URL or of a listed broker.
+  bool contains(const http::Origin& origin) const;
+
+ private:
+  struct Broker {
+    http::Origin origin;
+    std::uint16_t id_port = 0;  // the port in the broker ID
+    bool needs_lookup = false;
+  };
+
+  bool needs_lookup() const;
+  boost::asio::awaitable<bool> look_up_by_redirect(http::Origin server, std::string cluster, http::GetOptions options);
+  boost::asio::awaitable<void> look_up_in_configuration(http::GetOptions options);
+
+  http::Client& client_;
+  http::Origin seed_;
+  std::map<std::string, Broker> brokers_;
+};
+
+}  // namespace tidemark::collect
