@@ -3,7 +3,7 @@
 namespace tidemark::daemon {
 
 void MetricsObserver::name_cluster(std::string cluster) {
-  if (!cluster_.empty()) return;
+  if (cluster == cluster_) return;
   cluster_ = std::move(cluster);
   metrics_.add_cluster(cluster_);
   for (const auto& what : std::exchange(waiting_, {})) what();
