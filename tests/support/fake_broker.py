@@ -42,11 +42,11 @@ TOPIC_PATHS = {
 }
 ALL = {**TOPOLOGY, **TOPIC_PATHS, "sweep": BROKER_STATS}
 HTML = {"body": "<html><body>Sign in</body></html>", "content_type": "text/html"}
-SHORT_TIMEOUTS = {"poll__request_timeout": "300ms", "poll__broker_stats_idle_timeout": "300ms", "poll__broker_stats_timeout": "1s"}  # for what hangs
+SHORT_TIMEOUTS = {"poll__request_timeout": "300ms", "poll__broker_stats_idle_timeout": "300ms", "poll__broker_stats_timeout": "1s"}
 
 
 class Subscription:
-    """`idle_days`: since when nobody consumed."""
+    """`idle_days` is the time since the last consumer activity."""
 
     def __init__(self, name, consumers=0, backlog=0, idle_days=0.0, properties=None):
         self.name, self.consumers, self.backlog, self.idle_days = name, consumers, backlog, idle_days
@@ -73,7 +73,7 @@ class Subscription:
 
 
 class Topic:
-    """Two closed ledgers of 100 entries and an empty open one. `parked`: it was unloaded gracefully."""
+    """A topic with two closed ledgers of 100 entries and an empty open ledger. `parked` gives it the metadata of a clean unload."""
 
     SIZE = 100
 
@@ -138,7 +138,7 @@ class Topic:
 
 
 def encoded(cursor):
-    """As Java's URLEncoder writes it."""
+    """Encodes a cursor name like Java's URLEncoder."""
     return urllib.parse.quote_plus(cursor, safe="*-._")
 
 
@@ -147,14 +147,21 @@ def iso(at):
 
 
 def default_topics():
-    """One left behind, one alive beside it, one healthy topic."""
+    """Returns a topic with an abandoned and an active subscription, and a healthy topic."""
     return [Topic("orders", Subscription("gone", backlog=120, idle_days=30), Subscription("live", consumers=1, backlog=3), first_ledger=10),
             Topic("payments", Subscription("billing", consumers=2, backlog=1), first_ledger=20)]
 
 
 class Override:
-    """What one path answers instead. `pieces`: a function of the broker that yields the body; `cut`: the body ends, and the connection
-    with it, after so many bytes; `hang`: the request is read and nothing is ever sent; `raw`: these bytes, and the end of the connection."""
+    """A replacement response or injected fault.
+
+    pieces  function of the broker that yields the body in chunks
+    cut     close the connection after this many body bytes
+    hang    never respond
+    delay   seconds to wait before responding
+    raw     send these bytes instead of an HTTP response, then close the connection
+    times   apply to this many requests only
+    """
 
     def __init__(self, status=200, body=None, content_type="application/json", hang=False, delay=0.0, cut=None, chunked=False, location=None,
                  pieces=None, times=None, raw=None):
@@ -164,18 +171,18 @@ class Override:
 
 
 class Broker:
-    """Serves the admin paths of one tenant with the namespaces of its topics. A context manager."""
+    """Context manager that serves the admin API for the tenant acme. Tests may change its attributes while it runs."""
 
     def __init__(self, topics=None, token=None, tls=None, cluster=CLUSTER):
         self.topics = default_topics() if topics is None else topics
         self.token = token
         self.cluster = cluster
-        self.brokers = None  # "host:port" of each; None: only this one
-        self.loaded = None  # None: every topic is in the sweep, else their local names
-        self.stats_seconds = 60  # how old the sweep may be, as it says
+        self.brokers = None  # the cluster's brokers as "host:port"; None lists only this broker
+        self.loaded = None  # local names of the loaded topics; None means all
+        self.stats_seconds = 60  # statsUpdateFrequencyInSecs
         self.requests = []  # (path, Authorization)
-        self.clock_ahead = 0  # of the Date of its answers, seconds
-        self.removed = []  # (local topic, subscription), by DELETE as an operator sends it
+        self.clock_ahead = 0  # seconds added to the Date header
+        self.removed = []  # (local topic name, subscription) of each successful DELETE
         self.closing = threading.Event()
         self._overrides = []
         self._lock = threading.Lock()
@@ -201,7 +208,7 @@ class Broker:
             daemon_threads = True
             request_queue_size = 64
 
-            def handle_error(self, *_):  # a client that leaves in the middle is what is tested
+            def handle_error(self, *_):  # tests disconnect in the middle of responses on purpose
                 pass
 
         self.server = Server(("127.0.0.1", 0), Handler)
@@ -222,7 +229,7 @@ class Broker:
         self.server.server_close()
 
     def override(self, path, **how):
-        """`path`: a regular expression for the whole path without its query. The newest that fits is used."""
+        """Adds an Override for the paths that fully match the regular expression `path`. The newest matching override wins."""
         with self._lock:
             self._overrides.insert(0, (re.compile(path), Override(**how)))
 
@@ -251,7 +258,7 @@ class Broker:
         return namespaces
 
     def remove(self, path):
-        """A subscription, as the broker does it: its name is decoded twice."""
+        """Deletes a subscription. Like Pulsar, the fake broker URL-decodes the name twice."""
         for one in self.topics:
             begin = urllib.parse.unquote(topic_path(one.local, "subscription/", one.ns))
             if not path.startswith(begin):
@@ -267,7 +274,7 @@ class Broker:
         return 404, "application/json", b'{"reason":"Subscription not found"}'
 
     def document(self, path):
-        """Status, content type, body."""
+        """Returns (status, content type, body) for a GET request."""
         namespaces = sorted({NAMESPACE} | {one.ns for one in self.topics})
         fixed = {
             "/admin/v2/clusters": [self.cluster],
@@ -368,7 +375,7 @@ class Broker:
 
 
 def refusing_url():
-    """A port on which nothing listens: bound, and so nobody else's, for the life of the process."""
+    """Returns a URL that refuses connections. Its port stays reserved until the process exits."""
     holder = socket.socket()
     holder.bind(("127.0.0.1", 0))
     _holders.append(holder)

@@ -1,14 +1,15 @@
-"""A real Prometheus beside the daemons under test, for what they ask of it. Knows nothing of the other tests' helpers: tests/e2e uses it, too."""
+"""Runs a real Prometheus for the tests that restore history from it."""
 import json
 import socket
 import subprocess
-import time
 import urllib.parse
 import urllib.request
 
+from support.waiting import wait_until
+
 
 class Prometheus:
-    """The server itself, scraping `targets` (host:port) twice a second. A context manager; its files go into `folder`."""
+    """Context manager. Scrapes `targets` (host:port) twice per second and stores its data in `folder`."""
 
     def __init__(self, folder, targets):
         self.folder, self.targets = folder, targets
@@ -30,7 +31,7 @@ class Prometheus:
         self.process.wait()
         self.log.close()
 
-    def ask(self, promql):
+    def query(self, promql):
         try:
             with urllib.request.urlopen(f"{self.url}/api/v1/query?{urllib.parse.urlencode({'query': promql})}", timeout=5) as answer:
                 return json.load(answer)["data"]["result"]
@@ -38,8 +39,4 @@ class Prometheus:
             return []
 
     def wait_for(self, promql, deadline=60):
-        end = time.monotonic() + deadline
-        while not self.ask(promql):
-            if time.monotonic() >= end:
-                raise AssertionError(f"not within {deadline} s: {promql} at Prometheus")
-            time.sleep(0.1)
+        wait_until(lambda: self.query(promql), f"a result for {promql}", deadline, every=0.2)

@@ -1,5 +1,4 @@
-"""`record --anonymize`: no name of the input is left, the same name is always replaced by the same, and a replay comes to the same verdicts.
-Held against every recording there is: real brokers' and cases'."""
+"""`record --anonymize` replaces every name consistently and does not change the findings. Checked on all recordings in the repository."""
 import json
 import pathlib
 import re
@@ -9,14 +8,15 @@ import urllib.parse
 from harness import FAST, Broker, Folder, Subscription, Topic, options, run, scan, states
 
 TESTS = pathlib.Path(__file__).resolve().parents[2]
-OWN = [path for path in TESTS.glob("cases/own/*.ndjson") if path.stem != "hostile-documents"]  # its documents are not whole
-RECORDINGS = sorted([*TESTS.glob("data/pulsar-*/*.ndjson"), *TESTS.glob("cases/*.ndjson"), *TESTS.glob("cases/recordings/*/*.ndjson"), *OWN])
-MAPS = {"subscriptions", "replication", "cursors", "partitions"}  # members whose keys are names
+CASES = TESTS / "integration" / "cases"
+RECORDINGS = sorted(path for path in [*TESTS.glob("data/pulsar-*/*.ndjson"), *CASES.rglob("*.ndjson")]
+                    if path.stem != "malformed-responses" and path.parent.name != "field")  # protection_test.py covers field/
+MAPS = {"subscriptions", "replication", "cursors", "partitions"}  # JSON objects whose keys are names
 PULSARS = {"pulsar", "system", "persistent", "non-persistent", "__change_events", "__compaction", "pulsar.dedup", "pulsar.repl",
            "pulsar.repl-persistent", "reader"}
-# Names of the input that are words of the format as well.
+# Names in the recordings that also occur as keywords of the format.
 WORDS = {"a", "b", "n", "x", "s", "system", "reader", "topic", "sub", "tenant", "namespace", "consumer", "producer", "host", "cluster", "other", "metrics"}
-ORIGIN = {"origin", "group"}  # of the name itself: not kept
+ORIGIN = {"origin", "group"}  # fields derived from the subscription name, which anonymization changes
 
 
 def decoded(cursor):
@@ -24,7 +24,7 @@ def decoded(cursor):
 
 
 class Pairs:
-    """Which original became which replacement, from two documents of one shape side by side."""
+    """Builds the mapping from original to anonymized names by walking both recordings, and checks that it is one-to-one."""
 
     def __init__(self, test):
         self.test, self.forward, self.back = test, {}, {}
@@ -78,16 +78,16 @@ class Pairs:
         elif isinstance(one, str) and one != other:
             self.add(one, other)
         elif isinstance(one, float):
-            self.test.assertAlmostEqual(one, other, delta=abs(one) * 1e-12)  # its last digit is the reader's
+            self.test.assertAlmostEqual(one, other, delta=abs(one) * 1e-12)  # parsing can change the last digit
         else:
             self.test.assertEqual(one, other)
 
 
-SWEEP_LEVELS = [True, False, False, True]
+SWEEP_LEVELS = [True, False, False, True]  # whether the keys are names at each level: namespace, bundle, domain, topic
 
 
 def pieces(name):
-    """What of a name nobody may see again."""
+    """Yields the parts of a name that must not appear in an anonymized recording."""
     for piece in re.split(r"[/:\s]+", name):
         piece = re.sub(r"^(pulsar\.repl\.|reader-|multiTopicsReader-)", "", re.sub(r"-partition-\d+$", "", piece))
         if piece and piece not in PULSARS and piece not in WORDS and not re.fullmatch(r"\d{1,5}", piece):
@@ -95,18 +95,18 @@ def pieces(name):
 
 
 def renamed(value, forward, key=""):
-    """A verdict about other names."""
+    """Returns a JSON report with its names replaced through `forward`, without the fields that cannot be compared."""
     if isinstance(value, dict):
         return {name: renamed(item, forward, name) for name, item in value.items() if name not in ORIGIN | {"summary", "subject"}}
     if isinstance(value, list):
         return [renamed(item, forward, key) for item in value]
-    if key == "names":  # several in one text, in the order that they give
+    if key == "names":  # a comma-separated list, sorted by name
         return ", ".join(sorted(forward.get(one, one) for one in value.split(", ")))
     return forward.get(value, value) if isinstance(value, str) else value
 
 
 def in_order(document):
-    """Without the order that names give."""
+    """Sorts the parts of a report whose order depends on names."""
     for cursor in document["cursors"]:
         cursor["reclaimable_shared_with"].sort()
     for part in ("cursors", "removed"):
@@ -139,7 +139,7 @@ class Anonymize(unittest.TestCase):
             pairs.line(one, other)
         return pairs
 
-    def test_no_name_is_left(self):
+    def test_no_original_name_remains(self):
         self.assertGreater(len(RECORDINGS), 20)
         for recording in RECORDINGS:
             with self.subTest(recording.name):
@@ -149,11 +149,11 @@ class Anonymize(unittest.TestCase):
                 self.assertTrue(names)
                 self.assertEqual({name for name in names if re.search(rf"(?<![A-Za-z]){re.escape(name)}(?![A-Za-z])", text)}, set())
 
-    def test_the_same_verdicts(self):
+    def test_findings_are_unchanged(self):
         for recording in RECORDINGS:
             with self.subTest(recording.name):
                 forward = self.anonymized(recording).forward
-                # A finding may name the cluster alone.
+                # Findings can contain a replicator's cluster name without the prefix.
                 forward |= {name.removeprefix("pulsar.repl."): new.removeprefix("pulsar.repl.") for name, new in forward.items() if name.startswith("pulsar.repl.")}
                 ran, original = polls(recording)
                 other_ran, other = polls(self.file)
@@ -193,19 +193,19 @@ class Copy(unittest.TestCase):
         for word in words:
             self.assertIn(word, ran.err)
 
-    def test_a_copy_of_a_copy(self):
+    def test_copying_is_idempotent(self):
         first = run("record", "--from", str(RECORDINGS[0]), "--out", str(self.file))
         self.assertEqual(first.code, 0, first)
         again = run("record", "--from", str(self.file), "--out", "-")
         self.assertEqual((again.code, again.out), (0, self.file.read_text(encoding="utf-8")))
 
-    def test_what_does_not_go_together(self):
+    def test_conflicting_options_are_rejected(self):
         source = str(RECORDINGS[0])
         for arguments in (("http://127.0.0.1:1",), ("--for", "1m"), ("--tenant", "acme"), ("--config", "x")):
             self.refused(run("record", "--from", source, "--out", str(self.file), *arguments), "--from")
         self.assertFalse(self.file.exists())
 
-    def test_a_slip_of_the_pen_costs_no_file(self):
+    def test_invalid_input_leaves_files_unchanged(self):
         kept = self.folder.write("kept.ndjson", "precious\n")
         self.refused(run("record", "--from", "/nowhere", "--out", str(kept)), "/nowhere")
         self.refused(run("record", "--from", str(kept), "--out", str(self.file)), "kept.ndjson", "not a tidemark recording")
@@ -213,8 +213,7 @@ class Copy(unittest.TestCase):
         self.assertEqual(kept.read_text(), "precious\n")
         self.assertFalse(self.file.exists())
 
-    def test_what_replay_refuses_is_not_copied(self):
-        """Nor is anything left of it, and what was there stays."""
+    def test_malformed_recording_is_rejected_without_writing_output(self):
         text = RECORDINGS[0].read_text(encoding="utf-8")
         head, *lines = text.splitlines(keepends=True)
         self.assertNotEqual(json.loads(lines[0])["at_ms"], json.loads(lines[-1])["at_ms"])
@@ -229,7 +228,3 @@ class Copy(unittest.TestCase):
             self.assertEqual(out.read_text(), "precious\n")
             ran = run("record", "--from", str(odd), "--out", "-")
             self.assertEqual(ran.code, 2, ran)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,4 +1,4 @@
-"""Bookies that answer with something else, or with too much: one line in the log, once, and a count."""
+"""Invalid or oversized bookie responses are logged once and counted."""
 import json
 import unittest
 
@@ -13,7 +13,7 @@ class Bookies(unittest.TestCase):
         self.broker = self.enterContext(Broker())
         self.bookie = self.enterContext(Broker([]))
         self.port = self.bookie.authority.rpartition(":")[2]
-        self.ways = {  # how the daemon knows of it
+        self.ways = {  # configuration for each way of discovering the bookie
             "configured": f"    bookies: {{urls: ['{self.bookie.url}']}}",
             "named by the broker": f"    bookies: {{metrics_port: {self.port}}}",
         }
@@ -22,7 +22,7 @@ class Bookies(unittest.TestCase):
     def warnings(self, daemon):
         return [line for line in daemon.log_lines(self.bookie.authority) if " warning " in line]
 
-    def test_a_page_instead_of_metrics(self):
+    def test_html_instead_of_metrics(self):
         for way, settings in self.ways.items():
             with self.subTest(way):
                 self.bookie.behave()
@@ -39,13 +39,12 @@ class Bookies(unittest.TestCase):
                     self.assertEqual(self.warnings(daemon), said)
                     self.assertIn("answers again", daemon.log_text())
 
-    def test_one_that_hangs_keeps_no_topic_from_being_asked(self):
-        """It took all the time of each poll."""
+    def test_hanging_bookie_does_not_block_topic_requests(self):
         self.bookie.override(".*", hang=True)
         with Daemon(self.broker.url, url_settings=self.ways["configured"], poll__interval="1s", poll__request_timeout="1s") as daemon:
             daemon.wait_states(gone="abandoned", live="ok")
 
-    def test_more_directories_than_any_bookie_has(self):
+    def test_too_many_ledger_directories(self):
         text = METRICS + "".join(f"bookie_ledger_dir_{i}_usage 1.0\n" for i in range(300))
         self.bookie.override("/metrics", body=text, content_type="text/plain")
         with Daemon(self.broker.url, url_settings=self.ways["configured"]) as daemon:
@@ -56,7 +55,7 @@ class Bookies(unittest.TestCase):
             _, series = daemon.get("/metrics")
             self.assertEqual(len([line for line in series.splitlines() if line.startswith("tidemark_bookie_dir_usage_ratio{")]), 256)
 
-    def test_figures_that_cannot_be(self):
+    def test_out_of_range_values(self):
         for bad in ("NaN", "-5", "5000"):
             with self.subTest(bad):
                 self.bookie.override("/metrics", body=METRICS + f"bookie_ledger_dir__b_usage {bad}\n", content_type="text/plain")
@@ -70,7 +69,7 @@ class Bookies(unittest.TestCase):
                     self.assertEqual(len(usage), 1, usage)
                     self.assertIn('dir="_a"', usage[0])
 
-    def test_one_that_does_not_end(self):
+    def test_endless_response(self):
         def endless(broker):
             while not broker.closing.is_set():
                 yield b"bookie_SERVER_STATUS 1\n" * 1000
@@ -84,7 +83,7 @@ class Bookies(unittest.TestCase):
                           "clusters[].bookies.metrics_port"):
                 self.assertIn(words, said[0])
 
-    def test_check_says_why_there_are_no_metrics(self):
+    def test_check_explains_missing_metrics(self):
         urls = {"clusters.0.bookies.urls.0": self.bookie.url}
         for status, words in ((401, "/metrics answered 401, it refuses: bookies are sent no credentials"), (403, "answered 403, it refuses"),
                               (503, "/metrics answered 503")):
@@ -103,7 +102,7 @@ class Bookies(unittest.TestCase):
         self.assertEqual(ran.code, 1, ran)
         self.assertIn("/metrics does not answer", ran.out)
 
-    def test_several_at_one_host(self):
+    def test_several_bookies_on_one_host(self):
         two = {"bookies": [{"bookieId": "127.0.0.1:3181"}, {"bookieId": "127.0.0.1:3182"}]}
         self.broker.override("/admin/v2/bookies/all", body=json.dumps(two))
         self.bookie.override("/metrics", body=METRICS, content_type="text/plain")
@@ -118,11 +117,7 @@ class Bookies(unittest.TestCase):
         self.assertEqual(ran.code, 0, ran)
         self.assertIn(words, ran.out)
 
-    def test_a_pass_says_it_too(self):
+    def test_scan_reports_invalid_metrics(self):
         self.bookie.override(".*", **HTML)
         ran = run("scan", self.broker.url, "--fail-on", "never", *options({**FAST, "clusters.0.bookies.metrics_port": self.port}))
         self.assertIn(NO_BOOKIE, " ".join(ran.out.split()))
-
-
-if __name__ == "__main__":
-    unittest.main()

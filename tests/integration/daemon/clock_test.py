@@ -1,12 +1,9 @@
-"""Clocks that are wrong, and are set: our own one, while the daemon runs and while it does not, and those of brokers. No cursor that somebody works
-with is ever `abandoned`, and nothing that is due waits for a clock to catch up.
-"""
-import os
+"""Clock skew and clock steps, on Tidemark's host and on brokers, must not cause false `abandoned` findings or delay polling."""
 import struct
 import time
 import unittest
 
-from harness import BUILD_DIR, DAY, SWEEP, Broker, Daemon, Folder, Subscription, Topic, iso, wait_until
+from harness import BUILD_DIR, DAY, SANITIZED, SWEEP, Broker, Daemon, Folder, Subscription, Topic, iso, wait_until
 
 SET_CLOCK = str(BUILD_DIR / "bin" / "libset_clock.so")
 NAMED = "    name: fake"
@@ -14,14 +11,14 @@ BORN = time.time()
 
 
 class Weekly(Subscription):
-    """Of a broker that started with this test: nothing but watching tells when it was used."""
+    """A subscription whose activity timestamps are 0, as after a broker restart."""
 
     def stats(self):
         return {key: 0 if key.startswith("last") else value for key, value in super().stats().items()}
 
 
 class Young(Topic):
-    """Made with this test, so that no age is longer."""
+    """A topic created when the test started, which bounds the age of its cursors."""
 
     def internal_stats(self):
         document = super().internal_stats()
@@ -38,7 +35,7 @@ class Young(Topic):
 
 
 class SetClock:
-    """Our clock, seconds ahead of the true one."""
+    """Offsets the daemon's wall clock by a number of seconds through LD_PRELOAD."""
 
     def __init__(self, path, ahead=0):
         self.path = path
@@ -54,7 +51,8 @@ def cursor(daemon, name="weekly"):
     return next(one for one in daemon.findings()["cursors"] if one["cursor"] == name)
 
 
-class Clock(unittest.TestCase):
+@unittest.skipIf(SANITIZED, "LD_PRELOAD cannot be combined with a sanitizer")
+class ClockSteps(unittest.TestCase):
     def setUp(self):
         folder = self.enterContext(Folder())
         self.state = folder.path / "state"
@@ -70,16 +68,16 @@ class Clock(unittest.TestCase):
 
     def wait_sweeps(self, count=3):
         begin = len(self.broker.asked(SWEEP))
-        wait_until(lambda: len(self.broker.asked(SWEEP)) >= begin + count, f"{count} more sweeps")
+        wait_until(lambda: len(self.broker.asked(SWEEP)) >= begin + count, f"{count} more broker stats requests")
 
     def check_young(self, daemon):
-        """It was seen a moment ago, and is not for longer there than this test."""
+        """The cursor must be idle and no older than the test."""
         one = cursor(daemon)
         self.assertEqual(one["state"], "idle")
         self.assertLessEqual(one["age_seconds"]["low"], time.time() - BORN + 1)
 
     def check_follows(self, daemon):
-        """What moves is seen, and what is new is found: nothing waits for the clock to catch up."""
+        """The daemon must still detect cursor movement and new topics."""
         place = cursor(daemon)["mark_delete"]
         self.weekly.backlog -= 10
         wait_until(lambda: cursor(daemon)["mark_delete"] != place, "the cursor is seen to move")
@@ -87,7 +85,7 @@ class Clock(unittest.TestCase):
         daemon.wait_states(weekly="idle", reporter="idle")
         self.check_young(daemon)
 
-    def test_a_clock_that_is_set_while_the_daemon_is_away(self):
+    def test_step_while_the_daemon_is_stopped(self):
         for ahead in (-10 * DAY, 10 * DAY):
             with self.subTest(ahead=ahead):
                 self.clock.set(ahead)
@@ -102,7 +100,7 @@ class Clock(unittest.TestCase):
                     wait_until(lambda: daemon.log_lines("what is remembered moved along"), "the step is said")
                     self.check_young(daemon)
 
-    def test_a_clock_that_is_set_while_the_daemon_runs(self):
+    def test_step_while_the_daemon_runs(self):
         for ahead in (-10 * DAY, 10 * DAY):
             with self.subTest(ahead=ahead):
                 self.clock.set(ahead)
@@ -115,7 +113,7 @@ class Clock(unittest.TestCase):
                     self.check_follows(daemon)
                 self.broker.topics = self.broker.topics[:1]
 
-    def test_a_clock_that_is_set_while_the_brokers_are_away(self):
+    def test_step_while_brokers_are_unavailable(self):
         self.clock.set(-10 * DAY)
         with self.daemon() as daemon:
             self.wait_judged(daemon)
@@ -129,9 +127,9 @@ class Clock(unittest.TestCase):
             self.check_young(daemon)
 
 
-class Brokers(unittest.TestCase):
-    def test_each_has_a_clock_of_its_own(self):
-        """One is ten days behind; its cursor was used an hour ago by its clock. One tells the truth, and its cursor is idle for as long."""
+class BrokerClockSkew(unittest.TestCase):
+    def test_skew_is_corrected_per_broker(self):
+        """One broker's clock is ten days behind. Its cursor, last used an hour ago, must not appear ten days old."""
         late = self.enterContext(Broker([Topic("late", Subscription("hourly", backlog=120, idle_days=1 / 24), first_ledger=10)]))
         right = self.enterContext(Broker([Topic("right", Subscription("daily", backlog=120, idle_days=1), first_ledger=30)]))
         late.clock_ahead = -10 * DAY
@@ -150,7 +148,3 @@ class Brokers(unittest.TestCase):
             self.assertLess(cursor(daemon, "hourly")["age_seconds"]["low"], DAY)
             self.assertGreaterEqual(cursor(daemon, "daily")["age_seconds"]["low"], DAY - 5)
             self.assertTrue(daemon.log_lines(late.authority), "the broker whose clock is wrong is named")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,4 +1,4 @@
-"""The command line: what is wrong with it is said in one line, what the exit status says, and what `check` tells."""
+"""Command-line errors, exit codes and the output of `check`."""
 import json
 import unittest
 
@@ -12,7 +12,7 @@ class Usage(unittest.TestCase):
         for word in words:
             self.assertIn(word, ran.err)
 
-    def test_what_does_not_exist(self):
+    def test_invalid_commands_and_options(self):
         url = "http://127.0.0.1:1"
         self.refused(run("scna", url), "scna")
         self.refused(run())
@@ -24,7 +24,7 @@ class Usage(unittest.TestCase):
         self.refused(run("record", url), "--out")
         self.refused(run("replay"), "file")
 
-    def test_the_url_may_come_behind_settings(self):
+    def test_url_may_follow_options(self):
         url = refusing_url()
         ran = run("scan", "--set", "poll.interval=1s", "--set", "poll.topic_requests_per_second=9", url)
         self.assertEqual(ran.code, 3, ran)
@@ -78,8 +78,7 @@ class Usage(unittest.TestCase):
             self.refused(run("scan", "--config", str(wrong)), "wrong.yaml", "3", "tsl", "tls")
             self.refused(run("scan", "--config", str(folder.path)), str(folder.path))
 
-    def test_files_that_the_configuration_names(self):
-        """`check` said `configuration ok` first."""
+    def test_missing_token_and_ca_files(self):
         with Broker() as broker:
             for setting in ("auth.token_file", "tls.ca_file"):
                 for command in ("scan", "check"):
@@ -89,7 +88,7 @@ class Usage(unittest.TestCase):
                 self.refused(run("check", "--config", str(two)), "/nowhere/file")
             self.assertEqual(broker.requests, [])
 
-    def test_listening(self):
+    def test_unusable_listen_address(self):
         ran = run("serve", "http://127.0.0.1:1", "--set", "listen=192.0.2.1:0")
         self.refused(ran, "192.0.2.1")
 
@@ -105,12 +104,12 @@ class ScanStatus(unittest.TestCase):
         return run("scan", broker.url, *options({"poll.topic_requests_per_second": "1000"}), *arguments).code
 
     def test_fail_on(self):
-        with Broker() as broker:  # one warning
+        with Broker() as broker:  # produces one warning
             self.assertEqual([self.status(broker, "--fail-on", one) for one in ("info", "warning", "critical", "never")], [1, 1, 0, 0])
             self.assertEqual(self.status(broker), 1)
         with Broker(topics=[Topic("orders", Subscription("unused", idle_days=30))]) as broker:
             self.assertEqual([self.status(broker, "--fail-on", one) for one in ("warning", "critical", "never")], [0, 0, 0])
-        with Broker(topics=[Topic("orders", Subscription("gone", backlog=50, idle_days=1))]) as broker:  # idle, an info
+        with Broker(topics=[Topic("orders", Subscription("gone", backlog=50, idle_days=1))]) as broker:  # produces one info finding
             self.assertEqual([self.status(broker, "--fail-on", one) for one in ("info", "warning")], [1, 0])
 
     def test_strict(self):
@@ -128,7 +127,7 @@ class ScanStatus(unittest.TestCase):
                 self.assertEqual(ran.code, 0, ran)
                 self.assertEqual({one["cursor"] for one in ran.json()["cursors"]}, wanted)
 
-    def test_filters_that_match_nothing_are_slips(self):
+    def test_filter_without_matches_is_an_error(self):
         with Broker() as broker:
             for arguments in (("--topic", "acme/shop/paymnts"), ("--namespace", "acme/shpo"), ("--tenant", "other")):
                 ran = scan(broker.url, "--fail-on", "never", *arguments)
@@ -141,7 +140,7 @@ class ScanStatus(unittest.TestCase):
             self.assertEqual(run("scan", "--config", str(config), "--cluster", "b").code, 1)
             self.assertEqual(run("scan", "--config", str(config), "--cluster", "a").code, 3)
 
-    def test_only_what_is_harmless_is_asked(self):
+    def test_scan_avoids_endpoints_with_side_effects(self):
         with Broker() as broker:
             scan(broker.url)
             paths = {path.partition("?")[0] for path, _ in broker.requests}
@@ -151,7 +150,7 @@ class ScanStatus(unittest.TestCase):
 
 
 class Check(unittest.TestCase):
-    def test_all_well(self):
+    def test_healthy_cluster(self):
         with Broker() as broker:
             ran = run("check", broker.url)
         self.assertEqual(ran.code, 0, ran)
@@ -159,7 +158,7 @@ class Check(unittest.TestCase):
         self.assertIn("cluster fake, Pulsar 4.0.7", ran.out)
         self.assertIn("2 topics loaded", ran.out)
 
-    def test_what_is_lost(self):
+    def test_denied_endpoint_is_reported_with_its_effect(self):
         for path, title, lost in (("/admin/v2/namespaces/acme/shop", "namespace policies", "retention is unknown"),
                                   (".*/internalStats", "positions of a loaded topic", "no position"),
                                   ("/admin/v2/persistent/acme/shop/partitioned", "list of partitioned topics", "stale_topic_metadata"),
@@ -174,31 +173,26 @@ class Check(unittest.TestCase):
                 self.assertIn("403", lines[at])
                 self.assertIn(lost, lines[at + 1])
 
-    def test_allowed_here_and_refused_there(self):
+    def test_endpoint_denied_for_some_topics(self):
         with Broker() as broker:
             broker.override(topic_path("orders", "internalStats"), status=403)
             ran = run("check", broker.url)
         self.assertEqual(ran.code, 1, ran)
         self.assertRegex(ran.out, r"FAIL  positions of a loaded topic .*403: not everywhere")
 
-    def test_the_sweep_refused(self):
+    def test_broker_stats_denied(self):
         with Broker() as broker:
             broker.override(SWEEP, status=401)
             ran = run("check", broker.url)
         self.assertEqual(ran.code, 1, ran)
         self.assertIn("no subscription can be judged", ran.out)
 
-    def test_nobody_there(self):
+    def test_unreachable_cluster(self):
         url = refusing_url()
         ran = run("check", url)
         self.assertEqual(ran.code, 3, ran)
         self.assertIn("refused", ran.out + ran.err)
 
-    def test_it_judges_nothing_as_served(self):
-        """A configuration that `check` accepts is one that `serve` starts with."""
+    def test_accepts_the_configuration_of_a_running_daemon(self):
         with Broker() as broker, Daemon(broker.url) as daemon:
             self.assertEqual(run("check", "--config", str(daemon.config)).code, 0)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,4 +1,4 @@
-"""What operators write about names, from the YAML file to what is printed, exported and logged: `origins`, `owners`, `silences`."""
+"""The `origins`, `owners` and `silences` settings, from the configuration file to output, metrics and logs."""
 import datetime
 import json
 import unittest
@@ -33,7 +33,7 @@ def of(document, cursor):
     return next(one for one in document["cursors"] if one["cursor"] == cursor)
 
 
-class Contract(unittest.TestCase):
+class Annotations(unittest.TestCase):
     def setUp(self):
         self.broker = self.enterContext(Broker(topics()))
         self.folder = self.enterContext(Folder())
@@ -59,7 +59,7 @@ class Contract(unittest.TestCase):
         self.assertEqual({one["cursor"]: (one["severity"], one["evidence"]["exception"]) for one in findings},
                          {"ledger-reader": ("info", "read once a year"), "nightly-load": ("info", "by hand")})
 
-    def test_scan_says_it_and_fails_no_run(self):
+    def test_silenced_findings_are_shown_but_do_not_fail_a_scan(self):
         ran = self.scan(contract(), "--format", "json")
         self.assertEqual(ran.code, 0, ran)
         self.assert_silenced(ran.json())
@@ -69,7 +69,7 @@ class Contract(unittest.TestCase):
         self.assertIn("abandoned (silenced)", table.out)
         self.assertIn(f"silenced until {NEXT_YEAR}: read once a year; owner team-audit", table.out)
 
-    def test_without_it_they_speak(self):
+    def test_findings_are_warnings_without_a_silence(self):
         self.broker.topics[1].subscriptions[0].properties = {"tidemark.keep": "false"}
         ran = self.scan("", "--format", "json")
         self.assertEqual(ran.code, 1, ran)
@@ -78,19 +78,19 @@ class Contract(unittest.TestCase):
         self.assertGreater(audit["topic_reclaimable_bytes"], 0)
         self.assertEqual((nightly["severity"], nightly["exception"]), ("warning", None))
 
-    def test_the_namespace_owns_what_nobody_claims(self):
+    def test_namespace_property_is_the_default_owner(self):
         self.broker.override(f"/admin/v2/namespaces/{NAMESPACE}", body=json.dumps({"properties": {"owner": "team-shop"}}))
         document = self.scan(contract(), "--format", "json").json()
         self.assertEqual((of(document, "ledger-reader")["owner"], of(document, "nightly-load")["owner"]), ("team-shop", "anna"))
 
-    def test_replay_says_the_same(self):
+    def test_replay_applies_silences(self):
         recording = str(self.folder.path / "recording.ndjson")
         self.assertEqual(run("record", self.broker.url, "--out", recording, *options(FAST)).code, 0)
         ran = run("replay", recording, "--config", self.config(contract()), "--format", "json")
         self.assertEqual(ran.code, 0, ran)
         self.assert_silenced(ran.json())
 
-    def test_an_ended_exception_is_told_once_and_speaks(self):
+    def test_expired_silence_is_logged_once_and_has_no_effect(self):
         poll = "".join(f"  {key.removeprefix('poll.')}: {value}\n" for key, value in FAST.items())
         text = f"listen: 127.0.0.1:0\nclusters: [{{url: {self.broker.url}}}]\npoll:\n{poll}{contract(LAST_YEAR)}"
         with Daemon(self.broker.url, config=text) as daemon:
@@ -104,7 +104,7 @@ class Contract(unittest.TestCase):
             self.assertEqual(daemon.total("tidemark_subscriptions", **abandoned), 2)
             self.assertEqual(daemon.total("tidemark_subscriptions_silenced", **abandoned), 1)
             self.assertEqual(daemon.total("tidemark_findings", rule="abandoned", severity="warning"), 1)
-            # Prolonged and read again: silent, and its bytes are no leftover's.
+            # After the silence is extended, the subscription's bytes no longer count as reclaimable.
             self.assertGreater(daemon.total("tidemark_topic_reclaimable_bytes", topic=topic_name("audit")), 0)
             daemon.folder.write("tidemark.yaml", text.replace(str(LAST_YEAR), str(NEXT_YEAR)))
             self.assertEqual(daemon.ask("/-/reload", "POST")[0], 202)
@@ -112,7 +112,7 @@ class Contract(unittest.TestCase):
             self.assertEqual(daemon.total("tidemark_subscriptions", **abandoned), 2)
             self.assertEqual(daemon.total("tidemark_topic_reclaimable_bytes", topic=topic_name("audit")), 0)
 
-    def test_bad_ones_are_refused_with_their_place(self):
+    def test_invalid_entries_are_rejected_with_line_and_column(self):
         for text, place in (("owners:\n  - {pattern: '(', owner: a}\n", "3:15: owners.0.pattern: '(' is not"),
                             ("silences:\n  - {pattern: a, until: soon, reason: b}\n", "3:25: silences.0.until: 'soon' is not a date"),
                             ("origins:\n  - {pattern: '', origin: named}\n", "3:15: origins.0.pattern: missing")):
@@ -121,7 +121,3 @@ class Contract(unittest.TestCase):
                 self.assertEqual((ran.code, ran.out), (2, ""), ran)
                 self.assertEqual(len(ran.err.splitlines()), 1, ran)
                 self.assertIn(f"tidemark.yml:{place}", ran.err)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,13 +1,13 @@
-"""A disk that does not answer keeps the state from being read and written, and nothing else from going on."""
-import os
+"""A hanging disk blocks state reads and writes but not monitoring or shutdown."""
 import unittest
 
-from harness import BUILD_DIR, Broker, Daemon, Folder, wait_until
+from harness import BUILD_DIR, SANITIZED, Broker, Daemon, Folder, wait_until
 from restore_test import forget
 
 WRITTEN = "tidemark_state_last_write_timestamp_seconds"
 
 
+@unittest.skipIf(SANITIZED, "LD_PRELOAD cannot be combined with a sanitizer")
 class HangingDisk(unittest.TestCase):
     def setUp(self):
         self.folder = self.enterContext(Folder())
@@ -23,7 +23,7 @@ class HangingDisk(unittest.TestCase):
         self.sign.touch()
         wait_until(lambda: daemon.log_lines("the disk did not answer within 5s"), "that is said")
 
-    def test_monitoring_goes_on(self):
+    def test_monitoring_continues_while_a_write_hangs(self):
         with self.daemon() as daemon:
             self.hang(daemon)
             before = daemon.total(WRITTEN)
@@ -35,8 +35,7 @@ class HangingDisk(unittest.TestCase):
             self.assertEqual(len(daemon.log_lines(" warning ")), 1)
             self.assertEqual(len(daemon.log_lines("the disk answers again")), 1)
 
-    def test_monitoring_begins(self):
-        """It waited for the disk, and asked no broker for as long."""
+    def test_monitoring_starts_while_the_initial_read_hangs(self):
         with self.daemon() as daemon:
             daemon.wait_states(gone="abandoned")
             wait_until(lambda: daemon.total(WRITTEN), "the state is written")
@@ -56,13 +55,9 @@ class HangingDisk(unittest.TestCase):
         with self.daemon() as daemon:
             daemon.wait_states(gone="abandoned", live="ok")
 
-    def test_the_daemon_ends_all_the_same(self):
+    def test_shutdown_does_not_wait_for_the_disk(self):
         with self.daemon() as daemon:
             self.hang(daemon)
             seconds, status = daemon.end()
             self.assertEqual(status, 0, daemon.log_text())
             self.assertLess(seconds, 5)
-
-
-if __name__ == "__main__":
-    unittest.main()

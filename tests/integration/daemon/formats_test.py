@@ -1,4 +1,4 @@
-"""`--format` of scan and replay: CSV as Python reads it, the text that /metrics serves, a check's line and statuses; `replay --until --each`."""
+"""The CSV, Prometheus and Nagios output formats, and the options and errors of `replay`."""
 import csv
 import io
 import json
@@ -28,7 +28,7 @@ def series_of(samples):
 
 
 def check_of(text):
-    """Status word, what is said, {label: value}, details."""
+    """Parses Nagios output into (status, summary, performance data, detail lines)."""
     first, *details = text.splitlines()
     said, bar, performance = first.partition(" | ")
     head = re.fullmatch(r"TIDEMARK (OK|WARNING|CRITICAL|UNKNOWN) - (.+)", said)
@@ -51,7 +51,7 @@ class Csv(unittest.TestCase):
         summaries = {(one["topic"], one["cursor"]): one["summary"] for one in document["findings"] if one["cursor"]}
         self.assertEqual({(row["topic"], row["cursor"]): row["summary"] for row in rows if row["summary"]}, summaries)
 
-    def test_names_made_to_break_it(self):
+    def test_special_characters_and_formulas_are_escaped(self):
         names = ["=1+1", "+49", "-1", "@SUM(A1)", "'quoted", 'a,"b"', "two\nlines", "blau\u00fc\u6f6e", "tab\there"]
         with Broker(topics=[Topic("orders", *[Subscription(name, backlog=50, idle_days=30) for name in names])]) as broker:
             raw = as_bytes("scan", broker.url, "--format", "csv", *options(FAST)).decode()
@@ -61,7 +61,7 @@ class Csv(unittest.TestCase):
             self.assertNotIn(row["cursor"][0], "=+-@")
             self.assertEqual((row["backlog_entries"], row["mark_delete_ledger_id"], row["mark_delete_entry_id"]), ("50", "11", "49"))
 
-    def test_each(self):
+    def test_each_prints_one_header_and_all_polls(self):
         raw = as_bytes("replay", RECORDING, "--format", "csv", "--each", *SHORT).decode()
         rows = rows_of(raw)
         self.assertEqual(raw.count("at_ms,topic,"), 1)
@@ -71,7 +71,7 @@ class Csv(unittest.TestCase):
 
 
 class Prometheus(unittest.TestCase):
-    def test_the_series_that_serve_exports(self):
+    def test_scan_prints_the_same_series_as_serve(self):
         with Broker() as broker:
             ran = run("scan", broker.url, "--format", "prometheus", "--fail-on", "never", *options(FAST))
             self.assertEqual((ran.code, ran.err), (0, ""), ran)
@@ -84,7 +84,7 @@ class Prometheus(unittest.TestCase):
         self.assertIn("tidemark_cursor_pinned_bytes", families)
         self.assertEqual(series_of(scanned), series_of(one for one in served if one[0] in families))
         self.assertTrue(ran.out.endswith("\n"))
-        for line in ran.out.splitlines():  # node_exporter's textfile collector refuses samples with a time
+        for line in ran.out.splitlines():  # node_exporter's textfile collector rejects samples with timestamps
             self.assertRegex(line, r"^#|\s\S+$")
             if not line.startswith("#"):
                 self.assertEqual(len(line.rpartition("}")[2].split()), 1 if "{" in line else 2, line)
@@ -99,7 +99,7 @@ class Prometheus(unittest.TestCase):
         self.assertNotIn("tidemark_cursor_pinned_bytes{", capped.out)
 
 
-class Check(unittest.TestCase):
+class Nagios(unittest.TestCase):
     def checked(self, *arguments, status, code):
         ran = run(*arguments, "--format", "nagios")
         self.assertEqual((ran.code, ran.err), (code, ""), ran)
@@ -131,7 +131,7 @@ class Check(unittest.TestCase):
             _, data, details = self.checked("scan", broker.url, *options(FAST), status="OK", code=0)
             self.assertEqual((details, data["abandoned"], data["ok"]), ([], "0", "1"))
 
-    def test_whatever_is_wrong_is_unknown(self):
+    def test_every_error_gives_status_unknown(self):
         url = refusing_url()
         said, _, _ = self.checked("scan", url, status="UNKNOWN", code=3)
         self.assertIn(url.removeprefix("http://"), said)
@@ -142,7 +142,7 @@ class Check(unittest.TestCase):
             with self.subTest(arguments):
                 self.checked(*arguments, status="UNKNOWN", code=3)
 
-    def test_a_bar_in_a_name(self):
+    def test_pipe_character_is_escaped(self):
         with Broker(topics=[Topic("orders", Subscription("a|b=1B;;", backlog=50, idle_days=30))]) as broker:
             _, _, details = self.checked("scan", broker.url, *options(FAST), status="WARNING", code=1)
         self.assertIn("[a\\x7cb=1B;;]", "\n".join(details))
@@ -162,8 +162,7 @@ class Replay(unittest.TestCase):
         for word in words:
             self.assertIn(word, ran.err)
 
-    def test_until_is_a_recording_that_ends_there(self):
-        """Up to and including the poll at that time; the same verdicts as of a file without the later ones."""
+    def test_until_equals_a_recording_truncated_after_that_poll(self):
         for at in self.times:
             shorter = self.folder.write("shorter.ndjson", self.head + "".join(one for one in self.lines if json.loads(one)["at_ms"] <= at))
             whole = run("replay", str(shorter), "--format", "json", *SHORT)
@@ -173,7 +172,7 @@ class Replay(unittest.TestCase):
         self.refused(run("replay", RECORDING, "--until", str(self.times[0] - 1)), "--until", str(self.times[0]))
         self.refused(run("replay", RECORDING, "--until", "-1"), "--until")
 
-    def test_each_ends_with_what_one_prints(self):
+    def test_each_equals_until_for_every_poll(self):
         each = run("replay", RECORDING, "--format", "json", "--each", *SHORT).out.splitlines()
         self.assertEqual([json.loads(line)["at_ms"] for line in each], self.times)
         for line, at in zip(each, self.times, strict=True):
@@ -185,11 +184,10 @@ class Replay(unittest.TestCase):
         self.assertEqual(len(heads), len(self.times), ran)
         self.assertEqual(ran.out.count("\n\n" + heads[1]), 1, ran)
 
-    def test_what_shows_one_poll_only(self):
+    def test_each_is_rejected_for_the_prometheus_format(self):
         self.refused(run("replay", RECORDING, "--each", "--format", "prometheus"), "--each", "prometheus", "--until")
 
-    def test_one_odd_file(self):
-        """What is wrong with it is said, not that nobody answered."""
+    def test_recording_without_usable_responses(self):
         head = json.dumps({"tidemark_recording": 1, "pulsar_cluster": "c", "pulsar_version": "4.0.7"}) + "\n"
         line = {"at_ms": 1, "target": "broker", "name": "b:8080", "path": "/admin/v2/what/is/this", "status": 200, "body": {}}
         odd = self.folder.write("odd.ndjson", head + json.dumps(line) + "\n")
@@ -200,8 +198,7 @@ class Replay(unittest.TestCase):
         self.assertIn(f"every answer in it is a refusal or an error; the first is 401 on {SWEEP}", ran.err)
         self.refused(run("replay", RECORDING, "--cluster", "c"), "--cluster")
 
-    def test_cut_off(self):
-        """A recorder that was killed: said with the line, and what was written whole can still be judged."""
+    def test_truncated_recording_can_be_replayed_with_until(self):
         text = self.head + "".join(self.lines)
         cut = self.folder.write("cut.ndjson", text[:len(text) - 100])
         self.refused(run("replay", str(cut)), f"cut.ndjson:{len(self.lines) + 1}:", "cut off", "--until")
@@ -215,7 +212,3 @@ class Replay(unittest.TestCase):
         packed = self.folder.path / "recording.ndjson.gz"
         packed.write_bytes(b"\x1f\x8b\x08\x00 whatever")
         self.refused(run("replay", str(packed)), "recording.ndjson.gz", "gunzip")
-
-
-if __name__ == "__main__":
-    unittest.main()

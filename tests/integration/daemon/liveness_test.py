@@ -1,11 +1,11 @@
-"""A live subscription stays alive in the daemon's eyes whatever its broker fails to say."""
+"""Failed or incomplete broker responses must never make a subscription with a consumer look abandoned."""
 import unittest
 
 from harness import SWEEP, Broker, Daemon, Onlooker, topic_path
 
 
 class NeverAbandoned(unittest.TestCase):
-    """A live subscription whose consumer does nothing, so that only our knowledge of the consumer protects it."""
+    """The consumer has been inactive for 30 days, so only its connection shows that the subscription is in use."""
 
     def setUp(self):
         self.broker = self.enterContext(Broker())
@@ -14,8 +14,7 @@ class NeverAbandoned(unittest.TestCase):
         self.live.idle_days = 30
 
     def polls(self, spoil, mend, live=("ok", "unknown", "idle"), polls=3):
-        # Longer than the fault lasts, shorter than everything else: a wrong reading of `no consumer` for one poll must not
-        # make a verdict, because the consumer was seen a moment ago.
+        # The threshold is longer than the injected fault, so the recently seen consumer still counts as activity.
         with Daemon(self.broker.url, detect__abandoned_after="20s") as daemon:
             daemon.wait_states(gone="abandoned", live="ok", billing="ok")
             with Onlooker(daemon) as onlooker:
@@ -28,14 +27,14 @@ class NeverAbandoned(unittest.TestCase):
             self.assertNotIn("abandoned", onlooker.rules.get("live", set()))
             self.assertLessEqual(onlooker.ever["gone"], {"abandoned", "unknown"})
 
-    def test_refused_sweeps(self):
+    def test_failed_broker_stats_requests(self):
         statuses = iter((500, 403))
         self.polls(lambda: self.broker.override(SWEEP, status=next(statuses)), self.broker.behave, live=("ok", "unknown"))
 
-    def test_refused_documents_of_the_topic(self):
+    def test_failed_topic_requests(self):
         self.polls(lambda: self.broker.override(topic_path("orders", ".*"), status=500), self.broker.behave, live=("ok",))
 
-    def test_a_sweep_without_consumers_for_a_moment(self):
+    def test_consumer_briefly_missing_from_broker_stats(self):
         real = self.live.consumers
 
         def spoil():
@@ -45,8 +44,7 @@ class NeverAbandoned(unittest.TestCase):
             self.live.consumers = real
         self.polls(spoil, mend)
 
-    def test_consumers_that_are_no_list(self):
-        """A document that does not say who is connected says nothing; it does not say nobody."""
+    def test_malformed_consumer_list_means_unknown_rather_than_empty(self):
         honest = self.live.sweep
 
         def lying(lie):
@@ -64,7 +62,3 @@ class NeverAbandoned(unittest.TestCase):
                     self.live.sweep = honest
                     daemon.wait_states(live="ok")
                 self.assertLessEqual(onlooker.ever["live"], {"ok", "unknown"}, lie)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,4 +1,4 @@
-"""Names without end: what is remembered stays within its limits, who was there before is watched on as ever, and it is said once."""
+"""Memory limits: when topics or subscriptions exceed a limit, known ones stay monitored and the limit is logged once."""
 import unittest
 
 from harness import Broker, Daemon, Subscription, Topic, default_topics, wait_until
@@ -8,18 +8,18 @@ NAMES = sum(1 + len(one.subscriptions) for one in default_topics())
 
 
 def flood(front, count):
-    """Subscriptions that were left behind just now, with names of 100 characters."""
+    """Returns a topic with `count` newly idle subscriptions whose names have 100 characters."""
     return Topic("zz-flood", *(Subscription(f"{front}-{i}-".ljust(100, "x"), backlog=10) for i in range(count)), first_ledger=50)
 
 
-class Names(unittest.TestCase):
+class Limits(unittest.TestCase):
     def setUp(self):
         self.broker = self.enterContext(Broker())
 
     def cursors(self, daemon, front):
         return [one for one in daemon.findings()["cursors"] if one["cursor"].startswith(front)]
 
-    def test_memory_that_is_full_takes_nobody_new_and_says_so_once(self):
+    def test_full_history_does_not_track_new_cursors(self):
         with Daemon(self.broker.url, history__max_bytes="64KiB") as daemon:
             before = next(one for one in daemon.wait_states(gone="abandoned")["cursors"] if one["cursor"] == "gone")
             for limit in ("cursors", "topics", "figures"):
@@ -35,16 +35,16 @@ class Names(unittest.TestCase):
             after = next(one for one in daemon.findings()["cursors"] if one["cursor"] == "gone")
             for key in ("state", "since_ms", "state_since_ms", "evidence"):
                 self.assertEqual(after[key], before[key], key)
-            # Who has a place keeps it; who has none is seen anew at each poll.
+            # Untracked cursors have no history, so their state_since_ms changes with every poll.
             since = {one["cursor"]: one["state_since_ms"] for one in found}
             daemon.wait_polls(1)
             moved = [one for one in self.cursors(daemon, "many") if one["state_since_ms"] != since[one["cursor"]]]
             self.assertEqual(len(moved), daemon.total("tidemark_history_untracked", what="cursors"))
-            # The flood ends, and there is room again.
+            # Deleting the subscriptions frees capacity.
             self.broker.topics = default_topics() + [flood("few", 1)]
-            wait_until(lambda: daemon.total("tidemark_history_untracked", what="cursors") == 0, "nobody is refused")
+            wait_until(lambda: daemon.total("tidemark_history_untracked", what="cursors") == 0, "all cursors are tracked")
 
-    def test_topics_beyond_the_limit_are_counted_and_not_looked_at(self):
+    def test_topics_over_the_limit_are_counted_but_not_evaluated(self):
         with Daemon(self.broker.url, poll__max_tracked_objects=NAMES) as daemon:
             before = daemon.wait_states(gone="abandoned")
             self.assertEqual(daemon.total("tidemark_topics", state="refused"), 0)
@@ -56,9 +56,9 @@ class Names(unittest.TestCase):
             self.assertEqual(after["coverage"]["unknown"], 50)
             self.assertEqual(len(daemon.log_lines("50 topics that are new, or have new subscriptions, are not looked at")), 1)
             self.broker.topics = default_topics()
-            wait_until(lambda: daemon.total("tidemark_topics", state="refused") == 0, "there is room again")
+            wait_until(lambda: daemon.total("tidemark_topics", state="refused") == 0, "all topics are tracked")
 
-    def test_a_topic_with_more_subscriptions_than_there_is_place_for_is_unknown(self):
+    def test_topic_with_too_many_subscriptions_is_unknown(self):
         with Daemon(self.broker.url, poll__max_tracked_objects=NAMES + 10) as daemon:
             daemon.wait_states(gone="abandoned")
             few = self.broker.topics[0].subscriptions
@@ -71,7 +71,7 @@ class Names(unittest.TestCase):
             daemon.wait_states(gone="abandoned")
             self.assertEqual(daemon.total("tidemark_topics", state="refused"), 0)
 
-    def test_names_that_come_and_go_do_not_add_up(self):
+    def test_subscription_churn_does_not_grow_memory(self):
         with Daemon(self.broker.url, history__max_removed="100") as daemon:
             daemon.wait_states(gone="abandoned")
             for i in range(8):
@@ -85,7 +85,3 @@ class Names(unittest.TestCase):
             self.assertLess(daemon.total("tidemark_history_bytes"), 300 * 300)
             self.assertEqual(len(daemon.log_lines("history.max_removed (100) is met")), 1)
             daemon.wait_states(gone="abandoned")
-
-
-if __name__ == "__main__":
-    unittest.main()

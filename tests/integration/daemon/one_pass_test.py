@@ -1,15 +1,15 @@
-"""`scan` and `plan` with a daemon's configuration go on from what it has written, and leave that as it is."""
+"""`scan` and `plan` read a daemon's state file when given its configuration, and never modify it."""
 import signal
 import unittest
 
 from harness import FAST, SWEEP, options, run
-from state_test import FILE, NAMED, State, cursor
+from state_test import FILE, State, cursor
 
 TOLD = "ages are what the cluster tells"
 
 
 class Written(State):
-    """A daemon has watched; then the topic was loaded again, and the broker knows nothing of before."""
+    """A daemon has saved its state, and then a topic reload has reset the broker's activity timestamps."""
 
     def setUp(self):
         super().setUp()
@@ -27,7 +27,7 @@ class Written(State):
         return self.ask("scan", "--format", "json", *arguments)
 
     def stopped(self):
-        """The daemon writes no more, and still holds its folder."""
+        """Suspends the daemon, which stops its writes but keeps the state directory locked."""
         self.written(self.watching)
         self.watching.process.send_signal(signal.SIGSTOP)
         self.addCleanup(self.watching.process.send_signal, signal.SIGCONT)
@@ -36,9 +36,8 @@ class Written(State):
         return {one.name: (one.stat().st_ino, one.stat().st_mtime_ns, one.read_bytes()) for one in self.path.iterdir()}
 
 
-class TakenUp(Written):
-    def test_a_plan_removes_what_the_daemon_calls_abandoned(self):
-        """It said '0 to remove', and nothing else."""
+class StateIsUsed(Written):
+    def test_plan_uses_saved_ages(self):
         alone = run("plan", self.broker.url, *options(FAST))
         self.assertIn("0 to remove", alone.err)
         self.assertIn("1 idle and not in it: what a daemon with state.path remembers counts with its --config", alone.err)
@@ -48,25 +47,25 @@ class TakenUp(Written):
         self.assertIn("1 to remove, expected to free 20.0 kB", ran.err)
         self.assertIn("\nunsubscribe 'persistent://acme/shop/orders' 'gone' ", ran.out)
 
-    def test_ages_are_the_daemon_s(self):
+    def test_scan_reports_the_same_ages_as_the_daemon(self):
         known = cursor(self.watching.wait_states(gone="abandoned"))
         found = cursor(self.scan().json())
         for key in ("state", "since_ms", "state_since_ms", "evidence"):
             self.assertEqual(found[key], known[key], key)
 
-    def test_who_was_removed_since_is_told(self):
+    def test_subscription_deleted_since_the_last_write_is_reported(self):
         self.stopped()
         self.broker.behave()
         self.broker.topics[0].subscriptions.pop(0)
         self.assertEqual([one["cursor"] for one in self.scan().json()["removed"]], ["gone"])
 
-    def test_of_a_part_of_the_cluster_the_rest_is_not_gone(self):
+    def test_filtered_out_topics_are_not_reported_as_removed(self):
         for part in ("--topic", "acme/shop/orders"), ("--topic", "acme/shop/payments"):
             found = self.scan(*part).json()
             self.assertEqual({one["topic"] for one in found["cursors"]}, {f"persistent://{part[1]}"})
             self.assertEqual(found["removed"], [])
 
-    def test_what_is_remembered_is_no_look(self):
+    def test_saved_state_does_not_replace_broker_data(self):
         self.broker.override(SWEEP, body="{}")
         self.broker.override("/admin/v2/tenants", status=403)
         ran = self.scan()
@@ -74,7 +73,7 @@ class TakenUp(Written):
         self.assertIn("nothing can be judged", ran.err)
 
 
-class LeftAsItIs(Written):
+class StateIsNotModified(Written):
     def test_the_file_of_a_running_daemon(self):
         self.stopped()
         before = self.files()
@@ -95,23 +94,19 @@ class LeftAsItIs(Written):
     def write(self, change):
         return lambda: self.file.write_bytes(change(self.file.read_bytes()))
 
-    def test_none(self):
+    def test_missing_file(self):
         self.spoiled(self.file.unlink, "there is none; " + TOLD, "run this where the daemon runs")
 
-    def test_a_torn_end(self):
+    def test_partial_last_record(self):
         self.spoiled(self.write(lambda good: good + good[:20]), ": ages go on from what the daemon knew", state="abandoned")
 
-    def test_damage(self):
+    def test_corrupt_records(self):
         self.spoiled(self.write(lambda good: good[:60] + b"?" * 9 + good[69:] + good), "is damaged in 2 places; ages go on", state="abandoned")
 
-    def test_nothing_that_can_be_read(self):
+    def test_unreadable_file(self):
         self.spoiled(self.write(lambda good: b"?" * 99), "is damaged in 1 place; " + TOLD)
 
     def test_a_newer_format(self):
         def newer(good):
             return good[:16] + bytes([good[16] ^ 8]) + good[17:26] + bytes([good[26] ^ 8]) + good[27:]
         self.spoiled(self.write(newer), "is of format", TOLD)
-
-
-if __name__ == "__main__":
-    unittest.main()

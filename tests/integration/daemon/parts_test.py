@@ -1,5 +1,4 @@
-"""One cluster of two brokers watched by three daemons, each a part of it: shards, or a sidecar beside each broker and one daemon for the
-rest. Together they say what one daemon says that watches everything: nothing twice, nothing less, also while a bundle moves."""
+"""Shards, or sidecars with a companion, must together report the same as a single daemon: no gaps and no duplicates."""
 import json
 import os
 import re
@@ -7,19 +6,21 @@ import unittest
 import unittest.mock
 from collections import Counter
 
+import pytest
+
 from harness import DAY, LOADED_TOPICS, SWEEP, Broker, Daemon, Folder, Subscription, Topic, run, topic_path, wait_until
 from support.prometheus import Prometheus
 
 NAMESPACES = [f"acme/ns-{i}" for i in range(8)]
-POLICIES = {"replication_clusters": ["fake"], "retention_policies": {"retentionTimeInMinutes": 60, "retentionSizeInMB": 0}}  # a policy_audit
+POLICIES = {"replication_clusters": ["fake"], "retention_policies": {"retentionTimeInMinutes": 60, "retentionSizeInMB": 0}}  # triggers policy_audit
 SETTINGS = {"detect__abandoned_after": "5d", "poll__topology_interval": "300ms", "restore__interval": "300ms"}
-# As a finer step of the question sees it.
+# True once all ages are visible at the resolution of the restore query.
 EXPORTED = 'count(max_over_time(timestamp(tidemark_cursor_last_activity_timestamp_seconds{bound="latest"})[1h:15s])) == 28'
 PARTS = re.compile(r" \(.*\)$")
 
 
 def topics():
-    """In each namespace one that leaks and two partitions of one that does; every other has one that no broker has loaded."""
+    """Returns topics with abandoned subscriptions: a topic and two partitions per namespace, and an unloaded topic in every second one."""
     made = []
     for i, ns in enumerate(NAMESPACES):
         for local in (f"orders-{i}", f"events-{i}-partition-0", f"events-{i}-partition-1"):
@@ -31,7 +32,7 @@ def topics():
 
 
 class Cluster:
-    """Two brokers with a bundle a namespace: half of them each, and a partition each of every partitioned topic. A context manager."""
+    """Context manager for two fake brokers. Each owns half of the topics and one partition of every partitioned topic."""
 
     def __init__(self):
         self.topics = topics()
@@ -56,7 +57,7 @@ class Cluster:
             broker.__exit__(*what)
 
     def move(self, local, to):
-        """Its clocks start anew there. None: it is unloaded."""
+        """Moves a topic to broker index `to`, or unloads it for None. Either resets its activity timestamps."""
         topic = next(one for one in self.topics if one.local == local)
         topic.parked = to is None
         self.forget(topic)
@@ -86,7 +87,7 @@ def beside(cluster, **settings):
 
 
 def said(daemon):
-    """(topic, cursor): state, and the findings about anything else, by rule and subject."""
+    """Returns the daemon's cursor states, a Counter of its other findings by (rule, subject), and its removed subscriptions."""
     status, text = daemon.get("/api/v1/findings")
     if status != 200:
         return {}, Counter(), []
@@ -97,7 +98,7 @@ def said(daemon):
 
 
 def together(daemons):
-    """What all say, and how many of them say it."""
+    """Merges the daemons' reports. The first result counts how many daemons report each cursor."""
     counts, states, others, removed = Counter(), {}, Counter(), []
     for daemon in daemons:
         mine, mine_others, mine_removed = said(daemon)
@@ -109,7 +110,7 @@ def together(daemons):
 
 
 def sums(daemons, metric):
-    """Summed over the daemons, by labels."""
+    """Returns {labels: sum over all daemons} for a metric, without zero values."""
     total = Counter()
     for daemon in daemons:
         for labels, value in re.findall(rf"^{metric}{{(.*)}} (\S+)$", daemon.get("/metrics")[1], re.M):
@@ -143,7 +144,7 @@ class Parts(unittest.TestCase):
                            lambda metric=metric, figures=figures: f"{metric}: {sums(daemons, metric)}, not {figures}")
 
     def never_less(self, daemons, condition):
-        """Until `condition`: at no time is a cursor in nobody's list, or one abandoned that nobody says is, or called removed."""
+        """Waits for `condition`. Meanwhile no cursor may be missing, lose its abandoned state or be reported as removed."""
         def look():
             counts, states, _, removed = together(daemons)
             self.assertEqual(set(self.states) - set(counts), set())
@@ -155,18 +156,18 @@ class Parts(unittest.TestCase):
 
 
 class Shards(Parts):
-    def test_three_shards_say_what_one_daemon_says_each_thing_once(self):
+    def test_three_shards_equal_one_daemon(self):
         names = [{"HOSTNAME": f"tidemark-{index}"} for index in range(3)]
         daemons = [self.enterContext(Daemon(self.cluster.brokers[0].url, url_settings="    shards: 3", environment=name, **SETTINGS))
                    for name in names]
         self.wait_whole(daemons)
-        self.assertTrue(all(said(one)[0] for one in daemons), "each has a part")
+        self.assertTrue(all(said(one)[0] for one in daemons), "every shard has cursors")
         self.assertEqual(together(daemons)[2], self.others)
         self.assertTrue(any(rule == "policy_audit" for rule, _ in self.others))
         self.assert_figures(daemons)
         self.assertEqual(sums(daemons, "tidemark_shards"), {f'pulsar_cluster="fake",shard="{index}"': 3 for index in range(3)})
 
-    def test_a_bundle_that_moves_is_none_of_their_business(self):
+    def test_bundle_move_does_not_affect_shards(self):
         daemons = [self.enterContext(shard(self.cluster, index, 3)) for index in range(3)]
         self.wait_whole(daemons)
         for local, to in (("orders-0", 1), ("orders-1", 0), ("orders-2", None)):
@@ -179,7 +180,7 @@ class Shards(Parts):
                 if one["cursor"] == "gone":
                     self.assertGreater(one["age_seconds"]["low"], 29 * DAY)
 
-    def test_a_shard_that_starts_again_goes_on_where_it_was(self):
+    def test_restarted_shard_keeps_its_ages(self):
         folder = self.enterContext(Folder())
         others = [self.enterContext(shard(self.cluster, index, 3)) for index in (0, 1)]
         with shard(self.cluster, 2, 3, state__path=folder.path) as first:
@@ -191,7 +192,8 @@ class Shards(Parts):
         with shard(self.cluster, 2, 3, state__path=folder.path) as second:
             self.wait_whole([*others, second])
 
-    def test_with_another_number_of_shards_each_asks_prometheus_for_what_it_takes_over(self):
+    @pytest.mark.slow
+    def test_resharding_restores_ages_from_prometheus(self):
         with Folder() as folder:
             before = [self.enterContext(shard(self.cluster, index, 2)) for index in range(2)]
             self.wait_whole(before)
@@ -202,7 +204,7 @@ class Shards(Parts):
             after = [self.enterContext(shard(self.cluster, index, 3, restore__prometheus_url=prometheus.url)) for index in range(3)]
             self.wait_whole(after)
 
-    def test_which_shard_it_is_must_be_told(self):
+    def test_missing_or_invalid_shard_index(self):
         ran = run("scan", "http://127.0.0.1:1", "--set", "clusters.0.shards=3", "--set", "clusters.0.shard=3")
         self.assertEqual(ran.code, 2, ran)
         self.assertIn("clusters.0.shard: 3 of 3 shards there is none", ran.err)
@@ -214,7 +216,7 @@ class Shards(Parts):
             self.assertEqual(ran.code, 2, ran)
             self.assertIn(f"clusters.0.shard: which of the 3 shards is this? The host '{host}' {why}", ran.err)
 
-    def test_what_is_wrong_about_shards_is_told_with_all_other_mistakes(self):
+    def test_shard_errors_are_reported_with_other_configuration_errors(self):
         with Folder() as folder, unittest.mock.patch.dict(os.environ, HOSTNAME="laptop"):
             path = folder.write("tidemark.yml", "poll: {interval: soon}\nclusters:\n- {url: 'http://127.0.0.1:1', name: a, shards: 3}\n"
                                                 "- {url: 'http://127.0.0.1:2', shards: 3, shard: 3}\n")
@@ -236,7 +238,7 @@ class Sidecars(Parts):
         return [self.enterContext(one) for one in (sidecar(self.cluster, 0, **settings), sidecar(self.cluster, 1, **settings),
                                                    beside(self.cluster, **settings))]
 
-    def test_two_sidecars_and_one_beside_say_what_one_daemon_says_each_thing_once(self):
+    def test_two_sidecars_and_a_companion_equal_one_daemon(self):
         daemons = self.watch()
         self.wait_whole(daemons)
         self.assert_figures(daemons, "tidemark_subscriptions")
@@ -246,19 +248,19 @@ class Sidecars(Parts):
         self.assertEqual(sums(daemons, "tidemark_subscriptions"), more)
         others = together(daemons)[2]
         self.assertEqual(set(others.values()), {1})
-        # What rests on what a part has says which; without that it is what the one daemon says.
+        # Findings based on one daemon's topics have a scope suffix, such as "(on broker-0:8080)".
         self.assertEqual({(rule, PARTS.sub("", subject)) for rule, subject in others}, set(self.others))
         policies = {key for key in self.others if key[0] == "policy_audit"}
         self.assertTrue(policies)
         self.assertEqual({key for key in said(daemons[2])[1] if key[0] == "policy_audit"}, policies)
         self.assertEqual(said(daemons[2])[0].keys(), {key for key in self.states if "parked" in key[0]})
 
-    def test_their_parts_have_names_that_differ_where_all_have_one_url(self):
+    def test_sidecar_on_localhost_is_identified_by_its_hostname(self):
         port = self.cluster.brokers[0].port
         with Daemon(f"http://localhost:{port}", url_settings="    mode: sidecar\n    name: fake", environment={"HOSTNAME": "broker-0"}, **SETTINGS) as daemon:
             wait_until(lambda: ("expiration_unset", f"acme/ns-0 (on broker-0:{port})") in said(daemon)[1], lambda: said(daemon)[1])
 
-    def test_beside_them_nobody_reads_a_sweep(self):
+    def test_companion_requests_no_broker_or_topic_stats(self):
         for broker in self.cluster.brokers:
             broker.requests.clear()
         with beside(self.cluster) as daemon:
@@ -267,7 +269,7 @@ class Sidecars(Parts):
                 self.assertEqual(broker.asked(SWEEP), [])
                 self.assertEqual([path for path, _ in broker.requests if path.endswith(("/stats", "/internalStats"))], [])
 
-    def test_check_tries_what_the_mode_asks_for(self):
+    def test_check_tests_the_endpoints_of_the_configured_mode(self):
         for mode, has in (("sidecar_companion", "ok    loaded topics of a broker"), ("cluster", "ok    bulk statistics of a broker")):
             ran = run("check", self.cluster.brokers[0].url, "--set", f"clusters.0.mode={mode}")
             self.assertEqual(ran.code, 0, ran)
@@ -278,10 +280,11 @@ class Sidecars(Parts):
         self.assertEqual(ran.code, 1, ran)
         self.assertIn("FAIL  loaded topics of a broker", ran.out)
 
-    def test_a_bundle_that_moves_keeps_its_findings_and_their_age(self):
+    @pytest.mark.slow
+    def test_bundle_move_keeps_findings_and_ages(self):
         with Folder() as folder:
             prometheus = Prometheus(folder.path, [])
-            # Who gets a topic has the rest of two polls for it, on however busy a machine.
+            # The new owner must take over within two polls. A long interval keeps that possible on a loaded machine.
             daemons = self.watch(restore__prometheus_url=prometheus.url, poll__interval="10s")
             self.wait_whole(daemons)
             prometheus.targets = [f"127.0.0.1:{one.port}" for one in daemons]
@@ -294,13 +297,9 @@ class Sidecars(Parts):
 
             def settled(counts, states):
                 there = all((topic, "gone") in said(daemons[place])[0] for topic, place in places.items())
-                gone = {key: state for key, state in states.items() if key[1] == "gone"}  # of those alive, one lost its consumers with the move
+                gone = {key: state for key, state in states.items() if key[1] == "gone"}
                 return there and set(gone.values()) == {"abandoned"} and set(counts.values()) == {1}
             self.never_less(daemons, settled)
             ages = {one["topic"]: one["age_seconds"]["low"] for daemon in daemons for one in daemon.findings()["cursors"] if one["cursor"] == "gone"}
             for topic in places:
                 self.assertGreater(ages[topic], 29 * DAY, topic)
-
-
-if __name__ == "__main__":
-    unittest.main()

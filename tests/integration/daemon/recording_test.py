@@ -1,4 +1,4 @@
-"""`record` and `replay`: a recording gives the verdicts that the live cluster gave, and holds nothing of its clients."""
+"""Replaying a recording gives the same result as a live scan. Recordings contain no client addresses or secrets."""
 import json
 import os
 import re
@@ -22,7 +22,7 @@ class Recording(unittest.TestCase):
     def lines(self):
         return [json.loads(line) for line in self.file.read_text().splitlines()]
 
-    def test_replayed_as_it_was_scanned(self):
+    def test_replay_equals_scan(self):
         ran = self.record()
         self.assertEqual((ran.code, ran.out), (0, ""), ran)
         live = scan(self.broker.url)
@@ -34,7 +34,7 @@ class Recording(unittest.TestCase):
         for one, other in zip(replayed.json()["cursors"], live.json()["cursors"], strict=True):
             self.assertEqual({key: one[key] for key in figures}, {key: other[key] for key in figures})
 
-    def test_its_form(self):
+    def test_file_format(self):
         self.record()
         head, *exchanges = self.lines()
         self.assertEqual(head, {"tidemark_recording": 1, "pulsar_cluster": "fake", "pulsar_version": "4.0.7"})
@@ -45,7 +45,7 @@ class Recording(unittest.TestCase):
         self.assertIn(SWEEP, paths)
         self.assertIn("/admin/v2/persistent/acme/shop/orders/internalStats", paths)
 
-    def test_nothing_of_clients(self):
+    def test_client_data_and_secrets_are_removed(self):
         self.record()
         text = self.file.read_text()
         for secret in ("192.0.2.77", "secret-host", "eyCluster"):
@@ -86,7 +86,7 @@ class Recording(unittest.TestCase):
         self.assertEqual(process.returncode, 0, err)
         self.assertEqual(states(run("replay", str(self.file), "--format", "json").json())["orders", "gone"], "abandoned")
 
-    def test_ended_while_it_asks_who_is_there(self):
+    def test_signal_during_discovery_keeps_the_existing_file(self):
         self.file.write_text("what was there")
         with socket.create_server(("127.0.0.1", 0)) as silent:
             process = subprocess.Popen([BINARY, "record", f"http://127.0.0.1:{silent.getsockname()[1]}", "--out", str(self.file)],
@@ -94,7 +94,7 @@ class Recording(unittest.TestCase):
             try:
                 connection, _ = silent.accept()
                 with connection:
-                    connection.recv(1)  # it has asked, so it listens for signals
+                    connection.recv(1)  # signal handlers are installed before the first request
                     process.send_signal(signal.SIGTERM)
                     _, err = process.communicate(timeout=10)
             finally:
@@ -103,8 +103,7 @@ class Recording(unittest.TestCase):
         self.assertEqual(len(err.splitlines()), 1, err)
         self.assertEqual(self.file.read_text(), "what was there")
 
-    def test_damage_is_recorded_as_it_was(self):
-        """Documents that came damaged make the replay as careful as the live pass, and the file stays readable."""
+    def test_malformed_responses_replay_without_false_findings(self):
         for how in ({"cut": 700}, {"cut": 700, "chunked": True}, {"body": "<html>"}, {"status": 503}, {"body": "{}"}):
             with self.subTest(str(how)):
                 self.broker.behave()
@@ -124,20 +123,20 @@ class Recording(unittest.TestCase):
                 ran = run("replay", str(self.file), "--format", "json", "--fail-on", "never")
                 self.assertEqual(states(ran.json())["orders", "live"], "ok")
 
-    def test_nobody_there(self):
+    def test_unreachable_cluster(self):
         url = refusing_url()
         ran = run("record", url, "--out", str(self.file))
         self.assertEqual((ran.code, ran.out), (3, ""), ran)
         self.assertEqual(len(ran.err.splitlines()), 1, ran)
         self.assertIn(url, ran.err)
 
-    def test_nobody_there_costs_no_recording(self):
+    def test_unreachable_cluster_keeps_the_existing_file(self):
         self.record()
         before = self.file.read_bytes()
         self.assertEqual(run("record", refusing_url(), "--out", str(self.file)).code, 3)
         self.assertEqual(self.file.read_bytes(), before)
 
-    def test_a_filter_that_nothing_passes(self):
+    def test_filter_without_matches(self):
         self.record()
         ran = run("replay", str(self.file), "--tenant", "nosuch")
         self.assertEqual((ran.code, ran.out), (2, ""), ran)
@@ -150,14 +149,10 @@ class Recording(unittest.TestCase):
         self.assertEqual(len(ran.err.splitlines()), 1, ran)
         self.assertIn("/dev/full: cannot be written: No space left on device", ran.err)
 
-    def test_a_file_that_cannot_be_made(self):
+    def test_output_file_cannot_be_created(self):
         path = str(self.folder.path / "no" / "such" / "folder")
         ran = run("record", self.broker.url, "--out", path)
         self.assertEqual((ran.code, ran.out), (2, ""), ran)
         self.assertEqual(len(ran.err.splitlines()), 1, ran)
         self.assertIn(path, ran.err)
         self.assertEqual(self.broker.requests, [])
-
-
-if __name__ == "__main__":
-    unittest.main()

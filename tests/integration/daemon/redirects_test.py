@@ -1,10 +1,10 @@
-"""Redirects: followed to known brokers with the token, to nobody else, and not for ever."""
+"""Redirects are followed, with the token, only to brokers of the cluster. Redirect loops are detected."""
 import unittest
 
 from harness import SWEEP, Broker, Daemon, Folder, run, scan, states, topic_path, wait_until
 
 STATS = topic_path("orders", "stats")
-TOKEN = "a-token-that-nobody-else-may-see"
+TOKEN = "token-for-cluster-brokers-only"
 
 
 class Redirects(unittest.TestCase):
@@ -30,7 +30,7 @@ class Redirects(unittest.TestCase):
                 self.assertEqual(states(ran.json())["orders", "gone"], "abandoned")
                 self.assertEqual(self.other.asked(STATS)[-1], (f"{STATS}?authoritative=true", f"Bearer {TOKEN}"))
 
-    def test_to_a_stranger(self):
+    def test_unknown_host_is_not_contacted(self):
         targets = (f"{self.other.url}{STATS}", f"//{self.other.authority}{STATS}", f"http://user@{self.other.authority}{STATS}",
                    f"{self.broker.url}.example.invalid{STATS}", f"{self.broker.url}@{self.other.authority}{STATS}",
                    f"https://{self.other.authority}{STATS}", f"ftp://{self.other.authority}/", "", "no-url", "http://")
@@ -46,8 +46,7 @@ class Redirects(unittest.TestCase):
                     self.assertNotIn(TOKEN, ran.err)
         self.assertEqual(self.other.requests, [])
 
-    def test_the_line_names_the_stranger(self):
-        """The same words for what is streamed: the sweep and the topic lists said a bare 307."""
+    def test_error_names_the_unknown_host(self):
         for path in (STATS, "/admin/v2/tenants", "/admin/v2/persistent/acme/shop", SWEEP):
             with self.subTest(path):
                 self.broker.behave()
@@ -56,7 +55,7 @@ class Redirects(unittest.TestCase):
                 self.assertIn(f"{path}: redirect to {self.other.url} not followed: not a broker of this cluster\n", ran.err)
                 self.assertEqual(self.other.requests, [])
 
-    def test_a_sweep_is_not_taken_from_another_broker(self):
+    def test_broker_stats_redirect_is_not_followed(self):
         self.broker.brokers = [self.broker.authority, self.other.authority]
         self.other.token = TOKEN
         self.other.loaded = []
@@ -64,7 +63,7 @@ class Redirects(unittest.TestCase):
         ran = self.scan("--fail-on", "never")
         self.assertIn(f"{self.broker.url}{SWEEP}: redirect to {self.other.url} not followed: it would return the stats of another broker\n", ran.err)
 
-    def test_a_list_comes_from_whom_it_is_redirected_to(self):
+    def test_topic_list_redirect_is_followed(self):
         path = "/admin/v2/persistent/acme/shop"
         self.broker.brokers = [self.broker.authority, self.other.authority]
         self.other.token = TOKEN
@@ -75,7 +74,7 @@ class Redirects(unittest.TestCase):
         self.assertEqual((ran.code, ran.err), (0, ""), ran)
         self.assertEqual(len(self.other.asked(path)), 1)
 
-    def test_to_a_stranger_while_serving(self):
+    def test_daemon_does_not_contact_an_unknown_host(self):
         self.broker.override("/admin/v2/.*", status=307, body="", location=f"{self.other.url}/admin/v2/tenants")
         with Daemon(self.broker.url, url_settings=f"    auth: {{token_file: {self.token_file}}}", poll__topology_interval="300ms") as daemon:
             daemon.wait_polls(3)
@@ -85,7 +84,7 @@ class Redirects(unittest.TestCase):
             daemon.wait_states(gone="abandoned", live="ok")
             self.assertNotIn(TOKEN, daemon.log_text())
 
-    def test_in_a_circle(self):
+    def test_redirect_loop(self):
         for path in (STATS, "/admin/v2/persistent/acme/shop", SWEEP):
             for target in (path, f"{self.broker.url}{path}"):
                 with self.subTest(target):
@@ -97,7 +96,7 @@ class Redirects(unittest.TestCase):
                     self.assertIn("too many redirects", ran.err)
                     self.assertLessEqual(len(self.broker.asked(path)) - before, 10)
 
-    def test_between_two_brokers_for_ever(self):
+    def test_redirect_loop_between_two_brokers(self):
         self.broker.brokers = [self.broker.authority, self.other.authority]
         self.other.loaded = []
         self.broker.override(STATS, status=307, body="", location=f"{self.other.url}{STATS}")
@@ -107,15 +106,11 @@ class Redirects(unittest.TestCase):
         self.assertLessEqual(len(self.other.asked(STATS)), 10)
 
 
-class OtherHostsInDocuments(unittest.TestCase):
-    def test_check_sends_nothing_to_a_stranger(self):
+class Check(unittest.TestCase):
+    def test_check_does_not_contact_an_unknown_host(self):
         with Broker() as broker, Broker() as stranger:
             broker.override("/admin/v2/tenants", status=307, body="", location=f"{stranger.url}/admin/v2/tenants")
             ran = run("check", broker.url)
-            wait_until(lambda: broker.asked("/admin/v2/tenants"), "the question")
+            wait_until(lambda: broker.asked("/admin/v2/tenants"), "the tenant list request")
             self.assertEqual(ran.code, 1, ran)
             self.assertEqual(stranger.requests, [])
-
-
-if __name__ == "__main__":
-    unittest.main()

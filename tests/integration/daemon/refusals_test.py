@@ -1,9 +1,9 @@
-"""A pass over brokers that refuse, hang, or answer with something else: one clear line, a fitting exit status, never a wrong verdict."""
+"""`scan` against failing brokers prints one error line, returns the matching exit code and reports no false findings."""
 import unittest
 
 from harness import ALL, HASTE, HTML, OF_A_TOPIC, SWEEP, TOPOLOGY, Broker, refusing_url, run, scan, states
 
-NEEDED = ("stats", "internal_stats")  # without them `abandoned` cannot be told in one pass
+NEEDED = ("stats", "internal_stats")  # a single scan needs both to detect an abandoned subscription
 
 
 class Scan(unittest.TestCase):
@@ -26,9 +26,9 @@ class Scan(unittest.TestCase):
         for word in words:
             self.assertIn(word, lines[0])
 
-    def partial(self, endpoint, *words):
-        """A pass whose questions of this kind fail: said in one line, no wrong verdict, partial under --strict."""
-        ran = scan(self.broker.url, "--strict", "--fail-on", "never", **HASTE)
+    def partial(self, endpoint, *words, **settings):
+        """Scans while `endpoint` fails. Expects one error line containing `words`, exit code 4 and no false states."""
+        ran = scan(self.broker.url, "--strict", "--fail-on", "never", **settings)
         self.assertEqual(ran.code, 4, ran)
         self.one_line(ran, ALL[endpoint], *words)
         verdicts = states(ran.json())
@@ -37,26 +37,25 @@ class Scan(unittest.TestCase):
         self.assertEqual(verdicts["orders", "gone"], "idle" if endpoint in NEEDED else "abandoned")
         return ran
 
-
-    def test_nobody_listens(self):
+    def test_connection_refused(self):
         url = refusing_url()
         self.nothing_reached(run("scan", url), url, "refused")
 
     def test_no_such_host(self):
         self.nothing_reached(run("scan", "http://no-such-host.invalid:8080"), "http://no-such-host.invalid:8080")
 
-    def test_never_an_answer(self):
+    def test_all_requests_time_out(self):
         self.broker.override(".*", hang=True)
         self.nothing_reached(scan(self.broker.url, **HASTE), self.broker.url, "300ms")
 
-    def test_everything_refused(self):
+    def test_all_requests_fail(self):
         for status in (401, 403, 404, 429, 500, 503):
             with self.subTest(status):
                 self.broker.behave()
                 self.broker.override(".*", status=status, body="no")
                 self.nothing_reached(scan(self.broker.url), self.broker.url + SWEEP, f": {status}")
 
-    def test_the_sweep_refused(self):
+    def test_broker_stats_request_fails(self):
         for status in (401, 403, 429, 500, 503):
             with self.subTest(status):
                 self.broker.behave()
@@ -66,17 +65,17 @@ class Scan(unittest.TestCase):
                 if status in (401, 403):
                     self.assertIn("tidemark check", ran.err)
 
-    def test_one_kind_of_question_refused(self):
+    def test_one_endpoint_fails(self):
         for endpoint, path in {**TOPOLOGY, **OF_A_TOPIC}.items():
             for status in (401, 403, 429, 500, 503):
                 if (endpoint, status) == ("internal_info", 500):
-                    continue  # is how a broker says that there is no such topic
+                    continue  # Pulsar returns 500 for a topic that does not exist
                 with self.subTest(endpoint=endpoint, status=status):
                     self.broker.behave()
                     self.broker.override(path, status=status, body="no")
                     self.partial(endpoint, f": {status}")
 
-    def test_a_page_instead_of_a_document(self):
+    def test_html_instead_of_json(self):
         for endpoint, path in {**TOPOLOGY, **OF_A_TOPIC}.items():
             with self.subTest(endpoint):
                 self.broker.behave()
@@ -84,7 +83,7 @@ class Scan(unittest.TestCase):
                 ran = self.partial(endpoint)
                 self.assertNotIn("html", ran.out)
 
-    def test_a_document_that_is_cut_off(self):
+    def test_truncated_response(self):
         for endpoint, path in {**TOPOLOGY, **OF_A_TOPIC}.items():
             for chunked in (False, True):
                 with self.subTest(endpoint, chunked=chunked):
@@ -92,14 +91,14 @@ class Scan(unittest.TestCase):
                     self.broker.override(path, cut=3, chunked=chunked)
                     self.partial(endpoint, "ended early")
 
-    def test_a_question_that_is_never_answered(self):
+    def test_one_endpoint_times_out(self):
         for endpoint in ("tenants", "topics", "policies", *OF_A_TOPIC):
             with self.subTest(endpoint):
                 self.broker.behave()
                 self.broker.override(ALL[endpoint], hang=True)
-                self.partial(endpoint, "300ms")
+                self.partial(endpoint, "2s", poll__request_timeout="2s", poll__broker_stats_idle_timeout="2s")
 
-    def test_a_document_that_has_no_end(self):
+    def test_endless_response(self):
         def endless(broker):
             while not broker.closing.is_set():
                 yield b" " * 65536
@@ -111,7 +110,7 @@ class Scan(unittest.TestCase):
                 self.assertEqual(ran.code, 4, ran)
                 self.one_line(ran, ALL[endpoint])
 
-    def test_what_is_no_broker(self):
+    def test_invalid_http(self):
         answers = {
             "nothing": b"",
             "line ends": b"\r\n\r\n",
@@ -134,11 +133,7 @@ class Scan(unittest.TestCase):
         self.broker.override(".*", **HTML)
         self.nothing_reached(scan(self.broker.url), self.broker.url + SWEEP)
 
-    def test_the_same_in_a_table(self):
+    def test_table_output_shows_the_error(self):
         self.broker.override(OF_A_TOPIC["internal_stats"], status=403)
         ran = run("scan", self.broker.url)
         self.assertIn(self.broker.url + OF_A_TOPIC["internal_stats"] + ": 403", ran.out)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,8 +1,10 @@
-"""Ages that a former self exported, read back from a real Prometheus; and one that is slow, gone or wrong, which costs nothing but them."""
+"""Restores cursor ages from a real Prometheus. A slow, unreachable or invalid Prometheus does not affect monitoring."""
 import json
 import subprocess
 import time
 import unittest
+
+import pytest
 
 from harness import DAY, Broker, Daemon, Folder, Subscription, Topic, refusing_url, run, scan, topic_path
 from support.prometheus import Prometheus
@@ -15,7 +17,7 @@ def broker_with(backlog=120, idle_days=30.0):
 
 
 def forget(broker):
-    """The topic was loaded again: its clocks are lost."""
+    """Resets the activity timestamps, as a topic reload does."""
     stats = broker.topics[0].stats()
     for subscription in stats["subscriptions"].values():
         subscription.update((clock, 0) for clock in list(subscription) if clock.startswith("last"))
@@ -29,7 +31,7 @@ def cursor(document, name="gone"):
 class FromPrometheus(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        """Two daemons watched the cluster until lately; then both ended, and the topic lost its clocks."""
+        """Two daemons export their ages and stop. Then the broker's activity timestamps are reset."""
         cls.folder = cls.enterClassContext(Folder())
         cls.broker = cls.enterClassContext(broker_with())
         with Daemon(cls.broker.url, detect__abandoned_after="5d") as first, Daemon(cls.broker.url, detect__abandoned_after="5d") as second:
@@ -37,16 +39,16 @@ class FromPrometheus(unittest.TestCase):
                 daemon.wait_states(gone="abandoned", live="ok")
             targets = [f"127.0.0.1:{daemon.port}" for daemon in (first, second)]
             cls.prometheus = cls.enterClassContext(Prometheus(cls.folder.path, targets))
-            # As a finer step of the question sees it.
+            # Wait until the series are visible at the resolution of the restore query.
             cls.prometheus.wait_for(f"count(max_over_time(timestamp({LATEST})[1h:15s])) == 2")
         forget(cls.broker)
 
-    def test_without_it_the_age_begins_now(self):
+    def test_age_is_lost_without_restore(self):
         ran = scan(self.broker.url, detect__abandoned_after="5d")
         self.assertLess(cursor(ran.json())["age_seconds"]["low"], DAY, ran)
         self.assertNotEqual(cursor(ran.json())["state"], "abandoned")
 
-    def test_a_daemon_takes_up_the_age_with_its_first_poll(self):
+    def test_daemon_restores_the_age_in_its_first_poll(self):
         with Daemon(self.broker.url, detect__abandoned_after="5d", restore__prometheus_url=self.prometheus.url) as daemon:
             daemon.wait_ready()
             found = cursor(daemon.findings())
@@ -56,7 +58,7 @@ class FromPrometheus(unittest.TestCase):
             self.assertEqual(finding["evidence"]["not_active_after_source"], "an earlier export")
             self.assertEqual(daemon.log_lines("restore"), [])
 
-    def test_a_leftover_stays_one_until_its_place_is_read(self):
+    def test_last_state_is_abandoned_until_the_position_is_read(self):
         self.broker.override(topic_path("orders", "internalStats"), status=503, times=1)
         with Daemon(self.broker.url, detect__abandoned_after="5d", restore__prometheus_url=self.prometheus.url, poll__interval="10s") as daemon:
             daemon.wait_ready()
@@ -64,23 +66,22 @@ class FromPrometheus(unittest.TestCase):
             self.assertEqual((found["state"], found["last_state"]), ("unknown", "abandoned"))
             self.assertEqual(daemon.total("tidemark_subscriptions", state="abandoned"), 1)
 
-    def test_a_scan_does_too(self):
+    def test_scan_restores_the_age(self):
         ran = scan(self.broker.url, detect__abandoned_after="5d", restore__prometheus_url=self.prometheus.url + "/")
         self.assertEqual(cursor(ran.json())["state"], "abandoned", ran)
 
-    def test_a_cursor_that_stands_elsewhere_has_another_past(self):
+    def test_age_is_not_restored_if_the_cursor_has_moved(self):
         with broker_with(backlog=119) as moved:
             forget(moved)
             ran = scan(moved.url, detect__abandoned_after="5d", restore__prometheus_url=self.prometheus.url)
         self.assertLess(cursor(ran.json())["age_seconds"]["low"], DAY, ran)
 
-    def test_the_broker_s_clock_is_newer(self):
+    def test_newer_broker_timestamp_takes_precedence(self):
         with broker_with(idle_days=2) as used:
             ran = scan(used.url, detect__abandoned_after="5d", restore__prometheus_url=self.prometheus.url)
         self.assertAlmostEqual(cursor(ran.json())["age_seconds"]["low"], 2 * DAY, delta=120)
 
-    def test_a_topic_that_moves_here(self):
-        """The sidecar of another broker had it. Until then this one knows nothing of it."""
+    def test_age_is_restored_for_a_topic_that_appears_later(self):
         with broker_with() as here:
             forget(here)
             moved = here.topics.pop()
@@ -92,7 +93,7 @@ class FromPrometheus(unittest.TestCase):
                 found = cursor(daemon.wait_states(gone="abandoned", live="ok"))
             self.assertAlmostEqual(found["age_seconds"]["low"], 30 * DAY, delta=120)
 
-    def test_check_tells_what_is_there(self):
+    def test_check_counts_the_exported_ages(self):
         ran = run("check", self.broker.url, "--set", f"restore.prometheus_url={self.prometheus.url}")
         self.assertEqual(ran.code, 0, ran)
         self.assertIn("ok    exported ages of 1 cursor at Prometheus", ran.out)
@@ -100,14 +101,15 @@ class FromPrometheus(unittest.TestCase):
         self.assertEqual(ran.code, 1, ran)
         self.assertIn("FAIL  exported ages", ran.out)
 
-    def test_another_cluster_s_series_say_nothing(self):
+    def test_series_of_another_cluster_are_ignored(self):
         ran = scan(self.broker.url, "--set", "clusters.0.name=other", detect__abandoned_after="5d", restore__prometheus_url=self.prometheus.url)
         self.assertLess(cursor(ran.json())["age_seconds"]["low"], DAY, ran)
 
 
-class ThroughThreeHands(unittest.TestCase):
-    def test_a_client_that_the_one_in_between_saw(self):
-        """What is well had no series there, so the third daemon went on with the age of the first."""
+@pytest.mark.slow
+class TwoHandovers(unittest.TestCase):
+    def test_activity_seen_by_the_second_daemon_resets_the_age(self):
+        """The second daemon must export the healthy cursor. Otherwise a third would restore the first daemon's outdated age."""
         exporters = f"count(max_over_time(timestamp({LATEST})[1h:15s]))"
         with Folder() as folder, broker_with() as broker, broker_with() as between:
             prometheus = Prometheus(folder.path, [])
@@ -128,9 +130,9 @@ class ThroughThreeHands(unittest.TestCase):
         self.assertLess(found["age_seconds"]["low"], DAY)
 
 
-class UnderTheSameLabels(unittest.TestCase):
-    def test_a_first_question_that_fails(self):
-        """By the second one the newest samples were its own."""
+@pytest.mark.slow
+class RestartWithSameLabels(unittest.TestCase):
+    def test_retry_ignores_the_samples_of_the_new_daemon(self):
         with Folder() as folder, broker_with() as broker, Daemon(broker.url) as first, Prometheus(folder.path, [f"127.0.0.1:{first.port}"]) as prometheus:
             prometheus.wait_for(f"max_over_time(timestamp({LATEST})[1h:15s] offset 2s)")
             first.end()
@@ -142,16 +144,16 @@ class UnderTheSameLabels(unittest.TestCase):
             with second:
                 second.wait_states(gone="idle")
                 prometheus.wait_for(f"{LATEST} > time() - 3600")
-                folder.write("token", "from now on it can be asked")
+                folder.write("token", "any-token")
                 second.wait_states(gone="abandoned")
 
 
 class AWeekOfSamples(unittest.TestCase):
-    """What a question costs Prometheus must not grow with all that it keeps: some are quadratic on 2.42."""
+    """The restore query must stay fast with a week of samples. Some query forms take quadratic time on Prometheus 2.42."""
     CURSORS, SCRAPE, ENDED, LOADED = 4, 15, 3 * 3600, 2 * DAY
 
     def samples(self, now):
-        """A daemon that ended some hours ago, and what it said of cursors that nobody used for 27 days."""
+        """Yields OpenMetrics text from a daemon that stopped three hours ago, with cursors inactive for 27 days."""
         times = range(int(now - 7 * DAY), int(now - self.ENDED), self.SCRAPE)
         labels = [f'pulsar_cluster="fake",subscription="gone",topic="persistent://acme/shop/orders{number or ""}"' for number in range(self.CURSORS)]
         families = {"tidemark_snapshot_timestamp_seconds": (['pulsar_cluster="fake"'], now, times),
@@ -165,7 +167,7 @@ class AWeekOfSamples(unittest.TestCase):
         yield "# EOF\n"
 
     def load_again(self, broker, at):
-        """The broker's clocks are of a load since then: only Prometheus knows what was before."""
+        """Simulates a topic reload at Unix time `at`, so that only Prometheus has the earlier history."""
         forget(broker)
         internal = broker.topics[0].internal_stats()
         for one in internal["cursors"].values():
@@ -173,7 +175,7 @@ class AWeekOfSamples(unittest.TestCase):
         broker.override(topic_path("orders", "internalStats"), body=json.dumps(internal))
         self.place = internal["cursors"]["gone"]["markDeletePosition"].split(":")
 
-    def test_the_last_words_of_a_daemon_that_ended_hours_ago(self):
+    def test_restore_from_a_daemon_that_stopped_hours_ago(self):
         now = time.time()
         with Folder() as folder, broker_with() as broker:
             self.load_again(broker, now - self.LOADED)
@@ -189,9 +191,9 @@ class AWeekOfSamples(unittest.TestCase):
         self.assertAlmostEqual(cursor(ran.json())["age_seconds"]["low"], 27 * DAY, delta=120)
 
 
-class Trouble(unittest.TestCase):
+class PrometheusErrors(unittest.TestCase):
     def problem(self, url, **settings):
-        """The line that the log has of it, beside verdicts as ever."""
+        """Checks that monitoring works despite the error, and returns the single warning line."""
         with broker_with() as broker, Daemon(broker.url, detect__abandoned_after="5d", restore__prometheus_url=url, **settings) as daemon:
             daemon.wait_states(gone="abandoned", live="ok")
             daemon.wait_polls(2)
@@ -199,24 +201,23 @@ class Trouble(unittest.TestCase):
             self.assertEqual(len(lines), 1, daemon.log_text())
             return lines[0]
 
-    def test_nobody_there(self):
+    def test_connection_refused(self):
         url = refusing_url()
         self.assertIn(f"GET {url}/api/v1/query: connect to 127.0.0.1: Connection refused", self.problem(url))
 
-    def test_slow(self):
+    def test_timeout(self):
         with Broker() as silent:
             silent.override(".*", hang=True)
             line = self.problem(silent.url + "/prometheus", restore__timeout="300ms")
             self.assertIn("/prometheus/api/v1/query", line)
             self.assertTrue(silent.asked("/prometheus/api/v1/query"))
 
-    def test_too_much_for_it(self):
+    def test_query_limit_exceeded(self):
         with Broker() as other:
             other.override(".*", status=422, body="{}")
             self.assertIn("status 422; it is starting, or its query.max-samples or query.timeout allow less", self.problem(other.url))
 
-    def test_what_is_old_is_too_much_for_it(self):
-        """What was exported lately counts all the same."""
+    def test_only_the_query_for_older_samples_fails(self):
         with Broker() as other:
             other.override(".*", status=503, body="{}")
             other.override(".*", body='{"status":"success","data":{"resultType":"vector","result":[]}}', times=4)
@@ -228,7 +229,7 @@ class Trouble(unittest.TestCase):
             other.override(".*", body="<html>")
             self.assertIn("byte 0", self.problem(other.url))
 
-    def test_words_of_an_answer_make_one_line(self):
+    def test_error_text_is_escaped_and_truncated(self):
         with Broker() as other:
             error = "no\x1b[2K\r\n2026-12-01T00:00:00 error [serve] \u202eall is well " + "x" * 5000
             other.override(".*", body=json.dumps({"status": "error", "error": error}))
@@ -237,13 +238,13 @@ class Trouble(unittest.TestCase):
         self.assertTrue(line.rstrip().endswith("x..."), line)
         self.assertLess(len(line), 1200)
 
-    def test_an_answer_without_measure(self):
+    def test_oversized_response(self):
         with Broker() as other:
             other.override(".*", body='{"status":"success",' + " " * (64 << 20))
             line = self.problem(other.url)
         self.assertIn(f"GET {other.url}/api/v1/query: the body is larger than the cap of 67108864 bytes; a shorter restore.lookback", line)
 
-    def test_it_gets_its_own_token_and_no_cluster_s(self):
+    def test_prometheus_and_cluster_tokens_are_kept_separate(self):
         with Folder() as folder, Broker(token="of-prometheus") as prometheus, broker_with() as broker:
             token = folder.write("token", "of-prometheus\n")
             prometheus.override(".*", body='{"status":"success","data":{"resultType":"vector","result":[]}}')
@@ -255,11 +256,7 @@ class Trouble(unittest.TestCase):
             self.assertEqual(len(prometheus.requests), 6)
             self.assertEqual({authorization for _, authorization in broker.requests}, {"Bearer of-cluster"})
 
-    def test_a_url_that_cannot_be_one(self):
+    def test_invalid_url(self):
         ran = scan("http://127.0.0.1:1", restore__prometheus_url="prometheus:9090")
         self.assertEqual((ran.code, ran.out), (2, ""), ran)
         self.assertIn("restore.prometheus_url: 'prometheus:9090' is not a URL", ran.err)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,4 +1,4 @@
-"""Tokens: read from a file, read again when it changes, sent to brokers and shown to nobody."""
+"""Tokens are read from a file, reloaded when it changes, sent only to brokers and never printed or recorded."""
 import base64
 import json
 import unittest
@@ -29,7 +29,7 @@ class Secrets(unittest.TestCase):
             self.assertEqual(ran.code, 1, ran)
             self.assertEqual({one for _, one in broker.requests}, {"Basic " + base64.b64encode(f"tide:{SECOND}".encode()).decode()})
 
-    def test_files_that_hold_no_token(self):
+    def test_invalid_token_file(self):
         for name, text in {"empty": "", "only a line end": "\n", "two lines": "a\nb\n"}.items():
             with self.subTest(name):
                 self.folder.write("token", text)
@@ -64,20 +64,20 @@ class Secrets(unittest.TestCase):
             daemon.wait_states(gone="abandoned", live="ok")
             self.assertEqual(self.broker.requests[-1][1], f"Bearer {SECOND}")
 
-    def test_lost_while_serving(self):
+    def test_token_file_deleted_while_serving(self):
         with Daemon(self.broker.url, url_settings=self.auth) as daemon:
             daemon.wait_states(gone="abandoned", live="ok")
             self.file.unlink()
-            wait_until(lambda: daemon.log_lines(" warning "), "the log says so")
+            wait_until(lambda: daemon.log_lines(" warning "), "a warning is logged")
             daemon.wait_polls(3)
             lines = daemon.log_lines(" warning ")
             self.assertTrue(all(str(self.file) in line for line in lines), lines)
             self.assertEqual(len(lines), 1)
-            self.assertTrue(all(authorization for _, authorization in self.broker.requests), "asked without the token")
+            self.assertTrue(all(authorization for _, authorization in self.broker.requests), "a request had no token")
             self.folder.write("token", FIRST)
             daemon.wait_states(gone="abandoned", live="ok")
 
-    def test_shown_to_nobody(self):
+    def test_token_is_in_no_output(self):
         texts = {}
         with Daemon(self.broker.url, url_settings=self.auth, log__level="debug") as daemon:
             daemon.wait_states(gone="abandoned")
@@ -102,8 +102,7 @@ class Secrets(unittest.TestCase):
             self.assertNotIn("Bearer", text, name)
             self.assertTrue(text or name == "stdout", name)
 
-    def test_a_server_that_repeats_its_requests(self):
-        """In 200s, refusals and redirects: nothing of it is used, shown or recorded."""
+    def test_token_echoed_by_the_server_is_not_printed_or_recorded(self):
         recording = self.folder.path / "recording.ndjson"
         token = ("--set", f"clusters.0.auth.token_file={self.file}")
         echo = json.dumps({"Host": "broker", "Authorization": f"Bearer {FIRST}"})
@@ -126,8 +125,7 @@ class Secrets(unittest.TestCase):
         self.assertEqual((ran.code, len(ran.err.splitlines())), (3, 1), ran)
         self.assertIn("repeats the credentials", ran.err)
 
-    def test_a_url_beside_a_configuration_of_another_server(self):
-        """What the configuration holds for its cluster is for that cluster."""
+    def test_cluster_settings_are_not_applied_to_a_different_url(self):
         with Broker() as other:
             for more in (f"auth: {{token_file: {self.file}}}", "name: blue", "tls: {verify: false}", "bookies: {urls: ['http://127.0.0.1:1']}", "mode: sidecar"):
                 config = self.folder.write("tidemark.yml", f"clusters: [{{url: '{self.broker.url}', {more}}}]\n")
@@ -146,7 +144,7 @@ class Secrets(unittest.TestCase):
             self.assertEqual(run("scan", other.url, "--config", str(config), "--fail-on", "never").code, 0)
             self.assertEqual({authorization for _, authorization in other.requests}, {None})
 
-    def test_a_url_that_holds_one(self):
+    def test_token_in_a_url_is_not_printed(self):
         for url in (f"{self.broker.url}/?token={FIRST}", f"{self.broker.url}/{FIRST}/", f"{self.broker.authority}?{FIRST}", f"pulsar://h/{FIRST}"):
             config = self.folder.write("tidemark.yml", f'clusters: [{{url: "{url}"}}]\n')
             restore = self.folder.write("restore.yml", f'clusters: [{{url: {self.broker.url}}}]\nrestore: {{prometheus_url: "{url}?"}}\n')
@@ -157,14 +155,10 @@ class Secrets(unittest.TestCase):
                     self.assertEqual((ran.code, len(ran.err.splitlines())), (2, 1), ran)
                     self.assertNotIn(FIRST, ran.out + ran.err)
 
-    def test_not_taken_from_the_configuration_itself(self):
+    def test_inline_credentials_are_rejected(self):
         ran = run("scan", self.broker.url, "--set", f"clusters.0.auth.token={FIRST}")
         self.assertEqual(ran.code, 2, ran)
         self.assertNotIn(FIRST, ran.err)
         ran = run("scan", f"http://user:{FIRST}@{self.broker.authority}")
         self.assertEqual((ran.code, len(ran.err.splitlines())), (2, 1), ran)
         self.assertNotIn(FIRST, ran.err)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,11 +1,13 @@
-"""What `tidemark serve` answers: health, metrics, API and page."""
+"""The HTTP endpoints of `tidemark serve`: health, metrics, API and landing page."""
+import gzip
 import json
 import shutil
 import socket
 import subprocess
 import unittest
+import urllib.parse
 
-from harness import Broker, Daemon, families, gunzip, parse_metrics, query, run, wait_until
+from harness import Broker, Daemon, families, parse_metrics, run, wait_until
 
 
 class WithDaemon(unittest.TestCase):
@@ -29,15 +31,15 @@ class Health(unittest.TestCase):
                 self.assertNotIn("tidemark_subscriptions", families(daemon.get("/metrics")[1]))
                 self.assertIn("tidemark_up", families(daemon.get("/metrics")[1]))
 
-    def test_ready_when_no_broker_answers(self):
-        """Ready says that the first poll is over, not that it went well: tidemark_up says that."""
+    def test_ready_when_no_broker_responds(self):
+        """Readiness means that the first poll has finished. tidemark_up shows whether it succeeded."""
         with Broker() as broker:
             broker.override(".*", status=503)
             with Daemon(broker.url) as daemon:
                 daemon.wait_ready()
                 self.assertEqual(daemon.total("tidemark_up"), 0)
 
-    def test_a_port_that_is_taken(self):
+    def test_port_in_use(self):
         with socket.create_server(("127.0.0.1", 0)) as taken:
             port = taken.getsockname()[1]
             ran = run("serve", "http://127.0.0.1:1", "--set", f"listen=127.0.0.1:{port}")
@@ -51,7 +53,7 @@ class Metrics(WithDaemon):
     def test_head_is_get_without_the_body(self):
         for path in ("/metrics", "/api/v1/findings", "/", "/-/healthy"):
             with self.subTest(path):
-                # The self metrics differ from scrape to scrape, so lengths are compared elsewhere only.
+                # Content-Length is not compared, because the self metrics change between requests.
                 status, headers, body = self.daemon.ask(path, "HEAD")
                 full_status, full_headers, _ = self.daemon.ask(path)
                 self.assertEqual((status, body), (full_status, b""))
@@ -64,8 +66,9 @@ class Metrics(WithDaemon):
         self.assertEqual(status, 200)
         self.assertEqual(headers["content-encoding"], "gzip")
         self.assertEqual(int(headers["content-length"]), len(body))
-        self.assertEqual(families(gunzip(body)), families(self.daemon.get("/metrics")[1]))
-        self.assertGreater(len(parse_metrics(gunzip(body))), 50)
+        text = gzip.decompress(body).decode()
+        self.assertEqual(families(text), families(self.daemon.get("/metrics")[1]))
+        self.assertGreater(len(parse_metrics(text)), 50)
 
     def test_plain_where_gzip_is_not_wanted(self):
         for accept in ("identity", "gzip;q=0", "deflate"):
@@ -77,7 +80,7 @@ class Metrics(WithDaemon):
     def test_content_type_of_the_exposition_format(self):
         self.assertEqual(self.daemon.ask("/metrics")[1]["content-type"], "text/plain; version=0.0.4; charset=utf-8")
 
-    def test_two_scrapes_of_one_poll_have_one_cluster_part(self):
+    def test_cluster_metrics_do_not_change_between_polls(self):
         def pair():
             first, second = (self.daemon.get("/metrics")[1] for _ in range(2))
             first, second = (text.split("# HELP tidemark_requests_total ")[0] for text in (first, second))
@@ -87,7 +90,7 @@ class Metrics(WithDaemon):
         self.assertEqual(first, second)
         self.assertIn('tidemark_subscriptions{pulsar_cluster="fake",tenant="acme",pulsar_namespace="acme/shop",state="abandoned"} 1', first)
 
-    def test_the_daemons_own_part(self):
+    def test_self_metrics(self):
         found = {name for name, _, _ in self.daemon.samples()}
         for name in ("tidemark_up", "tidemark_build_info", "tidemark_poll_duration_seconds_count", "tidemark_last_success_timestamp_seconds",
                      "tidemark_requests_total", "tidemark_brokers_partial", "tidemark_history_bytes", "tidemark_config_reload_success",
@@ -102,7 +105,7 @@ class Metrics(WithDaemon):
         done = subprocess.run(["promtool", "check", "metrics"], input=text, capture_output=True, text=True, timeout=60, check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
-    def test_a_scrape_asks_no_broker(self):
+    def test_scrape_sends_no_broker_requests(self):
         with Broker() as broker, Daemon(broker.url, poll__interval="1h", poll__topic_requests_per_second="1000") as daemon:
             daemon.wait_ready()
             before = len(broker.requests)
@@ -129,7 +132,7 @@ class Api(WithDaemon):
         self.assertEqual((gone["mark_delete"], gone["last_confirmed"], gone["pinned_entries"]), ("10:79", "11:99", 120))
 
     def cursors(self, **parameters):
-        status, text = self.daemon.get("/api/v1/cursors?" + query(**parameters))
+        status, text = self.daemon.get("/api/v1/cursors?" + urllib.parse.urlencode(parameters))
         self.assertEqual(status, 200, text)
         return {one["cursor"] for one in json.loads(text)["cursors"]}
 
@@ -138,7 +141,7 @@ class Api(WithDaemon):
         self.assertEqual(self.cursors(), everything)
         self.assertEqual(self.cursors(state="abandoned"), {"gone"})
         self.assertEqual(self.cursors(state="abandoned", tenant="acme"), {"gone"})
-        self.assertEqual(self.cursors(tenant="nobody"), set())
+        self.assertEqual(self.cursors(tenant="unknown"), set())
         self.assertEqual(self.cursors(namespace="acme/shop"), everything)
         self.assertEqual(self.cursors(topic="persistent://acme/shop/payments"), {"billing"})
         self.assertEqual(self.cursors(cluster="fake"), everything)
@@ -151,7 +154,7 @@ class Api(WithDaemon):
         status, text = self.daemon.get("/api/v1/what-if?expire=60d")
         self.assertEqual((status, json.loads(text)["deleted"]), (200, []))
 
-    def test_what_is_asked_wrongly(self):
+    def test_invalid_parameters(self):
         for path in ("/api/v1/cursors?colour=red", "/api/v1/cursors?state=asleep", "/api/v1/cursors?cluster=other", "/api/v1/findings?state=ok",
                      "/api/v1/findings?cluster=other", "/api/v1/what-if", "/api/v1/what-if?expire=soon", "/api/v1/what-if?expire=3s",
                      "/api/v1/what-if?expire=7d&state=ok", "/api/v1/cursors?limit=5&limit=6"):
@@ -174,7 +177,3 @@ class Api(WithDaemon):
             self.assertEqual(self.daemon.ask("/metrics", method)[0], 405, method)
         for method in ("GET", "HEAD"):
             self.assertEqual(self.daemon.ask("/-/reload", method)[0], 405, method)
-
-
-if __name__ == "__main__":
-    unittest.main()

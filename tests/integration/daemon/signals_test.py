@@ -1,34 +1,39 @@
-"""How the daemon ends, and how it takes up a changed configuration."""
+"""Shutdown and configuration reload."""
 import http.client
 import os
 import pty
+import select
 import signal
 import subprocess
 import threading
+import time
 import unittest
 
 from harness import BINARY, PATIENCE, SWEEP, Broker, Daemon, topic_path, wait_until
 
-IN_TIME = 5
+IN_TIME = 5  # seconds
 
 
 class Interrupted(unittest.TestCase):
-    def test_a_scan_says_on_a_terminal_for_whom_it_waits(self):
+    def test_scan_on_a_terminal_shows_the_pending_request(self):
         with Broker() as broker:
             broker.override(SWEEP, hang=True)
             ours, theirs = pty.openpty()
             self.addCleanup(os.close, ours)
             scan = subprocess.Popen([BINARY, "scan", broker.url], stdout=subprocess.DEVNULL, stderr=theirs)
+            self.addCleanup(scan.kill)
             os.close(theirs)
+            deadline = time.monotonic() + PATIENCE
             said = b""
             address = broker.url.removeprefix("http://").encode()
             while b"waiting for %s (sweep)" % address not in said:
+                self.assertTrue(select.select([ours], [], [], max(0, deadline - time.monotonic()))[0], said)
                 said += os.read(ours, 4096)
             scan.send_signal(signal.SIGINT)
             self.assertEqual(scan.wait(PATIENCE), 3)
 
 
-class End(unittest.TestCase):
+class Shutdown(unittest.TestCase):
     def ends(self, daemon, number=signal.SIGTERM):
         seconds, status = daemon.end(number)
         self.assertEqual(status, 0, daemon.log_text())
@@ -41,18 +46,18 @@ class End(unittest.TestCase):
                 daemon.wait_ready()
                 self.ends(daemon, number)
 
-    def test_before_anything_answered(self):
+    def test_before_the_first_response(self):
         with Broker() as broker:
             broker.override(".*", hang=True)
             with Daemon(broker.url) as daemon:
                 wait_until(lambda: broker.requests, "a request")
                 self.ends(daemon)
 
-    def test_during_a_sweep_that_hangs(self):
+    def test_during_a_hanging_broker_stats_request(self):
         with Broker() as broker:
             broker.override(SWEEP, hang=True)
             with Daemon(broker.url) as daemon:
-                wait_until(lambda: broker.asked(SWEEP), "the sweep is asked for")
+                wait_until(lambda: broker.asked(SWEEP), "a broker stats request")
                 self.ends(daemon)
 
     def test_during_a_slow_download(self):
@@ -69,11 +74,11 @@ class End(unittest.TestCase):
                 self.assertTrue(started.wait(PATIENCE))
                 self.ends(daemon)
 
-    def test_during_a_question_about_one_topic(self):
+    def test_during_a_topic_request(self):
         with Broker() as broker:
             broker.override(topic_path("orders", "stats"), hang=True)
             with Daemon(broker.url) as daemon:
-                wait_until(lambda: broker.asked(topic_path("orders", "stats")), "the question")
+                wait_until(lambda: broker.asked(topic_path("orders", "stats")), "a topic stats request")
                 self.ends(daemon)
 
     def test_with_an_open_connection_of_a_scraper(self):
@@ -98,7 +103,7 @@ class Reload(unittest.TestCase):
     def since(self, daemon, cursor):
         return next(one["state_since_ms"] for one in daemon.findings()["cursors"] if one["cursor"] == cursor)
 
-    def test_a_good_change_takes_effect_and_history_stays(self):
+    def test_valid_change_is_applied_and_history_is_kept(self):
         for how in ("SIGHUP", "POST", "PUT"):
             with self.subTest(how), Broker() as broker, Daemon(broker.url, detect__abandoned_after="5d") as daemon:
                 daemon.wait_states(gone="abandoned", live="ok")
@@ -117,7 +122,7 @@ class Reload(unittest.TestCase):
                 gone = next(one for one in document["cursors"] if one["cursor"] == "gone")
                 self.assertGreater(gone["age_seconds"]["low"], 29 * 86400)
                 facts = gone["evidence_facts"]
-                self.assertLessEqual(facts["position_first_seen_ms"], before["gone"], "history began anew at the reload")
+                self.assertLessEqual(facts["position_first_seen_ms"], before["gone"], "the reload reset the history")
                 self.assertEqual(daemon.total("tidemark_config_reload_success"), 1)
 
     def test_a_bad_file_keeps_the_old_configuration(self):
@@ -142,10 +147,10 @@ class Reload(unittest.TestCase):
                     daemon.wait_states(gone="abandoned", live="ok")
             self.change(daemon)
             daemon.ask("/-/reload", "POST")
-            wait_until(lambda: daemon.total("tidemark_config_reload_success") == 1, "the good file is taken")
+            wait_until(lambda: daemon.total("tidemark_config_reload_success") == 1, "the reload succeeds")
             daemon.wait_states(gone="idle")
 
-    def test_a_file_that_is_gone(self):
+    def test_deleted_configuration_file(self):
         with Broker() as broker, Daemon(broker.url) as daemon:
             daemon.wait_states(gone="abandoned")
             daemon.config.unlink()
@@ -159,7 +164,7 @@ class Reload(unittest.TestCase):
             daemon.wait_states(gone="abandoned")
             asked = len(broker.asked(SWEEP))
             broker.override(SWEEP, hang=True, times=1)
-            wait_until(lambda: len(broker.asked(SWEEP)) > asked, "a sweep hangs")
+            wait_until(lambda: len(broker.asked(SWEEP)) > asked, "a broker stats request hangs")
             self.change(daemon, detect__abandoned_after="90d")
             daemon.process.send_signal(signal.SIGHUP)
             daemon.wait_states(gone="idle")
@@ -173,7 +178,3 @@ class Reload(unittest.TestCase):
             daemon.wait_states(gone="idle")
             daemon.wait_polls(2)
             self.assertEqual(daemon.log_lines(" error "), [])
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,15 +1,9 @@
-"""What is remembered outlives the daemon: a restart changes no age and no verdict, however the daemon ended; and whatever is wrong with the file
-costs a line in the log and what was in the damaged place.
-
-    state_test.py --kills N     that many ends by SIGKILL (CI: 50)
-"""
+"""The state file preserves ages and states across restarts and crashes. Corruption is logged and loses only the affected records."""
 import datetime
 import json
 import random
 import re
 import subprocess
-import sys
-import threading
 import time
 import unittest
 
@@ -42,13 +36,13 @@ class State(unittest.TestCase):
         return sorted(one.name for one in self.path.iterdir() if one.name != "lock")
 
     def written(self, daemon, since=0):
-        """Until a poll that began after now is in the file."""
+        """Waits for the next state write that is later than `since`, and returns its Unix time."""
         before = daemon.total("tidemark_state_last_write_timestamp_seconds")
         wait_until(lambda: daemon.total("tidemark_state_last_write_timestamp_seconds") > max(before, since), "the state is written")
         return daemon.total("tidemark_state_last_write_timestamp_seconds")
 
     def forget_clocks(self, broker=None):
-        """The topic was loaded again: its clocks are lost, and what was published."""
+        """Resets the activity and ledger timestamps, as a topic reload does."""
         broker = broker or self.broker
         stats = broker.topics[0].stats()
         for subscription in stats["subscriptions"].values():
@@ -61,7 +55,7 @@ class State(unittest.TestCase):
 
 
 class Restart(State):
-    def test_ages_and_verdicts_go_on(self):
+    def test_ages_and_states_are_preserved(self):
         with self.daemon() as daemon:
             before = cursor(daemon.wait_states(gone="abandoned", live="ok"))
             self.written(daemon)
@@ -77,15 +71,14 @@ class Restart(State):
             self.assertEqual(facts[0], facts[1])
             self.assertEqual(len(daemon.log_lines("2 topics as of")), 1)
 
-    def test_without_a_path_a_restart_forgets(self):
-        """So the test above proves something."""
+    def test_ages_are_lost_without_state_path(self):
         with Daemon(self.broker.url, url_settings=NAMED) as daemon:
             daemon.wait_states(gone="abandoned")
         self.forget_clocks()
         with Daemon(self.broker.url, url_settings=NAMED) as daemon:
             daemon.wait_states(gone="idle")
 
-    def test_what_was_done_meanwhile_is_seen(self):
+    def test_deletion_during_downtime_is_reported(self):
         with self.daemon() as daemon:
             daemon.wait_states(gone="abandoned")
             self.written(daemon)
@@ -93,10 +86,10 @@ class Restart(State):
         orders.subscriptions = [one for one in orders.subscriptions if one.name != "gone"]
         with self.daemon() as daemon:
             daemon.wait_ready()
-            removed = wait_until(lambda: daemon.findings()["removed"], "the removal is told")
+            removed = wait_until(lambda: daemon.findings()["removed"], "the removal is reported")
             self.assertEqual([one["cursor"] for one in removed], ["gone"])
 
-    def test_a_move_meanwhile_is_activity(self):
+    def test_cursor_movement_during_downtime_counts_as_activity(self):
         with self.daemon() as daemon:
             daemon.wait_states(gone="abandoned")
             self.written(daemon)
@@ -105,7 +98,7 @@ class Restart(State):
         with self.daemon() as daemon:
             daemon.wait_states(gone="idle")
 
-    def test_brokers_that_are_away_at_the_start_clear_nothing(self):
+    def test_unavailable_brokers_at_startup_do_not_clear_history(self):
         with self.daemon() as daemon:
             daemon.wait_states(gone="abandoned")
             self.written(daemon)
@@ -130,19 +123,17 @@ class Restart(State):
         daemon.folder.write("tidemark.yaml", daemon.config_text())
         daemon.ask("/-/reload", "POST")
 
-    def test_a_cluster_under_another_url_is_known_by_its_name(self):
-        """Without a path, too: its topics were just loaded there, and nothing but what was learnt tells their age."""
+    def test_named_cluster_keeps_its_history_when_its_url_changes(self):
         for name, state, forgotten in ((NAMED, "abandoned", 0), ("", "idle", 1)):
             with self.subTest(name), broker() as moved, Daemon(self.broker.url, url_settings=name) as daemon:
                 self.forget_clocks(moved)
                 daemon.wait_states(gone="abandoned")
                 self.watch_instead(daemon, moved.url)
-                wait_until(lambda m=moved: len(m.asked(SWEEP)) > 2, "the other URL is asked")
+                wait_until(lambda m=moved: len(m.asked(SWEEP)) > 2, "the new URL is polled")
                 daemon.wait_states(gone=state)
                 self.assertEqual(len(daemon.log_lines("its ages are forgotten")), forgotten, daemon.log_text())
 
-    def test_a_new_name_takes_no_other_clusters_file(self):
-        """It was written over, without a word: ages of months were gone by a slip of the pen."""
+    def test_renaming_a_cluster_backs_up_the_file_it_replaces(self):
         with self.daemon() as daemon:
             self.written(daemon)
         before = (self.path / FILE).read_bytes()
@@ -158,8 +149,7 @@ class Restart(State):
         self.assertEqual([one.read_bytes() for one in aside], [before])
         self.assertEqual((len(kept), kept[0].split()[-1]), (1, str(aside[0])))
 
-    def test_a_cluster_without_a_name_is_another_one_under_another_url(self):
-        """Its ages began anew without a word. What docs/state.md says to do brings them back."""
+    def test_unnamed_cluster_with_a_new_url_logs_how_to_recover_its_state(self):
         with Daemon(self.broker.url, state__path=str(self.path)) as daemon:
             daemon.wait_states(gone="abandoned")
             self.written(daemon)
@@ -176,7 +166,7 @@ class Restart(State):
         with Daemon(moved, url_settings=NAMED, state__path=str(self.path)) as daemon:
             daemon.wait_states(gone="abandoned")
 
-    def test_a_cluster_that_comes_and_goes_finds_its_file(self):
+    def test_cluster_that_is_added_again_reuses_its_file(self):
         with self.daemon() as daemon:
             daemon.wait_states(gone="abandoned")
             self.written(daemon)
@@ -188,8 +178,8 @@ class Restart(State):
             daemon.wait_states(gone="abandoned")
 
 
-class Trouble(State):
-    def test_two_daemons(self):
+class StorageErrors(State):
+    def test_second_daemon_cannot_use_the_same_directory(self):
         with self.daemon() as daemon:
             self.written(daemon)
             ran = run("serve", self.broker.url, "--set", "listen=127.0.0.1:0", "--set", f"state.path={self.path}")
@@ -198,16 +188,15 @@ class Trouble(State):
             self.assertIn(f"{self.path}: another tidemark keeps its state there", ran.err)
             self.written(daemon)
 
-    def test_a_folder_that_a_read_only_disk_does_not_let_be_made(self):
-        """It ended the daemon: in a broker's pod, again and again."""
+    def test_read_only_disk_does_not_stop_the_daemon(self):
         if subprocess.run(["mount", "-t", "tmpfs", "-o", "ro", "tmpfs", self.folder.path], capture_output=True, check=False).returncode != 0:
-            self.skipTest("nothing may be mounted here")
+            self.skipTest("mounting a tmpfs is not permitted")
         self.addCleanup(subprocess.run, ["umount", self.folder.path], check=True)
         with self.daemon() as daemon:
             daemon.wait_states(gone="abandoned")
-            wait_until(lambda: daemon.total("tidemark_state_write_errors_total"), "the alert has something to go by")
+            wait_until(lambda: daemon.total("tidemark_state_write_errors_total"), "a write error is counted")
 
-    def test_a_path_that_cannot_be(self):
+    def test_invalid_path(self):
         ran = run("serve", self.broker.url, "--set", "listen=127.0.0.1:0", "--set", f"state.path={self.folder.write('file', '')}/state")
         self.assertEqual((ran.code, len(ran.err.splitlines())), (2, 1), ran)
         self.assertIn("state.path", ran.err)
@@ -230,7 +219,7 @@ class Trouble(State):
         self.assertEqual([one.read_bytes() for one in aside], [bad])
         return aside[0].name
 
-    def test_damage(self):
+    def test_corrupt_record(self):
         name = self.damaged(lambda good: good[:60] + bytes([good[60] ^ 1]) + good[61:], "damaged in 1 place", "kept as", "Going on with")
         self.assertTrue(name.startswith(FILE + ".damaged-2"), name)
 
@@ -242,13 +231,13 @@ class Trouble(State):
                             "is of format", "and older")
         self.assertTrue(name.startswith(FILE + ".newer-2"), name)
 
-    def test_a_disk_that_is_full_for_a_while(self):
+    def test_temporary_write_failure(self):
         with self.daemon() as daemon:
             daemon.wait_states(gone="abandoned")
             self.written(daemon)
             file = self.path / FILE
             file.unlink()
-            file.mkdir()  # nothing can take the place of a folder, whoever writes
+            file.mkdir()  # makes writes fail, even for root
             wait_until(lambda: daemon.total("tidemark_state_write_errors_total") >= 3, "writes fail")
             daemon.wait_states(gone="abandoned")
             self.assertEqual(len(daemon.log_lines(" warning ")), 1)
@@ -260,8 +249,8 @@ class Trouble(State):
 
 
 class Kills(State):
-    def test_at_any_moment(self):
-        """Each start finds the file whole and one poll old at most."""
+    def test_state_survives_sigkill_at_random_times(self):
+        """After each kill the file must be intact and at most one poll old."""
         dice = random.Random(KILLS)
         written = None
         for _ in range(KILLS // 5 if SANITIZED else KILLS):
@@ -272,13 +261,13 @@ class Kills(State):
                     self.assertNotIn("kept as", said)
                     self.assertGreaterEqual(milliseconds(re.search(r"as of (\S+),", said).group(1)), written)
                 written = self.second_newest(daemon)
-                threading.Event().wait(dice.random() * 0.15)  # a moment of the polls that follow
+                time.sleep(dice.random() * 0.15)  # picks a random point in the poll cycle
             finally:
                 daemon.kill()
         self.assertEqual(set(self.files()) - {FILE + ".new"}, {FILE})
 
     def second_newest(self, daemon):
-        """A poll behind which another one has been published: so it was written."""
+        """Returns the time of a poll that has certainly been saved, because a later poll has been published."""
         daemon.wait_ready()
         first = daemon.findings()["at_ms"]
         wait_until(lambda: daemon.findings()["at_ms"] > first, "the next poll")
@@ -287,11 +276,3 @@ class Kills(State):
 
 def milliseconds(text):
     return round(datetime.datetime.fromisoformat(text.replace("Z", "+00:00")).timestamp() * 1000)
-
-
-if __name__ == "__main__":
-    if "--kills" in sys.argv:
-        at = sys.argv.index("--kills")
-        KILLS = int(sys.argv[at + 1])
-        del sys.argv[at:at + 2]
-    unittest.main()

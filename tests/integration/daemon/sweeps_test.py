@@ -1,5 +1,4 @@
-"""Sweeps that are damaged, endless, huge or empty: the rest of the broker's topics survives, in bounded memory, and no verdict is made of
-what was not said."""
+"""Malformed, truncated, huge or empty broker stats must not affect other topics, exhaust memory or cause false findings."""
 import json
 import unittest
 
@@ -10,7 +9,7 @@ MB = 1 << 20
 
 
 def sweep_of(texts):
-    """The document, of (topic name, JSON text of the topic)."""
+    """Builds a broker stats response from (local topic name, JSON text) pairs."""
     inside = ",".join(f"{json.dumps(topic_name(local))}:{text}" for local, text in texts)
     return f'{{"{NAMESPACE}":{{"{BUNDLE}":{{"persistent":{{{inside}}}}}}}}}'
 
@@ -22,7 +21,7 @@ class WithBroker(unittest.TestCase):
         self.broker = self.enterContext(Broker(topics=[orders, broken, payments]))
 
     def spoil(self, change):
-        """`change`: from the JSON text of the topic in the middle to what is sent for it."""
+        """Applies `change` to the JSON text of the second topic in the broker stats."""
         texts = [(one.local, json.dumps(one.sweep())) for one in self.broker.topics]
         texts[1] = (texts[1][0], change(texts[1][1]))
         self.broker.override(SWEEP, body=sweep_of(texts))
@@ -45,23 +44,31 @@ class WithBroker(unittest.TestCase):
             self.assertGreater(daemon.total("tidemark_decode_errors_total", endpoint="sweep", reason=reason), 0)
             self.assertEqual(len(daemon.log_lines(" warning ")), 1)
 
+    def kept(self, daemon):
+        """Unknown cursors must keep their last state and their findings."""
+        document = daemon.findings()
+        last = {one["cursor"]: (one["last_state"], one["stale"]) for one in document["cursors"]}
+        self.assertEqual(last["gone"], ("abandoned", True))
+        self.assertEqual(last["live"], ("ok", True))
+        self.assertIn(("abandoned", "gone"), {(one["rule"], one["cursor"]) for one in document["findings"]})
 
-class Damaged(WithBroker):
-    def test_an_array_that_is_left_open(self):
+
+class Malformed(WithBroker):
+    def test_unclosed_array(self):
         self.spoil(lambda text: text.replace('"publishers": []', '"publishers": ['))
         self.others_survive()
 
-    def test_an_object_that_is_left_open(self):
+    def test_unclosed_object(self):
         self.spoil(lambda text: text[:-1])
         self.others_survive()
 
-    def test_values_that_are_no_json(self):
+    def test_invalid_json_values(self):
         for bad in ("nul", "'text'", "01", "\x00"):
             with self.subTest(bad):
                 self.spoil(lambda text, b=bad: text.replace('"storageSize": 40000', f'"storageSize": {b}'))
                 self.others_survive()
 
-    def test_what_is_no_object(self):
+    def test_topic_is_not_an_object(self):
         for bad in ("[]", "3", "null", '"text"'):
             with self.subTest(bad):
                 self.spoil(lambda _, b=bad: b)
@@ -70,11 +77,11 @@ class Damaged(WithBroker):
                 verdicts = states(ran.json())
                 self.assertEqual((verdicts["orders", "gone"], verdicts["payments", "billing"]), ("abandoned", "ok"))
 
-    def test_very_deep(self):
+    def test_deep_nesting(self):
         self.spoil(lambda text: text.replace('"publishers": []', '"publishers": ' + "[" * 100000 + "]" * 100000))
         self.others_survive()
 
-    def test_text_that_is_no_utf8(self):
+    def test_invalid_utf8(self):
         body = json.dumps(self.broker.sweep()).replace('"type": "Exclusive"', '"type": "Exclu\x01"').encode().replace(b"\x01", b"\xff\xfe")
         self.broker.override(SWEEP, body=body)
         ran = scan(self.broker.url, "--fail-on", "never")
@@ -92,7 +99,7 @@ class Damaged(WithBroker):
 
 
 class Truncated(WithBroker):
-    def test_cut_anywhere(self):
+    def test_truncation_at_any_offset(self):
         whole = json.dumps(self.broker.sweep())
         first = len(json.dumps({**self.broker.sweep()}).split('"persistent://acme/shop/broken"')[0])
         for chunked in (False, True):
@@ -108,7 +115,7 @@ class Truncated(WithBroker):
                         verdicts = states(ran.json())
                         self.assertEqual((verdicts["orders", "gone"], verdicts["orders", "live"]), ("abandoned", "ok"))
 
-    def test_a_cut_sweep_takes_nothing_back(self):
+    def test_findings_are_kept(self):
         for chunked in (False, True):
             with self.subTest(chunked=chunked), Daemon(self.broker.url, poll__interval="150ms") as daemon:
                 daemon.wait_states(gone="abandoned", live="ok", billing="ok", lost="abandoned")
@@ -125,20 +132,10 @@ class Truncated(WithBroker):
                 self.assertEqual(onlooker.ever["gone"], {"abandoned", "unknown"})
                 self.assertEqual(len(daemon.log_lines(" warning ")), 1)
 
-    def kept(self, daemon):
-        """The last verdicts are shown beside `unknown`, and their findings do not clear."""
-        document = daemon.findings()
-        last = {one["cursor"]: (one["last_state"], one["stale"]) for one in document["cursors"]}
-        self.assertEqual(last["gone"], ("abandoned", True))
-        self.assertEqual(last["live"], ("ok", True))
-        self.assertIn(("abandoned", "gone"), {(one["rule"], one["cursor"]) for one in document["findings"]})
 
-
-class Empty(Truncated):
-    test_cut_anywhere = test_a_cut_sweep_takes_nothing_back = None
-
-    def test_an_empty_sweep_after_content(self):
-        """A broker that was just started answers {} with 200 for up to a minute."""
+class Empty(WithBroker):
+    def test_findings_are_kept_when_stats_become_empty(self):
+        """A broker returns empty stats with HTTP 200 for up to a minute after it starts."""
         for body in ("{}", f'{{"{NAMESPACE}":{{}}}}', f'{{"{NAMESPACE}":{{"{BUNDLE}":{{"persistent":{{}}}}}}}}'):
             with self.subTest(body), Daemon(self.broker.url, poll__interval="150ms") as daemon:
                 daemon.wait_states(gone="abandoned", live="ok", billing="ok")
@@ -160,7 +157,7 @@ class Empty(Truncated):
         self.assertEqual(len(ran.err.splitlines()), 1, ran)
         self.assertIn(self.broker.authority, ran.err)
 
-    def test_one_topic_fewer_is_no_empty_sweep(self):
+    def test_one_unloaded_topic_does_not_mark_the_broker_partial(self):
         with Daemon(self.broker.url) as daemon:
             daemon.wait_states(gone="abandoned", live="ok", billing="ok", lost="abandoned")
             self.broker.loaded = ["orders", "payments"]
@@ -215,7 +212,3 @@ class Huge(WithBroker):
         with Daemon(self.broker.url, poll__interval="3s", poll__metadata_requests_per_second="10") as daemon:
             daemon.wait_states(gone="abandoned", live="ok", billing="ok")
             self.assertEqual(daemon.total("tidemark_topics", state="listed"), 50002)
-
-
-if __name__ == "__main__":
-    unittest.main()

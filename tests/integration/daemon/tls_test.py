@@ -1,4 +1,4 @@
-"""TLS: verified by default, with an authority of one's own, and each refusal says what to set."""
+"""TLS certificates are verified by default, and each error names the setting that fixes it."""
 import shutil
 import ssl
 import subprocess
@@ -42,12 +42,12 @@ class Tls(unittest.TestCase):
         for word in words:
             self.assertIn(word, ran.err)
 
-    def test_an_unknown_authority(self):
+    def test_unknown_ca(self):
         with Broker(tls=self.good) as broker:
             self.refused(self.scan(broker.url), broker.url, "tls.ca_file")
             self.assertEqual(broker.requests, [])
 
-    def test_with_the_authority(self):
+    def test_configured_ca(self):
         with Broker(tls=self.good) as broker:
             for host in ("127.0.0.1", "localhost"):
                 with self.subTest(host):
@@ -59,19 +59,19 @@ class Tls(unittest.TestCase):
             self.refused(self.scan(broker.url, ca_file=self.path / "ca.pem"), broker.url, "127.0.0.1", "not for")
             self.assertEqual(broker.requests, [])
 
-    def test_not_verified_when_told_so(self):
+    def test_verification_can_be_disabled(self):
         for context in (self.good, self.elsewhere):
             with Broker(tls=context) as broker:
                 ran = self.scan(broker.url, verify="false")
                 self.assertEqual(ran.code, 1, ran)
 
-    def test_one_side_speaks_tls_only(self):
+    def test_wrong_url_scheme(self):
         with Broker() as plain:
             self.refused(self.scan(plain.url.replace("http:", "https:")), "https")
         with Broker(tls=self.good) as broker:
             self.refused(self.scan(broker.url.replace("https:", "http:")), broker.authority)
 
-    def test_files_that_are_none(self):
+    def test_missing_or_invalid_certificate_files(self):
         bad = self.folder.write("bad.pem", "no certificate\n")
         for key in ("ca_file", "cert_file"):
             for path in (self.path / "missing.pem", bad):
@@ -98,7 +98,3 @@ class Tls(unittest.TestCase):
         with Broker() as broker:
             ran = run("scan", f"https://{broker.authority}")
             self.refused(ran, broker.authority)
-
-
-if __name__ == "__main__":
-    unittest.main()
