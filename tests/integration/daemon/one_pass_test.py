@@ -1,6 +1,5 @@
 """`scan` and `plan` read a daemon's state file when given its configuration, and never modify it."""
 import signal
-import unittest
 
 from harness import FAST, SWEEP, options, run
 from state_test import FILE, State, cursor
