@@ -11,7 +11,7 @@ Duration clock_shift(const ClockSample& then, const ClockSample& now) {
   const Duration passed{now.at_ms - then.at_ms};
   const auto by_brokers = then.ahead - now.ahead;
   if (passed > -kLeast && by_brokers < Duration{0}) return Duration{0};
-  const bool possible = by_brokers <= passed + kLeast;  // a Date has whole seconds
+  const bool possible = by_brokers <= passed + kLeast;  // allow for the one-second resolution of the HTTP Date header
   const auto shift = possible ? std::min(by_brokers, passed) : std::min(passed, Duration{0});
   return std::chrono::abs(shift) < kLeast ? Duration{0} : shift;
 }

@@ -1,19 +1,19 @@
 #pragma once
-// Whether our own clock was set since times were taken with it, as after a start before the machine knew the time. What
-// is remembered has to move along, or a cursor that was seen minutes ago has been left for days. Pure.
+// Detects jumps of the local clock, such as an NTP correction after boot. Without a correction, a forward jump would
+// make recently active cursors look abandoned.
 
 #include "base/time.h"
 
 namespace tidemark::history {
 
 struct ClockSample {
-  TimeMs at_ms = 0;   // of a poll, by our clock; 0 = there was none
-  Duration ahead{0};  // of the brokers' clocks then: model::Snapshot::clock_offset
+  TimeMs at_ms = 0;   // local time of the poll; 0 if there is no sample
+  Duration ahead{0};  // broker clock minus local clock
 };
 
-// What to add to times that were taken with the clock of `then`, so that they are by that of `now`, a later poll. The
-// brokers' clocks may have been set as well as ours: of what is possible it is what makes ages shorter, since a later
-// poll is never before an earlier one. 0 for less than a minute.
+// Returns the correction to add to timestamps taken at poll `then` so that they match the local clock at poll `now`. If
+// it is unclear whether the local or the broker clock jumped, prefers the result that makes ages shorter. Returns 0 for
+// jumps under one minute.
 Duration clock_shift(const ClockSample& then, const ClockSample& now);
 
 }  // namespace tidemark::history

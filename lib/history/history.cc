@@ -25,7 +25,7 @@ bool by_name(const Named& a, const Named& b) {
 
 constexpr std::size_t kWorthCompacting = 1 << 20;
 
-// About what somebody new takes.
+// Estimated packed size of a new topic or cursor, in bytes.
 std::size_t place_of(std::string_view name) { return 64 + name.size(); }
 
 bool by_topic(const PackedTopic& a, const PackedTopic& b) { return a.name() < b.name(); }
@@ -45,7 +45,7 @@ History::Walk::Walk(History& history, const model::Snapshot& snapshot) : history
 
 void History::Walk::open(const model::TopicView& topic) {
   auto& topics = history_.store_->topics;
-  if (at_ > 0 && topics[at_ - 1].name() >= topic.name) at_ = 0;  // not in their order: slow, and right
+  if (at_ > 0 && topics[at_ - 1].name() >= topic.name) at_ = 0;  // restart the search if topics arrive out of order
   while (at_ < topics.size() && topics[at_].name() < topic.name) ++at_;
   place_ = nullptr;
   if (at_ < topics.size() && topics[at_].name() == topic.name) {
@@ -104,7 +104,7 @@ void History::Walk::add_missing(const model::TopicView& topic) {
     const auto& cursor = topic.cursors[i];
     if (cursor.kind == model::CursorKind::kReader) continue;
     auto* history = seen_[i];
-    // One of the same name, made anew, has no past; only the receipt of a leftover is not lost.
+    // A recreated subscription starts with empty history. The old entry is kept if it still tracks reclaimed bytes.
     const bool again = history != nullptr && history->removed_ms;
     if (again && !history->leftover) *history = CursorHistory{};
     if (history == nullptr || history->removed_ms) fresh.push_back(cursor.name);
@@ -116,7 +116,7 @@ void History::Walk::add_missing(const model::TopicView& topic) {
   refuse(topic);
 }
 
-// Who is new takes a place as long as there is room; who has none is judged all the same, as just seen.
+// Marks new cursors as untracked if they do not fit in the memory limit. They are still evaluated, without history.
 void History::Walk::refuse(const model::TopicView& topic) {
   auto room = history_.room();
   for (std::size_t i = 0; i < topic.cursors.size(); ++i) {
@@ -132,7 +132,7 @@ void History::Walk::refuse(const model::TopicView& topic) {
   }
 }
 
-// After a start no document may have come yet, and then nothing says that a cursor is gone.
+// Marks cursors that are missing from `topic` as deleted, unless no response has listed the topic's cursors yet.
 void History::Walk::mark_removed(const model::TopicView& topic) {
   if (topic.cursors.empty() && newest_list(topic) == 0) return;
   for (auto& [name, history] : open_.cursors) {
@@ -140,7 +140,7 @@ void History::Walk::mark_removed(const model::TopicView& topic) {
   }
 }
 
-// Whoever has a consumer needs no past.
+// Applies the values restored from Prometheus to one cursor, or counts the cursor as unrestored if there are none.
 void History::Walk::recognise(const model::TopicView& topic, const model::CursorView& cursor, bool placed,
                               CursorHistory& history) {
   if (history.untracked || (placed && history_.exported_.topics.empty())) return;
@@ -153,7 +153,7 @@ void History::Walk::recognise(const model::TopicView& topic, const model::Cursor
   auto& [asked_ms, cursors] = of_topic->second;
   const auto& exports = cursors.at(cursor.name);
   history.handed_over = !exports.empty() && model::word_of(exports.front().state).is_finding;
-  // Of a topic that comes back the place that is remembered is not the present one.
+  // Restoring the age requires a current position. Until one is read, restore only the state.
   if (!history.mark_delete || !cursor.mark_delete) return restore_state(history, exports.front());
   restore_activity(history, topic, cursor, exports, asked_ms);
   cursors.erase(cursor.name);
@@ -170,7 +170,7 @@ History::Seen History::Walk::observe(const model::TopicView& topic) {
   whole.seen_ms = snapshot_.at_ms;
   const auto drains = drains_of(snapshot_, topic);
   const auto sight = std::max(kExportGap, 2 * snapshot_.interval).count();
-  // Polls that its broker did not answer watched nothing.
+  // Polls in which the topic's broker did not respond count as a monitoring gap.
   const bool was_blind = watched_ms != 0 && whole.watched_ms() - watched_ms > sight + snapshot_.interval.count();
   for (std::size_t i = 0; i < topic.cursors.size(); ++i) {
     if (seen_[i] == nullptr) continue;
@@ -189,7 +189,7 @@ History::Seen History::Walk::observe(const model::TopicView& topic) {
 void History::adjust_to_clock(const ClockSample& now) {
   const auto by = clock_shift(std::exchange(clock_, now), now);
   if (by == Duration{0}) return;
-  // What was exported is by the clock of when it was asked for: this poll's, or one that was wrong.
+  // Discard Prometheus results fetched before the clock jump, because their timestamps are wrong.
   std::erase_if(exported_.topics, [&](const auto& topic) { return topic.second.asked_ms != now.at_ms; });
   shift(by);
   clock_shift_ += by;
@@ -204,7 +204,7 @@ void History::shift(Duration by) {
     topic.unpack(open, by);
     count(topic, -1);
     topic.pack(open, packer, packed);
-    topic.mark(PackedTopic::Saved::kNot);  // its times may all be the poll's, which have a code
+    topic.mark(PackedTopic::Saved::kNot);  // the poll time changed even if the encoded bytes did not
     count(topic, 1);
   }
 }
@@ -282,7 +282,7 @@ void History::evict_expired(TimeMs now) {
   compact();
 }
 
-// One that is missing: as a whole once its cursors are not looked at one by one.
+// Decides whether to evict a topic that is missing from the current snapshot.
 bool History::drops(const PackedTopic& topic, TimeMs now) {
   const auto missing_ms = now - topic.seen_ms();
   if (missing_ms > tuning_.keep_removed.count()) return true;
@@ -291,7 +291,7 @@ bool History::drops(const PackedTopic& topic, TimeMs now) {
                       topic.cursors() + TombstoneEvictor::weight_of(topic.name()));
 }
 
-// Topics that grow leave pieces behind that smaller ones do not take up again.
+// Copies all topics into a new pool when too much of the current pool is unused.
 void History::compact() {
   const auto& pool = store_->pool;
   if (pool.kept_bytes() <= pool.taken_bytes() * 5 / 4 + kWorthCompacting) return;

@@ -1,8 +1,6 @@
 #pragma once
-// The memory of the daemon: what every durable cursor did that it ever saw, by topic and name. Kept packed, because
-// there may be millions; one topic at a time is opened, told what is new, judged and packed again. Owned by whoever
-// judges; one thread at a time. Cursors that are gone are kept for Tuning::keep_removed and then forgotten. Bounded,
-// whatever names come: see Tuning.
+// History of all topics and durable cursors of one cluster. Topics are stored packed and are unpacked one at a time for
+// evaluation. HistoryOptions limits memory use and how long deleted cursors are kept. Not thread-safe.
 
 #include <cstddef>
 #include <cstdint>
@@ -31,30 +29,29 @@ class History {
   explicit History(HistoryOptions tuning = {})
       : tuning_(tuning), store_(std::make_unique<Store>()), figures_(tuning.max_series) {}
 
-  // From the next observe() on.
+  // The new options take effect at the next poll.
   void set_options(HistoryOptions tuning) {
     tuning_ = tuning;
     figures_.limit(tuning.max_series);
   }
 
-  // What is remembered of a topic, and of its cursors in the order of the view; null for readers, which have no memory.
-  // Whatever is changed in them is kept. Good until the walk goes on or ends.
+  // Mutable history of a topic and its cursors, in the order of TopicView::cursors. Entries for readers are null. Valid
+  // until the next Walk::observe() call or the end of the walk.
   struct Seen {
     Topic& topic;
     std::span<CursorHistory* const> cursors;
   };
 
-  // Before a poll that knows the brokers' clocks: all times are moved when our own one was set meanwhile.
+  // Shifts all stored timestamps if the local clock has jumped. Call before processing a snapshot.
   void adjust_to_clock(const ClockSample& now);
-  // By how much since the last call.
+  // Returns the total clock correction applied since the last call.
   Duration release_clock_shift() { return std::exchange(clock_shift_, Duration{0}); }
   const ClockSample& clock() const { return clock_; }
-  // As it was saved.
+  // Restores the clock sample from the state file.
   void put_clock(const ClockSample& clock) { clock_ = clock; }
 
-  // Takes in a snapshot topic by topic, once per poll; a topic is judged after it was observed. Both it and the memory
-  // are ordered by topic and cursor, so that one walk along both finds all. The last topic is kept when the walk ends,
-  // and only then the memory may be looked at.
+  // Updates the history from one snapshot, topic by topic. The destructor stores the last topic, so do not read topics
+  // from the History while a Walk exists.
   class Walk {
    public:
     Walk(History& history, const model::Snapshot& snapshot);
@@ -62,7 +59,7 @@ class History {
     Walk(const Walk&) = delete;
     Walk& operator=(const Walk&) = delete;
 
-    // `topic` as it is known now, each once. Topics, and cursors in them, should come by name, ascending.
+    // Updates and returns the history of `topic`. Call once per topic; ascending name order is fastest.
     Seen observe(const model::TopicView& topic);
 
    private:
@@ -76,67 +73,65 @@ class History {
 
     History& history_;
     const model::Snapshot& snapshot_;
-    std::size_t at_ = 0;              // in the memory: all before it are behind us
-    std::vector<PackedTopic> added_;  // not known before
-    PackedTopic* place_ = nullptr;    // where open_ belongs; null: nowhere
+    std::size_t at_ = 0;              // current index in the sorted topic list
+    std::vector<PackedTopic> added_;  // new topics, merged into the history by the destructor
+    PackedTopic* place_ = nullptr;    // packed storage of the current topic; null if it is untracked
     Topic open_;
     std::vector<CursorHistory*> seen_;
     Packer packer_;
     std::string packed_;
   };
 
-  // What others exported of cursors, by our clock: taken in as each of them is observed with a position, then dropped.
-  // Who is waited for already has been watched since it was first asked for.
+  // Queues values restored from Prometheus, with timestamps in local time. Each is applied once its cursor's position
+  // is known. Topics that are already queued keep their earlier values.
   void expect(ExportedCursors exported) { exported_.topics.merge(exported.topics); }
-  // Cursors without a consumer that were first seen at a place since the last call, and of which nothing was exported.
+  // Returns and resets the number of new cursors that have no consumer and no values restored from Prometheus.
   std::size_t release_unrestored_count() { return std::exchange(strangers_, 0); }
 
-  // What had no place since the last call.
+  // Counts of objects dropped because of history limits since the last release_overflow() call.
   struct Overflow {
     std::size_t topics = 0;
-    std::size_t cursors = 0;  // those of such topics, too
+    std::size_t cursors = 0;  // includes the cursors of untracked topics
     std::size_t series = 0;
-    std::size_t evicted = 0;  // cursors and topics that are gone and were forgotten before their time
+    std::size_t evicted = 0;  // deleted cursors and topics evicted before keep_removed elapsed
   };
   Overflow release_overflow();
 
-  // The whole walk at once.
+  // Updates the history of every topic in `snapshot`.
   void observe(const model::Snapshot& snapshot);
 
-  // As they are kept. Empty: nothing is known of it. Each unpacks the whole topic.
+  // These lookups return a copy, or nullopt if there is no history. Each call unpacks the whole topic.
   std::optional<Topic> all_of(std::string_view topic) const;
   std::optional<CursorHistory> find(std::string_view topic, std::string_view cursor) const;
   std::optional<TopicHistory> topic(std::string_view topic) const;
 
-  // Topics that the snapshot of `now`, which was walked through, does not have and one within kShowRemoved had.
-  // `visit(name, memory)` may change the memory.
+  // Visits topics that are missing from the poll at `now` but were present within kShowRemoved. `visit` may modify
+  // them.
   void for_each_missing(TimeMs now, const std::function<void(std::string_view, Topic&)>& visit);
 
-  // Of what is neither a topic nor a cursor. Whoever judges adds to them.
+  // Time series maintained by rules, such as disk usage and subscription counts.
   TimeSeriesStore& series() { return figures_; }
   const TimeSeriesStore& series() const { return figures_; }
 
-  // Ends the poll of `now`. Drops the topics that were in no snapshot, and the figures that had no look, for
-  // Tuning::keep_removed, and what is too much.
+  // Evicts topics and time series that have expired or exceed the limits. Call at the end of each poll.
   void evict_expired(TimeMs now);
 
-  // For who saves and restores it (storage/state.h): every topic as it is kept, whose bytes stay as they are; and one
-  // as it was kept, made of pieces(), instead of what is known of it.
+  // Access to the packed topics for the state file. Topics passed in must be allocated from pool().
   void for_each_packed(const std::function<void(PackedTopic&)>& visit);
   void put_packed(PackedTopic topic);
-  // Many that it does not know, at once: each alone would move all that come after it.
+  // Inserts topics that are not yet in the history. Faster than calling put_packed() for each.
   void add_packed(std::vector<PackedTopic> topics);
   bool knows(std::string_view topic) const { return packed(topic) != nullptr; }
   SizeClassPool& pool() { return store_->pool; }
 
   std::size_t topics() const { return store_->topics.size(); }
   std::size_t cursors() const { return cursors_; }
-  std::size_t bytes() const { return bytes_; }  // resident, but for blocks that are not full; without the figures
+  std::size_t bytes() const { return bytes_; }  // approximate memory use, excluding time series
 
  private:
   struct Store {
     SizeClassPool pool;
-    std::vector<PackedTopic> topics;  // by name, ascending
+    std::vector<PackedTopic> topics;  // sorted by name
   };
 
   const PackedTopic* packed(std::string_view topic) const;
@@ -154,7 +149,7 @@ class History {
   ExportedCursors exported_;
   std::size_t strangers_ = 0;
   Overflow overflow_;
-  bool crowded_ = false;  // somebody of this poll had no place
+  bool crowded_ = false;  // the memory limit rejected a topic or cursor in this poll
   TombstoneEvictor gone_;
   TimeSeriesStore figures_;
   std::size_t cursors_ = 0;

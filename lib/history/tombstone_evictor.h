@@ -1,6 +1,6 @@
 #pragma once
-// Which of those that are gone stay remembered where they are too many. A stream of names that come and go, of which
-// each had a finding, must not cost memory without end, nor the receipts of a clean-up.
+// Limits how many deleted cursors and topics (tombstones) stay in the history, so that subscription churn cannot
+// exhaust memory.
 
 #include <compare>
 #include <cstddef>
@@ -15,13 +15,12 @@
 
 namespace tidemark::history {
 
-// For so long somebody who had a finding is told as removed.
+// How long a deleted cursor that had a finding is still reported as removed.
 inline constexpr Duration kShowRemoved{24LL * 3600000};
 
 class TombstoneEvictor {
  public:
-  // Who is less is forgotten first: of whom nothing is told any more, then who had a finding, then leftovers with a
-  // receipt; each the longest gone first.
+  // Eviction order: lowest priority first, oldest first within a priority.
   struct Rank {
     enum class Worth : std::uint8_t { kNothing, kFinding, kReceipt };
     Worth worth = Worth::kNothing;
@@ -30,28 +29,28 @@ class TombstoneEvictor {
     auto operator<=>(const Rank&) const = default;
   };
   static Rank rank_of(const CursorHistory& removed, TimeMs now);
-  // How much one of this name counts: long names are not for free.
+  // How much a tombstone counts towards the limit. Long names count more.
   static std::size_t weight_of(std::string_view name) { return 1 + name.size() / 256; }
 
-  // Once a poll for each that is gone. False: it is to be forgotten.
+  // Returns false if the tombstone must be evicted. Call once per poll for each tombstone.
   bool stays(Rank rank, std::size_t weight);
-  // From the next poll on there are `most` at most, and who went since. `crowded`: somebody who is there has no place;
-  // then all but receipts give way, half of them a poll.
+  // Selects the tombstones to evict in the next poll so that at most `capacity` remain. If `memory_full` is set, also
+  // selects half of those that do not track reclaimed bytes.
   void end_poll(std::size_t most, bool crowded);
 
-  // How many were forgotten since the last call.
+  // Returns and resets the number of evicted tombstones.
   std::size_t release_evicted_count() { return std::exchange(forgotten_, 0); }
 
  private:
-  // The last that goes, and how much of its equals.
+  // The highest rank to evict, and the total weight to evict at exactly that rank.
   struct Cut {
     Rank rank;
     std::size_t weight = 0;
   };
 
   using Weighed = std::pair<Rank, std::size_t>;
-  std::vector<Weighed> stayed_;  // in this poll
-  std::size_t weight_ = 0;       // of them
+  std::vector<Weighed> stayed_;  // tombstones retained in the current poll
+  std::size_t weight_ = 0;       // total weight of the retained tombstones
   std::optional<Cut> cut_;
   std::size_t forgotten_ = 0;
 };

@@ -1,6 +1,5 @@
 #pragma once
-// One question and its answer: the unit of everything that comes in. Live HTTP, a recording and the simulator are three
-// sources of one stream of these; from `survey` on nobody can tell them apart.
+// One HTTP request and its response. Live polling, recordings and the simulator all deliver their data in this form.
 
 #include <cstdint>
 #include <optional>
@@ -15,14 +14,14 @@ enum class Target { kBroker, kBookie };
 inline const char* name_of(Target target) { return target == Target::kBroker ? "broker" : "bookie"; }
 
 struct Exchange {
-  TimeMs at_ms = 0;  // start of the poll it belongs to, the same for all of one poll
+  TimeMs at_ms = 0;  // start time of the poll that sent the request
   Target target = Target::kBroker;
-  std::string name;  // who answered, "host:port"
-  std::string path;  // of the request, query included; matching ignores the query
-  int status = 0;    // HTTP status; 0 = no answer (refused, timed out)
-  std::string body;  // JSON or text as received; empty for a streamed document, whose parts went to the survey directly
-  std::optional<Duration> took = {};  // from the question to the end of the answer; empty when nobody measured it
-  bool timed_out = false;             // no answer within our deadline
+  std::string name;                   // "host:port" of the broker or bookie
+  std::string path;                   // request path including the query string
+  int status = 0;                     // HTTP status; 0 if no response was received
+  std::string body;                   // response body; empty if it was streamed directly to the inventory
+  std::optional<Duration> took = {};  // request duration; empty if not measured
+  bool timed_out = false;
 };
 
 }  // namespace tidemark::model

@@ -7,14 +7,14 @@
 namespace tidemark::model {
 namespace {
 
-// `from` in an earlier ledger than `to`.
+// Requires `from` to be in an earlier ledger than `to`.
 std::int64_t entries_across(const Ledgers& ledgers, const Position& from, bool from_was_at_end, const Position& to) {
   std::int64_t sum = to.entry_id + 1;
   const auto* first = ledgers.find(from.ledger_id);
   if (first != nullptr && first->entries) {
     sum += std::max<std::int64_t>(0, *first->entries - 1 - from.entry_id);
   } else if (!from_was_at_end) {
-    sum += 1;  // some were left in it, and it could only be deleted after they were passed
+    sum += 1;  // the cursor passed at least one entry of the deleted ledger
   }
   for (const auto& ledger : ledgers.list()) {
     if (ledger.id > from.ledger_id && ledger.id < to.ledger_id) sum += ledger.entries.value_or(0);
@@ -48,7 +48,7 @@ Position Ledgers::normalise(const Position& position) const {
                                [](std::int64_t id, const Ledger& ledger) { return id < ledger.id; });
   const bool listed = next != list_.begin() && std::prev(next)->id == place.ledger_id;
   const auto* own = listed ? &*std::prev(next) : nullptr;
-  // An empty ledger in the middle is used up as well, and a document may list any number of them.
+  // Skip the fully consumed ledger and any empty ledgers after it.
   while (next != list_.end() && (own == nullptr || (own->entries && place.entry_id + 1 >= *own->entries))) {
     own = &*next++;
     place = {own->id, -1};

@@ -1,6 +1,6 @@
 #pragma once
-// The ledgers of one topic and the questions about distance that only they can answer. A used-up ledger is deleted
-// while mark-deletes keep naming it (normal on Pulsar 3.0+), so every comparison goes through here.
+// A topic's ledger list and position arithmetic. Compare positions with these functions, because a mark-delete position
+// may refer to a ledger that has already been deleted (normal on Pulsar 3.0 and later).
 
 #include <cstdint>
 #include <optional>
@@ -13,14 +13,14 @@ namespace tidemark::model {
 
 struct Ledger {
   std::int64_t id = -1;
-  std::optional<std::int64_t> entries;  // empty: not told (the last ledger of an unloaded topic)
-  std::optional<std::int64_t> bytes;    // logical bytes, one copy; empty likewise
-  std::optional<TimeMs> closed_ms;      // never of the last ledger: there it is the time of the request
+  std::optional<std::int64_t> entries;  // empty if unknown, as for the last ledger of an unloaded topic
+  std::optional<std::int64_t> bytes;    // size of one replica; empty if unknown
+  std::optional<TimeMs> closed_ms;      // always empty for the topic's last ledger
   bool offloaded = false;
 };
 
-// Ascending by id. The last one is the topic's open (or last) ledger, which the broker never frees. Figures below 0 are
-// taken for 0, and enormous ones are cut so that the sum over all ledgers stays below 2^62.
+// Ledgers sorted by ID. The broker never trims the last one. Entry and byte counts are clamped so that they are
+// non-negative and their sum cannot exceed 2^62.
 class Ledgers {
  public:
   Ledgers() = default;
@@ -30,21 +30,20 @@ class Ledgers {
   bool empty() const { return list_.empty(); }
   const Ledger* find(std::int64_t id) const;
 
-  // The same place in its one spelling: the last entry of a ledger that has a successor is (successor:-1), a ledger
-  // that is not listed resolves to the next listed one. With nothing after it the position stays as it is.
+  // Returns the canonical form of `position`. The end of a ledger, or any position in a deleted ledger, becomes entry
+  // -1 of the next ledger, if there is one.
   Position normalise(const Position& position) const;
 
  private:
   std::vector<Ledger> list_;
 };
 
-// How many entries lie between two mark-deletes of one cursor, negative when it moved back, 0 when only the spelling
-// changed
-// ("137:9" -> "244:-1" at a load). `from_was_at_end`: when `from` was seen it was the last entry of its ledger, for
-// ledgers deleted since. A distance through deleted ledgers is a lower bound of at least 1.
+// Returns the number of entries from `from` to `to`: negative if the cursor moved back, and 0 for equivalent positions.
+// The result is a lower bound if it spans deleted ledgers. `from_was_at_end` is the result of at_end_of_ledger() when
+// `from` was read.
 std::int64_t entries_between(const Ledgers& ledgers, const Position& from, bool from_was_at_end, const Position& to);
 
-// Whether `position` is the last entry its ledger has by this list (or the ledger is gone).
+// True if `position` is the last entry of its ledger or that ledger is no longer listed.
 bool at_end_of_ledger(const Ledgers& ledgers, const Position& position);
 
 }  // namespace tidemark::model

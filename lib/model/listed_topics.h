@@ -1,5 +1,5 @@
 #pragma once
-// Where the lists of a namespace, its partitioned topics, what is stored and what is loaded contradict each other.
+// Inconsistencies between a namespace's topic list, its partitioned topics, stored metadata and loaded topics.
 
 #include <array>
 #include <cstddef>
@@ -13,21 +13,21 @@
 namespace tidemark::model {
 
 enum class ListFault : std::uint8_t {
-  kNoPartitions,        // a partitioned topic of which no partition is listed
-  kMissingPartition,    // not listed, while others of its topic are
-  kNoPartitionedTopic,  // a partition that is listed without its topic
-  kNoMetadata,          // listed, and its stored metadata is unknown at two rounds while that of others can be read
-  kNotListed,           // a broker has it loaded, and no list has it
+  kNoPartitions,        // none of a partitioned topic's partitions is listed
+  kMissingPartition,    // a partition is not listed although other partitions of the topic are
+  kNoPartitionedTopic,  // a partition is listed but its partitioned topic is not
+  kNoMetadata,          // a listed topic had no stored metadata in two consecutive checks
+  kNotListed,           // a topic is loaded on a broker but is missing from the topic list
 };
 inline constexpr std::array<std::string_view, 5> kListFaults{"no_partitions", "missing_partition",
                                                              "no_partitioned_topic", "no_metadata", "not_listed"};
 
-// One comparison.
+// Result of one consistency check of a namespace's topic lists.
 struct ListPass {
-  static constexpr std::size_t kMaxNames = 1000;  // names of a fault; of more the first ones
+  static constexpr std::size_t kMaxNames = 1000;  // limit on the topic names stored per fault
 
   TimeMs at_ms = 0;
-  std::array<std::vector<std::string>, kListFaults.size()> names;  // of topics by fault, ascending
+  std::array<std::vector<std::string>, kListFaults.size()> names;  // sorted topic names, indexed by ListFault
 
   std::vector<std::string>& of(ListFault fault) { return names.at(static_cast<std::size_t>(fault)); }
   const std::vector<std::string>& of(ListFault fault) const { return names.at(static_cast<std::size_t>(fault)); }

@@ -1,5 +1,5 @@
 #pragma once
-// By name, in what a snapshot holds by name. Null where there is none; lives as long as what was searched.
+// Lookups by name. They return a pointer into the snapshot, or nullptr if the name is not found.
 
 #include <string_view>
 
@@ -8,7 +8,7 @@
 namespace tidemark::model {
 
 const TopicView* find_topic(const Snapshot& snapshot, std::string_view name);
-// Quick where the cursors come by name, as the survey makes them.
+// Uses binary search, with a linear fallback for unsorted cursors.
 const CursorView* find_cursor(const TopicView& topic, std::string_view name);
 
 }  // namespace tidemark::model

@@ -1,4 +1,4 @@
-// Rendezvous hashing: each shard draws a number for the namespace, and the highest has it.
+// Namespaces are assigned by rendezvous hashing: the shard with the highest hash for a namespace owns it.
 #include "model/monitoring_scope.h"
 
 #include <cstdint>
@@ -8,14 +8,14 @@
 namespace tidemark::model {
 namespace {
 
-// FNV-1a.
+// 64-bit FNV-1a hash.
 std::uint64_t hash_of(std::string_view text) {
   std::uint64_t hash = 0xcbf29ce484222325;
   for (const char c : text) hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001b3;
   return hash;
 }
 
-// The finaliser of splitmix64: each bit depends on all.
+// The SplitMix64 finalizer, used to mix the hash bits.
 std::uint64_t mixed(std::uint64_t x) {
   x = (x ^ (x >> 30U)) * 0xbf58476d1ce4e5b9;
   x = (x ^ (x >> 27U)) * 0x94d049bb133111eb;

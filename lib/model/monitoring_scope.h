@@ -1,46 +1,45 @@
 #pragma once
-// Which part of a cluster this process judges where others judge the rest, and what it therefore speaks of. Parts are
-// told by what every process sees alike, so that none asks another: who has a topic loaded, and a namespace's name.
+// The part of a cluster that this process monitors. Work is divided by namespace name or by owning broker, so Tidemark
+// instances need no coordination.
 
 #include <string>
 #include <string_view>
 
 namespace tidemark::model {
 
-// One of `count` processes that split a cluster by namespaces. A namespace falls to the same one as long as `count` is
-// the same; with one more of them only those move that fall to it. Never to be changed: processes of two versions would
-// split differently.
+// One of `count` processes that divide a cluster by namespace. Adding a shard moves namespaces only to the new shard.
+// Do not change the hash: different versions must agree during a rolling upgrade.
 struct Shard {
   int index = 0;
   int count = 1;
 
-  bool owns(std::string_view ns) const;  // "tenant/namespace"
+  bool owns(std::string_view ns) const;  // `ns` has the form "tenant/namespace"
   bool operator==(const Shard&) const = default;
 };
 
 enum class DeploymentMode {
-  kCluster,           // every broker, or of all that a shard
-  kSidecar,           // one broker and what it has loaded
-  kSidecarCompanion,  // what no broker has loaded, and the cluster as a whole
+  kCluster,           // monitors all brokers, optionally sharded by namespace
+  kSidecar,           // monitors one broker and its loaded topics
+  kSidecarCompanion,  // monitors unloaded topics and cluster-wide rules, alongside sidecars
 };
 
 struct MonitoringScope {
   DeploymentMode mode = DeploymentMode::kCluster;
   Shard shard;
-  std::string broker;  // of a sidecar, "host:port"
+  std::string broker;  // "host:port" of the monitored broker in sidecar mode
 
   bool owns_namespace(std::string_view ns) const { return shard.owns(ns); }
   bool sees_loaded_topics() const { return mode != DeploymentMode::kSidecarCompanion; }
   bool discovers() const { return mode != DeploymentMode::kSidecar; }
-  // Bookies, tenants' and namespaces' lists, the cluster.
+  // True if this process reports on bookies and other cluster-wide objects.
   bool reports_cluster() const { return discovers() && shard.index == 0; }
-  // How the brokers themselves are.
+  // True if this process reports on broker health.
   bool reports_brokers() const { return sees_loaded_topics() && shard.index == 0; }
   bool reports_policies() const { return discovers(); }
-  // Whether a topic that it does not have any more is nowhere: others may have it now.
+  // True if a missing topic must have been deleted, because it cannot have moved to another Tidemark instance.
   bool can_confirm_deletion(std::string_view topic) const;
 
-  // What it calls its part of a namespace or of a tenant; empty: it has the whole.
+  // Describe the monitored subset of a namespace or tenant, such as "shard 0 of 3". Empty if all of it is monitored.
   std::string part_of_namespace() const;
   std::string part_of_tenant() const;
 

@@ -17,7 +17,7 @@ void split_partition(std::string_view text, TopicName& name) {
   const auto at = text.rfind(kPartition);
   if (at == std::string_view::npos || at + kPartition.size() == text.size()) return;
   const auto digits = text.substr(at + kPartition.size());
-  if (digits.size() > 1 && digits.front() == '0') return;  // "-partition-01" is somebody's own name
+  if (digits.size() > 1 && digits.front() == '0') return;  // Pulsar never pads partition numbers with zeros
   int number = 0;
   const auto got = std::from_chars(digits.data(), digits.data() + digits.size(), number);
   if (got.ec != std::errc{} || got.ptr != digits.data() + digits.size() || number < 0) return;
@@ -50,19 +50,19 @@ std::optional<TopicName> parse_topic(std::string_view text) {
 }
 
 bool is_system_topic(const TopicName& name) {
-  const auto own = name.local.substr(name.local.rfind('/') + 1);  // of a V1 name the namespace's end comes first
+  const auto own = name.local.substr(name.local.rfind('/') + 1);  // skip the extra path segment of a V1 topic name
   if (own.starts_with("__")) return true;
   return name.ns == "pulsar/system" || name.local.find("__transaction_pending_ack") != std::string_view::npos;
 }
 
 bool is_excluded_namespace(std::string_view ns) {
   if (ns.starts_with("sla-monitor/")) return true;
-  // Heartbeats: pulsar/<cluster>/<host>:<port> and pulsar/<host>:<port>.
+  // Heartbeat namespaces are named pulsar/<cluster>/<host>:<port> or pulsar/<host>:<port>.
   return ns.starts_with("pulsar/") && ns.find(':') != std::string_view::npos;
 }
 
 bool is_excluded_topic(const TopicName& name) {
-  // A V1 heartbeat name hides its host in the local part.
+  // In a V1 heartbeat topic, host:port is parsed as part of the local name.
   const bool v1_heartbeat =
       name.tenant == "pulsar" && name.local.ends_with("/healthcheck") && name.local.find(':') != std::string_view::npos;
   return !name.persistent || v1_heartbeat || is_excluded_namespace(name.ns);
@@ -119,7 +119,7 @@ CursorKind kind_of_cursor(std::string_view name, bool system_topic, const Cursor
 }
 
 std::string_view generated_reader_prefix(std::string_view name) {
-  // The third reads system topics, 4.x.
+  // Pulsar 4.x uses the __system_reader prefix for readers of system topics.
   for (const std::string_view front : {"reader-", "multiTopicsReader-", "__system_reader-reader-"}) {
     if (!name.starts_with(front) || name.size() != front.size() + kReaderDigits) continue;
     const bool generated = name.find_first_not_of("0123456789abcdef", front.size()) == std::string_view::npos;

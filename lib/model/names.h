@@ -1,6 +1,5 @@
 #pragma once
-// Pulsar's names, taken apart once. A topic name is kept whole as the cluster writes it; parts are views computed on
-// demand.
+// Parsing and classification of Pulsar topic and cursor names.
 
 #include <cstdint>
 #include <optional>
@@ -10,23 +9,23 @@
 
 namespace tidemark::model {
 
-// Views into the text they were parsed from.
+// The parts of a topic name, as views into the parsed string.
 struct TopicName {
   bool persistent = true;
   std::string_view tenant;
-  std::string_view ns;      // "tenant/namespace"; of a V1 name "tenant/cluster"
-  std::string_view local;   // everything after it, "-partition-N" included; of a V1 name "namespace/topic"
-  std::string_view parent;  // the whole name without "-partition-N"
+  std::string_view ns;      // "tenant/namespace", or "tenant/cluster" for a V1 name
+  std::string_view local;   // the rest of the name after `ns`, including any "-partition-N"
+  std::string_view parent;  // the full topic name without "-partition-N"
   std::optional<int> partition;
 };
 
-// "persistent://tenant/namespace/topic". `text` must outlive the result. Empty when it is not a topic name.
+// Parses "persistent://tenant/namespace/topic". Returns nullopt if invalid. `text` must outlive the result.
 std::optional<TopicName> parse_topic(std::string_view text);
 
-// Broker-made topics, judged as `system` only: local name starts with "__" (change events, transaction buffers ...).
+// True for topics that the broker creates, such as __change_events and transaction topics.
 bool is_system_topic(const TopicName& name);
 
-// Left out of everything: non-persistent topics, heartbeat and SLA-monitor namespaces.
+// True for topics that are never monitored: non-persistent, heartbeat and SLA monitor topics.
 bool is_excluded_topic(const TopicName& name);
 bool is_excluded_namespace(std::string_view ns);
 
@@ -44,27 +43,27 @@ std::string_view shadow_source_of_producer(std::string_view producer);
 enum class CursorKind : std::uint8_t { kSubscription, kReplicator, kDedup, kCompaction, kSystem, kReader };
 const char* name_of(CursorKind kind);
 
-// What the brokers' configuration makes of cursor names.
+// Broker settings that determine which cursor names are internal.
 struct CursorNames {
-  std::string replicator_prefix = "pulsar.repl";  // ".<cluster>" follows, or "-<shadow topic>"
-  std::vector<std::string> system;                // additionalSystemCursorNames, 4.x
+  std::string replicator_prefix = "pulsar.repl";  // followed by ".<cluster>" or "-<shadow topic>" in cursor names
+  std::vector<std::string> system;                // broker setting additionalSystemCursorNames (Pulsar 4.x)
 
   bool operator==(const CursorNames&) const = default;
 };
 
-// The kind by name alone (a reader is told by its document). `system_topic` makes every cursor there `system`.
+// Classifies a cursor by name. Subscriptions of a system topic are kSystem. Never returns kReader.
 CursorKind kind_of_cursor(std::string_view decoded_name, bool system_topic, const CursorNames& names);
 
-// The front of a name that a client made for a reader, "reader-" of "reader-8aa60f73f6"; empty for any other. Where no
-// document has a durable flag, readers are told by it.
+// Returns the prefix of a generated reader name ("reader-" for "reader-8aa60f73f6"), or an empty string for other
+// names. Used to recognize readers in responses that have no durable flag.
 std::string_view generated_reader_prefix(std::string_view name);
-inline constexpr std::size_t kReaderDigits = 10;  // hexadecimal, behind that front
+inline constexpr std::size_t kReaderDigits = 10;  // number of hex digits at the end of a generated reader name
 
-// "[one, other]", as Java prints a set. Empty when it is none.
+// Parses the output of Java's Set.toString(), such as "[a, b]". Returns an empty list for other text.
 std::vector<std::string> parse_java_set(std::string_view printed);
 
-// internalStats and internal-info write cursor names by Java's URLEncoder: "%2F" for '/', '+' for ' '. Broken escapes
-// stay as they are, since a wrong name is better than a lost cursor.
+// Decodes a URL-encoded cursor name from internalStats or internal-info. Invalid escapes are left unchanged so that the
+// cursor is still monitored.
 std::string decode_cursor_name(std::string_view encoded);
 
 }  // namespace tidemark::model

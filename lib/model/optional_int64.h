@@ -1,6 +1,5 @@
 #pragma once
-// An optional 64-bit number in the room of a number, for what there are millions of: the least one means none, as an
-// empty optional is less than any.
+// An 8-byte optional int64 for structures with millions of instances. INT64_MIN means empty.
 
 #include <compare>
 #include <cstdint>

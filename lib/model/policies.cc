@@ -10,14 +10,14 @@ namespace {
 
 constexpr std::array<const char*, 4> kSources{"unknown", "topic", "namespace", "broker"};
 
-// A namespace that was not read leaves nothing to the broker either: what it says is not known.
+// Returns the topic's namespace, or a placeholder with unknown policies if it has not been fetched.
 const NamespaceView& namespace_of(const Snapshot& snapshot, const TopicView& topic) {
   static const NamespaceView kUnread;
   const auto at = snapshot.namespaces.find(topic.ns);
   return at != snapshot.namespaces.end() ? at->second : kUnread;
 }
 
-// Of a partition: its parent's.
+// Returns the topic-level policies. Partitions use the policies of their partitioned topic.
 const TopicPolicies& own_of(const Snapshot& snapshot, const TopicView& topic) {
   static const TopicPolicies kNone;
   if (snapshot.topic_policies.empty()) return kNone;
@@ -41,7 +41,7 @@ Policy<std::int64_t> at_least_none(Policy<std::int64_t> policy) {
   return policy;
 }
 
-// Kinds that nobody before gave.
+// Copies the size and age limits from `given`, unless a higher-precedence source has already set them.
 void take(Quota& quota, const std::optional<BacklogQuota>& given, PolicySource source) {
   if (!given) return;
   if (given->size_configured && quota.size_source == PolicySource::kUnknown) {
@@ -67,7 +67,7 @@ Quota first_quotas(const std::optional<BacklogQuota>& topic, const NamespaceView
   return quota;
 }
 
-// `told`: by the topic's statistics.
+// Treats a limit in the topic's stats that differs from the inherited limit as a topic-level policy.
 void correct(std::optional<std::int64_t>& limit, PolicySource& source, std::optional<std::int64_t> told) {
   if (!told || source == PolicySource::kUnknown) return;
   if (*told <= 0) told.reset();
@@ -92,7 +92,7 @@ Policy<std::int64_t> ttl_seconds_of(const Snapshot& snapshot, const TopicView& t
 }
 
 Duration expiry_check(const BrokerDefaults& broker) {
-  constexpr std::int64_t kMinutes = 5;  // messageExpiryCheckIntervalInMinutes, unless set
+  constexpr std::int64_t kMinutes = 5;  // default of messageExpiryCheckIntervalInMinutes
   return std::chrono::minutes{broker.expiry_check_minutes.value_or(kMinutes)};
 }
 

@@ -1,7 +1,6 @@
 #pragma once
-// What holds for a topic, in the broker's order of precedence: the topic's own policy, else its namespace's, else the
-// broker's default. Absent and null leave it to the next one; 0 and -1 are answers (TTL 0 = none, retention -1 =
-// without end in that dimension, compaction threshold 0 = not by itself).
+// Resolves effective policies as the broker does: topic level first, then namespace level, then the broker default.
+// Only absent values are inherited; 0 (disabled) and -1 (unlimited) are explicit settings.
 
 #include <cstdint>
 #include <optional>
@@ -14,7 +13,7 @@ namespace tidemark::model {
 enum class PolicySource { kUnknown, kTopic, kNamespace, kBroker };
 const char* name_of(PolicySource source);
 
-// Empty = unknown: the namespace's policies were not read, or they leave it to a broker whose default was not.
+// An effective policy and the level that sets it. `value` is empty if the required configuration has not been fetched.
 template <class T>
 struct Policy {
   std::optional<T> value;
@@ -22,33 +21,35 @@ struct Policy {
 };
 
 Policy<Retention> retention_of(const Snapshot& snapshot, const TopicView& topic);
-Policy<std::int64_t> ttl_seconds_of(const Snapshot& snapshot, const TopicView& topic);  // 0 = none
-// Between two looks of the broker for messages beyond their TTL.
+// A value of 0 means that there is no TTL.
+Policy<std::int64_t> ttl_seconds_of(const Snapshot& snapshot, const TopicView& topic);
+// Returns the interval between the broker's message expiry checks.
 Duration expiry_check(const BrokerDefaults& broker);
 Policy<std::int64_t> compaction_threshold_of(const Snapshot& snapshot, const TopicView& topic);
 Policy<std::int64_t> write_quorum_of(const Snapshot& snapshot, const TopicView& topic);
 
-// The two kinds of quota come from different sources where a topic or namespace gives only one of them.
+// The effective backlog quota. The size limit and the age limit are inherited independently.
 struct Quota {
-  BacklogQuota limits;  // those that are known; none where unknown
+  BacklogQuota limits;  // unknown limits are empty
   PolicySource size_source = PolicySource::kUnknown;
   PolicySource age_source = PolicySource::kUnknown;
 };
-// What a topic's statistics tell beside what its namespace gives is its own, unless the namespace changed it since.
-// Whether that evicts nobody tells: it is taken to do as what it takes the place of.
+// Limits in the topic's stats override inherited limits, unless the namespace quota changed after the stats were read.
+// Stats do not include the eviction policy, so it is assumed to be inherited.
 Quota quota_of(const Snapshot& snapshot, const TopicView& topic);
 
-// The same without a topic: what the namespace gives to topics that have no policy of their own.
+// These overloads return the policies that a topic without topic-level policies inherits.
 Policy<Retention> retention_of(const NamespaceView& ns, const BrokerDefaults& broker);
 Policy<std::int64_t> ttl_seconds_of(const NamespaceView& ns, const BrokerDefaults& broker);
 Quota quota_of(const NamespaceView& ns, const BrokerDefaults& broker);
 
-// Of subscriptions, which topics have no policy for. 0 = they never expire.
+// Returns the subscription expiration time. 0 means that subscriptions never expire.
 Policy<std::int64_t> expiration_minutes_of(const Snapshot& snapshot, const NamespaceView& ns);
-// Whether a namespace's 0 turns expiration off; until 2.8.0 it left it to the broker. An unknown version is recent.
+// True if a namespace value of 0 disables subscription expiration. Up to Pulsar 2.8.0 it selects the broker default.
+// Unknown versions are assumed to be recent.
 bool zero_expiration_is_off(std::string_view version);
-// Whether a load of its topic starts the clock of a subscription's expiration anew (seen on 4.0.7 and 4.2.4, not on
-// 2.10.5, 3.0.7 and 5.0.1).
+// True if loading a topic restarts the subscription expiration timer (observed on 4.0.7 and 4.2.4, but not on 2.10.5,
+// 3.0.7 or 5.0.1).
 bool load_restarts_expiration(std::string_view version);
 
 }  // namespace tidemark::model

@@ -1,6 +1,6 @@
 #pragma once
-// A place in a managed ledger. Pulsar writes it "ledgerId:entryId"; entry -1 stands before the ledger's first entry.
-// Plain ordering compares ids only: whether two positions mean the same place needs the ledger list (model/ledgers.h).
+// A position in a managed ledger, written "ledgerId:entryId". Entry -1 is before the ledger's first entry. The
+// comparison operators compare IDs only; use Ledgers::normalise() to recognize equivalent positions.
 
 #include <compare>
 #include <cstdint>
@@ -17,11 +17,10 @@ struct Position {
   auto operator<=>(const Position&) const = default;
 };
 
-// "101:19", "101:-1", "-1:-2". Empty when the text is not a position.
+// Parses a position such as "101:19" or "101:-1". Returns nullopt if the text is invalid.
 std::optional<Position> parse_position(std::string_view text);
 
-// Entry ids are counted with, so one of 64 bits (Pulsar's "latest" is Long.MAX_VALUE twice) is cut to 2^53, which is
-// still behind every entry there can be.
+// Clamps the entry ID to +/-2^53 so that arithmetic cannot overflow. Pulsar uses Long.MAX_VALUE for "latest".
 Position with_bounded_entry(Position position);
 std::string to_string(const Position& position);
 

@@ -1,6 +1,6 @@
 #pragma once
-// A name that is kept alive by what it was read from. A million verdicts name their topic and cursor; copies of the
-// text cost more than judging does.
+// An immutable string that shares ownership of the object containing it. Avoids copying topic and cursor names into
+// every evaluation result.
 
 #include <memory>
 #include <ostream>
@@ -13,10 +13,10 @@ namespace tidemark::model {
 class SharedName {
  public:
   SharedName() = default;
-  // Of its own.
+  // Takes ownership of `text`.
   SharedName(std::string text) : text_(std::make_shared<const std::string>(std::move(text))) {}
   SharedName(const char* text) : SharedName(std::string(text)) {}
-  // `text` lies within what `owner` keeps.
+  // Refers to `text` without copying it. `text` must be part of `*owner`.
   template <class Owner>
   SharedName(const std::shared_ptr<Owner>& owner, const std::string& text) : text_(owner, &text) {}
 
@@ -32,7 +32,7 @@ class SharedName {
   friend std::ostream& operator<<(std::ostream& out, const SharedName& name) { return out << name.view(); }
 
  private:
-  std::shared_ptr<const std::string> text_;  // null: empty
+  std::shared_ptr<const std::string> text_;  // null represents the empty string
 };
 
 }  // namespace tidemark::model

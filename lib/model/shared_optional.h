@@ -1,6 +1,5 @@
 #pragma once
-// An optional that is rarely there, for what there are millions of: one pointer pair while empty, and copies share the
-// value. Its interface is that of std::optional, as far as it is used.
+// A heap-allocated optional for large values that are usually absent. Copies share the immutable value.
 
 #include <memory>
 #include <optional>

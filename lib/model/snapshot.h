@@ -1,6 +1,9 @@
 #pragma once
-// What is known of a cluster at the end of one poll, merged from documents of different kinds and times. Immutable once
-// published; everything that judges reads only this and the history. An empty optional means: no document says it.
+// The state of a cluster at the end of one poll, merged from responses of different ages. A published snapshot is
+// immutable and can be shared between threads.
+//
+// An empty optional means that the value was not reported. Timestamps are Unix milliseconds on the local clock; 0 means
+// never. "Broker stats" is the per-broker response that covers all loaded topics; "topic stats" is the per-topic one.
 
 #include <cstdint>
 #include <functional>
@@ -20,7 +23,7 @@
 
 namespace tidemark::model {
 
-// Acknowledged runs behind the mark-delete, exclusive below and inclusive above as the broker prints them.
+// A range of individually acknowledged entries: (after, through].
 struct AckRange {
   Position after;
   Position through;
@@ -34,57 +37,57 @@ struct Consumer {
 };
 
 struct CursorView {
-  std::string name;  // decoded, as clients write it
+  std::string name;  // URL-decoded cursor name
   CursorKind kind = CursorKind::kSubscription;
 
-  // Position, from internalStats or (unloaded, exact only) internal-info.
+  // Position data, from internalStats or, for unloaded topics, internal-info.
   std::optional<Position> mark_delete;
   std::optional<Position> read_position;
-  TimeMs position_at_ms = 0;             // time of the document that gave it
-  bool position_is_lower_bound = false;  // internal-info with a cursor ledger: only a lower bound, never an advance
-  bool position_outdated = false;        // a newer sweep speaks against the position: its backlog fell
-  std::vector<AckRange> acked;           // bounded by the decoder, see acked_ranges for their count
+  TimeMs position_at_ms = 0;             // when the position was read
+  bool position_is_lower_bound = false;  // read from metadata; the cursor ledger may hold a newer position
+  bool position_outdated = false;        // the backlog has shrunk since the position was read
+  std::vector<AckRange> acked;           // may be truncated; acked_ranges is the full count
   std::int64_t acked_ranges = 0;
   std::int64_t cursor_ledger = -1;
   std::int64_t cursor_ledger_last_entry = -1;
-  std::string cursor_state;  // "Open", "NoLedger", ...
+  std::string cursor_state;  // managed cursor state, such as "Open" or "NoLedger"
   std::optional<TimeMs> ledger_switched_ms;
 
-  // Consumption, from stats or the sweep, whichever is newer.
-  std::optional<int> consumers;  // empty: no document; 0 for a topic that is positively unloaded
+  // Consumer data, from topic stats or broker stats, whichever is newer.
+  std::optional<int> consumers;  // 0 if the topic is confirmed unloaded
   TimeMs consumers_at_ms = 0;
-  std::optional<TimeMs> connected_since_ms;  // of that consumer of them who is there for longest; empty when untold
-  std::string type;                          // "None" = nobody since the topic was loaded
-  std::vector<Consumer> consumer_list;       // stats only, as long as the same ones are there
+  std::optional<TimeMs> connected_since_ms;  // connection time of the longest-connected consumer
+  std::string type;                          // subscription type; "None" until a consumer connects after a topic load
+  std::vector<Consumer> consumer_list;       // from topic stats; cleared when the consumers change
   std::optional<std::int64_t> backlog_entries;
   TimeMs backlog_at_ms = 0;
-  std::optional<std::int64_t> delayed_entries;  // stats only
-  std::optional<std::int64_t> messages_out;     // stats only; since load
+  std::optional<std::int64_t> delayed_entries;  // only available from topic stats
+  std::optional<std::int64_t> messages_out;     // messages dispatched since the topic was loaded
   std::int64_t unacked_messages = 0;
   bool blocked_on_unacked = false;
   double rate_out = 0;          // messages per second
-  std::string active_consumer;  // Exclusive and Failover: whom the broker sends to; empty when untold
+  std::string active_consumer;  // set for Exclusive and Failover subscriptions
   bool replicated = false;
 
-  // In-memory clocks of the broker; empty when 0 or untold. Lost at each epoch.
+  // Activity timestamps that the broker keeps in memory. A topic reload resets them.
   std::optional<TimeMs> flow_ms;
   std::optional<TimeMs> mark_delete_advanced_ms;
   std::optional<TimeMs> expired_ms;
-  std::optional<std::int64_t> expired_total;  // messages expired since load
-  std::optional<TimeMs> earliest_publish_ms;  // of the oldest message that waits; only where it was asked for
-  TimeMs stats_at_ms = 0;                     // time of the stats document behind these; 0 = none
+  std::optional<std::int64_t> expired_total;  // messages expired since the topic was loaded
+  std::optional<TimeMs> earliest_publish_ms;  // publish time of the oldest backlog message, if requested
+  TimeMs stats_at_ms = 0;                     // when the topic stats were read
 
-  // From internal-info.
+  // Creation and modification time of the cursor metadata, from internal-info.
   std::optional<TimeMs> created_ms;
   std::optional<TimeMs> modified_ms;
 
-  // Replicators only.
+  // For replicators: whether the connection to the remote cluster is up.
   std::optional<bool> connected;
 
-  std::map<std::string, std::string> properties;  // subscriptionProperties (2.10+)
+  std::map<std::string, std::string> properties;  // subscriptionProperties (Pulsar 2.10 and later)
 };
 
-// -1 = unlimited in that dimension, as Pulsar writes it.
+// A retention policy. As in Pulsar, -1 means unlimited.
 struct Retention {
   std::int64_t minutes = 0;
   std::int64_t megabytes = 0;
@@ -92,20 +95,20 @@ struct Retention {
   bool operator==(const Retention&) const = default;
 };
 
-// What the broker does with consumers' backlog at a limit. Empty limits: none, or none that is known.
+// Backlog quota limits and their eviction policies. An empty limit is unlimited or unknown.
 struct BacklogQuota {
   std::optional<std::int64_t> bytes;
-  bool evicts_by_size = false;  // consumer_backlog_eviction: the slowest cursor is moved on
+  bool evicts_by_size = false;  // the size quota uses consumer_backlog_eviction
   std::optional<std::int64_t> seconds;
   bool evicts_by_age = false;
-  // Whether each kind was given at all: what a namespace does not give falls to the broker, kind by kind.
+  // Whether each quota type is set at this policy level. A type that is not set is inherited.
   bool size_configured = false;
   bool age_configured = false;
 
   bool operator==(const BacklogQuota&) const = default;
 };
 
-// A topic's own policies; empty = it leaves them to its namespace.
+// Topic-level policies. Empty values are inherited from the namespace.
 struct TopicPolicies {
   std::optional<Retention> retention;
   std::optional<std::int64_t> ttl_seconds;
@@ -119,47 +122,46 @@ struct TopicView {
   std::string name;
   std::string ns;
   std::string tenant;
-  std::string owner;  // broker that answered last for it
+  std::string owner;  // the broker that last reported the topic
   Loaded loaded = Loaded::kUnknown;
-  bool listed = false;  // in the namespace's topic list
+  bool listed = false;  // the topic appears in its namespace's topic list
   bool system = false;
 
-  // Times of the newest document of each kind; 0 = never.
+  // When broker stats, topic stats, internalStats and internal-info were last read for this topic.
   TimeMs broker_stats_at_ms = 0;
   TimeMs stats_at_ms = 0;
   TimeMs internal_at_ms = 0;
   TimeMs info_at_ms = 0;
 
-  Ledgers ledgers;                      // of the newest document that lists them; the open one with its confirmed size
-  std::vector<Ledger> deleted_ledgers;  // the document before listed them, with their sizes, and this one does not
+  Ledgers ledgers;                      // the open ledger is included with its confirmed size
+  std::vector<Ledger> deleted_ledgers;  // ledgers that disappeared between the last two ledger lists
   bool from_internal_info = false;
-  bool ledger_open = false;  // the last ledger takes writes
+  bool ledger_open = false;  // the last ledger is open for writing
   std::optional<Position> last_confirmed;
-  std::optional<std::int64_t> total_bytes;    // logical, storageSize
-  std::optional<std::int64_t> backlog_bytes;  // behind the slowest durable cursor, as the broker counts it
-  std::optional<std::int64_t> messages_in;    // since load
+  std::optional<std::int64_t> total_bytes;    // storageSize, counting one replica
+  std::optional<std::int64_t> backlog_bytes;  // backlogSize of the slowest durable cursor
+  std::optional<std::int64_t> messages_in;    // messages published since the topic was loaded
   std::optional<std::int64_t> bytes_in;
-  std::optional<double> entries_per_message;  // of this load: a batch of messages is one entry
+  std::optional<double> entries_per_message;  // below 1 if producers batch messages
   std::optional<std::int64_t> publishers;
   double rate_in = 0;
   std::int64_t open_transactions = 0;
-  std::optional<std::int64_t> quota_bytes;  // its backlog quotas by its statistics, whoever gave them; -1: no limit
+  std::optional<std::int64_t> quota_bytes;  // effective backlog quota from topic stats; -1 means unlimited
   std::optional<std::int64_t> quota_seconds;
-  std::optional<TimeMs> last_ledger_created_ms;  // when the open ledger was begun
+  std::optional<TimeMs> last_ledger_created_ms;
   bool last_ledger_failed = false;  // lastLedgerCreationFailureTimestamp is set and the state is ClosedLedger
 
-  // Unloaded topics: the newest poll in which every broker's sweep was whole and none had it; and whether its stored
-  // positions were read since it went missing, after which they cannot have moved.
+  // For unloaded topics: the last poll in which complete stats from all brokers confirmed that the topic is not loaded,
+  // and whether its stored positions have been read since the unload.
   TimeMs absent_at_ms = 0;
   bool read_since_absent = false;
 
-  // How long per-topic documents of this topic stay good: its current re-ask interval. 0 in a recording without a
-  // schedule.
+  // How often the per-topic responses are refreshed. 0 if there is no schedule, as in a replay.
   Duration refresh_interval{0};
 
-  std::uint64_t epoch = 0;  // counts the loads this daemon saw; equal numbers = the same load
+  std::uint64_t epoch = 0;  // incremented each time a reload of the topic is detected
   std::optional<TimeMs> epoch_started_ms;
-  std::optional<TimeMs> modified_ms;  // of its stored ledger list: the newest ledger was made or the oldest deleted
+  std::optional<TimeMs> modified_ms;  // when a ledger was last added to or removed from the topic's metadata
 
   std::string shadow_source;               // source topic if this is a shadow topic, otherwise empty
   std::vector<std::string> shadow_topics;  // shadow topics that have this topic as their source
@@ -171,37 +173,37 @@ struct TopicView {
 struct NamespaceView {
   std::string name;  // "tenant/namespace"
   bool policies_known = false;
-  TimeMs policies_at_ms = 0;  // start of the poll that read them
+  TimeMs policies_at_ms = 0;  // when the namespace policies were read
   bool deleted = false;
-  std::int32_t oversized_topics = 0;     // topics of the snapshot with more subscriptions than there is place for
-  std::int64_t evaluated_elsewhere = 0;  // topics in its list that are others' to judge (Snapshot::share)
-  std::int64_t refused = 0;              // topics that are not looked at, for want of a place
-  std::optional<Retention> retention;    // the namespace's own
+  std::int32_t oversized_topics = 0;     // topics whose subscriptions exceed poll.max_tracked_objects
+  std::int64_t evaluated_elsewhere = 0;  // listed topics that other Tidemark instances monitor
+  std::int64_t refused = 0;              // topics not monitored because poll.max_tracked_objects is reached
+  std::optional<Retention> retention;    // policy fields are empty unless set at namespace level
   std::optional<std::int64_t> ttl_seconds;
   std::optional<std::int64_t> expiration_minutes;
   std::optional<std::int64_t> compaction_threshold_bytes;
   std::optional<BacklogQuota> quota;
-  TimeMs quota_since_ms = 0;             // the poll that read another one than the one before; 0: none did
-  std::optional<std::int64_t> ensemble;  // bookies that a ledger is spread over
+  TimeMs quota_since_ms = 0;             // when a change of the backlog quota was last detected
+  std::optional<std::int64_t> ensemble;  // number of bookies that each ledger is striped across
   std::optional<std::int64_t> write_quorum;
-  std::vector<std::string> replication_clusters;  // empty: not told
+  std::vector<std::string> replication_clusters;  // empty if not reported
   std::map<std::string, std::string> properties;
-  std::shared_ptr<const ListPass> lists;         // the newest comparison of its lists; null: none yet
-  std::shared_ptr<const ListPass> lists_before;  // the one before it
+  std::shared_ptr<const ListPass> lists;         // latest topic list consistency check; may be null
+  std::shared_ptr<const ListPass> lists_before;  // previous topic list consistency check; may be null
 };
 
-// What the broker applies where a namespace says nothing. Empty = configuration not readable.
+// Settings from the broker configuration. Values are empty if the configuration could not be read.
 struct BrokerDefaults {
-  std::string cluster;  // clusterName; empty when unknown
+  std::string cluster;  // broker setting clusterName; empty if unknown
   std::optional<Retention> retention;
   std::optional<std::int64_t> ttl_seconds;
   std::optional<std::int64_t> expiration_minutes;
   std::optional<std::int64_t> expiration_check_minutes;
-  std::optional<std::int64_t> expiry_check_minutes;  // between two looks for messages beyond their TTL
-  std::optional<std::int64_t> stats_period_seconds;  // how old a sweep may be
+  std::optional<std::int64_t> expiry_check_minutes;  // interval between message expiry checks
+  std::optional<std::int64_t> stats_period_seconds;  // interval at which the broker refreshes its broker stats
   std::optional<std::int64_t> compaction_threshold_bytes;
-  std::optional<std::int64_t> dedup_interval_entries;  // between two snapshots of `pulsar.dedup`
-  std::optional<BacklogQuota> quota;                   // without limits: known to have none
+  std::optional<std::int64_t> dedup_interval_entries;  // entries between deduplication snapshots
+  std::optional<BacklogQuota> quota;                   // has empty limits if the broker sets no default quota
   std::optional<bool> precise_age_quota;
   std::optional<std::int64_t> ensemble;
   std::optional<std::int64_t> write_quorum;
@@ -218,55 +220,52 @@ struct BrokerDefaults {
 struct BrokerView {
   std::string name;  // "host:port"
   bool reachable = false;
-  bool partial = false;     // its sweep failed, ended early, or lost most of its topics
-  std::string problem;      // one line, empty when all is well
-  std::int64_t topics = 0;  // in its last whole sweep
-  // Our calls for single documents: how long nine in ten of the last five minutes took. Empty: none, or too few, or
-  // they come from a recording that does not tell.
+  bool partial = false;     // the broker stats request failed, was truncated or lacked most topics
+  std::string problem;      // one-line error message; empty if the broker is healthy
+  std::int64_t topics = 0;  // topic count in the last complete broker stats
+  // 90th percentile latency of per-object requests over the last five minutes. Empty if there are too few samples.
   std::optional<std::int64_t> calls_p90_ms = {};
-  std::int64_t calls_timed_out = 0;  // of this poll, those for lists and sweeps included
-  Duration clock_offset{0};          // of its clock to ours
-  TimeMs degraded_since_ms = 0;      // first poll in a row in which it told nothing, or of few topics; 0: it does
+  std::int64_t calls_timed_out = 0;  // requests of any kind that timed out in this poll
+  Duration clock_offset{0};          // broker clock minus local clock
+  TimeMs degraded_since_ms = 0;      // since when the broker's stats are missing or partial; 0 if healthy
 };
 
-// What a bookie's disks hold by its own garbage collection, over all of its ledger directories. Logs that are written
-// to are not in it.
+// Entry log statistics from a bookie's garbage collector, summed over its ledger directories. Excludes open entry logs.
 struct EntryLogs {
-  std::optional<std::int64_t> total_bytes;      // dead or alive; BookKeeper 4.18+
-  std::optional<std::int64_t> reclaimed_bytes;  // since its start
-  std::optional<std::int64_t> collections;      // runs since its start
+  std::optional<std::int64_t> total_bytes;      // live data plus garbage (BookKeeper 4.18 and later)
+  std::optional<std::int64_t> reclaimed_bytes;  // bytes reclaimed since the bookie started
+  std::optional<std::int64_t> collections;      // garbage collection runs since the bookie started
 };
 
-// Its read-ahead cache, since its start. Up to BookKeeper 4.14 hits of the write cache are hits, too.
+// Read-ahead cache counters since the bookie started. Up to BookKeeper 4.14, hits include write cache hits.
 struct ReadCache {
   std::optional<std::int64_t> hits;
   std::optional<std::int64_t> misses;
-  std::optional<std::int64_t> fills;    // reads from disk that brought more than was asked for ...
-  std::optional<std::int64_t> entries;  // ... and how many entries in all
+  std::optional<std::int64_t> fills;    // number of read-ahead operations
+  std::optional<std::int64_t> entries;  // total entries loaded by read-ahead
 };
 
-// What keeps a bookie from compacting, where its admin API tells.
+// Compaction status and settings from the bookie admin API.
 struct Compaction {
   std::optional<bool> major_suspended;
   std::optional<bool> minor_suspended;
-  std::optional<bool> forced_when_full;  // isForceGCAllowWhenNoSpace, where it is set
-  std::optional<double> suspends_at;     // 0..1, of the disk: major compaction above it; where it is set
+  std::optional<bool> forced_when_full;  // bookie setting isForceGCAllowWhenNoSpace
+  std::optional<double> suspends_at;     // disk usage ratio (0 to 1) above which major compaction is suspended
 };
 
 struct BookieView {
   std::string name;
   bool reachable = false;
   std::string problem;
-  std::optional<int> status;   // bookie_SERVER_STATUS: 1 writable, 0 read-only, -1 unregistered
-  TimeMs status_since_ms = 0;  // first poll in a row that showed it
-  std::map<std::string, double>
-      dir_usage_ratio;  // ledger directory (as the metric spells it) -> 0..1; 0 = unknown, left out
+  std::optional<int> status;                      // bookie_SERVER_STATUS: 1 writable, 0 read-only, -1 unregistered
+  TimeMs status_since_ms = 0;                     // when the current status was first observed
+  std::map<std::string, double> dir_usage_ratio;  // usage ratio (0 to 1) by ledger directory
   std::optional<int> writable_dirs;
-  std::optional<double> usage_threshold;       // 0..1, where its configuration can be read and sets one
-  std::optional<std::int64_t> capacity_bytes;  // of its ledger directories' disks, where its admin API tells
-  // Of its last garbage collection: what ledgers that exist occupy in its entry logs; empty before the first one.
+  std::optional<double> usage_threshold;       // disk usage ratio (0 to 1) at which the bookie becomes read-only
+  std::optional<std::int64_t> capacity_bytes;  // total size of the ledger disks
+  // Entry log bytes that belong to existing ledgers, as of the last garbage collection.
   std::optional<std::int64_t> live_bytes;
-  // Since its start, by its share of the entries written: copies of what another bookie held or holds.
+  // Estimated bytes written by ledger recovery since the bookie started.
   std::optional<std::int64_t> recovered_bytes;
   EntryLogs logs;
   ReadCache read_cache;
@@ -288,26 +287,25 @@ struct Coverage {
 
 struct Snapshot {
   TimeMs at_ms = 0;          // start of the poll
-  TimeMs reached_ms = 0;     // start of the newest poll in which a broker answered; 0 = none ever did
-  Duration interval{60000};  // configured, or in a replay the distance of the last two polls when that is larger
+  TimeMs reached_ms = 0;     // start of the last poll in which any broker responded
+  Duration interval{60000};  // poll interval; in a replay, at least the time between the last two polls
   std::string cluster;
-  MonitoringScope scope;                                 // of the cluster; others have the rest
-  std::string version;                                   // as the brokers say it, e.g. "4.0.7"; empty when unknown
-  std::vector<std::shared_ptr<const TopicView>> topics;  // by name, ascending
+  MonitoringScope scope;
+  std::string version;                                   // Pulsar version, such as "4.0.7"; empty if unknown
+  std::vector<std::shared_ptr<const TopicView>> topics;  // sorted by name
   std::map<std::string, NamespaceView> namespaces;
-  std::map<std::string, TopicPolicies, std::less<>>
-      topic_policies;  // of the topics that have some, partitions together
+  std::map<std::string, TopicPolicies, std::less<>> topic_policies;  // keyed by topic name without "-partition-N"
   BrokerDefaults defaults;
   std::vector<BrokerView> brokers;
   std::vector<BookieView> bookies;
-  std::shared_ptr<const LedgerPass> ledgers;         // the newest look through all ledgers; null: none yet
-  std::shared_ptr<const LedgerPass> ledgers_before;  // the one before it
+  std::shared_ptr<const LedgerPass> ledgers;         // latest scan of all BookKeeper ledgers; may be null
+  std::shared_ptr<const LedgerPass> ledgers_before;  // previous ledger scan; may be null
 
-  Duration clock_offset{0};     // of the brokers' clocks to ours, the middle one; their times in here are on ours
-  bool clock_measured = false;  // some broker of this run told the time; else the offset is a guess
+  Duration clock_offset{0};     // median broker clock minus local clock
+  bool clock_measured = false;  // clock_offset was measured since this process started
 
-  // For the metrics about our own work.
-  std::int64_t topics_loaded_by_us = 0;  // since start
+  // Values for Tidemark's self-monitoring metrics.
+  std::int64_t topics_loaded_by_us = 0;  // topics that Tidemark caused to load since it started
   std::int64_t inspection_queue_length = 0;
   std::optional<TimeMs> oldest_queued_ms;
 };

@@ -1,6 +1,5 @@
 #pragma once
-// Ledgers as BookKeeper stores them, apart from who uses them: what one list of all of a cluster's ledgers showed, and
-// of which of them nothing that was read since knows.
+// Results of scanning all BookKeeper ledgers for ledgers that Pulsar no longer references.
 
 #include <cstdint>
 #include <optional>
@@ -11,28 +10,28 @@
 
 namespace tidemark::model {
 
-// By what a ledger says of itself; kUnknown: nothing, or it is not Pulsar's.
+// The purpose of a ledger according to its metadata. kUnknown includes ledgers that Pulsar did not create.
 enum class LedgerUse : std::uint8_t { kUnknown, kData, kCursor, kSchema, kCompacted, kDelayedIndex };
 
 struct StoredLedger {
   std::int64_t id = -1;
   LedgerUse use = LedgerUse::kUnknown;
-  std::string topic;                  // that it was made for, of a schema without "-partition-N"; empty when untold
-  std::string cursor;                 // likewise, decoded
-  std::optional<std::int64_t> bytes;  // of one copy; an open ledger tells none
-  std::int64_t copies = 1;            // of each entry
+  std::string topic;                  // owning topic (without "-partition-N" for schemas); empty if unknown
+  std::string cursor;                 // URL-decoded name of the owning cursor; empty if unknown
+  std::optional<std::int64_t> bytes;  // size of one replica; empty for an open ledger
+  std::int64_t copies = 1;            // number of replicas of each entry
   std::optional<TimeMs> created_ms;
 };
 
-// Why nothing refers to a ledger.
+// The reason a ledger appears to be unreferenced.
 enum class Unreferenced : std::uint8_t {
-  kUnproven,      // what would refer to it could not be read
-  kUnlisted,      // who made it was read whole and does not list it
-  kTopicDeleted,  // neither lists nor sweeps have its topic, nor does the metadata
-  kCursorDeleted  // its topic was read whole and has no such cursor
+  kUnproven,      // the metadata of the ledger's owner could not be read
+  kUnlisted,      // the owning topic or cursor exists but does not list the ledger
+  kTopicDeleted,  // the owning topic no longer exists
+  kCursorDeleted  // the topic exists but the owning cursor does not
 };
 
-// Younger ledgers may be on their way into a document, or were made while it was read.
+// True if the ledger is at least a day old. Newer ledgers may not appear in the cached topic metadata yet.
 inline bool is_settled(const StoredLedger& ledger, TimeMs at_ms) {
   constexpr TimeMs kDay = 86400000;
   return ledger.created_ms && at_ms - *ledger.created_ms >= kDay;
@@ -43,11 +42,11 @@ struct UnreferencedLedger {
   Unreferenced why = Unreferenced::kUnproven;
 };
 
-// One look through all ledgers.
+// Result of one scan of all ledgers.
 struct LedgerPass {
-  TimeMs at_ms = 0;                              // start of the poll that began the list
-  std::int64_t ledgers = 0;                      // in the list
-  std::vector<UnreferencedLedger> unreferenced;  // those that nothing refers to, by id
+  TimeMs at_ms = 0;                              // start time of the scan
+  std::int64_t ledgers = 0;                      // total number of ledgers found
+  std::vector<UnreferencedLedger> unreferenced;  // sorted by ledger ID
 };
 
 }  // namespace tidemark::model

@@ -1,5 +1,5 @@
 #pragma once
-// A broker's version as far as its habits depend on it: "2.10.5", "4.1.0-SNAPSHOT".
+// Parses Pulsar versions such as "2.10.5" or "4.1.0-SNAPSHOT", for version-dependent broker behavior.
 
 #include <compare>
 #include <optional>
@@ -15,7 +15,7 @@ struct Version {
   auto operator<=>(const Version&) const = default;
 };
 
-// Missing parts count as 0. Empty when the text does not begin with a number.
+// Missing components default to 0. Returns nullopt if the text does not start with a number.
 std::optional<Version> parse_version(std::string_view text);
 
 }  // namespace tidemark::model

@@ -18,7 +18,7 @@ namespace {
 
 struct Row {
   std::map<std::string, std::string> labels;
-  std::vector<std::string> value;  // [time, "value"]; the time is a number and left out
+  std::vector<std::string> value;  // Prometheus sends [time, "value"]; only the string is decoded
 };
 
 struct Response {
@@ -71,7 +71,7 @@ std::string in_promql(std::string_view text) {
   return quoted + '"';
 }
 
-// Open, for further labels.
+// Returns a label selector for the cluster without the closing brace, so that callers can add matchers.
 std::string of_cluster(std::string_view cluster) {
   return "{pulsar_cluster=" + in_promql(formats::escape_name(cluster));
 }
@@ -86,17 +86,16 @@ std::optional<double> number(const Row& row) {
   double value = 0;
   const auto [end, bad] = std::from_chars(text.data(), text.data() + text.size(), value);
   const bool whole = bad == std::errc{} && end == text.data() + text.size();
-  constexpr double kMost = 9e15;  // a double counts to there
+  constexpr double kMost = 9e15;  // doubles represent integers exactly up to about this value
   return whole && std::abs(value) < kMost ? std::optional(value) : std::nullopt;
 }
 
-// An instant sees as far back, so that no exporter is missed between two steps, and one may have ended up to a step
-// after the last that shows it.
+// Subquery step for finding exporters. It equals Prometheus' default lookback delta, so no exporter is missed.
 constexpr Duration kExporterStep{5LL * 60000};
 
 TimeMs time_of(double seconds) { return rounded(seconds * 1000); }
 
-// What is left tells exporters and cursors apart, in all answers alike.
+// Builds a key that identifies one exporter and cursor across the results of all queries.
 std::string key_of(std::map<std::string, std::string> labels) {
   labels.erase("__name__");
   labels.erase("bound");

@@ -1,6 +1,6 @@
 #pragma once
-// What Prometheus is asked for what was exported of a cluster's cursors, and what its answers say together. Pure: the
-// questions are PromQL, the answers those of /api/v1/query.
+// Builds the PromQL queries that restore cursor history and parses their /api/v1/query responses. Performs no I/O. An
+// "exporter" is a Tidemark instance that Prometheus has scraped.
 
 #include <array>
 #include <cstdint>
@@ -15,27 +15,28 @@
 
 namespace tidemark::restore {
 
-// In the order of export_queries().
+// Indexes into the result of export_queries().
 enum class ExportQuery : std::uint8_t { kActivity, kActivityTime, kLedger, kEntry, kState };
 
-// What was exported within so long is asked for at once. It is short because Prometheus 2.42 reads all samples
-// anew for each step of a subquery that asks for their times.
+// Time range of one query. It is short because Prometheus 2.42 rereads all samples at each step of a timestamp()
+// subquery.
 inline constexpr Duration kExportWindow{30LL * 60000};
 
-// One instant query each. `cluster`: the label `pulsar_cluster`. `window`: how long ago the last sample may be.
+// Returns instant queries for the last cursor samples within `window`. `cluster` is the pulsar_cluster label value.
 std::array<std::string, 5> export_queries(std::string_view cluster, Duration window);
 
-// And one that tells at which other moments to put them, for what exporters that are gone said last.
+// Returns a query for the time at which each Tidemark instance was last scraped within `lookback`.
 std::string exporters_query(std::string_view cluster, Duration lookback);
-// The newest first. `now`: when export_queries() were put already. kMalformed, naming `document`.
+// Parses the response to exporters_query(). Returns the times, newest first, at which export_queries() must also be
+// evaluated to cover exporters that stopped before `now`. Returns kMalformed, naming `source`, for an invalid response.
 Result<std::vector<TimeMs>> parse_exporter_end_times(std::string_view document, std::string_view json, TimeMs now);
 
 class ExportResponses {
  public:
-  // kMalformed, naming `document`, for what is no success with a vector.
+  // Adds one query response. Returns kMalformed, naming `source`, unless it is a successful vector result.
   Result<void> take(ExportQuery query, std::string_view document, std::string_view json);
 
-  // All of the answers together; what has no activity, or no time of it, is left out. `now`: no sample is younger.
+  // Joins the responses by cursor. Omits cursors without an activity sample and clamps timestamps to `now`.
   history::ExportedCursors cursors(TimeMs now) const;
 
  private:
@@ -44,11 +45,11 @@ class ExportResponses {
     std::string cursor;
     std::map<ExportQuery, double> values;
     std::optional<double> earliest;
-    model::State state = model::State::kUnknown;  // the newest of those that it was in
+    model::State state = model::State::kUnknown;  // the cursor's most recent exported state
     double state_since = 0;
   };
 
-  std::map<std::string, Part> parts_;  // by exporter and cursor: all labels but `bound` and `state`
+  std::map<std::string, Part> parts_;  // keyed by all labels except `bound` and `state`
 };
 
 }  // namespace tidemark::restore

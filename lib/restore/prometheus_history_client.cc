@@ -12,7 +12,7 @@ namespace {
 
 namespace asio = boost::asio;
 
-// Some 160,000 series: of thousands of cursors, by as many exporters as there may have been within the lookback.
+// Response size limit, enough for about 160,000 series.
 constexpr std::size_t kMostBytes = std::size_t{64} << 20;
 
 Error on_one_line(const Error& error) { return {error.code(), collect::one_line(error.text())}; }
@@ -29,7 +29,7 @@ Error advised(const Error& error) {
 
 Error refusal(const std::string& url, const http::Head& head) {
   const bool gave_up = head.status == 422 || head.status == 503;
-  // Its own words are not repeated: they may quote the request with its credentials.
+  // The response body is left out of the error because it may echo the request's credentials.
   return Error{Errc::kHttpStatus,
                "GET " + url + ": status " + std::to_string(head.status) +
                    (gave_up ? "; it is starting, or its query.max-samples or query.timeout allow less: raise them, or "
@@ -58,7 +58,8 @@ asio::awaitable<Result<PrometheusHistoryClient::Response>> PrometheusHistoryClie
   auto answer = co_await ask_until(task, 0);
   if (!answer && failed_ms_ == 0) failed_ms_ = now;
   if (!answer || failed_ms_ == 0) co_return answer;
-  // Since then we exported young ages ourselves, which hide those of a former self with the same labels.
+  // Also query as of the first failed attempt. Since then, this process has exported samples with the same labels,
+  // which hide the samples of the previous run.
   auto missed = co_await ask_until(task, failed_ms_);
   if (missed) {
     failed_ms_ = 0;

@@ -1,6 +1,6 @@
 #pragma once
-// Prometheus, asked what was exported of a cluster's cursors: the past of those that this daemon does not know. With
-// credentials and authorities of its own, so that no secret of a cluster goes there. io thread only.
+// Fetches previously exported cursor metrics from Prometheus. It has its own credentials and TLS settings, so Pulsar
+// secrets are never sent to Prometheus. Use only on the I/O thread.
 
 #include <boost/asio/awaitable.hpp>
 #include <chrono>
@@ -18,42 +18,42 @@
 namespace tidemark::restore {
 
 struct ExportOptions {
-  http::Url base;  // "/api/v1/query" comes behind its path
+  http::Url base;  // Prometheus base URL, without "/api/v1/query"
   http::Credentials credentials;
   http::TlsOptions tls;
   Duration lookback{0};
-  Duration timeout{0};  // for all questions together
+  Duration timeout{0};  // total timeout for all queries of one fetch()
 };
 
 class PrometheusHistoryClient {
  public:
-  // kConfig when a TLS file cannot be used.
+  // Returns kConfig if a TLS file cannot be loaded.
   static Result<std::unique_ptr<PrometheusHistoryClient>> create(boost::asio::any_io_executor io,
                                                                  ExportOptions options);
 
   struct Response {
     history::ExportedCursors exported;
-    std::optional<Error> problem;  // why what is older is missing, or some of it
+    std::optional<Error> problem;  // set if the queries for older samples failed and the result is partial
   };
 
-  // What was exported lately, and the last words of exporters that ended before, as far as the lookback goes. Errors
-  // name the URL. `cluster`: the label `pulsar_cluster`.
+  // Fetches the last samples of every Tidemark instance within the lookback period. `cluster` is the pulsar_cluster
+  // label value. Errors include the URL.
   boost::asio::awaitable<Result<Response>> fetch(std::string cluster, TimeMs now);
 
-  // Ends a running question soon.
+  // Cancels any request in progress.
   void stop() { client_->close(); }
 
  private:
   PrometheusHistoryClient(ExportOptions options, std::unique_ptr<http::Client> client);
 
-  // What is asked within one time-out.
+  // Parameters and deadline shared by the queries of one fetch().
   struct Task {
     std::string cluster;
     TimeMs now = 0;
     std::chrono::steady_clock::time_point end;
   };
   std::string url() const { return options_.base.origin.url() + path_; }
-  // As Prometheus would have answered at `until` or `moment`; 0 = now.
+  // `until` and `moment` are PromQL evaluation times; 0 means the current time.
   boost::asio::awaitable<Result<Response>> ask_until(const Task& task, TimeMs until);
   boost::asio::awaitable<Result<void>> ask_earlier(const Task& task, TimeMs until, history::ExportedCursors& exported);
   boost::asio::awaitable<Result<history::ExportedCursors>> ask_at(const Task& task, TimeMs moment);
@@ -62,7 +62,7 @@ class PrometheusHistoryClient {
   ExportOptions options_;
   std::string path_;
   std::unique_ptr<http::Client> client_;
-  TimeMs failed_ms_ = 0;  // the first question of those that got no answer; 0 = none
+  TimeMs failed_ms_ = 0;  // time of the first failed fetch() since the last success; 0 if none
 };
 
 }  // namespace tidemark::restore

@@ -12,7 +12,7 @@
 namespace tidemark::storage {
 namespace {
 
-// A topic's value: a record of these, then its packed memory.
+// Header of a topic record. The packed history follows it.
 struct TopicHead {
   TimeMs seen_ms = 0;
   std::uint64_t cursors = 0;
@@ -48,7 +48,7 @@ class Restoring final : public StateVisitor {
 
   void end_of_poll(const FrameInfo& about) override { last_ms_ = about.at_ms; }
 
-  // What was not changed before the gap may have been changed in it.
+  // A lost frame may have changed any topic, so topics read so far must not be assumed unchanged in later polls.
   void gap() override {
     settle();
     history_.for_each_packed([](history::PackedTopic& topic) { topic.mark(history::PackedTopic::Saved::kNot); });
@@ -56,14 +56,15 @@ class Restoring final : public StateVisitor {
 
   std::size_t unreadable() const { return unreadable_; }
 
-  // Whatever was seen once and not written again was seen in every poll up to the last.
+  // Unchanged topics are not rewritten, so advance their last-seen time to the last complete poll.
   void settle() {
     std::vector<history::PackedTopic> later;
     for (auto& [name, topic] : std::exchange(later_, {})) later.push_back(std::move(topic));
     history_.add_packed(std::move(later));
     history_.for_each_packed([this](history::PackedTopic& topic) {
       if (topic.saved() != history::PackedTopic::Saved::kSeen) return;
-      if (topic.seen_ms() > last_ms_) topic.mark(history::PackedTopic::Saved::kNot);  // of a poll that is not whole
+      // The record belongs to an incompletely written poll.
+      if (topic.seen_ms() > last_ms_) topic.mark(history::PackedTopic::Saved::kNot);
       if (topic.seen_ms() < last_ms_) topic.seen_again(last_ms_);
     });
   }
@@ -77,7 +78,7 @@ class Restoring final : public StateVisitor {
     head.fields(unpacker);
     const auto packed = unpacker.rest();
     history::PackedTopic topic(history_.pool(), record.key, head.seen_ms, head.cursors, packed);
-    if (unpacker.failed() || !topic.unpack(open_)) {  // another program's, which should have another format
+    if (unpacker.failed() || !topic.unpack(open_)) {
       ++unreadable_;
       return;
     }
@@ -110,7 +111,7 @@ class Restoring final : public StateVisitor {
 
   history::History& history_;
   const Wanted& wanted_;
-  std::map<std::string, history::PackedTopic> later_;  // that the first poll lacks, until they are settled
+  std::map<std::string, history::PackedTopic> later_;  // new topics from later polls, buffered for bulk insertion
   history::Topic open_;
   TimeMs last_ms_ = 0;
   std::size_t unreadable_ = 0;
@@ -138,7 +139,7 @@ void put_clock(history::ClockSample clock, StateSink& sink) {
   sink.put({Record::kClock, "", value});
 }
 
-// Figures are few, and each of them moves with every poll.
+// All time series are written in every poll, because every poll adds a sample to them.
 void put_figures(const history::TimeSeriesStore& figures, StateSink& sink) {
   std::string value;
   figures.each([&](std::string_view name, const history::Series& series) {

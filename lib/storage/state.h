@@ -1,5 +1,5 @@
 #pragma once
-// A History in a state file: what of it has to be written after a poll, and what it was before a restart.
+// Saves a History to a state file and restores it. See docs/state.md.
 
 #include <cstddef>
 #include <functional>
@@ -14,28 +14,28 @@
 
 namespace tidemark::storage {
 
-// What came back from a file.
+// Summary of a restore() call.
 struct Restored {
   std::size_t topics = 0;
   std::size_t cursors = 0;
-  std::size_t lost = 0;                // topics that should have been there, as far as that can be known
-  TimeMs written_ms = 0;               // the poll that it is of; 0 = there was nothing
-  bool torn = false;                   // the newest write was not finished
-  std::optional<std::string> problem;  // the file is no good: one line; it is kept at `set_aside`
+  std::size_t lost = 0;                // estimated number of topics lost to corruption
+  TimeMs written_ms = 0;               // time of the last saved poll; 0 if nothing was restored
+  bool torn = false;                   // the last write was incomplete
+  std::optional<std::string> problem;  // why the file was not fully usable; `set_aside` is its backup path
   std::string set_aside;
 };
 
-// Whether a topic is; empty: all are.
+// Selects the topics to restore. An empty function selects all topics.
 using Wanted = std::function<bool(std::string_view topic)>;
 
-// Fills an empty history; where not all is wanted without the figures, which are of more than a topic. kIo when there
-// is a file that cannot be read.
+// Loads the file into an empty `history`. Time series are skipped if a topic filter is given, because they aggregate
+// over topics. Returns kIo if the file exists but cannot be read.
 Result<Restored> restore(StateFile& file, history::History& history, const Wanted& wanted = {});
 
-// After the poll of `at` was walked through: takes what changed into the file's memory, without waiting for the disk.
+// Encodes the changes of the poll at `at` into the file's write buffer. Performs no I/O.
 Result<void> pack(StateFile& file, history::History& history, TimeMs at);
 
-// Looks, packs and writes. What is not written because of an error is written next time.
+// Calls check_ownership(), pack() and flush(). After an error, the next call writes the missed changes.
 Result<void> save(StateFile& file, history::History& history, TimeMs at);
 
 }  // namespace tidemark::storage

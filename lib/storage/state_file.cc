@@ -15,8 +15,8 @@
 namespace tidemark::storage {
 namespace {
 
-constexpr std::size_t kFrameRecords = 2 << 20;  // what a damaged place costs
-constexpr std::size_t kStride = 1 << 20;        // of the search for the next frame
+constexpr std::size_t kFrameRecords = 2 << 20;  // record bytes per frame; limits the data lost with one corrupt frame
+constexpr std::size_t kStride = 1 << 20;        // read size when searching for the next frame
 constexpr std::int64_t kLeastAppended = 1 << 20;
 
 std::string last_error() { return std::generic_category().message(errno); }
@@ -52,7 +52,7 @@ bool write_at(int file, std::int64_t at, std::string_view bytes) {
   return true;
 }
 
-// Fewer bytes than asked for at the end of the file; empty at an error.
+// Reads up to `size` bytes at offset `at`. Returns nullopt on an I/O error.
 std::optional<std::string> read_at(int file, std::int64_t at, std::size_t size) {
   std::string bytes(size, '\0');
   std::size_t have = 0;
@@ -76,11 +76,11 @@ bool sync_folder_of(const std::string& path) {
 
 }  // namespace
 
-// Frame after frame, from one that is good to the next.
+// Reads the frames of a state file in order, skipping corrupt ones.
 struct StateFile::Reading {
   Reading(int descriptor, std::int64_t length, StateVisitor& to) : file(descriptor), size(length), visitor(to) {}
 
-  // False: it cannot be read.
+  // Returns false on an I/O error.
   bool run() {
     while (at < size && newer == 0) {
       const auto bytes = read(at, kFrameHead);
@@ -103,29 +103,29 @@ struct StateFile::Reading {
   StateVisitor& visitor;
   FrameReader frames;
   std::int64_t at = 0;
-  std::int64_t good = 0;   // end of the last whole poll, as long as nothing before it is damaged
-  std::int64_t first = 0;  // end of the first one
-  std::uint64_t next = 0;  // number of the next frame
+  std::int64_t good = 0;   // end offset of the last complete poll before any corruption
+  std::int64_t first = 0;  // end offset of the first poll
+  std::uint64_t next = 0;  // expected sequence number of the next frame
   std::uint64_t next_good = 0;
   std::uint32_t newer = 0;
-  int damaged = 0;    // places
-  bool torn = false;  // the last one of them is a frame that goes on behind the end
+  int damaged = 0;    // number of corrupt regions
+  bool torn = false;  // the last corrupt region is a frame truncated by the end of the file
   Found found;
 
  private:
-  // Nothing behind the end that it had: somebody may be writing there.
+  // Reads no further than the size that the file had when opened, because a daemon may be appending to it.
   std::optional<std::string> read(std::int64_t from, std::size_t most) const {
     return read_at(file, from, std::min(most, static_cast<std::size_t>(size - from)));
   }
 
-  bool skipped_ = false;  // to this frame
+  bool skipped_ = false;  // corrupt data was skipped to reach the current frame
 
   void note_gap() {
     ++damaged;
     visitor.gap();
   }
 
-  // To the next mark behind this place. `cut`: what is here may be the begin of a frame, up to the end of the file.
+  // Skips to the next frame marker. `truncated` means that the current frame extends past the end of the file.
   bool skip(bool cut) {
     note_gap();
     skipped_ = true;
@@ -177,11 +177,11 @@ void StateFile::close() {
 
 Result<StateFile::Found> StateFile::read(StateVisitor& visitor) {
   close();
-  const int flags = O_NONBLOCK | O_CLOEXEC;  // a pipe has no end
+  const int flags = O_NONBLOCK | O_CLOEXEC;  // do not block if the path is a FIFO
   file_ = ::open(options_.path.c_str(), flags | (options_.read_only ? O_RDONLY : O_RDWR));
   if (file_ < 0 && errno == ENOENT) return Found{};
   if (file_ < 0) {
-    // Somebody else's, as one that root put back: a new one can take its place where the folder is ours.
+    // A file without write permission, such as a backup restored by root, can still be read and later replaced.
     lost_ = true;
     file_ = ::open(options_.path.c_str(), flags | O_RDONLY);
   }
@@ -194,7 +194,7 @@ Result<StateFile::Found> StateFile::read(StateVisitor& visitor) {
   Reading reading(file_, about.st_size, visitor);
   if (!reading.run()) return io_error(options_.path, "read");
   auto found = std::move(reading.found);
-  // A poll whose end is missing and nothing else: what a crash leaves.
+  // An incomplete last poll is expected after a crash and is not reported as corruption.
   found.torn = reading.newer == 0 && reading.good != 0 && reading.good != about.st_size &&
                (reading.damaged == 0 || (reading.damaged == 1 && reading.torn));
   if (reading.newer != 0) {
@@ -232,8 +232,8 @@ std::string StateFile::set_aside(const char* why) {
   return keep();
 }
 
-// A second name, so that the file stays when the next write takes the first one, and is still there when that does not
-// come. By the file's own time: one that is met again gets the same name, another one of that time the next.
+// Creates a backup as a hard link, or by renaming if links are unsupported. The name contains the file's modification
+// time, so backing up the same file twice creates only one backup.
 std::string StateFile::keep() {
   struct stat about{};
   if (::stat(path().c_str(), &about) != 0) {
@@ -257,7 +257,7 @@ std::string StateFile::keep() {
   return name;
 }
 
-// Collects records to frames.
+// Groups records into compressed frames.
 class StateFile::Packing final : public StateSink {
  public:
   Packing(FrameInfo about, std::size_t room, std::string& out) : about_(std::move(about)), room_(room), out_(out) {}
@@ -267,7 +267,7 @@ class StateFile::Packing final : public StateSink {
     if (records_.size() >= kFrameRecords) end_frame();
   }
 
-  // The poll is whole. False: there is no room for it.
+  // Writes the last frame of the poll. Returns false if the size limit is exceeded.
   bool end(std::uint64_t topics) {
     about_.last = true;
     about_.topics = topics;
@@ -291,8 +291,7 @@ class StateFile::Packing final : public StateSink {
   std::string records_;
 };
 
-// Whoever removed the file wants it written anew. One that is another's, or grew, is written by somebody whom no lock
-// kept out: two who take turns would leave each other's half.
+// A changed inode or a larger file reveals a second writer, which is possible on file systems without locking.
 Result<void> StateFile::check_ownership() {
   struct stat there{};
   struct stat ours{};
@@ -307,7 +306,7 @@ Result<void> StateFile::check_ownership() {
   return {};
 }
 
-// Polls are in the order of their times, whatever becomes of the clock.
+// Polls must be stored in time order, so a backward clock jump also forces a rewrite.
 bool StateFile::wants_all(TimeMs at) const {
   return lost_ || size() == 0 || at <= last_ms_ || size() - whole_ >= std::max(whole_, kLeastAppended);
 }
@@ -331,7 +330,7 @@ Result<void> StateFile::pack(TimeMs at, std::uint64_t topics, const Fill& change
   return {};
 }
 
-// False: it needs more than there may be.
+// Encodes one poll into the write buffer. Returns false if the file would exceed state.max_bytes.
 bool StateFile::add(TimeMs at, std::uint64_t topics, const Fill& fill) {
   const auto room = options_.max_bytes - (anew_ ? 0 : end_);
   Packing packing({at, frames_, options_.cluster, options_.version}, room > 0 ? static_cast<std::size_t>(room) : 0,
@@ -353,7 +352,7 @@ Result<void> StateFile::flush() {
 }
 
 Result<void> StateFile::append() {
-  // What a crash left behind the last whole poll goes first.
+  // Remove any incomplete poll left by a crash before appending.
   if (::ftruncate(file_, end_) != 0) return io_error(options_.path, "written");
   if (write_at(file_, end_, packed_) && ::fdatasync(file_) == 0) return {};
   auto error = io_error(options_.path, "written");

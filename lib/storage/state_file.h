@@ -1,8 +1,8 @@
 #pragma once
-// One file of records that outlives the process: each poll appends what changed, and once that has grown to the size of
-// the rest the whole is written anew beside it and takes its place. A write is on the disk when it returns; what a
-// crash tears is the newest poll at most. One thread at a time; all but pack() wait for the disk, however long that
-// takes. docs/state.md has the format.
+// An append-only file of records. Each poll appends its changes, and the file is rewritten atomically once it has
+// doubled in size. Writes are synced, so a crash loses at most the last poll. See docs/state.md.
+//
+// Not thread-safe. File operations block without a timeout; pack() performs no I/O.
 
 #include <cstdint>
 #include <functional>
@@ -16,21 +16,21 @@
 
 namespace tidemark::storage {
 
-// Takes the records of one write. What goes wrong is kept until the end.
+// Receives the records to write for one poll.
 class StateSink {
  public:
   virtual ~StateSink() = default;
   virtual void put(const Record& record) = 0;
 };
 
-// What a file holds, in the order of its writing.
+// Receives the contents of a state file in the order they were written.
 class StateVisitor {
  public:
   virtual ~StateVisitor() = default;
   virtual void record(const FrameInfo& about, const Record& record) = 0;
-  // All of a poll was read: whatever was seen in the poll before and not changed was seen in this one.
+  // Called after the last record of a completely written poll.
   virtual void end_of_poll(const FrameInfo& about) = 0;
-  // Something is missing here.
+  // Called where frames are corrupt or missing.
   virtual void gap() = 0;
 };
 
@@ -38,20 +38,20 @@ class StateFile {
  public:
   struct Options {
     std::string path;
-    std::string cluster;  // of whom it is, for people
-    std::string version;  // Tidemark's
+    std::string cluster;  // cluster name, stored for diagnostics only
+    std::string version;  // Tidemark version
     std::int64_t max_bytes = 0;
-    bool read_only = false;  // another process writes it, maybe now: it stays as it is, damaged or not
+    bool read_only = false;  // never modify or back up the file, because a daemon may own it
   };
 
-  // What reading came to.
+  // Summary of a read() call.
   struct Found {
-    bool any = false;                    // at least one record
-    TimeMs written_ms = 0;               // newest poll of which something is left
-    std::uint64_t topics = 0;            // that the newest whole poll knew
-    std::optional<std::string> problem;  // damaged, or of a newer version: one line
-    bool torn = false;                   // its end is missing, as after a crash
-    std::string set_aside;               // where the file is kept, with `problem`
+    bool any = false;                    // at least one record was read
+    TimeMs written_ms = 0;               // time of the last poll with a readable frame
+    std::uint64_t topics = 0;            // topic count recorded by the last complete poll
+    std::optional<std::string> problem;  // set if the file is corrupt or has a newer format
+    bool torn = false;                   // the last write was incomplete, as after a crash
+    std::string set_aside;               // path of the backup made because of `problem`
   };
 
   explicit StateFile(Options options) : options_(std::move(options)) {}
@@ -59,33 +59,33 @@ class StateFile {
   StateFile(const StateFile&) = delete;
   StateFile& operator=(const StateFile&) = delete;
 
-  // Reads what can be read; a file that is no good is kept under another name and replaced by the next write. kIo when
-  // there is a file that cannot be read.
+  // Passes all readable records to `visitor`. A corrupt or newer-format file is backed up and then replaced by the next
+  // write. Returns kIo if the file exists but cannot be read.
   Result<Found> read(StateVisitor& visitor);
 
-  // Instead of read(), for who goes on where `before` was: its file is ours, and owes another name as it did. Under
-  // another path a file that is there already is somebody else's, and is kept.
+  // Takes over the open file of `before` after a configuration reload; call instead of read(). If the paths differ, any
+  // existing file at the new path is backed up before the first write.
   void follow(StateFile& before);
 
-  // Keeps the file that was read under another name, `path.WHY-TIME`, which is returned; empty when that cannot be. The
-  // next write makes a new one, and tries again first: the file stays until it has another name.
+  // Backs up the file as `PATH.REASON-TIME` and returns that path, or an empty string on failure. The file is never
+  // replaced until a backup has succeeded.
   std::string set_aside(const char* why);
 
-  // A write is these three, of which only the second needs what is written.
+  // Produces the records of one poll. To write a poll, call check_ownership(), pack() and flush() in that order.
   using Fill = std::function<void(StateSink&)>;
-  // Whether the file is as it was left; where it is gone everything is written anew. kIo: somebody else writes it.
+  // Returns kIo if another process has written the file. Schedules a full rewrite if the file was deleted.
   Result<void> check_ownership();
-  // Takes the poll of `at` into memory: `changes` since the last one that was taken, or `all`. kTooLarge.
+  // Encodes the poll at `at` into the write buffer, using `changes` to append or `all` to rewrite. Returns kTooLarge if
+  // the file would exceed max_bytes.
   Result<void> pack(TimeMs at, std::uint64_t topics, const Fill& changes, const Fill& all);
-  // Writes what was packed. The file is as it was when this fails, and what it could not take comes with the next
-  // write. kIo.
+  // Writes the buffer to disk. On failure, returns kIo and keeps the data for the next call.
   Result<void> flush();
 
   const std::string& path() const { return options_.path; }
-  // Where a write kept the file whose place it took, once.
+  // Returns and clears the path of the backup made by the last write, if any.
   std::string release_backup_path() { return std::exchange(kept_, {}); }
   std::int64_t bytes() const { return end_; }
-  std::int64_t written_bytes() const { return written_; }  // in all writes
+  std::int64_t written_bytes() const { return written_; }  // total bytes written by this object
 
  private:
   struct Reading;
@@ -100,17 +100,17 @@ class StateFile {
   void close();
 
   Options options_;
-  int file_ = -1;             // open, so that nobody puts another one there unseen; -1: none is ours yet
-  std::int64_t end_ = 0;      // of what is good
-  std::int64_t left_ = 0;     // size of the file, with what a crash left behind that
-  std::string packed_;        // what comes behind it
-  bool anew_ = false;         // or rather in its place
-  bool lost_ = false;         // the file is not what we know
-  std::int64_t whole_ = 0;    // the first poll's part, which has everything
-  std::uint64_t frames_ = 0;  // in the file and packed
-  TimeMs last_ms_ = 0;        // newest poll of these
+  int file_ = -1;             // kept open to detect replacement of the file; -1 if not open
+  std::int64_t end_ = 0;      // end offset of the valid data
+  std::int64_t left_ = 0;     // file size, including any incomplete last poll
+  std::string packed_;        // encoded frames not yet written
+  bool anew_ = false;         // the next flush() replaces the file instead of appending
+  bool lost_ = false;         // the next pack() must encode the full history
+  std::int64_t whole_ = 0;    // size of the full copy of the history at the start of the file
+  std::uint64_t frames_ = 0;  // number of frames written or buffered
+  TimeMs last_ms_ = 0;        // time of the last poll written or buffered
   std::int64_t written_ = 0;
-  std::string owed_ = "replaced";  // why what stands there needs another name; empty: it is ours
+  std::string owed_ = "replaced";  // if not empty, the existing file must be backed up with this suffix
   std::string kept_;
 };
 

@@ -18,10 +18,10 @@ bool is_plain(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '_' || c == '.';
 }
 
-// Names of files end at 255 bytes, and others are made of this one: those that are set aside.
+// Leaves space for backup suffixes within the 255-byte file name limit.
 constexpr std::size_t kLongest = 160;
 
-// What tells it from others that begin as it does.
+// Returns a checksum suffix that keeps truncated file names distinct.
 std::string check_of(std::string_view name) {
   boost::crc_32_type check;
   check.process_bytes(name.data(), name.size());
@@ -34,7 +34,7 @@ Result<StateFolder> StateFolder::open(const std::string& path) {
   std::error_code failed;
   std::filesystem::create_directories(path, failed);
   const int folder = ::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  // A disk in trouble is no mistake in the configuration: each write tells of it, and monitoring goes on.
+  // A full or read-only disk must not prevent startup. Each failed write reports the problem instead.
   const bool by_disk = failed == std::errc::read_only_file_system || failed == std::errc::no_space_on_device;
   if (folder < 0 && by_disk) return StateFolder(path, -1, false);
   if (folder < 0) {
@@ -43,7 +43,7 @@ Result<StateFolder> StateFolder::open(const std::string& path) {
         Errc::kIo,
         fmt::format("{}: cannot be used as state.path: {}; it is a folder that the daemon may write", path, why)};
   }
-  // Not the folder itself: over NFS nobody but its own machine knows of such a lock.
+  // Lock a file instead of the directory, because NFS does not share directory locks between hosts.
   const int lock = ::openat(folder, "lock", O_RDWR | O_CREAT | O_CLOEXEC, 0640);
   ::close(folder);
   const bool locked = lock >= 0 && ::flock(lock, LOCK_EX | LOCK_NB) == 0;
@@ -63,7 +63,7 @@ StateFolder::~StateFolder() {
 StateFolder::StateFolder(StateFolder&& other) noexcept
     : path_(std::move(other.path_)), lock_(std::exchange(other.lock_, -1)), locked_(other.locked_) {}
 
-// Whatever a name may hold, and "..", stays a file in this folder.
+// Percent-encodes the cluster name so that it cannot escape the directory.
 std::string StateFolder::file_in(const std::string& folder, std::string_view cluster) {
   std::string name;
   for (const char c : cluster) {

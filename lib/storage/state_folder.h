@@ -1,5 +1,5 @@
 #pragma once
-// The folder of a daemon's state files, one a cluster, and that no second daemon writes there.
+// The state directory, with one file per cluster and a lock that excludes other daemons.
 
 #include <string>
 #include <string_view>
@@ -10,25 +10,25 @@ namespace tidemark::storage {
 
 class StateFolder {
  public:
-  // Makes the folder where there is none. Held until this object goes, or the process, however it ends. kIo: it cannot
-  // be opened or made, unless its disk is full or read-only, or another process has it.
+  // Creates the directory if needed and locks it for the lifetime of this object. Returns kIo if it cannot be opened or
+  // another process holds the lock. A full or read-only disk is not an error.
   static Result<StateFolder> open(const std::string& path);
   ~StateFolder();
   StateFolder(StateFolder&& other) noexcept;
   StateFolder& operator=(StateFolder&&) = delete;
 
-  // Of the cluster with this name; a long one is cut, and told from others by a check of the whole.
+  // Returns the path of a cluster's state file. Long names are truncated and get a checksum suffix.
   std::string file_of(std::string_view cluster) const { return file_in(path_, cluster); }
-  // The same for who only reads it, whoever holds the folder.
+  // Like file_of(), for readers that do not lock the directory.
   static std::string file_in(const std::string& folder, std::string_view cluster);
-  // False: it cannot be locked, and nothing keeps a second daemon out.
+  // False if locking is unavailable, in which case a second daemon could use the directory.
   bool locked() const { return locked_; }
 
  private:
   StateFolder(std::string path, int lock, bool locked) : path_(std::move(path)), lock_(lock), locked_(locked) {}
 
   std::string path_;
-  int lock_;  // -1: none could be had
+  int lock_;  // descriptor of the lock file; -1 if it could not be opened
   bool locked_;
 };
 

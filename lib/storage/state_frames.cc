@@ -10,7 +10,7 @@
 namespace tidemark::storage {
 namespace {
 
-constexpr int kLevel = 1;  // docs/adr/0005-state.md
+constexpr int kLevel = 1;  // zstd compression level
 
 void put_number(std::uint32_t value, std::string& out) {
   for (unsigned shift = 0; shift < 32; shift += 8) out += static_cast<char>(value >> shift & 0xffU);
@@ -23,7 +23,7 @@ std::uint32_t number_at(std::string_view bytes, std::size_t at) {
   return value;
 }
 
-// Two numbers in 32 bits of check: a single wrong bit in any of the three shows.
+// Header checksum. Detects any single-bit error in the format version or the size.
 std::uint32_t check_of(std::uint32_t format, std::uint32_t size) { return ~(size ^ (format << 16U | format >> 16U)); }
 
 void put_about(const FrameInfo& about, std::string& out) {
@@ -89,7 +89,7 @@ FrameReader::FrameReader() : context_(ZSTD_createDCtx()) {
 std::optional<FrameInfo> FrameReader::read(std::string_view body,
                                            const std::function<void(const FrameInfo&, const Record&)>& visit) {
   const auto size = ZSTD_getFrameContentSize(body.data(), body.size());
-  if (size > kLargestFrame) return std::nullopt;  // or not told, or no frame: those are the largest numbers
+  if (size > kLargestFrame) return std::nullopt;  // also rejects ZSTD_CONTENTSIZE_UNKNOWN and ZSTD_CONTENTSIZE_ERROR
   plain_.resize(size);
   const auto got =
       ZSTD_decompressDCtx(static_cast<ZSTD_DCtx*>(context_.get()), plain_.data(), size, body.data(), body.size());

@@ -1,7 +1,6 @@
 #pragma once
-// The bytes of a state file: frames one after the other, each a part of one poll. A frame is a head of fixed size,
-// which is a skippable frame to zstd, and records compressed by zstd with its checksum; so `zstd -t FILE` tests a state
-// file. What a flipped bit makes of a frame is refused, and the next frame is found by its mark. docs/state.md
+// Encodes and decodes state file frames. A frame is a fixed-size header (a zstd skippable frame) followed by
+// zstd-compressed records with a checksum, so `zstd -t FILE` verifies a state file. See docs/state.md.
 
 #include <cstddef>
 #include <cstdint>
@@ -15,17 +14,17 @@
 
 namespace tidemark::storage {
 
-// Rises with any change of what a record means: docs/state.md.
+// State file format version. Increment it whenever the record encoding changes; see docs/state.md.
 constexpr std::uint32_t kStateFormat = 3;
 
-// Who wrote a frame, when and which.
+// Metadata stored at the start of each frame body.
 struct FrameInfo {
   TimeMs at_ms = 0;          // start of the poll
-  std::uint64_t number = 0;  // counts the frames of a file from 0
+  std::uint64_t number = 0;  // sequence number of the frame in the file, starting at 0
   std::string cluster;
-  std::string version;       // Tidemark's
-  bool last = false;         // of its poll, which is whole with it
-  std::uint64_t topics = 0;  // with `last`: that are known then
+  std::string version;       // Tidemark version
+  bool last = false;         // this is the last frame of its poll
+  std::uint64_t topics = 0;  // total topics in the history; set only in the last frame of a poll
 
   template <class Archive>
   void fields(Archive& archive) {
@@ -36,7 +35,7 @@ struct FrameInfo {
   }
 };
 
-// One thing that is remembered; the newest record of a kind and key counts. The letters of kinds stay what they are.
+// A key-value record. The last record with a given kind and key wins. The Kind values are part of the file format.
 struct Record {
   enum Kind : char { kTopic = 't', kSeries = 'f', kClock = 'c' };
   char kind = 0;
@@ -45,15 +44,15 @@ struct Record {
 };
 
 constexpr std::size_t kFrameHead = 28;
-constexpr std::size_t kLargestFrame = 64 << 20;  // compressed or not
+constexpr std::size_t kLargestFrame = 64 << 20;  // applies to both the compressed and the uncompressed size
 constexpr std::string_view kFrameMark{"\x50\x2a\x4d\x18\x14\0\0\0TIDEMARK", 16};
 
 struct FrameHead {
   std::uint32_t format = 0;
-  std::uint32_t size = 0;  // of what follows the head
+  std::uint32_t size = 0;  // compressed size of the frame body in bytes
 };
 
-// Empty: no head, or a damaged one. `bytes`: kFrameHead of them.
+// Parses a frame header. Returns nullopt if it is truncated or corrupt.
 std::optional<FrameHead> read_frame_head(std::string_view bytes);
 
 void put_record(const Record& record, std::string& records);
@@ -75,7 +74,8 @@ class FrameWriter {
 class FrameReader {
  public:
   FrameReader();
-  // Of what follows a head. Empty: damaged, and nothing was visited. Views in a record are good during the call.
+  // Decompresses a frame body and visits its records, which are valid only during the call. Returns nullopt if the body
+  // is corrupt.
   std::optional<FrameInfo> read(std::string_view body,
                                 const std::function<void(const FrameInfo&, const Record&)>& visit);
 

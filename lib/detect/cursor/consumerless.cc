@@ -1,4 +1,4 @@
-// Nobody is connected: abandoned, idle or unused. Subscriptions only; internal cursors have no consumers to lose.
+// States of a subscription that has no consumers: abandoned, idle and unused.
 #include "detect/cursor/states.h"
 
 namespace tidemark::detect::states {

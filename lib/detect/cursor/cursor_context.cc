@@ -16,7 +16,7 @@ bool topic_is_fresh(const model::Snapshot& snapshot, const model::TopicView& top
   return fresh(newest, snapshot.at_ms, 2 * snapshot.interval);
 }
 
-// Something waits that was published after the ledgers were read which the place is held against.
+// True if the backlog consists of entries published after the ledger list was last fetched.
 bool waits_since(const model::Snapshot& snapshot, const model::TopicView& topic, const model::CursorView& cursor) {
   const auto ledgers_ms = topic.internal_at_ms != 0 ? topic.internal_at_ms : topic.info_at_ms;
   const auto counted_ms = cursor.backlog_at_ms - 1000 * snapshot.defaults.stats_period_seconds.value_or(60);
@@ -26,7 +26,8 @@ bool waits_since(const model::Snapshot& snapshot, const model::TopicView& topic,
 bool position_is_fresh(const model::Snapshot& snapshot, const model::TopicView& topic,
                        const model::CursorView& cursor) {
   if (!cursor.mark_delete || cursor.position_is_lower_bound || cursor.position_outdated) return false;
-  // What is unloaded stands still: its stored position is as good as the knowledge that it is unloaded.
+  // A cursor cannot move while its topic is unloaded, so the stored position stays valid as long as the topic is
+  // confirmed to be unloaded.
   if (topic.loaded == model::Loaded::kNo && topic.read_since_absent) {
     return fresh(topic.absent_at_ms, snapshot.at_ms, 2 * snapshot.interval);
   }
@@ -37,7 +38,7 @@ bool position_is_fresh(const model::Snapshot& snapshot, const model::TopicView& 
 
 bool consumers_are_fresh(const model::Snapshot& snapshot, const model::TopicView& topic,
                          const model::CursorView& cursor) {
-  // Positively unloaded, and that recently: nobody can be connected.
+  // An unloaded topic has no consumers.
   if (topic.loaded == model::Loaded::kNo) return fresh(topic.absent_at_ms, snapshot.at_ms, 2 * snapshot.interval);
   return cursor.consumers && fresh(cursor.consumers_at_ms, snapshot.at_ms, 2 * snapshot.interval);
 }
@@ -49,7 +50,7 @@ bool CursorContext::inactive_for(Duration length) const {
 std::optional<TimeMs> CursorContext::frozen_since() const {
   std::optional<TimeMs> since;
   if (history.frozen_since_ms != 0) since = history.frozen_since_ms;
-  // A cursor without a ledger has written no move since its load.
+  // A cursor in state NoLedger has not moved since the topic was loaded.
   const auto unmoved = cursor.cursor_state == "NoLedger" ? cursor.ledger_switched_ms : std::nullopt;
   const auto moved = cursor.mark_delete_advanced_ms ? cursor.mark_delete_advanced_ms : unmoved;
   if (moved && (!since || *moved < *since)) since = moved;

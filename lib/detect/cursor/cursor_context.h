@@ -1,6 +1,5 @@
 #pragma once
-// Everything known about one cursor at the moment it is judged, gathered once so that each state is a small pure
-// question.
+// Input of the cursor state predicates: the current view of one cursor, its history and derived values.
 
 #include <optional>
 
@@ -14,7 +13,7 @@
 
 namespace tidemark::detect {
 
-// References live as long as the snapshot and history that it was made from.
+// Holds references: must not outlive the snapshot, history and thresholds it was built from.
 struct CursorContext {
   const model::Snapshot& snapshot;
   const model::TopicView& topic;
@@ -26,27 +25,28 @@ struct CursorContext {
   history::LastActivity activity;
   retention::Pin pin;
   std::optional<model::Hole> hole;
-  std::optional<bool> pins;      // whether anything is pinned; empty = cannot be told
-  bool consumers_fresh = false;  // the consumer count is good
-  bool backlog_fresh = false;    // the count of what waits is good
-  bool topic_fresh = false;      // some document of the topic is as new as a sweep should be
-  bool details_fresh = false;    // so is what only the topic's own statistics tell of its consumers
-  bool position_fresh = false;   // the position is good and nothing newer speaks against it
+  std::optional<bool> pins;      // whether the cursor pins any entries; empty if unknown
+  bool consumers_fresh = false;  // the consumer count is at most two poll intervals old
+  bool backlog_fresh = false;    // the backlog count is at most two poll intervals old
+  bool topic_fresh = false;      // some topic statistics are at most two poll intervals old
+  bool details_fresh = false;    // the per-consumer statistics are not overdue for a refresh
+  bool position_fresh = false;   // the position is exact, recent and not contradicted by newer broker stats
 
   bool consumerless() const { return consumers_fresh && cursor.consumers.value_or(0) == 0; }
-  // No activity for `length`, proven by a bound.
+  // True if the cursor is known to have had no activity for at least `length`.
   bool inactive_for(Duration length) const;
-  // Its own longest pause has not been exceeded by half yet.
+  // True if the current inactivity is at most 1.5 times the cursor's longest recent pause.
   bool within_usual_gap() const;
-  // The mark-delete had not moved for `length` when it was read last: since when it stands at the latest, by our own
-  // looks or the broker's clock. What happened since then proves nothing, unless the topic is unloaded.
+  // True if the mark-delete position had been unchanged for `length` when it was last read. The time since that read
+  // counts only if the topic is unloaded.
   bool frozen_for(Duration length) const;
   std::optional<TimeMs> frozen_since() const;
-  // Something waits to be acknowledged, by position or, before it was asked for, by the sweep's backlog.
+  // Whether the cursor has unacknowledged entries. Uses the position if it is fresh, otherwise the reported backlog.
+  // Empty if neither is available.
   std::optional<bool> has_backlog() const;
 };
 
-// Its consumer count is of a document as new as a sweep should be, or it is positively unloaded.
+// True if the consumer count was read, or the topic was confirmed unloaded, within the last two poll intervals.
 bool consumers_are_fresh(const model::Snapshot& snapshot, const model::TopicView& topic,
                          const model::CursorView& cursor);
 

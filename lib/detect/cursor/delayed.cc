@@ -1,6 +1,7 @@
-// Everything outstanding waits for its delivery time. After a load without a consumer the broker says 0 delayed, so the
-// figure is the history's, which carries it while the place stands. Only statistics tell what is delayed: of what came
-// or went since nobody knows, and then it goes on as it was.
+// The `delayed` state: the whole backlog consists of delayed messages that are not yet due.
+//
+// The delayed count comes from history, because a reloaded topic reports 0 until a consumer connects. If the backlog
+// count is newer than the delayed count, the two cannot be compared and the previous result is kept.
 #include "detect/cursor/states.h"
 
 namespace tidemark::detect::states {

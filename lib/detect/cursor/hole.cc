@@ -7,7 +7,7 @@
 namespace tidemark::detect {
 namespace {
 
-// Entries of all listed ledgers numbered in one row. The last ledger may not tell its size: nothing comes behind it.
+// Numbers the entries of all ledgers consecutively. The entry count of the last ledger may be unknown.
 class EntryRow {
  public:
   explicit EntryRow(const model::Ledgers& ledgers) {
@@ -18,7 +18,8 @@ class EntryRow {
     }
   }
 
-  // Of the entry at `position`; of one in a ledger that is gone, the last number before the next ledger.
+  // Returns the index of the entry at `position`. A position in a deleted ledger maps to the index just before the next
+  // ledger.
   std::int64_t number_of(const model::Position& position) const {
     for (const auto& [start, id] : starts_) {
       if (id == position.ledger_id) return start + position.entry_id;
@@ -36,7 +37,7 @@ class EntryRow {
   }
 
  private:
-  std::vector<std::pair<std::int64_t, std::int64_t>> starts_;  // first number, ledger
+  std::vector<std::pair<std::int64_t, std::int64_t>> starts_;  // (index of the first entry, ledger ID)
 };
 
 struct Run {
@@ -44,7 +45,7 @@ struct Run {
   std::int64_t last = 0;
 };
 
-// Acknowledged runs behind `mark`, in order, those that touch joined.
+// Returns the acknowledged ranges after index `mark`, sorted, with adjacent ranges merged.
 std::vector<Run> runs_behind(const EntryRow& row, std::int64_t mark, const std::vector<model::AckRange>& acked) {
   std::vector<Run> runs;
   for (const auto& range : acked) {

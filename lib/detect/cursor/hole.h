@@ -1,7 +1,6 @@
 #pragma once
-// Acknowledged runs behind the mark-delete leave holes in front of them, and each holds everything behind it. Brokers
-// cut their ranges at ledger borders, so the number of ranges says nothing: runs are joined here by counting entries
-// across ledgers.
+// Finds acknowledgment holes: unacknowledged entries that are followed by acknowledged ones. Brokers split acknowledged
+// ranges at ledger boundaries, so ranges are merged across ledgers before holes are counted.
 
 #include <optional>
 #include <vector>
@@ -12,8 +11,8 @@
 
 namespace tidemark::detect {
 
-// Empty without an acknowledged entry behind the mark-delete. `first` and `last` bound the first hole, `entries` sums
-// all holes that have acknowledged entries behind them. Ranges before the mark-delete are left out.
+// Returns the bounds of the first hole and the totals of all holes, or nullopt if there is no hole. Ignores ranges
+// before `mark_delete`.
 std::optional<model::Hole> find_hole(const model::Ledgers& ledgers, const model::Position& mark_delete,
                                      const std::vector<model::AckRange>& acked);
 

@@ -5,13 +5,14 @@
 namespace tidemark::detect {
 namespace {
 
-// Who is not loaded stands where it stood, once it was read since: before it was unloaded it may have moved.
+// Returns the latest time at which the position is known to be valid. A position read after the topic was unloaded is
+// still valid now.
 TimeMs place_seen_ms(const CursorContext& c) {
   const bool stands = c.topic.loaded == model::Loaded::kNo && c.topic.read_since_absent;
   return stands ? c.now : c.cursor.position_at_ms;
 }
 
-// The broker told it for the place that is still the present one. Asked for once a day, that does.
+// Uses the publish time that the broker reported, provided that the cursor has not moved since.
 std::optional<Oldest> by_broker(const CursorContext& c) {
   const auto told = c.history.expiry ? c.history.expiry->oldest() : std::nullopt;
   if (!told) return std::nullopt;
@@ -21,7 +22,7 @@ std::optional<Oldest> by_broker(const CursorContext& c) {
   return Oldest{told->publish_ms, "earliestMsgPublishTimeInBacklog", same_place ? place_seen_ms(c) : told->at};
 }
 
-// When the last consumer had left at the latest: by the first look without one. Empty where none was ever seen.
+// Returns an upper bound on when the last consumer disconnected, or nullopt if no consumer was ever seen.
 std::optional<TimeMs> had_left_ms(const history::CursorHistory& history) {
   const auto seen = history.consumer_seen_ms;
   const auto& last = history.activity;
@@ -42,7 +43,7 @@ std::optional<Oldest> oldest_unacknowledged(const CursorContext& c, const histor
   if (c.has_backlog() != true) return std::nullopt;
   if (const auto told = by_broker(c)) return told;
   if (!c.position_fresh) return std::nullopt;
-  // The ledger of the first entry that waits was closed after that entry was written.
+  // The oldest backlog entry was published before its ledger was closed.
   const auto* ledger = c.topic.ledgers.find(c.topic.ledgers.normalise(*c.cursor.mark_delete).ledger_id);
   auto closed = ledger != nullptr ? closed_by(c.topic, past, *ledger) : std::nullopt;
   if (closed) closed->seen_ms = place_seen_ms(c);

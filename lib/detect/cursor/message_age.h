@@ -1,5 +1,5 @@
 #pragma once
-// How old what waits is, and for how long the broker may let it be.
+// Estimates the age of the oldest message in a cursor's backlog.
 
 #include <optional>
 #include <string_view>
@@ -9,22 +9,23 @@
 
 namespace tidemark::detect {
 
-// The oldest message that is not acknowledged was published at `at` or before, and waited when that was seen last.
+// A message that was published at or before `at` and was still unacknowledged at `seen_ms`.
 struct Oldest {
   TimeMs at = 0;
   std::string_view source;
   TimeMs seen_ms = 0;
 };
 
-// Empty while nothing waits, the place is not known well enough, or no document tells a time.
+// Returns nullopt if there is no backlog, the position is outdated, or no timestamp is available.
 std::optional<Oldest> oldest_unacknowledged(const CursorContext& c, const history::TopicHistory& past);
 
-// When a closed ledger was closed at the latest, by its document or by our own looks. Empty for the last one.
+// Returns an upper bound on the ledger's close time, from its metadata or from history. Empty for the last ledger.
 std::optional<Oldest> closed_by(const model::TopicView& topic, const history::TopicHistory& past,
                                 const model::Ledger& ledger);
 
-// How much longer than the TTL the broker had let messages be by `until`: who is connected and has little to do is left
-// alone until half as long again, and so was, as far as we know, who left within a check of it.
+// Returns how long past the TTL the broker may keep messages, as of `until`. Pulsar waits for 1.5 times the TTL if a
+// subscription has consumers and fewer than 1000 backlog entries. A consumer that disconnected within the last expiry
+// check interval counts as connected.
 Duration expiry_grace(const CursorContext& c, std::chrono::seconds ttl, TimeMs until);
 
 }  // namespace tidemark::detect

@@ -1,4 +1,5 @@
-// A seek or reset is somebody's work in progress: nothing else is said until it moves on, or stays for stuck_after.
+// The `rewound` state: a seek or reset moved the cursor back. It ends when the cursor advances or after
+// detect.stuck_after.
 #include "detect/cursor/states.h"
 
 namespace tidemark::detect::states {

@@ -1,6 +1,5 @@
-// Something should be moving this cursor and nothing does. For an internal cursor that is the broker's own work
-// (replication, compaction, deduplication snapshots); for a subscription, a dispatcher that sends nothing to consumers
-// who ask for more.
+// The `stalled` state: the broker should be advancing the cursor but is not. Covers replication, compaction,
+// deduplication snapshots, and dispatch to consumers that have available permits.
 #include <algorithm>
 
 #include "detect/cursor/states.h"
@@ -10,10 +9,10 @@ namespace tidemark::detect::states {
 namespace {
 
 constexpr Duration kReplicatorPatience{15LL * 60000};
-constexpr std::int64_t kDefaultDedupInterval = 1000;  // entries; brokerDeduplicationEntriesInterval
+constexpr std::int64_t kDefaultDedupInterval = 1000;  // default of brokerDeduplicationEntriesInterval
 constexpr std::int64_t kTimesOverdue = 2;
 
-// Something has waited for so long, and its place was read since that began: an older one stood because all was sent.
+// True if the cursor has had a backlog for `length` and its position was read during that time.
 bool waited_for(const CursorContext& c, Duration length) {
   const auto start = c.history.backlog.before(c.cursor.backlog_at_ms - length.count());
   return start && c.cursor.position_at_ms >= start->at;
@@ -31,14 +30,14 @@ bool stuck_for_long(const CursorContext& c) {
   return c.pins == true && c.frozen_for(c.limits.internal_stuck_after) && !c.within_usual_gap();
 }
 
-// Without a threshold somebody has to start it; then only time tells.
+// Without a compaction threshold, compaction is triggered manually, so only a time limit applies.
 bool compaction_stalled(const CursorContext& c) {
   const auto threshold = model::compaction_threshold_of(c.snapshot, c.topic).value.value_or(0);
   if (threshold <= 0) return stuck_for_long(c);
   return c.pin.bytes.value_or(0) > kTimesOverdue * threshold && c.frozen_for(c.limits.stuck_after);
 }
 
-// Counted in entries: on a quiet topic it may stand for months, at its first entry too.
+// Deduplication snapshots are triggered by entry count, so on a quiet topic the cursor may not move for months.
 bool dedup_stalled(const CursorContext& c) {
   const auto interval = c.snapshot.defaults.dedup_interval_entries.value_or(kDefaultDedupInterval);
   return c.pin.entries.value_or(0) > kTimesOverdue * interval && c.frozen_for(c.limits.stuck_after);

@@ -1,5 +1,6 @@
 #pragma once
-// One question a state, tried in the order of model::kStates; the first that holds is the verdict. Each is pure.
+// One pure predicate per cursor state. They are tried in the order of model::kStates and the first match wins. See
+// docs/detection.md.
 
 #include "detect/cursor/cursor_context.h"
 
@@ -16,8 +17,7 @@ bool is_ack_hole(const CursorContext& c);
 bool is_stalled(const CursorContext& c);
 bool is_lagging(const CursorContext& c);
 
-// Whether those whom the broker sends to ask for more. Standbys of a Failover subscription hold permits for the day
-// when they are needed.
+// True if a consumer that is eligible for dispatch has available permits. Failover standby consumers are ignored.
 bool has_available_permits(const model::CursorView& cursor);
 
 }  // namespace tidemark::detect::states

@@ -1,5 +1,4 @@
-// Somebody is connected, or it is a replicator's, and still the mark-delete stands: messages sent and never
-// acknowledged.
+// The `unacked_blocked` and `ack_hole` states: unacknowledged messages keep the mark-delete position from advancing.
 #include <algorithm>
 
 #include "detect/cursor/states.h"
@@ -11,7 +10,7 @@ bool holds_unacked(const model::Consumer& consumer) {
   return consumer.unacked_messages > 0 && (consumer.blocked || consumer.available_permits <= 0);
 }
 
-// Key_Shared gives nobody else the keys of a consumer that is slow.
+// In a Key_Shared subscription one blocked consumer is enough, because no other consumer receives its keys.
 bool consumers_are_blocked(const model::CursorView& cursor) {
   const auto& list = cursor.consumer_list;
   if (list.empty()) return false;
@@ -35,7 +34,7 @@ bool is_unacked_blocked(const CursorContext& c) {
 
 bool is_ack_hole(const CursorContext& c) {
   if (!can_be_stuck(c) || !c.hole || c.topic.open_transactions > 0) return false;
-  // Delayed messages are passed over on purpose; 2.x acknowledges its replication markers ahead of everything.
+  // Two kinds of holes are expected: delayed messages, and those left when Pulsar 2.x acknowledges replication markers.
   const bool delayed = c.history.delayed_entries.value_or(0) >= c.hole->entries;
   const bool markers = c.cursor.replicated && c.snapshot.version.starts_with("2.");
   return !delayed && !markers;

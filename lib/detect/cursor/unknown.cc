@@ -1,4 +1,4 @@
-// No fresh document, or an unloaded cursor whose place or whose only ledger no document describes.
+// The `unknown` state: the data needed to classify the cursor is missing or outdated.
 #include "detect/cursor/states.h"
 
 namespace tidemark::detect::states {
@@ -6,15 +6,14 @@ namespace {
 
 using model::State;
 
-// What was concluded from a position stands as long as nothing newer speaks against it, but is not concluded again from
-// an old one, nor from one that an earlier run of the daemon read.
+// True if the previous state can be neither confirmed nor ruled out, because the data it depends on is outdated.
 bool outlived_its_documents(const CursorContext& c) {
   if (!c.history.evaluated) return false;
-  // How much a replicator has to send is in statistics and sweeps, not where its place is.
+  // A stalled or lagging replicator needs a fresh backlog count; a fresh position is not enough.
   const bool by_count = c.cursor.kind == model::CursorKind::kReplicator &&
                         (c.history.state == State::kStalled || c.history.state == State::kLagging);
   if (by_count && !c.backlog_fresh) return true;
-  // A leftover that came from another daemon is one before its place is read.
+  // An abandoned or unused state restored from Prometheus is kept until the position is first read.
   if (!c.cursor.mark_delete && !c.history.mark_delete && !model::is_leftover(c.history.state)) return false;
   const bool by_consumers = c.cursor.kind == model::CursorKind::kSubscription &&
                             (c.history.state == State::kUnackedBlocked || c.history.state == State::kStalled);
@@ -37,7 +36,7 @@ bool outlived_its_documents(const CursorContext& c) {
 
 bool is_unknown(const CursorContext& c) {
   if (c.topic.loaded == model::Loaded::kNo) {
-    // Behind it lies only the last ledger, whose size is in no document.
+    // `pins` is empty if only the last ledger follows the cursor: an unloaded topic does not report that ledger's size.
     return !c.consumers_fresh || !c.position_fresh || c.cursor.position_is_lower_bound || !c.pins;
   }
   const bool has_consumers =

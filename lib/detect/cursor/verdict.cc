@@ -21,7 +21,7 @@ bool lately(const CursorContext& c, std::optional<TimeMs> at) {
 
 bool expiry_is_draining(const CursorContext& c) {
   if (lately(c, c.history.expiry_moved_ms)) return true;
-  // From one document: the broker's two clocks agree and something was expired.
+  // Without history, attribute the last advance to the TTL if it coincides with the last message expiry.
   const auto& cursor = c.cursor;
   return cursor.expired_total.value_or(0) > 0 && cursor.expired_ms && cursor.mark_delete_advanced_ms &&
          std::llabs(*cursor.expired_ms - *cursor.mark_delete_advanced_ms) <= 1000 &&
@@ -34,20 +34,19 @@ model::Drain drain_of(const CursorContext& c) {
   return expiry_is_draining(c) ? model::Drain::kTtl : model::Drain::kNone;
 }
 
-// TTL keeps what an abandoned cursor pins from growing, and then it is nobody's emergency. A tenth is what traffic
-// varies by.
+// True if pinned bytes grew by more than 10% over detect.abandoned_after. The margin allows for traffic variation.
 bool pins_more_than_before(const CursorContext& c) {
   const auto before = c.history.pinned_bytes.before(c.now - c.limits.abandoned_after.count());
   return before && c.pin.bytes && *c.pin.bytes > before->value + before->value / 10;
 }
 
-// Whose word the age is: ours, when we saw the cursor move or saw it first, otherwise a document's.
+// The age is `observed` if it comes from Tidemark's own polls and `bounded` if it comes from other timestamps.
 model::EvidenceKind evidence_kind(const CursorContext& c) {
   return c.activity.latest && c.activity.latest_source == history::kObserved ? model::EvidenceKind::kObserved
                                                                              : model::EvidenceKind::kBounded;
 }
 
-// Where somebody is connected the age is how long the mark-delete stands, not how long nobody came.
+// For a stuck cursor, the age is the time since the mark-delete position last moved.
 void fill_age_of_place(const CursorContext& c, model::CursorVerdict& verdict) {
   verdict.since_ms = c.frozen_since();
   if (verdict.since_ms) verdict.age_low_ms = std::max<std::int64_t>(0, c.now - *verdict.since_ms);
@@ -72,7 +71,7 @@ void fill_age(const CursorContext& c, model::CursorVerdict& verdict) {
     verdict.age_high_ms = std::max<std::int64_t>(verdict.age_low_ms.value_or(0), c.now - *c.activity.earliest);
 }
 
-// Who has most messages and acknowledges none of them, if it has a name.
+// Returns the name of the consumer with the most unacknowledged messages, if any.
 std::optional<std::string> holder_of(const model::CursorView& cursor) {
   const model::Consumer* most = nullptr;
   for (const auto& consumer : cursor.consumer_list) {
@@ -105,7 +104,7 @@ model::Evidence facts_of(const CursorContext& c) {
   return facts;
 }
 
-// The broker's flag says blocked, and nobody holds anything.
+// True if the broker reports a subscription or consumer as blocked although it has no unacknowledged messages.
 bool false_block(const model::CursorView& cursor) {
   const bool flagged = cursor.blocked_on_unacked && cursor.unacked_messages == 0;
   return flagged || std::any_of(cursor.consumer_list.begin(), cursor.consumer_list.end(), [](const auto& consumer) {
@@ -140,7 +139,7 @@ std::string age_text(const model::CursorVerdict& verdict) {
   return verdict.evidence_kind == model::EvidenceKind::kObserved ? length : "at least " + length;
 }
 
-// Where nothing proves that it was not active just now, since when it may have been.
+// Formats the time since the last activity. Uses the upper bound if the lower bound is zero.
 std::string last_active_text(const model::CursorVerdict& verdict) {
   const bool proven = verdict.age_low_ms.value_or(1) > 0;
   if (proven || verdict.age_high_ms.value_or(0) <= 0) return age_text(verdict);
@@ -206,7 +205,7 @@ void fill_verdict(const CursorContext& c, State state, model::CursorVerdict& ver
   verdict.evidence_kind = evidence_kind(c);
   verdict.handed_over = c.history.handed_over;
   verdict.created_ms = c.cursor.created_ms;
-  // A healthy cursor's place is read now and then; an old one would be shown as if it were the present one.
+  // Positions of healthy cursors are rarely refreshed. Omit an outdated position instead of showing it as current.
   const bool outdated = state == State::kOk && !c.position_fresh;
   if (!outdated && !c.cursor.position_is_lower_bound) verdict.mark_delete = c.cursor.mark_delete;
   verdict.last_confirmed = c.topic.last_confirmed;
@@ -216,7 +215,7 @@ void fill_verdict(const CursorContext& c, State state, model::CursorVerdict& ver
     verdict.pinned_entries = c.pin.entries;
     verdict.pinned_bytes = c.pin.bytes;
   }
-  // An internal cursor has no consumers: of those no document tells.
+  // Internal cursors have no consumer count, so the age of the topic's statistics is used instead.
   const bool has_consumers = c.cursor.consumers || c.cursor.kind == model::CursorKind::kSubscription;
   const bool fresh = has_consumers ? c.consumers_fresh : c.topic_fresh;
   verdict.stale = !fresh || (verdict.mark_delete && !c.position_fresh);

@@ -1,7 +1,6 @@
 #pragma once
-// An operator's pattern for cursors by topic and name: a regular expression that is searched for in the text by which
-// findings name them, "persistent://tenant/namespace/topic [subscription]". On a partition it may match that text or
-// the same without "-partition-N", which is the topic that people know.
+// A configured regular expression that selects cursors. It is searched for in "persistent://tenant/namespace/topic
+// [subscription]". For a partition, the text without "-partition-N" is also tried.
 
 #include <string>
 #include <string_view>
@@ -12,17 +11,17 @@
 
 namespace tidemark::detect {
 
-// What patterns see. Without a cursor it is the topic alone.
+// The text that patterns are matched against: a topic name, optionally followed by " [subscription]".
 struct Subject {
   explicit Subject(std::string_view topic, std::string_view cursor = {});
 
   std::string text;
-  std::string logical;  // without "-partition-N"; empty if there is none
+  std::string logical;  // `text` without "-partition-N"; empty if the topic is not a partition
 };
 
 class CursorPattern {
  public:
-  // An Error repeats the text.
+  // Returns kConfig if `text` is not a valid regular expression.
   static Result<CursorPattern> compile(const std::string& text);
 
   bool matches(const Subject& subject) const;

@@ -5,7 +5,7 @@
 namespace tidemark::detect {
 namespace {
 
-// In order: what is longer or surer first.
+// Tries the matchers from most to least specific.
 Part part_at(const NameScanner& place, bool after_part) {
   for (const auto find : {anonymous_at, uuid_at, timestamp_at, address_at, machine_at}) {
     if (const auto part = find(place); part.length > 0) return part;
@@ -17,7 +17,7 @@ Part part_at(const NameScanner& place, bool after_part) {
   return {};
 }
 
-// "etl-*-*" says no more than "etl-*".
+// Appends a wildcard. Adjacent wildcards are merged, so "etl-*-*" becomes "etl-*".
 void add_star(std::string& group) {
   auto end = group.size();
   while (end > 0 && group.size() - end < 2 && !is_word(group[end - 1]) && group[end - 1] != '*') --end;

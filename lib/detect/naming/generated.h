@@ -1,6 +1,6 @@
 #pragma once
-// What of a name no person chose: pod and template hashes, host addresses, UUIDs, dates, ordinals, run numbers.
-// Versions (v2, 1.4), years, regions (eu-west-1) and numbers inside a name (iphone-15-sync) are chosen, not generated.
+// Finds machine-generated parts of a subscription name: pod hashes, addresses, UUIDs, dates, ordinals and run numbers.
+// Versions (v2, 1.4), years, regions (eu-west-1) and product numbers (iphone-15-sync) do not count as generated.
 
 #include <string>
 #include <string_view>
@@ -8,13 +8,13 @@
 namespace tidemark::detect {
 
 struct Generated {
-  std::string group;    // the name with each generated part as '*', neighbouring ones as a single '*'
-  bool any = false;     // there is a generated part
-  bool run_id = false;  // one may number a run: a UUID, a hash, a number of three digits or more, a Job's pod
-  bool dated = false;   // one is a date, a time or the minute that a CronJob puts into its jobs' names
+  std::string group;    // the name with each run of generated parts replaced by '*'
+  bool any = false;     // the name contains a generated part
+  bool run_id = false;  // contains a possible job run ID, such as a UUID, a hash or a long number
+  bool dated = false;   // contains a date, a time or a Kubernetes CronJob timestamp
 };
 
-// Linear in the length of the name, whatever is in it.
+// Runs in time linear in the length of `name`.
 Generated find_generated(std::string_view name);
 
 }  // namespace tidemark::detect

@@ -1,4 +1,4 @@
-// Generated parts that say where or when: addresses, UUIDs, cloud machines, dates.
+// Matchers for network addresses, UUIDs, cloud machine names and dates in subscription names.
 #include <array>
 #include <span>
 
@@ -7,7 +7,7 @@
 namespace tidemark::detect {
 namespace {
 
-// How many characters the groups of hex digits take that are parted by `separator`, `lengths[i]` digits each; 0 if not.
+// Matches groups of hex digits of the given `lengths`, joined by `separator`. Returns the match length, or 0.
 std::size_t hex_groups(std::string_view text, char separator, std::span<const std::size_t> lengths) {
   std::size_t at = 0;
   for (std::size_t i = 0; i < lengths.size(); ++i) {
@@ -25,7 +25,7 @@ std::size_t hex_groups(std::string_view text, char separator, std::span<const st
 constexpr std::array<std::size_t, 5> kUuid{8, 4, 4, 4, 12};
 constexpr std::array<std::size_t, 6> kMac{2, 2, 2, 2, 2, 2};
 
-// 10.0.13.7, or as in ip-10-0-13-7.
+// Matches an IPv4 address such as 10.0.13.7 or 10-0-13-7. Returns the match length, or 0.
 std::size_t ipv4_length(const NameScanner& place) {
   const auto text = place.rest();
   std::size_t at = 0;
@@ -46,7 +46,7 @@ std::size_t ipv4_length(const NameScanner& place) {
   return dotted && !goes_on ? at : 0;
 }
 
-// Eight groups of up to four hex digits, or "::" in place of some; with '-' for ':' only when written out.
+// Matches an IPv6 address. '-' may replace ':' if all eight groups are present. Returns the match length, or 0.
 std::size_t ipv6_length(const NameScanner& place) {
   const auto text = place.rest();
   for (const char separator : {':', '-'}) {
@@ -69,7 +69,7 @@ std::size_t ipv6_length(const NameScanner& place) {
   return 0;
 }
 
-// "Number" of two digits at the front, at most `most`.
+// True if `text` starts with a two-digit number in the given inclusive range.
 bool two_digits(std::string_view text, int least, int most) {
   const auto value = number_of(text.substr(0, 2));
   return text.size() >= 2 && value && *value >= least && *value <= most;
@@ -80,7 +80,7 @@ bool is_year_number(std::string_view text) {
   return text.size() >= 4 && value && *value >= 1990 && *value <= 2099;
 }
 
-// 2024-01-15, 20240115, and a run's month 2024-01; with separators the same one twice.
+// Matches a date such as 2024-01-15, 20240115 or 2024-01. Returns the match length, or 0.
 std::size_t date_length(std::string_view text) {
   if (!is_year_number(text)) return 0;
   if (two_digits(text.substr(4), 1, 12) && text.size() >= 8 && two_digits(text.substr(6), 1, 31)) return 8;
@@ -89,7 +89,8 @@ std::size_t date_length(std::string_view text) {
   return 7;
 }
 
-// What may follow a date: [T_ -]10:30[:00[.123]][Z|+00:00], the colons also as '-', '_', '.' or left out.
+// Matches the time after a date: [T_ -]10:30[:00[.123]][Z|+00:00]. Colons may be omitted or replaced by other
+// separators.
 std::size_t time_length(std::string_view text) {
   std::size_t at = !text.empty() && !is_digit(text[0]) ? 1 : 0;
   int parts = 0;
@@ -129,7 +130,7 @@ Part address_at(const NameScanner& place) {
   return {};
 }
 
-// A machine that is named by the time of its start is still a machine.
+// A timestamp after a word such as "instance" or "host" identifies a machine, not a job run.
 Part timestamp_at(const NameScanner& place) {
   const auto kind = is_one_of(place.token_before(), kMachines) ? PartKind::kInstance : PartKind::kDate;
   const auto date = date_length(place.rest());
@@ -143,16 +144,16 @@ Part machine_at(const NameScanner& place) {
   const auto token = place.token();
   const auto before = place.token_before();
   const auto digits = count<is_digit>(token);
-  // EC2: i-0abc123def4567890, i-1a2b3c4d.
+  // EC2 instance IDs: i-0abc123def4567890, i-1a2b3c4d.
   if (token == "i" && place.after(1) == '-') {
     const auto id = place.token_after(1);
     if ((id.size() == 8 || id.size() == 17) && all<is_hex>(id)) return {2 + id.size(), PartKind::kInstance, 0};
   }
-  // Azure scale sets: six characters of base 36 without a separator.
+  // Azure scale set instances: "vmss" followed by six base-36 characters.
   if (token.starts_with("vmss") && token.size() == 10) return {token.size(), PartKind::kInstance, 4};
-  // GCE managed groups: four characters.
+  // GCE managed instance groups: "mig-" followed by four characters.
   if (token.size() == 4 && same_word(before, "mig") && place.ends_name(4)) return {4, PartKind::kInstance, 0};
-  // Windows: DESKTOP-AB12CD3, WIN-1A2B3C4D5E6.
+  // Windows host names: DESKTOP-AB12CD3, WIN-1A2B3C4D5E6.
   const bool windows = before == "DESKTOP" || before == "LAPTOP" || before == "WIN";
   const auto is_capital = [](char c) { return is_digit(c) || is_upper(c); };
   if (windows && token.size() >= 7 && digits > 0 && std::ranges::all_of(token, is_capital))

@@ -1,5 +1,5 @@
 #pragma once
-// The kinds of generated parts, one function a kind: what begins at this place of the name? For generated.cc only.
+// Matchers used by find_generated(). Each returns the generated part that starts at the scanner's offset, if any.
 
 #include <cstddef>
 
@@ -8,27 +8,28 @@
 namespace tidemark::detect {
 
 enum class PartKind {
-  kInstance,  // of something that stays: pod of a Deployment, host, address, ordinal
-  kRunId,     // may number a run
-  kDate,      // says when
+  kInstance,  // identifies a long-running instance: a pod, host, address or ordinal
+  kRunId,     // may identify one run of a job
+  kDate,      // a date or timestamp
 };
 
 struct Part {
-  std::size_t length = 0;  // 0: none here
+  std::size_t length = 0;  // 0 if nothing matched
   PartKind kind = PartKind::kInstance;
-  std::size_t kept = 0;  // so much of it in front was chosen: the 'vmss' of vmss00001a
+  std::size_t kept = 0;  // length of a fixed prefix to keep, such as "vmss" in vmss00001a
 };
 
 Part timestamp_at(const NameScanner& place);
-Part address_at(const NameScanner& place);  // IPv4, IPv6, MAC
+Part address_at(const NameScanner& place);  // matches IPv4, IPv6 and MAC addresses
 Part uuid_at(const NameScanner& place);
-Part machine_at(const NameScanner& place);               // instance names of clouds and Windows
-Part pod_at(const NameScanner& place, bool after_part);  // `after_part`: what stands before is generated, too
+Part machine_at(const NameScanner& place);  // matches cloud instance names and Windows host names
+// `after_part` is true if the previous token was also generated.
+Part pod_at(const NameScanner& place, bool after_part);
 Part number_at(const NameScanner& place);
 Part hash_at(const NameScanner& place);
 Part anonymous_at(const NameScanner& place);
 
-// Five characters as Kubernetes puts behind the name of a pod's maker.
+// True if `token` looks like the random five-character suffix of a Kubernetes pod name.
 bool is_pod_suffix(std::string_view token);
 
 }  // namespace tidemark::detect

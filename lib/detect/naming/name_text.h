@@ -1,6 +1,6 @@
 #pragma once
-// A subscription's name as tokens: runs of letters and digits between separators. Bytes outside ASCII are letters, so
-// that a name in any script stays in one piece. Plain character tests, because std::regex is some hundred times slower.
+// Splits subscription names into tokens of letters and digits. Non-ASCII bytes count as letters, so non-Latin words
+// stay intact. std::regex is avoided because it is about a hundred times slower.
 
 #include <algorithm>
 #include <cstddef>
@@ -26,7 +26,7 @@ std::size_t count(std::string_view text) {
   return static_cast<std::size_t>(std::ranges::count_if(text, test));
 }
 
-// Without regard to case; `b` is in lower case.
+// Case-insensitive comparison. `b` must be lowercase.
 inline bool same_word(std::string_view a, std::string_view b) {
   return std::ranges::equal(a, b, [](char x, char y) { return lower(x) == y; });
 }
@@ -35,7 +35,7 @@ bool is_one_of(std::string_view text, const Words& words) {
   return std::ranges::any_of(words, [text](std::string_view word) { return same_word(text, word); });
 }
 
-// The value of a few digits, all of them.
+// Parses a number of up to nine digits. Returns nullopt for any other text.
 inline std::optional<int> number_of(std::string_view text) {
   if (!all<is_digit>(text) || text.size() > 9) return std::nullopt;
   int value = 0;
@@ -43,13 +43,13 @@ inline std::optional<int> number_of(std::string_view text) {
   return value;
 }
 
-// One place in a name, at the start of a token. Views live as long as the name.
+// Gives access to the text around the start of a token. Must not outlive the name it refers to.
 class NameScanner {
  public:
   NameScanner(std::string_view name, std::size_t at) : name_(name), at_(at) {}
 
   std::string_view rest() const { return name_.substr(at_); }
-  // '\0' beyond either end.
+  // before() and after() return '\0' outside the name.
   char before() const { return at_ == 0 ? '\0' : name_[at_ - 1]; }
   char after(std::size_t length) const { return at_ + length < name_.size() ? name_[at_ + length] : '\0'; }
 
@@ -57,12 +57,12 @@ class NameScanner {
     const auto text = rest();
     return text.substr(0, static_cast<std::size_t>(std::ranges::find_if_not(text, is_word) - text.begin()));
   }
-  // The token behind the separator that ends a part of `length`; empty when there is none.
+  // Skips `length` characters and one separator, and returns the token found there, or an empty string.
   std::string_view token_after(std::size_t length) const {
     if (at_ + length >= name_.size()) return {};
     return NameScanner(name_, at_ + length + 1).token();
   }
-  // The token before the separator in front of this place.
+  // Returns the previous token, or an empty string.
   std::string_view token_before() const {
     if (at_ < 2) return {};
     auto begin = at_ - 1;
@@ -71,7 +71,8 @@ class NameScanner {
   }
 
   bool ends_token(std::size_t length) const { return at_ + length <= name_.size() && !is_word(after(length)); }
-  // The name ends behind `length`, or what follows only says where: "web-0.web.svc", "4711@host".
+  // True if, after `length` characters, the name ends or continues with a host or domain ("4711@host",
+  // "web-0.web.svc").
   bool ends_name(std::size_t length) const {
     const char next = after(length);
     return at_ + length == name_.size() || next == '@' || (next == '.' && !is_digit(after(length + 1)));

@@ -12,34 +12,32 @@ namespace {
 
 using model::Origin;
 
-// Programs that run batches, or whose subscriptions live and die with a job. Whole words, as all lists here: a 'test'
-// in 'contest' or 'latest' is none.
+// Names of batch processing engines. All word lists match whole words only, so "contest" does not match "test".
 constexpr std::array<std::string_view, 12> kEngines{"spark",    "pyspark",  "flink",      "airflow",
                                                     "dagrun",   "dagster",  "databricks", "beam",
                                                     "dataflow", "dataproc", "cronjob",    "oozie"};
 
-// Somebody tries something.
+// Words that indicate a test or development subscription.
 constexpr std::array<std::string_view, 19> kTrials{
     "test",       "testing", "tests",   "tmp",       "debug", "dev",   "demo",      "sandbox", "scratch", "poc",
     "playground", "laptop",  "macbook", "localhost", "wip",   "dummy", "throwaway", "foobar",  "deleteme"};
 
 constexpr std::array<std::string_view, 3> kTrialPhrases{"console-consumer", "perf-consumer", "MacBook"};
 
-// These mean it only when nothing else is said: 'temp-sensor' and 'my-account' are names, 'my-sub' is out of a
-// tutorial.
+// These words indicate a test only if the name has no other meaningful word: "my-sub" is a test, "my-account" is not.
 constexpr std::array<std::string_view, 9> kVague{"temp",  "foo",    "bar",     "baz",  "my",
                                                  "first", "sample", "example", "hello"};
 constexpr std::array<std::string_view, 12> kFillers{"sub",      "subs",   "subscription", "subscriber",
                                                     "consumer", "reader", "name",         "client",
                                                     "the",      "world",  "topic",        "pulsar"};
 
-// With the number of a run behind or before them.
+// Words that indicate a batch job if the name also contains a run ID.
 constexpr std::array<std::string_view, 28> kRuns{
     "job",     "jobs",     "run",    "batch",     "backfill", "etl",    "cron",    "task",      "dag",    "build",
     "builds",  "pipeline", "hourly", "nightly",   "daily",    "weekly", "monthly", "scheduled", "manual", "ci",
     "jenkins", "gitlab",   "github", "buildkite", "circleci", "gha",    "pr",      "workflow"};
 
-// The words of a name: letters only, parted by anything else and before a capital ("myTestSub").
+// Calls `visit` for each word in `name`. Words are split at non-letters and at camelCase boundaries.
 template <class Visitor>
 void each_word(std::string_view name, const Visitor& visit) {
   for (std::size_t begin = 0; begin < name.size();) {
@@ -79,7 +77,7 @@ WordCounts count_words(std::string_view name) {
   return counts;
 }
 
-// What clients name their readers' own subscriptions: [role-prefix-]reader-0a1b2c3d4e. Empty, or where the hash begins.
+// If `name` is a generated reader name ([prefix-]reader-0a1b2c3d4e), returns the offset of its hash.
 std::optional<std::size_t> reader_hash(std::string_view name) {
   const auto dash = name.rfind('-');
   if (dash == std::string_view::npos) return std::nullopt;
@@ -91,7 +89,7 @@ std::optional<std::size_t> reader_hash(std::string_view name) {
   return hash.size() == 10 || (alone && hash.size() >= 6) ? std::optional(dash + 1) : std::nullopt;
 }
 
-// Functions and connectors subscribe as tenant/namespace/name.
+// Pulsar Functions and connectors use subscription names of the form tenant/namespace/name.
 bool is_function(std::string_view name) {
   const auto first = name.find('/');
   const auto second = first == std::string_view::npos ? first : name.find('/', first + 1);
@@ -99,7 +97,7 @@ bool is_function(std::string_view name) {
          name.find('/', second + 1) == std::string_view::npos;
 }
 
-// What a name says of its maker outweighs that it carries a generated part.
+// Keywords such as "spark" or "test" take precedence over generated parts when classifying a name.
 NameOrigin builtin_origin(std::string_view name) {
   if (const auto hash = reader_hash(name))
     return {Origin::kReaderLike, find_generated(name.substr(0, *hash)).group + "*"};
@@ -143,7 +141,7 @@ NameOrigin OriginPatterns::of(std::string_view cursor) const {
   for (const auto& [pattern, origin] : compiled_->own) {
     if (!pattern.found_in(cursor)) continue;
     result.origin = origin;
-    if (origin == Origin::kNamed) result.group = cursor;  // somebody chose all of it
+    if (origin == Origin::kNamed) result.group = cursor;  // hand-picked names are not grouped
     break;
   }
   return result;

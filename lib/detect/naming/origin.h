@@ -1,7 +1,6 @@
 #pragma once
-// Who leaves a subscription behind, told by its name: a pod, a batch job, a developer. Names that differ only in the
-// generated part are one group, so that the leftovers of 143 pods are one line. The group of a name that an own pattern
-// calls `named` is the whole name.
+// Infers from a subscription's name what created it, such as a pod, a batch job or a developer. Names that differ only
+// in generated parts share a group, so that reports can show them on one line.
 
 #include <memory>
 #include <string>
@@ -16,15 +15,15 @@ namespace tidemark::detect {
 
 struct NameOrigin {
   model::Origin origin = model::Origin::kNamed;
-  std::string group;  // the name with generated parts as '*'
+  std::string group;  // the name with generated parts replaced by '*'
 };
 
 class OriginPatterns {
  public:
-  // An Error names the pattern that is no regular expression.
+  // Returns kConfig if a pattern is not a valid regular expression.
   static Result<OriginPatterns> compile(const std::vector<OriginPattern>& own);
 
-  // `cursor` decoded. Ask for non-`ok` cursors only.
+  // Classifies a decoded cursor name. Configured patterns override the built-in rules. Skip `ok` cursors to save CPU.
   NameOrigin of(std::string_view cursor) const;
 
  private:

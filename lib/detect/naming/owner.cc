@@ -3,7 +3,7 @@
 namespace tidemark::detect {
 namespace {
 
-constexpr std::size_t kLongest = 200;  // of a property, which may hold anything
+constexpr std::size_t kLongest = 200;  // longer `owner` properties are truncated
 
 }  // namespace
 

@@ -1,6 +1,6 @@
 #pragma once
-// Whom to ask about a cursor or a topic: what the subscription says of itself, else its namespace, else a pattern of
-// the configuration.
+// Finds the owner of a cursor or topic from subscription properties, namespace properties or configured patterns, in
+// that order.
 
 #include <map>
 #include <optional>
@@ -19,13 +19,13 @@ using Properties = std::map<std::string, std::string>;
 
 class Owners {
  public:
-  // An Error names the pattern that is no regular expression.
+  // Returns kConfig if a pattern is not a valid regular expression.
   static Result<Owners> compile(const std::vector<OwnerPattern>& patterns);
 
-  // The property `owner` of the first that has one. Either may be null; an empty value is none.
+  // Returns the first non-empty `owner` property. Either argument may be null.
   static std::optional<std::string> by_property(const Properties* subscription, const Properties* ns);
 
-  // The first pattern that matches. Ask for what is not `ok` only.
+  // Returns the owner of the first matching pattern. Skip `ok` cursors to save CPU.
   std::optional<std::string> by_pattern(const Subject& subject) const;
 
  private:

@@ -1,5 +1,5 @@
 #pragma once
-// All that an operator says about cursors by their names, compiled once for each configuration.
+// The origin, owner and silence patterns of the configuration. Immutable once compiled.
 
 #include <utility>
 
@@ -16,10 +16,10 @@ struct Patterns {
   Owners owners;
   Silences silences;
 
-  // Origins alone: no owner but by property, nothing silenced but by property. Implicit, for who needs no more.
+  // Creates a set without owner or silence patterns.
   Patterns(OriginPatterns only) : origins(std::move(only)) {}
 
-  // An Error names the list and the pattern that is no regular expression.
+  // Returns kConfig, naming the configuration key and the pattern, if a regular expression is invalid.
   static Result<Patterns> compile(const Thresholds& limits) {
     auto origins = OriginPatterns::compile(limits.origins);
     if (!origins) return origins.error();

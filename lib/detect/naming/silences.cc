@@ -6,9 +6,9 @@ namespace tidemark::detect {
 namespace {
 
 constexpr const char* kKeep = "tidemark.keep";
-constexpr std::size_t kLongestReason = 200;  // of a property, which may hold anything
+constexpr std::size_t kLongestReason = 200;  // longer `tidemark.keep` values are truncated
 
-// The last day that counts, as it was configured.
+// Formats the last day before the exclusive end time `end` as YYYY-MM-DD.
 std::string day_text(TimeMs end) { return format_iso8601(end - 1).substr(0, 10); }
 
 }  // namespace

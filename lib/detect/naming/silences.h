@@ -1,6 +1,6 @@
 #pragma once
-// Silence by contract. What an operator or a subscription's owner wants kept stays in every figure with its true state,
-// but its finding is only `info`, fails no run, and counts among no leftovers. It says why and until when.
+// Silences mark subscriptions that are kept on purpose. A silenced subscription keeps its state and byte counts, but
+// its findings have severity `info` and it is not a cleanup candidate.
 
 #include <optional>
 #include <string>
@@ -18,25 +18,24 @@ namespace tidemark::detect {
 
 class Silences {
  public:
-  // An Error names the pattern that is no regular expression.
+  // Returns kConfig if a pattern is not a valid regular expression.
   static Result<Silences> compile(const std::vector<ExceptionPattern>& patterns);
 
-  // Why the subscription is to be kept, by its property `tidemark.keep` (any value but "false"); empty = it is not.
+  // Returns the reason given by the `tidemark.keep` property, or an empty string if the property is absent or "false".
   static std::string keep_reason(const Properties& subscription);
 
-  // By its property, as kept_by() has it, else the first pattern that matches `subject` and has not ended at `now`. Ask
-  // for what is not `ok` only.
+  // Returns a silence for a non-empty `keep_reason`, otherwise the first unexpired silence that matches `subject`.
   std::optional<model::Silence> find(std::string keep_reason, const Subject& subject, TimeMs now) const;
   std::optional<model::Silence> find(const Subject& subject, TimeMs now) const;
 
-  // One line for each that ended before `now`.
+  // Returns one log message for each silence that has expired by `now`.
   std::vector<std::string> ended(TimeMs now) const;
 
  private:
   std::vector<std::pair<CursorPattern, model::Silence>> patterns_;
 };
 
-// Turns the finding down and says so in it.
+// Lowers the finding's severity to `info` and adds the silence reason to its summary and evidence.
 void silence(model::Finding& finding, const model::Silence& exception);
 
 }  // namespace tidemark::detect

@@ -7,7 +7,7 @@ namespace tidemark::history {
 namespace {
 
 constexpr std::int64_t kSameAdvanceMs = 1000;  // the two clocks of one TTL move lie within about 100 ms
-// Eviction stops at nine tenths of the quota, counted in entries of average size.
+// Backlog eviction stops at roughly 90% of the quota. This threshold leaves a margin for uneven entry sizes.
 constexpr double kEvictedDownTo = 0.8;
 
 bool nobody_came(const PreviousObservation& before, const model::CursorView& cursor) {
@@ -24,24 +24,22 @@ const model::Ledger* ledger_before(const model::Ledgers& ledgers, const model::P
   return before;
 }
 
-// Proven: the entry at `position` was written less than `age` ago.
+// True if the entry at `position` is known to have been written less than `age_ms` ago.
 bool younger_than(const model::Ledgers& ledgers, const model::Position& position, TimeMs now, std::int64_t age_ms) {
   if (position.entry_id < 0) return false;
   const auto* before = ledger_before(ledgers, position);
   return before != nullptr && before->closed_ms && now - *before->closed_ms < age_ms;
 }
 
-// What a load counted from the last look to its end no document tells: of an unloaded topic as little as of a new load.
-// A counter that fell is a load's too, noticed or not.
+// True if the expired-message counter is comparable with its previous value. A topic unload or reload resets it.
 bool counter_goes_on(const PreviousObservation& before, const model::TopicView& topic,
                      const model::CursorView& cursor) {
   return topic.epoch == before.epoch && topic.loaded != model::Loaded::kNo &&
          cursor.expired_total.value_or(0) >= before.expired_total;
 }
 
-// The counter rose by as much, or at least at the same moment; counters and clocks start anew at each load. Between the
-// last look and a load the counter may have risen, and is lost: where expiry is at work, it was that, unless what was
-// passed is too young. A job that commits from outside shows itself at its next reset within one load.
+// True if message expiry explains an advance of `entries`: the expired counter rose by as much, or at the same moment.
+// If a reload reset the counter, expiry is assumed unless the skipped entries are younger than the TTL.
 bool expired(const PreviousObservation& before, const model::TopicView& topic, const model::CursorView& cursor,
              std::int64_t entries, const DrainPolicies& drains) {
   const bool same_load = counter_goes_on(before, topic, cursor);
@@ -62,8 +60,8 @@ bool is_slowest(const model::TopicView& topic, const model::CursorView& cursor) 
   });
 }
 
-// By size the broker skips entries until nine tenths are left, by age it skips whole ledgers that were closed too long
-// ago. Both take the slowest cursor only.
+// True if backlog eviction explains the advance. The broker evicts only from the slowest cursor: down to 90% of a size
+// quota, or by whole ledgers for a time quota.
 bool evicted(const model::TopicView& topic, const model::CursorView& cursor, const DrainPolicies& drains) {
   if (!drains.quota || !is_slowest(topic, cursor)) return false;
   const auto& quota = *drains.quota;

@@ -1,6 +1,6 @@
 #pragma once
-// Who moved a mark-delete forward: somebody who works with the subscription, or the broker itself, which takes away
-// what is older than the TTL or beyond the backlog quota (docs/design.md section 2, "activity").
+// Determines whether a client, the message TTL or the backlog quota advanced a cursor. Only client advances count as
+// activity; see docs/detection.md.
 
 #include <cstdint>
 #include <optional>
@@ -10,24 +10,24 @@
 
 namespace tidemark::history {
 
-// What the broker may take away from the cursors of a topic: its effective policies.
+// The effective topic policies that allow the broker to discard backlog.
 struct DrainPolicies {
-  std::int64_t ttl_seconds = 0;  // 0 = none
+  std::int64_t ttl_seconds = 0;  // 0 if there is no TTL
   std::optional<model::BacklogQuota> quota;
-  Duration expiry_check{0};  // between two looks for what is older than the TTL
+  Duration expiry_check{0};  // interval between the broker's message expiry checks
 };
 
-// The cursor as it was seen before the move.
+// Values recorded for the cursor before it advanced.
 struct PreviousObservation {
-  std::uint64_t epoch = 0;         // of its position
-  std::int64_t expired_total = 0;  // then
+  std::uint64_t epoch = 0;         // TopicView::epoch when the previous position was read
+  std::int64_t expired_total = 0;  // expired-message counter when the previous position was read
   std::optional<TimeMs> flow_ms;
-  bool draining = false;  // the last move before was expiry's, and nobody came since
+  bool draining = false;  // the TTL caused the previous advance and no client has been active since
 };
 
 enum class AdvanceCause { kClient, kExpiry, kEviction };
 
-// `cursor` as it is after a move forward by `entries`.
+// Returns the cause of an advance by `entries`. `cursor` is the view after the advance.
 AdvanceCause advance_cause(const PreviousObservation& before, const model::TopicView& topic,
                            const model::CursorView& cursor, std::int64_t entries, const DrainPolicies& drains);
 

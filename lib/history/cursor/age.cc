@@ -27,7 +27,7 @@ void not_before(LastActivity& bounds, TimeMs at, std::string_view source) {
   }
 }
 
-// The broker's clocks of this load: the later of the two is the last thing that moved either.
+// Bounds the last activity by the broker's last-flow and last-advance timestamps.
 void bound_by_clocks(LastActivity& bounds, const model::CursorView& cursor) {
   const auto flow = cursor.flow_ms.value_or(0);
   const auto advanced = cursor.mark_delete_advanced_ms.value_or(0);
@@ -37,21 +37,21 @@ void bound_by_clocks(LastActivity& bounds, const model::CursorView& cursor) {
   if (advanced > 0 && !expiry_moved_it(cursor)) not_before(bounds, advanced, "lastMarkDeleteAdvancedTimestamp");
 }
 
-// Both clocks are zero: nobody came since the cursor was made, by the load or with the subscription, unless an admin
-// moved it, and each admin move writes one entry more.
+// With no activity timestamps, no consumer has been active since the cursor was opened. An admin reset sets no
+// timestamp, but is detected by the extra entry it writes to the cursor ledger.
 void bound_by_epoch(LastActivity& bounds, const model::TopicView& topic, const model::CursorView& cursor) {
   const bool unmoved = cursor.cursor_state == "NoLedger" || cursor.cursor_ledger_last_entry <= 1;
   const auto made = cursor.ledger_switched_ms ? cursor.ledger_switched_ms : topic.epoch_started_ms;
   if (made && unmoved) not_after(bounds, *made, "lastLedgerSwitchTimestamp");
 }
 
-// A graceful close writes every cursor anew. One that was never written since it was made belongs to a topic whose
-// broker was killed (seen on 4.0.7), and says nothing of who was there until then.
+// A graceful topic close rewrites the cursor metadata. If it was never rewritten, the broker was killed (observed on
+// 4.0.7) and the modification date does not bound the last activity.
 bool was_written_at_close(const model::CursorView& cursor) {
   return cursor.modified_ms && cursor.modified_ms != cursor.created_ms;
 }
 
-// The entry at the mark-delete was written after the ledger before its own was closed, and acknowledged later still.
+// The last acknowledged entry was written, and therefore acknowledged, after the previous ledger was closed.
 void bound_by_ledgers(LastActivity& bounds, const model::TopicView& topic, const model::CursorView& cursor) {
   if (!cursor.mark_delete || cursor.mark_delete->entry_id < 0) return;
   const model::Ledger* before = nullptr;
@@ -75,10 +75,9 @@ LastActivity bounds_from_responses(const model::TopicView& topic, const model::C
   } else if (cursor.stats_at_ms != 0 && cursor.position_at_ms != 0) {
     bound_by_epoch(bounds, topic, cursor);
   }
-  // The entry at the mark-delete is younger than the clocks say anybody was there: an admin moved it, which moves no
-  // clock.
+  // Contradictory bounds indicate an admin reset, which updates no broker timestamp. Discard the upper bound.
   if (bounds.earliest && bounds.latest && *bounds.earliest > *bounds.latest) bounds.latest.reset();
-  // Its creation was somebody's act.
+  // Creating the subscription counts as activity.
   if (cursor.created_ms) {
     not_before(bounds, *cursor.created_ms, "creationDate");
     if (bounds.latest) bounds.latest = std::max(*bounds.latest, *cursor.created_ms);
@@ -88,8 +87,8 @@ LastActivity bounds_from_responses(const model::TopicView& topic, const model::C
 
 void keep_bounds(CursorHistory& history, const model::TopicView& topic, const model::CursorView& cursor) {
   const auto bounds = bounds_from_responses(topic, cursor);
-  const bool outdated =
-      cursor.position_at_ms != 0 && cursor.position_at_ms < history.first_position_ms;  // by lost_sight
+  // The position was read before a monitoring gap.
+  const bool outdated = cursor.position_at_ms != 0 && cursor.position_at_ms < history.first_position_ms;
   if (bounds.latest && !outdated)
     history.no_activity_since_ms = std::min(*bounds.latest, history.no_activity_since_ms.value_or(*bounds.latest));
   if (bounds.earliest)
@@ -104,8 +103,8 @@ LastActivity last_activity(const CursorHistory& history, const model::TopicView&
   if (history.activity_at_ms) not_before(bounds, *history.activity_at_ms, earlier);
   if (history.activity) {
     not_before(bounds, history.activity->earliest, kObserved);
-    // The broker's clock may fall into the interval and narrow it; an older one missed the move (admin resets touch
-    // none), a newer one is expiry's.
+    // A broker timestamp narrows the observed interval only if it lies inside it. An older timestamp missed an admin
+    // reset, and a newer one comes from message expiry.
     const bool narrows =
         bounds.latest && *bounds.latest >= history.activity->earliest && *bounds.latest <= history.activity->latest;
     if (!narrows) {
@@ -115,7 +114,7 @@ LastActivity last_activity(const CursorHistory& history, const model::TopicView&
   } else if (history.first_position_ms != 0) {
     not_after(bounds, history.first_position_ms, kObserved);
   }
-  // A clock of the cluster ahead of ours must not turn the bounds around.
+  // Keep earliest <= latest despite clock skew.
   if (bounds.earliest && bounds.latest && *bounds.earliest > *bounds.latest) bounds.earliest = bounds.latest;
   return bounds;
 }

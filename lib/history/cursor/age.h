@@ -1,6 +1,6 @@
 #pragma once
-// When was a cursor last active? Our own observation where it spans the time, otherwise bounds out of the cluster's
-// documents, each with its source. Never a guess: what no document bounds stays empty.
+// Computes lower and upper bounds on the time of a cursor's last activity, from polls and from broker timestamps. A
+// bound stays empty if there is no evidence for it. See docs/detection.md.
 
 #include <optional>
 #include <string_view>
@@ -11,23 +11,23 @@
 
 namespace tidemark::history {
 
-inline constexpr std::string_view kObserved = "observed";  // a source: our own history
+inline constexpr std::string_view kObserved = "observed";  // source name for bounds from Tidemark's own polls
 
 struct LastActivity {
-  std::optional<TimeMs> earliest;    // it was active at this time or later
-  std::string_view earliest_source;  // names the document's field, or "observed"
-  std::optional<TimeMs> latest;      // it was not active after this
+  std::optional<TimeMs> earliest;    // the cursor was active at or after this time
+  std::string_view earliest_source;  // origin of the bound, such as an admin API field name
+  std::optional<TimeMs> latest;      // the cursor has not been active after this time
   std::string_view latest_source;
 };
 
-// "Nothing happened after this", as the newest documents alone show it for the place they show.
+// Returns the bounds implied by the latest admin API responses, without using history.
 LastActivity bounds_from_responses(const model::TopicView& topic, const model::CursorView& cursor);
 
-// Both together, the tighter bound on each side.
+// Combines history with the latest responses and returns the tightest bounds.
 LastActivity last_activity(const CursorHistory& history, const model::TopicView& topic,
                            const model::CursorView& cursor);
 
-// Remembers the documents' bounds across loads, where the broker's own clocks are lost. Call after observe().
+// Stores the current activity bounds in `history` so that they survive a topic reload. Call after observe().
 void keep_bounds(CursorHistory& history, const model::TopicView& topic, const model::CursorView& cursor);
 
 }  // namespace tidemark::history

@@ -6,7 +6,8 @@
 namespace tidemark::history {
 namespace {
 
-// When a move between two looks happened: at the broker's own clock if that lies between them.
+// Returns when the cursor advanced: the broker's timestamp if it lies between the two polls, otherwise the whole
+// interval.
 Interval when_moved(TimeMs before, const model::CursorView& cursor) {
   const auto advanced = cursor.mark_delete_advanced_ms;
   if (advanced && *advanced > before && *advanced <= cursor.position_at_ms) return {*advanced, *advanced};
@@ -79,13 +80,13 @@ void CursorHistory::observe(const model::TopicView& topic, const model::CursorVi
   }
 }
 
-// Before any activity is taken: a pause ends when a consumer connects, not when we look and see it.
+// Ends the current pause at the consumer's connection time instead of the poll time. Must run before record_activity().
 void CursorHistory::observe_presence(const model::CursorView& cursor, const HistoryOptions& tuning) {
   if (cursor.consumers.value_or(0) == 0 || cursor.consumers_at_ms <= consumers_ms || !cursor.connected_since_ms) return;
   activity_gaps.stay(*cursor.connected_since_ms, cursor.consumers_at_ms, tuning.rhythm_merge);
 }
 
-// Reads one load only: at each the broker starts to read anew and its counters begin at 0.
+// Tracks how long dispatch has made no progress. A topic reload resets the broker's counters and restarts the timer.
 void CursorHistory::observe_dispatch(const model::TopicView& topic, const model::CursorView& cursor) {
   const auto at = cursor.position_at_ms;
   if (!cursor.read_position || at <= dispatch_ms || cursor.stats_at_ms != at) return;
@@ -117,8 +118,8 @@ void CursorHistory::moved_forward(const model::TopicView& topic, const model::Cu
   back_ms.reset();
 }
 
-// Before the position is taken. While its state is Open every move is written, if only once a second; in another state
-// a move without an entry in its own ledger is in memory only.
+// Detects advances that the broker has not persisted: the cursor moved while not in state Open and its cursor ledger
+// did not change. Must run before observe_position().
 void CursorHistory::observe_saving(const model::TopicView& topic, const model::CursorView& cursor) {
   const bool told = !cursor.cursor_state.empty() && cursor.mark_delete && !cursor.position_is_lower_bound;
   if (!told || topic.loaded == model::Loaded::kNo || cursor.position_at_ms <= saving_ms_) return;
@@ -153,8 +154,8 @@ void CursorHistory::compare_counter(const CounterCheck& check) {
 void CursorHistory::observe_position(const model::TopicView& topic, const model::CursorView& cursor,
                                      const HistoryOptions& tuning, const DrainPolicies& drains) {
   if (!cursor.mark_delete || cursor.position_is_lower_bound || cursor.position_at_ms <= position_ms) return;
-  // Who moved it, client or broker, only statistics of the same time tell; where those failed, the next pair of
-  // documents does.
+  // Distinguishing client advances from TTL or quota advances requires topic stats from the same poll. If they are
+  // missing, wait for the next poll that has both.
   const bool half = cursor.stats_at_ms != 0 && cursor.stats_at_ms < cursor.position_at_ms;
   const bool drained = drains.ttl_seconds > 0 || (drains.quota && drains.quota->evicts_by_size && drains.quota->bytes);
   if (drained && half && topic.loaded != model::Loaded::kNo) return;
@@ -171,7 +172,7 @@ void CursorHistory::observe_position(const model::TopicView& topic, const model:
     }
     if (moved < 0) back_ms = position_ms;
     if (moved > 0) moved_forward(topic, cursor, moved, before_ms, tuning, drains);
-    // Back within one load is a seek or reset; back across a load is an unsaved position that was lost.
+    // Moving back is a seek or reset, unless the topic was reloaded: then the broker lost an unpersisted position.
     if (moved < 0 && topic.epoch == position_epoch) {
       rewound_ms = position_ms;
       rewound_from = mark_delete;
@@ -182,12 +183,12 @@ void CursorHistory::observe_position(const model::TopicView& topic, const model:
   }
   mark_delete = cursor.mark_delete;
   position_epoch = topic.epoch;
-  // With the position, not with any statistics: what expired in between belongs to the move that is read next.
+  // Sample the expired counter together with the position, so that both deltas cover the same period.
   expired_total = cursor.expired_total.value_or(0);
   at_end = model::at_end_of_ledger(topic.ledgers, *mark_delete);
 }
 
-// A backlog that nobody is there to take says nothing of those who take it: then the window starts anew.
+// Samples the backlog for lag detection. The window restarts whenever a subscription has no consumers.
 void CursorHistory::observe_backlog(const model::TopicView& topic, const model::CursorView& cursor,
                                     const HistoryOptions& tuning) {
   if (!cursor.backlog_entries || cursor.backlog_at_ms <= backlog_ms) return;
@@ -201,7 +202,7 @@ void CursorHistory::observe_backlog(const model::TopicView& topic, const model::
   }
   const bool attended = cursor.kind == model::CursorKind::kReplicator || cursor.consumers.value_or(0) > 0;
   if (!attended) return backlog.clear();
-  // How many of them are delayed is known of the time of the statistics only.
+  // Skip the sample unless the delayed count and the backlog count come from the same response.
   const bool some_delayed = delayed_entries.value_or(0) > 0 || cursor.delayed_entries.value_or(0) > 0;
   if (some_delayed && cursor.stats_at_ms != cursor.backlog_at_ms) return;
   const auto left = *cursor.backlog_entries - delayed_entries.value_or(0);
@@ -220,7 +221,7 @@ void CursorHistory::observe_consumers(const model::CursorView& cursor, const His
     consumer_seen_ms = consumers_ms;
     active({consumers_ms, consumers_ms}, tuning);
   } else if (was_there) {
-    // It left some time between the two looks, which may be far apart. The pause that begins is no shorter for it.
+    // The last consumer disconnected at some time between the two polls.
     activity = Interval{before_ms, consumers_ms};
     forget_bounds();
   }
@@ -231,13 +232,12 @@ void CursorHistory::observe_clocks(const model::TopicView& topic, const model::C
   if (cursor.stats_at_ms <= stats_ms) return;
   const auto before_ms = stats_ms;
   stats_ms = cursor.stats_at_ms;
-  // A flow timestamp seen for the first time is no activity of which we know; one from after our last look is.
+  // A flow timestamp counts as new activity only if it is later than the previous poll.
   if (before_ms != 0 && cursor.flow_ms && cursor.flow_ms != flow_ms && *cursor.flow_ms > before_ms) {
     active({*cursor.flow_ms, *cursor.flow_ms}, tuning);
   }
   flow_ms = cursor.flow_ms;
-  // While it is unloaded, and once it is loaded until a consumer comes, a topic says 0 delayed, whatever is waiting.
-  // None becomes due with nobody there: then the last answer stands as long as the place does.
+  // A reloaded topic reports 0 delayed messages until a consumer connects, so accept a lower count only with consumers.
   const bool attended = cursor.consumers.value_or(0) > 0;
   if (cursor.delayed_entries && (attended || *cursor.delayed_entries >= delayed_entries.value_or(0)))
     delayed_entries = cursor.delayed_entries;

@@ -1,7 +1,6 @@
 #pragma once
-// What one cursor did, kept as change points: a frozen cursor costs the same however long it is frozen. Fed with the
-// views of successive polls; decides what was activity, what was TTL, a rewind or a recovery (docs/design.md section 2,
-// "activity").
+// Per-cursor history. Compares successive polls to recognize client activity, TTL advances, rewinds and lost positions.
+// Its size does not grow with time. See docs/detection.md.
 
 #include <algorithm>
 #include <array>
@@ -21,7 +20,7 @@
 
 namespace tidemark::history {
 
-// Something happened not before `earliest` and not after `latest`.
+// Inclusive bounds on the time of an event.
 struct Interval {
   TimeMs earliest = 0;
   TimeMs latest = 0;
@@ -35,15 +34,14 @@ struct Interval {
   }
 };
 
-// The last pauses of a cursor: from one activity to the next, where they are further apart than `merge`. Of somebody
-// who is there for days, the days are no pause.
+// Records the most recent pauses in a cursor's activity. Pauses no longer than `merge` are ignored.
 class ActivityGaps {
  public:
   void add(TimeMs at, Duration merge);
-  // Somebody is there since `from`, and was until `until` at least.
+  // Records that a consumer was continuously connected from `from` to `until`.
   void stay(TimeMs from, TimeMs until, Duration merge);
 
-  // The largest of the last 8 gaps; empty until there are 2.
+  // Returns the longest of the last eight pauses, or nullopt if fewer than two have been recorded.
   std::optional<Duration> longest_gap() const;
 
   bool operator==(const ActivityGaps& other) const {
@@ -61,7 +59,7 @@ class ActivityGaps {
  private:
   static constexpr std::size_t kGaps = 8;
   std::array<Duration, kGaps> gaps_{};
-  std::size_t count_ = 0;  // filled places, oldest first
+  std::size_t count_ = 0;  // number of valid elements in gaps_, which is ordered oldest first
   TimeMs last_ms_ = 0;
 };
 
@@ -70,17 +68,17 @@ struct HistoryOptions {
   Duration lag_window{30LL * 60000};
   Duration keep_removed{30LL * 24 * 3600000};
 
-  // Whoever comes when so much is remembered of cursors and topics has no place, until those that are gone gave way.
+  // Memory limit for topic and cursor history. New topics and cursors are not tracked while it is reached.
   std::size_t max_bytes = std::size_t{1} << 30;
-  std::size_t max_removed = 100000;  // of those that are gone; see Gone
-  std::size_t max_series = 20000;    // see Figures
+  std::size_t max_removed = 100000;  // limit on remembered deleted cursors and topics
+  std::size_t max_series = 20000;    // capacity of the TimeSeriesStore
 };
 
 struct CounterCheck {
-  TimeMs at = 0;            // 0 = none at the present place
-  std::int64_t excess = 0;  // reported less counted
-  std::int64_t behind = 0;  // entries after the mark-delete
-  std::int64_t acked = 0;   // of them
+  TimeMs at = 0;            // time of the comparison; 0 if there was none
+  std::int64_t excess = 0;  // reported backlog minus the backlog computed from positions
+  std::int64_t behind = 0;  // entries after the mark-delete position
+  std::int64_t acked = 0;   // individually acknowledged entries after the mark-delete position
 
   bool operator==(const CounterCheck&) const = default;
 
@@ -94,13 +92,13 @@ struct CounterCheck {
   }
 };
 
-// What the removal of a leftover is to free, as of its last verdict.
+// Bytes that deleting an abandoned or unused subscription is expected to free, as of its last evaluation.
 struct Leftover {
-  std::optional<std::int64_t> reclaimable_bytes;        // alone
-  std::optional<std::int64_t> topic_reclaimable_bytes;  // with the topic's other leftovers
-  std::optional<std::int64_t> ahead_bytes;              // what goes with all that are behind it, while it stays
-  std::int64_t due_before = 0;                          // Receipt::due_bytes() then
-  std::int64_t settled_before = 0;                      // and settled_bytes()
+  std::optional<std::int64_t> reclaimable_bytes;        // freed by deleting only this subscription
+  std::optional<std::int64_t> topic_reclaimable_bytes;  // freed by deleting all cleanup candidates of the topic
+  std::optional<std::int64_t> ahead_bytes;              // freed by deleting only the slower cursors
+  std::int64_t due_before = 0;                          // ReclaimTracker::due_bytes() at the last evaluation
+  std::int64_t settled_before = 0;                      // ReclaimTracker::settled_bytes() at the last evaluation
 
   bool operator==(const Leftover&) const = default;
 
@@ -114,10 +112,10 @@ struct Leftover {
   }
 };
 
-// What its properties said of whoever it belongs to, which only its topic's own statistics tell.
+// Cached subscription properties. They are only available from per-topic stats, which are not fetched in every poll.
 struct SubscriptionAnnotations {
-  std::string keep_reason;  // why it is to be kept; empty = it is not
-  std::string owner;        // its own or its namespace's; empty = none
+  std::string keep_reason;  // from the `tidemark.keep` property; empty if not set
+  std::string owner;        // from the subscription's or namespace's `owner` property; empty if not set
 
   bool operator==(const SubscriptionAnnotations&) const = default;
 
@@ -201,21 +199,22 @@ struct CursorHistory {
   std::optional<SubscriptionAnnotations> annotations;
   std::vector<LastFinding> last_findings;  // by rules other than its state
 
-  // Takes a comparison of the present place; what was published between two of them excuses as much.
+  // Updates counter_off_by if two consecutive checks show a discrepancy larger than the number of entries published
+  // between them.
   void compare_counter(const CounterCheck& check);
 
-  // Nobody of ours watched until `now`. What waited shows that nobody was there: it would have been taken. Where
-  // nothing did, somebody may have been, and a load since then has taken the broker's clocks: only documents tell more.
+  // Call after a monitoring gap. A cursor with backlog keeps its idle time, because a consumer would have advanced it.
+  // Otherwise a consumer may have connected unnoticed, so the observed idle time restarts at `now`.
   void record_monitoring_gap(TimeMs now);
 
-  // Takes what `cursor` newly says. Older or repeated documents change nothing. `drains`: what applies to the topic.
+  // Updates the history from the current view of the cursor. Ignores data that is not newer than the previous call's.
   void observe(const model::TopicView& topic, const model::CursorView& cursor, const HistoryOptions& tuning, TimeMs now,
                const DrainPolicies& drains = {});
 
   bool operator==(const CursorHistory&) const = default;
 
-  // Every member, for history/encoding/packing.h; the times of documents together, since they are mostly one.
-  // `poll_ms`: of the topic's last poll.
+  // Serializes the members; see history/encoding/packing.h. The order is part of the state file format. `poll_ms` is
+  // the time of the last poll that included the topic.
   template <class Archive>
   void fields(Archive& archive, TimeMs poll_ms) {
     archive.near(seen_ms, poll_ms);
@@ -291,7 +290,7 @@ struct CursorHistory {
   std::uint64_t saving_epoch_ = 0;
   std::int64_t cursor_ledger_ = -1;
   std::int64_t cursor_ledger_last_entry_ = -1;
-  bool saving_ = false;  // its state was Open
+  bool saving_ = false;  // the cursor state was Open, in which the broker persists every advance
 
   void forget_bounds();
   void active(Interval when, const HistoryOptions& tuning);

@@ -9,7 +9,7 @@ constexpr TimeMs kOneLossMs = 24LL * 3600000;
 
 }  // namespace
 
-// Without a dispatcher nobody knows what is delayed.
+// Returns nullopt if the delayed count is unreliable, for example because the subscription has no dispatcher yet.
 std::optional<Expiry::Waiting> Expiry::waiting_of(const model::CursorView& cursor) {
   const bool of_one_document = cursor.backlog_entries && cursor.backlog_at_ms == cursor.stats_at_ms;
   if (!cursor.delayed_entries || !cursor.messages_out || cursor.type == "None" || !of_one_document) return std::nullopt;
@@ -17,8 +17,7 @@ std::optional<Expiry::Waiting> Expiry::waiting_of(const model::CursorView& curso
   return Waiting{*cursor.delayed_entries, due, *cursor.messages_out};
 }
 
-// Of `expired` messages, those that surely were delayed ones: as many as the delayed count fell by, or all when nothing
-// else had been there to expire. Where something was sent, the delayed ones may have been.
+// Returns how many of the `expired` messages are certain to have been delayed messages that were never delivered.
 std::int64_t Expiry::undelivered(const Waiting& before, const Waiting& now, std::int64_t expired) {
   if (now.sent != before.sent) return 0;
   if (before.delayed - now.delayed == expired) return expired;
@@ -29,7 +28,6 @@ TimeMs Expiry::nothing_expired_ms(Duration check) const {
   return at_ms_ - stands_since_ms_ >= check.count() ? at_ms_ : stood_before_ms_;
 }
 
-// Counters begin anew at each load.
 void Expiry::observe(const model::TopicView& topic, const model::CursorView& cursor, Duration check) {
   if (cursor.stats_at_ms <= at_ms_) return;
   const auto expired = std::max<std::int64_t>(0, cursor.expired_total.value_or(0));

@@ -1,6 +1,6 @@
 #pragma once
-// What a TTL does to one cursor: how old what waits was when the broker told it, whether anything expires, and delayed
-// messages that expired before anybody got them. Only for cursors that a TTL applies to.
+// Tracks message expiry for one cursor with a TTL: the oldest backlog message, whether the expired counter is rising,
+// and delayed messages that expired before delivery.
 
 #include <cstdint>
 #include <optional>
@@ -12,11 +12,10 @@ namespace tidemark::history {
 
 class Expiry {
  public:
-  // Takes newer statistics of `cursor`; older or repeated ones change nothing. `check`: between two looks of the
-  // broker.
+  // Updates from the cursor's stats if they are new. `check` is the broker's message expiry check interval.
   void observe(const model::TopicView& topic, const model::CursorView& cursor, Duration check);
 
-  // Publish time of the oldest message that waits, as the statistics of `at` told it.
+  // Publish time of the oldest backlog message, as reported at time `at`.
   struct Oldest {
     TimeMs publish_ms = 0;
     TimeMs at = 0;
@@ -30,19 +29,19 @@ class Expiry {
   };
   std::optional<Oldest> oldest() const { return oldest_; }
 
-  // Messages expired since the load, and since when that counter stands; both as of `at_ms()`, 0 = never.
+  // Number of messages that expired since the topic was loaded, as of at_ms().
   std::int64_t expired() const { return expired_; }
   TimeMs unchanged_since_ms() const { return stands_since_ms_; }
   TimeMs at_ms() const { return at_ms_; }
 
-  // The newest look at which nothing had expired for a whole check within one load, and nothing did since; 0 = none. A
-  // load sets the counter back, and 0 in the new one contradicts nothing: there no check may have been due yet.
+  // Returns the last time at which no message had expired for a full `check` interval, or 0 if messages have expired
+  // since. The result survives topic reloads.
   TimeMs nothing_expired_ms(Duration check) const;
 
-  // Delayed messages that expired undelivered. Losses less than a day apart are one.
+  // Delayed messages that expired before delivery. Losses less than a day apart are added up.
   struct Loss {
     std::int64_t messages = 0;
-    TimeMs at = 0;  // newest
+    TimeMs at = 0;  // time of the most recent loss
 
     bool operator==(const Loss&) const = default;
     template <class Archive>
@@ -55,7 +54,7 @@ class Expiry {
 
   bool operator==(const Expiry&) const = default;
 
-  // Every member, for history/encoding/packing.h.
+  // Serializes the members; see history/encoding/packing.h.
   template <class Archive>
   void fields(Archive& archive) {
     archive.time(at_ms_);
@@ -67,14 +66,14 @@ class Expiry {
     archive.part(loss_);
   }
 
-  // That came with format 3, behind all others of its record.
+  // Serializes the member added in state file format 3, which is stored at the end of the cursor record.
   template <class Archive>
   void later_fields(Archive& archive) {
     archive.time(stood_before_ms_);
   }
 
  private:
-  // What waits for its time, what else waits, what was sent: of one document.
+  // Delayed, due and dispatched message counts from one stats response.
   struct Waiting {
     std::int64_t delayed = 0;
     std::int64_t due = 0;
@@ -97,7 +96,7 @@ class Expiry {
   std::optional<Oldest> oldest_;
   std::int64_t expired_ = 0;
   TimeMs stands_since_ms_ = 0;
-  TimeMs stood_before_ms_ = 0;  // nothing_expired_ms() of the loads before, while nothing expired in this one
+  TimeMs stood_before_ms_ = 0;  // result of nothing_expired_ms() before the last topic reload
   std::optional<Waiting> waiting_;
   std::optional<Loss> loss_;
 };

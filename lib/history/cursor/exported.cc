@@ -66,7 +66,7 @@ void ExportedCursors::retain_monitored(const model::Snapshot& snapshot) {
     const auto told_ms = newest_list(*topic);
     const auto watched_ms = std::max({asked_ms, told_ms, topic->absent_at_ms});
     if (snapshot.at_ms - watched_ms > kExportGap.count()) continue;
-    // Who is not there now and comes later was made anew.
+    // Drop samples of deleted cursors: a later cursor with the same name is a different subscription.
     if (told_ms != 0) std::erase_if(cursors, [&](const auto& cursor) { return !has_cursor(*topic, cursor.first); });
     if (!cursors.empty()) kept.insert(topics.extract(known));
   }
@@ -85,18 +85,18 @@ void restore_activity(CursorHistory& history, const model::TopicView& topic, con
                       std::span<const Exported> newest_first, TimeMs asked_ms) {
   if (!history.mark_delete) return;
   const auto known = last_activity(history, topic, cursor);
-  // From here on nothing happened: by the documents, or because we watch.
+  // Start of the period that is already known to have no activity.
   auto silent_since = std::min(known.latest.value_or(asked_ms), asked_ms);
   auto earliest = known.earliest;
   auto frozen_since = history.frozen_since_ms;
-  // Who did not read the place proves no silence, and may have seen a client.
+  // A sample without a position cannot prove inactivity, but it can prove activity.
   for (const auto& exported : newest_first) {
     if (!exported.mark_delete) earliest = std::max(earliest, exported.earliest);
   }
-  // Backwards in time, each exporter from where the one after it ends. One that saw it elsewhere ends the chain.
+  // Extend the inactive period backwards through consecutive exporters. Stop at a gap or at a different position.
   for (const auto& exported : newest_first) {
     if (!exported.mark_delete) continue;
-    // Nor is one believed that another of the same time contradicts.
+    // Also stop if another sample with the same timestamp has a different position.
     const bool elsewhere = std::any_of(newest_first.begin(), newest_first.end(), [&](const auto& other) {
       return other.at == exported.at && other.mark_delete && !stands_at(history, topic, *other.mark_delete);
     });
@@ -109,7 +109,7 @@ void restore_activity(CursorHistory& history, const model::TopicView& topic, con
   }
   if (silent_since >= known.latest.value_or(asked_ms)) return;
   if (history.activity) {
-    // Only by an export, and by none from before it began.
+    // Exported data may narrow an observed activity interval but cannot move it earlier than its start.
     if (silent_since < asked_ms && silent_since > history.activity->earliest)
       history.activity = Interval{std::min(earliest.value_or(silent_since), silent_since), silent_since};
     return;

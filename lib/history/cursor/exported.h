@@ -1,6 +1,6 @@
 #pragma once
-// What a former self or a sibling exported of a cursor before this daemon knew it, as Prometheus kept it. Its age
-// counts only while the cursor stands where it stood then, and nothing in the cluster's documents says otherwise.
+// Restores cursor ages from metrics that an earlier run or another Tidemark instance exported to Prometheus. An
+// exported age is used only if the cursor is still at the same position and broker timestamps do not contradict it.
 
 #include <map>
 #include <optional>
@@ -15,19 +15,19 @@
 
 namespace tidemark::history {
 
-// The last words of one exporter on one cursor.
+// The last values that one Tidemark instance exported for one cursor.
 struct Exported {
-  TimeMs at = 0;                                // of its last sample, or a little earlier
-  std::optional<model::Position> mark_delete;   // of one that is well it is seldom read
-  std::optional<TimeMs> earliest;               // the last activity was not before this
-  TimeMs latest = 0;                            // and from here to `at` there was none
-  model::State state = model::State::kUnknown;  // that it was in, unknown where that is not told, ...
-  TimeMs state_since_ms = 0;                    // ... and since when
+  TimeMs at = 0;                                // approximate time of the last sample
+  std::optional<model::Position> mark_delete;   // usually empty for healthy cursors
+  std::optional<TimeMs> earliest;               // lower bound on the last activity
+  TimeMs latest = 0;                            // upper bound on the last activity
+  model::State state = model::State::kUnknown;  // kUnknown if no state was exported
+  TimeMs state_since_ms = 0;
 
   bool operator==(const Exported&) const = default;
 };
 
-// Of one topic, by cursor; the newest first.
+// Exported values for one topic, keyed by cursor name and sorted newest first.
 struct ExportedTopic {
   TimeMs asked_ms = 0;
   std::map<std::string, std::vector<Exported>, std::less<>> cursors;
@@ -35,33 +35,31 @@ struct ExportedTopic {
   bool operator==(const ExportedTopic&) const = default;
 };
 
-// Of one cluster, by topic.
+// Exported values for one cluster, keyed by topic name.
 struct ExportedCursors {
   std::map<std::string, ExportedTopic, std::less<>> topics;
 
   std::size_t cursors() const;
-  // Of the same cluster and moment, from other times.
+  // Merges in the results of queries for another time range.
   void add(ExportedCursors others);
-  // Moves all times.
+  // Adds `by` to all timestamps.
   void shift(Duration by);
-  // Drops whom `snapshot` does not have, or did not see for longer than kExportGap: from when it was asked for until it
-  // is taken a topic must have been watched here, else somebody else has the last word on it.
+  // Drops topics that are not in `snapshot` or have not been observed for kExportGap, because their cursors may have
+  // been active since Prometheus was queried.
   void retain_monitored(const model::Snapshot& snapshot);
 };
 
-// Of the document that listed its cursors last; 0 = none came yet.
+// Returns the time of the latest response that listed the topic's cursors, or 0.
 TimeMs newest_list(const model::TopicView& topic);
 
-// Between an exporter's last sample and what is known from then on: a restart, a scrape, a topic on its way.
+// Longest monitoring gap, such as a restart or topic handover, that still counts as continuous observation.
 inline constexpr Duration kExportGap{15LL * 60000};
 
-// Until a document shows the place of a leftover that came with its topic, what was concluded of it last stands:
-// thousands may come at once, and are read one by one.
+// Adopts an exported `abandoned` or `unused` state, so that the finding persists until the cursor's position is read.
 void restore_state(CursorHistory& history, const Exported& newest);
 
-// Takes what `newest_first` proves of the time before we looked. Call with the views that `history` has just observed,
-// once it has a position. Activity that was seen by ourselves is never overruled, only narrowed: of a topic that was
-// away we know no more than that it happened meanwhile.
+// Extends the cursor's idle time using exported values. Call after CursorHistory::observe() with the same views.
+// Activity observed by this process is never discarded, but its time interval may be narrowed.
 void restore_activity(CursorHistory& history, const model::TopicView& topic, const model::CursorView& cursor,
                       std::span<const Exported> newest_first, TimeMs asked_ms);
 

@@ -6,9 +6,10 @@
 namespace tidemark::history {
 namespace {
 
-constexpr std::size_t kLongest = 10;  // bytes of a number
+constexpr std::size_t kLongest = 10;  // maximum size of a 64-bit varint
 constexpr std::size_t kLongestMask = 19;
-constexpr std::size_t kRoom = (kMaskBits + 3 * 8) * kLongest;  // a record's members, and an item of a list
+// Buffer space for all fields of a record plus one list item.
+constexpr std::size_t kRoom = (kMaskBits + 3 * 8) * kLongest;
 
 template <class Number>
 char* put(char* at, Number value) {

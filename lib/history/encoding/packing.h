@@ -1,15 +1,12 @@
 #pragma once
-// The memory as bytes, in memory and on disk. A record is a mask of its members that differ from their usual value,
-// then those: numbers in as few bytes as they need (zigzag, seven bits a byte), times and positions as distances to the
-// one before. A cursor that nobody moves takes some sixty bytes so, where its members take eight hundred.
+// Compact binary encoding of history, used both in memory and in the state file.
 //
-// The time of the poll has a code of its own, and no other time is told by it: what a poll saw as it was before packs
-// into the same bytes, so that what is on disk of it need not be written again (storage/state.h).
+// A record is a bit mask of the fields that differ from their defaults, followed by those fields as zigzag varints.
+// Times and positions are delta-encoded. An idle cursor takes about 60 bytes instead of 800. The poll time has a
+// reserved code, so an unchanged topic encodes to the same bytes in every poll and need not be written again.
 //
-// Whoever changes a fields() changes what the state file means: docs/state.md says what is due then.
-//
-// A type lists its members once, in `template <class Archive> void fields(Archive&)`, for Packer and Unpacker alike;
-// what is usual comes first, because the mask ends with the last member that is there. At most 128 members a record.
+// A type lists up to 128 fields in `template <class Archive> void fields(Archive&)`, which serves both Packer and
+// Unpacker. Changing a fields() function changes the state file format; see docs/state.md.
 
 #include <cstddef>
 #include <cstdint>
@@ -24,7 +21,7 @@
 
 namespace tidemark::history {
 
-// a + sign * b; documents may hold any number.
+// Computes a + sign * b with wraparound, because broker responses may contain any 64-bit value.
 inline std::int64_t wrapped(std::int64_t a, std::int64_t sign, std::int64_t b) {
   return static_cast<std::int64_t>(static_cast<std::uint64_t>(a) +
                                    static_cast<std::uint64_t>(sign) * static_cast<std::uint64_t>(b));
@@ -37,7 +34,7 @@ inline std::int64_t zigzag_decode(std::uint64_t value) {
   return static_cast<std::int64_t>(value >> 1U) ^ -static_cast<std::int64_t>(value & 1U);
 }
 
-// The poll's time always has this code: the distance that it stands for changes places with the poll's own.
+// Reserved code for the poll time. The delta that would normally use this code is given the poll time's delta instead.
 constexpr std::uint64_t kPollCode = 1;
 inline std::uint64_t poll_code(TimeMs poll_ms, TimeMs last) { return zigzag_encode(wrapped(poll_ms, -1, last)); }
 inline std::uint64_t swapped(std::uint64_t code, std::uint64_t of_poll) {
@@ -45,26 +42,26 @@ inline std::uint64_t swapped(std::uint64_t code, std::uint64_t of_poll) {
   return code == of_poll ? kPollCode : code;
 }
 
-// Which members are there, the first in the lowest bit.
+// One presence bit per field, starting at the least significant bit.
 __extension__ using Mask = unsigned __int128;
 constexpr unsigned kMaskBits = 128;
 
-// Of the first time in a topic, since when it counts.
+// Base for the delta encoding of the first timestamp.
 constexpr TimeMs kTimesFrom = 1767225600000;  // 2026-01-01
 
-// A text with its length before it, outside of records; Unpacker::text() reads it.
+// Appends a length-prefixed string, which Unpacker::text() can read.
 void put_text(std::string_view text, std::string& out);
 
 class Packer {
  public:
-  // Before the first record: `poll_ms` is the time that most others are.
+  // Call once before the first record. Timestamps equal to `poll_ms` are encoded in one byte.
   void start(TimeMs poll_ms);
   // Starts a record.
   void begin();
-  // Appends what was packed since begin().
+  // Ends the current record and appends it to `out`.
   void end(std::string& out) const;
 
-  // Values other than `usual`.
+  // Writes `value` unless it equals the default.
   void number(std::int64_t value, std::int64_t usual = 0) {
     if (take(value != usual)) signed_number(value);
   }
@@ -79,7 +76,7 @@ class Packer {
   void word(Word value, Word /*last*/) {
     count(static_cast<std::uint64_t>(value));
   }
-  // Often equal to `other`.
+  // Writes the difference between `value` and `other`, unless it is zero.
   void near(std::int64_t value, std::int64_t other) {
     if (take(value != other)) signed_number(wrapped(value, -1, other));
   }
@@ -98,13 +95,13 @@ class Packer {
   void position(const std::optional<model::Position>& value) {
     if (take(value.has_value())) next_position(*value);
   }
-  // A part that may be absent, with its own fields().
+  // Writes an optional nested object using its fields() function.
   template <class Part>
   void part(std::optional<Part>& value) {
     if (take(value.has_value())) value->fields(*this);
   }
 
-  // The first `count` of `items`; `each(*this, item, the one before)`.
+  // Writes the first `count` items by calling `visit(packer, item, previous_item)` for each.
   template <class Items, class Each>
   void list(Items& items, std::size_t& count, Each each) {
     if (!take(count != 0)) return;
@@ -122,7 +119,7 @@ class Packer {
     list(items, count, each);
   }
 
-  // Inside of a list or a part, where every value is there: no bits of the mask.
+  // The next_* functions always write their value and use no presence bit. Use them for list items.
   void next_time(TimeMs value) {
     plain(swapped(zigzag_encode(wrapped(value, -1, last_time_)), poll_code(poll_ms_, last_time_)));
     if (value != poll_ms_) last_time_ = value;
@@ -135,14 +132,14 @@ class Packer {
     plain(static_cast<std::uint64_t>(value));
   }
 
-  // What follows is there only if this says so.
+  // Records a presence bit and returns it.
   bool take(bool present) {
     mask_ |= static_cast<Mask>(present) << bit_++;
     return present;
   }
 
  private:
-  // There is room: begin() and list() see to that.
+  // Does not check bounds: begin() and list() reserve enough buffer space.
   void plain(std::uint64_t value) {
     for (; value >= 0x80; value >>= 7U) *at_++ = static_cast<char>(value | 0x80U);
     *at_++ = static_cast<char>(value);
@@ -154,24 +151,24 @@ class Packer {
   Mask mask_ = 0;
   unsigned bit_ = 0;
   TimeMs poll_ms_ = 0;
-  TimeMs last_time_ = 0;  // other than poll_ms_
+  TimeMs last_time_ = 0;  // last timestamp written, not counting the poll time
   model::Position last_position_;
   std::vector<char> body_;
-  char* at_ = nullptr;  // in body_
+  char* at_ = nullptr;  // write position in body_
 };
 
 class Unpacker {
  public:
   explicit Unpacker(std::string_view bytes) : at_(bytes.data()), end_(bytes.data() + bytes.size()) {}
 
-  // As Packer's. `shift` is added to all times.
+  // Call once before the first record, with the `poll_ms` given to the Packer. `shift` is added to all timestamps.
   void start(TimeMs poll_ms, Duration shift = Duration{0});
   void begin();
   char byte() { return at_ != end_ ? *at_++ : '\0'; }
   std::string_view text();
-  // What follows, up to the end.
+  // Consumes and returns the remaining bytes.
   std::string_view rest();
-  // Bytes that no Packer made: everything read since is a usual value.
+  // True if the input was malformed. Reads after a failure return default values.
   bool failed() const { return failed_; }
   bool at_end() const { return at_ == end_; }
 

@@ -51,7 +51,7 @@ void PackedTopic::seen_again(TimeMs now) {
   std::memcpy(piece_.get(), &changed, sizeof changed);
 }
 
-// A record of the topic, then of each cursor its name and a record.
+// Layout: the topic record, followed by a name and a record for each cursor.
 void PackedTopic::pack(Topic& topic, Packer& packer, std::string& scratch) {
   scratch.clear();
   const auto poll_ms = topic.whole.seen_ms;
@@ -76,7 +76,7 @@ bool PackedTopic::unpack(Topic& topic, Duration shift) const {
   const auto seen_ms = about.seen_ms + shift.count();
   topic.whole.seen_ms = seen_ms;
   const bool plausible = about.packed != 0 && about.cursors <= about.packed;
-  topic.cursors.resize(plausible ? about.cursors : 0);  // those that are there already are used again
+  topic.cursors.resize(plausible ? about.cursors : 0);  // reuses existing elements to avoid allocations
   if (!plausible) return about.cursors == 0;
   Unpacker unpacker({piece_.get() + sizeof about + about.name, about.packed});
   unpacker.start(about.seen_ms, shift);

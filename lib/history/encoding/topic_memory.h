@@ -1,6 +1,5 @@
 #pragma once
-// All that is remembered of one topic: open, as it is worked with, and packed, as it is kept. Of a million topics only
-// the one being judged is open.
+// The history of one topic in its unpacked form, used during evaluation, and its packed form, used between polls.
 
 #include <cstddef>
 #include <cstdint>
@@ -19,22 +18,22 @@
 namespace tidemark::history {
 
 struct Topic {
-  // By name, ascending; the removed ones too, also leftovers whose name is there anew, behind that.
+  // Sorted by name. Includes deleted cursors; a deleted cursor sorts after a live cursor with the same name.
   std::vector<std::pair<std::string, CursorHistory>> cursors;
   TopicHistory whole;
 
-  // Null: nothing is known of it.
+  // Returns nullptr if the cursor has no history.
   const CursorHistory* find(std::string_view cursor) const;
 };
 
-// Name and memory in one piece, which must not outlive the `pieces` it is of.
+// A topic's name and encoded history in one buffer. Must not outlive the pool it was allocated from.
 class PackedTopic {
  public:
   PackedTopic(SizeClassPool& pool, std::string_view name) : piece_(nullptr, {&pool}) { assign(name, {}, {}); }
   PackedTopic(SizeClassPool& pool, const PackedTopic& other) : piece_(nullptr, {&pool}) {
     assign(other.name(), other.head(), other.packed());
   }
-  // As it was saved: `packed` came from packed().
+  // Recreates a topic from bytes previously returned by packed().
   PackedTopic(SizeClassPool& pool, std::string_view name, TimeMs seen_ms, std::size_t cursors, std::string_view packed);
 
   std::string_view name() const { return {piece_.get() + sizeof(Head), head().name}; }
@@ -44,16 +43,17 @@ class PackedTopic {
 
   std::string_view packed() const { return {piece_.get() + sizeof(Head) + head().name, head().packed}; }
 
-  // What the state file has of it. `kSeen`: these bytes, of the last poll that was saved; `kMissed`: these bytes and
-  // seen_ms(), with which it was missing then.
+  // Whether the state file has the current bytes. kNot: it does not. kSeen and kMissed: it does, and the topic was
+  // present in or missing from the last saved poll, respectively.
   enum class Saved : std::uint8_t { kNot, kSeen, kMissed };
   Saved saved() const { return head().saved; }
   void mark(Saved saved);
-  // It is seen in the poll of `now` as it was before.
+  // Marks the topic as present and unchanged in the poll at `now`.
   void seen_again(TimeMs now);
 
   void pack(Topic& topic, Packer& packer, std::string& scratch);
-  // False: damaged, and `topic` is what could be read. `shift` is added to all times.
+  // Decodes into `topic`, adding `shift` to all timestamps. Returns false, with a partial result, if the data is
+  // corrupt.
   bool unpack(Topic& topic, Duration shift = Duration{0}) const;
 
  private:

@@ -1,6 +1,5 @@
 #pragma once
-// A few looks at a figure, thinned out so that one of them always lies a whole window back. With it "does not shrink
-// across the window" and "more than at its start" are answered without keeping every poll.
+// Keeps three spaced-out samples of a value, enough to compare it with its value one window ago.
 
 #include <algorithm>
 #include <array>
@@ -15,18 +14,18 @@ namespace tidemark::history {
 struct Sample {
   TimeMs at = 0;
   std::int64_t value = 0;
-  std::int64_t counter = 0;  // of the topic at the same time, where a rate is wanted
+  std::int64_t counter = 0;  // optional counter sampled at the same time, for computing a rate
 
   bool operator==(const Sample&) const = default;
 };
 
 class SampleWindow {
  public:
-  // Looks must come in the order of their times; those closer together than half of `window` are left out.
+  // Adds a sample, unless it is less than half a `window` newer than the previous one.
   void add(const Sample& look, Duration window);
   void clear() { count_ = 0; }
 
-  // The newest look at `at` or before.
+  // Returns the newest sample taken at or before `at`.
   std::optional<Sample> before(TimeMs at) const;
   std::optional<Sample> newest() const;
   std::optional<Sample> oldest() const;
@@ -45,9 +44,9 @@ class SampleWindow {
   }
 
  private:
-  static constexpr std::size_t kLooks = 3;  // one in each half of the window and one behind it
+  static constexpr std::size_t kLooks = 3;  // one sample per half window, plus one older than the window
   std::array<Sample, kLooks> looks_{};
-  std::size_t count_ = 0;  // filled places, oldest first
+  std::size_t count_ = 0;  // number of valid samples, which are ordered oldest first
 };
 
 }  // namespace tidemark::history

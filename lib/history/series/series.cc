@@ -10,7 +10,7 @@
 namespace tidemark::history {
 namespace {
 
-// A figure as a number of the archive.
+// Serializes a double as its 64-bit pattern.
 template <class Archive>
 void bits(Archive& archive, double& value) {
   auto number = std::bit_cast<std::int64_t>(value);
@@ -28,7 +28,7 @@ void Series::add(TimeMs at, std::int64_t value, Duration window) {
   forget(at - window.count());
 }
 
-// The value of the newest look stood from the one time to the other.
+// Adds the last sample's value to the time-weighted means of the slots between `from` and `to`.
 void Series::spread(TimeMs from, TimeMs to) {
   while (from < to) {
     if (from >= slot_end_) {
@@ -80,7 +80,7 @@ void Series::shift(Duration by) {
 }
 
 std::vector<Point> Series::points() const {
-  constexpr auto kMost = static_cast<std::size_t>(2 * kSlots);  // more than any window, and an end for damaged runs
+  constexpr auto kMost = static_cast<std::size_t>(2 * kSlots);  // bounds the output if the stored runs are corrupt
   std::vector<Point> points;
   for (const auto& run : runs_) {
     for (auto at = run.first; at + slot_ms_ / 2 < run.last && points.size() < kMost; at += slot_ms_) {
@@ -114,7 +114,7 @@ void Series::fields(Archive& archive) {
 }
 
 void Series::pack(std::string& out) const {
-  auto copy = *this;  // fields() reads and writes
+  auto copy = *this;  // fields() is not const
   Packer packer;
   packer.start(0);
   packer.begin();
@@ -130,7 +130,7 @@ bool Series::unpack(std::string_view bytes) {
   fields(unpacker);
   constexpr auto kFar = std::numeric_limits<std::int64_t>::max() / 4;
   const auto near = [](std::int64_t time) { return time >= 0 && time < kFar; };
-  const auto whole = [](double number) { return std::abs(number) < static_cast<double>(kFar); };  // no NaN, either
+  const auto whole = [](double number) { return std::abs(number) < static_cast<double>(kFar); };  // also rejects NaN
   const auto in_order = [&](const Run& run) { return near(run.first) && near(run.last) && run.first <= run.last; };
   const bool sound = !unpacker.failed() && unpacker.at_end() && near(last_.at) && near(slot_end_) && near(slot_ms_) &&
                      near(seen_ms_) && whole(mean_) && whole(middle_ms_) && middle_ms_ >= 0 &&

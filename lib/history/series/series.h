@@ -1,7 +1,6 @@
 #pragma once
-// A figure over a window of time, thinned out. The window is cut into slots of equal length, and of each slot the mean
-// over time is kept, so that it weighs the same however often it was polled. Slots of one value are one run: a figure
-// that does not change costs the same however long it stands.
+// A downsampled time series. The window is divided into equal slots, each holding the time-weighted mean of its
+// samples. Consecutive slots with the same value are run-length encoded.
 
 #include <cstddef>
 #include <cstdint>
@@ -23,32 +22,32 @@ struct Point {
 
 class Series {
  public:
-  static constexpr std::int64_t kSlots = 192;  // of one window
+  static constexpr std::int64_t kSlots = 192;  // slots per window
 
-  // `value` from `at` until the next look, but no longer than a slot: what nobody looked at stays empty. Looks come in
-  // the order of their times, others change nothing. Forgets what is older than `window`.
+  // Adds a sample and drops data older than `window`. A sample applies until the next one, but for at most one slot
+  // length. Out-of-order samples are ignored.
   void add(TimeMs at, std::int64_t value, Duration window);
 
-  // One a slot that was seen, in their order; of the last one as far as it went.
+  // Returns one point per slot that has data, oldest first, including the incomplete last slot.
   std::vector<Point> points() const;
 
-  // Moves all times; our clock was set.
+  // Adds `by` to all timestamps.
   void shift(Duration by);
 
-  TimeMs last_ms() const { return last_.at; }  // of the newest look; 0 = none
+  TimeMs last_ms() const { return last_.at; }  // time of the last sample; 0 if the series is empty
   std::int64_t last_value() const { return last_.value; }
-  // Nothing but one value was seen.
+  // True if all points have the same value.
   bool is_flat() const;
   std::size_t bytes() const { return runs_.capacity() * sizeof(Run); }
 
   bool operator==(const Series&) const = default;
 
-  // As a record of its own, for what is kept on disk. False: damaged, and the series is empty.
+  // Serialization for the state file. On corrupt input, unpack() returns false and leaves the series empty.
   void pack(std::string& out) const;
   bool unpack(std::string_view bytes);
 
  private:
-  // Consecutive slots of one mean, by the middle of what was seen of the first and the last.
+  // Consecutive slots with the same mean. `first` and `last` are the midpoints of the first and last slot.
   struct Run {
     TimeMs first = 0;
     TimeMs last = 0;
@@ -69,11 +68,11 @@ class Series {
   std::vector<Run> runs_;
   Point last_;
 
-  // The slot that is not over: until when, what was seen of it, the mean of that and the middle.
+  // Accumulators for the current, incomplete slot.
   TimeMs slot_end_ = 0;
   std::int64_t seen_ms_ = 0;
   double mean_ = 0;
-  double middle_ms_ = 0;  // before slot_end_
+  double middle_ms_ = 0;  // midpoint of the sampled time, as a distance from slot_end_
 };
 
 }  // namespace tidemark::history

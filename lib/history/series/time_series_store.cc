@@ -29,7 +29,8 @@ void TimeSeriesStore::evict_expired(TimeMs now, Duration keep) {
   if (refused_ > 0) make_room(now);
 }
 
-// A poll without a look says nothing: outages feed none. The longest unseen first, as many as found no place.
+// Evicts one stale series per rejected sample, oldest first. A series is stale after a day, so short outages evict
+// nothing.
 void TimeSeriesStore::make_room(TimeMs now) {
   constexpr Duration kUnseen{24LL * 3600000};
   std::vector<decltype(all_)::iterator> unseen;
@@ -47,7 +48,7 @@ void TimeSeriesStore::shift(Duration by) {
 }
 
 std::size_t TimeSeriesStore::bytes() const {
-  constexpr std::size_t kNode = 64;  // of the map, and the heads of two blocks
+  constexpr std::size_t kNode = 64;  // estimated map node and allocator overhead in bytes
   std::size_t sum = 0;
   for (const auto& [name, series] : all_) sum += kNode + name.size() + sizeof(Series) + series.bytes();
   return sum;

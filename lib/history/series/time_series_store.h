@@ -1,7 +1,6 @@
 #pragma once
-// Figures over time of what is neither a topic's nor a cursor's own: disks, counts, sums. Each has a name that its user
-// makes. Bounded in number; one that comes when all places are taken is not kept, and counted. Those that nobody looks
-// at any more then make room.
+// A bounded collection of named time series, such as disk usage. When it is full, new series are rejected and counted.
+// Not thread-safe.
 
 #include <cstddef>
 #include <functional>
@@ -16,33 +15,33 @@ namespace tidemark::history {
 
 class TimeSeriesStore {
  public:
-  // What a new figure may take: the last tenth of all places is not for what there may be any number of.
+  // The last 10% of the capacity is reserved for high-priority series. Use kLow for per-topic series.
   enum class Priority { kHigh, kLow };
 
-  // `most`: of one cluster; 20,000 that move all the time are tens of megabytes.
+  // `capacity` is the maximum number of series. 20,000 constantly changing series use tens of megabytes.
   explicit TimeSeriesStore(std::size_t most) : most_(most) {}
   void limit(std::size_t most) { most_ = most; }
 
-  // See Series::add(). False: there is no place.
+  // Adds a sample to the named series. Returns false if the series is new and the store is full.
   bool add(std::string_view name, TimeMs at, std::int64_t value, Duration window, Priority priority = Priority::kHigh);
 
-  // Null: nothing is known of it.
+  // Returns nullptr if the series does not exist.
   const Series* find(std::string_view name) const;
 
-  // Drops what was not looked at for `keep`; and for a day, where places were missing since the last take_refused().
+  // Drops series not updated for `keep`. If new series were rejected, also drops some not updated for a day.
   void evict_expired(TimeMs now, Duration keep);
 
-  // See Series::shift(). A value that is itself a time does not move along: see history/series/series_handle.h.
+  // Adds `by` to all sample times. Values are not changed; use TimestampHandle to store timestamps.
   void shift(Duration by);
 
   std::size_t size() const { return all_.size(); }
-  // How often there was no place since the last call.
+  // Returns and resets the number of samples rejected because the store was full.
   std::size_t release_rejected_count() { return std::exchange(refused_, 0); }
   std::size_t bytes() const;
 
   bool operator==(const TimeSeriesStore& other) const { return all_ == other.all_; }
 
-  // For what is kept on disk, one record a figure.
+  // Access to all series for the state file.
   void each(const std::function<void(std::string_view name, const Series&)>& visit) const;
   void put(std::string_view name, Series series);
 

@@ -7,14 +7,13 @@
 namespace tidemark::history {
 namespace {
 
-// What was on its way when the two figures were taken makes no more than this.
+// Storage may grow 10% more than the published bytes, to allow for writes in flight.
 constexpr double kExplained = 1.1;
 
-// Brokers may store metadata of their own with each entry (`brokerEntryMetadataInterceptors`): 6 bytes of frame, 7 for
-// the time and up to 7 for the index.
+// Maximum bytes that brokerEntryMetadataInterceptors add per entry: 6 for framing, 7 for the time and 7 for the index.
 constexpr std::int64_t kEntryMetadata = 20;
 
-// What the publishers' messages take at most, as far as no other entries are written. Of a batch it is less.
+// Returns an upper bound on the storage used by the messages published since the topic was loaded.
 std::int64_t stored_bytes(const model::TopicView& topic) {
   return wrapped(*topic.bytes_in, kEntryMetadata, topic.messages_in.value_or(0));
 }
@@ -23,7 +22,7 @@ bool exceed(std::int64_t grown, std::int64_t published) {
   return grown > 0 && static_cast<double>(grown) > kExplained * static_cast<double>(published);
 }
 
-// A load makes cursors and an open ledger anew: one of before `at` shows that there was none since.
+// True if the topic has stayed loaded since `at`. A reload would have reopened its cursors and created a new ledger.
 bool is_load_of(const model::TopicView& topic, TimeMs at) {
   const auto by = [at](const std::optional<TimeMs>& made) { return made && *made > 0 && *made <= at; };
   return by(topic.epoch_started_ms) || (topic.ledger_open && by(topic.last_ledger_created_ms));
@@ -36,17 +35,15 @@ std::int64_t Growth::published() const { return wrapped(newest_.published, -1, f
 
 bool Growth::exceeds() const { return exceed(grown(), published()); }
 
-// What came between the newest look and `now` counts for nothing.
+// Moves the baseline so that changes between the previous sample and `now` are ignored.
 void Growth::pass_over(const Sample& now) {
   first_.total = wrapped(now.total, -1, grown());
   first_.published = wrapped(now.published, -1, published());
   risen_ms_ += now.at - newest_.at;
 }
 
-// Both figures are of one document. Over a load, or a time without looks in which one may have gone unseen, they cannot
-// be compared: what is not said yet begins anew, and what is stands. A deletion of ledgers begins anew, and so does a
-// window in which what was published explains the growth: all of it, or what came in that window, look by look. So a
-// burst ends a window later, and not when what is published has outgrown it.
+// The measurement restarts when storage shrinks or when publishing explains the growth for a whole window. A possible
+// topic reload also restarts it, unless unexplained growth is already being reported.
 void Growth::observe(const model::TopicView& topic, Duration window, Duration apart) {
   const auto at = std::max(topic.broker_stats_at_ms, topic.stats_at_ms);
   if (!topic.total_bytes || !topic.bytes_in || at <= newest_.at) return;

@@ -1,5 +1,5 @@
 #pragma once
-// Storage of one topic that grows by more than was published to it.
+// Detects topic storage that grows by more than the bytes published to the topic.
 
 #include <cstdint>
 #include <optional>
@@ -11,22 +11,22 @@ namespace tidemark::history {
 
 class Growth {
  public:
-  // Older or repeated documents change nothing. Whatever ends within `window` is none. Two looks further apart than
-  // `apart` are compared only where the topic's documents show that no load lies between them.
+  // Updates from the topic's stats if they are new. Samples more than `max_gap` apart are compared only if the topic is
+  // known to have stayed loaded between them.
   void observe(const model::TopicView& topic, Duration window, Duration apart);
 
-  // Since `since_ms` the storage grew by the one, and the other was published.
+  // Storage growth and published bytes since `since_ms`.
   struct Unexplained {
     TimeMs since_ms = 0;
     std::int64_t grown_bytes = 0;
     std::int64_t published_bytes = 0;
   };
-  // Empty unless it went on for `window`, and did so within the last one.
+  // Returns the unexplained growth if it has lasted for at least `window` and is still continuing.
   std::optional<Unexplained> unexplained(Duration window) const;
 
   bool operator==(const Growth&) const = default;
 
-  // Every member, for history/encoding/packing.h.
+  // Serializes the members; see history/encoding/packing.h.
   template <class Archive>
   void fields(Archive& archive) {
     archive.count(epoch_);
@@ -42,7 +42,7 @@ class Growth {
 
  private:
   struct Sample {
-    TimeMs at = 0;  // 0 = none
+    TimeMs at = 0;  // 0 if there is no sample
     std::int64_t total = 0;
     std::int64_t published = 0;
 
@@ -55,9 +55,9 @@ class Growth {
   void pass_over(const Sample& now);
 
   std::uint64_t epoch_ = 0;
-  Sample first_;  // that the growth is counted from
+  Sample first_;  // baseline from which growth is measured
   Sample newest_;
-  TimeMs risen_ms_ = 0;  // when it grew last by more than was published since the look before
+  TimeMs risen_ms_ = 0;  // last time storage grew by more than the published bytes
 };
 
 }  // namespace tidemark::history

@@ -1,6 +1,5 @@
 #pragma once
-// What a rule found of a topic, or of one of its cursors, when it could tell last, so that it does not end because
-// nobody can tell.
+// The last confirmed finding of a rule for a topic or cursor. It keeps the finding active while data is unavailable.
 
 #include <string>
 
@@ -10,13 +9,13 @@
 namespace tidemark::history {
 
 struct LastFinding {
-  std::string rule;  // its name, which later versions know too
+  std::string rule;  // stored by name, which is stable across versions
   model::Severity severity = model::Severity::kInfo;
-  TimeMs since_ms = 0;  // 0 = not known
+  TimeMs since_ms = 0;  // start of the finding; 0 if unknown
 
   bool operator==(const LastFinding&) const = default;
 
-  // Inside of a list.
+  // Serializes the members as a list item; see history/encoding/packing.h.
   template <class Archive>
   void fields(Archive& archive) {
     archive.next_text(rule);

@@ -37,7 +37,7 @@ void ReclaimTracker::count_kept(const model::TopicView& topic) {
   kept_bytes_ = open_bytes_ = 0;
   const auto& ledgers = topic.ledgers.list();
   for (const auto& ledger : ledgers) kept_bytes_ += ledger.id < bound_ ? ledger.bytes.value_or(0) : 0;
-  // An unloaded topic has none: whatever is done to it begins with a load, which closes its last ledger.
+  // An unloaded topic has no open ledger.
   const bool open = !ledgers.empty() && ledgers.back().id < bound_ && topic.loaded != model::Loaded::kNo;
   if (open) open_bytes_ = ledgers.back().bytes.value_or(0);
 }

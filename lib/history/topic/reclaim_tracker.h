@@ -1,6 +1,6 @@
 #pragma once
-// What the removal of a topic's leftovers was to free and what went free, as far as the leftovers alone kept it. Only
-// counters, so that what fell due and went since any moment is a difference.
+// Compares the bytes that deleting a topic's abandoned subscriptions was expected to free with the bytes actually
+// freed. All counters are cumulative logical bytes.
 
 #include <cstdint>
 #include <optional>
@@ -12,29 +12,29 @@ namespace tidemark::history {
 
 class ReclaimTracker {
  public:
-  // From now on what goes below ledger `bound` counts: the first that somebody else needs. `all_bytes`: what the
-  // removal of all leftovers together frees; empty where it cannot be told.
+  // Counts future deletions of ledgers below `bound`, the first ledger that a remaining cursor needs. `all_bytes` is
+  // the expected result of deleting all cleanup candidates, if known.
   void follow(const model::TopicView& topic, std::int64_t bound, std::optional<std::int64_t> all_bytes);
 
-  // What the topic's newest document does not list any more; each document counts once.
+  // Adds the topic's newly deleted ledgers to freed_bytes(). Each response is counted once.
   void observe(const model::TopicView& topic);
-  // Some leftovers went, and that is to free so much; empty where it cannot be told.
+  // Records that subscriptions were deleted and are expected to free `bytes` (empty if unknown).
   void add_due(std::optional<std::int64_t> bytes);
-  // The topic went as a whole.
+  // Counts all remaining tracked ledgers as freed.
   void record_topic_deletion();
 
   std::optional<std::int64_t> all_bytes() const { return all_bytes_; }
-  // What removals were to free. Empty if one of them cannot be told.
+  // Total bytes that past subscription deletions were expected to free. Empty if any amount was unknown.
   std::optional<std::int64_t> due_bytes() const { return untold_ ? std::nullopt : std::optional(due_bytes_); }
   std::int64_t freed_bytes() const { return freed_bytes_; }
-  // Of freed_bytes(): the open ledger, which no removal of cursors frees, but that of the topic does.
+  // The part of freed_bytes() that was in the open ledger, which only deleting the topic can free.
   std::int64_t freed_open_bytes() const { return freed_open_bytes_; }
-  // Where freed_bytes() will be once all removals that were gave what they were to free.
+  // The value that freed_bytes() will reach once the broker has freed everything expected so far.
   std::int64_t settled_bytes() const { return settled_bytes_; }
 
   bool operator==(const ReclaimTracker&) const = default;
 
-  // Every member, for history/encoding/packing.h.
+  // Serializes the members; see history/encoding/packing.h.
   template <class Archive>
   void fields(Archive& archive) {
     archive.time(document_ms_);
@@ -55,8 +55,8 @@ class ReclaimTracker {
   TimeMs document_ms_ = 0;
   std::int64_t bound_ = 0;
   std::int64_t freed_bytes_ = 0;
-  std::int64_t kept_bytes_ = 0;  // below the bound, still there
-  std::int64_t open_bytes_ = 0;  // of them in the open ledger
+  std::int64_t kept_bytes_ = 0;  // size of the tracked ledgers that still exist
+  std::int64_t open_bytes_ = 0;  // the part of kept_bytes_ that is in the open ledger
   std::int64_t freed_open_bytes_ = 0;
   std::optional<std::int64_t> all_bytes_;
   std::int64_t due_bytes_ = 0;

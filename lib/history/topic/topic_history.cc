@@ -5,7 +5,7 @@
 namespace tidemark::history {
 namespace {
 
-// A cursor whose place is not known may need anything.
+// True if the cursor may still need `ledger`. A cursor with an unknown position is assumed to need every ledger.
 bool needs(const model::TopicView& topic, const model::CursorView& cursor, std::int64_t ledger) {
   if (cursor.kind == model::CursorKind::kReader) return false;
   if (!cursor.mark_delete || cursor.position_is_lower_bound) return true;
@@ -21,10 +21,10 @@ void TopicHistory::observe(const model::TopicView& topic, Duration growth_window
   if (reclaim) reclaim->observe(topic);
 }
 
-// The counter starts anew at each load; then only a fresh start of it says nothing of publishing.
+// A topic reload resets the message counter, so after a reload any non-zero count means new messages.
 void TopicHistory::observe_producers(const model::TopicView& topic) {
   if (topic.loaded == model::Loaded::kNo) {
-    // Nobody can be connected, and what was published before belongs to documents of that time.
+    // An unloaded topic has no producers.
     if (topic.absent_at_ms <= producers_ms_) return;
     producers_ms_ = topic.absent_at_ms;
     if (!no_producer_since_ms_) no_producer_since_ms_ = producers_ms_;
@@ -64,7 +64,7 @@ void TopicHistory::observe_ledgers(const model::TopicView& topic) {
   observe_first_ledger(topic);
 }
 
-// While the topic is unloaded its size is in no document, and what the last load said stands.
+// An unloaded topic does not report the size of its last ledger, so the last known size is kept.
 void TopicHistory::observe_last_ledger(const model::Ledger& last) {
   const bool told = last.entries && last.bytes;
   if (!told && last.id == last_ledger_) return;

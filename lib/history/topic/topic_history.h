@@ -1,6 +1,5 @@
 #pragma once
-// What a topic did as a whole, kept as change points: since when nobody published to it, when its ledgers were closed
-// (2.x tell nobody), and where its trimming stood.
+// Per-topic history: producer inactivity, ledger close times (which Pulsar 2.x does not report) and trimming progress.
 
 #include <cstddef>
 #include <cstdint>
@@ -19,30 +18,29 @@ namespace tidemark::history {
 
 class TopicHistory {
  public:
-  // Older or repeated documents change nothing. `growth_window`: of `growth`.
-  // See Growth for the two.
+  // Updates from any new data in `topic`. The two durations are passed to Growth::observe().
   void observe(const model::TopicView& topic, Duration growth_window, Duration apart);
 
-  // First document of those in a row that show no producer and nothing published; empty while there are some.
+  // Returns since when the topic has had no producers and no new messages, or nullopt if it has producers.
   std::optional<TimeMs> no_producer_since() const { return no_producer_since_ms_; }
 
-  // The newest document that told who is connected, or that it is not loaded; 0 = none.
+  // Last time the producer count was read or the topic was confirmed unloaded; 0 if never.
   TimeMs watched_ms() const { return producers_ms_; }
 
-  // When a ledger that is listed without a close time was seen closed first, at the latest. Empty when its closing was
-  // not watched.
+  // Returns when a ledger without a reported close time was first seen closed, or nullopt if the rollover was not
+  // observed.
   std::optional<TimeMs> closed_ms(std::int64_t ledger) const;
 
-  // The newest load and what was published in it, as far as we saw.
+  // The last observed values of TopicView::epoch and TopicView::messages_in.
   std::uint64_t epoch() const { return epoch_; }
   std::int64_t messages_in() const { return messages_in_; }
 
-  // The newest ledger and its size as its last load confirmed it, which no metadata tells; empty when none did.
+  // Returns the last ledger with the size it had when the topic was last loaded, if known.
   std::optional<model::Ledger> last_ledger() const;
 
   bool saw_closings() const { return !closings_.empty(); }
 
-  // The first listed ledger is a closed one that no durable cursor needs: first and newest document that showed it.
+  // The period during which the topic's oldest ledger was seen to be closed and not needed by any durable cursor.
   struct Unneeded {
     TimeMs since_ms = 0;
     TimeMs seen_ms = 0;
@@ -51,18 +49,17 @@ class TopicHistory {
 
   Growth growth;
 
-  // While there are leftovers, or were lately. Whoever judges begins and ends it.
+  // Set by the evaluator while the topic has, or recently had, abandoned or unused subscriptions.
   std::optional<ReclaimTracker> reclaim;
 
-  // The first ledger that some durable cursor needs, as it was over the last retention checks. Whoever judges adds to
-  // it.
+  // Recent samples of the ID of the first ledger that a durable cursor needs. Updated by the evaluator.
   SampleWindow bound;
-  std::vector<LastFinding> last_findings;  // about the topic as a whole
-  TimeMs seen_ms = 0;                      // last poll that had the topic
+  std::vector<LastFinding> last_findings;  // findings of topic-level rules
+  TimeMs seen_ms = 0;                      // last poll that included the topic
 
   bool operator==(const TopicHistory&) const = default;
 
-  // Every member but seen_ms, for history/encoding/packing.h.
+  // Serializes all members except seen_ms; see history/encoding/packing.h.
   template <class Archive>
   void fields(Archive& archive) {
     archive.time(producers_ms_);
@@ -98,11 +95,11 @@ class TopicHistory {
 
   TimeMs ledgers_ms_ = 0;
   std::int64_t last_ledger_ = -1;
-  std::optional<std::int64_t> last_entries_;  // of it
+  std::optional<std::int64_t> last_entries_;  // entry count of the last ledger
   std::optional<std::int64_t> last_bytes_;
   std::int64_t first_ledger_ = -1;
-  TimeMs first_unneeded_since_ms_ = 0;                     // 0 = it is needed
-  std::vector<std::pair<std::int64_t, TimeMs>> closings_;  // by ledger, those still listed
+  TimeMs first_unneeded_since_ms_ = 0;                     // 0 while a cursor needs the oldest ledger
+  std::vector<std::pair<std::int64_t, TimeMs>> closings_;  // (ledger ID, observed close time), sorted by ID
 };
 
 }  // namespace tidemark::history

@@ -1,4 +1,4 @@
-// What operators and owners say about a cursor: whose it is, and that it is meant to be so.
+// Tests for subscription owners and silences.
 #include "detect/evaluate.h"
 #include "detect/naming/silences.h"
 #include "support/catch.h"
@@ -15,7 +15,7 @@ namespace {
 
 constexpr TimeMs kNow = kStart + 20 * kDay;
 
-// `names` left behind by all for twenty days, the first ones furthest; judged once.
+// Fixture with subscriptions that have been inactive for twenty days.
 struct Leftovers {
   detect::Thresholds limits;
   model::NamespaceView ns;
@@ -69,7 +69,7 @@ std::optional<std::string> text_in(const model::Evidence& evidence, const std::s
 
 }  // namespace
 
-TEST_CASE("an owner is told by the subscription, else by its namespace, else by a pattern") {
+TEST_CASE("the owner comes from the subscription, then the namespace, then a pattern") {
   Leftovers bench;
   bench.limits.owners = {{" \\[audit-", "team-audit"}, {"^persistent://acme/shop/", "team-shop"}, {".", "platform"}};
   bench.add("mine", {101, 19});
@@ -86,13 +86,13 @@ TEST_CASE("an owner is told by the subscription, else by its namespace, else by 
   CHECK(owners() == "anna team-audit team-shop ");
   bench.ns.properties["owner"] = "team-ns";
   CHECK(owners() == "anna team-ns team-ns ");
-  mine.properties["owner"] = "";  // says nothing
+  mine.properties["owner"] = "";  // an empty owner is ignored
   bench.ns.properties["owner"] = "";
   CHECK(owners() == "team-shop team-audit team-shop ");
   CHECK(text_in(finding_on(bench.evaluate(), "audit-1").evidence, "owner") == "team-audit");
 }
 
-TEST_CASE("patterns are for what is not ok, properties for all") {
+TEST_CASE("healthy cursors get an owner from properties but not from patterns") {
   Leftovers bench;
   bench.limits.owners = {{".", "platform"}};
   bench.limits.silences = {{".", {"all is well", {}}}};
@@ -104,7 +104,7 @@ TEST_CASE("patterns are for what is not ok, properties for all") {
   CHECK(bench.evaluate().cursors.at(0).owner == "anna");
 }
 
-TEST_CASE("nothing is silenced where nothing is said yet") {
+TEST_CASE("a cursor that has never been classified is not silenced") {
   Leftovers bench;
   bench.limits.owners = {{".", "platform"}};
   bench.limits.silences = {{".", {"all is well", {}}}};
@@ -117,7 +117,7 @@ TEST_CASE("nothing is silenced where nothing is said yet") {
   CHECK(evaluation.findings.empty());
 }
 
-TEST_CASE("an exception keeps state and figures and takes the finding down") {
+TEST_CASE("a silence lowers the severity but keeps the state and byte counts") {
   Leftovers bench;
   bench.add("slow", {101, 19});
   bench.add("gone", {102, 19});
@@ -135,7 +135,7 @@ TEST_CASE("an exception keeps state and figures and takes the finding down") {
   REQUIRE(slow.exception);
   CHECK(slow.exception->reason == "read once a year");
   CHECK(slow.exception->until_ms == kNow + kDay);
-  // What the other one frees while this one stays: nothing.
+  // The silenced subscription is the slowest, so deleting the other one frees nothing.
   CHECK(slow.topic_reclaimable_bytes == 0);
   CHECK(evaluation.cursors.at(1).topic_reclaimable_bytes == 0);
   CHECK(evaluation.cursors.at(1).severity == Severity::kWarning);
@@ -148,19 +148,19 @@ TEST_CASE("an exception keeps state and figures and takes the finding down") {
   CHECK_FALSE(text_in(finding_on(evaluation, "gone").evidence, "exception"));
 }
 
-TEST_CASE("a verdict that is only kept stays silenced") {
+TEST_CASE("a finding retained during an outage stays silenced") {
   Leftovers bench;
   bench.add("slow", {101, 19});
   bench.limits.silences = {{"slow", {"why", {}}}};
   REQUIRE(bench.evaluate().cursors.at(0).state == State::kAbandoned);
-  const auto later = bench.evaluate(kNow + 3 * kDay);  // no document since
+  const auto later = bench.evaluate(kNow + 3 * kDay);  // no new responses for three days
   CHECK(later.cursors.at(0).state == State::kUnknown);
   CHECK(later.cursors.at(0).last_state == State::kAbandoned);
   CHECK(later.cursors.at(0).severity == Severity::kInfo);
   CHECK(finding_on(later, "slow").severity == Severity::kInfo);
 }
 
-TEST_CASE("the property tidemark.keep is an exception, unless it says false") {
+TEST_CASE("the tidemark.keep property silences a subscription unless it is false") {
   Leftovers bench;
   bench.add("slow", {101, 19});
   auto& slow = bench.cursors.at(0);
@@ -185,7 +185,7 @@ TEST_CASE("the property tidemark.keep is an exception, unless it says false") {
   CHECK(bench.evaluate().cursors.at(0).exception->reason.size() == 200);
 }
 
-TEST_CASE("an exception ends, and the next one that matches takes its place") {
+TEST_CASE("the next matching silence applies when one expires") {
   detect::Thresholds limits;
   limits.silences = {{"slow", {"first", kNow}}, {"slow", {"second", kNow + kDay}}, {"[", {"bad", {}}}};
   const auto bad = detect::Silences::compile(limits.silences);
@@ -207,7 +207,7 @@ TEST_CASE("an exception ends, and the next one that matches takes its place") {
         "the exception 'slow' ended with 2025-01-21: what it silenced speaks again (it was: first)");
 }
 
-TEST_CASE("a finding about a topic has an owner and an exception, too") {
+TEST_CASE("owners and silences also apply to topic findings") {
   Leftovers bench;
   bench.seen.topic.ledger_open = true;
   bench.add("alive", {103, 49}, 1);
@@ -220,7 +220,7 @@ TEST_CASE("a finding about a topic has an owner and an exception, too") {
   CHECK(text_in(evaluation.findings[0].evidence, "exception") == "small");
 }
 
-TEST_CASE("a pattern for a topic is one for its partitions") {
+TEST_CASE("a topic pattern also matches the topic's partitions") {
   const auto matches = [](const char* pattern, const char* topic) {
     return detect::CursorPattern::compile(pattern).value().matches(detect::Subject(topic, "s"));
   };
@@ -232,7 +232,7 @@ TEST_CASE("a pattern for a topic is one for its partitions") {
   CHECK_FALSE(matches(R"(/orders \[)", "persistent://acme/shop/orders-eu"));
 }
 
-TEST_CASE("no name is too long for a pattern") {
+TEST_CASE("patterns handle very long names") {
   Leftovers bench;
   bench.limits.silences = {{R"(\[(a|b)*c)", {"why", {}}}};
   bench.add(std::string(1 << 20, 'a'), {101, 19});

@@ -17,7 +17,7 @@ Ledgers three() {
 
 }  // namespace
 
-TEST_CASE("one hole in front of everything else, however the ranges are cut") {
+TEST_CASE("a hole is found regardless of how the acknowledged ranges are split") {
   const std::vector<std::vector<AckRange>> spellings{
       {{{100, 19}, {102, 9}}},
       {{{100, 19}, {101, 49}}, {{101, 49}, {101, 99}}, {{102, -1}, {102, 9}}},
@@ -34,8 +34,8 @@ TEST_CASE("one hole in front of everything else, however the ranges are cut") {
   }
 }
 
-TEST_CASE("several holes are counted and summed, what nobody acknowledged at the end is none") {
-  // 2 open, 3 acknowledged, 1 open, 2 acknowledged, the rest waits.
+TEST_CASE("multiple holes are summed and the unacknowledged tail is not a hole") {
+  // Entries: 2 unacknowledged, 3 acknowledged, 1 unacknowledged, 2 acknowledged, then unacknowledged to the end.
   const auto hole = detect::find_hole(three(), {100, 3}, {{{100, 5}, {100, 8}}, {{100, 9}, {100, 11}}});
   REQUIRE(hole.has_value());
   CHECK(hole->holes == 2);
@@ -44,7 +44,7 @@ TEST_CASE("several holes are counted and summed, what nobody acknowledged at the
   CHECK(hole->last == Position{100, 5});
 }
 
-TEST_CASE("a hole over a ledger border is one hole") {
+TEST_CASE("a hole that spans a ledger boundary counts once") {
   const auto hole = detect::find_hole(three(), {100, 17}, {{{101, 1}, {101, 9}}});
   REQUIRE(hole.has_value());
   CHECK(hole->holes == 1);
@@ -53,15 +53,15 @@ TEST_CASE("a hole over a ledger border is one hole") {
   CHECK(hole->entries == 4);
 }
 
-TEST_CASE("no acknowledged entry behind the mark-delete: no hole") {
+TEST_CASE("there is no hole without a gap after the mark-delete position") {
   CHECK_FALSE(detect::find_hole(three(), {100, 14}, {}));
   CHECK_FALSE(detect::find_hole(three(), {101, 50}, {{{100, 3}, {100, 9}}}));
-  // Joined to the mark-delete itself.
+  // The acknowledged range starts directly after the mark-delete position.
   CHECK_FALSE(detect::find_hole(three(), {100, 14}, {{{100, 14}, {100, 18}}}));
   CHECK_NOTHROW(detect::find_hole(Ledgers{}, {1, 1}, {{{1, 3}, {1, 5}}}));
 }
 
-TEST_CASE("a mark-delete in a ledger that is gone") {
+TEST_CASE("a hole is found when the mark-delete position is in a deleted ledger") {
   const auto hole = detect::find_hole(three(), {90, 7}, {{{100, 4}, {100, 9}}});
   REQUIRE(hole.has_value());
   CHECK(hole->first == Position{100, 0});

@@ -1,4 +1,4 @@
-// Own patterns, and names that nobody would choose; what the built-in rules say is in origin_names_test.cc.
+// Tests for configured origin patterns and malformed names. Built-in rules are tested in origin_names_test.cc.
 #include "detect/naming/origin.h"
 
 #include "support/catch.h"
@@ -8,7 +8,7 @@ namespace origin_test {
 using namespace tidemark;
 using model::Origin;
 
-TEST_CASE("own patterns come first, and a bad one is named") {
+TEST_CASE("configured origin patterns take precedence and invalid ones are reported") {
   const auto patterns = detect::OriginPatterns::compile({{"^billing-", Origin::kBatchJob}}).value();
   CHECK(patterns.of("billing-test").origin == Origin::kBatchJob);
   const auto chosen = detect::OriginPatterns::compile({{"^iphone-", Origin::kNamed}}).value();
@@ -20,7 +20,7 @@ TEST_CASE("own patterns come first, and a bad one is named") {
   CHECK(bad.error().text().find("'('") != std::string::npos);
 }
 
-TEST_CASE("a hostile name of any length is only a name") {
+TEST_CASE("very long and binary names are classified safely") {
   const auto patterns = detect::OriginPatterns::compile({}).value();
   CHECK(patterns.of(std::string(1 << 20, 'a')).origin == Origin::kNamed);
   CHECK_NOTHROW(patterns.of(std::string(5000, '-')));

@@ -16,7 +16,7 @@ model::Fact fact(const model::CursorVerdict& verdict, const std::string& name) {
   return at == all.end() ? model::Fact{} : at->second;
 }
 
-// A consumer that asks for more, entries it has not been sent, and nothing sent.
+// A subscription with undispatched backlog and a consumer that has available permits.
 Bench unsent() {
   Bench bench;
   auto& cursor = bench.seen.cursor;
@@ -38,7 +38,7 @@ Bench internal(model::CursorKind kind) {
 
 }  // namespace
 
-TEST_CASE("a hole that stands for a while, with somebody there or not needed") {
+TEST_CASE("a hole that persists for stuck_after is reported as ack_hole") {
   Bench bench;
   bench.seen.cursor.acked = {{{101, 29}, {101, 99}}};
   bench.seen.cursor.consumer_list = {{"c-1", 100, 3, false}, {"c-2", 100, 9, false}};
@@ -53,25 +53,24 @@ TEST_CASE("a hole that stands for a while, with somebody there or not needed") {
   CHECK(cursor.age_low_ms == 30 * kMinute);
   CHECK(has_finding(evaluation, "ack_hole"));
 
-  SECTION("it moves") { CHECK(bench.state(kStart + 31 * kMinute, {101, 20}, 2) == State::kOk); }
-  SECTION("delayed messages account for it") {
+  SECTION("the cursor advances") { CHECK(bench.state(kStart + 31 * kMinute, {101, 20}, 2) == State::kOk); }
+  SECTION("delayed messages explain the hole") {
     bench.seen.cursor.delayed_entries = 10;
     bench.seen.cursor.backlog_entries = 160;
     bench.seen.cursor.type = "Shared";
     CHECK(bench.state(kStart + 31 * kMinute, {101, 19}, 2) == State::kOk);
   }
-  SECTION("an open transaction may") {
+  SECTION("an open transaction may explain the hole") {
     bench.seen.topic.open_transactions = 1;
     CHECK(bench.state(kStart + 31 * kMinute, {101, 19}, 2) == State::kOk);
   }
-  SECTION("a replicator's counts as well") {
+  SECTION("replicators are also checked") {
     bench.seen.cursor.kind = model::CursorKind::kReplicator;
     CHECK(bench.state(kStart + 31 * kMinute, {101, 19}, 0) == State::kAckHole);
   }
 }
 
-// A broker that is left alone, or a topic that is asked for rarely: what came of it meanwhile nobody knows.
-TEST_CASE("what stands is proven by when it was read, not by the time since") {
+TEST_CASE("stuck time is measured up to the last position read") {
   Bench bench;
   bench.seen.topic.refresh_interval = Duration{kHour};
   bench.seen.cursor.acked = {{{101, 29}, {101, 99}}};
@@ -87,7 +86,7 @@ TEST_CASE("what stands is proven by when it was read, not by the time since") {
   CHECK(unread(kStart + 50 * kMinute, kStart + 41 * kMinute) == State::kAckHole);
 }
 
-TEST_CASE("consumers that hold messages and get no more") {
+TEST_CASE("consumers blocked by unacknowledged messages are reported") {
   Bench bench;
   bench.seen.cursor.type = "Shared";
   bench.seen.cursor.unacked_messages = 50;
@@ -97,16 +96,16 @@ TEST_CASE("consumers that hold messages and get no more") {
     bench.seen.cursor.blocked_on_unacked = true;
     CHECK(later() == State::kUnackedBlocked);
   }
-  SECTION("a flag with nothing unacknowledged is a false one") {
+  SECTION("a blocked flag without unacknowledged messages is ignored") {
     bench.seen.cursor.blocked_on_unacked = true;
     bench.seen.cursor.unacked_messages = 0;
     CHECK(later() == State::kOk);
   }
-  SECTION("every consumer is, by its own limit") {
+  SECTION("all consumers are blocked") {
     bench.seen.cursor.consumer_list = {{"a", 980, 25, true}, {"b", 0, 25, false}};
     CHECK(later() == State::kUnackedBlocked);
   }
-  SECTION("one of two is, and the other works") {
+  SECTION("only one of two consumers is blocked") {
     bench.seen.cursor.consumer_list = {{"a", 980, 25, true}, {"b", 900, 0, false}};
     CHECK(later() == State::kOk);
     bench.seen.cursor.type = "Key_Shared";
@@ -119,32 +118,32 @@ TEST_CASE("consumers that hold messages and get no more") {
   }
 }
 
-TEST_CASE("a dispatcher that sends nothing to those who ask") {
+TEST_CASE("a subscription is stalled if nothing is dispatched despite available permits") {
   auto bench = unsent();
   auto& cursor = bench.seen.cursor;
   CHECK(bench.state(kStart, {101, 19}, 1) == State::kOk);
-  bench.seen.topic.messages_in = 1'000'000;  // what waits is nothing beside what comes: no lag
+  bench.seen.topic.messages_in = 1'000'000;  // a high publish rate keeps the backlog below the lag threshold
   const auto later = [&] { return bench.poll(kStart + 30 * kMinute, {101, 19}, 1).cursors.at(0); };
-  SECTION("for stuck_after, and no sooner") {
+  SECTION("the stall is reported only after stuck_after") {
     CHECK(bench.state(kStart + 29 * kMinute, {101, 19}, 1) == State::kOk);
     const auto verdict = later();
     CHECK(verdict.state == State::kStalled);
     CHECK(fact(verdict, "false_block") == model::Fact{false});
     CHECK(verdict.age_low_ms == 30 * kMinute);
   }
-  SECTION("a block flag with nothing unacknowledged is named as false") {
+  SECTION("a spurious blocked flag on the subscription appears in the evidence") {
     cursor.blocked_on_unacked = true;
     CHECK(fact(later(), "false_block") == model::Fact{true});
   }
-  SECTION("a consumer's flag too") {
+  SECTION("a spurious blocked flag on a consumer appears in the evidence") {
     cursor.consumer_list = {{"c-1", 1000, 0, true}};
     CHECK(fact(later(), "false_block") == model::Fact{true});
   }
-  SECTION("it sent something") {
+  SECTION("a message was dispatched") {
     cursor.messages_out = 21;
     CHECK(later().state == State::kOk);
   }
-  SECTION("it read on") {
+  SECTION("the read position advanced") {
     cursor.read_position = model::Position{101, 21};
     CHECK(later().state == State::kOk);
   }
@@ -152,15 +151,15 @@ TEST_CASE("a dispatcher that sends nothing to those who ask") {
     cursor.read_position = model::Position{103, 50};
     CHECK(later().state == State::kOk);
   }
-  SECTION("what is left is delayed") {
+  SECTION("the whole backlog is delayed") {
     cursor.delayed_entries = 230;
     CHECK(later().state == State::kDelayed);
   }
-  SECTION("nobody asks") {
+  SECTION("no consumer has permits") {
     cursor.consumer_list = {{"c-1", 0, 0, false}};
     CHECK(later().state == State::kOk);
   }
-  SECTION("only a standby asks") {
+  SECTION("only a standby consumer has permits") {
     cursor.type = "Failover";
     cursor.active_consumer = "c-2";
     cursor.consumer_list = {{"c-1", 1000, 0, false}, {"c-2", 0, 0, false}};
@@ -168,28 +167,28 @@ TEST_CASE("a dispatcher that sends nothing to those who ask") {
     cursor.active_consumer = "";
     CHECK(bench.state(kStart + 31 * kMinute, {101, 19}, 1) == State::kOk);
   }
-  SECTION("an open transaction caps what may be read") {
+  SECTION("an open transaction blocks dispatch") {
     bench.seen.topic.open_transactions = 1;
     CHECK(later().state == State::kOk);
   }
-  SECTION("a load starts it anew") {
+  SECTION("a topic reload restarts the timer") {
     ++bench.seen.topic.epoch;
     CHECK(later().state == State::kOk);
   }
-  SECTION("a finding outlives the documents it was made from, and clears with what speaks against it") {
+  SECTION("the finding is retained on stale data and cleared when the backlog is empty") {
     REQUIRE(later().state == State::kStalled);
     cursor.consumers_at_ms = cursor.backlog_at_ms = kStart + 50 * kMinute;
     const auto kept = bench.poll(kStart + 50 * kMinute, {101, 19}, 1, false).cursors.at(0);
     CHECK(kept.state == State::kUnknown);
     CHECK(kept.last_state == State::kStalled);
-    CHECK(kept.age_low_ms == 50 * kMinute);  // of its place, though a consumer was just seen
+    CHECK(kept.age_low_ms == 50 * kMinute);  // the age is the time since the position last moved
     cursor.consumers_at_ms = cursor.backlog_at_ms = kStart + 51 * kMinute;
     cursor.backlog_entries = 0;
     CHECK(bench.poll(kStart + 51 * kMinute, {101, 19}, 1, false).cursors.at(0).state == State::kOk);
   }
 }
 
-TEST_CASE("what consumers ask for stands until it is due to be asked again, however often sweeps come") {
+TEST_CASE("consumer details stay valid until their refresh is overdue") {
   auto bench = unsent();
   auto& cursor = bench.seen.cursor;
   bench.seen.topic.refresh_interval = Duration{10 * kMinute};
@@ -202,16 +201,16 @@ TEST_CASE("what consumers ask for stands until it is due to be asked again, howe
       cursor.consumers_at_ms = cursor.backlog_at_ms = now;
       if (positions) cursor.position_at_ms = now;
       const auto verdict = bench.poll(now, {101, 19}, 1, false).cursors.at(0);
-      const bool stale = now > read + 12 * kMinute;  // when it was due, and two polls
+      const bool stale = now > read + 12 * kMinute;  // the refresh interval plus two polls
       CHECK(verdict.state == (stale ? State::kUnknown : state));
       CHECK(verdict.last_state == (stale ? std::optional(state) : std::nullopt));
     }
   };
-  SECTION("nothing is sent") {
+  SECTION("stalled subscription") {
     REQUIRE(bench.state(read, {101, 19}, 1) == State::kStalled);
     holds(State::kStalled, GENERATE(true, false));
   }
-  SECTION("they hold messages") {
+  SECTION("blocked consumers") {
     cursor.type = "Shared";
     cursor.consumer_list = {{"a", 0, 25, false}};
     cursor.messages_out = 21;
@@ -220,12 +219,12 @@ TEST_CASE("what consumers ask for stands until it is due to be asked again, howe
   }
 }
 
-TEST_CASE("a replicator that is cut off, or stands while its backlog grows") {
+TEST_CASE("a replicator is stalled if it is disconnected or stops while its backlog grows") {
   auto bench = internal(model::CursorKind::kReplicator);
   auto& cursor = bench.seen.cursor;
   cursor.connected = true;
   cursor.backlog_entries = 230;
-  SECTION("cut off") {
+  SECTION("disconnected with backlog") {
     cursor.connected = false;
     CHECK(bench.state(kStart, {101, 19}) == State::kOk);
     CHECK(bench.state(kStart + 14 * kMinute, {101, 19}) == State::kOk);
@@ -233,7 +232,7 @@ TEST_CASE("a replicator that is cut off, or stands while its backlog grows") {
     cursor.connected = true;
     CHECK(bench.state(kStart + 16 * kMinute, {101, 19}) == State::kOk);
   }
-  SECTION("what it has to send is told no more, and its place is") {
+  SECTION("the position is fresh but the backlog count is stale") {
     cursor.connected = false;
     bench.state(kStart, {101, 19});
     CHECK(bench.state(kStart + 15 * kMinute, {101, 19}) == State::kStalled);
@@ -242,13 +241,13 @@ TEST_CASE("a replicator that is cut off, or stands while its backlog grows") {
     CHECK(verdict.state == State::kUnknown);
     CHECK(verdict.last_state == State::kStalled);
   }
-  SECTION("cut off with nothing to send") {
+  SECTION("disconnected without backlog") {
     cursor.connected = false;
     cursor.backlog_entries = 0;
     bench.state(kStart, {103, 49});
     CHECK(bench.state(kStart + 15 * kMinute, {103, 49}) == State::kOk);
   }
-  SECTION("stood because all was sent, and its place was not read since something waits") {
+  SECTION("the position has not been read since the backlog appeared") {
     bench.seen.topic.refresh_interval = Duration{6 * kHour};
     cursor.backlog_entries = 0;
     bench.state(kStart, {103, 49});
@@ -264,7 +263,7 @@ TEST_CASE("a replicator that is cut off, or stands while its backlog grows") {
     bench.seen.topic.refresh_interval = Duration{0};
     CHECK(bench.state(kStart + 2 * kHour, {103, 49}) == State::kStalled);
   }
-  SECTION("stands, and more comes") {
+  SECTION("the position is unchanged and the backlog grows") {
     bench.state(kStart, {101, 19});
     CHECK(bench.state(kStart + 15 * kMinute, {101, 19}) == State::kOk);
     cursor.backlog_entries = 231;
@@ -273,12 +272,12 @@ TEST_CASE("a replicator that is cut off, or stands while its backlog grows") {
   }
 }
 
-// A disk that grows by 4 points a day for a week, and a replicator that is cut off at the end of it.
-TEST_CASE("a replicator that is cut off while a disk fills is critical") {
+// Disk usage grows by 4 percentage points per day for a week, and then the replicator disconnects.
+TEST_CASE("a disconnected replicator is critical while a disk is filling") {
   struct Row {
     const char* name;
     double per_day;
-    std::int64_t more;  // waits at the end
+    std::int64_t more;  // backlog growth in entries
     model::Severity severity;
   };
   const std::vector<Row> rows{{"the disk fills", 0.04, 1, model::Severity::kCritical},
@@ -321,31 +320,31 @@ TEST_CASE("compaction is overdue at twice its threshold") {
     bench.state(kStart, {101, 19});
     return bench.state(kStart + time, {101, 19});
   };
-  SECTION("above") {
+  SECTION("backlog above twice the threshold") {
     bench.compaction_threshold = 1149;
     CHECK(after(29 * kMinute) == State::kOk);
     CHECK(after(30 * kMinute) == State::kStalled);
   }
-  SECTION("not above") {
+  SECTION("backlog at exactly twice the threshold") {
     bench.compaction_threshold = 1150;
     CHECK(after(30 * kMinute) == State::kOk);
   }
-  SECTION("started by hand: only time tells") {
+  SECTION("without a threshold only the time limit applies") {
     CHECK(after(23 * kHour) == State::kOk);
     CHECK(after(24 * kHour) == State::kStalled);
   }
 }
 
-TEST_CASE("a deduplication snapshot is overdue at twice its interval, however long it stands") {
+TEST_CASE("a deduplication cursor is stalled only beyond twice its snapshot interval") {
   auto bench = internal(model::CursorKind::kDedup);
   bench.dedup_interval = 115;
-  SECTION("above") { bench.dedup_interval = 114; }
+  SECTION("backlog above twice the interval") { bench.dedup_interval = 114; }
   bench.state(kStart, {101, 19});
   const bool above = bench.dedup_interval == 114;
   CHECK(bench.state(kStart + 100 * kDay, {101, 19}) == (above ? State::kStalled : State::kOk));
 }
 
-TEST_CASE("a dedup cursor without a ledger stands since its load") {
+TEST_CASE("a deduplication cursor in state NoLedger has not moved since the topic was loaded") {
   auto bench = internal(model::CursorKind::kDedup);
   bench.dedup_interval = 10;
   bench.seen.cursor.cursor_state = "NoLedger";
@@ -353,14 +352,14 @@ TEST_CASE("a dedup cursor without a ledger stands since its load") {
   CHECK(bench.state(kStart, {101, -1}) == State::kStalled);
 }
 
-TEST_CASE("another internal cursor stalls by time alone") {
+TEST_CASE("other internal cursors are stalled after internal_stuck_after") {
   auto bench = internal(model::CursorKind::kSystem);
   bench.state(kStart, {101, 19});
   CHECK(bench.state(kStart + 23 * kHour, {101, 19}) == State::kOk);
   CHECK(bench.state(kStart + 24 * kHour, {101, 19}) == State::kStalled);
 }
 
-TEST_CASE("a document that is looked at twice proves no window") {
+TEST_CASE("evaluating the same response twice does not complete the lag window") {
   TopicBench bench;
   bench.snapshot.interval = Duration{kHour};
   auto& cursor = bench.add("sub", {101, 9});
@@ -371,7 +370,7 @@ TEST_CASE("a document that is looked at twice proves no window") {
   CHECK(bench.poll(kStart + 2 * kHour).cursors.at(0).state == State::kLagging);
 }
 
-TEST_CASE("how many are delayed must have been told within the window") {
+TEST_CASE("lag detection requires a current delayed count") {
   TopicBench bench;
   bench.snapshot.interval = Duration{kHour};
   auto& cursor = bench.add("sub", {101, 9});
@@ -381,37 +380,36 @@ TEST_CASE("how many are delayed must have been told within the window") {
   bench.sweep_only = true;
   cursor.backlog_entries = 90;
   CHECK(bench.poll(kStart + kHour).cursors.at(0).state != State::kLagging);
-  cursor.backlog_entries = 200;  // more than all that was there at the window's start
+  cursor.backlog_entries = 200;  // exceeds the backlog at the start of the window
   CHECK(bench.poll(kStart + 2 * kHour).cursors.at(0).state != State::kLagging);
   bench.sweep_only = false;
-  CHECK(bench.poll(kStart + 3 * kHour).cursors.at(0).state != State::kLagging);  // a window begins
+  CHECK(bench.poll(kStart + 3 * kHour).cursors.at(0).state != State::kLagging);  // the lag window starts here
   CHECK(bench.poll(kStart + 4 * kHour).cursors.at(0).state == State::kLagging);
 }
 
-TEST_CASE("consumers that do not keep up") {
+TEST_CASE("consumers that do not keep up are reported as lagging") {
   Bench bench;
   auto& cursor = bench.seen.cursor;
   bench.seen.topic.messages_in = 1000;
   cursor.backlog_entries = 600;
   CHECK(bench.state(kStart, {101, 19}, 1) == State::kOk);
-  bench.seen.topic.messages_in = 2800;  // 60 a minute
+  bench.seen.topic.messages_in = 2800;  // 60 messages per minute
   const auto state = [&](std::int64_t backlog) {
     cursor.backlog_entries = backlog;
     return bench.state(kStart + 30 * kMinute, {101, 20}, 1);
   };
-  SECTION("ten minutes' worth is the floor") { CHECK(state(600) == State::kOk); }
-  SECTION("above it, and not shrinking") { CHECK(state(601) == State::kLagging); }
-  SECTION("shrinking") { CHECK(state(599) == State::kOk); }
-  SECTION("in batches of ten an entry is worth ten messages") {
+  SECTION("a backlog equal to lag_floor is healthy") { CHECK(state(600) == State::kOk); }
+  SECTION("a backlog above lag_floor that is not shrinking is lagging") { CHECK(state(601) == State::kLagging); }
+  SECTION("a shrinking backlog is healthy") { CHECK(state(599) == State::kOk); }
+  SECTION("batching is taken into account") {
     bench.seen.topic.entries_per_message = 0.1;
     CHECK(state(600) == State::kLagging);
   }
-  SECTION("nothing published: any backlog that stays") {
+  SECTION("without publishing any persistent backlog is lagging") {
     bench.seen.topic.messages_in = 1000;
     CHECK(state(600) == State::kLagging);
   }
-  // "does not keep up with what is published" was said where nothing is.
-  SECTION("the line says what there is to keep up with") {
+  SECTION("the summary describes the cause of the lag") {
     const auto line = [&](std::int64_t messages_in, std::int64_t permits) {
       bench.seen.topic.messages_in = messages_in;
       cursor.type = "Shared";
@@ -427,11 +425,11 @@ TEST_CASE("consumers that do not keep up") {
     CHECK(line(1000, 10) == "takes nothing off its backlog, and nothing is published" + rest);
     CHECK(line(1000, 0) == "its consumers ask for nothing, and nothing is published" + rest);
   }
-  SECTION("all of it delayed, or none left") {
+  SECTION("an empty backlog is healthy") {
     cursor.delayed_entries = 1;
     CHECK(state(0) == State::kOk);
   }
-  SECTION("who lags does until it is clearly less") {
+  SECTION("lagging ends only when the backlog is clearly smaller") {
     REQUIRE(state(620) == State::kLagging);
     const auto next = [&](int minute, std::int64_t backlog) {
       bench.seen.topic.messages_in = 2800 + 60 * (minute - 30);
@@ -444,11 +442,11 @@ TEST_CASE("consumers that do not keep up") {
     CHECK(next(34, 470) == State::kOk);
     CHECK(next(35, 590) == State::kOk);
   }
-  SECTION("less than a window seen") {
+  SECTION("lag is not reported before a full window has passed") {
     cursor.backlog_entries = 900;
     CHECK(bench.state(kStart + 29 * kMinute, {101, 20}, 1) == State::kOk);
   }
-  SECTION("who just came back has a window of his own") {
+  SECTION("a reconnecting consumer starts a new window") {
     cursor.backlog_entries = 900;
     bench.state(kStart + 20 * kMinute, {101, 20}, 0);
     CHECK(bench.state(kStart + 30 * kMinute, {101, 20}, 1) == State::kOk);
@@ -457,8 +455,8 @@ TEST_CASE("consumers that do not keep up") {
   }
 }
 
-// The sweep counts what waits once a minute; how much of it is delayed is asked for now and then.
-TEST_CASE("delayed messages that came since the statistics were read are not what consumers leave undone") {
+// Broker stats report the backlog every minute, but the delayed count is fetched less often.
+TEST_CASE("delayed messages published since the last topic stats do not count as lag") {
   Bench bench;
   auto& cursor = bench.seen.cursor;
   const auto sweep = [&](int minute, std::int64_t backlog) {
@@ -473,16 +471,16 @@ TEST_CASE("delayed messages that came since the statistics were read are not wha
     bench.seen.topic.messages_in = 1000 + 60 * minute;
     return bench.state(kStart + minute * kMinute, {101, 19}, 1);
   };
-  // A few are due and on their way.
+  // Only five messages are due.
   CHECK(statistics(0, 600, 595) == State::kOk);
   for (int minute = 1; minute < 120; ++minute) CHECK(sweep(minute, 600 + 10 * minute) == State::kOk);
   CHECK(statistics(120, 1800, 1795) == State::kOk);
 
-  // Due, and not taken: said where the statistics show it, and until they show something else.
+  // Topic stats show a due backlog. The state stays `lagging` until newer topic stats contradict it.
   CHECK(statistics(160, 1900, 600) == State::kLagging);
   CHECK(sweep(161, 1910) == State::kLagging);
   CHECK(sweep(170, 1800) == State::kLagging);
-  // Nor may fewer than were delayed some time ago be all delayed: it would come and go with each look.
+  // A backlog below an outdated delayed count must not switch the state to `delayed`.
   CHECK(sweep(170, 590) == State::kLagging);
   CHECK(statistics(171, 600, 600) == State::kDelayed);
   CHECK(sweep(172, 610) == State::kDelayed);

@@ -8,7 +8,7 @@ namespace age_test {
 using namespace tidemark;
 using namespace tidemark::testing;
 
-TEST_CASE("the broker's clocks of this load bound the last activity") {
+TEST_CASE("broker timestamps bound the last activity") {
   OneCursor seen;
   seen.at(kStart, {101, 19});
   seen.cursor.flow_ms = kStart - 2 * kDay;
@@ -19,7 +19,7 @@ TEST_CASE("the broker's clocks of this load bound the last activity") {
   CHECK(bounds.earliest == kStart - kDay);
 }
 
-TEST_CASE("a mark-delete that expiry moved says nothing of when somebody was there") {
+TEST_CASE("an advance caused by expiry does not prove client activity") {
   OneCursor seen;
   seen.at(kStart, {101, 19});
   seen.cursor.flow_ms = kStart - 9 * kDay;
@@ -30,37 +30,37 @@ TEST_CASE("a mark-delete that expiry moved says nothing of when somebody was the
   CHECK(bounds.earliest == kStart - 9 * kDay);
 }
 
-TEST_CASE("with both clocks at zero the load's start bounds it, unless an admin may have moved the cursor") {
+TEST_CASE("without broker timestamps the topic load time bounds the last activity") {
   OneCursor seen;
   seen.at(kStart, {101, 19});
   seen.topic.epoch_started_ms = kStart - 3 * kDay;
-  SECTION("never moved") {
+  SECTION("the cursor never moved") {
     seen.cursor.cursor_state = "NoLedger";
     CHECK(history::bounds_from_responses(seen.topic, seen.cursor).latest == kStart - 3 * kDay);
   }
-  SECTION("one write, the subscription's own") {
+  SECTION("the cursor ledger has only its initial write") {
     seen.cursor.cursor_ledger_last_entry = 1;
     CHECK(history::bounds_from_responses(seen.topic, seen.cursor).latest == kStart - 3 * kDay);
   }
-  SECTION("written since") {
+  SECTION("later cursor ledger writes remove the bound") {
     seen.cursor.cursor_ledger_last_entry = 2;
     CHECK_FALSE(history::bounds_from_responses(seen.topic, seen.cursor).latest);
   }
 }
 
-TEST_CASE("a subscription younger than the load that nobody ever used is as old as itself") {
+TEST_CASE("a subscription that was never used is idle since its creation") {
   OneCursor seen;
   seen.at(kStart, {101, -1});
   seen.topic.epoch_started_ms = kStart - 3 * kDay;
   seen.cursor.cursor_ledger_last_entry = 0;
   seen.cursor.ledger_switched_ms = kStart - kHour;
-  seen.cursor.created_ms = kStart - kHour + 5;  // another clock tick, the same act
+  seen.cursor.created_ms = kStart - kHour + 5;  // the two creation timestamps differ slightly
   const auto bounds = history::bounds_from_responses(seen.topic, seen.cursor);
   CHECK(bounds.latest == kStart - kHour + 5);
   CHECK(bounds.earliest == kStart - kHour + 5);
 }
 
-TEST_CASE("an unloaded topic: the cursor's node was written last when the topic was closed") {
+TEST_CASE("the metadata modification date bounds activity on an unloaded topic") {
   OneCursor seen;
   seen.topic.loaded = model::Loaded::kNo;
   seen.at(kStart, {101, 19});
@@ -74,7 +74,7 @@ TEST_CASE("an unloaded topic: the cursor's node was written last when the topic 
   CHECK_FALSE(history::bounds_from_responses(seen.topic, seen.cursor).latest);
 }
 
-TEST_CASE("an unloaded topic whose broker was killed: a node that was never written again bounds nothing") {
+TEST_CASE("cursor metadata that was never rewritten gives no upper bound") {
   OneCursor seen;
   seen.topic.loaded = model::Loaded::kNo;
   seen.at(kStart, {101, -1});
@@ -85,7 +85,7 @@ TEST_CASE("an unloaded topic whose broker was killed: a node that was never writ
   CHECK(bounds.earliest == kStart - 90 * kDay);
 }
 
-TEST_CASE("an acknowledged entry is younger than the close of the ledger before its own") {
+TEST_CASE("the previous ledger's close time is a lower bound on the last activity") {
   OneCursor seen;
   seen.topic.ledgers = model::Ledgers{{{101, 100, 1000, kStart - 5 * kDay, false}, {102, 50, 500, {}, false}}};
   seen.at(kStart, {102, 3});
@@ -94,7 +94,7 @@ TEST_CASE("an acknowledged entry is younger than the close of the ledger before 
   CHECK_FALSE(history::bounds_from_responses(seen.topic, seen.cursor).earliest);
 }
 
-TEST_CASE("bounds outlive the load at which the broker forgets its clocks") {
+TEST_CASE("activity bounds survive a topic reload") {
   OneCursor seen;
   history::CursorHistory history;
   const auto poll = [&] {
@@ -110,19 +110,19 @@ TEST_CASE("bounds outlive the load at which the broker forgets its clocks") {
   seen.cursor.flow_ms.reset();
   seen.at(kStart + 2 * kHour, {101, 19});
   CHECK(poll().latest == kStart - 9 * kDay);
-  // Until somebody comes.
+  // A connecting consumer replaces the stored bounds.
   seen.at(kStart + 3 * kHour, {101, 19}, 1);
   CHECK(poll().latest == kStart + 3 * kHour);
 }
 
-TEST_CASE("without any document's bound our own first look is the bound, and what we saw happen is later than both") {
+TEST_CASE("without broker evidence the bounds come from observed polls") {
   OneCursor seen;
   history::CursorHistory history;
   seen.cursor.cursor_ledger_last_entry = 9;
   seen.at(kStart, {101, 19});
   history.observe(seen.topic, seen.cursor, {}, kStart);
   CHECK(history::last_activity(history, seen.topic, seen.cursor).latest == kStart);
-  seen.cursor.mark_delete_advanced_ms = kStart - 9 * kDay;  // an admin's reset moves no clock
+  seen.cursor.mark_delete_advanced_ms = kStart - 9 * kDay;  // an admin reset does not update this timestamp
   seen.at(kStart + kHour, {101, 30});
   history.observe(seen.topic, seen.cursor, {}, kStart + kHour);
   const auto after = history::last_activity(history, seen.topic, seen.cursor);
@@ -130,7 +130,7 @@ TEST_CASE("without any document's bound our own first look is the bound, and wha
   CHECK(after.earliest == kStart);
 }
 
-TEST_CASE("a place younger than the clocks was reached by an admin, and the clocks bound nothing") {
+TEST_CASE("broker timestamps older than the position give no upper bound") {
   OneCursor seen;
   seen.topic.ledgers = model::Ledgers{{{101, 100, 1000, kStart - kMinute, false}, {102, 50, 500, {}, false}}};
   seen.at(kStart, {102, 3});

@@ -1,5 +1,4 @@
-// Names that come and go without end: what is remembered stays within its limits, nobody who is old is forgotten for
-// who is new, and whoever has no place is seen as just seen.
+// Tests that history stays within its limits under subscription churn and never evicts live cursors.
 #include <algorithm>
 #include <memory>
 #include <string>
@@ -40,7 +39,7 @@ std::shared_ptr<model::TopicView> topic_of(const std::string& name, std::vector<
   return topic;
 }
 
-// A poll as the judge makes it, where every cursor is found idle.
+// Simulates one evaluation that classifies every cursor as idle.
 void poll(history::History& history, TimeMs now, const std::vector<std::shared_ptr<model::TopicView>>& topics) {
   model::Snapshot snapshot;
   snapshot.at_ms = now;
@@ -74,13 +73,13 @@ std::vector<std::string> with_old(std::vector<std::string> cursors) {
 
 }  // namespace
 
-TEST_CASE("a stream of cursors that come and go on one topic stays bounded, and costs the old one nothing") {
+TEST_CASE("cursor churn stays within the limits and preserves live cursors") {
   history::History history(small(1 << 20, 500));
   std::size_t early_bytes = 0;
   for (int i = 0; i < 400; ++i) {
     const auto now = kStart + i * kMinute;
     poll(history, now, {topic_of(std::string(kTopic), with_old(names("s" + std::to_string(i) + "-", 50)), now)});
-    CHECK(history.cursors() <= 500 + 3 * 50 + 1);  // the limit, who is there and who went in one poll
+    CHECK(history.cursors() <= 500 + 3 * 50 + 1);  // the limit plus live and just-deleted cursors
     if (i == 100) early_bytes = history.bytes();
   }
   CHECK(history.cursors() >= 500);
@@ -89,12 +88,12 @@ TEST_CASE("a stream of cursors that come and go on one topic stays bounded, and 
   const auto overflow = history.release_overflow();
   CHECK(overflow.evicted > 400 * 50 - 500 - 200);
   CHECK(overflow.cursors == 0);
-  // The longest gone went.
+  // The oldest deleted cursors were evicted first.
   CHECK_FALSE(history.find(kTopic, "s100-7"));
   CHECK(history.find(kTopic, "s395-7"));
 }
 
-TEST_CASE("a stream of topics that come and go stays bounded, those that are long missing first") {
+TEST_CASE("topic churn stays within the limits") {
   history::History history(small(1 << 20, 500));
   for (int i = 0; i < 3000; ++i) {
     const auto now = kStart + i * kMinute;
@@ -109,7 +108,7 @@ TEST_CASE("a stream of topics that come and go stays bounded, those that are lon
   CHECK(history.find("persistent://acme/shop/t2990", "s1"));
 }
 
-TEST_CASE("topics without cursors that come and go are forgotten likewise") {
+TEST_CASE("deleted topics without cursors are also evicted") {
   history::History history(small(1 << 20, 100));
   for (int i = 0; i < 1000; ++i) {
     const auto now = kStart + i * kMinute;
@@ -118,7 +117,7 @@ TEST_CASE("topics without cursors that come and go are forgotten likewise") {
   }
 }
 
-TEST_CASE("receipts of leftovers outlive a stream of others that had a finding") {
+TEST_CASE("deleted cursors that track reclaimed bytes are evicted last") {
   history::History history(small(1 << 20, 100));
   const std::string topic(kTopic);
   auto view = topic_of(topic, {"leftover"}, kStart);
@@ -130,7 +129,7 @@ TEST_CASE("receipts of leftovers outlive a stream of others that had a finding")
     poll(history, now, {topic_of(topic, names("s" + std::to_string(i) + "-", 20), now)});
   }
   CHECK(history.find(kTopic, "leftover")->removed_ms == kStart + kMinute);
-  // After a day nothing is told of it, and then it goes like any other.
+  // After a day the deleted cursor is no longer reported and loses its priority.
   for (int i = 0; i < 10; ++i) {
     const auto now = kStart + 2 * kDay + i * kMinute;
     poll(history, now, {topic_of(topic, names("z" + std::to_string(i) + "-", 20), now)});
@@ -138,7 +137,7 @@ TEST_CASE("receipts of leftovers outlive a stream of others that had a finding")
   CHECK_FALSE(history.find(kTopic, "leftover"));
 }
 
-TEST_CASE("who is gone, of one moment and too many, is cut to the limit") {
+TEST_CASE("cursors deleted in the same poll are evicted down to the limit") {
   history::History history(small(1 << 20, 100));
   const std::string topic(kTopic);
   poll(history, kStart, {topic_of(topic, with_old(names("s", 1000)), kStart)});
@@ -147,7 +146,7 @@ TEST_CASE("who is gone, of one moment and too many, is cut to the limit") {
   CHECK(history.release_overflow().evicted == 900);
 }
 
-TEST_CASE("memory that is full takes nobody new: each is just seen at each poll, until there is room") {
+TEST_CASE("new cursors are untracked while the memory limit is reached") {
   constexpr std::size_t kMost = 20000;
   history::History history(small(kMost, 0));
   const std::string topic(kTopic);
@@ -159,7 +158,7 @@ TEST_CASE("memory that is full takes nobody new: each is just seen at each poll,
     for (auto& name : names("s" + std::to_string(100 + i) + "-", 20)) listed.push_back(name);
     poll(history, now,
          {topic_of(topic, listed, now), topic_of("persistent://acme/shop/t" + std::to_string(i), {"s"}, now)});
-    CHECK(history.bytes() <= kMost + kMost / 5);  // those who are remembered may grow
+    CHECK(history.bytes() <= kMost + kMost / 5);  // tracked cursors may still grow
   }
   const auto refused = history.release_overflow();
   CHECK(refused.cursors > 1000);
@@ -176,12 +175,12 @@ TEST_CASE("memory that is full takes nobody new: each is just seen at each poll,
     const auto seen = walk.observe(*view).cursors;
     REQUIRE(seen.size() == listed.size());
     CHECK(seen.back()->untracked);
-    CHECK(seen.back()->first_position_ms == snapshot.at_ms);  // not since it was seen first
+    CHECK(seen.back()->first_position_ms == snapshot.at_ms);  // an untracked cursor is new in every poll
     CHECK_FALSE(seen.front()->untracked);
   }
-  CHECK(history.release_unrestored_count() < listed.size());  // nobody is asked for those without a place
+  CHECK(history.release_unrestored_count() < listed.size());  // untracked cursors do not trigger Prometheus queries
 
-  // Most of them go; then there is room for who is there.
+  // Deleting most cursors frees memory for the remaining ones.
   for (int i = 2; i < 6; ++i) {
     now += kMinute;
     poll(history, now, {topic_of(topic, {"old", "s159-0"}, now)});
@@ -192,7 +191,7 @@ TEST_CASE("memory that is full takes nobody new: each is just seen at each poll,
   CHECK(history.release_overflow().cursors == 0);
 }
 
-TEST_CASE("a topic without a place leaves nothing behind") {
+TEST_CASE("an untracked topic uses no memory") {
   history::History history(small(0, 10));
   for (int i = 0; i < 3; ++i) poll(history, kStart + i * kMinute, {topic_of(std::string(kTopic), {"a", "b"}, kStart)});
   CHECK(history.topics() == 0);
@@ -202,7 +201,7 @@ TEST_CASE("a topic without a place leaves nothing behind") {
   CHECK(refused.cursors == 6);
 }
 
-TEST_CASE("who is gone gives way to who is there and has no place, but for receipts") {
+TEST_CASE("deleted cursors are evicted for live ones unless they track reclaimed bytes") {
   history::History history(small(20000, 100000));
   const std::string topic(kTopic);
   const auto view = topic_of(topic, {"leftover"}, kStart);

@@ -1,4 +1,4 @@
-// When a clock was set between two polls: by how much what is remembered moves.
+// Tests for correcting stored timestamps after a clock jump.
 #include "history/clock.h"
 
 #include "history/encoding/packing.h"
@@ -13,11 +13,11 @@ using namespace tidemark;
 using namespace tidemark::testing;
 using history::clock_shift;
 
-TEST_CASE("whose clock was set is told by what is possible, and the shorter age is believed") {
+TEST_CASE("an ambiguous clock jump is resolved in favor of shorter ages") {
   struct Row {
     const char* name;
-    Duration passed;  // by our clock
-    Duration was;     // of the brokers' clock ahead of ours
+    Duration passed;  // elapsed time on the local clock
+    Duration was;     // previous broker clock offset
     Duration is;
     Duration shift;
   };
@@ -45,10 +45,10 @@ TEST_CASE("whose clock was set is told by what is possible, and the shorter age 
   CHECK(clock_shift({}, {kStart, day}) == none);
 }
 
-TEST_CASE("all that is remembered moves along when our clock was behind") {
+TEST_CASE("all stored timestamps are shifted when the local clock jumps forward") {
   constexpr auto kBehind = 10 * kDay;
   history::History right;
-  history::History set;  // lived with a clock that was behind
+  history::History set;  // recorded with a clock that was ten days behind
   right.adjust_to_clock({kStart, Duration{0}});
   set.adjust_to_clock({kStart - kBehind, Duration{kBehind}});
   for (const auto& [history, from] : {std::pair{&right, kStart}, std::pair{&set, kStart - kBehind}}) {

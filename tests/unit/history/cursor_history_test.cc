@@ -19,7 +19,7 @@ void observe(CursorHistory& history, const OneCursor& seen) {
 
 }  // namespace
 
-TEST_CASE("a forward move is activity, between the two looks or at the broker's own clock") {
+TEST_CASE("an advance is dated by the broker timestamp or the interval between polls") {
   CursorHistory history;
   OneCursor seen;
   observe(history, seen.at(kStart, {101, 19}));
@@ -44,7 +44,7 @@ TEST_CASE("an admin reset by a connector that never connects is activity") {
   CHECK(history.activity->latest == kStart + kHour);
 }
 
-TEST_CASE("the broker's own step over a ledger border is no activity") {
+TEST_CASE("crossing a ledger boundary without consuming is not activity") {
   CursorHistory history;
   OneCursor seen;
   observe(history, seen.at(kStart, {101, 99}));
@@ -53,7 +53,7 @@ TEST_CASE("the broker's own step over a ledger border is no activity") {
   CHECK(history.frozen_since_ms == kStart);
 }
 
-TEST_CASE("what TTL explains is no activity") {
+TEST_CASE("an advance caused by the TTL is not activity") {
   CursorHistory history;
   OneCursor seen;
   observe(history, seen.at(kStart, {101, 19}));
@@ -64,21 +64,21 @@ TEST_CASE("what TTL explains is no activity") {
   CHECK_FALSE(history.activity);
   CHECK(history.expiry_moved_ms == kStart + kHour);
 
-  SECTION("but the same move with a consumer connected is") {
+  SECTION("an advance with a connected consumer is activity") {
     seen.cursor.expired_total = 60;
     seen.cursor.expired_ms = kStart + 110 * kMinute;
     seen.cursor.mark_delete_advanced_ms = kStart + 110 * kMinute;
     observe(history, seen.at(kStart + 2 * kHour, {101, 79}, 1));
     CHECK(history.activity);
   }
-  SECTION("and so is a later move at which the counter stood") {
+  SECTION("an advance without newly expired messages is activity") {
     seen.cursor.mark_delete_advanced_ms = kStart + 110 * kMinute;
     observe(history, seen.at(kStart + 2 * kHour, {101, 79}));
     CHECK(history.activity);
   }
 }
 
-TEST_CASE("TTL is known for what it is across a load, where counters and clocks start anew") {
+TEST_CASE("a TTL advance is recognized across a topic reload") {
   CursorHistory history;
   OneCursor seen;
   seen.cursor.expired_total = 5000;
@@ -88,14 +88,14 @@ TEST_CASE("TTL is known for what it is across a load, where counters and clocks 
   seen.cursor.flow_ms.reset();
   seen.cursor.expired_total = 30;
   seen.cursor.expired_ms = kStart + 50 * kMinute;
-  SECTION("by the moment") { seen.cursor.mark_delete_advanced_ms = kStart + 50 * kMinute + 90; }
-  SECTION("by the count alone") { seen.cursor.mark_delete_advanced_ms = kStart + 40 * kMinute; }
+  SECTION("by matching timestamps") { seen.cursor.mark_delete_advanced_ms = kStart + 50 * kMinute + 90; }
+  SECTION("by the expired counter") { seen.cursor.mark_delete_advanced_ms = kStart + 40 * kMinute; }
   observe(history, seen.at(kStart + kHour, {101, 49}));
   CHECK_FALSE(history.activity);
   CHECK(history.expiry_moved_ms == kStart + kHour);
 }
 
-TEST_CASE("what a load made forget of a drain is still a drain") {
+TEST_CASE("TTL advances are still assumed after a reload resets the expired counter") {
   CursorHistory history;
   OneCursor seen;
   observe(history, seen.at(kStart, {101, 19}));
@@ -109,7 +109,7 @@ TEST_CASE("what a load made forget of a drain is still a drain") {
   CHECK(history.expiry_moved_ms == kStart + 2 * kHour);
 }
 
-TEST_CASE("a first drain across a load is one where a TTL applies, and activity where none does") {
+TEST_CASE("an advance across a reload is activity only if no TTL applies") {
   OneCursor seen;
   CursorHistory history;
   const bool expires = GENERATE(true, false);
@@ -120,7 +120,7 @@ TEST_CASE("a first drain across a load is one where a TTL applies, and activity 
   CHECK(history.activity.has_value() == !expires);
 }
 
-TEST_CASE("under a TTL a position without statistics of the same time waits for them") {
+TEST_CASE("with a TTL a new position is ignored until matching topic stats arrive") {
   OneCursor seen;
   CursorHistory history;
   const auto poll = [&](TimeMs now) { history.observe(seen.topic, seen.cursor, {}, now, DrainPolicies{3600, {}}); };
@@ -128,7 +128,7 @@ TEST_CASE("under a TTL a position without statistics of the same time waits for 
   poll(kStart);
   seen.at(kStart + kHour, {101, 49});
   seen.cursor.stats_at_ms = kStart;
-  // Also at the polls after it, where no sweep has the topic for a moment.
+  // The position is also ignored while it is unknown whether the topic is loaded.
   for (const auto loaded : {model::Loaded::kYes, model::Loaded::kUnknown}) {
     seen.topic.loaded = loaded;
     poll(kStart + kHour);
@@ -143,13 +143,13 @@ TEST_CASE("under a TTL a position without statistics of the same time waits for 
   CHECK(history.expiry_moved_ms == kStart + 2 * kHour);
 }
 
-TEST_CASE("under a TTL statistics without a position of the same time take nothing away from the next pair") {
+TEST_CASE("expired messages counted between position reads explain the next advance") {
   OneCursor seen;
   CursorHistory history;
   const auto poll = [&](TimeMs now) { history.observe(seen.topic, seen.cursor, {}, now, DrainPolicies{3600, {}}); };
   seen.at(kStart, {101, 19});
   poll(kStart);
-  // Expiry moved it, and only the counter was read then.
+  // Messages expired, but this poll read only the counter and not the position.
   seen.cursor.expired_total = 30;
   seen.cursor.stats_at_ms = kStart + kHour;
   poll(kStart + kHour);
@@ -159,7 +159,7 @@ TEST_CASE("under a TTL statistics without a position of the same time take nothi
   CHECK(history.expiry_moved_ms == kStart + 2 * kHour);
 }
 
-TEST_CASE("more than TTL took away was taken by somebody") {
+TEST_CASE("advancing further than the expired count is activity") {
   CursorHistory history;
   OneCursor seen;
   observe(history, seen.at(kStart, {101, 19}));
@@ -170,7 +170,7 @@ TEST_CASE("more than TTL took away was taken by somebody") {
   CHECK(history.activity);
 }
 
-TEST_CASE("back within one load is a rewind, back across a load is a lost position") {
+TEST_CASE("moving back is a rewind unless the topic was reloaded") {
   CursorHistory history;
   OneCursor seen;
   observe(history, seen.at(kStart, {102, 19}));
@@ -184,7 +184,7 @@ TEST_CASE("back within one load is a rewind, back across a load is a lost positi
     CHECK_FALSE(history.rewound_ms);
     CHECK_FALSE(history.rewound_from);
   }
-  SECTION("recovery, the load known before the position is read again") {
+  SECTION("the reload is detected before the position is read again") {
     ++seen.topic.epoch;
     seen.cursor.consumers_at_ms = kStart + kMinute;
     history.observe(seen.topic, seen.cursor, {}, kStart + kMinute);
@@ -192,7 +192,7 @@ TEST_CASE("back within one load is a rewind, back across a load is a lost positi
     CHECK_FALSE(history.rewound_ms);
     CHECK_FALSE(history.activity);
   }
-  SECTION("recovery") {
+  SECTION("the position is lost in a reload") {
     ++seen.topic.epoch;
     observe(history, seen.at(kStart + kHour, {101, 19}));
     CHECK_FALSE(history.rewound_ms);
@@ -204,7 +204,7 @@ TEST_CASE("back within one load is a rewind, back across a load is a lost positi
   }
 }
 
-TEST_CASE("a consumer that is seen is activity") {
+TEST_CASE("a connected consumer counts as activity") {
   CursorHistory history;
   OneCursor seen;
   observe(history, seen.at(kStart, {101, 19}, 2));
@@ -212,7 +212,7 @@ TEST_CASE("a consumer that is seen is activity") {
   CHECK(history.activity->latest == kStart);
 }
 
-TEST_CASE("who was there at the last look and is not now left in between") {
+TEST_CASE("a disconnect is dated between the two polls") {
   CursorHistory history;
   OneCursor seen;
   observe(history, seen.at(kStart, {101, 19}, 1));
@@ -223,7 +223,7 @@ TEST_CASE("who was there at the last look and is not now left in between") {
   CHECK(history.activity->latest == kStart + 6 * kHour);
 }
 
-TEST_CASE("a flow timestamp counts when it is from after our last look, never when first seen") {
+TEST_CASE("a flow timestamp is activity only if it is later than the previous poll") {
   CursorHistory history;
   OneCursor seen;
   seen.cursor.flow_ms = kStart - kDay;
@@ -237,13 +237,13 @@ TEST_CASE("a flow timestamp counts when it is from after our last look, never wh
   CHECK(history.activity->latest == kStart + 90 * kMinute);
 }
 
-TEST_CASE("delayed messages are remembered across a load while the place stands") {
+TEST_CASE("the delayed count survives a reload until the cursor moves") {
   CursorHistory history;
   OneCursor seen;
   seen.cursor.type = "Shared";
   seen.cursor.delayed_entries = 20;
   observe(history, seen.at(kStart, {101, 19}));
-  seen.cursor.delayed_entries = 0;  // it is being unloaded
+  seen.cursor.delayed_entries = 0;  // the topic is being unloaded
   observe(history, seen.at(kStart + kMinute, {101, 19}));
   CHECK(history.delayed_entries == 20);
   ++seen.topic.epoch;
@@ -256,7 +256,7 @@ TEST_CASE("delayed messages are remembered across a load while the place stands"
   CHECK(history.delayed_entries != 20);
 }
 
-TEST_CASE("with a consumer there, fewer delayed messages are fewer") {
+TEST_CASE("a lower delayed count is accepted while a consumer is connected") {
   CursorHistory history;
   OneCursor seen;
   seen.cursor.delayed_entries = 20;
@@ -266,7 +266,7 @@ TEST_CASE("with a consumer there, fewer delayed messages are fewer") {
   CHECK(history.delayed_entries == 5);
 }
 
-TEST_CASE("older and repeated documents change nothing") {
+TEST_CASE("older and repeated responses are ignored") {
   CursorHistory history;
   OneCursor seen;
   observe(history, seen.at(kStart + kHour, {101, 40}));
@@ -276,7 +276,7 @@ TEST_CASE("older and repeated documents change nothing") {
   CHECK_FALSE(history.activity);
 }
 
-TEST_CASE("a stale stored position is no position") {
+TEST_CASE("a position that is only a lower bound is ignored") {
   CursorHistory history;
   OneCursor seen;
   observe(history, seen.at(kStart, {102, 40}));
@@ -286,7 +286,7 @@ TEST_CASE("a stale stored position is no position") {
   CHECK_FALSE(history.rewound_ms);
 }
 
-TEST_CASE("rhythm: the longest of the last eight pauses, activities close together counted once") {
+TEST_CASE("ActivityGaps returns the longest of the last eight pauses") {
   history::ActivityGaps activity_gaps;
   const Duration merge{kHour};
   activity_gaps.add(kStart, merge);
@@ -299,13 +299,13 @@ TEST_CASE("rhythm: the longest of the last eight pauses, activities close togeth
   CHECK(activity_gaps.longest_gap() == Duration{kDay});
 }
 
-TEST_CASE("who is connected between two looks makes no pause, however far they are apart") {
+TEST_CASE("a consumer that stays connected between polls records no pause") {
   CursorHistory history;
   OneCursor seen;
   seen.cursor.connected_since_ms = kStart - kHour;
   for (int week = 0; week < 4; ++week) observe(history, seen.at(kStart + week * 7 * kDay, {101, 10 + week}, 1));
   CHECK_FALSE(history.activity_gaps.longest_gap());
-  SECTION("a pause lasts until somebody connects, not until we look") {
+  SECTION("a pause ends at the consumer's connection time") {
     for (int time = 0; time < 2; ++time) {
       const auto left = kStart + (30 + time * 10) * kDay;
       observe(history, seen.at(left, {102, time * 2}, 1));
@@ -315,14 +315,14 @@ TEST_CASE("who is connected between two looks makes no pause, however far they a
     }
     CHECK(history.activity_gaps.longest_gap() == Duration{3 * kDay});
   }
-  SECTION("where nobody tells since when, the looks are what is known") {
+  SECTION("poll times are used if the connection time is unknown") {
     seen.cursor.connected_since_ms.reset();
     for (int week = 4; week < 7; ++week) observe(history, seen.at(kStart + week * 7 * kDay, {102, week}, 1));
     CHECK(history.activity_gaps.longest_gap() == Duration{7 * kDay});
   }
 }
 
-TEST_CASE("what the backlog quota takes away is no activity") {
+TEST_CASE("backlog quota eviction is not activity") {
   OneCursor seen;
   CursorHistory history;
   model::BacklogQuota quota;
@@ -334,17 +334,17 @@ TEST_CASE("what the backlog quota takes away is no activity") {
   seen.topic.cursors = {seen.cursor};
   poll(kStart, {101, 9});
   seen.topic.backlog_bytes = 2200;
-  SECTION("the slowest, at the limit, with nobody there") {
+  SECTION("the slowest cursor advances near the quota without consumers") {
     poll(kStart + kHour, {101, 29});
     CHECK_FALSE(history.activity);
     CHECK(history.eviction_moved_ms == kStart + kHour);
   }
-  SECTION("far from the limit") {
+  SECTION("the backlog is far below the quota") {
     seen.topic.backlog_bytes = 1900;
     poll(kStart + kHour, {101, 29});
     CHECK(history.activity);
   }
-  SECTION("another one is slower") {
+  SECTION("another cursor is slower") {
     model::CursorView other;
     other.name = "other";
     other.mark_delete = model::Position{101, 3};
@@ -352,7 +352,7 @@ TEST_CASE("what the backlog quota takes away is no activity") {
     poll(kStart + kHour, {101, 29});
     CHECK(history.activity);
   }
-  SECTION("somebody is there") {
+  SECTION("a consumer is connected") {
     poll(kStart + kHour, {101, 29}, 1);
     CHECK(history.activity);
   }
@@ -361,25 +361,25 @@ TEST_CASE("what the backlog quota takes away is no activity") {
     poll(kStart + kHour, {101, 29});
     CHECK(history.activity);
   }
-  SECTION("by age: whole ledgers that are old enough") {
+  SECTION("a time quota evicts whole ledgers") {
     quota = {};
     quota.seconds = 3600;
     quota.evicts_by_age = true;
     seen.topic.ledgers = model::Ledgers{
         {{101, 100, 1000, kStart - kHour, false}, {102, 100, 1000, {}, false}, {103, 50, 500, {}, false}}};
-    SECTION("passed") { poll(kStart + kHour, {101, 99}); }
-    SECTION("spelt the other way") { poll(kStart + kHour, {102, -1}); }
+    SECTION("position at the end of the evicted ledger") { poll(kStart + kHour, {101, 99}); }
+    SECTION("position at the start of the next ledger") { poll(kStart + kHour, {102, -1}); }
     CHECK_FALSE(history.activity);
     CHECK(history.eviction_moved_ms == kStart + kHour);
   }
-  SECTION("by age, but the ledger is young or only part of it was passed") {
+  SECTION("a time quota does not explain the advance") {
     quota = {};
     quota.seconds = 3 * 3600;
     quota.evicts_by_age = true;
     seen.topic.ledgers = model::Ledgers{
         {{101, 100, 1000, kStart - kHour, false}, {102, 100, 1000, {}, false}, {103, 50, 500, {}, false}}};
-    SECTION("young") { poll(kStart + kHour, {101, 99}); }
-    SECTION("part") {
+    SECTION("the ledger is too recent") { poll(kStart + kHour, {101, 99}); }
+    SECTION("only part of the ledger was skipped") {
       quota.seconds = 60;
       poll(kStart + kHour, {101, 50});
     }
@@ -387,7 +387,7 @@ TEST_CASE("what the backlog quota takes away is no activity") {
   }
 }
 
-TEST_CASE("across a load under a TTL, what is too young for it was taken by somebody") {
+TEST_CASE("passing entries younger than the TTL across a reload is activity") {
   OneCursor seen;
   CursorHistory history;
   seen.topic.ledgers = model::Ledgers{
@@ -399,7 +399,7 @@ TEST_CASE("across a load under a TTL, what is too young for it was taken by some
   CHECK(history.activity);
 }
 
-TEST_CASE("a trail always has a look from a whole window ago") {
+TEST_CASE("SampleWindow keeps a sample that is at least one window old") {
   SampleWindow trail;
   const Duration window{10 * kMinute};
   CHECK_FALSE(trail.before(kStart));
@@ -418,10 +418,10 @@ TEST_CASE("a trail always has a look from a whole window ago") {
   CHECK_FALSE(trail.newest());
 }
 
-TEST_CASE("rhythm: who is there for days has no pause of days") {
+TEST_CASE("ActivityGaps does not count continuous activity as a pause") {
   history::ActivityGaps activity_gaps;
   const Duration merge{kHour};
-  // Seen every five minutes, but for two times of two hours in which nobody looked.
+  // Activity every five minutes, with two gaps of two hours.
   auto now = kStart;
   for (const auto length : {9 * kDay, 9 * kDay, kDay}) {
     for (const auto until = now + length; now < until; now += 5 * kMinute) activity_gaps.add(now, merge);
@@ -431,12 +431,12 @@ TEST_CASE("rhythm: who is there for days has no pause of days") {
   CHECK(*activity_gaps.longest_gap() <= Duration{2 * kHour + 5 * kMinute});
 }
 
-TEST_CASE("what an unloaded topic's last load took away under a TTL, no counter tells") {
+TEST_CASE("an advance just before an unload is attributed to the TTL") {
   OneCursor seen;
   CursorHistory history;
   seen.cursor.expired_total = 5000;
   history.observe(seen.topic, seen.at(kStart, {101, 19}).cursor, {}, kStart, DrainPolicies{3600, {}});
-  // Read from the metadata: statistics are those of before.
+  // The position comes from metadata; the topic stats predate the unload.
   seen.topic.loaded = model::Loaded::kNo;
   seen.at(kStart + kHour, {101, 49});
   seen.cursor.stats_at_ms = kStart;
@@ -445,7 +445,7 @@ TEST_CASE("what an unloaded topic's last load took away under a TTL, no counter 
   CHECK(history.expiry_moved_ms == kStart + kHour);
 }
 
-TEST_CASE("an expired counter that fell belongs to a load, also to one that nobody noticed") {
+TEST_CASE("a decrease of the expired counter is treated as a reload") {
   OneCursor seen;
   CursorHistory history;
   seen.cursor.expired_total = 13142;

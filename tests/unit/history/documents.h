@@ -1,5 +1,5 @@
 #pragma once
-// Random documents of one topic, poll after poll, which tell all members of the memory apart.
+// Generates random views of one topic for successive polls, to exercise every history field.
 
 #include <map>
 #include <memory>

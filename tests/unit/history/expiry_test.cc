@@ -32,7 +32,7 @@ void show(Expiry& expiry, TimeMs at, const Sample& look, const char* type = "Sha
 
 }  // namespace
 
-TEST_CASE("delayed messages that surely expired undelivered") {
+TEST_CASE("delayed messages that expired before delivery are counted") {
   struct Row {
     const char* why;
     Sample before, then;
@@ -62,7 +62,7 @@ TEST_CASE("delayed messages that surely expired undelivered") {
   }
 }
 
-TEST_CASE("without a dispatcher nobody knows what is delayed") {
+TEST_CASE("the delayed count is ignored without a dispatcher") {
   Expiry expiry;
   show(expiry, kStart, {40, 50, 7, 5});
   show(expiry, kStart + kHour, {0, 10, 47, 5}, "None");
@@ -71,7 +71,7 @@ TEST_CASE("without a dispatcher nobody knows what is delayed") {
   CHECK_FALSE(expiry.loss());
 }
 
-TEST_CASE("losses less than a day apart are one") {
+TEST_CASE("losses less than a day apart are added up") {
   Expiry expiry;
   show(expiry, kStart, {40, 40, 0, 0});
   show(expiry, kStart + kHour, {30, 30, 10, 0});
@@ -81,7 +81,7 @@ TEST_CASE("losses less than a day apart are one") {
   CHECK(expiry.loss()->messages == 5);
 }
 
-TEST_CASE("since when the expired counter stands") {
+TEST_CASE("the last change of the expired counter is tracked") {
   Expiry expiry;
   show(expiry, kStart, {0, 50, 7, 5});
   CHECK(expiry.unchanged_since_ms() == kStart);
@@ -92,11 +92,11 @@ TEST_CASE("since when the expired counter stands") {
   CHECK(expiry.unchanged_since_ms() == kStart + 2 * kHour);
   show(expiry, kStart + 3 * kHour, {0, 49, 8, 5, 1});
   CHECK(expiry.unchanged_since_ms() == kStart + 3 * kHour);
-  show(expiry, kStart + kHour, {0, 49, 9, 5});  // older
+  show(expiry, kStart + kHour, {0, 49, 9, 5});  // an older response is ignored
   CHECK(expiry.expired() == 8);
 }
 
-TEST_CASE("nothing expired, over loads, until something does") {
+TEST_CASE("the absence of expiry is remembered across topic reloads") {
   Expiry expiry;
   show(expiry, kStart, {0, 50, 7, 5});
   CHECK(expiry.nothing_expired_ms(kCheck) == 0);
@@ -107,13 +107,13 @@ TEST_CASE("nothing expired, over loads, until something does") {
   show(expiry, kStart + 3 * kHour, {0, 50, 0, 0, 2});
   CHECK(expiry.nothing_expired_ms(kCheck) == kStart + kHour);
   show(expiry, kStart + 3 * kHour + kMinute, {0, 50, 0, 0, 2});
-  CHECK(expiry.nothing_expired_ms(kCheck) == kStart + kHour);  // no whole check yet
+  CHECK(expiry.nothing_expired_ms(kCheck) == kStart + kHour);  // less than one check interval since the reload
   show(expiry, kStart + 4 * kHour, {0, 50, 0, 0, 2});
   CHECK(expiry.nothing_expired_ms(kCheck) == kStart + 4 * kHour);
   show(expiry, kStart + 5 * kHour, {0, 40, 10, 0, 2});
   CHECK(expiry.nothing_expired_ms(kCheck) == 0);
   show(expiry, kStart + 6 * kHour, {0, 40, 1, 0, 3});
-  CHECK(expiry.nothing_expired_ms(kCheck) == 0);  // of the new load
+  CHECK(expiry.nothing_expired_ms(kCheck) == 0);  // a message expired after the reload
 }
 
 }  // namespace expiry_test

@@ -47,7 +47,7 @@ model::Snapshot snapshot_of(const OneCursor& seen, TimeMs now) {
   return snapshot;
 }
 
-// The latest time of its last activity, once `claims` were taken in with its first position.
+// Returns the activity bounds of a new cursor after restoring the given exported samples.
 history::LastActivity after(const OneCursor& seen, std::vector<Exported> claims) {
   history::History history;
   history.expect(of_one(std::move(claims), kStart));
@@ -58,25 +58,25 @@ history::LastActivity after(const OneCursor& seen, std::vector<Exported> claims)
 OneCursor standing() {
   OneCursor seen;
   seen.at(kStart, kPlace);
-  seen.cursor.cursor_ledger_last_entry = 5;  // no document bounds its age
+  seen.cursor.cursor_ledger_last_entry = 5;  // prevents the topic load time from bounding the age
   return seen;
 }
 
 }  // namespace
 
-TEST_CASE("an exported age counts at the same place") {
+TEST_CASE("an exported age is restored if the position is unchanged") {
   const auto known = after(standing(), {{kStart - kMinute, kPlace, kStart - 21 * kDay, kStart - 20 * kDay}});
   CHECK(known.latest == kStart - 20 * kDay);
   CHECK(known.latest_source == "an earlier export");
   CHECK(known.earliest == kStart - 21 * kDay);
 }
 
-TEST_CASE("the same place may be spelt otherwise") {
+TEST_CASE("an exported age is restored for an equivalent position") {
   const auto known = after(standing().at(kStart, {102, -1}), {{kStart, {{101, 99}}, {}, kStart - 20 * kDay}});
   CHECK(known.latest == kStart - 20 * kDay);
 }
 
-TEST_CASE("of two exporters of one moment at two places neither is believed, in whatever order") {
+TEST_CASE("simultaneous exports with different positions are both ignored") {
   const Exported here{kStart - kMinute, kPlace, kStart - 21 * kDay, kStart - 20 * kDay};
   auto there = here;
   there.mark_delete->entry_id += 1;
@@ -85,7 +85,7 @@ TEST_CASE("of two exporters of one moment at two places neither is believed, in 
   CHECK(after(standing(), {there, here}).latest == alone.latest);
 }
 
-TEST_CASE("what is exported moves onto another clock as a whole") {
+TEST_CASE("shift moves all exported timestamps") {
   auto all =
       of_one({{kStart, kPlace, kStart - 2 * kDay, kStart - kDay}, {kStart - kDay, kPlace, {}, kStart - kDay}}, kStart);
   auto later = of_one({{kStart + kHour, kPlace, kStart - 2 * kDay + kHour, kStart - kDay + kHour},
@@ -95,99 +95,98 @@ TEST_CASE("what is exported moves onto another clock as a whole") {
   CHECK(all.topics == later.topics);
 }
 
-TEST_CASE("an exported age of another place says nothing, nor does what is older than that") {
+TEST_CASE("an export with a different position invalidates itself and older exports") {
   CHECK(after(standing(), {{kStart - kMinute, {{101, 18}}, {}, kStart - 20 * kDay}}).latest == kStart);
   CHECK(after(standing(), {{kStart - kMinute, {{101, 18}}, {}, kStart - kDay},
                            {kStart - 2 * kMinute, kPlace, {}, kStart - 20 * kDay}})
             .latest == kStart);
 }
 
-TEST_CASE("who had the topic in between, and did not read the place") {
+TEST_CASE("an export without a position can only prove activity") {
   const Exported before{kStart - 10 * kMinute, kPlace, {}, kStart - 20 * kDay};
-  SECTION("saw a client") {
+  SECTION("the exporter saw a client") {
     const Exported between{kStart - kMinute, {}, kStart - 2 * kMinute, kStart - 2 * kMinute};
     CHECK(after(standing(), {between, before}).latest == kStart);
   }
-  SECTION("saw nobody, which alone proves nothing") {
+  SECTION("the exporter saw no client") {
     const Exported between{kStart - kMinute, {}, {}, kStart - 9 * kMinute};
     CHECK(after(standing(), {between, before}).latest == kStart - 20 * kDay);
     CHECK(after(standing(), {between}).latest == kStart);
   }
 }
 
-TEST_CASE("a time that nobody watched is bridged by the broker's clocks only") {
+TEST_CASE("only broker timestamps can bridge a monitoring gap") {
   const std::vector<Exported> claims{{kStart - 3 * kDay, kPlace, {}, kStart - 20 * kDay}};
   auto seen = standing();
   CHECK(after(seen, claims).latest == kStart);
-  SECTION("which saw nobody since") {
+  SECTION("no consumer flow since the export") {
     seen.cursor.flow_ms = kStart - 20 * kDay;
     CHECK(after(seen, claims).latest == kStart - 20 * kDay);
   }
-  SECTION("which saw somebody since") {
+  SECTION("consumer flow after the export") {
     seen.cursor.flow_ms = kStart - kDay;
     CHECK(after(seen, claims).latest == kStart - kDay);
   }
-  SECTION("of a load from before the last export") {
+  SECTION("topic loaded before the export") {
     seen.cursor.cursor_state = "NoLedger";
     seen.topic.epoch_started_ms = kStart - 4 * kDay;
     CHECK(after(seen, claims).latest == kStart - 20 * kDay);
   }
-  SECTION("of a load since") {
+  SECTION("topic loaded after the export") {
     seen.cursor.cursor_state = "NoLedger";
     seen.topic.epoch_started_ms = kStart - 2 * kDay;
     CHECK(after(seen, claims).latest == kStart - 2 * kDay);
   }
 }
 
-TEST_CASE("exporters that follow each other are one") {
+TEST_CASE("idle periods from consecutive exporters are joined") {
   const std::vector<Exported> claims{{kStart, kPlace, {}, kStart - 2 * kDay},
                                      {kStart - 2 * kDay, kPlace, {}, kStart - 20 * kDay}};
   CHECK(after(standing(), claims).latest == kStart - 20 * kDay);
 }
 
-TEST_CASE("somebody who came right after an exporter had ended is no gap between two") {
+TEST_CASE("activity between two exporters ends the idle period") {
   const auto came = kStart - 2 * kDay + 5 * kMinute;
   const std::vector<Exported> claims{{kStart, kPlace, came, came}, {kStart - 2 * kDay, kPlace, {}, kStart - 20 * kDay}};
   CHECK(after(standing(), claims).latest == came);
 }
 
-TEST_CASE("a stale sibling does not make a cursor older than one that went on watching") {
+TEST_CASE("an older export does not override a newer one") {
   const std::vector<Exported> claims{{kStart, kPlace, {}, kStart - kDay},
                                      {kStart - 2 * kDay, kPlace, {}, kStart - 20 * kDay}};
   CHECK(after(standing(), claims).latest == kStart - kDay);
 }
 
-TEST_CASE("one of the same name that was made anew has no past") {
+TEST_CASE("a recreated subscription does not inherit the exported age") {
   auto seen = standing();
   seen.cursor.created_ms = kStart - kDay;
   CHECK(after(seen, {{kStart, kPlace, {}, kStart - 20 * kDay}}).latest == kStart);
 }
 
-TEST_CASE("what we saw ourselves is stronger") {
+TEST_CASE("observed activity overrides an exported age") {
   CHECK(after(standing().at(kStart, kPlace, 1), {{kStart, kPlace, {}, kStart - 20 * kDay}}).latest == kStart);
 }
 
-// It had moved since we saw it last, and so was as young as its return.
-TEST_CASE("who had a topic while it was away tells when it moved") {
+TEST_CASE("exports date an advance that happened while another instance monitored the topic") {
   history::History history;
   auto seen = standing().at(kStart, {101, 5}, 1);
   history.observe(snapshot_of(seen, kStart));
   const auto back = kStart + 20 * kDay;
   const auto place = GENERATE(kPlace, model::Position{101, 10});
   history.expect(of_one({{back - kMinute, place, {}, kStart + kDay}}, back));
-  seen.at(back, kPlace).cursor.mark_delete.reset();  // a sweep comes first
+  seen.at(back, kPlace).cursor.mark_delete.reset();  // broker stats arrive before the position
   history.observe(snapshot_of(seen, back));
   history.observe(snapshot_of(seen.at(back + kMinute, kPlace), back + kMinute));
   CHECK(activity_of(history, seen).latest == (place == kPlace ? kStart + kDay : back + kMinute));
 }
 
-TEST_CASE("a cursor may show its position long after Prometheus was asked") {
+TEST_CASE("an exported age is restored when the position arrives much later") {
   auto seen = standing().at(kStart + kHour, kPlace);
   seen.topic.broker_stats_at_ms = kStart + kHour;
   CHECK(after(seen, {{kStart, kPlace, {}, kStart - 20 * kDay}}).latest == kStart - 20 * kDay);
 }
 
-TEST_CASE("what was exported before a topic came here says nothing of who was there until then") {
+TEST_CASE("exports fetched before a topic moved to this instance are discarded") {
   history::History history;
   history.expect(of_one({{kStart, kPlace, {}, kStart - 20 * kDay}}, kStart));
   model::Snapshot elsewhere;
@@ -198,37 +197,37 @@ TEST_CASE("what was exported before a topic came here says nothing of who was th
   history.observe(snapshot_of(seen, came));
   CHECK(activity_of(history, seen).latest == came);
   CHECK(history.release_unrestored_count() == 1);
-  // Asked for now it is what the other daemon said last: a client had been there.
+  // A new query returns the other instance's last sample, which shows recent activity.
   history.expect(of_one({{came, kPlace, {}, came - kMinute}}, came + kMinute));
   history.observe(snapshot_of(seen, came + kMinute));
   CHECK(activity_of(history, seen).latest == came - kMinute);
 }
 
-TEST_CASE("an exported age waits for a position only as long as its topic is watched") {
+TEST_CASE("an exported age stays queued only while its topic is monitored") {
   history::History history;
   history.expect(of_one({{kStart, kPlace, {}, kStart - 20 * kDay}}, kStart));
   auto seen = standing();
   seen.cursor.mark_delete.reset();
   const auto look = [&](TimeMs now) { history.observe(snapshot_of(seen, now)); };
-  SECTION("its broker answers") {
+  SECTION("the broker responds") {
     for (auto now = kStart; now < kStart + kHour; now += kMinute) look(seen.topic.broker_stats_at_ms = now);
     seen.at(kStart + kHour, kPlace);
     look(kStart + kHour);
     CHECK(activity_of(history, seen).latest == kStart - 20 * kDay);
   }
-  SECTION("no broker has it") {
+  SECTION("the topic is unloaded") {
     for (auto now = kStart; now < kStart + kHour; now += kMinute) look(seen.topic.absent_at_ms = now);
     seen.at(kStart + kHour, kPlace);
     look(kStart + kHour);
     CHECK(activity_of(history, seen).latest == kStart - 20 * kDay);
   }
-  SECTION("its broker is away for an hour") {
+  SECTION("the broker is unreachable for an hour") {
     for (auto now = kStart; now < kStart + kHour; now += kMinute) look(now);
     seen.at(kStart + kHour, kPlace);
     look(seen.topic.broker_stats_at_ms = kStart + kHour);
     CHECK(activity_of(history, seen).latest == kStart + kHour);
   }
-  SECTION("it goes and one of its name is made") {
+  SECTION("the subscription is deleted and recreated") {
     auto without = snapshot_of(seen, kStart);
     auto topic = std::make_shared<model::TopicView>(seen.topic);
     topic->broker_stats_at_ms = kStart;
@@ -240,7 +239,7 @@ TEST_CASE("an exported age waits for a position only as long as its topic is wat
   }
 }
 
-TEST_CASE("a later answer does not shorten the time that a topic was watched") {
+TEST_CASE("a later query does not replace queued exports") {
   history::History history;
   auto seen = standing();
   seen.cursor.mark_delete.reset();
@@ -253,7 +252,7 @@ TEST_CASE("a later answer does not shorten the time that a topic was watched") {
   CHECK(activity_of(history, seen).latest == kStart - 20 * kDay);
 }
 
-TEST_CASE("what was exported is not taken by a clock that was wrong when it was asked for") {
+TEST_CASE("exports fetched before a clock jump are discarded") {
   history::History history;
   auto seen = standing();
   seen.cursor.mark_delete.reset();
@@ -266,7 +265,7 @@ TEST_CASE("what was exported is not taken by a clock that was wrong when it was 
   CHECK(activity_of(history, seen).latest == kStart);
 }
 
-TEST_CASE("cursors without consumer and past are counted, once") {
+TEST_CASE("new cursors without consumers or exports are counted once") {
   history::History history;
   const auto seen = standing();
   const auto snapshot = snapshot_of(seen, kStart);
@@ -274,13 +273,13 @@ TEST_CASE("cursors without consumer and past are counted, once") {
   CHECK(history.release_unrestored_count() == 1);
   history.observe(snapshot);
   CHECK(history.release_unrestored_count() == 0);
-  // Asked for now, it is recognised although its position is known already.
+  // A later query still restores the age of a cursor whose position is already known.
   history.expect(of_one({{kStart, kPlace, {}, kStart - 20 * kDay}}, kStart + kMinute));
   history.observe(snapshot);
   CHECK(history.find(seen.topic.name, "sub")->no_activity_since_ms == kStart - 20 * kDay);
 }
 
-TEST_CASE("a leftover that comes is one until its place is read") {
+TEST_CASE("an exported abandoned state is adopted before the position is read") {
   auto seen = standing();
   seen.cursor.mark_delete.reset();
   const auto state = GENERATE(model::State::kAbandoned, model::State::kIdle, model::State::kUnknown);
@@ -294,19 +293,19 @@ TEST_CASE("a leftover that comes is one until its place is read") {
     CHECK(known.severity == model::Severity::kWarning);
     CHECK(known.state_since_ms == kStart - 12 * kDay);
   }
-  // Its age is taken with the place.
+  // The age is restored once the position is known.
   seen.at(kStart + kMinute, kPlace);
   history.observe(snapshot_of(seen, kStart + kMinute));
   CHECK(activity_of(history, seen).latest == kStart - 20 * kDay);
 }
 
-TEST_CASE("a cluster's name cannot break the questions") {
+TEST_CASE("the cluster name is escaped in PromQL") {
   const auto queries = restore::export_queries("a\"b\\c\nd", Duration{90000});
   CHECK(queries[2] ==
         "last_over_time(tidemark_cursor_mark_delete_ledger_id{pulsar_cluster=\"a\\\"b\\\\\\\\c\\\\nd\"}[90s])");
 }
 
-TEST_CASE("what exporters that are gone said last is asked for once a time") {
+TEST_CASE("exporters that stopped at about the same time share one query") {
   CHECK(restore::exporters_query("blue", Duration{7 * kDay}) ==
         "max_over_time((time() + 0 * tidemark_snapshot_timestamp_seconds{pulsar_cluster=\"blue\"})[604800s:5m])");
   std::string rows;
@@ -315,7 +314,7 @@ TEST_CASE("what exporters that are gone said last is asked for once a time") {
     rows += R"({"metric":{"instance":"a"},"value":[1,")" + std::to_string(at / 1000) + R"("]})";
   };
   ended(kStart - 3 * kDay);
-  ended(kStart - kMinute);  // still there
+  ended(kStart - kMinute);  // this exporter is still running
   ended(kStart - 2 * kHour - 10 * kMinute);
   ended(kStart - 2 * kHour);
   const auto answer = R"({"status":"success","data":{"resultType":"vector","result":[)" + rows + "]}}";
@@ -325,14 +324,14 @@ TEST_CASE("what exporters that are gone said last is asked for once a time") {
   CHECK(restore::parse_exporter_end_times("p", "{}", kStart).has_error());
 }
 
-TEST_CASE("answers as of several moments are one, the newest first") {
+TEST_CASE("merged exports are sorted newest first") {
   auto all = of_one({{kStart, kPlace, {}, kStart - kHour}}, kStart);
   all.add(of_one({{kStart - kDay, kPlace, {}, kStart - 20 * kDay}}, kStart));
   CHECK(all.topics ==
         of_one({{kStart, kPlace, {}, kStart - kHour}, {kStart - kDay, kPlace, {}, kStart - 20 * kDay}}, kStart).topics);
 }
 
-TEST_CASE("the answers of a real Prometheus make one past a cursor and exporter") {
+TEST_CASE("real Prometheus responses yield one sample per cursor and exporter") {
   restore::ExportResponses answers;
   using Query = restore::ExportQuery;
   const auto take = [&](Query query, const std::string& name) {
@@ -351,7 +350,7 @@ TEST_CASE("the answers of a real Prometheus make one past a cursor and exporter"
                                                     {1796031239545, place, 1793439225542, 1793439225542}});
 }
 
-TEST_CASE("names come back as they were before they were made visible") {
+TEST_CASE("escaped topic and subscription labels are decoded") {
   restore::ExportResponses answers;
   const auto row = [](const char* bound, const char* value) {
     return std::string(R"({"metric":{)") + bound +
@@ -366,7 +365,7 @@ TEST_CASE("names come back as they were before they were made visible") {
   REQUIRE(answers.take(ExportQuery::kActivityTime, "p", latest).has_value());
   REQUIRE(answers.take(ExportQuery::kLedger, "p", answer(row("", "101"))).has_value());
   REQUIRE(answers.take(ExportQuery::kEntry, "p", answer(row("", "19"))).has_value());
-  // Both within what is asked for: the newer one is its state.
+  // If the query range contains two states, the newer one wins.
   const auto states =
       answer(row(R"("state":"abandoned",)", "1735775000") + "," + row(R"("state":"idle",)", "1735000000"));
   REQUIRE(answers.take(ExportQuery::kState, "p", states).has_value());
@@ -379,7 +378,7 @@ TEST_CASE("names come back as they were before they were made visible") {
   CHECK(exported.state_since_ms == 1735775000000);
 }
 
-TEST_CASE("what is no answer of Prometheus is one clear error") {
+TEST_CASE("an invalid Prometheus response produces an error with the URL") {
   restore::ExportResponses answers;
   const auto error = [&](std::string_view json) {
     return answers.take(restore::ExportQuery::kLedger, "GET http://prom:9090/api/v1/query", json).error().text();

@@ -34,7 +34,7 @@ TEST_CASE("each cursor has its own history; readers have none") {
   CHECK(history.cursors() == 1);
 }
 
-TEST_CASE("what is gone is kept for a while and then forgotten") {
+TEST_CASE("a deleted topic is evicted after keep_removed") {
   history::History history;
   OneCursor seen;
   history.observe(snapshot_of(seen.at(kStart, {101, 19}), kStart));
@@ -46,7 +46,7 @@ TEST_CASE("what is gone is kept for a while and then forgotten") {
   CHECK(history.bytes() == 0);
 }
 
-TEST_CASE("a cursor that is there again after a long time is the one that it was") {
+TEST_CASE("a cursor keeps its history across a long monitoring gap") {
   history::History history;
   OneCursor seen;
   history.observe(snapshot_of(seen.at(kStart, {101, 19}), kStart));
@@ -54,7 +54,7 @@ TEST_CASE("a cursor that is there again after a long time is the one that it was
   CHECK(history.find("persistent://acme/shop/orders", "sub")->frozen_since_ms == kStart);
 }
 
-TEST_CASE("polls that the broker does not answer watch nothing") {
+TEST_CASE("polls without a broker response count as a monitoring gap") {
   const auto back = kStart + GENERATE(10 * kMinute, kHour);
   history::History history;
   OneCursor seen;
@@ -62,20 +62,19 @@ TEST_CASE("polls that the broker does not answer watch nothing") {
   seen.topic.broker_stats_at_ms = kStart;
   seen.at(kStart, {103, 49}).cursor.flow_ms = kStart - 20 * kDay;
   for (auto now = kStart; now < back; now += kMinute) history.observe(snapshot_of(seen, now));
-  history.observe(snapshot_of(seen, seen.topic.broker_stats_at_ms = back));  // beside its own documents of before
-  seen.at(back + kMinute, {103, 49}).cursor.flow_ms.reset();                 // it was loaded anew meanwhile
+  history.observe(snapshot_of(seen, seen.topic.broker_stats_at_ms = back));  // new broker stats, but old topic stats
+  seen.at(back + kMinute, {103, 49}).cursor.flow_ms.reset();                 // the topic was reloaded during the gap
   history.observe(snapshot_of(seen, back + kMinute));
   const auto known = history::last_activity(*history.find(seen.topic.name, "sub"), seen.topic, seen.cursor);
   CHECK(known.latest == (back == kStart + kHour ? back : kStart - 20 * kDay));
 }
 
-// A topic that another sidecar had, or a daemon that was away: the broker's clocks are lost with the load since then.
-TEST_CASE("silence that nobody watched is proven by what waited, else not at all") {
+TEST_CASE("idle time survives a long monitoring gap only if the cursor had a backlog") {
   const auto pinned = GENERATE(0, 500);
   const auto away = GENERATE(10 * kMinute, kDay);
   history::History history;
   OneCursor seen;
-  seen.cursor.cursor_ledger_last_entry = 5;  // no document bounds its age
+  seen.cursor.cursor_ledger_last_entry = 5;  // prevents the topic load time from bounding the age
   const auto poll = [&](TimeMs now, int consumers) {
     history.observe(snapshot_of(seen.at(now, {101, 19}, consumers), now));
     const auto known = *history.find("persistent://acme/shop/orders", "sub");
@@ -87,14 +86,14 @@ TEST_CASE("silence that nobody watched is proven by what waited, else not at all
   {
     const auto snapshot = snapshot_of(seen, left);
     history::History::Walk walk(history, snapshot);
-    walk.observe(*snapshot.topics[0]).cursors[0]->pin_bytes = pinned;  // as whoever judges does
+    walk.observe(*snapshot.topics[0]).cursors[0]->pin_bytes = pinned;  // normally set by the evaluator
   }
   const auto back = poll(left + away, 0);
   CHECK(back.latest == (pinned > 0 || away < kHour ? left : left + away));
   CHECK(back.earliest == kStart);
 }
 
-TEST_CASE("one that is gone is forgotten while its topic lives on") {
+TEST_CASE("a deleted cursor is evicted while its topic still exists") {
   history::History history;
   OneCursor seen;
   history.observe(snapshot_of(seen.at(kStart, {101, 19}), kStart));
@@ -108,7 +107,7 @@ TEST_CASE("one that is gone is forgotten while its topic lives on") {
   CHECK(history.cursors() == 1);
 }
 
-TEST_CASE("a topic of which no document has come yet has lost no cursor") {
+TEST_CASE("cursors are not marked deleted before the topic's first response") {
   history::History history;
   OneCursor seen;
   history.observe(snapshot_of(seen.at(kStart, {101, 19}), kStart));
@@ -125,7 +124,7 @@ TEST_CASE("a topic of which no document has come yet has lost no cursor") {
   CHECK(history.find(seen.topic.name, "sub")->removed_ms == blank.at_ms);
 }
 
-TEST_CASE("frozen time costs nothing") {
+TEST_CASE("the history of an idle cursor does not grow over time") {
   history::History history;
   OneCursor seen;
   history.observe(snapshot_of(seen.at(kStart, {101, 19}), kStart));
@@ -134,7 +133,7 @@ TEST_CASE("frozen time costs nothing") {
     const auto now = kStart + poll * kMinute;
     history.observe(snapshot_of(seen.at(now, {101, 19}), now));
   }
-  CHECK(history.bytes() <= bytes + 16);  // a distance in time takes a byte more when it is 128 times as long
+  CHECK(history.bytes() <= bytes + 16);  // larger time deltas need slightly longer varints
 }
 
 }  // namespace history_test

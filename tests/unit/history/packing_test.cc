@@ -1,5 +1,4 @@
-// A memory that is packed after every poll must be the one that never was. Random documents tell all members apart; one
-// that is missing in fields() is lost at the first packing.
+// Round-trip tests for the history encoding. Random input reveals any member that is missing from fields().
 #include <limits>
 #include <map>
 #include <random>
@@ -17,7 +16,7 @@ using history::CursorHistory;
 
 namespace {
 
-// The same without a History around it.
+// Reference implementation that never packs its history.
 struct Unpacked {
   std::map<std::string, CursorHistory> cursors;
   history::TopicHistory whole;
@@ -38,7 +37,7 @@ struct Unpacked {
   }
 };
 
-// What judging adds.
+// Sets the fields that the evaluator normally sets.
 void conclude(CursorHistory& history, TimeMs now, std::int64_t number) {
   history.evaluated = true;
   history.state = static_cast<model::State>(number % 9);
@@ -53,7 +52,7 @@ void conclude(CursorHistory& history, TimeMs now, std::int64_t number) {
 
 }  // namespace
 
-TEST_CASE("a memory that is packed at every poll is the one that never was") {
+TEST_CASE("packing after every poll loses no history") {
   for (unsigned seed = 1; seed <= 20; ++seed) {
     Documents documents(seed);
     history::History history;
@@ -83,7 +82,7 @@ TEST_CASE("a memory that is packed at every poll is the one that never was") {
   }
 }
 
-TEST_CASE("any number can be remembered") {
+TEST_CASE("extreme integers survive a round trip") {
   constexpr auto kLeast = std::numeric_limits<std::int64_t>::min();
   constexpr auto kMost = std::numeric_limits<std::int64_t>::max();
   for (const auto number : {kLeast, kLeast + 1, std::int64_t{-1}, std::int64_t{0}, std::int64_t{1}, kMost}) {
@@ -131,7 +130,7 @@ TEST_CASE("a record has up to 128 members") {
   CHECK_FALSE(unpacker.failed());
 }
 
-TEST_CASE("bytes that nobody packed are refused, not read beyond") {
+TEST_CASE("truncated and corrupt records are decoded safely") {
   CursorHistory history;
   history.mark_delete = model::Position{101, 19};
   for (int i = 0; i < 5; ++i) history.activity_gaps.add(kStart + i * kDay, Duration{kHour});

@@ -13,12 +13,12 @@ using history::Series;
 
 namespace {
 
-constexpr Duration kWindow{Series::kSlots * kHour};  // slots of an hour
+constexpr Duration kWindow{Series::kSlots * kHour};  // each slot is one hour
 constexpr TimeMs kFullHour = kStart / kHour * kHour;
 
 }  // namespace
 
-TEST_CASE("a slot holds the mean over time, however often it was looked at") {
+TEST_CASE("a slot holds the time-weighted mean of its samples") {
   Series series;
   series.add(kFullHour, 10, kWindow);
   series.add(kFullHour + 45 * kMinute, 50, kWindow);
@@ -29,7 +29,7 @@ TEST_CASE("a slot holds the mean over time, however often it was looked at") {
   CHECK(points[0] == history::Point{kFullHour + 30 * kMinute, 20});
 }
 
-TEST_CASE("what nobody looked at is no point") {
+TEST_CASE("slots without samples produce no points") {
   Series series;
   series.add(kFullHour, 10, kWindow);
   series.add(kFullHour + 10 * kHour, 30, kWindow);
@@ -40,7 +40,7 @@ TEST_CASE("what nobody looked at is no point") {
   CHECK(points[1] == history::Point{kFullHour + 10 * kHour + 30 * kMinute, 30});
 }
 
-TEST_CASE("looks of the past change nothing") {
+TEST_CASE("out-of-order samples are ignored") {
   Series series;
   series.add(kFullHour + kHour, 10, kWindow);
   auto same = series;
@@ -49,7 +49,7 @@ TEST_CASE("looks of the past change nothing") {
   CHECK(same == series);
 }
 
-TEST_CASE("a window of polls is a bounded number of points, and of one value a single run") {
+TEST_CASE("a series has bounded size and compresses constant values") {
   Series flat;
   Series moving;
   for (TimeMs at = kFullHour; at <= kFullHour + 10 * kWindow.count(); at += kMinute) {
@@ -72,7 +72,7 @@ TEST_CASE("a window of polls is a bounded number of points, and of one value a s
   CHECK(moving.points().back().value - moving.points().front().value == (Series::kSlots - 1) * 60);
 }
 
-TEST_CASE("packed and unpacked it is the same and goes on the same") {
+TEST_CASE("a series survives a packing round trip") {
   std::mt19937_64 dice(3);
   Series series;
   TimeMs at = kFullHour;
@@ -91,7 +91,7 @@ TEST_CASE("packed and unpacked it is the same and goes on the same") {
   }
 }
 
-TEST_CASE("damaged bytes are an empty series, never a wrong one that does not end") {
+TEST_CASE("corrupt bytes decode to an empty or bounded series") {
   std::mt19937_64 dice(5);
   Series series;
   for (int i = 0; i < 300; ++i) series.add(kFullHour + i * 20 * kMinute, i % 7, kWindow);

@@ -9,7 +9,7 @@ namespace time_series_store_test {
 using namespace tidemark;
 using namespace tidemark::testing;
 
-TEST_CASE("figures are kept by name, forgotten with time, and bounded") {
+TEST_CASE("time series are stored by name and expire") {
   history::HistoryOptions tuning;
   tuning.max_series = 100;
   history::History history(tuning);
@@ -29,7 +29,7 @@ TEST_CASE("figures are kept by name, forgotten with time, and bounded") {
   CHECK(figures.bytes() < before);
 }
 
-TEST_CASE("figures are bounded: who is new has no place, disks rather than topics, and who is unseen makes room") {
+TEST_CASE("a full store rejects low-priority series first and evicts stale ones") {
   const Duration window{kDay};
   history::TimeSeriesStore figures(100);
   const auto add = [&](const std::string& name, TimeMs at) { return figures.add(name, at, 1, window); };
@@ -44,7 +44,7 @@ TEST_CASE("figures are bounded: who is new has no place, disks rather than topic
   CHECK(figures.release_rejected_count() == 0);
   CHECK(add("disk 3", kStart + 2 * kDay));
 
-  // Nobody was refused since, and nobody goes; then three go, for three that were.
+  // One stale series is evicted for each rejected series.
   figures.evict_expired(kStart + 2 * kDay, 30 * window);
   CHECK(figures.size() == 100);
   for (std::size_t i = 0; i < 3; ++i) CHECK_FALSE(add("new " + std::to_string(i), kStart + 2 * kDay));
@@ -55,7 +55,7 @@ TEST_CASE("figures are bounded: who is new has no place, disks rather than topic
   for (std::size_t i = 0; i < 3; ++i) CHECK(add("new " + std::to_string(i), kStart + 2 * kDay));
 }
 
-TEST_CASE("figures go through bytes, one record each") {
+TEST_CASE("a time series store survives a packing round trip") {
   history::TimeSeriesStore figures(10);
   for (int i = 0; i < 500; ++i) {
     figures.add("disk", kStart + i * kMinute, i, Duration{kDay});

@@ -31,33 +31,33 @@ struct Bench {
 
 }  // namespace
 
-TEST_CASE("silence begins with the first document that shows nobody, and ends with a message") {
+TEST_CASE("producer inactivity starts at the first poll without producers") {
   Bench bench;
   CHECK_FALSE(bench.silent(kStart, 1, 10));
   CHECK(bench.silent(kStart + kMinute, 0, 12) == kStart + kMinute);
   CHECK(bench.silent(kStart + 2 * kMinute, 0, 12) == kStart + kMinute);
-  SECTION("a producer that came and went between two looks") {
+  SECTION("a producer published between two polls") {
     CHECK(bench.silent(kStart + 3 * kMinute, 0, 13) == kStart + 3 * kMinute);
   }
-  SECTION("a load counts anew, which is no message") {
+  SECTION("a counter reset by a reload is not publishing") {
     bench.topic.epoch = 1;
     CHECK(bench.silent(kStart + 3 * kMinute, 0, 0) == kStart + kMinute);
     CHECK(bench.silent(kStart + 4 * kMinute, 0, 1) == kStart + 4 * kMinute);
   }
-  SECTION("a load after which somebody published") {
+  SECTION("messages were published after a reload") {
     bench.topic.epoch = 1;
     CHECK(bench.silent(kStart + 3 * kMinute, 0, 12) == kStart + 3 * kMinute);
   }
-  SECTION("nobody is connected to an unloaded topic") {
+  SECTION("an unloaded topic has no producers") {
     bench.topic.loaded = model::Loaded::kNo;
     bench.topic.absent_at_ms = kStart + 5 * kMinute;
     bench.history.observe(bench.topic, Duration{kHour}, Duration{kHour});
     CHECK(bench.history.no_producer_since() == kStart + kMinute);
   }
-  SECTION("an older document changes nothing") { CHECK(bench.silent(kStart, 1, 99) == kStart + kMinute); }
+  SECTION("an older response is ignored") { CHECK(bench.silent(kStart, 1, 99) == kStart + kMinute); }
 }
 
-TEST_CASE("the closing of ledgers that tell no time") {
+TEST_CASE("close times are recorded for ledgers that do not report one") {
   Bench bench;
   bench.ledgers(kStart, {{1, 10, 100, {}, false}, {2, 5, 50, {}, false}});
   CHECK_FALSE(bench.history.saw_closings());
@@ -74,7 +74,7 @@ TEST_CASE("the closing of ledgers that tell no time") {
   CHECK_FALSE(bench.history.saw_closings());
 }
 
-TEST_CASE("the size of the last ledger is that of its last load, until another follows") {
+TEST_CASE("the size of the last ledger is remembered until the next rollover") {
   Bench bench;
   CHECK_FALSE(bench.history.last_ledger());
   bench.ledgers(kStart, {{1, 10, 100, {}, false}, {2, 5, 50, {}, false}});
@@ -83,7 +83,7 @@ TEST_CASE("the size of the last ledger is that of its last load, until another f
   CHECK(bench.history.last_ledger()->id == 2);
   CHECK(bench.history.last_ledger()->entries == 7);
   CHECK(bench.history.last_ledger()->bytes == 70);
-  // The metadata of an unloaded topic does not tell it.
+  // An unloaded topic does not report the size of its last ledger.
   bench.ledgers(kStart + 2 * kMinute, {{1, 10, 100, {}, false}, {2, {}, {}, {}, false}});
   REQUIRE(bench.history.last_ledger());
   CHECK(bench.history.last_ledger()->bytes == 70);

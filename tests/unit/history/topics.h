@@ -1,5 +1,5 @@
 #pragma once
-// A topic with one cursor, as successive polls show it: the start of every history test.
+// Test fixture: a topic with three ledgers and one cursor.
 
 #include "model/snapshot.h"
 
@@ -24,7 +24,7 @@ struct OneCursor {
     cursor.cursor_state = "Open";
   }
 
-  // Documents of `at` with the cursor at `position` and so many consumers.
+  // Sets the cursor's position and consumer count as read at `now`.
   OneCursor& at(TimeMs now, model::Position position, int consumers = 0) {
     cursor.mark_delete = position;
     cursor.position_at_ms = cursor.consumers_at_ms = cursor.stats_at_ms = cursor.backlog_at_ms = now;

@@ -25,7 +25,7 @@ int owner_of(const std::string& ns, int count) {
   int owner = -1;
   for (int i = 0; i < count; ++i) {
     if (!Shard{i, count}.owns(ns)) continue;
-    CHECK(owner == -1);  // nobody else has it
+    CHECK(owner == -1);  // only one shard may own the namespace
     owner = i;
   }
   return owner;
@@ -33,7 +33,7 @@ int owner_of(const std::string& ns, int count) {
 
 }  // namespace
 
-TEST_CASE("each namespace falls to exactly one shard, and about as many to each") {
+TEST_CASE("namespaces are distributed evenly with exactly one owner each") {
   for (const int count : {1, 2, 3, 8}) {
     std::vector<int> sizes(static_cast<std::size_t>(count));
     for (const auto& ns : namespaces(4000)) {
@@ -45,7 +45,7 @@ TEST_CASE("each namespace falls to exactly one shard, and about as many to each"
   }
 }
 
-TEST_CASE("one shard more takes its part and moves nothing else") {
+TEST_CASE("adding a shard moves namespaces only to the new shard") {
   int moved = 0;
   for (const auto& ns : namespaces(3000)) {
     const auto before = owner_of(ns, 3);
@@ -58,8 +58,8 @@ TEST_CASE("one shard more takes its part and moves nothing else") {
   CHECK(moved < 900);
 }
 
-// Processes of two versions run side by side while one is replaced.
-TEST_CASE("who has a namespace is the same in every version") {
+// Different versions run side by side during a rolling upgrade.
+TEST_CASE("shard assignment is stable across versions") {
   struct Case {
     const char* ns;
     int of_3;
@@ -74,7 +74,7 @@ TEST_CASE("who has a namespace is the same in every version") {
   }
 }
 
-TEST_CASE("who speaks of what") {
+TEST_CASE("the deployment mode determines what an instance reports") {
   struct Case {
     MonitoringScope share;
     bool cluster, brokers, policies;
@@ -97,7 +97,7 @@ TEST_CASE("who speaks of what") {
   }
 }
 
-TEST_CASE("only who has every topic of a namespace knows that one is gone") {
+TEST_CASE("only an instance that monitors the whole namespace can confirm a topic deletion") {
   const std::string topic = "persistent://acme/shop/orders";
   CHECK(MonitoringScope{}.can_confirm_deletion(topic));
   CHECK_FALSE(MonitoringScope{DeploymentMode::kSidecar, {}, "b:8080"}.can_confirm_deletion(topic));

@@ -6,7 +6,7 @@ namespace names_test {
 
 using namespace tidemark::model;
 
-TEST_CASE("a topic name is taken apart") {
+TEST_CASE("topic names are parsed into their parts") {
   const auto name = parse_topic("persistent://acme/shop/orders-partition-3");
   REQUIRE(name);
   CHECK(name->tenant == "acme");
@@ -30,7 +30,7 @@ TEST_CASE("a topic name is taken apart") {
   }
 }
 
-TEST_CASE("what is left out, and what is judged as system only") {
+TEST_CASE("excluded topics and system topics are recognized") {
   CHECK(is_excluded_topic(*parse_topic("non-persistent://a/b/c")));
   CHECK(is_excluded_topic(*parse_topic("persistent://pulsar/broker-0:8080/healthcheck")));
   CHECK(is_excluded_topic(*parse_topic("persistent://pulsar/standalone/localhost:8080/healthcheck")));
@@ -40,14 +40,14 @@ TEST_CASE("what is left out, and what is judged as system only") {
   CHECK_FALSE(is_system_topic(*parse_topic("persistent://acme/shop/my__orders")));
   for (const auto* name : {"__transaction_buffer_snapshot", "__transaction_buffer_snapshot_segments-partition-0",
                            "__transaction_buffer_snapshot_indexes", "orders-sub__transaction_pending_ack",
-                           "cluster/ns/__change_events"}) {  // the last is of a V1 namespace
+                           "cluster/ns/__change_events"}) {  // a V1 topic name
     INFO(name);
     CHECK(is_system_topic(*parse_topic("persistent://acme/" + std::string("shop/") + name)));
   }
   CHECK(is_system_topic(*parse_topic("persistent://pulsar/system/transaction_coordinator_assign-partition-3")));
 }
 
-TEST_CASE("cursors by name") {
+TEST_CASE("cursors are classified by name") {
   const auto kind = [](std::string_view name, bool system_topic = false) {
     return kind_of_cursor(name, system_topic, {});
   };
@@ -56,20 +56,20 @@ TEST_CASE("cursors by name") {
   CHECK(kind("__compaction", true) == CursorKind::kCompaction);
   CHECK(kind("pulsar.dedup") == CursorKind::kDedup);
   CHECK(kind("pulsar.repl.cluster-b") == CursorKind::kReplicator);
-  // Of a shadow topic.
+  // Replicators of shadow topics.
   CHECK(kind("pulsar.repl-persistent%3A%2F%2Fa%2Fb%2Fc") == CursorKind::kReplicator);
   CHECK(kind("pulsar.repl-persistent://a/b/c") == CursorKind::kReplicator);
   CHECK(kind("anything", true) == CursorKind::kSystem);
   CHECK(kind("__pending_ack_state") == CursorKind::kSystem);
   CHECK(kind("transaction.subscription") == CursorKind::kSystem);
-  // Names that only begin like those of the broker.
+  // Subscription names that resemble internal cursor names.
   for (const auto* name : {"pulsar.replica", "pulsar.repl", "pulsar.dedup2", "__compaction-2", "pulsar.DEDUP", ""}) {
     INFO(name);
     CHECK(kind(name) == CursorKind::kSubscription);
   }
 }
 
-TEST_CASE("cursors by name, as the brokers are configured") {
+TEST_CASE("cursor classification follows the broker configuration") {
   const CursorNames names{"geo", {"auditor", "billing sync"}};
   CHECK(kind_of_cursor("geo.cluster-b", false, names) == CursorKind::kReplicator);
   CHECK(kind_of_cursor("geo-persistent://a/b/c", false, names) == CursorKind::kReplicator);
@@ -79,13 +79,13 @@ TEST_CASE("cursors by name, as the brokers are configured") {
   CHECK(kind_of_cursor("auditor2", false, names) == CursorKind::kSubscription);
 }
 
-TEST_CASE("cursor names come out of Java's URLEncoder") {
+TEST_CASE("URL-encoded cursor names are decoded") {
   CHECK(decode_cursor_name("tenant-a%2Fns-1%2Ffn-old") == "tenant-a/ns-1/fn-old");
   CHECK(decode_cursor_name("team%2Fa%25b%2Bc+d+%C3%A9") == "team/a%b+c d \xC3\xA9");
   CHECK(decode_cursor_name("plain") == "plain");
   CHECK(decode_cursor_name("50%") == "50%");
   CHECK(decode_cursor_name("a%zzb") == "a%zzb");
-  // Once and not twice: "a%2Fb" may be the name itself.
+  // Names are decoded only once, because "a%2Fb" is itself a valid name.
   CHECK(decode_cursor_name("a%252Fb") == "a%2Fb");
   CHECK(decode_cursor_name("a%2Fb") == "a/b");
   CHECK(decode_cursor_name("%22q%22%5C%0A%F0%9F%98%80%00") == std::string("\"q\"\\\n\xF0\x9F\x98\x80\0", 10));
@@ -95,7 +95,7 @@ TEST_CASE("cursor names come out of Java's URLEncoder") {
   CHECK(decode_cursor_name("").empty());
 }
 
-TEST_CASE("names that clients make for readers") {
+TEST_CASE("generated reader names are recognized") {
   CHECK(generated_reader_prefix("reader-8aa60f73f6") == "reader-");
   CHECK(generated_reader_prefix("multiTopicsReader-0123456789") == "multiTopicsReader-");
   CHECK(generated_reader_prefix("__system_reader-reader-470c80df07") == "__system_reader-reader-");
@@ -106,7 +106,7 @@ TEST_CASE("names that clients make for readers") {
   }
 }
 
-TEST_CASE("sets as Java prints them") {
+TEST_CASE("Java set strings are parsed") {
   using Names = std::vector<std::string>;
   CHECK(parse_java_set("[one, the other]") == Names{"one", "the other"});
   CHECK(parse_java_set("[one]") == Names{"one"});

@@ -40,7 +40,7 @@ BacklogQuota by_age(std::int64_t seconds) {
 
 }  // namespace
 
-TEST_CASE("topic before namespace before broker; zero and minus one are answers") {
+TEST_CASE("topic policies override namespace policies and broker defaults") {
   Bench bench;
   CHECK_FALSE(retention_of(bench.snapshot, bench.topic).value);
   CHECK(retention_of(bench.snapshot, bench.topic).source == PolicySource::kUnknown);
@@ -55,7 +55,7 @@ TEST_CASE("topic before namespace before broker; zero and minus one are answers"
   CHECK(retention_of(bench.snapshot, bench.topic).source == PolicySource::kTopic);
 }
 
-TEST_CASE("a namespace that was not read hides what it leaves to the broker") {
+TEST_CASE("broker defaults are not applied while namespace policies are unknown") {
   Bench bench;
   bench.ns->policies_known = false;
   bench.snapshot.defaults.ttl_seconds = 60;
@@ -64,7 +64,7 @@ TEST_CASE("a namespace that was not read hides what it leaves to the broker") {
   CHECK(ttl_seconds_of(bench.snapshot, bench.topic).value == 30);
 }
 
-TEST_CASE("a TTL of zero is none, whatever the broker's") {
+TEST_CASE("a namespace value of zero overrides the broker default") {
   Bench bench;
   bench.snapshot.defaults.ttl_seconds = 60;
   CHECK(ttl_seconds_of(bench.snapshot, bench.topic).value == 60);
@@ -78,7 +78,7 @@ TEST_CASE("a TTL of zero is none, whatever the broker's") {
   CHECK(compaction_threshold_of(bench.snapshot, bench.topic).value == 0);
 }
 
-TEST_CASE("quotas fall through kind by kind") {
+TEST_CASE("size and age quotas are inherited independently") {
   Bench bench;
   bench.snapshot.defaults.quota = by_size(1000);
   bench.ns->quota = by_age(60);
@@ -95,7 +95,7 @@ TEST_CASE("quotas fall through kind by kind") {
   CHECK(quota.size_source == PolicySource::kTopic);
 }
 
-TEST_CASE("a topic's statistics tell what quotas it has of its own") {
+TEST_CASE("topic stats reveal topic-level quotas") {
   Bench bench;
   bench.snapshot.defaults.quota = by_size(1000);
   bench.ns->quota = by_age(60);
@@ -115,17 +115,17 @@ TEST_CASE("a topic's statistics tell what quotas it has of its own") {
   CHECK_FALSE(quota().limits.seconds);
   CHECK(quota().age_source == PolicySource::kTopic);
 
-  bench.ns->quota_since_ms = 11;  // they may have told what the namespace gave before
+  bench.ns->quota_since_ms = 11;  // the namespace quota changed after the stats were read
   CHECK(quota().limits.bytes == 1000);
   CHECK(quota().limits.seconds == 60);
 
-  bench.ns->policies_known = false;  // nobody tells whether it evicts
+  bench.ns->policies_known = false;  // the eviction policy is now unknown
   bench.ns->quota_since_ms = 0;
   CHECK(quota().size_source == PolicySource::kUnknown);
   CHECK_FALSE(quota().limits.bytes);
 }
 
-TEST_CASE("a namespace's expiration of 0 was the broker's until 2.8.0") {
+TEST_CASE("a namespace expiration of 0 selects the broker default up to Pulsar 2.8.0") {
   Bench bench;
   bench.ns->expiration_minutes = 0;
   bench.snapshot.defaults.expiration_minutes = 1440;
@@ -146,7 +146,7 @@ TEST_CASE("a namespace's expiration of 0 was the broker's until 2.8.0") {
   CHECK_FALSE(expiration("4.0.7").value);
 }
 
-TEST_CASE("versions that begin to count anew with each load") {
+TEST_CASE("a topic load restarts subscription expiration only on some versions") {
   for (const auto* version : {"3.2.4", "3.3.1", "4.0.7", "4.2.4"}) CHECK(load_restarts_expiration(version));
   for (const auto* version : {"2.10.5", "3.0.7", "3.2.3", "3.3.0", "5.0.1", ""}) {
     CHECK_FALSE(load_restarts_expiration(version));

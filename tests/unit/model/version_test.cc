@@ -7,7 +7,7 @@ namespace version_test {
 using tidemark::model::parse_version;
 using tidemark::model::Version;
 
-TEST_CASE("versions as brokers say them") {
+TEST_CASE("Pulsar version strings are parsed") {
   CHECK(parse_version("2.10.5") == Version{2, 10, 5});
   CHECK(parse_version("4.1.0-SNAPSHOT") == Version{4, 1, 0});
   CHECK(parse_version("3.2.0.1") == Version{3, 2, 0});

@@ -1,4 +1,4 @@
-// What the disk and other daemons do to a state file: limits, a full disk, a folder that cannot be written.
+// Tests for state files under size limits, disk failures and concurrent access.
 #include <fcntl.h>
 #include <sys/file.h>
 #include <sys/resource.h>
@@ -22,7 +22,7 @@ using namespace tidemark;
 using namespace tidemark::testing;
 namespace fs = std::filesystem;
 
-TEST_CASE("a limit keeps the file as it was") {
+TEST_CASE("exceeding the size limit leaves the file unchanged") {
   const Folder folder;
   const auto path = folder / "blue.state";
   history::History history;
@@ -43,7 +43,7 @@ TEST_CASE("a limit keeps the file as it was") {
   CHECK(folder.files() == std::set<std::string>{"blue.state"});
 }
 
-TEST_CASE("a disk that is full for a while costs nothing but that while") {
+TEST_CASE("a temporarily full disk loses no history") {
   const Folder folder;
   const auto path = folder / "blue.state";
   Cluster cluster(4, 200);
@@ -54,7 +54,7 @@ TEST_CASE("a disk that is full for a while costs nothing but that while") {
   const auto good = bytes_of(path);
   history.observe(cluster.poll(kStart + kMinute));
   {
-    // Nothing may be written beyond this size: what a full disk comes to, for a process that may be root.
+    // Simulate a full disk with a file size limit, which also applies to root.
     struct rlimit before{};
     REQUIRE(::getrlimit(RLIMIT_FSIZE, &before) == 0);
     const auto old = std::signal(SIGXFSZ, SIG_IGN);
@@ -75,7 +75,7 @@ TEST_CASE("a disk that is full for a while costs nothing but that while") {
   check_same(history, again);
 }
 
-TEST_CASE("a folder that cannot be written is an error with its name") {
+TEST_CASE("errors for an unwritable directory include the path") {
   history::History history;
   history.observe(frozen(1, kStart));
   storage::StateFile file(options("/proc/tidemark/blue.state"));
@@ -87,7 +87,7 @@ TEST_CASE("a folder that cannot be written is an error with its name") {
   CHECK(folder.error().text().find("/proc/tidemark: cannot be used as state.path: ") == 0);
 }
 
-TEST_CASE("polls that could not be written come with the first that can") {
+TEST_CASE("the first successful write includes the polls that failed to save") {
   const Folder folder;
   const auto path = folder / "later/blue.state";
   Cluster cluster(5, 50);
@@ -104,10 +104,9 @@ TEST_CASE("polls that could not be written come with the first that can") {
   check_same(history, again);
 }
 
-// Once the disk could be written again, the file of a newer version was written over.
-TEST_CASE("a file that cannot be read stays until it has another name") {
+TEST_CASE("a corrupt file is not replaced until it has been backed up") {
   const Folder folder;
-  const auto path = folder / std::string(250, 'b');  // too long for one more
+  const auto path = folder / std::string(250, 'b');  // too long to append a backup suffix
   write_bytes(path, "something else");
   history::History history;
   storage::StateFile file(options(path));
@@ -116,7 +115,7 @@ TEST_CASE("a file that cannot be read stays until it has another name") {
   CHECK(restored->problem.has_value());
   CHECK(restored->set_aside.empty());
   history.observe(frozen(5, kStart));
-  storage::StateFile next(options(path));  // after a reload
+  storage::StateFile next(options(path));  // simulates a configuration reload
   next.follow(file);
   for (auto* one : {&file, &next}) {
     const auto saved = storage::save(*one, history, kStart);
@@ -128,8 +127,7 @@ TEST_CASE("a file that cannot be read stays until it has another name") {
   CHECK(storage::save(next, history, kStart).has_value());
 }
 
-// Under a new name a cluster wrote over the file of the one that had it before.
-TEST_CASE("a file that nobody read is kept when its place is taken") {
+TEST_CASE("renaming a cluster backs up an existing file with the new name") {
   const Folder folder;
   const auto path = folder / "green.state";
   write_bytes(path, "green's");
@@ -144,18 +142,17 @@ TEST_CASE("a file that nobody read is kept when its place is taken") {
   const auto kept = green.release_backup_path();
   CHECK(kept.starts_with(path + ".replaced-2"));
   CHECK(bytes_of(kept) == "green's");
-  storage::StateFile next(options(path));  // after a reload that changed nothing
+  storage::StateFile next(options(path));  // simulates a reload with unchanged configuration
   next.follow(green);
   REQUIRE(storage::save(next, history, kStart + 2 * kMinute).has_value());
   CHECK(folder.files().size() == 3);
 }
 
-// Every write failed for as long as the daemon ran, in a folder of its own.
-TEST_CASE("a file that may only be read, as one that root put back, is replaced") {
+TEST_CASE("a file without write permission is read and replaced") {
   const Recorded recorded(3);
   REQUIRE(::chmod(recorded.path.c_str(), 0444) == 0);
   constexpr uid_t kNobody = 65534;
-  const bool root = ::geteuid() == 0;  // who may write everything
+  const bool root = ::geteuid() == 0;  // root ignores file permissions
   if (root) REQUIRE(::chown(fs::path(recorded.path).parent_path().c_str(), kNobody, kNobody) == 0);
   if (root) REQUIRE(::seteuid(kNobody) == 0);
   check_goes_on(recorded);
@@ -163,7 +160,7 @@ TEST_CASE("a file that may only be read, as one that root put back, is replaced"
   CHECK(recorded.folder.files() == std::set<std::string>{"blue.state"});
 }
 
-TEST_CASE("who only reads a file leaves it as it is") {
+TEST_CASE("read-only mode never modifies or backs up the file") {
   const Folder folder;
   const auto path = folder / "blue.state";
   for (const std::string bytes : {"", "something else"}) {
@@ -181,8 +178,7 @@ TEST_CASE("who only reads a file leaves it as it is") {
   }
 }
 
-// The rest of a poll, and the next one, came while the end was looked for: that was taken for damage.
-TEST_CASE("a file that grows while it is read is as it was at the start") {
+TEST_CASE("data appended during a read is ignored") {
   const Recorded recorded(4);
   const auto bytes = bytes_of(recorded.path);
   const auto third = bytes.find(storage::kFrameMark, bytes.find(storage::kFrameMark, 1) + 1);
@@ -207,7 +203,7 @@ TEST_CASE("a file that grows while it is read is as it was at the start") {
   CHECK(visitor.polls == 2);
 }
 
-TEST_CASE("of a part of the topics only they come back, and no figures") {
+TEST_CASE("a topic filter restores only matching topics and no time series") {
   const Recorded recorded(3);
   const auto& whole = recorded.after.back();
   history::History history;
@@ -223,7 +219,7 @@ TEST_CASE("of a part of the topics only they come back, and no figures") {
   CHECK(history.series().size() == 0);
 }
 
-TEST_CASE("a file that was removed while the daemon runs is written anew") {
+TEST_CASE("a deleted state file is recreated") {
   const Folder folder;
   const auto path = folder / "blue.state";
   history::History history;
@@ -239,8 +235,8 @@ TEST_CASE("a file that was removed while the daemon runs is written anew") {
   check_same(history, again);
 }
 
-// Where there are no locks: each wrote on in its own file, and all but one of these had no name any more.
-TEST_CASE("who finds that somebody else writes the file leaves it alone") {
+// Two writers are possible on file systems without locking.
+TEST_CASE("writing stops when another process has written the file") {
   const Folder folder;
   const auto path = folder / "blue.state";
   Cluster cluster(6, 50);
@@ -256,7 +252,7 @@ TEST_CASE("who finds that somebody else writes the file leaves it alone") {
   other.observe(cluster.poll(kStart + kMinute));
   REQUIRE(storage::save(theirs, other, kStart + kMinute).has_value());
   const auto good = bytes_of(path);
-  storage::StateFile next(options(path));  // after a reload
+  storage::StateFile next(options(path));  // simulates a configuration reload
   history.observe(cluster.poll(kStart + kMinute));
   for (auto* one : {&ours, &next}) {
     const auto saved = storage::save(*one, history, kStart + kMinute);
@@ -270,12 +266,12 @@ TEST_CASE("who finds that somebody else writes the file leaves it alone") {
   CHECK(storage::save(next, history, kStart + 2 * kMinute).has_value());
 }
 
-TEST_CASE("no two daemons have one folder") {
+TEST_CASE("a second daemon cannot lock the state directory") {
   const Folder folder;
   const auto path = folder / "made/here";
   auto first = std::make_unique<storage::StateFolder>(storage::StateFolder::open(path).value());
   CHECK(first->locked());
-  // Over NFS a lock of the folder was known to one machine only.
+  // The lock must be on a file, because NFS does not share directory locks between hosts.
   const int lock = ::open((path + "/lock").c_str(), O_RDWR);
   CHECK(::flock(lock, LOCK_EX | LOCK_NB) != 0);
   ::close(lock);
@@ -287,7 +283,7 @@ TEST_CASE("no two daemons have one folder") {
   CHECK(storage::StateFolder::open(path).has_value());
 }
 
-TEST_CASE("a cluster's name is a file's name, whatever is in it") {
+TEST_CASE("any cluster name maps to a safe file name") {
   const Folder folder;
   const auto state = storage::StateFolder::open(folder / "s");
   REQUIRE(state.has_value());

@@ -1,5 +1,5 @@
 #pragma once
-// State files to damage, and what their tests hold a memory against: the one that was never written.
+// Fixtures for creating state files and comparing restored history with the original.
 
 #include <stdlib.h>
 
@@ -52,7 +52,7 @@ inline storage::StateFile::Options options(const std::string& path, std::int64_t
   return {path, "blue", "1.2.3", max_bytes};
 }
 
-// Everything that is remembered.
+// Unpacks every topic in the history.
 inline std::map<std::string, history::Topic> all_of(history::History& history) {
   std::map<std::string, history::Topic> all;
   history.for_each_packed([&](history::PackedTopic& topic) { CHECK(topic.unpack(all[std::string(topic.name())])); });
@@ -74,7 +74,7 @@ inline void check_same(history::History& a, history::History& b) {
   CHECK(a.series() == b.series());
 }
 
-// Several topics, of which some stand still, some move, some are away now and then.
+// Generates snapshots of topics that change randomly and are occasionally missing.
 class Cluster {
  public:
   explicit Cluster(unsigned seed, int topics = 5) : dice_(seed) {
@@ -113,7 +113,7 @@ inline model::Snapshot frozen(int topics, TimeMs now) {
   return snapshot;
 }
 
-// A file of `polls` polls, and the memory after each of them.
+// A state file with several polls, and a copy of the history after each poll.
 struct Recorded {
   Folder folder;
   std::string path = folder / "blue.state";
@@ -136,7 +136,7 @@ struct Recorded {
   }
 };
 
-// Each topic of it is as it was after one of the polls.
+// Checks that each restored topic equals its state after one of the recorded polls.
 inline void check_is_past(const std::vector<history::History>& after, history::History& history) {
   for (const auto& [name, topic] : all_of(history)) {
     bool found = false;
@@ -150,7 +150,7 @@ inline void check_is_past(const std::vector<history::History>& after, history::H
   }
 }
 
-// A file that was damaged still does its work: it is read, and the next write makes a whole one of it.
+// Checks that a damaged file can be read and that the next write produces a valid file.
 inline storage::Restored check_goes_on(const Recorded& recorded, bool write = true) {
   history::History history;
   storage::StateFile file(options(recorded.path));

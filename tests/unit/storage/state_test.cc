@@ -1,5 +1,4 @@
-// A memory that is saved, ended and read again must be the one that never ended; a file that is no good costs what is
-// damaged in it and nothing else.
+// Tests for saving and restoring history, including recovery from corrupt files.
 #include "storage/state.h"
 
 #include <fcntl.h>
@@ -23,7 +22,7 @@ using namespace tidemark;
 using namespace tidemark::testing;
 namespace fs = std::filesystem;
 
-TEST_CASE("a memory that is saved at every poll and read again is the one that never ended") {
+TEST_CASE("history restored after restarts equals uninterrupted history") {
   for (unsigned seed = 1; seed <= 8; ++seed) {
     const Folder folder;
     const auto path = folder / "blue.state";
@@ -58,7 +57,7 @@ TEST_CASE("a memory that is saved at every poll and read again is the one that n
   }
 }
 
-TEST_CASE("what did not change is not written again") {
+TEST_CASE("unchanged topics are not written again") {
   const Folder folder;
   storage::StateFile file(options(folder / "blue.state"));
   history::History history;
@@ -67,7 +66,7 @@ TEST_CASE("what did not change is not written again") {
     history.observe(frozen(1000, now));
     const auto before = file.bytes();
     REQUIRE(storage::save(file, history, now).has_value());
-    // At first the memory of some is still settling.
+    // The history still changes during the first few polls.
     if (poll >= 10) CHECK(file.bytes() - before < 150);
   }
   history::History again;
@@ -76,7 +75,7 @@ TEST_CASE("what did not change is not written again") {
   check_same(history, again);
 }
 
-TEST_CASE("a file that has grown to twice what is needed is written anew") {
+TEST_CASE("the file is compacted when it has doubled in size") {
   const Folder folder;
   storage::StateFile file(options(folder / "blue.state"));
   Cluster cluster(3, 2000);
@@ -96,7 +95,7 @@ TEST_CASE("a file that has grown to twice what is needed is written anew") {
   CHECK(folder.files() == std::set<std::string>{"blue.state"});
 }
 
-TEST_CASE("a bit that flips costs what it damages, wherever it is") {
+TEST_CASE("a flipped bit never restores incorrect history") {
   const Recorded recorded(4);
   const auto good = bytes_of(recorded.path);
   const int frames = 4;
@@ -114,15 +113,14 @@ TEST_CASE("a bit that flips costs what it damages, wherever it is") {
     CHECK(restored.set_aside.find("blue.state.damaged-20") != std::string::npos);
     fs::remove(restored.set_aside);
   }
-  // zstd has an unused bit in the head of each, and may have some at the ends of the streams that it packed; contents
-  // have a checksum.
+  // Each zstd frame has a few unused bits, where a flip has no effect.
   CHECK(meaningless <= 3 * frames);
 }
 
-TEST_CASE("of a file that ends anywhere all whole polls are kept") {
+TEST_CASE("a truncated file keeps all complete polls") {
   const Recorded recorded(4);
   const auto good = bytes_of(recorded.path);
-  std::vector<std::size_t> ends{good.size()};  // of polls, the newest first
+  std::vector<std::size_t> ends{good.size()};  // end offset of each poll, newest first
   for (auto at = good.rfind(storage::kFrameMark); at != 0; at = good.rfind(storage::kFrameMark, at - 1))
     ends.push_back(at);
   REQUIRE(ends.size() == 4);
@@ -141,7 +139,7 @@ TEST_CASE("of a file that ends anywhere all whole polls are kept") {
   }
 }
 
-TEST_CASE("what no unfinished write leaves is damage, at the end too") {
+TEST_CASE("corruption at the end of the file is distinguished from truncation") {
   const Recorded recorded(4);
   const auto good = bytes_of(recorded.path);
   const auto newest = good.rfind(storage::kFrameMark);
@@ -152,7 +150,7 @@ TEST_CASE("what no unfinished write leaves is damage, at the end too") {
     const char* name;
     std::string bytes;
     bool damaged;
-    int whole;  // polls
+    int whole;  // number of complete polls
   };
   const Row rows[] = {
       {"a bit of the newest poll", flipped, true, 3},
@@ -174,11 +172,11 @@ TEST_CASE("what no unfinished write leaves is damage, at the end too") {
   }
 }
 
-TEST_CASE("the clock that times were taken with is kept, and a clock that goes back writes all anew") {
+TEST_CASE("the clock sample is saved and a backward jump rewrites the file") {
   const Folder folder;
   history::History history;
   storage::StateFile file(options(folder / "blue.state"));
-  const history::ClockSample clock{kStart + 10 * kDay, Duration{-10 * kDay}};  // ours is ahead
+  const history::ClockSample clock{kStart + 10 * kDay, Duration{-10 * kDay}};  // the local clock is ten days ahead
   history.adjust_to_clock(clock);
   history.observe(frozen(1, clock.at_ms));
   REQUIRE(storage::save(file, history, clock.at_ms).has_value());
@@ -203,7 +201,7 @@ TEST_CASE("the clock that times were taken with is kept, and a clock that goes b
   check_same(again, third);
 }
 
-TEST_CASE("two damaged files of one second are both kept") {
+TEST_CASE("corrupt files with the same modification time get separate backups") {
   Recorded recorded(2);
   const auto good = bytes_of(recorded.path);
   const auto time = fs::last_write_time(recorded.path);
@@ -224,7 +222,7 @@ TEST_CASE("two damaged files of one second are both kept") {
   CHECK(kept.size() == 2);
 }
 
-TEST_CASE("what is no file is not waited for") {
+TEST_CASE("reading a FIFO fails without blocking") {
   const Folder folder;
   const auto path = folder / "blue.state";
   REQUIRE(::mkfifo(path.c_str(), 0600) == 0);
@@ -233,7 +231,7 @@ TEST_CASE("what is no file is not waited for") {
   CHECK_FALSE(storage::restore(file, history).has_value());
 }
 
-TEST_CASE("what was not changed behind a gap is not taken for seen there") {
+TEST_CASE("last-seen times do not advance past a corrupt frame") {
   const Folder folder;
   const auto path = folder / "blue.state";
   history::History history;
@@ -252,14 +250,14 @@ TEST_CASE("what was not changed behind a gap is not taken for seen there") {
   for (const auto& [name, topic] : all_of(again)) CHECK(topic.whole.seen_ms == kStart);
 }
 
-TEST_CASE("a file of a newer version is kept and said so") {
+TEST_CASE("a file with a newer format is backed up and reported") {
   Recorded recorded(2);
   auto bytes = bytes_of(recorded.path);
   storage::FrameWriter writer;
   std::string newer;
   writer.add({kStart, 0, "blue", "9.0", true, 0}, "", newer);
   constexpr auto kNewer = storage::kStateFormat + 1;
-  for (const auto at : {16U, 26U})  // its format, and the check of it
+  for (const auto at : {16U, 26U})  // offsets of the format version and its checksum
     newer[at] = static_cast<char>(newer[at] ^ static_cast<char>(kNewer ^ storage::kStateFormat));
   newer += bytes;
   write_bytes(recorded.path, newer);
@@ -274,7 +272,7 @@ TEST_CASE("a file of a newer version is kept and said so") {
 
 namespace {
 
-// What the files in tests/data/state hold: one cursor that stands and was judged, one that somebody works with daily.
+// Writes the contents of the files in tests/data/state: one abandoned cursor and one that is active daily.
 void remember_two(const std::string& path) {
   history::History history;
   storage::StateFile file(options(path));
@@ -354,7 +352,7 @@ TEST_CASE("files of all formats are read") {
   }
 }
 
-TEST_CASE("records that are whole and mean nothing are said so") {
+TEST_CASE("undecodable records in a valid frame are reported") {
   const Folder folder;
   const auto path = folder / "blue.state";
   storage::FrameWriter writer;
@@ -372,7 +370,7 @@ TEST_CASE("records that are whole and mean nothing are said so") {
   CHECK(restored->lost == 1);
 }
 
-TEST_CASE("kinds of records that are not known are left out") {
+TEST_CASE("unknown record kinds are skipped") {
   const Folder folder;
   storage::FrameWriter writer;
   std::string records;
