@@ -64,7 +64,7 @@ class ActivityGaps {
 };
 
 struct HistoryOptions {
-  Duration rhythm_merge{3600000};
+  Duration rhythm_merge{3600000};  // shorter pauses are not recorded in ActivityGaps
   Duration lag_window{30LL * 60000};
   Duration keep_removed{30LL * 24 * 3600000};
 
@@ -74,6 +74,7 @@ struct HistoryOptions {
   std::size_t max_series = 20000;    // capacity of the TimeSeriesStore
 };
 
+// A comparison of the broker's backlog counter with the backlog computed from positions.
 struct CounterCheck {
   TimeMs at = 0;            // time of the comparison; 0 if there was none
   std::int64_t excess = 0;  // reported backlog minus the backlog computed from positions
@@ -126,78 +127,78 @@ struct SubscriptionAnnotations {
   }
 };
 
+// Timestamps are the times at which the data was read from the broker; 0 means never.
 struct CursorHistory {
-  TimeMs first_position_ms = 0;  // document time of the first exact position; 0 = none yet
-  TimeMs position_ms = 0;        // document time of the newest one
+  // Lifetime of the cursor.
+  TimeMs seen_ms = 0;                // last poll that listed the cursor
+  std::optional<TimeMs> removed_ms;  // first poll that found the cursor deleted
+  bool untracked = false;            // the history is full, so this entry is discarded after the poll
+  bool handed_over = false;          // this poll found the cursor's finding in Prometheus; not serialized
+
+  // Mark-delete position.
   std::optional<model::Position> mark_delete;
-  bool at_end = false;         // it was the last entry of its ledger when seen
-  TimeMs frozen_since_ms = 0;  // first document that shows the present place
+  bool at_end = false;               // mark_delete was the last entry of its ledger when read
+  TimeMs first_position_ms = 0;      // when a position was first read
+  TimeMs position_ms = 0;            // when the position was last read
+  TimeMs frozen_since_ms = 0;        // when the current position was first read
+  std::uint64_t position_epoch = 0;  // TopicView::epoch at position_ms
 
-  std::optional<Interval> activity;  // the last one seen by us
-  std::optional<TimeMs> consumer_seen_ms;
-  TimeMs consumers_ms = 0;  // document time of the newest consumer count
+  // Backward moves, cleared when the cursor advances.
+  std::optional<TimeMs> back_ms;                  // last backward move of any kind
+  std::optional<TimeMs> rewound_ms;               // last seek or reset
+  std::optional<model::Position> rewound_from;    // position before the seek or reset
+  std::optional<model::Position> recovered_from;  // position that was lost in a topic reload
 
-  // Documents' own bounds on the last activity before we looked, kept while the place stands. They outlive an epoch,
-  // which the documents do not.
-  std::optional<TimeMs> no_activity_since_ms;  // smallest "nothing after this" seen
-  std::optional<TimeMs> activity_at_ms;        // largest "was active at this" seen
-  bool from_export = false;                    // they come from what was exported earlier
+  // Client activity observed by polling.
+  std::optional<Interval> activity;  // most recent activity
+  std::uint64_t active_epoch = 0;    // TopicView::epoch of the last activity or the first poll
+  ActivityGaps activity_gaps;
+  std::optional<TimeMs> consumer_seen_ms;  // last time a consumer was connected
+  TimeMs consumers_ms = 0;                 // when the consumer count was last read
+  std::optional<TimeMs> flow_ms;           // last value of lastConsumedFlowTimestamp
+  TimeMs stats_ms = 0;                     // when the topic stats were last read
+  std::uint64_t stats_epoch = 0;           // TopicView::epoch at stats_ms
 
-  TimeMs stats_ms = 0;  // time of the newest stats document
-  std::optional<TimeMs> flow_ms;
-  std::int64_t expired_total = 0;               // when the newest position was taken, of that load
-  std::optional<TimeMs> expiry_moved_ms;        // TTL last moved the mark-delete
-  std::optional<TimeMs> eviction_moved_ms;      // the backlog quota did
-  std::optional<std::int64_t> delayed_entries;  // with the present place
-  SampleWindow pinned_bytes;                    // over detect.abandoned_after
+  // Bounds on earlier activity, from broker timestamps or Prometheus. New activity clears them.
+  std::optional<TimeMs> no_activity_since_ms;  // upper bound on the last activity
+  std::optional<TimeMs> activity_at_ms;        // lower bound on the last activity
+  bool from_export = false;                    // the bounds were restored from Prometheus
 
-  std::optional<Expiry> expiry;  // under a TTL
+  // Advances made by the broker.
+  std::int64_t expired_total = 0;           // expired-message counter at position_ms
+  std::optional<TimeMs> expiry_moved_ms;    // last advance caused by the TTL
+  std::optional<TimeMs> eviction_moved_ms;  // last advance caused by the backlog quota
+  std::optional<Expiry> expiry;             // set only while a TTL applies
 
-  // What is sent on from the cursor: since when neither its read position nor its counter moved.
+  // Dispatch and replication progress.
   std::optional<model::Position> read_position;
   std::optional<std::int64_t> messages_out;
-  TimeMs dispatch_ms = 0;  // time of the newest documents that show both
+  TimeMs dispatch_ms = 0;  // when read_position and messages_out were last read
   TimeMs dispatch_unchanged_since_ms = 0;
+  std::optional<TimeMs> disconnected_since_ms;  // set while a replicator is disconnected
 
-  // Its backlog while somebody is there to take it, and what it was when the present place was first seen.
-  TimeMs backlog_ms = 0;  // document time of the newest
-  SampleWindow backlog;   // less the delayed; with the topic's messages_in
-  std::optional<std::int64_t> backlog_at_stop;
-  std::optional<TimeMs> disconnected_since_ms;  // replicators only
+  // Backlog, in entries.
+  TimeMs backlog_ms = 0;                        // when the backlog count was last read
+  SampleWindow backlog;                         // excludes delayed entries; Sample::counter is messages_in
+  std::optional<std::int64_t> backlog_at_stop;  // backlog when the current position was first read
+  std::optional<std::int64_t> delayed_entries;  // last reliable delayed count at the current position
 
-  // The loads that the newest position and the newest statistics belong to: a load is often known before they are read
-  // again.
-  std::uint64_t position_epoch = 0;
-  std::uint64_t stats_epoch = 0;
-  std::uint64_t active_epoch = 0;  // of its last activity, or when it was first seen
-  std::optional<TimeMs> rewound_ms;
-  std::optional<model::Position> rewound_from;    // with it
-  std::optional<model::Position> recovered_from;  // it went back across a load, which had lost this place
-  std::optional<TimeMs> back_ms;  // it went back, by a seek or across a load, and has not moved forward since
-
-  // Where it stood when its own ledger was last seen written; empty while what moves is stored.
-  std::optional<model::Position> unsaved_from;
-
-  // The reported backlog beside the positions, in documents of one poll, and what of their
-  // difference two such polls in a row agree on.
+  // Broker consistency checks.
+  std::optional<model::Position> unsaved_from;  // last persisted position, if later advances were not persisted
   CounterCheck counter;
-  std::int64_t counter_off_by = 0;
-  ActivityGaps activity_gaps;
+  std::int64_t counter_off_by = 0;  // error of the broker's backlog counter, in entries
 
-  model::State state = model::State::kUnknown;  // last concluded, never kUnknown once something was
-  TimeMs state_since_ms = 0;
-  model::Severity severity = model::Severity::kInfo;  // with that state
-  model::Drain drain = model::Drain::kNone;
+  // Results of the last evaluation.
   bool evaluated = false;
-  TimeMs seen_ms = 0;                     // last poll that listed it
-  bool untracked = false;                 // there is no place: this poll judges it as just seen, then it is forgotten
-  bool handed_over = false;               // this poll found an export with a finding of it; not packed
-  std::optional<TimeMs> removed_ms;       // first poll with its topic and without it
-  std::optional<std::int64_t> pin_bytes;  // newest known
-
-  std::optional<Leftover> leftover;  // while it is one, and as it was when it went
+  model::State state = model::State::kUnknown;  // last state other than kUnknown, once evaluated
+  TimeMs state_since_ms = 0;
+  model::Severity severity = model::Severity::kInfo;
+  model::Drain drain = model::Drain::kNone;
+  std::optional<std::int64_t> pin_bytes;  // last known pinned bytes
+  SampleWindow pinned_bytes;              // sampled over detect.abandoned_after
+  std::optional<Leftover> leftover;       // set for cleanup candidates and kept after their deletion
   std::optional<SubscriptionAnnotations> annotations;
-  std::vector<LastFinding> last_findings;  // by rules other than its state
+  std::vector<LastFinding> last_findings;  // findings of cursor-level rules
 
   // Updates counter_off_by if two consecutive checks show a discrepancy larger than the number of entries published
   // between them.
