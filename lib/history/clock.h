@@ -9,6 +9,14 @@ namespace tidemark::history {
 struct ClockSample {
   TimeMs at_ms = 0;   // local time of the poll; 0 if there is no sample
   Duration ahead{0};  // broker clock minus local clock
+
+  template <class Archive>
+  void fields(Archive& archive) {
+    auto ahead_ms = ahead.count();
+    archive.time(at_ms);
+    archive.number(ahead_ms);
+    ahead = Duration{ahead_ms};
+  }
 };
 
 // Returns the correction to add to timestamps taken at poll `then` so that they match the local clock at poll `now`. If

@@ -69,9 +69,7 @@ void History::Walk::open(const model::TopicView& topic) {
 void History::Walk::keep() {
   if (place_ == nullptr) return;
   history_.drop_cursors(open_.cursors, snapshot_.at_ms);
-  history_.count(*place_, -1);
-  place_->pack(open_, packer_, packed_);
-  history_.count(*place_, 1);
+  history_.repack(*place_, open_);
   place_ = nullptr;
 }
 
@@ -90,8 +88,7 @@ void History::Walk::find_cursors(const model::TopicView& topic) {
     }
     while (at != open_.cursors.end() && at->first < cursor.name) ++at;
     if (at == open_.cursors.end() || at->first != cursor.name)
-      at = std::lower_bound(open_.cursors.begin(), open_.cursors.end(), cursor.name,
-                            [](const auto& known, const auto& name) { return known.first < name; });
+      at = std::ranges::lower_bound(open_.cursors, cursor.name, {}, &Named::first);
     seen_.push_back(at != open_.cursors.end() && at->first == cursor.name ? &at->second : nullptr);
   }
 }
@@ -195,17 +192,19 @@ void History::adjust_to_clock(const ClockSample& now) {
   clock_shift_ += by;
 }
 
+void History::repack(PackedTopic& packed, Topic& topic) {
+  count(packed, -1);
+  packed.pack(topic, packer_, scratch_);
+  count(packed, 1);
+}
+
 void History::shift(Duration by) {
   figures_.shift(by);
   Topic open;
-  Packer packer;
-  std::string packed;
   for (auto& topic : store_->topics) {
     topic.unpack(open, by);
-    count(topic, -1);
-    topic.pack(open, packer, packed);
+    repack(topic, open);
     topic.mark(PackedTopic::Saved::kNot);  // the poll time changed even if the encoded bytes did not
-    count(topic, 1);
   }
 }
 
@@ -222,8 +221,7 @@ History::Overflow History::release_overflow() {
 
 const PackedTopic* History::packed(std::string_view topic) const {
   const auto& topics = store_->topics;
-  const auto at = std::lower_bound(topics.begin(), topics.end(), topic,
-                                   [](const auto& known, std::string_view name) { return known.name() < name; });
+  const auto at = std::ranges::lower_bound(topics, topic, {}, &PackedTopic::name);
   return at != topics.end() && at->name() == topic ? &*at : nullptr;
 }
 
@@ -258,16 +256,12 @@ void History::drop_cursors(std::vector<Named>& cursors, TimeMs now) {
 
 void History::for_each_missing(TimeMs now, const std::function<void(std::string_view, Topic&)>& visit) {
   Topic open;
-  Packer packer;
-  std::string packed;
   for (auto& topic : store_->topics) {
     if (topic.seen_ms() == now || now - topic.seen_ms() >= kShowRemoved.count()) continue;
     topic.unpack(open);
     visit(topic.name(), open);
     drop_cursors(open.cursors, now);
-    count(topic, -1);
-    topic.pack(open, packer, packed);
-    count(topic, 1);
+    repack(topic, open);
   }
 }
 

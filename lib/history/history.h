@@ -78,8 +78,6 @@ class History {
     PackedTopic* place_ = nullptr;    // packed storage of the current topic; null if it is untracked
     Topic open_;
     std::vector<CursorHistory*> seen_;
-    Packer packer_;
-    std::string packed_;
   };
 
   // Queues values restored from Prometheus, with timestamps in local time. Each is applied once its cursor's position
@@ -135,6 +133,7 @@ class History {
   };
 
   const PackedTopic* packed(std::string_view topic) const;
+  void repack(PackedTopic& packed, Topic& topic);
   void compact();
   void count(const PackedTopic& topic, int sign);
   std::size_t room() const { return tuning_.max_bytes > bytes_ ? tuning_.max_bytes - bytes_ : 0; }
@@ -154,6 +153,8 @@ class History {
   TimeSeriesStore figures_;
   std::size_t cursors_ = 0;
   std::size_t bytes_ = 0;
+  Packer packer_;
+  std::string scratch_;  // encoding buffer reused by repack()
 };
 
 }  // namespace tidemark::history

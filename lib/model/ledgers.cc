@@ -37,15 +37,13 @@ Ledgers::Ledgers(std::vector<Ledger> list) : list_(std::move(list)) {
 }
 
 const Ledger* Ledgers::find(std::int64_t id) const {
-  const auto at =
-      std::lower_bound(list_.begin(), list_.end(), id, [](const Ledger& l, std::int64_t v) { return l.id < v; });
+  const auto at = std::ranges::lower_bound(list_, id, {}, &Ledger::id);
   return at != list_.end() && at->id == id ? &*at : nullptr;
 }
 
 Position Ledgers::normalise(const Position& position) const {
   auto place = position;
-  auto next = std::upper_bound(list_.begin(), list_.end(), place.ledger_id,
-                               [](std::int64_t id, const Ledger& ledger) { return id < ledger.id; });
+  auto next = std::ranges::upper_bound(list_, place.ledger_id, {}, &Ledger::id);
   const bool listed = next != list_.begin() && std::prev(next)->id == place.ledger_id;
   const auto* own = listed ? &*std::prev(next) : nullptr;
   // Skip the fully consumed ledger and any empty ledgers after it.

@@ -1,6 +1,7 @@
 #include "model/lookup.h"
 
 #include <algorithm>
+#include <functional>
 
 namespace tidemark::model {
 
@@ -13,12 +14,9 @@ const TopicView* find_topic(const Snapshot& snapshot, std::string_view name) {
 
 const CursorView* find_cursor(const TopicView& topic, std::string_view name) {
   const auto& cursors = topic.cursors;
-  const auto at = std::lower_bound(cursors.begin(), cursors.end(), name,
-                                   [](const auto& cursor, std::string_view wanted) { return cursor.name < wanted; });
-  if (at != cursors.end() && at->name == name) return &*at;
-  const auto any =
-      std::find_if(cursors.begin(), cursors.end(), [&](const auto& cursor) { return cursor.name == name; });
-  return any != cursors.end() ? &*any : nullptr;
+  auto at = std::ranges::lower_bound(cursors, name, std::less<>{}, &CursorView::name);
+  if (at == cursors.end() || at->name != name) at = std::ranges::find(cursors, name, &CursorView::name);
+  return at != cursors.end() ? &*at : nullptr;
 }
 
 }  // namespace tidemark::model

@@ -89,21 +89,8 @@ std::string_view shadow_source_of_producer(std::string_view producer) {
 }
 
 const char* name_of(CursorKind kind) {
-  switch (kind) {
-    case CursorKind::kSubscription:
-      return "subscription";
-    case CursorKind::kReplicator:
-      return "replicator";
-    case CursorKind::kDedup:
-      return "dedup";
-    case CursorKind::kCompaction:
-      return "compaction";
-    case CursorKind::kSystem:
-      return "system";
-    case CursorKind::kReader:
-      return "reader";
-  }
-  return "subscription";
+  constexpr const char* kNames[] = {"subscription", "replicator", "dedup", "compaction", "system", "reader"};
+  return kNames[static_cast<std::size_t>(kind)];
 }
 
 CursorKind kind_of_cursor(std::string_view name, bool system_topic, const CursorNames& names) {

@@ -24,14 +24,6 @@ struct TopicHead {
   }
 };
 
-template <class Archive>
-void clock_fields(history::ClockSample& clock, Archive& archive) {
-  auto ahead = clock.ahead.count();
-  archive.time(clock.at_ms);
-  archive.number(ahead);
-  clock.ahead = Duration{ahead};
-}
-
 history::PackedTopic::Saved as_of(const history::PackedTopic& topic, TimeMs at) {
   return topic.seen_ms() == at ? history::PackedTopic::Saved::kSeen : history::PackedTopic::Saved::kMissed;
 }
@@ -41,7 +33,7 @@ class Restoring final : public StateVisitor {
   Restoring(history::History& history, const Wanted& wanted) : history_(history), wanted_(wanted) {}
 
   void record(const FrameInfo& about, const Record& record) override {
-    if (record.kind == Record::kSeries && !wanted_) put_figure(record);
+    if (record.kind == Record::kSeries && !wanted_) put_series(record);
     if (record.kind == Record::kTopic && (!wanted_ || wanted_(record.key))) put_topic(about, record);
     if (record.kind == Record::kClock) put_clock(record);
   }
@@ -72,10 +64,8 @@ class Restoring final : public StateVisitor {
  private:
   void put_topic(const FrameInfo& about, const Record& record) {
     history::Unpacker unpacker(record.value);
-    unpacker.start(about.at_ms);
-    unpacker.begin();
     TopicHead head;
-    head.fields(unpacker);
+    unpacker.first_record(head, about.at_ms);
     const auto packed = unpacker.rest();
     history::PackedTopic topic(history_.pool(), record.key, head.seen_ms, head.cursors, packed);
     if (unpacker.failed() || !topic.unpack(open_)) {
@@ -88,25 +78,15 @@ class Restoring final : public StateVisitor {
   }
 
   void put_clock(const Record& record) {
-    history::Unpacker unpacker(record.value);
-    unpacker.start(0);
-    unpacker.begin();
     history::ClockSample clock;
-    clock_fields(clock, unpacker);
-    if (unpacker.failed()) {
-      ++unreadable_;
-      return;
-    }
-    history_.put_clock(clock);
+    if (history::Unpacker(record.value).first_record(clock)) return history_.put_clock(clock);
+    ++unreadable_;
   }
 
-  void put_figure(const Record& record) {
+  void put_series(const Record& record) {
     history::Series series;
-    if (!series.unpack(record.value)) {
-      ++unreadable_;
-      return;
-    }
-    history_.series().put(record.key, std::move(series));
+    if (series.unpack(record.value)) return history_.series().put(record.key, std::move(series));
+    ++unreadable_;
   }
 
   history::History& history_;
@@ -121,21 +101,14 @@ void put_topic(const history::PackedTopic& topic, TimeMs at, history::Packer& pa
                StateSink& sink) {
   TopicHead head{topic.seen_ms(), topic.cursors()};
   value.clear();
-  packer.start(at);
-  packer.begin();
-  head.fields(packer);
-  packer.end(value);
+  packer.first_record(head, value, at);
   value += topic.packed();
   sink.put({Record::kTopic, topic.name(), value});
 }
 
 void put_clock(history::ClockSample clock, StateSink& sink) {
   std::string value;
-  history::Packer packer;
-  packer.start(0);
-  packer.begin();
-  clock_fields(clock, packer);
-  packer.end(value);
+  history::Packer().first_record(clock, value);
   sink.put({Record::kClock, "", value});
 }
 

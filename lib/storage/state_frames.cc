@@ -2,6 +2,7 @@
 
 #include <zstd.h>
 
+#include <boost/endian/conversion.hpp>
 #include <new>
 #include <stdexcept>
 
@@ -17,22 +18,14 @@ void put_number(std::uint32_t value, std::string& out) {
 }
 
 std::uint32_t number_at(std::string_view bytes, std::size_t at) {
-  std::uint32_t value = 0;
-  for (std::size_t i = 0; i < 4; ++i)
-    value |= static_cast<std::uint32_t>(static_cast<unsigned char>(bytes[at + i])) << (8 * i);
-  return value;
+  return boost::endian::load_little_u32(reinterpret_cast<const unsigned char*>(bytes.data() + at));
 }
 
 // Header checksum. Detects any single-bit error in the format version or the size.
 std::uint32_t check_of(std::uint32_t format, std::uint32_t size) { return ~(size ^ (format << 16U | format >> 16U)); }
 
-void put_about(const FrameInfo& about, std::string& out) {
-  auto copy = about;
-  history::Packer packer;
-  packer.start(0);
-  packer.begin();
-  copy.fields(packer);
-  packer.end(out);
+void put_about(FrameInfo about, std::string& out) {
+  history::Packer().first_record(about, out);
   history::put_text(about.cluster, out);
   history::put_text(about.version, out);
 }
@@ -53,9 +46,7 @@ void put_record(const Record& record, std::string& records) {
   history::put_text(record.value, records);
 }
 
-void FrameWriter::Close::operator()(void* context) const { ZSTD_freeCCtx(static_cast<ZSTD_CCtx*>(context)); }
-
-FrameWriter::FrameWriter() : context_(ZSTD_createCCtx()) {
+FrameWriter::FrameWriter() : context_(ZSTD_createCCtx(), ZSTD_freeCCtx) {
   auto* context = static_cast<ZSTD_CCtx*>(context_.get());
   if (context == nullptr) throw std::bad_alloc();
   ZSTD_CCtx_setParameter(context, ZSTD_c_compressionLevel, kLevel);
@@ -71,7 +62,7 @@ void FrameWriter::add(const FrameInfo& about, std::string_view records, std::str
   const auto room = out.size() - begin - kFrameHead;
   const auto size = ZSTD_compress2(static_cast<ZSTD_CCtx*>(context_.get()), out.data() + begin + kFrameHead, room,
                                    plain_.data(), plain_.size());
-  if (ZSTD_isError(size) != 0) throw std::logic_error("zstd: the bound was too small");
+  if (ZSTD_isError(size) != 0) throw std::logic_error("zstd failed to compress a state file frame");
   std::string head(kFrameMark);
   put_number(kStateFormat, head);
   put_number(static_cast<std::uint32_t>(size), head);
@@ -80,9 +71,7 @@ void FrameWriter::add(const FrameInfo& about, std::string_view records, std::str
   out.resize(begin + kFrameHead + size);
 }
 
-void FrameReader::Close::operator()(void* context) const { ZSTD_freeDCtx(static_cast<ZSTD_DCtx*>(context)); }
-
-FrameReader::FrameReader() : context_(ZSTD_createDCtx()) {
+FrameReader::FrameReader() : context_(ZSTD_createDCtx(), ZSTD_freeDCtx) {
   if (context_ == nullptr) throw std::bad_alloc();
 }
 
@@ -96,9 +85,7 @@ std::optional<FrameInfo> FrameReader::read(std::string_view body,
   if (ZSTD_isError(got) != 0 || got != size) return std::nullopt;
   history::Unpacker unpacker(plain_);
   FrameInfo about;
-  unpacker.start(0);
-  unpacker.begin();
-  about.fields(unpacker);
+  unpacker.first_record(about);
   about.cluster = unpacker.text();
   about.version = unpacker.text();
   while (!unpacker.at_end()) {

@@ -64,10 +64,7 @@ class FrameWriter {
   void add(const FrameInfo& about, std::string_view records, std::string& out);
 
  private:
-  struct Close {
-    void operator()(void* context) const;
-  };
-  std::unique_ptr<void, Close> context_;
+  std::shared_ptr<void> context_;  // zstd context
   std::string plain_;
 };
 
@@ -80,10 +77,7 @@ class FrameReader {
                                 const std::function<void(const FrameInfo&, const Record&)>& visit);
 
  private:
-  struct Close {
-    void operator()(void* context) const;
-  };
-  std::unique_ptr<void, Close> context_;
+  std::shared_ptr<void> context_;  // zstd context
   std::string plain_;
 };
 

@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdlib>
 
 #include "base/units.h"
 #include "detect/cursor/states.h"
+#include "history/cursor/advance_cause.h"
 
 namespace tidemark::detect {
 namespace {
@@ -23,8 +23,7 @@ bool expiry_is_draining(const CursorContext& c) {
   if (lately(c, c.history.expiry_moved_ms)) return true;
   // Without history, attribute the last advance to the TTL if it coincides with the last message expiry.
   const auto& cursor = c.cursor;
-  return cursor.expired_total.value_or(0) > 0 && cursor.expired_ms && cursor.mark_delete_advanced_ms &&
-         std::llabs(*cursor.expired_ms - *cursor.mark_delete_advanced_ms) <= 1000 &&
+  return cursor.expired_total.value_or(0) > 0 && history::last_advance_was_expiry(cursor) &&
          lately(c, cursor.mark_delete_advanced_ms);
 }
 

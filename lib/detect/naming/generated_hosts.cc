@@ -75,14 +75,9 @@ bool two_digits(std::string_view text, int least, int most) {
   return text.size() >= 2 && value && *value >= least && *value <= most;
 }
 
-bool is_year_number(std::string_view text) {
-  const auto value = number_of(text.substr(0, 4));
-  return text.size() >= 4 && value && *value >= 1990 && *value <= 2099;
-}
-
 // Matches a date such as 2024-01-15, 20240115 or 2024-01. Returns the match length, or 0.
 std::size_t date_length(std::string_view text) {
-  if (!is_year_number(text)) return 0;
+  if (!is_year(text.substr(0, 4))) return 0;
   if (two_digits(text.substr(4), 1, 12) && text.size() >= 8 && two_digits(text.substr(6), 1, 31)) return 8;
   if (text.size() < 7 || is_word(text[4]) || !two_digits(text.substr(5), 1, 12)) return 0;
   if (text.size() >= 10 && text[7] == text[4] && two_digits(text.substr(8), 1, 31)) return 10;

@@ -28,11 +28,6 @@ constexpr std::array<std::string_view, 13> kInstances{"worker", "host",         
                                                       "pod",    "replica",      "vm",    "thread", "executor",
                                                       "shard",  "streamthread", "runner"};
 
-bool is_year(std::string_view digits) {
-  const auto value = number_of(digits);
-  return digits.size() == 4 && value && *value >= 1990 && *value <= 2099;
-}
-
 // A Kubernetes CronJob appends the scheduled time in Unix minutes to job names. Accepts the years 2019 to 2034.
 bool is_cron_minute(std::string_view digits) {
   const auto value = number_of(digits);

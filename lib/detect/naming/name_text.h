@@ -43,6 +43,11 @@ inline std::optional<int> number_of(std::string_view text) {
   return value;
 }
 
+inline bool is_year(std::string_view digits) {
+  const auto value = number_of(digits);
+  return digits.size() == 4 && value && *value >= 1990 && *value <= 2099;
+}
+
 // Gives access to the text around the start of a token. Must not outlive the name it refers to.
 class NameScanner {
  public:

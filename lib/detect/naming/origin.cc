@@ -120,25 +120,19 @@ NameOrigin builtin_origin(std::string_view name) {
 
 }  // namespace
 
-struct OriginPatterns::Compiled {
-  std::vector<std::pair<Pattern, Origin>> own;
-};
-
 Result<OriginPatterns> OriginPatterns::compile(const std::vector<OriginPattern>& own) {
-  auto compiled = std::make_shared<Compiled>();
+  OriginPatterns patterns;
   for (const auto& pattern : own) {
     auto regex = Pattern::compile(pattern.pattern);
     if (!regex) return Error{Errc::kConfig, "origins: '" + pattern.pattern + "' is " + regex.error().text()};
-    compiled->own.emplace_back(std::move(*regex), pattern.origin);
+    patterns.patterns_.emplace_back(std::move(*regex), pattern.origin);
   }
-  OriginPatterns patterns;
-  patterns.compiled_ = std::move(compiled);
   return patterns;
 }
 
 NameOrigin OriginPatterns::of(std::string_view cursor) const {
   auto result = builtin_origin(cursor);
-  for (const auto& [pattern, origin] : compiled_->own) {
+  for (const auto& [pattern, origin] : patterns_) {
     if (!pattern.found_in(cursor)) continue;
     result.origin = origin;
     if (origin == Origin::kNamed) result.group = cursor;  // hand-picked names are not grouped

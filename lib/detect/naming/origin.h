@@ -2,11 +2,12 @@
 // Infers from a subscription's name what created it, such as a pod, a batch job or a developer. Names that differ only
 // in generated parts share a group, so that reports can show them on one line.
 
-#include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
+#include "base/pattern.h"
 #include "base/result.h"
 #include "detect/thresholds.h"
 #include "model/rule_catalog.h"
@@ -27,8 +28,7 @@ class OriginPatterns {
   NameOrigin of(std::string_view cursor) const;
 
  private:
-  struct Compiled;
-  std::shared_ptr<const Compiled> compiled_;
+  std::vector<std::pair<Pattern, model::Origin>> patterns_;
 };
 
 }  // namespace tidemark::detect

@@ -6,7 +6,7 @@
 namespace tidemark::history {
 namespace {
 
-constexpr std::int64_t kSameAdvanceMs = 1000;  // the two clocks of one TTL move lie within about 100 ms
+constexpr std::int64_t kSameAdvanceMs = 1000;  // the expiry and advance timestamps differ by about 100 ms
 // Backlog eviction stops at roughly 90% of the quota. This threshold leaves a margin for uneven entry sizes.
 constexpr double kEvictedDownTo = 0.8;
 
@@ -14,21 +14,11 @@ bool nobody_came(const PreviousObservation& before, const model::CursorView& cur
   return cursor.consumers.value_or(0) == 0 && (!cursor.flow_ms || cursor.flow_ms == before.flow_ms);
 }
 
-// The last ledger that was closed before the entry at `position` was written.
-const model::Ledger* ledger_before(const model::Ledgers& ledgers, const model::Position& position) {
-  const model::Ledger* before = nullptr;
-  for (const auto& ledger : ledgers.list()) {
-    if (ledger.id >= position.ledger_id) break;
-    before = &ledger;
-  }
-  return before;
-}
-
 // True if the entry at `position` is known to have been written less than `age_ms` ago.
 bool younger_than(const model::Ledgers& ledgers, const model::Position& position, TimeMs now, std::int64_t age_ms) {
   if (position.entry_id < 0) return false;
-  const auto* before = ledger_before(ledgers, position);
-  return before != nullptr && before->closed_ms && now - *before->closed_ms < age_ms;
+  const auto closed = previous_ledger_close(ledgers, position);
+  return closed && now - *closed < age_ms;
 }
 
 // True if the expired-message counter is comparable with its previous value. A topic unload or reload resets it.
@@ -44,9 +34,7 @@ bool expired(const PreviousObservation& before, const model::TopicView& topic, c
              std::int64_t entries, const DrainPolicies& drains) {
   const bool same_load = counter_goes_on(before, topic, cursor);
   const auto count = cursor.expired_total.value_or(0) - (same_load ? before.expired_total : 0);
-  const bool same_moment = cursor.expired_ms && cursor.mark_delete_advanced_ms &&
-                           std::llabs(*cursor.expired_ms - *cursor.mark_delete_advanced_ms) <= kSameAdvanceMs;
-  if (count > 0 && (same_moment || count >= entries)) return true;
+  if (count > 0 && (last_advance_was_expiry(cursor) || count >= entries)) return true;
   if (same_load) return false;
   if (drains.ttl_seconds <= 0) return before.draining;
   return !younger_than(topic.ledgers, *cursor.mark_delete, cursor.position_at_ms, drains.ttl_seconds * 1000);
@@ -71,11 +59,21 @@ bool evicted(const model::TopicView& topic, const model::CursorView& cursor, con
   }
   if (!quota.evicts_by_age || !quota.seconds) return false;
   const auto place = topic.ledgers.normalise(*cursor.mark_delete);
-  const auto* passed = place.entry_id < 0 ? ledger_before(topic.ledgers, place) : nullptr;
-  return passed != nullptr && passed->closed_ms && cursor.position_at_ms - *passed->closed_ms >= *quota.seconds * 1000;
+  const auto closed = previous_ledger_close(topic.ledgers, place);
+  return place.entry_id < 0 && closed && cursor.position_at_ms - *closed >= *quota.seconds * 1000;
 }
 
 }  // namespace
+
+bool last_advance_was_expiry(const model::CursorView& cursor) {
+  return cursor.expired_ms && cursor.mark_delete_advanced_ms &&
+         std::llabs(*cursor.expired_ms - *cursor.mark_delete_advanced_ms) <= kSameAdvanceMs;
+}
+
+std::optional<TimeMs> previous_ledger_close(const model::Ledgers& ledgers, const model::Position& position) {
+  const auto next = std::ranges::lower_bound(ledgers.list(), position.ledger_id, {}, &model::Ledger::id);
+  return next != ledgers.list().begin() ? (next - 1)->closed_ms : std::nullopt;
+}
 
 AdvanceCause advance_cause(const PreviousObservation& before, const model::TopicView& topic,
                            const model::CursorView& cursor, std::int64_t entries, const DrainPolicies& drains) {

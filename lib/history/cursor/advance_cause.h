@@ -25,6 +25,12 @@ struct PreviousObservation {
   bool draining = false;  // the TTL caused the previous advance and no client has been active since
 };
 
+// True if the cursor's last advance happened within a second of its last message expiry.
+bool last_advance_was_expiry(const model::CursorView& cursor);
+
+// Returns the close time of the last listed ledger before the one that contains `position`, if known.
+std::optional<TimeMs> previous_ledger_close(const model::Ledgers& ledgers, const model::Position& position);
+
 enum class AdvanceCause { kClient, kExpiry, kEviction };
 
 // Returns the cause of an advance by `entries`. `cursor` is the view after the advance.

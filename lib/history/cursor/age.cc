@@ -1,17 +1,11 @@
 #include "history/cursor/age.h"
 
 #include <algorithm>
-#include <cstdlib>
+
+#include "history/cursor/advance_cause.h"
 
 namespace tidemark::history {
 namespace {
-
-constexpr std::int64_t kSameMoveMs = 1000;
-
-bool expiry_moved_it(const model::CursorView& cursor) {
-  return cursor.expired_ms && cursor.mark_delete_advanced_ms &&
-         std::llabs(*cursor.expired_ms - *cursor.mark_delete_advanced_ms) <= kSameMoveMs;
-}
 
 void not_after(LastActivity& bounds, TimeMs at, std::string_view source) {
   if (!bounds.latest || at < *bounds.latest) {
@@ -34,7 +28,7 @@ void bound_by_clocks(LastActivity& bounds, const model::CursorView& cursor) {
   const auto* source = flow > advanced ? "lastConsumedFlowTimestamp" : "lastMarkDeleteAdvancedTimestamp";
   not_after(bounds, std::max(flow, advanced), source);
   if (flow > 0) not_before(bounds, flow, "lastConsumedFlowTimestamp");
-  if (advanced > 0 && !expiry_moved_it(cursor)) not_before(bounds, advanced, "lastMarkDeleteAdvancedTimestamp");
+  if (advanced > 0 && !last_advance_was_expiry(cursor)) not_before(bounds, advanced, "lastMarkDeleteAdvancedTimestamp");
 }
 
 // With no activity timestamps, no consumer has been active since the cursor was opened. An admin reset sets no
@@ -54,12 +48,8 @@ bool was_written_at_close(const model::CursorView& cursor) {
 // The last acknowledged entry was written, and therefore acknowledged, after the previous ledger was closed.
 void bound_by_ledgers(LastActivity& bounds, const model::TopicView& topic, const model::CursorView& cursor) {
   if (!cursor.mark_delete || cursor.mark_delete->entry_id < 0) return;
-  const model::Ledger* before = nullptr;
-  for (const auto& ledger : topic.ledgers.list()) {
-    if (ledger.id >= cursor.mark_delete->ledger_id) break;
-    before = &ledger;
-  }
-  if (before != nullptr && before->closed_ms) not_before(bounds, *before->closed_ms, "ledger close time");
+  const auto closed = previous_ledger_close(topic.ledgers, *cursor.mark_delete);
+  if (closed) not_before(bounds, *closed, "ledger close time");
 }
 
 }  // namespace

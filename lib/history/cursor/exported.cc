@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "history/cursor/age.h"
+#include "model/lookup.h"
 
 namespace tidemark::history {
 namespace {
@@ -11,11 +12,6 @@ namespace {
 bool stands_at(const CursorHistory& history, const model::TopicView& topic, const model::Position& exported) {
   return exported == *history.mark_delete ||
          topic.ledgers.normalise(exported) == topic.ledgers.normalise(*history.mark_delete);
-}
-
-bool has_cursor(const model::TopicView& topic, const std::string& name) {
-  return std::any_of(topic.cursors.begin(), topic.cursors.end(),
-                     [&](const auto& cursor) { return cursor.name == name; });
 }
 
 }  // namespace
@@ -67,7 +63,8 @@ void ExportedCursors::retain_monitored(const model::Snapshot& snapshot) {
     const auto watched_ms = std::max({asked_ms, told_ms, topic->absent_at_ms});
     if (snapshot.at_ms - watched_ms > kExportGap.count()) continue;
     // Drop samples of deleted cursors: a later cursor with the same name is a different subscription.
-    if (told_ms != 0) std::erase_if(cursors, [&](const auto& cursor) { return !has_cursor(*topic, cursor.first); });
+    if (told_ms != 0)
+      std::erase_if(cursors, [&](const auto& cursor) { return !model::find_cursor(*topic, cursor.first); });
     if (!cursors.empty()) kept.insert(topics.extract(known));
   }
   topics = std::move(kept);

@@ -41,7 +41,7 @@ void Packer::begin() {
 }
 
 void Packer::end(std::string& out) const {
-  if (bit_ > kMaskBits) throw std::logic_error("a record of more members than its mask has bits");
+  if (bit_ > kMaskBits) throw std::logic_error("a packed record cannot have more than 128 fields");
   char mask[kLongestMask];
   const auto* mask_end = put(mask, mask_);
   out.append(mask, static_cast<std::size_t>(mask_end - mask));
@@ -75,7 +75,7 @@ void Unpacker::start(TimeMs poll_ms, Duration shift) {
 }
 
 void Unpacker::begin() {
-  mask_ = mask();
+  mask_ = read_varint<Mask>(kMaskBits);
   bit_ = 0;
   last_position_ = {};
 }
@@ -95,22 +95,6 @@ std::string_view Unpacker::rest() {
   const std::string_view left(at_, static_cast<std::size_t>(end_ - at_));
   at_ = end_;
   return left;
-}
-
-std::uint64_t Unpacker::long_number() { return read_varint<std::uint64_t>(64); }
-
-Mask Unpacker::mask() { return read_varint<Mask>(kMaskBits); }
-
-template <class Number>
-Number Unpacker::read_varint(unsigned bits) {
-  Number value = 0;
-  for (unsigned shift = 0; at_ != end_ && shift < bits; shift += 7) {
-    const auto byte = static_cast<unsigned char>(*at_++);
-    value |= static_cast<Number>(byte & 0x7FU) << shift;
-    if (byte < 0x80) return value;
-  }
-  fail();
-  return 0;
 }
 
 void Unpacker::fail() {

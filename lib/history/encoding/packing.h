@@ -52,6 +52,7 @@ constexpr TimeMs kTimesFrom = 1767225600000;  // 2026-01-01
 // Appends a length-prefixed string, which Unpacker::text() can read.
 void put_text(std::string_view text, std::string& out);
 
+// Encodes records. Reuse one instance to avoid allocations.
 class Packer {
  public:
   // Call once before the first record. Timestamps equal to `poll_ms` are encoded in one byte.
@@ -60,6 +61,14 @@ class Packer {
   void begin();
   // Ends the current record and appends it to `out`.
   void end(std::string& out) const;
+  // Calls start() and appends `value` to `out` as the first record.
+  template <class Record>
+  void first_record(Record& value, std::string& out, TimeMs poll_ms = 0) {
+    start(poll_ms);
+    begin();
+    value.fields(*this);
+    end(out);
+  }
 
   // Writes `value` unless it equals the default.
   void number(std::int64_t value, std::int64_t usual = 0) {
@@ -157,6 +166,7 @@ class Packer {
   char* at_ = nullptr;  // write position in body_
 };
 
+// Decodes records into default-initialized objects. Mirrors Packer and must not outlive its input.
 class Unpacker {
  public:
   explicit Unpacker(std::string_view bytes) : at_(bytes.data()), end_(bytes.data() + bytes.size()) {}
@@ -164,6 +174,14 @@ class Unpacker {
   // Call once before the first record, with the `poll_ms` given to the Packer. `shift` is added to all timestamps.
   void start(TimeMs poll_ms, Duration shift = Duration{0});
   void begin();
+  // Reads a record written by Packer::first_record(). Returns false if it is malformed.
+  template <class Record>
+  bool first_record(Record& value, TimeMs poll_ms = 0, Duration shift = Duration{0}) {
+    start(poll_ms, shift);
+    begin();
+    value.fields(*this);
+    return !failed_;
+  }
   char byte() { return at_ != end_ ? *at_++ : '\0'; }
   std::string_view text();
   // Consumes and returns the remaining bytes.
@@ -251,12 +269,19 @@ class Unpacker {
   void fail();
   std::uint64_t plain() {
     if (at_ != end_ && static_cast<unsigned char>(*at_) < 0x80) return static_cast<unsigned char>(*at_++);
-    return long_number();
+    return read_varint<std::uint64_t>(64);
   }
-  std::uint64_t long_number();
-  Mask mask();
   template <class Number>
-  Number read_varint(unsigned bits);
+  Number read_varint(unsigned bits) {
+    Number value = 0;
+    for (unsigned shift = 0; at_ != end_ && shift < bits; shift += 7) {
+      const auto octet = static_cast<unsigned char>(*at_++);
+      value |= static_cast<Number>(octet & 0x7FU) << shift;
+      if (octet < 0x80) return value;
+    }
+    fail();
+    return 0;
+  }
   std::int64_t signed_number() { return zigzag_decode(plain()); }
   model::Position next_position();
 

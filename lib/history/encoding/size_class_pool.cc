@@ -20,12 +20,12 @@ char* SizeClassPool::take(std::size_t size) {
     kept_bytes_ += size;
     return static_cast<char*>(::operator new(size));
   }
-  auto& pool = pools_[size / kStep];
-  if (!pool) pool.emplace(size);
-  auto* piece = pool->pool.malloc();
+  auto& size_class = pools_[size / kStep];
+  if (!size_class) size_class.emplace(size);
+  auto* piece = size_class->pool.malloc();
   if (piece == nullptr) throw std::bad_alloc();
-  if (++pool->taken > pool->most) {
-    pool->most = pool->taken;
+  if (++size_class->taken > size_class->most) {
+    size_class->most = size_class->taken;
     kept_bytes_ += size;
   }
   return static_cast<char*>(piece);
@@ -38,9 +38,9 @@ void SizeClassPool::give_back(char* piece, std::size_t size) {
     ::operator delete(piece);
     return;
   }
-  auto& pool = *pools_[size / kStep];
-  --pool.taken;
-  pool.pool.free(piece);
+  auto& size_class = *pools_[size / kStep];
+  --size_class.taken;
+  size_class.pool.free(piece);
 }
 
 }  // namespace tidemark::history

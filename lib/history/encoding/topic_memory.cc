@@ -23,8 +23,8 @@ void PackedTopic::assign(std::string_view name, Head head, std::string_view pack
   head.packed = static_cast<std::uint32_t>(packed.size());
   const auto size = size_of(head);
   if (!piece_ || bytes() != size) {
-    const auto& pool = piece_.get_deleter();
-    std::unique_ptr<char[], GiveBack> piece(pool.pool->take(size), pool);
+    const auto& deleter = piece_.get_deleter();
+    std::unique_ptr<char[], GiveBack> piece(deleter.pool->take(size), deleter);
     std::copy(name.begin(), name.end(), piece.get() + sizeof head);
     std::memcpy(piece.get(), &head, sizeof head);
     piece_ = std::move(piece);
@@ -55,10 +55,7 @@ void PackedTopic::seen_again(TimeMs now) {
 void PackedTopic::pack(Topic& topic, Packer& packer, std::string& scratch) {
   scratch.clear();
   const auto poll_ms = topic.whole.seen_ms;
-  packer.start(poll_ms);
-  packer.begin();
-  topic.whole.fields(packer);
-  packer.end(scratch);
+  packer.first_record(topic.whole, scratch, poll_ms);
   for (auto& [name, history] : topic.cursors) {
     packer.begin();
     history.fields(packer, poll_ms);
@@ -78,10 +75,8 @@ bool PackedTopic::unpack(Topic& topic, Duration shift) const {
   const bool plausible = about.packed != 0 && about.cursors <= about.packed;
   topic.cursors.resize(plausible ? about.cursors : 0);  // reuses existing elements to avoid allocations
   if (!plausible) return about.cursors == 0;
-  Unpacker unpacker({piece_.get() + sizeof about + about.name, about.packed});
-  unpacker.start(about.seen_ms, shift);
-  unpacker.begin();
-  topic.whole.fields(unpacker);
+  Unpacker unpacker(packed());
+  unpacker.first_record(topic.whole, about.seen_ms, shift);
   for (auto& [name, history] : topic.cursors) {
     name.assign(unpacker.text());
     unpacker.begin();

@@ -37,10 +37,8 @@ void TimeSeriesStore::make_room(TimeMs now) {
   for (auto item = all_.begin(); item != all_.end(); ++item) {
     if (now - item->second.last_ms() > kUnseen.count()) unseen.push_back(item);
   }
-  const auto count = static_cast<std::ptrdiff_t>(std::min(refused_, unseen.size()));
-  std::partial_sort(unseen.begin(), unseen.begin() + count, unseen.end(),
-                    [](const auto& a, const auto& b) { return a->second.last_ms() < b->second.last_ms(); });
-  for (std::ptrdiff_t i = 0; i < count; ++i) all_.erase(unseen[static_cast<std::size_t>(i)]);
+  std::ranges::stable_sort(unseen, {}, [](const auto& item) { return item->second.last_ms(); });
+  for (std::size_t i = 0; i < std::min(refused_, unseen.size()); ++i) all_.erase(unseen[i]);
 }
 
 void TimeSeriesStore::shift(Duration by) {
