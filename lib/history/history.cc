@@ -23,10 +23,10 @@ bool by_name(const Named& a, const Named& b) {
          std::tuple(std::string_view(b.first), b.second.removed_ms);
 }
 
-constexpr std::size_t kWorthCompacting = 1 << 20;
+constexpr std::size_t kMinCompactionGain = 1 << 20;
 
 // Estimated packed size of a new topic or cursor, in bytes.
-std::size_t place_of(std::string_view name) { return 64 + name.size(); }
+std::size_t estimated_size(std::string_view name) { return 64 + name.size(); }
 
 bool by_topic(const PackedTopic& a, const PackedTopic& b) { return a.name() < b.name(); }
 
@@ -47,34 +47,34 @@ void History::Walk::open(const model::TopicView& topic) {
   auto& topics = history_.store_->topics;
   if (at_ > 0 && topics[at_ - 1].name() >= topic.name) at_ = 0;  // restart the search if topics arrive out of order
   while (at_ < topics.size() && topics[at_].name() < topic.name) ++at_;
-  place_ = nullptr;
+  current_ = nullptr;
   if (at_ < topics.size() && topics[at_].name() == topic.name) {
-    place_ = &topics[at_];
+    current_ = &topics[at_];
   } else if (!topic.cursors.empty() || !topic.ledgers.empty()) {
-    if (history_.room() < place_of(topic.name)) {
+    if (history_.available_bytes() < estimated_size(topic.name)) {
       ++history_.overflow_.topics;
-      history_.crowded_ = true;
+      history_.memory_full_ = true;
     } else {
-      place_ = &added_.emplace_back(history_.pool(), topic.name);
-      history_.count(*place_, 1);
+      current_ = &added_.emplace_back(history_.pool(), topic.name);
+      history_.count(*current_, 1);
     }
   }
-  if (place_ != nullptr) {
-    place_->unpack(open_);
+  if (current_ != nullptr) {
+    current_->unpack(open_);
   } else {
     open_ = Topic{};
   }
 }
 
-void History::Walk::keep() {
-  if (place_ == nullptr) return;
+void History::Walk::store_current() {
+  if (current_ == nullptr) return;
   history_.drop_cursors(open_.cursors, snapshot_.at_ms);
-  history_.repack(*place_, open_);
-  place_ = nullptr;
+  history_.repack(*current_, open_);
+  current_ = nullptr;
 }
 
 History::Walk::~Walk() {
-  keep();
+  store_current();
   merge_into(history_.store_->topics, added_);
 }
 
@@ -110,21 +110,21 @@ void History::Walk::add_missing(const model::TopicView& topic) {
   if (open_.cursors.size() == known) return;
   std::sort(open_.cursors.begin(), open_.cursors.end(), by_name);
   find_cursors(topic);
-  refuse(topic);
+  enforce_memory_limit(topic);
 }
 
 // Marks new cursors as untracked if they do not fit in the memory limit. They are still evaluated, without history.
-void History::Walk::refuse(const model::TopicView& topic) {
-  auto room = history_.room();
+void History::Walk::enforce_memory_limit(const model::TopicView& topic) {
+  auto available = history_.available_bytes();
   for (std::size_t i = 0; i < topic.cursors.size(); ++i) {
     if (seen_[i] == nullptr || seen_[i]->seen_ms != 0) continue;
-    const auto needed = place_of(topic.cursors[i].name);
-    seen_[i]->untracked = place_ == nullptr || needed > room;
+    const auto needed = estimated_size(topic.cursors[i].name);
+    seen_[i]->untracked = current_ == nullptr || needed > available;
     if (seen_[i]->untracked) {
       ++history_.overflow_.cursors;
-      history_.crowded_ = true;
+      history_.memory_full_ = true;
     } else {
-      room -= needed;
+      available -= needed;
     }
   }
 }
@@ -138,46 +138,46 @@ void History::Walk::mark_removed(const model::TopicView& topic) {
 }
 
 // Applies the values restored from Prometheus to one cursor, or counts the cursor as unrestored if there are none.
-void History::Walk::recognise(const model::TopicView& topic, const model::CursorView& cursor, bool placed,
-                              CursorHistory& history) {
-  if (history.untracked || (placed && history_.exported_.topics.empty())) return;
+void History::Walk::apply_exported(const model::TopicView& topic, const model::CursorView& cursor, bool had_position,
+                                   CursorHistory& history) {
+  if (history.untracked || (had_position && history_.exported_.topics.empty())) return;
   auto& topics = history_.exported_.topics;
   const auto of_topic = topics.find(topic.name);
   if (of_topic == topics.end() || !of_topic->second.cursors.contains(cursor.name)) {
-    if (history.mark_delete && !placed && cursor.consumers.value_or(0) == 0) ++history_.strangers_;
+    if (history.mark_delete && !had_position && cursor.consumers.value_or(0) == 0) ++history_.unrestored_;
     return;
   }
-  auto& [asked_ms, cursors] = of_topic->second;
+  auto& [queried_ms, cursors] = of_topic->second;
   const auto& exports = cursors.at(cursor.name);
   history.handed_over = !exports.empty() && model::word_of(exports.front().state).is_finding;
   // Restoring the age requires a current position. Until one is read, restore only the state.
   if (!history.mark_delete || !cursor.mark_delete) return restore_state(history, exports.front());
-  restore_activity(history, topic, cursor, exports, asked_ms);
+  restore_activity(history, topic, cursor, exports, queried_ms);
   cursors.erase(cursor.name);
   if (cursors.empty()) topics.erase(of_topic);
 }
 
 History::Seen History::Walk::observe(const model::TopicView& topic) {
-  keep();
+  store_current();
   open(topic);
   auto& [cursors, whole] = open_;
   add_missing(topic);
-  const auto watched_ms = whole.watched_ms();
-  whole.observe(topic, history_.tuning_.lag_window, 2 * snapshot_.interval);
+  const auto monitored_ms = whole.monitored_ms();
+  whole.observe(topic, history_.options_.lag_window, 2 * snapshot_.interval);
   whole.seen_ms = snapshot_.at_ms;
   const auto drains = drains_of(snapshot_, topic);
-  const auto sight = std::max(kExportGap, 2 * snapshot_.interval).count();
+  const auto max_gap = std::max(kExportGap, 2 * snapshot_.interval).count();
   // Polls in which the topic's broker did not respond count as a monitoring gap.
-  const bool was_blind = watched_ms != 0 && whole.watched_ms() - watched_ms > sight + snapshot_.interval.count();
+  const bool had_gap = monitored_ms != 0 && whole.monitored_ms() - monitored_ms > max_gap + snapshot_.interval.count();
   for (std::size_t i = 0; i < topic.cursors.size(); ++i) {
     if (seen_[i] == nullptr) continue;
     auto& history = *seen_[i];
-    const bool placed = history.mark_delete.has_value();
-    if (history.seen_ms != 0 && (was_blind || snapshot_.at_ms - history.seen_ms > sight))
+    const bool had_position = history.mark_delete.has_value();
+    if (history.seen_ms != 0 && (had_gap || snapshot_.at_ms - history.seen_ms > max_gap))
       history.record_monitoring_gap(snapshot_.at_ms);
-    history.observe(topic, topic.cursors[i], history_.tuning_, snapshot_.at_ms, drains);
+    history.observe(topic, topic.cursors[i], history_.options_, snapshot_.at_ms, drains);
     keep_bounds(history, topic, topic.cursors[i]);
-    recognise(topic, topic.cursors[i], placed, history);
+    apply_exported(topic, topic.cursors[i], had_position, history);
   }
   mark_removed(topic);
   return {open_, seen_};
@@ -187,7 +187,7 @@ void History::adjust_to_clock(const ClockSample& now) {
   const auto by = clock_shift(std::exchange(clock_, now), now);
   if (by == Duration{0}) return;
   // Discard Prometheus results fetched before the clock jump, because their timestamps are wrong.
-  std::erase_if(exported_.topics, [&](const auto& topic) { return topic.second.asked_ms != now.at_ms; });
+  std::erase_if(exported_.topics, [&](const auto& topic) { return topic.second.queried_ms != now.at_ms; });
   shift(by);
   clock_shift_ += by;
 }
@@ -199,7 +199,7 @@ void History::repack(PackedTopic& packed, Topic& topic) {
 }
 
 void History::shift(Duration by) {
-  figures_.shift(by);
+  series_.shift(by);
   Topic open;
   for (auto& topic : store_->topics) {
     topic.unpack(open, by);
@@ -214,8 +214,8 @@ void History::observe(const model::Snapshot& snapshot) {
 }
 
 History::Overflow History::release_overflow() {
-  overflow_.series = figures_.release_rejected_count();
-  overflow_.evicted = gone_.release_evicted_count();
+  overflow_.series = series_.release_rejected_count();
+  overflow_.evicted = evictor_.release_evicted_count();
   return std::exchange(overflow_, {});
 }
 
@@ -249,8 +249,8 @@ void History::drop_cursors(std::vector<Named>& cursors, TimeMs now) {
   std::erase_if(cursors, [&](const auto& cursor) {
     const auto& [name, history] = cursor;
     if (!history.removed_ms) return history.untracked;
-    return now - *history.removed_ms > tuning_.keep_removed.count() ||
-           !gone_.stays(TombstoneEvictor::rank_of(history, now), TombstoneEvictor::weight_of(name));
+    return now - *history.removed_ms > options_.keep_removed.count() ||
+           !evictor_.retain(TombstoneEvictor::rank_of(history, now), TombstoneEvictor::weight_of(name));
   });
 }
 
@@ -266,29 +266,29 @@ void History::for_each_missing(TimeMs now, const std::function<void(std::string_
 }
 
 void History::evict_expired(TimeMs now) {
-  figures_.evict_expired(now, tuning_.keep_removed);
+  series_.evict_expired(now, options_.keep_removed);
   std::erase_if(store_->topics, [&](const PackedTopic& topic) {
-    const bool gone = topic.seen_ms() != now && drops(topic, now);
-    if (gone) count(topic, -1);
-    return gone;
+    const bool evict = topic.seen_ms() != now && should_evict(topic, now);
+    if (evict) count(topic, -1);
+    return evict;
   });
-  gone_.end_poll(tuning_.max_removed, std::exchange(crowded_, false));
+  evictor_.end_poll(options_.max_removed, std::exchange(memory_full_, false));
   compact();
 }
 
 // Decides whether to evict a topic that is missing from the current snapshot.
-bool History::drops(const PackedTopic& topic, TimeMs now) {
+bool History::should_evict(const PackedTopic& topic, TimeMs now) {
   const auto missing_ms = now - topic.seen_ms();
-  if (missing_ms > tuning_.keep_removed.count()) return true;
+  if (missing_ms > options_.keep_removed.count()) return true;
   if (missing_ms < kShowRemoved.count() && topic.cursors() != 0) return false;
-  return !gone_.stays({TombstoneEvictor::Rank::Worth::kNothing, topic.seen_ms()},
-                      topic.cursors() + TombstoneEvictor::weight_of(topic.name()));
+  return !evictor_.retain({TombstoneEvictor::Rank::Priority::kNone, topic.seen_ms()},
+                          topic.cursors() + TombstoneEvictor::weight_of(topic.name()));
 }
 
 // Copies all topics into a new pool when too much of the current pool is unused.
 void History::compact() {
   const auto& pool = store_->pool;
-  if (pool.kept_bytes() <= pool.taken_bytes() * 5 / 4 + kWorthCompacting) return;
+  if (pool.reserved_bytes() <= pool.allocated_bytes() * 5 / 4 + kMinCompactionGain) return;
   auto fresh = std::make_unique<Store>();
   fresh->topics.reserve(store_->topics.size());
   for (const auto& topic : store_->topics) fresh->topics.emplace_back(fresh->pool, topic);

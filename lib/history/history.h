@@ -26,13 +26,13 @@ namespace tidemark::history {
 
 class History {
  public:
-  explicit History(HistoryOptions tuning = {})
-      : tuning_(tuning), store_(std::make_unique<Store>()), figures_(tuning.max_series) {}
+  explicit History(HistoryOptions options = {})
+      : options_(options), store_(std::make_unique<Store>()), series_(options.max_series) {}
 
   // The new options take effect at the next poll.
-  void set_options(HistoryOptions tuning) {
-    tuning_ = tuning;
-    figures_.limit(tuning.max_series);
+  void set_options(HistoryOptions options) {
+    options_ = options;
+    series_.limit(options.max_series);
   }
 
   // Mutable history of a topic and its cursors, in the order of TopicView::cursors. Entries for readers are null. Valid
@@ -64,18 +64,19 @@ class History {
 
    private:
     void open(const model::TopicView& topic);
-    void keep();
+    void store_current();
     void find_cursors(const model::TopicView& topic);
     void add_missing(const model::TopicView& topic);
-    void refuse(const model::TopicView& topic);
+    void enforce_memory_limit(const model::TopicView& topic);
     void mark_removed(const model::TopicView& topic);
-    void recognise(const model::TopicView& topic, const model::CursorView& cursor, bool placed, CursorHistory& history);
+    void apply_exported(const model::TopicView& topic, const model::CursorView& cursor, bool had_position,
+                        CursorHistory& history);
 
     History& history_;
     const model::Snapshot& snapshot_;
     std::size_t at_ = 0;              // current index in the sorted topic list
     std::vector<PackedTopic> added_;  // new topics, merged into the history by the destructor
-    PackedTopic* place_ = nullptr;    // packed storage of the current topic; null if it is untracked
+    PackedTopic* current_ = nullptr;  // packed storage of the current topic; null if it is untracked
     Topic open_;
     std::vector<CursorHistory*> seen_;
   };
@@ -84,7 +85,7 @@ class History {
   // is known. Topics that are already queued keep their earlier values.
   void expect(ExportedCursors exported) { exported_.topics.merge(exported.topics); }
   // Returns and resets the number of new cursors that have no consumer and no values restored from Prometheus.
-  std::size_t release_unrestored_count() { return std::exchange(strangers_, 0); }
+  std::size_t release_unrestored_count() { return std::exchange(unrestored_, 0); }
 
   // Counts of objects dropped because of history limits since the last release_overflow() call.
   struct Overflow {
@@ -108,8 +109,8 @@ class History {
   void for_each_missing(TimeMs now, const std::function<void(std::string_view, Topic&)>& visit);
 
   // Time series maintained by rules, such as disk usage and subscription counts.
-  TimeSeriesStore& series() { return figures_; }
-  const TimeSeriesStore& series() const { return figures_; }
+  TimeSeriesStore& series() { return series_; }
+  const TimeSeriesStore& series() const { return series_; }
 
   // Evicts topics and time series that have expired or exceed the limits. Call at the end of each poll.
   void evict_expired(TimeMs now);
@@ -136,21 +137,21 @@ class History {
   void repack(PackedTopic& packed, Topic& topic);
   void compact();
   void count(const PackedTopic& topic, int sign);
-  std::size_t room() const { return tuning_.max_bytes > bytes_ ? tuning_.max_bytes - bytes_ : 0; }
+  std::size_t available_bytes() const { return options_.max_bytes > bytes_ ? options_.max_bytes - bytes_ : 0; }
   void shift(Duration by);
   void drop_cursors(std::vector<std::pair<std::string, CursorHistory>>& cursors, TimeMs now);
-  bool drops(const PackedTopic& topic, TimeMs now);
+  bool should_evict(const PackedTopic& topic, TimeMs now);
 
-  HistoryOptions tuning_;
+  HistoryOptions options_;
   ClockSample clock_;
   Duration clock_shift_{0};
   std::unique_ptr<Store> store_;
   ExportedCursors exported_;
-  std::size_t strangers_ = 0;
+  std::size_t unrestored_ = 0;
   Overflow overflow_;
-  bool crowded_ = false;  // the memory limit rejected a topic or cursor in this poll
-  TombstoneEvictor gone_;
-  TimeSeriesStore figures_;
+  bool memory_full_ = false;  // the memory limit rejected a topic or cursor in this poll
+  TombstoneEvictor evictor_;
+  TimeSeriesStore series_;
   std::size_t cursors_ = 0;
   std::size_t bytes_ = 0;
   Packer packer_;

@@ -6,42 +6,43 @@ namespace tidemark::history {
 
 TombstoneEvictor::Rank TombstoneEvictor::rank_of(const CursorHistory& removed, TimeMs now) {
   const auto at = removed.removed_ms.value_or(now);
-  if (now - at >= kShowRemoved.count()) return {Rank::Worth::kNothing, at};
-  if (removed.leftover) return {Rank::Worth::kReceipt, at};
+  if (now - at >= kShowRemoved.count()) return {Rank::Priority::kNone, at};
+  if (removed.leftover) return {Rank::Priority::kReclaim, at};
   const bool finding = removed.evaluated && model::word_of(removed.state).is_finding;
-  return {finding ? Rank::Worth::kFinding : Rank::Worth::kNothing, at};
+  return {finding ? Rank::Priority::kFinding : Rank::Priority::kNone, at};
 }
 
-bool TombstoneEvictor::stays(Rank rank, std::size_t weight) {
-  const bool goes = cut_ && (rank < cut_->rank || (rank == cut_->rank && cut_->weight > 0));
-  if (goes) {
+bool TombstoneEvictor::retain(Rank rank, std::size_t weight) {
+  const bool evict = cut_ && (rank < cut_->rank || (rank == cut_->rank && cut_->weight > 0));
+  if (evict) {
     if (rank == cut_->rank) cut_->weight -= std::min(cut_->weight, weight);
-    ++forgotten_;
+    ++evicted_;
     return false;
   }
-  stayed_.emplace_back(rank, weight);
+  retained_.emplace_back(rank, weight);
   weight_ += weight;
   return true;
 }
 
-void TombstoneEvictor::end_poll(std::size_t most, bool crowded) {
+void TombstoneEvictor::end_poll(std::size_t capacity, bool memory_full) {
   cut_.reset();
-  if (crowded) {
-    std::size_t receipts = 0;
-    for (const auto& [rank, weight] : stayed_) receipts += rank.worth == Rank::Worth::kReceipt ? weight : 0;
-    most = std::min(most, receipts + (weight_ - receipts) / 2);
+  if (memory_full) {
+    std::size_t reclaim_weight = 0;
+    for (const auto& [rank, weight] : retained_)
+      reclaim_weight += rank.priority == Rank::Priority::kReclaim ? weight : 0;
+    capacity = std::min(capacity, reclaim_weight + (weight_ - reclaim_weight) / 2);
   }
-  if (weight_ > most) {
-    std::sort(stayed_.begin(), stayed_.end());
-    auto over = weight_ - most;
-    for (auto first = stayed_.begin(); over > 0; ++first) {
+  if (weight_ > capacity) {
+    std::sort(retained_.begin(), retained_.end());
+    auto over = weight_ - capacity;
+    for (auto first = retained_.begin(); over > 0; ++first) {
       if (!cut_ || cut_->rank != first->first) cut_ = Cut{first->first, 0};
       const auto part = std::min(over, first->second);
       cut_->weight += part;
       over -= part;
     }
   }
-  stayed_.clear();
+  retained_.clear();
   weight_ = 0;
 }
 

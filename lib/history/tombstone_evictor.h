@@ -22,8 +22,8 @@ class TombstoneEvictor {
  public:
   // Eviction order: lowest priority first, oldest first within a priority.
   struct Rank {
-    enum class Worth : std::uint8_t { kNothing, kFinding, kReceipt };
-    Worth worth = Worth::kNothing;
+    enum class Priority : std::uint8_t { kNone, kFinding, kReclaim };
+    Priority priority = Priority::kNone;
     TimeMs removed_ms = 0;
 
     auto operator<=>(const Rank&) const = default;
@@ -33,13 +33,13 @@ class TombstoneEvictor {
   static std::size_t weight_of(std::string_view name) { return 1 + name.size() / 256; }
 
   // Returns false if the tombstone must be evicted. Call once per poll for each tombstone.
-  bool stays(Rank rank, std::size_t weight);
+  bool retain(Rank rank, std::size_t weight);
   // Selects the tombstones to evict in the next poll so that at most `capacity` remain. If `memory_full` is set, also
   // selects half of those that do not track reclaimed bytes.
-  void end_poll(std::size_t most, bool crowded);
+  void end_poll(std::size_t capacity, bool memory_full);
 
   // Returns and resets the number of evicted tombstones.
-  std::size_t release_evicted_count() { return std::exchange(forgotten_, 0); }
+  std::size_t release_evicted_count() { return std::exchange(evicted_, 0); }
 
  private:
   // The highest rank to evict, and the total weight to evict at exactly that rank.
@@ -48,11 +48,11 @@ class TombstoneEvictor {
     std::size_t weight = 0;
   };
 
-  using Weighed = std::pair<Rank, std::size_t>;
-  std::vector<Weighed> stayed_;  // tombstones retained in the current poll
-  std::size_t weight_ = 0;       // total weight of the retained tombstones
+  using WeightedRank = std::pair<Rank, std::size_t>;
+  std::vector<WeightedRank> retained_;  // tombstones retained in the current poll
+  std::size_t weight_ = 0;              // total weight of the retained tombstones
   std::optional<Cut> cut_;
-  std::size_t forgotten_ = 0;
+  std::size_t evicted_ = 0;
 };
 
 }  // namespace tidemark::history

@@ -25,9 +25,9 @@ std::int64_t entries_across(const Ledgers& ledgers, const Position& from, bool f
 }  // namespace
 
 Ledgers::Ledgers(std::vector<Ledger> list) : list_(std::move(list)) {
-  const auto most = (std::int64_t{1} << 62) / static_cast<std::int64_t>(std::max<std::size_t>(1, list_.size()));
-  const auto bound = [most](std::optional<std::int64_t>& figure) {
-    if (figure) figure = std::clamp<std::int64_t>(*figure, 0, most);
+  const auto limit = (std::int64_t{1} << 62) / static_cast<std::int64_t>(std::max<std::size_t>(1, list_.size()));
+  const auto bound = [limit](std::optional<std::int64_t>& value) {
+    if (value) value = std::clamp<std::int64_t>(*value, 0, limit);
   };
   for (auto& ledger : list_) {
     bound(ledger.entries);
@@ -42,16 +42,16 @@ const Ledger* Ledgers::find(std::int64_t id) const {
 }
 
 Position Ledgers::normalise(const Position& position) const {
-  auto place = position;
-  auto next = std::ranges::upper_bound(list_, place.ledger_id, {}, &Ledger::id);
-  const bool listed = next != list_.begin() && std::prev(next)->id == place.ledger_id;
+  auto result = position;
+  auto next = std::ranges::upper_bound(list_, result.ledger_id, {}, &Ledger::id);
+  const bool listed = next != list_.begin() && std::prev(next)->id == result.ledger_id;
   const auto* own = listed ? &*std::prev(next) : nullptr;
   // Skip the fully consumed ledger and any empty ledgers after it.
-  while (next != list_.end() && (own == nullptr || (own->entries && place.entry_id + 1 >= *own->entries))) {
+  while (next != list_.end() && (own == nullptr || (own->entries && result.entry_id + 1 >= *own->entries))) {
     own = &*next++;
-    place = {own->id, -1};
+    result = {own->id, -1};
   }
-  return place;
+  return result;
 }
 
 std::int64_t entries_between(const Ledgers& ledgers, const Position& from, bool from_was_at_end, const Position& to) {

@@ -18,7 +18,7 @@ const NamespaceView& namespace_of(const Snapshot& snapshot, const TopicView& top
 }
 
 // Returns the topic-level policies. Partitions use the policies of their partitioned topic.
-const TopicPolicies& own_of(const Snapshot& snapshot, const TopicView& topic) {
+const TopicPolicies& topic_policies_of(const Snapshot& snapshot, const TopicView& topic) {
   static const TopicPolicies kNone;
   if (snapshot.topic_policies.empty()) return kNone;
   const auto name = parse_topic(topic.name);
@@ -36,13 +36,13 @@ Policy<T> first_of(const std::optional<T>& topic, const NamespaceView& ns, const
   return {};
 }
 
-Policy<std::int64_t> at_least_none(Policy<std::int64_t> policy) {
+Policy<std::int64_t> non_negative(Policy<std::int64_t> policy) {
   if (policy.value) policy.value = std::max<std::int64_t>(0, *policy.value);
   return policy;
 }
 
 // Copies the size and age limits from `given`, unless a higher-precedence source has already set them.
-void take(Quota& quota, const std::optional<BacklogQuota>& given, PolicySource source) {
+void inherit(Quota& quota, const std::optional<BacklogQuota>& given, PolicySource source) {
   if (!given) return;
   if (given->size_configured && quota.size_source == PolicySource::kUnknown) {
     quota.size_source = source;
@@ -60,19 +60,20 @@ void take(Quota& quota, const std::optional<BacklogQuota>& given, PolicySource s
 
 Quota first_quotas(const std::optional<BacklogQuota>& topic, const NamespaceView& ns, const BrokerDefaults& broker) {
   Quota quota;
-  take(quota, topic, PolicySource::kTopic);
+  inherit(quota, topic, PolicySource::kTopic);
   if (!ns.policies_known) return quota;
-  take(quota, ns.quota, PolicySource::kNamespace);
-  take(quota, broker.quota, PolicySource::kBroker);
+  inherit(quota, ns.quota, PolicySource::kNamespace);
+  inherit(quota, broker.quota, PolicySource::kBroker);
   return quota;
 }
 
 // Treats a limit in the topic's stats that differs from the inherited limit as a topic-level policy.
-void correct(std::optional<std::int64_t>& limit, PolicySource& source, std::optional<std::int64_t> told) {
-  if (!told || source == PolicySource::kUnknown) return;
-  if (*told <= 0) told.reset();
-  if (told == limit) return;
-  limit = told;
+void override_from_stats(std::optional<std::int64_t>& limit, PolicySource& source,
+                         std::optional<std::int64_t> reported) {
+  if (!reported || source == PolicySource::kUnknown) return;
+  if (*reported <= 0) reported.reset();
+  if (reported == limit) return;
+  limit = reported;
   source = PolicySource::kTopic;
 }
 
@@ -82,13 +83,13 @@ const char* name_of(PolicySource source) { return kSources[static_cast<std::size
 
 Policy<Retention> retention_of(const Snapshot& snapshot, const TopicView& topic) {
   const auto& ns = namespace_of(snapshot, topic);
-  return first_of(own_of(snapshot, topic).retention, ns, ns.retention, snapshot.defaults.retention);
+  return first_of(topic_policies_of(snapshot, topic).retention, ns, ns.retention, snapshot.defaults.retention);
 }
 
 Policy<std::int64_t> ttl_seconds_of(const Snapshot& snapshot, const TopicView& topic) {
   const auto& ns = namespace_of(snapshot, topic);
-  return at_least_none(
-      first_of(own_of(snapshot, topic).ttl_seconds, ns, ns.ttl_seconds, snapshot.defaults.ttl_seconds));
+  return non_negative(
+      first_of(topic_policies_of(snapshot, topic).ttl_seconds, ns, ns.ttl_seconds, snapshot.defaults.ttl_seconds));
 }
 
 Duration expiry_check(const BrokerDefaults& broker) {
@@ -98,8 +99,8 @@ Duration expiry_check(const BrokerDefaults& broker) {
 
 Policy<std::int64_t> compaction_threshold_of(const Snapshot& snapshot, const TopicView& topic) {
   const auto& ns = namespace_of(snapshot, topic);
-  return at_least_none(first_of(own_of(snapshot, topic).compaction_threshold_bytes, ns, ns.compaction_threshold_bytes,
-                                snapshot.defaults.compaction_threshold_bytes));
+  return non_negative(first_of(topic_policies_of(snapshot, topic).compaction_threshold_bytes, ns,
+                               ns.compaction_threshold_bytes, snapshot.defaults.compaction_threshold_bytes));
 }
 
 Policy<std::int64_t> write_quorum_of(const Snapshot& snapshot, const TopicView& topic) {
@@ -109,10 +110,10 @@ Policy<std::int64_t> write_quorum_of(const Snapshot& snapshot, const TopicView& 
 
 Quota quota_of(const Snapshot& snapshot, const TopicView& topic) {
   const auto& ns = namespace_of(snapshot, topic);
-  auto quota = first_quotas(own_of(snapshot, topic).quota, ns, snapshot.defaults);
+  auto quota = first_quotas(topic_policies_of(snapshot, topic).quota, ns, snapshot.defaults);
   if (topic.stats_at_ms < ns.quota_since_ms) return quota;
-  correct(quota.limits.bytes, quota.size_source, topic.quota_bytes);
-  correct(quota.limits.seconds, quota.age_source, topic.quota_seconds);
+  override_from_stats(quota.limits.bytes, quota.size_source, topic.quota_bytes);
+  override_from_stats(quota.limits.seconds, quota.age_source, topic.quota_seconds);
   return quota;
 }
 
@@ -121,7 +122,7 @@ Policy<Retention> retention_of(const NamespaceView& ns, const BrokerDefaults& br
 }
 
 Policy<std::int64_t> ttl_seconds_of(const NamespaceView& ns, const BrokerDefaults& broker) {
-  return at_least_none(first_of({}, ns, ns.ttl_seconds, broker.ttl_seconds));
+  return non_negative(first_of({}, ns, ns.ttl_seconds, broker.ttl_seconds));
 }
 
 Quota quota_of(const NamespaceView& ns, const BrokerDefaults& broker) { return first_quotas({}, ns, broker); }
@@ -139,7 +140,7 @@ bool load_restarts_expiration(std::string_view version) {
 Policy<std::int64_t> expiration_minutes_of(const Snapshot& snapshot, const NamespaceView& ns) {
   auto own = ns.expiration_minutes;
   if (own && *own <= 0 && !zero_expiration_is_off(snapshot.version)) own.reset();
-  return at_least_none(first_of({}, ns, own, snapshot.defaults.expiration_minutes));
+  return non_negative(first_of({}, ns, own, snapshot.defaults.expiration_minutes));
 }
 
 }  // namespace tidemark::model

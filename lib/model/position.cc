@@ -16,8 +16,8 @@ std::optional<Position> parse_position(std::string_view text) {
 }
 
 Position with_bounded_entry(Position position) {
-  constexpr std::int64_t kMost = std::int64_t{1} << 53;
-  position.entry_id = std::clamp(position.entry_id, -kMost, kMost);
+  constexpr std::int64_t kMaxEntryId = std::int64_t{1} << 53;
+  position.entry_id = std::clamp(position.entry_id, -kMaxEntryId, kMaxEntryId);
   return position;
 }
 

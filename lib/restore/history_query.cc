@@ -28,37 +28,37 @@ struct Response {
   std::vector<Row> rows;
 };
 
-const formats::Shape<Response>& answer_shape() {
+const formats::Shape<Response>& response_shape() {
   static const auto row = [] {
-    formats::Shape<Row> made;
-    made.texts<&Row::labels>("metric").strings<&Row::value>("value");
-    return made;
+    formats::Shape<Row> shape;
+    shape.texts<&Row::labels>("metric").strings<&Row::value>("value");
+    return shape;
   }();
   static const auto data = [] {
-    formats::Shape<Response> made;
-    made.value<&Response::type>("resultType").list<&Response::rows>("result", row);
-    return made;
+    formats::Shape<Response> shape;
+    shape.value<&Response::type>("resultType").list<&Response::rows>("result", row);
+    return shape;
   }();
-  static const auto answer = [] {
-    formats::Shape<Response> made;
-    made.value<&Response::status>("status").value<&Response::error>("error").flat("data", data);
-    return made;
+  static const auto response = [] {
+    formats::Shape<Response> shape;
+    shape.value<&Response::status>("status").value<&Response::error>("error").flat("data", data);
+    return shape;
   }();
-  return answer;
+  return response;
 }
 
-Result<Response> read_answer(std::string_view document, std::string_view json) {
-  Response answer;
-  if (auto read = formats::read_shape(document, json, answer_shape(), answer); !read) return read.error();
-  if (answer.status != "success" || answer.type != "vector") {
+Result<Response> parse_response(std::string_view source, std::string_view json) {
+  Response response;
+  if (auto read = formats::read_shape(source, json, response_shape(), response); !read) return read.error();
+  if (response.status != "success" || response.type != "vector") {
     return Error{Errc::kMalformed,
-                 std::string(document) + ": " +
-                     (answer.error.empty() ? "not an answer of Prometheus' query API" : answer.error)};
+                 std::string(source) + ": " +
+                     (response.error.empty() ? "not an answer of Prometheus' query API" : response.error)};
   }
-  return answer;
+  return response;
 }
 
-std::string in_promql(std::string_view text) {
+std::string promql_string(std::string_view text) {
   std::string quoted = "\"";
   for (const char c : text) {
     if (c == '"' || c == '\\') quoted += '\\';
@@ -72,8 +72,8 @@ std::string in_promql(std::string_view text) {
 }
 
 // Returns a label selector for the cluster without the closing brace, so that callers can add matchers.
-std::string of_cluster(std::string_view cluster) {
-  return "{pulsar_cluster=" + in_promql(formats::escape_name(cluster));
+std::string cluster_selector(std::string_view cluster) {
+  return "{pulsar_cluster=" + promql_string(formats::escape_name(cluster));
 }
 
 std::string in_seconds(Duration length) {
@@ -86,8 +86,8 @@ std::optional<double> number(const Row& row) {
   double value = 0;
   const auto [end, bad] = std::from_chars(text.data(), text.data() + text.size(), value);
   const bool whole = bad == std::errc{} && end == text.data() + text.size();
-  constexpr double kMost = 9e15;  // doubles represent integers exactly up to about this value
-  return whole && std::abs(value) < kMost ? std::optional(value) : std::nullopt;
+  constexpr double kMaxExactInteger = 9e15;  // doubles represent integers exactly up to about this value
+  return whole && std::abs(value) < kMaxExactInteger ? std::optional(value) : std::nullopt;
 }
 
 // Subquery step for finding exporters. It equals Prometheus' default lookback delta, so no exporter is missed.
@@ -110,42 +110,42 @@ std::string key_of(std::map<std::string, std::string> labels) {
 }  // namespace
 
 std::array<std::string, 5> export_queries(std::string_view cluster, Duration window) {
-  const auto of = of_cluster(cluster);
+  const auto selector = cluster_selector(cluster);
   const auto range = in_seconds(window);
-  const auto last = [&](const std::string& name) { return "last_over_time(" + name + of + "}[" + range + "])"; };
+  const auto last = [&](const std::string& name) { return "last_over_time(" + name + selector + "}[" + range + "])"; };
   const std::string activity = "tidemark_cursor_last_activity_timestamp_seconds";
-  const auto when = "max_over_time(timestamp(" + activity + of + ",bound=\"latest\"})[" + range + ":15s])";
+  const auto when = "max_over_time(timestamp(" + activity + selector + ",bound=\"latest\"})[" + range + ":15s])";
   return {last(activity), when, last("tidemark_cursor_mark_delete_ledger_id"),
           last("tidemark_cursor_mark_delete_entry_id"), last("tidemark_cursor_state_since_timestamp_seconds")};
 }
 
 std::string exporters_query(std::string_view cluster, Duration lookback) {
-  const auto exporter = "tidemark_snapshot_timestamp_seconds" + of_cluster(cluster) + "}";
+  const auto exporter = "tidemark_snapshot_timestamp_seconds" + cluster_selector(cluster) + "}";
   return "max_over_time((time() + 0 * " + exporter + ")[" + in_seconds(lookback) + ":5m])";
 }
 
-Result<std::vector<TimeMs>> parse_exporter_end_times(std::string_view document, std::string_view json, TimeMs now) {
-  const auto answer = read_answer(document, json);
-  if (!answer) return answer.error();
+Result<std::vector<TimeMs>> parse_exporter_end_times(std::string_view source, std::string_view json, TimeMs now) {
+  const auto response = parse_response(source, json);
+  if (!response) return response.error();
   std::vector<TimeMs> ends;
-  for (const auto& row : answer->rows) {
+  for (const auto& row : response->rows) {
     if (const auto seconds = number(row)) ends.push_back(time_of(*seconds));
   }
   std::sort(ends.begin(), ends.end(), std::greater<>());
   std::vector<TimeMs> moments;
-  auto asked = now;
+  auto query_time = now;
   for (const auto end : ends) {
-    if (end - kExporterStep.count() > asked - kExportWindow.count()) continue;
-    asked = end + kExporterStep.count();
-    moments.push_back(asked);
+    if (end - kExporterStep.count() > query_time - kExportWindow.count()) continue;
+    query_time = end + kExporterStep.count();
+    moments.push_back(query_time);
   }
   return moments;
 }
 
-Result<void> ExportResponses::take(ExportQuery query, std::string_view document, std::string_view json) {
-  const auto answer = read_answer(document, json);
-  if (!answer) return answer.error();
-  for (const auto& row : answer->rows) {
+Result<void> ExportResponses::ingest(ExportQuery query, std::string_view source, std::string_view json) {
+  const auto response = parse_response(source, json);
+  if (!response) return response.error();
+  for (const auto& row : response->rows) {
     const auto value = number(row);
     const auto topic = row.labels.find("topic");
     const auto cursor = row.labels.find("subscription");
@@ -183,7 +183,7 @@ history::ExportedCursors ExportResponses::cursors(TimeMs now) const {
     exported.state = part.state;
     exported.state_since_ms = time_of(part.state_since);
     auto& topic = found.topics[part.topic];
-    topic.asked_ms = now;
+    topic.queried_ms = now;
     topic.cursors[part.cursor].push_back(exported);
   }
   const auto newer = [](const history::Exported& a, const history::Exported& b) { return a.at > b.at; };

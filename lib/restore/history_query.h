@@ -29,12 +29,12 @@ std::array<std::string, 5> export_queries(std::string_view cluster, Duration win
 std::string exporters_query(std::string_view cluster, Duration lookback);
 // Parses the response to exporters_query(). Returns the times, newest first, at which export_queries() must also be
 // evaluated to cover exporters that stopped before `now`. Returns kMalformed, naming `source`, for an invalid response.
-Result<std::vector<TimeMs>> parse_exporter_end_times(std::string_view document, std::string_view json, TimeMs now);
+Result<std::vector<TimeMs>> parse_exporter_end_times(std::string_view source, std::string_view json, TimeMs now);
 
 class ExportResponses {
  public:
   // Adds one query response. Returns kMalformed, naming `source`, unless it is a successful vector result.
-  Result<void> take(ExportQuery query, std::string_view document, std::string_view json);
+  Result<void> ingest(ExportQuery query, std::string_view source, std::string_view json);
 
   // Joins the responses by cursor. Omits cursors without an activity sample and clamps timestamps to `now`.
   history::ExportedCursors cursors(TimeMs now) const;

@@ -13,11 +13,11 @@ namespace {
 namespace asio = boost::asio;
 
 // Response size limit, enough for about 160,000 series.
-constexpr std::size_t kMostBytes = std::size_t{64} << 20;
+constexpr std::size_t kMaxResponseBytes = std::size_t{64} << 20;
 
 Error on_one_line(const Error& error) { return {error.code(), collect::one_line(error.text())}; }
 
-Error advised(const Error& error) {
+Error with_hint(const Error& error) {
   if (error.code() == Errc::kTimeout) {
     return {error.code(), error.text() + "; a shorter restore.lookback asks for less, a longer restore.timeout waits"};
   }
@@ -27,14 +27,15 @@ Error advised(const Error& error) {
                             "metrics.max_cursor_series of the daemons that export them"};
 }
 
-Error refusal(const std::string& url, const http::Head& head) {
-  const bool gave_up = head.status == 422 || head.status == 503;
+Error status_error(const std::string& url, const http::Head& head) {
+  const bool overloaded = head.status == 422 || head.status == 503;
   // The response body is left out of the error because it may echo the request's credentials.
-  return Error{Errc::kHttpStatus,
-               "GET " + url + ": status " + std::to_string(head.status) +
-                   (gave_up ? "; it is starting, or its query.max-samples or query.timeout allow less: raise them, or "
-                              "shorten restore.lookback"
-                            : "; restore.prometheus_url must be what /api/v1/query stands behind")};
+  return Error{
+      Errc::kHttpStatus,
+      "GET " + url + ": status " + std::to_string(head.status) +
+          (overloaded ? "; it is starting, or its query.max-samples or query.timeout allow less: raise them, or "
+                        "shorten restore.lookback"
+                      : "; restore.prometheus_url must be what /api/v1/query stands behind")};
 }
 
 }  // namespace
@@ -55,72 +56,74 @@ PrometheusHistoryClient::PrometheusHistoryClient(ExportOptions options, std::uni
 asio::awaitable<Result<PrometheusHistoryClient::Response>> PrometheusHistoryClient::fetch(std::string cluster,
                                                                                           TimeMs now) {
   const Task task{std::move(cluster), now, std::chrono::steady_clock::now() + options_.timeout};
-  auto answer = co_await ask_until(task, 0);
-  if (!answer && failed_ms_ == 0) failed_ms_ = now;
-  if (!answer || failed_ms_ == 0) co_return answer;
+  auto result = co_await fetch_until(task, 0);
+  if (!result && failed_ms_ == 0) failed_ms_ = now;
+  if (!result || failed_ms_ == 0) co_return result;
   // Also query as of the first failed attempt. Since then, this process has exported samples with the same labels,
   // which hide the samples of the previous run.
-  auto missed = co_await ask_until(task, failed_ms_);
+  auto missed = co_await fetch_until(task, failed_ms_);
   if (missed) {
     failed_ms_ = 0;
-    answer->exported.add(std::move(missed->exported));
+    result->exported.add(std::move(missed->exported));
   }
-  if (!answer->problem) answer->problem = missed ? missed->problem : missed.error();
-  co_return answer;
+  if (!result->problem) result->problem = missed ? missed->problem : missed.error();
+  co_return result;
 }
 
-asio::awaitable<Result<PrometheusHistoryClient::Response>> PrometheusHistoryClient::ask_until(const Task& task,
-                                                                                              TimeMs until) {
-  auto exported = co_await ask_at(task, until);
+asio::awaitable<Result<PrometheusHistoryClient::Response>> PrometheusHistoryClient::fetch_until(const Task& task,
+                                                                                                TimeMs until) {
+  auto exported = co_await fetch_at(task, until);
   if (!exported) co_return exported.error();
-  Response answer{std::move(*exported), {}};
+  Response result{std::move(*exported), {}};
   if (options_.lookback > kExportWindow) {
-    const auto earlier = co_await ask_earlier(task, until, answer.exported);
-    if (!earlier) answer.problem = earlier.error();
+    const auto earlier = co_await fetch_earlier(task, until, result.exported);
+    if (!earlier) result.problem = earlier.error();
   }
-  co_return answer;
+  co_return result;
 }
 
-asio::awaitable<Result<void>> PrometheusHistoryClient::ask_earlier(const Task& task, TimeMs until,
-                                                                   history::ExportedCursors& exported) {
-  auto exporters = co_await put(exporters_query(task.cluster, options_.lookback), until, task);
+asio::awaitable<Result<void>> PrometheusHistoryClient::fetch_earlier(const Task& task, TimeMs until,
+                                                                     history::ExportedCursors& exported) {
+  auto exporters = co_await send_query(exporters_query(task.cluster, options_.lookback), until, task);
   if (!exporters) co_return exporters.error();
   const auto moments = parse_exporter_end_times("GET " + url(), *exporters, until != 0 ? until : task.now);
   if (!moments) co_return on_one_line(moments.error());
   for (const auto moment : *moments) {
-    auto earlier = co_await ask_at(task, moment);
+    auto earlier = co_await fetch_at(task, moment);
     if (!earlier) co_return earlier.error();
     exported.add(std::move(*earlier));
   }
   co_return Result<void>{};
 }
 
-asio::awaitable<Result<history::ExportedCursors>> PrometheusHistoryClient::ask_at(const Task& task, TimeMs moment) {
-  ExportResponses answers;
+asio::awaitable<Result<history::ExportedCursors>> PrometheusHistoryClient::fetch_at(const Task& task, TimeMs moment) {
+  ExportResponses responses;
   const auto queries = export_queries(task.cluster, std::min(options_.lookback, kExportWindow));
   for (std::size_t i = 0; i < queries.size(); ++i) {
-    auto body = co_await put(queries[i], moment, task);
+    auto body = co_await send_query(queries[i], moment, task);
     if (!body) co_return body.error();
     const auto query = static_cast<ExportQuery>(i);
-    if (auto taken = answers.take(query, "GET " + url(), *body); !taken) co_return on_one_line(taken.error());
+    if (auto ingested = responses.ingest(query, "GET " + url(), *body); !ingested)
+      co_return on_one_line(ingested.error());
   }
-  co_return answers.cursors(task.now);
+  co_return responses.cursors(task.now);
 }
 
-asio::awaitable<Result<std::string>> PrometheusHistoryClient::put(std::string query, TimeMs moment, const Task& task) {
+asio::awaitable<Result<std::string>> PrometheusHistoryClient::send_query(std::string query, TimeMs moment,
+                                                                         const Task& task) {
   auto authorization = options_.credentials.authorization();
   if (!authorization) co_return authorization.error();
   http::GetOptions get;
   get.authorization = *authorization;
-  get.max_body = kMostBytes;
+  get.max_body = kMaxResponseBytes;
   get.total = get.idle = std::chrono::duration_cast<Duration>(task.end - std::chrono::steady_clock::now());
   get.connect = std::min(get.connect, get.total);
-  if (get.total.count() <= 0) co_return advised({Errc::kTimeout, "GET " + url() + ": not answered in time"});
-  auto asked = path_ + "?query=" + urls::percent_encode(query);
-  if (moment != 0) asked += "&time=" + std::to_string(moment / 1000);
-  auto response = co_await client_->get(options_.base.origin, std::move(asked), get);
-  if (!response) co_return advised(response.error());
-  if (response->head.status != 200) co_return refusal(url(), response->head);
+  if (get.total.count() <= 0) co_return with_hint({Errc::kTimeout, "GET " + url() + ": not answered in time"});
+  auto target = path_ + "?query=" + urls::percent_encode(query);
+  if (moment != 0) target += "&time=" + std::to_string(moment / 1000);
+  auto response = co_await client_->get(options_.base.origin, std::move(target), get);
+  if (!response) co_return with_hint(response.error());
+  if (response->head.status != 200) co_return status_error(url(), response->head);
   co_return std::move(response->body);
 }
 

@@ -54,10 +54,11 @@ class PrometheusHistoryClient {
   };
   std::string url() const { return options_.base.origin.url() + path_; }
   // `until` and `moment` are PromQL evaluation times; 0 means the current time.
-  boost::asio::awaitable<Result<Response>> ask_until(const Task& task, TimeMs until);
-  boost::asio::awaitable<Result<void>> ask_earlier(const Task& task, TimeMs until, history::ExportedCursors& exported);
-  boost::asio::awaitable<Result<history::ExportedCursors>> ask_at(const Task& task, TimeMs moment);
-  boost::asio::awaitable<Result<std::string>> put(std::string query, TimeMs moment, const Task& task);
+  boost::asio::awaitable<Result<Response>> fetch_until(const Task& task, TimeMs until);
+  boost::asio::awaitable<Result<void>> fetch_earlier(const Task& task, TimeMs until,
+                                                     history::ExportedCursors& exported);
+  boost::asio::awaitable<Result<history::ExportedCursors>> fetch_at(const Task& task, TimeMs moment);
+  boost::asio::awaitable<Result<std::string>> send_query(std::string query, TimeMs moment, const Task& task);
 
   ExportOptions options_;
   std::string path_;

@@ -28,17 +28,17 @@ history::PackedTopic::Saved as_of(const history::PackedTopic& topic, TimeMs at) 
   return topic.seen_ms() == at ? history::PackedTopic::Saved::kSeen : history::PackedTopic::Saved::kMissed;
 }
 
-class Restoring final : public StateVisitor {
+class Restorer final : public StateVisitor {
  public:
-  Restoring(history::History& history, const Wanted& wanted) : history_(history), wanted_(wanted) {}
+  Restorer(history::History& history, const Wanted& wanted) : history_(history), wanted_(wanted) {}
 
-  void record(const FrameInfo& about, const Record& record) override {
+  void record(const FrameInfo& info, const Record& record) override {
     if (record.kind == Record::kSeries && !wanted_) put_series(record);
-    if (record.kind == Record::kTopic && (!wanted_ || wanted_(record.key))) put_topic(about, record);
+    if (record.kind == Record::kTopic && (!wanted_ || wanted_(record.key))) put_topic(info, record);
     if (record.kind == Record::kClock) put_clock(record);
   }
 
-  void end_of_poll(const FrameInfo& about) override { last_ms_ = about.at_ms; }
+  void end_of_poll(const FrameInfo& info) override { last_ms_ = info.at_ms; }
 
   // A lost frame may have changed any topic, so topics read so far must not be assumed unchanged in later polls.
   void gap() override {
@@ -62,17 +62,17 @@ class Restoring final : public StateVisitor {
   }
 
  private:
-  void put_topic(const FrameInfo& about, const Record& record) {
+  void put_topic(const FrameInfo& info, const Record& record) {
     history::Unpacker unpacker(record.value);
     TopicHead head;
-    unpacker.first_record(head, about.at_ms);
+    unpacker.first_record(head, info.at_ms);
     const auto packed = unpacker.rest();
     history::PackedTopic topic(history_.pool(), record.key, head.seen_ms, head.cursors, packed);
     if (unpacker.failed() || !topic.unpack(open_)) {
       ++unreadable_;
       return;
     }
-    if (head.seen_ms == about.at_ms) topic.mark(history::PackedTopic::Saved::kSeen);
+    if (head.seen_ms == info.at_ms) topic.mark(history::PackedTopic::Saved::kSeen);
     if (last_ms_ == 0 || history_.knows(record.key)) return history_.put_packed(std::move(topic));
     later_.insert_or_assign(std::string(record.key), std::move(topic));
   }
@@ -113,9 +113,9 @@ void put_clock(history::ClockSample clock, StateSink& sink) {
 }
 
 // All time series are written in every poll, because every poll adds a sample to them.
-void put_figures(const history::TimeSeriesStore& figures, StateSink& sink) {
+void put_all_series(const history::TimeSeriesStore& store, StateSink& sink) {
   std::string value;
-  figures.each([&](std::string_view name, const history::Series& series) {
+  store.each([&](std::string_view name, const history::Series& series) {
     value.clear();
     series.pack(value);
     sink.put({Record::kSeries, name, value});
@@ -125,10 +125,10 @@ void put_figures(const history::TimeSeriesStore& figures, StateSink& sink) {
 }  // namespace
 
 Result<Restored> restore(StateFile& file, history::History& history, const Wanted& wanted) {
-  Restoring restoring(history, wanted);
-  auto found = file.read(restoring);
+  Restorer restorer(history, wanted);
+  auto found = file.read(restorer);
   if (!found) return found.error();
-  restoring.settle();
+  restorer.settle();
   Restored restored;
   restored.topics = history.topics();
   restored.cursors = history.cursors();
@@ -137,8 +137,8 @@ Result<Restored> restore(StateFile& file, history::History& history, const Wante
   restored.torn = found->torn;
   restored.problem = std::move(found->problem);
   restored.set_aside = std::move(found->set_aside);
-  if (!restored.problem && restoring.unreadable() != 0) {
-    restored.problem = fmt::format("has {} that cannot be read", counted(restoring.unreadable(), "record"));
+  if (!restored.problem && restorer.unreadable() != 0) {
+    restored.problem = fmt::format("has {} that cannot be read", counted(restorer.unreadable(), "record"));
     restored.set_aside = file.set_aside("damaged");
   }
   return restored;
@@ -148,7 +148,7 @@ Result<void> pack(StateFile& file, history::History& history, TimeMs at) {
   const auto fill = [&](bool all) {
     return [&history, at, all](StateSink& sink) {
       put_clock(history.clock(), sink);
-      put_figures(history.series(), sink);
+      put_all_series(history.series(), sink);
       history::Packer packer;
       std::string value;
       history.for_each_packed([&](history::PackedTopic& topic) {

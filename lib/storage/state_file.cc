@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::size_t kFrameRecords = 2 << 20;  // record bytes per frame; limits the data lost with one corrupt frame
 constexpr std::size_t kStride = 1 << 20;        // read size when searching for the next frame
-constexpr std::int64_t kLeastAppended = 1 << 20;
+constexpr std::int64_t kMinAppendedBytes = 1 << 20;
 
 std::string last_error() { return std::generic_category().message(errno); }
 
@@ -55,15 +55,15 @@ bool write_at(int file, std::int64_t at, std::string_view bytes) {
 // Reads up to `size` bytes at offset `at`. Returns nullopt on an I/O error.
 std::optional<std::string> read_at(int file, std::int64_t at, std::size_t size) {
   std::string bytes(size, '\0');
-  std::size_t have = 0;
-  while (have < size) {
-    const auto got = ::pread(file, bytes.data() + have, size - have, at + static_cast<std::int64_t>(have));
+  std::size_t is_open = 0;
+  while (is_open < size) {
+    const auto got = ::pread(file, bytes.data() + is_open, size - is_open, at + static_cast<std::int64_t>(is_open));
     if (got < 0 && errno == EINTR) continue;
     if (got < 0) return std::nullopt;
     if (got == 0) break;
-    have += static_cast<std::size_t>(got);
+    is_open += static_cast<std::size_t>(got);
   }
-  bytes.resize(have);
+  bytes.resize(is_open);
   return bytes;
 }
 
@@ -77,8 +77,8 @@ bool sync_folder_of(const std::string& path) {
 }  // namespace
 
 // Reads the frames of a state file in order, skipping corrupt ones.
-struct StateFile::Reading {
-  Reading(int descriptor, std::int64_t length, StateVisitor& to) : file(descriptor), size(length), visitor(to) {}
+struct StateFile::Reader {
+  Reader(int descriptor, std::int64_t length, StateVisitor& to) : file(descriptor), size(length), visitor(to) {}
 
   // Returns false on an I/O error.
   bool run() {
@@ -93,7 +93,7 @@ struct StateFile::Reading {
           return false;
         continue;
       }
-      if (!take(*head)) return false;
+      if (!read_frame(*head)) return false;
     }
     return true;
   }
@@ -110,12 +110,12 @@ struct StateFile::Reading {
   std::uint32_t newer = 0;
   int damaged = 0;    // number of corrupt regions
   bool torn = false;  // the last corrupt region is a frame truncated by the end of the file
-  Found found;
+  ReadResult found;
 
  private:
   // Reads no further than the size that the file had when opened, because a daemon may be appending to it.
-  std::optional<std::string> read(std::int64_t from, std::size_t most) const {
-    return read_at(file, from, std::min(most, static_cast<std::size_t>(size - from)));
+  std::optional<std::string> read(std::int64_t from, std::size_t max_size) const {
+    return read_at(file, from, std::min(max_size, static_cast<std::size_t>(size - from)));
   }
 
   bool skipped_ = false;  // corrupt data was skipped to reach the current frame
@@ -126,10 +126,10 @@ struct StateFile::Reading {
   }
 
   // Skips to the next frame marker. `truncated` means that the current frame extends past the end of the file.
-  bool skip(bool cut) {
+  bool skip(bool truncated) {
     note_gap();
     skipped_ = true;
-    torn = cut;
+    torn = truncated;
     for (auto from = at + 1; from < size; from += static_cast<std::int64_t>(kStride)) {
       const auto bytes = read(from, kStride + kFrameMark.size() - 1);
       if (!bytes) return false;
@@ -143,25 +143,25 @@ struct StateFile::Reading {
     return true;
   }
 
-  bool take(const FrameHead& head) {
+  bool read_frame(const FrameHead& head) {
     const auto body = read(at + static_cast<std::int64_t>(kFrameHead), head.size);
     if (!body) return false;
-    const auto about = frames.read(*body, [this](const FrameInfo& of, const Record& record) {
+    const auto info = frames.read(*body, [this](const FrameInfo& of, const Record& record) {
       found.any = true;
       visitor.record(of, record);
     });
-    if (!about) return skip(body->size() < head.size);
-    if (!std::exchange(skipped_, false) && about->number != next) note_gap();
-    next = about->number + 1;
+    if (!info) return skip(body->size() < head.size);
+    if (!std::exchange(skipped_, false) && info->number != next) note_gap();
+    next = info->number + 1;
     at += static_cast<std::int64_t>(kFrameHead + head.size);
-    found.written_ms = std::max(found.written_ms, about->at_ms);
-    if (about->last) end_poll(*about);
+    found.written_ms = std::max(found.written_ms, info->at_ms);
+    if (info->last) end_poll(*info);
     return true;
   }
 
-  void end_poll(const FrameInfo& about) {
-    found.topics = about.topics;
-    visitor.end_of_poll(about);
+  void end_poll(const FrameInfo& info) {
+    found.topics = info.topics;
+    visitor.end_of_poll(info);
     if (damaged != 0) return;
     good = at;
     next_good = next;
@@ -175,41 +175,41 @@ void StateFile::close() {
   if (file_ >= 0) ::close(std::exchange(file_, -1));
 }
 
-Result<StateFile::Found> StateFile::read(StateVisitor& visitor) {
+Result<StateFile::ReadResult> StateFile::read(StateVisitor& visitor) {
   close();
   const int flags = O_NONBLOCK | O_CLOEXEC;  // do not block if the path is a FIFO
   file_ = ::open(options_.path.c_str(), flags | (options_.read_only ? O_RDONLY : O_RDWR));
-  if (file_ < 0 && errno == ENOENT) return Found{};
+  if (file_ < 0 && errno == ENOENT) return ReadResult{};
   if (file_ < 0) {
     // A file without write permission, such as a backup restored by root, can still be read and later replaced.
-    lost_ = true;
+    needs_rewrite_ = true;
     file_ = ::open(options_.path.c_str(), flags | O_RDONLY);
   }
-  struct stat about{};
-  if (file_ < 0 || ::fstat(file_, &about) != 0) return io_error(options_.path, "read");
-  if (!S_ISREG(about.st_mode)) {
-    errno = S_ISDIR(about.st_mode) ? EISDIR : EINVAL;
+  struct stat info{};
+  if (file_ < 0 || ::fstat(file_, &info) != 0) return io_error(options_.path, "read");
+  if (!S_ISREG(info.st_mode)) {
+    errno = S_ISDIR(info.st_mode) ? EISDIR : EINVAL;
     return io_error(options_.path, "read");
   }
-  Reading reading(file_, about.st_size, visitor);
-  if (!reading.run()) return io_error(options_.path, "read");
-  auto found = std::move(reading.found);
+  Reader reader(file_, info.st_size, visitor);
+  if (!reader.run()) return io_error(options_.path, "read");
+  auto found = std::move(reader.found);
   // An incomplete last poll is expected after a crash and is not reported as corruption.
-  found.torn = reading.newer == 0 && reading.good != 0 && reading.good != about.st_size &&
-               (reading.damaged == 0 || (reading.damaged == 1 && reading.torn));
-  if (reading.newer != 0) {
+  found.torn = reader.newer == 0 && reader.good != 0 && reader.good != info.st_size &&
+               (reader.damaged == 0 || (reader.damaged == 1 && reader.torn));
+  if (reader.newer != 0) {
     found.set_aside = set_aside("newer");
-    found.problem = fmt::format("is of format {}, this Tidemark {} knows {} and older", reading.newer, options_.version,
+    found.problem = fmt::format("is of format {}, this Tidemark {} knows {} and older", reader.newer, options_.version,
                                 kStateFormat);
-  } else if (!found.torn && (reading.damaged != 0 || reading.good == 0)) {
+  } else if (!found.torn && (reader.damaged != 0 || reader.good == 0)) {
     found.set_aside = set_aside("damaged");
-    found.problem = reading.damaged != 0 ? "is damaged in " + counted(reading.damaged, "place") : "ends too early";
+    found.problem = reader.damaged != 0 ? "is damaged in " + counted(reader.damaged, "place") : "ends too early";
   } else {
-    owed_.clear();
-    left_ = about.st_size;
-    end_ = reading.good;
-    whole_ = reading.first;
-    frames_ = reading.next_good;
+    backup_reason_.clear();
+    file_size_ = info.st_size;
+    end_ = reader.good;
+    base_bytes_ = reader.first;
+    frames_ = reader.next_good;
     last_ms_ = found.written_ms;
   }
   return found;
@@ -217,50 +217,51 @@ Result<StateFile::Found> StateFile::read(StateVisitor& visitor) {
 
 void StateFile::follow(StateFile& before) {
   if (before.path() != path()) return;
-  owed_ = before.owed_;
+  backup_reason_ = before.backup_reason_;
   file_ = std::exchange(before.file_, -1);
-  left_ = before.left_;
-  lost_ = before.lost_ || before.anew_;
+  file_size_ = before.file_size_;
+  needs_rewrite_ = before.needs_rewrite_ || before.replace_;
 }
 
-std::string StateFile::set_aside(const char* why) {
+std::string StateFile::set_aside(const char* reason) {
   if (options_.read_only) return {};
   close();
   end_ = 0;
-  lost_ = true;
-  owed_ = why;
-  return keep();
+  needs_rewrite_ = true;
+  backup_reason_ = reason;
+  return back_up();
 }
 
 // Creates a backup as a hard link, or by renaming if links are unsupported. The name contains the file's modification
 // time, so backing up the same file twice creates only one backup.
-std::string StateFile::keep() {
-  struct stat about{};
-  if (::stat(path().c_str(), &about) != 0) {
-    if (errno == ENOENT) owed_.clear();
+std::string StateFile::back_up() {
+  struct stat info{};
+  if (::stat(path().c_str(), &info) != 0) {
+    if (errno == ENOENT) backup_reason_.clear();
     return {};
   }
-  auto stamp = format_iso8601(static_cast<TimeMs>(about.st_mtim.tv_sec) * 1000);
+  auto stamp = format_iso8601(static_cast<TimeMs>(info.st_mtim.tv_sec) * 1000);
   std::erase_if(stamp, [](char c) { return c == ':' || c == '-'; });
-  const auto front = fmt::format("{}.{}-{}", path(), owed_, stamp);
-  auto name = front;
+  const auto prefix = fmt::format("{}.{}-{}", path(), backup_reason_, stamp);
+  auto name = prefix;
   for (int other = 2; ::link(path().c_str(), name.c_str()) != 0; ++other) {
-    struct stat there{};
+    struct stat on_disk{};
     if (errno != EEXIST) {
       if (::rename(path().c_str(), name.c_str()) != 0) return {};
       break;
     }
-    if (::stat(name.c_str(), &there) == 0 && there.st_ino == about.st_ino) break;
-    name = fmt::format("{}-{}", front, other);
+    if (::stat(name.c_str(), &on_disk) == 0 && on_disk.st_ino == info.st_ino) break;
+    name = fmt::format("{}-{}", prefix, other);
   }
-  owed_.clear();
+  backup_reason_.clear();
   return name;
 }
 
 // Groups records into compressed frames.
-class StateFile::Packing final : public StateSink {
+class StateFile::FrameSink final : public StateSink {
  public:
-  Packing(FrameInfo about, std::size_t room, std::string& out) : about_(std::move(about)), room_(room), out_(out) {}
+  FrameSink(FrameInfo info, std::size_t capacity, std::string& out)
+      : info_(std::move(info)), capacity_(capacity), out_(out) {}
 
   void put(const Record& record) override {
     put_record(record, records_);
@@ -269,23 +270,23 @@ class StateFile::Packing final : public StateSink {
 
   // Writes the last frame of the poll. Returns false if the size limit is exceeded.
   bool end(std::uint64_t topics) {
-    about_.last = true;
-    about_.topics = topics;
+    info_.last = true;
+    info_.topics = topics;
     end_frame();
-    return out_.size() <= room_;
+    return out_.size() <= capacity_;
   }
 
-  std::uint64_t next() const { return about_.number; }
+  std::uint64_t next() const { return info_.number; }
 
  private:
   void end_frame() {
-    if (out_.size() <= room_) frames_.add(about_, records_, out_);
-    ++about_.number;
+    if (out_.size() <= capacity_) frames_.add(info_, records_, out_);
+    ++info_.number;
     records_.clear();
   }
 
-  FrameInfo about_;
-  std::size_t room_;
+  FrameInfo info_;
+  std::size_t capacity_;
   std::string& out_;
   FrameWriter frames_;
   std::string records_;
@@ -293,36 +294,37 @@ class StateFile::Packing final : public StateSink {
 
 // A changed inode or a larger file reveals a second writer, which is possible on file systems without locking.
 Result<void> StateFile::check_ownership() {
-  struct stat there{};
+  struct stat on_disk{};
   struct stat ours{};
-  const bool is_there = ::stat(path().c_str(), &there) == 0;
-  const bool have = file_ >= 0 && ::fstat(file_, &ours) == 0;
-  const bool as_we_left_it = !anew_ && !lost_;
-  if (is_there && have && (there.st_ino != ours.st_ino || (as_we_left_it && there.st_size > left_)))
+  const bool exists = ::stat(path().c_str(), &on_disk) == 0;
+  const bool is_open = file_ >= 0 && ::fstat(file_, &ours) == 0;
+  const bool appending = !replace_ && !needs_rewrite_;
+  if (exists && is_open && (on_disk.st_ino != ours.st_ino || (appending && on_disk.st_size > file_size_)))
     return Error{Errc::kIo, path() +
                                 ": is written by somebody else, too, as by another tidemark with this state.path; "
                                 "this one writes again once the file is removed, or after a restart"};
-  if (as_we_left_it && (!is_there || there.st_size < end_)) lost_ = true;
+  if (appending && (!exists || on_disk.st_size < end_)) needs_rewrite_ = true;
   return {};
 }
 
 // Polls must be stored in time order, so a backward clock jump also forces a rewrite.
-bool StateFile::wants_all(TimeMs at) const {
-  return lost_ || size() == 0 || at <= last_ms_ || size() - whole_ >= std::max(whole_, kLeastAppended);
+bool StateFile::should_rewrite(TimeMs at) const {
+  return needs_rewrite_ || size() == 0 || at <= last_ms_ ||
+         size() - base_bytes_ >= std::max(base_bytes_, kMinAppendedBytes);
 }
 
 Result<void> StateFile::pack(TimeMs at, std::uint64_t topics, const Fill& changes, const Fill& all) {
-  lost_ = wants_all(at) || !add(at, topics, changes);
-  if (lost_) {
+  needs_rewrite_ = should_rewrite(at) || !add(at, topics, changes);
+  if (needs_rewrite_) {
     packed_.clear();
-    anew_ = true;
+    replace_ = true;
     frames_ = 0;
-    lost_ = !add(at, topics, all);
-    whole_ = size();
+    needs_rewrite_ = !add(at, topics, all);
+    base_bytes_ = size();
   }
-  if (lost_) {
+  if (needs_rewrite_) {
     packed_ = {};
-    anew_ = false;
+    replace_ = false;
     return Error{Errc::kTooLarge, fmt::format("{}: needs more than state.max_bytes ({})", options_.path,
                                               format_bytes(options_.max_bytes))};
   }
@@ -332,22 +334,22 @@ Result<void> StateFile::pack(TimeMs at, std::uint64_t topics, const Fill& change
 
 // Encodes one poll into the write buffer. Returns false if the file would exceed state.max_bytes.
 bool StateFile::add(TimeMs at, std::uint64_t topics, const Fill& fill) {
-  const auto room = options_.max_bytes - (anew_ ? 0 : end_);
-  Packing packing({at, frames_, options_.cluster, options_.version}, room > 0 ? static_cast<std::size_t>(room) : 0,
-                  packed_);
-  fill(packing);
-  const bool fits = packing.end(topics);
-  frames_ = packing.next();
+  const auto capacity = options_.max_bytes - (replace_ ? 0 : end_);
+  FrameSink sink({at, frames_, options_.cluster, options_.version},
+                 capacity > 0 ? static_cast<std::size_t>(capacity) : 0, packed_);
+  fill(sink);
+  const bool fits = sink.end(topics);
+  frames_ = sink.next();
   return fits;
 }
 
 Result<void> StateFile::flush() {
-  auto written = anew_ ? replace() : append();
+  auto written = replace_ ? replace() : append();
   if (!written) return written;
-  end_ = left_ = size();
+  end_ = file_size_ = size();
   written_ += static_cast<std::int64_t>(packed_.size());
   packed_ = {};
-  if (std::exchange(anew_, false) && !sync_folder_of(options_.path)) return io_error(options_.path, "written");
+  if (std::exchange(replace_, false) && !sync_folder_of(options_.path)) return io_error(options_.path, "written");
   return {};
 }
 
@@ -356,7 +358,7 @@ Result<void> StateFile::append() {
   if (::ftruncate(file_, end_) != 0) return io_error(options_.path, "written");
   if (write_at(file_, end_, packed_) && ::fdatasync(file_) == 0) return {};
   auto error = io_error(options_.path, "written");
-  if (::ftruncate(file_, end_) != 0) lost_ = true;
+  if (::ftruncate(file_, end_) != 0) needs_rewrite_ = true;
   return error;
 }
 
@@ -366,9 +368,9 @@ Result<void> StateFile::replace() {
   if (file.get() < 0) return io_error(options_.path, "written");
   Result<void> done;
   if (!write_at(file.get(), 0, packed_) || ::fdatasync(file.get()) != 0) done = io_error(options_.path, "written");
-  if (done && !owed_.empty()) {
-    kept_ = keep();
-    if (!owed_.empty()) done = io_error(options_.path, "kept under another name, and stays");
+  if (done && !backup_reason_.empty()) {
+    backup_path_ = back_up();
+    if (!backup_reason_.empty()) done = io_error(options_.path, "kept under another name, and stays");
   }
   if (done && ::rename(fresh.c_str(), options_.path.c_str()) != 0) done = io_error(options_.path, "written");
   if (!done) {

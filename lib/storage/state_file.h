@@ -27,9 +27,9 @@ class StateSink {
 class StateVisitor {
  public:
   virtual ~StateVisitor() = default;
-  virtual void record(const FrameInfo& about, const Record& record) = 0;
+  virtual void record(const FrameInfo& info, const Record& record) = 0;
   // Called after the last record of a completely written poll.
-  virtual void end_of_poll(const FrameInfo& about) = 0;
+  virtual void end_of_poll(const FrameInfo& info) = 0;
   // Called where frames are corrupt or missing.
   virtual void gap() = 0;
 };
@@ -45,7 +45,7 @@ class StateFile {
   };
 
   // Summary of a read() call.
-  struct Found {
+  struct ReadResult {
     bool any = false;                    // at least one record was read
     TimeMs written_ms = 0;               // time of the last poll with a readable frame
     std::uint64_t topics = 0;            // topic count recorded by the last complete poll
@@ -61,7 +61,7 @@ class StateFile {
 
   // Passes all readable records to `visitor`. A corrupt or newer-format file is backed up and then replaced by the next
   // write. Returns kIo if the file exists but cannot be read.
-  Result<Found> read(StateVisitor& visitor);
+  Result<ReadResult> read(StateVisitor& visitor);
 
   // Takes over the open file of `before` after a configuration reload; call instead of read(). If the paths differ, any
   // existing file at the new path is backed up before the first write.
@@ -69,7 +69,7 @@ class StateFile {
 
   // Backs up the file as `PATH.REASON-TIME` and returns that path, or an empty string on failure. The file is never
   // replaced until a backup has succeeded.
-  std::string set_aside(const char* why);
+  std::string set_aside(const char* reason);
 
   // Produces the records of one poll. To write a poll, call check_ownership(), pack() and flush() in that order.
   using Fill = std::function<void(StateSink&)>;
@@ -83,35 +83,35 @@ class StateFile {
 
   const std::string& path() const { return options_.path; }
   // Returns and clears the path of the backup made by the last write, if any.
-  std::string release_backup_path() { return std::exchange(kept_, {}); }
+  std::string release_backup_path() { return std::exchange(backup_path_, {}); }
   std::int64_t bytes() const { return end_; }
   std::int64_t written_bytes() const { return written_; }  // total bytes written by this object
 
  private:
-  struct Reading;
-  class Packing;
+  struct Reader;
+  class FrameSink;
 
-  bool wants_all(TimeMs at) const;
+  bool should_rewrite(TimeMs at) const;
   bool add(TimeMs at, std::uint64_t topics, const Fill& fill);
   Result<void> append();
   Result<void> replace();
-  std::string keep();
-  std::int64_t size() const { return (anew_ ? 0 : end_) + static_cast<std::int64_t>(packed_.size()); }
+  std::string back_up();
+  std::int64_t size() const { return (replace_ ? 0 : end_) + static_cast<std::int64_t>(packed_.size()); }
   void close();
 
   Options options_;
-  int file_ = -1;             // kept open to detect replacement of the file; -1 if not open
-  std::int64_t end_ = 0;      // end offset of the valid data
-  std::int64_t left_ = 0;     // file size, including any incomplete last poll
-  std::string packed_;        // encoded frames not yet written
-  bool anew_ = false;         // the next flush() replaces the file instead of appending
-  bool lost_ = false;         // the next pack() must encode the full history
-  std::int64_t whole_ = 0;    // size of the full copy of the history at the start of the file
-  std::uint64_t frames_ = 0;  // number of frames written or buffered
-  TimeMs last_ms_ = 0;        // time of the last poll written or buffered
+  int file_ = -1;                // kept open to detect replacement of the file; -1 if not open
+  std::int64_t end_ = 0;         // end offset of the valid data
+  std::int64_t file_size_ = 0;   // file size, including any incomplete last poll
+  std::string packed_;           // encoded frames not yet written
+  bool replace_ = false;         // the next flush() replaces the file instead of appending
+  bool needs_rewrite_ = false;   // the next pack() must encode the full history
+  std::int64_t base_bytes_ = 0;  // size of the full copy of the history at the start of the file
+  std::uint64_t frames_ = 0;     // number of frames written or buffered
+  TimeMs last_ms_ = 0;           // time of the last poll written or buffered
   std::int64_t written_ = 0;
-  std::string owed_ = "replaced";  // if not empty, the existing file must be backed up with this suffix
-  std::string kept_;
+  std::string backup_reason_ = "replaced";  // if not empty, the existing file must be backed up with this suffix
+  std::string backup_path_;
 };
 
 }  // namespace tidemark::storage

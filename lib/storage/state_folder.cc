@@ -19,10 +19,10 @@ bool is_plain(char c) {
 }
 
 // Leaves space for backup suffixes within the 255-byte file name limit.
-constexpr std::size_t kLongest = 160;
+constexpr std::size_t kMaxNameLength = 160;
 
 // Returns a checksum suffix that keeps truncated file names distinct.
-std::string check_of(std::string_view name) {
+std::string checksum_of(std::string_view name) {
   boost::crc_32_type check;
   check.process_bytes(name.data(), name.size());
   return fmt::format("~{:08x}", check.checksum());
@@ -70,7 +70,7 @@ std::string StateFolder::file_in(const std::string& folder, std::string_view clu
     const bool plain = is_plain(c) && (c != '.' || !name.empty());
     name += plain ? std::string(1, c) : fmt::format("%{:02X}", static_cast<unsigned char>(c));
   }
-  if (name.size() > kLongest) name = name.substr(0, kLongest) + check_of(cluster);
+  if (name.size() > kMaxNameLength) name = name.substr(0, kMaxNameLength) + checksum_of(cluster);
   return fmt::format("{}/{}.state", folder, name);
 }
 

@@ -22,12 +22,14 @@ std::uint32_t number_at(std::string_view bytes, std::size_t at) {
 }
 
 // Header checksum. Detects any single-bit error in the format version or the size.
-std::uint32_t check_of(std::uint32_t format, std::uint32_t size) { return ~(size ^ (format << 16U | format >> 16U)); }
+std::uint32_t checksum_of(std::uint32_t format, std::uint32_t size) {
+  return ~(size ^ (format << 16U | format >> 16U));
+}
 
-void put_about(FrameInfo about, std::string& out) {
-  history::Packer().first_record(about, out);
-  history::put_text(about.cluster, out);
-  history::put_text(about.version, out);
+void put_info(FrameInfo info, std::string& out) {
+  history::Packer().first_record(info, out);
+  history::put_text(info.cluster, out);
+  history::put_text(info.version, out);
 }
 
 }  // namespace
@@ -35,7 +37,7 @@ void put_about(FrameInfo about, std::string& out) {
 std::optional<FrameHead> read_frame_head(std::string_view bytes) {
   if (bytes.size() < kFrameHead || !bytes.starts_with(kFrameMark)) return std::nullopt;
   const FrameHead head{number_at(bytes, 16), number_at(bytes, 20)};
-  const bool whole = number_at(bytes, 24) == check_of(head.format, head.size);
+  const bool whole = number_at(bytes, 24) == checksum_of(head.format, head.size);
   if (!whole || head.size == 0 || head.size > kLargestFrame) return std::nullopt;
   return head;
 }
@@ -53,20 +55,20 @@ FrameWriter::FrameWriter() : context_(ZSTD_createCCtx(), ZSTD_freeCCtx) {
   ZSTD_CCtx_setParameter(context, ZSTD_c_checksumFlag, 1);
 }
 
-void FrameWriter::add(const FrameInfo& about, std::string_view records, std::string& out) {
+void FrameWriter::add(const FrameInfo& info, std::string_view records, std::string& out) {
   plain_.clear();
-  put_about(about, plain_);
+  put_info(info, plain_);
   plain_ += records;
   const auto begin = out.size();
   out.resize(begin + kFrameHead + ZSTD_compressBound(plain_.size()));
-  const auto room = out.size() - begin - kFrameHead;
-  const auto size = ZSTD_compress2(static_cast<ZSTD_CCtx*>(context_.get()), out.data() + begin + kFrameHead, room,
+  const auto capacity = out.size() - begin - kFrameHead;
+  const auto size = ZSTD_compress2(static_cast<ZSTD_CCtx*>(context_.get()), out.data() + begin + kFrameHead, capacity,
                                    plain_.data(), plain_.size());
   if (ZSTD_isError(size) != 0) throw std::logic_error("zstd failed to compress a state file frame");
   std::string head(kFrameMark);
   put_number(kStateFormat, head);
   put_number(static_cast<std::uint32_t>(size), head);
-  put_number(check_of(kStateFormat, static_cast<std::uint32_t>(size)), head);
+  put_number(checksum_of(kStateFormat, static_cast<std::uint32_t>(size)), head);
   out.replace(begin, kFrameHead, head);
   out.resize(begin + kFrameHead + size);
 }
@@ -84,19 +86,19 @@ std::optional<FrameInfo> FrameReader::read(std::string_view body,
       ZSTD_decompressDCtx(static_cast<ZSTD_DCtx*>(context_.get()), plain_.data(), size, body.data(), body.size());
   if (ZSTD_isError(got) != 0 || got != size) return std::nullopt;
   history::Unpacker unpacker(plain_);
-  FrameInfo about;
-  unpacker.first_record(about);
-  about.cluster = unpacker.text();
-  about.version = unpacker.text();
+  FrameInfo info;
+  unpacker.first_record(info);
+  info.cluster = unpacker.text();
+  info.version = unpacker.text();
   while (!unpacker.at_end()) {
     Record record;
     record.kind = unpacker.byte();
     record.key = unpacker.text();
     record.value = unpacker.text();
-    if (!unpacker.failed()) visit(about, record);
+    if (!unpacker.failed()) visit(info, record);
   }
   if (unpacker.failed()) return std::nullopt;
-  return about;
+  return info;
 }
 
 }  // namespace tidemark::storage

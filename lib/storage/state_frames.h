@@ -61,7 +61,7 @@ class FrameWriter {
  public:
   FrameWriter();
   // Appends a frame with these records to `out`.
-  void add(const FrameInfo& about, std::string_view records, std::string& out);
+  void add(const FrameInfo& info, std::string_view records, std::string& out);
 
  private:
   std::shared_ptr<void> context_;  // zstd context

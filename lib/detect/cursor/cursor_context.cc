@@ -7,8 +7,8 @@
 namespace tidemark::detect {
 namespace {
 
-bool fresh(TimeMs document_ms, TimeMs now, Duration allowed) {
-  return document_ms != 0 && now - document_ms <= allowed.count();
+bool fresh(TimeMs response_ms, TimeMs now, Duration allowed) {
+  return response_ms != 0 && now - response_ms <= allowed.count();
 }
 
 bool topic_is_fresh(const model::Snapshot& snapshot, const model::TopicView& topic) {
@@ -17,7 +17,8 @@ bool topic_is_fresh(const model::Snapshot& snapshot, const model::TopicView& top
 }
 
 // True if the backlog consists of entries published after the ledger list was last fetched.
-bool waits_since(const model::Snapshot& snapshot, const model::TopicView& topic, const model::CursorView& cursor) {
+bool backlog_is_newer_than_ledgers(const model::Snapshot& snapshot, const model::TopicView& topic,
+                                   const model::CursorView& cursor) {
   const auto ledgers_ms = topic.internal_at_ms != 0 ? topic.internal_at_ms : topic.info_at_ms;
   const auto counted_ms = cursor.backlog_at_ms - 1000 * snapshot.defaults.stats_period_seconds.value_or(60);
   return cursor.backlog_entries.value_or(0) > 0 && counted_ms > ledgers_ms;
@@ -77,23 +78,23 @@ std::optional<bool> CursorContext::has_backlog() const {
 CursorContext make_cursor_context(const model::Snapshot& snapshot, const model::TopicView& topic,
                                   const model::CursorView& cursor, const history::CursorHistory& history,
                                   const Thresholds& limits) {
-  CursorContext made{snapshot, topic, cursor, history, limits, snapshot.at_ms, {}, {}, {}, {}};
-  made.activity = history::last_activity(history, topic, cursor);
+  CursorContext context{snapshot, topic, cursor, history, limits, snapshot.at_ms, {}, {}, {}, {}};
+  context.activity = history::last_activity(history, topic, cursor);
   if (cursor.mark_delete && !cursor.position_is_lower_bound) {
-    made.pin = retention::pinned(topic.ledgers, *cursor.mark_delete);
-    made.hole = find_hole(topic.ledgers, *cursor.mark_delete, cursor.acked);
-    made.pins = retention::pins_something(topic.ledgers, *cursor.mark_delete);
-    if (made.pins == false && waits_since(snapshot, topic, cursor)) {
-      made.pin = {};
-      made.pins.reset();
+    context.pin = retention::pinned(topic.ledgers, *cursor.mark_delete);
+    context.hole = find_hole(topic.ledgers, *cursor.mark_delete, cursor.acked);
+    context.pins = retention::pins_something(topic.ledgers, *cursor.mark_delete);
+    if (context.pins == false && backlog_is_newer_than_ledgers(snapshot, topic, cursor)) {
+      context.pin = {};
+      context.pins.reset();
     }
   }
-  made.consumers_fresh = consumers_are_fresh(snapshot, topic, cursor);
-  made.backlog_fresh = cursor.backlog_entries && fresh(cursor.backlog_at_ms, snapshot.at_ms, 2 * snapshot.interval);
-  made.topic_fresh = topic_is_fresh(snapshot, topic);
-  made.details_fresh = fresh(cursor.stats_at_ms, snapshot.at_ms, topic.refresh_interval + 2 * snapshot.interval);
-  made.position_fresh = position_is_fresh(snapshot, topic, cursor);
-  return made;
+  context.consumers_fresh = consumers_are_fresh(snapshot, topic, cursor);
+  context.backlog_fresh = cursor.backlog_entries && fresh(cursor.backlog_at_ms, snapshot.at_ms, 2 * snapshot.interval);
+  context.topic_fresh = topic_is_fresh(snapshot, topic);
+  context.details_fresh = fresh(cursor.stats_at_ms, snapshot.at_ms, topic.refresh_interval + 2 * snapshot.interval);
+  context.position_fresh = position_is_fresh(snapshot, topic, cursor);
+  return context;
 }
 
 }  // namespace tidemark::detect

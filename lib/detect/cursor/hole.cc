@@ -8,9 +8,9 @@ namespace tidemark::detect {
 namespace {
 
 // Numbers the entries of all ledgers consecutively. The entry count of the last ledger may be unknown.
-class EntryRow {
+class EntryIndex {
  public:
-  explicit EntryRow(const model::Ledgers& ledgers) {
+  explicit EntryIndex(const model::Ledgers& ledgers) {
     std::int64_t start = 0;
     for (const auto& ledger : ledgers.list()) {
       starts_.emplace_back(start, ledger.id);
@@ -46,10 +46,11 @@ struct Run {
 };
 
 // Returns the acknowledged ranges after index `mark`, sorted, with adjacent ranges merged.
-std::vector<Run> runs_behind(const EntryRow& row, std::int64_t mark, const std::vector<model::AckRange>& acked) {
+std::vector<Run> acked_runs_after(const EntryIndex& index, std::int64_t mark,
+                                  const std::vector<model::AckRange>& acked) {
   std::vector<Run> runs;
   for (const auto& range : acked) {
-    const Run run{std::max(row.number_of(range.after), mark) + 1, row.number_of(range.through)};
+    const Run run{std::max(index.number_of(range.after), mark) + 1, index.number_of(range.through)};
     if (run.last >= run.first) runs.push_back(run);
   }
   std::sort(runs.begin(), runs.end(), [](const Run& a, const Run& b) { return a.first < b.first; });
@@ -69,15 +70,15 @@ std::vector<Run> runs_behind(const EntryRow& row, std::int64_t mark, const std::
 std::optional<model::Hole> find_hole(const model::Ledgers& ledgers, const model::Position& mark_delete,
                                      const std::vector<model::AckRange>& acked) {
   if (acked.empty()) return std::nullopt;
-  const EntryRow row(ledgers);
-  const auto mark = row.number_of(mark_delete);
+  const EntryIndex index(ledgers);
+  const auto mark = index.number_of(mark_delete);
   model::Hole hole;
   auto reached = mark;
-  for (const auto& run : runs_behind(row, mark, acked)) {
+  for (const auto& run : acked_runs_after(index, mark, acked)) {
     const auto gap = run.first - reached - 1;
     if (gap > 0 && hole.holes++ == 0) {
-      hole.first = row.position_of(reached + 1);
-      hole.last = row.position_of(run.first - 1);
+      hole.first = index.position_of(reached + 1);
+      hole.last = index.position_of(run.first - 1);
     }
     hole.entries += std::max<std::int64_t>(0, gap);
     hole.acked_entries_behind += run.last - run.first + 1;

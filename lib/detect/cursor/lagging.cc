@@ -6,11 +6,9 @@ namespace tidemark::detect::states {
 namespace {
 
 // Hysteresis: a lagging cursor recovers only when its backlog falls below this fraction of the threshold.
-constexpr double kEnoughToStay = 0.8;
+constexpr double kLagHysteresis = 0.8;
 
-bool is_lagging_still(const CursorContext& c) {
-  return c.history.evaluated && c.history.state == model::State::kLagging;
-}
+bool was_lagging(const CursorContext& c) { return c.history.evaluated && c.history.state == model::State::kLagging; }
 
 bool can_lag(const CursorContext& c) {
   if (c.cursor.kind == model::CursorKind::kReplicator) return c.backlog_fresh;
@@ -19,7 +17,7 @@ bool can_lag(const CursorContext& c) {
 
 // True if the delayed count can be subtracted from the backlog count. The delayed count is fetched less often, so newly
 // published delayed messages would otherwise be counted as due.
-bool is_one_look(const CursorContext& c) {
+bool counts_are_comparable(const CursorContext& c) {
   const bool some_delayed = c.history.delayed_entries.value_or(0) > 0 || c.cursor.delayed_entries.value_or(0) > 0;
   return !some_delayed || c.cursor.stats_at_ms == c.cursor.backlog_at_ms;
 }
@@ -28,19 +26,19 @@ bool is_one_look(const CursorContext& c) {
 
 bool is_lagging(const CursorContext& c) {
   // Keep the previous result until the backlog and delayed counts come from the same response.
-  if (!is_one_look(c)) return can_lag(c) && is_lagging_still(c);
+  if (!counts_are_comparable(c)) return can_lag(c) && was_lagging(c);
   // The window ends at the time of the last response, so evaluating old data again does not extend it.
   const auto start = c.history.backlog.before(c.cursor.backlog_at_ms - c.limits.lag_window.count());
   if (!can_lag(c) || !start || !c.cursor.backlog_entries) return false;
   const auto left = static_cast<double>(*c.cursor.backlog_entries - c.history.delayed_entries.value_or(0));
-  const double enough = is_lagging_still(c) ? kEnoughToStay : 1;
-  if (left <= 0 || left < enough * static_cast<double>(start->value)) return false;
+  const double factor = was_lagging(c) ? kLagHysteresis : 1;
+  if (left <= 0 || left < factor * static_cast<double>(start->value)) return false;
   // Convert published messages to entries, the unit of the backlog.
   const auto published = c.topic.messages_in.value_or(0) - start->counter;
   const auto entries = static_cast<double>(published) * c.topic.entries_per_message.value_or(1);
   if (entries <= 0) return true;
   const auto window_ms = static_cast<double>(c.cursor.backlog_at_ms - start->at);
-  return left / entries * window_ms > enough * static_cast<double>(c.limits.lag_floor.count());
+  return left / entries * window_ms > factor * static_cast<double>(c.limits.lag_floor.count());
 }
 
 }  // namespace tidemark::detect::states

@@ -7,23 +7,24 @@ namespace {
 
 // Returns the latest time at which the position is known to be valid. A position read after the topic was unloaded is
 // still valid now.
-TimeMs place_seen_ms(const CursorContext& c) {
-  const bool stands = c.topic.loaded == model::Loaded::kNo && c.topic.read_since_absent;
-  return stands ? c.now : c.cursor.position_at_ms;
+TimeMs position_valid_ms(const CursorContext& c) {
+  const bool frozen = c.topic.loaded == model::Loaded::kNo && c.topic.read_since_absent;
+  return frozen ? c.now : c.cursor.position_at_ms;
 }
 
 // Uses the publish time that the broker reported, provided that the cursor has not moved since.
 std::optional<Oldest> by_broker(const CursorContext& c) {
-  const auto told = c.history.expiry ? c.history.expiry->oldest() : std::nullopt;
-  if (!told) return std::nullopt;
-  const auto stands = c.history.frozen_since_ms;
-  const bool same_place = c.position_fresh && stands != 0 && stands <= told->at;
-  if (!same_place && told->at != c.now) return std::nullopt;
-  return Oldest{told->publish_ms, "earliestMsgPublishTimeInBacklog", same_place ? place_seen_ms(c) : told->at};
+  const auto reported = c.history.expiry ? c.history.expiry->oldest() : std::nullopt;
+  if (!reported) return std::nullopt;
+  const auto frozen = c.history.frozen_since_ms;
+  const bool same_position = c.position_fresh && frozen != 0 && frozen <= reported->at;
+  if (!same_position && reported->at != c.now) return std::nullopt;
+  return Oldest{reported->publish_ms, "earliestMsgPublishTimeInBacklog",
+                same_position ? position_valid_ms(c) : reported->at};
 }
 
 // Returns an upper bound on when the last consumer disconnected, or nullopt if no consumer was ever seen.
-std::optional<TimeMs> had_left_ms(const history::CursorHistory& history) {
+std::optional<TimeMs> last_disconnect_ms(const history::CursorHistory& history) {
   const auto seen = history.consumer_seen_ms;
   const auto& last = history.activity;
   return seen && last && last->earliest == *seen ? last->latest : seen;
@@ -31,31 +32,31 @@ std::optional<TimeMs> had_left_ms(const history::CursorHistory& history) {
 
 }  // namespace
 
-std::optional<Oldest> closed_by(const model::TopicView& topic, const history::TopicHistory& past,
+std::optional<Oldest> closed_by(const model::TopicView& topic, const history::TopicHistory& topic_history,
                                 const model::Ledger& ledger) {
   if (ledger.id == topic.ledgers.list().back().id) return std::nullopt;
   if (ledger.closed_ms) return Oldest{*ledger.closed_ms, "ledger close time"};
-  const auto seen = past.closed_ms(ledger.id);
+  const auto seen = topic_history.closed_ms(ledger.id);
   return seen ? std::optional(Oldest{*seen, history::kObserved}) : std::nullopt;
 }
 
-std::optional<Oldest> oldest_unacknowledged(const CursorContext& c, const history::TopicHistory& past) {
+std::optional<Oldest> oldest_unacknowledged(const CursorContext& c, const history::TopicHistory& topic_history) {
   if (c.has_backlog() != true) return std::nullopt;
-  if (const auto told = by_broker(c)) return told;
+  if (const auto reported = by_broker(c)) return reported;
   if (!c.position_fresh) return std::nullopt;
   // The oldest backlog entry was published before its ledger was closed.
   const auto* ledger = c.topic.ledgers.find(c.topic.ledgers.normalise(*c.cursor.mark_delete).ledger_id);
-  auto closed = ledger != nullptr ? closed_by(c.topic, past, *ledger) : std::nullopt;
-  if (closed) closed->seen_ms = place_seen_ms(c);
+  auto closed = ledger != nullptr ? closed_by(c.topic, topic_history, *ledger) : std::nullopt;
+  if (closed) closed->seen_ms = position_valid_ms(c);
   return closed;
 }
 
 Duration expiry_grace(const CursorContext& c, std::chrono::seconds ttl, TimeMs until) {
   constexpr std::int64_t kFewEntries = 1000;
-  const auto left = had_left_ms(c.history);
-  const bool attended = !c.consumerless() || (left && until - *left < model::expiry_check(c.snapshot.defaults).count());
-  const bool patient = attended && c.cursor.backlog_entries.value_or(0) < kFewEntries;
-  return patient ? Duration{ttl} / 2 : Duration{0};
+  const auto left = last_disconnect_ms(c.history);
+  const bool in_use = !c.consumerless() || (left && until - *left < model::expiry_check(c.snapshot.defaults).count());
+  const bool deferred = in_use && c.cursor.backlog_entries.value_or(0) < kFewEntries;
+  return deferred ? Duration{ttl} / 2 : Duration{0};
 }
 
 }  // namespace tidemark::detect

@@ -17,10 +17,10 @@ struct Oldest {
 };
 
 // Returns nullopt if there is no backlog, the position is outdated, or no timestamp is available.
-std::optional<Oldest> oldest_unacknowledged(const CursorContext& c, const history::TopicHistory& past);
+std::optional<Oldest> oldest_unacknowledged(const CursorContext& c, const history::TopicHistory& topic_history);
 
 // Returns an upper bound on the ledger's close time, from its metadata or from history. Empty for the last ledger.
-std::optional<Oldest> closed_by(const model::TopicView& topic, const history::TopicHistory& past,
+std::optional<Oldest> closed_by(const model::TopicView& topic, const history::TopicHistory& topic_history,
                                 const model::Ledger& ledger);
 
 // Returns how long past the TTL the broker may keep messages, as of `until`. Pulsar waits for 1.5 times the TTL if a

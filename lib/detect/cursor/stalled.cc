@@ -8,22 +8,22 @@
 namespace tidemark::detect::states {
 namespace {
 
-constexpr Duration kReplicatorPatience{15LL * 60000};
+constexpr Duration kReplicatorStallTime{15LL * 60000};
 constexpr std::int64_t kDefaultDedupInterval = 1000;  // default of brokerDeduplicationEntriesInterval
-constexpr std::int64_t kTimesOverdue = 2;
+constexpr std::int64_t kOverdueFactor = 2;
 
 // True if the cursor has had a backlog for `length` and its position was read during that time.
-bool waited_for(const CursorContext& c, Duration length) {
+bool had_backlog_for(const CursorContext& c, Duration length) {
   const auto start = c.history.backlog.before(c.cursor.backlog_at_ms - length.count());
   return start && c.cursor.position_at_ms >= start->at;
 }
 
 bool replicator_stalled(const CursorContext& c) {
   if (c.cursor.backlog_entries.value_or(0) <= 0 || !c.backlog_fresh) return false;
-  const auto cut_off = c.history.disconnected_since_ms;
-  if (cut_off && c.now - *cut_off >= kReplicatorPatience.count()) return true;
+  const auto disconnected = c.history.disconnected_since_ms;
+  if (disconnected && c.now - *disconnected >= kReplicatorStallTime.count()) return true;
   const bool grew = c.history.backlog_at_stop && *c.cursor.backlog_entries > *c.history.backlog_at_stop;
-  return grew && c.position_fresh && c.frozen_for(kReplicatorPatience) && waited_for(c, kReplicatorPatience);
+  return grew && c.position_fresh && c.frozen_for(kReplicatorStallTime) && had_backlog_for(c, kReplicatorStallTime);
 }
 
 bool stuck_for_long(const CursorContext& c) {
@@ -34,18 +34,18 @@ bool stuck_for_long(const CursorContext& c) {
 bool compaction_stalled(const CursorContext& c) {
   const auto threshold = model::compaction_threshold_of(c.snapshot, c.topic).value.value_or(0);
   if (threshold <= 0) return stuck_for_long(c);
-  return c.pin.bytes.value_or(0) > kTimesOverdue * threshold && c.frozen_for(c.limits.stuck_after);
+  return c.pin.bytes.value_or(0) > kOverdueFactor * threshold && c.frozen_for(c.limits.stuck_after);
 }
 
 // Deduplication snapshots are triggered by entry count, so on a quiet topic the cursor may not move for months.
 bool dedup_stalled(const CursorContext& c) {
   const auto interval = c.snapshot.defaults.dedup_interval_entries.value_or(kDefaultDedupInterval);
-  return c.pin.entries.value_or(0) > kTimesOverdue * interval && c.frozen_for(c.limits.stuck_after);
+  return c.pin.entries.value_or(0) > kOverdueFactor * interval && c.frozen_for(c.limits.stuck_after);
 }
 
-bool asks_for_more(const model::Consumer& consumer) { return consumer.available_permits > 0; }
+bool has_permits(const model::Consumer& consumer) { return consumer.available_permits > 0; }
 
-bool something_to_send(const CursorContext& c) {
+bool has_undispatched_entries(const CursorContext& c) {
   const auto& read = c.cursor.read_position;
   if (!read || !c.topic.last_confirmed) return false;
   const bool unread = *read <= *c.topic.last_confirmed;
@@ -57,7 +57,7 @@ bool dispatch_stalled(const CursorContext& c) {
       c.cursor.rate_out > 0)
     return false;
   const auto since = c.history.dispatch_unchanged_since_ms;
-  return since != 0 && c.history.dispatch_ms - since >= c.limits.stuck_after.count() && something_to_send(c) &&
+  return since != 0 && c.history.dispatch_ms - since >= c.limits.stuck_after.count() && has_undispatched_entries(c) &&
          has_available_permits(c.cursor);
 }
 
@@ -66,12 +66,11 @@ bool dispatch_stalled(const CursorContext& c) {
 bool has_available_permits(const model::CursorView& cursor) {
   const auto& list = cursor.consumer_list;
   if (list.empty()) return false;
-  if (cursor.type == "Shared" || cursor.type == "Key_Shared")
-    return std::any_of(list.begin(), list.end(), asks_for_more);
+  if (cursor.type == "Shared" || cursor.type == "Key_Shared") return std::any_of(list.begin(), list.end(), has_permits);
   const auto active = std::find_if(list.begin(), list.end(),
                                    [&](const auto& consumer) { return consumer.name == cursor.active_consumer; });
-  if (active != list.end()) return asks_for_more(*active);
-  return std::all_of(list.begin(), list.end(), asks_for_more);
+  if (active != list.end()) return has_permits(*active);
+  return std::all_of(list.begin(), list.end(), has_permits);
 }
 
 bool is_stalled(const CursorContext& c) {

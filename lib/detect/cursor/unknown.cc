@@ -7,7 +7,7 @@ namespace {
 using model::State;
 
 // True if the previous state can be neither confirmed nor ruled out, because the data it depends on is outdated.
-bool outlived_its_documents(const CursorContext& c) {
+bool last_state_is_unconfirmed(const CursorContext& c) {
   if (!c.history.evaluated) return false;
   // A stalled or lagging replicator needs a fresh backlog count; a fresh position is not enough.
   const bool by_count = c.cursor.kind == model::CursorKind::kReplicator &&
@@ -42,7 +42,7 @@ bool is_unknown(const CursorContext& c) {
   const bool has_consumers =
       c.cursor.kind == model::CursorKind::kSubscription || c.cursor.kind == model::CursorKind::kReader;
   const bool fresh = has_consumers ? c.consumers_fresh : c.topic_fresh || c.position_fresh;
-  return !fresh || outlived_its_documents(c);
+  return !fresh || last_state_is_unconfirmed(c);
 }
 
 }  // namespace tidemark::detect::states

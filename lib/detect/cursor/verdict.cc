@@ -13,23 +13,23 @@ namespace {
 
 using model::State;
 
-constexpr std::size_t kUsualFacts = 10;
+constexpr std::size_t kTypicalEvidenceSize = 10;
 
-bool lately(const CursorContext& c, std::optional<TimeMs> at) {
+bool is_recent(const CursorContext& c, std::optional<TimeMs> at) {
   return at && c.now - *at < c.limits.abandoned_after.count();
 }
 
 bool expiry_is_draining(const CursorContext& c) {
-  if (lately(c, c.history.expiry_moved_ms)) return true;
+  if (is_recent(c, c.history.expiry_moved_ms)) return true;
   // Without history, attribute the last advance to the TTL if it coincides with the last message expiry.
   const auto& cursor = c.cursor;
   return cursor.expired_total.value_or(0) > 0 && history::last_advance_was_expiry(cursor) &&
-         lately(c, cursor.mark_delete_advanced_ms);
+         is_recent(c, cursor.mark_delete_advanced_ms);
 }
 
 model::Drain drain_of(const CursorContext& c) {
   if (!c.consumerless()) return model::Drain::kNone;
-  if (lately(c, c.history.eviction_moved_ms)) return model::Drain::kEviction;
+  if (is_recent(c, c.history.eviction_moved_ms)) return model::Drain::kEviction;
   return expiry_is_draining(c) ? model::Drain::kTtl : model::Drain::kNone;
 }
 
@@ -46,20 +46,20 @@ model::EvidenceKind evidence_kind(const CursorContext& c) {
 }
 
 // For a stuck cursor, the age is the time since the mark-delete position last moved.
-void fill_age_of_place(const CursorContext& c, model::CursorVerdict& verdict) {
+void fill_position_age(const CursorContext& c, model::CursorVerdict& verdict) {
   verdict.since_ms = c.frozen_since();
   if (verdict.since_ms) verdict.age_low_ms = std::max<std::int64_t>(0, c.now - *verdict.since_ms);
   const auto moved = c.cursor.mark_delete_advanced_ms ? c.cursor.mark_delete_advanced_ms : c.cursor.created_ms;
   if (moved) verdict.age_high_ms = std::max<std::int64_t>(verdict.age_low_ms.value_or(0), c.now - *moved);
 }
 
-bool is_about_a_place(State state) {
+bool is_stuck_state(State state) {
   return state == State::kUnackedBlocked || state == State::kAckHole || state == State::kStalled;
 }
 
 void fill_age(const CursorContext& c, model::CursorVerdict& verdict) {
   const bool kept = verdict.state == State::kUnknown && c.history.evaluated;
-  if (is_about_a_place(kept ? c.history.state : verdict.state)) return fill_age_of_place(c, verdict);
+  if (is_stuck_state(kept ? c.history.state : verdict.state)) return fill_position_age(c, verdict);
   verdict.since_ms = c.activity.latest;
   if (c.has_backlog() == false) {
     verdict.age_low_ms = verdict.age_high_ms = 0;
@@ -72,17 +72,17 @@ void fill_age(const CursorContext& c, model::CursorVerdict& verdict) {
 
 // Returns the name of the consumer with the most unacknowledged messages, if any.
 std::optional<std::string> holder_of(const model::CursorView& cursor) {
-  const model::Consumer* most = nullptr;
+  const model::Consumer* largest = nullptr;
   for (const auto& consumer : cursor.consumer_list) {
-    if (consumer.unacked_messages > 0 && (most == nullptr || consumer.unacked_messages > most->unacked_messages))
-      most = &consumer;
+    if (consumer.unacked_messages > 0 && (largest == nullptr || consumer.unacked_messages > largest->unacked_messages))
+      largest = &consumer;
   }
-  return most != nullptr && !most->name.empty() ? std::optional(most->name) : std::nullopt;
+  return largest != nullptr && !largest->name.empty() ? std::optional(largest->name) : std::nullopt;
 }
 
 model::Evidence facts_of(const CursorContext& c) {
   model::Evidence facts;
-  facts.reserve(kUsualFacts);
+  facts.reserve(kTypicalEvidenceSize);
   const auto time = [&](const char* name, std::optional<TimeMs> at) {
     if (at) facts.emplace_back(name, *at);
   };
@@ -147,16 +147,16 @@ std::string last_active_text(const model::CursorVerdict& verdict) {
 
 std::string lagging_text(const model::CursorVerdict& verdict) {
   bool published = true;
-  bool ask = true;
+  bool permits = true;
   for (const auto& [name, value] : verdict.evidence) {
     if (name == "published_since") published = value != model::Fact(std::int64_t{0});
-    if (name == "consumers_ask") ask = value == model::Fact(true);
+    if (name == "consumers_ask") permits = value == model::Fact(true);
   }
-  const auto* what = "does not keep up with what is published";
+  const auto* cause = "does not keep up with what is published";
   if (!published)
-    what = ask ? "takes nothing off its backlog, and nothing is published"
-               : "its consumers ask for nothing, and nothing is published";
-  return fmt::format("{}: {} behind, and not clearly fewer than before", what,
+    cause = permits ? "takes nothing off its backlog, and nothing is published"
+                    : "its consumers ask for nothing, and nothing is published";
+  return fmt::format("{}: {} behind, and not clearly fewer than before", cause,
                      counted(verdict.backlog_entries.value_or(0), "entry", "entries"));
 }
 

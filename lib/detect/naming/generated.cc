@@ -6,13 +6,13 @@ namespace tidemark::detect {
 namespace {
 
 // Tries the matchers from most to least specific.
-Part part_at(const NameScanner& place, bool after_part) {
+Part part_at(const NameScanner& scanner, bool after_part) {
   for (const auto find : {anonymous_at, uuid_at, timestamp_at, address_at, machine_at}) {
-    if (const auto part = find(place); part.length > 0) return part;
+    if (const auto part = find(scanner); part.length > 0) return part;
   }
-  if (const auto part = pod_at(place, after_part); part.length > 0) return part;
+  if (const auto part = pod_at(scanner, after_part); part.length > 0) return part;
   for (const auto find : {hash_at, number_at}) {
-    if (const auto part = find(place); part.length > 0) return part;
+    if (const auto part = find(scanner); part.length > 0) return part;
   }
   return {};
 }
@@ -38,15 +38,15 @@ Generated find_generated(std::string_view name) {
       found.group += name[at++];
       continue;
     }
-    const NameScanner place(name, at);
-    const auto part = part_at(place, after_part);
+    const NameScanner scanner(name, at);
+    const auto part = part_at(scanner, after_part);
     after_part = part.length > 0;
     if (!after_part) {
-      found.group += place.token();
-      at += place.token().size();
+      found.group += scanner.token();
+      at += scanner.token().size();
       continue;
     }
-    found.group += name.substr(at, part.kept);
+    found.group += name.substr(at, part.prefix_length);
     add_star(found.group);
     at += part.length;
     found.any = true;

@@ -26,8 +26,8 @@ constexpr std::array<std::size_t, 5> kUuid{8, 4, 4, 4, 12};
 constexpr std::array<std::size_t, 6> kMac{2, 2, 2, 2, 2, 2};
 
 // Matches an IPv4 address such as 10.0.13.7 or 10-0-13-7. Returns the match length, or 0.
-std::size_t ipv4_length(const NameScanner& place) {
-  const auto text = place.rest();
+std::size_t ipv4_length(const NameScanner& scanner) {
+  const auto text = scanner.rest();
   std::size_t at = 0;
   char separator = '\0';
   for (int i = 0; i < 4; ++i) {
@@ -42,13 +42,13 @@ std::size_t ipv4_length(const NameScanner& place) {
     at += part.size();
   }
   const bool dotted = separator == '.' || separator == '-' || separator == '_';
-  const bool goes_on = place.after(at) == separator && is_digit(place.after(at + 1));
-  return dotted && !goes_on ? at : 0;
+  const bool continues = scanner.after(at) == separator && is_digit(scanner.after(at + 1));
+  return dotted && !continues ? at : 0;
 }
 
 // Matches an IPv6 address. '-' may replace ':' if all eight groups are present. Returns the match length, or 0.
-std::size_t ipv6_length(const NameScanner& place) {
-  const auto text = place.rest();
+std::size_t ipv6_length(const NameScanner& scanner) {
+  const auto text = scanner.rest();
   for (const char separator : {':', '-'}) {
     std::size_t at = 0;
     std::size_t digits = 0;
@@ -70,9 +70,9 @@ std::size_t ipv6_length(const NameScanner& place) {
 }
 
 // True if `text` starts with a two-digit number in the given inclusive range.
-bool two_digits(std::string_view text, int least, int most) {
+bool two_digits(std::string_view text, int min, int max) {
   const auto value = number_of(text.substr(0, 2));
-  return text.size() >= 2 && value && *value >= least && *value <= most;
+  return text.size() >= 2 && value && *value >= min && *value <= max;
 }
 
 // Matches a date such as 2024-01-15, 20240115 or 2024-01. Returns the match length, or 0.
@@ -109,45 +109,45 @@ constexpr std::array<std::string_view, 4> kMachines{"instance", "host", "vm", "n
 
 }  // namespace
 
-Part uuid_at(const NameScanner& place) {
+Part uuid_at(const NameScanner& scanner) {
   for (const char separator : {'-', '_'}) {
-    const auto length = hex_groups(place.rest(), separator, kUuid);
-    if (length > 0 && place.ends_token(length)) return {length, PartKind::kRunId, 0};
+    const auto length = hex_groups(scanner.rest(), separator, kUuid);
+    if (length > 0 && scanner.ends_token(length)) return {length, PartKind::kRunId, 0};
   }
   return {};
 }
 
-Part address_at(const NameScanner& place) {
-  for (const auto length : {ipv4_length(place), hex_groups(place.rest(), ':', kMac), ipv6_length(place),
-                            hex_groups(place.rest(), '-', kMac)}) {
-    if (length > 0 && place.ends_token(length)) return {length, PartKind::kInstance, 0};
+Part address_at(const NameScanner& scanner) {
+  for (const auto length : {ipv4_length(scanner), hex_groups(scanner.rest(), ':', kMac), ipv6_length(scanner),
+                            hex_groups(scanner.rest(), '-', kMac)}) {
+    if (length > 0 && scanner.ends_token(length)) return {length, PartKind::kInstance, 0};
   }
   return {};
 }
 
 // A timestamp after a word such as "instance" or "host" identifies a machine, not a job run.
-Part timestamp_at(const NameScanner& place) {
-  const auto kind = is_one_of(place.token_before(), kMachines) ? PartKind::kInstance : PartKind::kDate;
-  const auto date = date_length(place.rest());
+Part timestamp_at(const NameScanner& scanner) {
+  const auto kind = is_one_of(scanner.token_before(), kMachines) ? PartKind::kInstance : PartKind::kDate;
+  const auto date = date_length(scanner.rest());
   if (date == 0) return {};
-  const auto time = time_length(place.rest().substr(date));
-  if (time > 0 && place.ends_token(date + time)) return {date + time, kind, 0};
-  return place.ends_token(date) ? Part{date, kind, 0} : Part{};
+  const auto time = time_length(scanner.rest().substr(date));
+  if (time > 0 && scanner.ends_token(date + time)) return {date + time, kind, 0};
+  return scanner.ends_token(date) ? Part{date, kind, 0} : Part{};
 }
 
-Part machine_at(const NameScanner& place) {
-  const auto token = place.token();
-  const auto before = place.token_before();
+Part machine_at(const NameScanner& scanner) {
+  const auto token = scanner.token();
+  const auto before = scanner.token_before();
   const auto digits = count<is_digit>(token);
   // EC2 instance IDs: i-0abc123def4567890, i-1a2b3c4d.
-  if (token == "i" && place.after(1) == '-') {
-    const auto id = place.token_after(1);
+  if (token == "i" && scanner.after(1) == '-') {
+    const auto id = scanner.token_after(1);
     if ((id.size() == 8 || id.size() == 17) && all<is_hex>(id)) return {2 + id.size(), PartKind::kInstance, 0};
   }
   // Azure scale set instances: "vmss" followed by six base-36 characters.
   if (token.starts_with("vmss") && token.size() == 10) return {token.size(), PartKind::kInstance, 4};
   // GCE managed instance groups: "mig-" followed by four characters.
-  if (token.size() == 4 && same_word(before, "mig") && place.ends_name(4)) return {4, PartKind::kInstance, 0};
+  if (token.size() == 4 && same_word(before, "mig") && scanner.ends_name(4)) return {4, PartKind::kInstance, 0};
   // Windows host names: DESKTOP-AB12CD3, WIN-1A2B3C4D5E6.
   const bool windows = before == "DESKTOP" || before == "LAPTOP" || before == "WIN";
   const auto is_capital = [](char c) { return is_digit(c) || is_upper(c); };

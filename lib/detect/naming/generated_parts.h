@@ -16,18 +16,18 @@ enum class PartKind {
 struct Part {
   std::size_t length = 0;  // 0 if nothing matched
   PartKind kind = PartKind::kInstance;
-  std::size_t kept = 0;  // length of a fixed prefix to keep, such as "vmss" in vmss00001a
+  std::size_t prefix_length = 0;  // length of a fixed prefix to keep, such as "vmss" in vmss00001a
 };
 
-Part timestamp_at(const NameScanner& place);
-Part address_at(const NameScanner& place);  // matches IPv4, IPv6 and MAC addresses
-Part uuid_at(const NameScanner& place);
-Part machine_at(const NameScanner& place);  // matches cloud instance names and Windows host names
+Part timestamp_at(const NameScanner& scanner);
+Part address_at(const NameScanner& scanner);  // matches IPv4, IPv6 and MAC addresses
+Part uuid_at(const NameScanner& scanner);
+Part machine_at(const NameScanner& scanner);  // matches cloud instance names and Windows host names
 // `after_part` is true if the previous token was also generated.
-Part pod_at(const NameScanner& place, bool after_part);
-Part number_at(const NameScanner& place);
-Part hash_at(const NameScanner& place);
-Part anonymous_at(const NameScanner& place);
+Part pod_at(const NameScanner& scanner, bool after_part);
+Part number_at(const NameScanner& scanner);
+Part hash_at(const NameScanner& scanner);
+Part anonymous_at(const NameScanner& scanner);
 
 // True if `token` looks like the random five-character suffix of a Kubernetes pod name.
 bool is_pod_suffix(std::string_view token);

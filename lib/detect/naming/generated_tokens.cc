@@ -7,14 +7,14 @@ namespace tidemark::detect {
 namespace {
 
 // True for the characters that Kubernetes uses in random name suffixes.
-bool is_safe(char c) { return std::string_view("bcdfghjklmnpqrstvwxz2456789").find(c) != std::string_view::npos; }
+bool is_pod_char(char c) { return std::string_view("bcdfghjklmnpqrstvwxz2456789").find(c) != std::string_view::npos; }
 
 // Common words without vowels. With a version number ("http2") they could be mistaken for a pod suffix.
 constexpr std::array<std::string_view, 14> kVowelless{"http", "https", "mqtt",  "mqtts", "grpc", "sftp", "smtp",
                                                       "tcpv", "mssql", "pgsql", "xhtml", "html", "mp",   "ctrl"};
 
 // A number after one of these words, as in "phase-2", is not treated as generated.
-constexpr std::array<std::string_view, 31> kCounted{
+constexpr std::array<std::string_view, 31> kNumberedWords{
     "v",    "ver",  "version", "release", "phase", "stage", "tier",   "level", "layer",  "gen",  "step",
     "wave", "area", "zone",    "region",  "q",     "top",   "iso",    "rfc",   "edi",    "http", "tls",
     "psd",  "java", "ios",     "android", "rev",   "round", "iphone", "log4j", "windows"};
@@ -34,13 +34,13 @@ bool is_cron_minute(std::string_view digits) {
   return digits.size() == 8 && value && *value >= 25'771'680 && *value < 34'187'040;
 }
 
-bool is_version(const NameScanner& place, std::string_view digits) {
-  const auto before = place.token_before();
-  if (place.before() == '.' && !before.empty() && is_digit(before.back())) return true;
-  return place.after(digits.size()) == '.' && is_digit(place.after(digits.size() + 1));
+bool is_version(const NameScanner& scanner, std::string_view digits) {
+  const auto before = scanner.token_before();
+  if (scanner.before() == '.' && !before.empty() && is_digit(before.back())) return true;
+  return scanner.after(digits.size()) == '.' && is_digit(scanner.after(digits.size() + 1));
 }
 
-std::size_t letters_in_front(std::string_view token) {
+std::size_t leading_letters(std::string_view token) {
   return static_cast<std::size_t>(std::ranges::find_if_not(token, is_letter) - token.begin());
 }
 
@@ -55,10 +55,10 @@ std::size_t changes_in(std::string_view token) {
 
 // Matches a word directly followed by an instance number, such as worker12 or web00012.
 Part counted_token(std::string_view token) {
-  const auto letters = letters_in_front(token);
+  const auto letters = leading_letters(token);
   const auto stem = token.substr(0, letters);
   const auto digits = token.substr(letters);
-  if (letters == 0 || !all<is_digit>(digits) || is_one_of(stem, kCounted)) return {};
+  if (letters == 0 || !all<is_digit>(digits) || is_one_of(stem, kNumberedWords)) return {};
   const bool padded = digits.size() >= 3 && digits[0] == '0';
   if (!padded && digits.size() < 5 && !is_one_of(stem, kInstances)) return {};
   return {token.size(), digits.size() >= 5 && !padded ? PartKind::kRunId : PartKind::kInstance, letters};
@@ -68,8 +68,8 @@ Part counted_token(std::string_view token) {
 
 // About 22% of pod suffixes have no digit. To distinguish those from abbreviations, a rare letter is required.
 bool is_pod_suffix(std::string_view token) {
-  if (token.size() != 5 || !all<is_safe>(token)) return false;
-  const auto letters = letters_in_front(token);
+  if (token.size() != 5 || !all<is_pod_char>(token)) return false;
+  const auto letters = leading_letters(token);
   auto stem = token.substr(0, letters);
   if (stem.size() > 1 && stem.size() < 5 && stem.back() == 'v') stem.remove_suffix(1);
   if (is_one_of(token.substr(0, letters), kVowelless) || is_one_of(stem, kVowelless)) return false;
@@ -77,42 +77,42 @@ bool is_pod_suffix(std::string_view token) {
   return letters != 1 || !all<is_digit>(token.substr(1));  // v2459 or t4545 is more likely a version or model number
 }
 
-Part pod_at(const NameScanner& place, bool after_part) {
-  const auto token = place.token();
-  const auto next = place.after(token.size()) == '-' ? place.token_after(token.size()) : std::string_view{};
-  const bool before_five = next.size() == 5 && all<is_safe>(next) && place.ends_token(token.size() + 6);
+Part pod_at(const NameScanner& scanner, bool after_part) {
+  const auto token = scanner.token();
+  const auto next = scanner.after(token.size()) == '-' ? scanner.token_after(token.size()) : std::string_view{};
+  const bool has_pod_suffix = next.size() == 5 && all<is_pod_char>(next) && scanner.ends_token(token.size() + 6);
   // Deployment pods end in a template hash (a number on old Kubernetes versions) and a five-character suffix.
-  const bool hash = token.size() >= 6 && token.size() <= 10 && all<is_safe>(token) && !is_cron_minute(token);
+  const bool hash = token.size() >= 6 && token.size() <= 10 && all<is_pod_char>(token) && !is_cron_minute(token);
   const bool number = token.size() >= 9 && token.size() <= 10 && all<is_digit>(token);
   const bool sure = token.size() >= 8 || (count<is_digit>(token) > 0 && count<is_digit>(next) > 0);
-  if (before_five && (hash || number) && sure) return {token.size() + 6, PartKind::kInstance, 0};
-  if (place.before() != '-' || !place.ends_name(token.size())) return {};
+  if (has_pod_suffix && (hash || number) && sure) return {token.size() + 6, PartKind::kInstance, 0};
+  if (scanner.before() != '-' || !scanner.ends_name(token.size())) return {};
   // Job, CronJob and DaemonSet pods end in a five-character suffix.
-  if (is_pod_suffix(token) || (after_part && token.size() == 5 && all<is_safe>(token)))
+  if (is_pod_suffix(token) || (after_part && token.size() == 5 && all<is_pod_char>(token)))
     return {token.size(), PartKind::kRunId, 0};
   // GKE node names end in an eight-digit hash and four more characters.
   const bool odd = count<is_digit>(token) > 0 || token.find_first_of("aeiou") == std::string_view::npos;
-  const auto before = place.token_before();
+  const auto before = scanner.token_before();
   if (after_part && token.size() == 4 && before.size() == 8 && all<is_hex>(before) && odd)
     return {4, PartKind::kInstance, 0};
   return {};
 }
 
-Part number_at(const NameScanner& place) {
-  const auto digits = place.token();
+Part number_at(const NameScanner& scanner) {
+  const auto digits = scanner.token();
   if (!all<is_digit>(digits)) return counted_token(digits);
   const auto length = digits.size();
   // A long number may be a Unix timestamp with fractional seconds.
   if (length >= 9) {
-    const bool fraction = place.after(length) == '.' && all<is_digit>(place.token_after(length));
-    return {length + (fraction ? 1 + place.token_after(length).size() : 0), PartKind::kRunId, 0};
+    const bool fraction = scanner.after(length) == '.' && all<is_digit>(scanner.token_after(length));
+    return {length + (fraction ? 1 + scanner.token_after(length).size() : 0), PartKind::kRunId, 0};
   }
-  const auto before = place.token_before();
-  if (is_version(place, digits) || is_year(digits) || is_one_of(before, kCounted)) return {};
-  const auto next = place.token_after(length);
-  const bool in_pod = place.after(length) == '-' && next.size() == 5 && all<is_safe>(next) &&
-                      place.ends_name(length + 6) && (is_cron_minute(digits) || is_pod_suffix(next));
-  const bool last = place.ends_name(length) || in_pod;
+  const auto before = scanner.token_before();
+  if (is_version(scanner, digits) || is_year(digits) || is_one_of(before, kNumberedWords)) return {};
+  const auto next = scanner.token_after(length);
+  const bool in_pod = scanner.after(length) == '-' && next.size() == 5 && all<is_pod_char>(next) &&
+                      scanner.ends_name(length + 6) && (is_cron_minute(digits) || is_pod_suffix(next));
+  const bool last = scanner.ends_name(length) || in_pod;
   if (last && is_cron_minute(digits)) return {length, PartKind::kDate, 0};
   if (length >= 6) return {length, PartKind::kRunId, 0};
   if (is_one_of(before, kInstances)) return {length, PartKind::kInstance, 0};
@@ -121,15 +121,15 @@ Part number_at(const NameScanner& place) {
 }
 
 // Matches Spring's anonymous consumer groups: "anonymous." followed by 22 characters of URL-safe base64.
-Part anonymous_at(const NameScanner& place) {
-  const auto text = place.rest();
+Part anonymous_at(const NameScanner& scanner) {
+  const auto text = scanner.rest();
   const auto is_base64 = [](char c) { return is_word(c) || c == '-' || c == '_'; };
-  if (place.before() != '.' || !same_word(place.token_before(), "anonymous") || text.size() != 22) return {};
+  if (scanner.before() != '.' || !same_word(scanner.token_before(), "anonymous") || text.size() != 22) return {};
   return std::ranges::all_of(text, is_base64) ? Part{22, PartKind::kInstance, 0} : Part{};
 }
 
-Part hash_at(const NameScanner& place) {
-  const auto token = place.token();
+Part hash_at(const NameScanner& scanner) {
+  const auto token = scanner.token();
   const auto length = token.size();
   const auto digits = count<is_digit>(token);
   // Eight or more hex digits are a hash. Seven count as a short commit ID if letters and digits alternate.

@@ -18,15 +18,15 @@ constexpr std::array<std::string_view, 12> kEngines{"spark",    "pyspark",  "fli
                                                     "dataflow", "dataproc", "cronjob",    "oozie"};
 
 // Words that indicate a test or development subscription.
-constexpr std::array<std::string_view, 19> kTrials{
+constexpr std::array<std::string_view, 19> kTestWords{
     "test",       "testing", "tests",   "tmp",       "debug", "dev",   "demo",      "sandbox", "scratch", "poc",
     "playground", "laptop",  "macbook", "localhost", "wip",   "dummy", "throwaway", "foobar",  "deleteme"};
 
-constexpr std::array<std::string_view, 3> kTrialPhrases{"console-consumer", "perf-consumer", "MacBook"};
+constexpr std::array<std::string_view, 3> kTestPhrases{"console-consumer", "perf-consumer", "MacBook"};
 
 // These words indicate a test only if the name has no other meaningful word: "my-sub" is a test, "my-account" is not.
-constexpr std::array<std::string_view, 9> kVague{"temp",  "foo",    "bar",     "baz",  "my",
-                                                 "first", "sample", "example", "hello"};
+constexpr std::array<std::string_view, 9> kPlaceholderWords{"temp",  "foo",    "bar",     "baz",  "my",
+                                                            "first", "sample", "example", "hello"};
 constexpr std::array<std::string_view, 12> kFillers{"sub",      "subs",   "subscription", "subscriber",
                                                     "consumer", "reader", "name",         "client",
                                                     "the",      "world",  "topic",        "pulsar"};
@@ -39,7 +39,7 @@ constexpr std::array<std::string_view, 28> kRuns{
 
 // Calls `visit` for each word in `name`. Words are split at non-letters and at camelCase boundaries.
 template <class Visitor>
-void each_word(std::string_view name, const Visitor& visit) {
+void for_each_word(std::string_view name, const Visitor& visit) {
   for (std::size_t begin = 0; begin < name.size();) {
     if (!is_letter(name[begin])) {
       ++begin;
@@ -57,8 +57,8 @@ void each_word(std::string_view name, const Visitor& visit) {
 
 struct WordCounts {
   int engines = 0;
-  int trials = 0;
-  int vague = 0;
+  int test_words = 0;
+  int placeholders = 0;
   int fillers = 0;
   int runs = 0;
   int all = 0;
@@ -66,11 +66,11 @@ struct WordCounts {
 
 WordCounts count_words(std::string_view name) {
   WordCounts counts;
-  each_word(name, [&](std::string_view word) {
+  for_each_word(name, [&](std::string_view word) {
     ++counts.all;
     counts.engines += is_one_of(word, kEngines) ? 1 : 0;
-    counts.trials += is_one_of(word, kTrials) ? 1 : 0;
-    counts.vague += is_one_of(word, kVague) ? 1 : 0;
+    counts.test_words += is_one_of(word, kTestWords) ? 1 : 0;
+    counts.placeholders += is_one_of(word, kPlaceholderWords) ? 1 : 0;
     counts.fillers += is_one_of(word, kFillers) ? 1 : 0;
     counts.runs += is_one_of(word, kRuns) ? 1 : 0;
   });
@@ -83,9 +83,9 @@ std::optional<std::size_t> reader_hash(std::string_view name) {
   if (dash == std::string_view::npos) return std::nullopt;
   const auto hash = name.substr(dash + 1);
   const auto before = name.substr(0, dash);
-  const auto maker = before.substr(before.rfind('-') == std::string_view::npos ? 0 : before.rfind('-') + 1);
-  if (!all<is_hex>(hash) || (maker != "reader" && maker != "multiTopicsReader")) return std::nullopt;
-  const bool alone = maker.size() == before.size();
+  const auto prefix = before.substr(before.rfind('-') == std::string_view::npos ? 0 : before.rfind('-') + 1);
+  if (!all<is_hex>(hash) || (prefix != "reader" && prefix != "multiTopicsReader")) return std::nullopt;
+  const bool alone = prefix.size() == before.size();
   return hash.size() == 10 || (alone && hash.size() >= 6) ? std::optional(dash + 1) : std::nullopt;
 }
 
@@ -103,14 +103,14 @@ NameOrigin builtin_origin(std::string_view name) {
     return {Origin::kReaderLike, find_generated(name.substr(0, *hash)).group + "*"};
   auto generated = find_generated(name);
   const auto words = count_words(generated.group);
-  const auto says = [&](std::string_view phrase) { return generated.group.find(phrase) != std::string::npos; };
+  const auto contains = [&](std::string_view phrase) { return generated.group.find(phrase) != std::string::npos; };
   auto origin = generated.any ? Origin::kPerInstance : Origin::kNamed;
   if (is_function(name)) {
     origin = Origin::kFunctionOrSink;
   } else if (words.engines > 0) {
     origin = Origin::kBatchJob;
-  } else if (words.trials > 0 || std::ranges::any_of(kTrialPhrases, says) ||
-             (words.vague > 0 && words.vague + words.fillers == words.all)) {
+  } else if (words.test_words > 0 || std::ranges::any_of(kTestPhrases, contains) ||
+             (words.placeholders > 0 && words.placeholders + words.fillers == words.all)) {
     origin = Origin::kTestOrDev;
   } else if (generated.dated || (words.runs > 0 && generated.run_id)) {
     origin = Origin::kBatchJob;
@@ -120,9 +120,9 @@ NameOrigin builtin_origin(std::string_view name) {
 
 }  // namespace
 
-Result<OriginPatterns> OriginPatterns::compile(const std::vector<OriginPattern>& own) {
+Result<OriginPatterns> OriginPatterns::compile(const std::vector<OriginPattern>& configured) {
   OriginPatterns patterns;
-  for (const auto& pattern : own) {
+  for (const auto& pattern : configured) {
     auto regex = Pattern::compile(pattern.pattern);
     if (!regex) return Error{Errc::kConfig, "origins: '" + pattern.pattern + "' is " + regex.error().text()};
     patterns.patterns_.emplace_back(std::move(*regex), pattern.origin);

@@ -22,7 +22,7 @@ struct NameOrigin {
 class OriginPatterns {
  public:
   // Returns kConfig if a pattern is not a valid regular expression.
-  static Result<OriginPatterns> compile(const std::vector<OriginPattern>& own);
+  static Result<OriginPatterns> compile(const std::vector<OriginPattern>& configured);
 
   // Classifies a decoded cursor name. Configured patterns override the built-in rules. Skip `ok` cursors to save CPU.
   NameOrigin of(std::string_view cursor) const;

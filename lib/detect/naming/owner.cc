@@ -3,7 +3,7 @@
 namespace tidemark::detect {
 namespace {
 
-constexpr std::size_t kLongest = 200;  // longer `owner` properties are truncated
+constexpr std::size_t kMaxOwnerLength = 200;  // longer `owner` properties are truncated
 
 }  // namespace
 
@@ -21,7 +21,7 @@ std::optional<std::string> Owners::by_property(const Properties* subscription, c
   for (const auto* properties : {subscription, ns}) {
     if (properties == nullptr) continue;
     const auto owner = properties->find("owner");
-    if (owner != properties->end() && !owner->second.empty()) return owner->second.substr(0, kLongest);
+    if (owner != properties->end() && !owner->second.empty()) return owner->second.substr(0, kMaxOwnerLength);
   }
   return std::nullopt;
 }

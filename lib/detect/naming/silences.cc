@@ -6,7 +6,7 @@ namespace tidemark::detect {
 namespace {
 
 constexpr const char* kKeep = "tidemark.keep";
-constexpr std::size_t kLongestReason = 200;  // longer `tidemark.keep` values are truncated
+constexpr std::size_t kMaxReasonLength = 200;  // longer `tidemark.keep` values are truncated
 
 // Formats the last day before the exclusive end time `end` as YYYY-MM-DD.
 std::string day_text(TimeMs end) { return format_iso8601(end - 1).substr(0, 10); }
@@ -26,8 +26,8 @@ Result<Silences> Silences::compile(const std::vector<ExceptionPattern>& patterns
 std::string Silences::keep_reason(const Properties& subscription) {
   const auto keep = subscription.find(kKeep);
   if (keep == subscription.end() || keep->second == "false") return {};
-  const bool says_why = !keep->second.empty() && keep->second != "true";
-  return says_why ? keep->second.substr(0, kLongestReason) : fmt::format("property {}", kKeep);
+  const bool has_reason = !keep->second.empty() && keep->second != "true";
+  return has_reason ? keep->second.substr(0, kMaxReasonLength) : fmt::format("property {}", kKeep);
 }
 
 std::optional<model::Silence> Silences::find(std::string keep_reason, const Subject& subject, TimeMs now) const {

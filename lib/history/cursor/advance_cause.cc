@@ -10,7 +10,7 @@ constexpr std::int64_t kSameAdvanceMs = 1000;  // the expiry and advance timesta
 // Backlog eviction stops at roughly 90% of the quota. This threshold leaves a margin for uneven entry sizes.
 constexpr double kEvictedDownTo = 0.8;
 
-bool nobody_came(const PreviousObservation& before, const model::CursorView& cursor) {
+bool no_client_activity(const PreviousObservation& before, const model::CursorView& cursor) {
   return cursor.consumers.value_or(0) == 0 && (!cursor.flow_ms || cursor.flow_ms == before.flow_ms);
 }
 
@@ -22,8 +22,8 @@ bool younger_than(const model::Ledgers& ledgers, const model::Position& position
 }
 
 // True if the expired-message counter is comparable with its previous value. A topic unload or reload resets it.
-bool counter_goes_on(const PreviousObservation& before, const model::TopicView& topic,
-                     const model::CursorView& cursor) {
+bool counter_is_continuous(const PreviousObservation& before, const model::TopicView& topic,
+                           const model::CursorView& cursor) {
   return topic.epoch == before.epoch && topic.loaded != model::Loaded::kNo &&
          cursor.expired_total.value_or(0) >= before.expired_total;
 }
@@ -32,7 +32,7 @@ bool counter_goes_on(const PreviousObservation& before, const model::TopicView& 
 // If a reload reset the counter, expiry is assumed unless the skipped entries are younger than the TTL.
 bool expired(const PreviousObservation& before, const model::TopicView& topic, const model::CursorView& cursor,
              std::int64_t entries, const DrainPolicies& drains) {
-  const bool same_load = counter_goes_on(before, topic, cursor);
+  const bool same_load = counter_is_continuous(before, topic, cursor);
   const auto count = cursor.expired_total.value_or(0) - (same_load ? before.expired_total : 0);
   if (count > 0 && (last_advance_was_expiry(cursor) || count >= entries)) return true;
   if (same_load) return false;
@@ -58,9 +58,9 @@ bool evicted(const model::TopicView& topic, const model::CursorView& cursor, con
     return true;
   }
   if (!quota.evicts_by_age || !quota.seconds) return false;
-  const auto place = topic.ledgers.normalise(*cursor.mark_delete);
-  const auto closed = previous_ledger_close(topic.ledgers, place);
-  return place.entry_id < 0 && closed && cursor.position_at_ms - *closed >= *quota.seconds * 1000;
+  const auto position = topic.ledgers.normalise(*cursor.mark_delete);
+  const auto closed = previous_ledger_close(topic.ledgers, position);
+  return position.entry_id < 0 && closed && cursor.position_at_ms - *closed >= *quota.seconds * 1000;
 }
 
 }  // namespace
@@ -77,7 +77,7 @@ std::optional<TimeMs> previous_ledger_close(const model::Ledgers& ledgers, const
 
 AdvanceCause advance_cause(const PreviousObservation& before, const model::TopicView& topic,
                            const model::CursorView& cursor, std::int64_t entries, const DrainPolicies& drains) {
-  if (!nobody_came(before, cursor)) return AdvanceCause::kClient;
+  if (!no_client_activity(before, cursor)) return AdvanceCause::kClient;
   if (expired(before, topic, cursor, entries, drains)) return AdvanceCause::kExpiry;
   return evicted(topic, cursor, drains) ? AdvanceCause::kEviction : AdvanceCause::kClient;
 }

@@ -35,8 +35,8 @@ void bound_by_clocks(LastActivity& bounds, const model::CursorView& cursor) {
 // timestamp, but is detected by the extra entry it writes to the cursor ledger.
 void bound_by_epoch(LastActivity& bounds, const model::TopicView& topic, const model::CursorView& cursor) {
   const bool unmoved = cursor.cursor_state == "NoLedger" || cursor.cursor_ledger_last_entry <= 1;
-  const auto made = cursor.ledger_switched_ms ? cursor.ledger_switched_ms : topic.epoch_started_ms;
-  if (made && unmoved) not_after(bounds, *made, "lastLedgerSwitchTimestamp");
+  const auto opened = cursor.ledger_switched_ms ? cursor.ledger_switched_ms : topic.epoch_started_ms;
+  if (opened && unmoved) not_after(bounds, *opened, "lastLedgerSwitchTimestamp");
 }
 
 // A graceful topic close rewrites the cursor metadata. If it was never rewritten, the broker was killed (observed on

@@ -27,7 +27,7 @@ void ActivityGaps::add(TimeMs at, Duration merge) {
   last_ms_ = std::max(last_ms_, at);
 }
 
-void ActivityGaps::stay(TimeMs from, TimeMs until, Duration merge) {
+void ActivityGaps::add_connected(TimeMs from, TimeMs until, Duration merge) {
   add(std::min(from, until), merge);
   last_ms_ = std::max(last_ms_, until);
 }
@@ -37,40 +37,40 @@ std::optional<Duration> ActivityGaps::longest_gap() const {
   return *std::max_element(gaps_.begin(), gaps_.begin() + static_cast<std::ptrdiff_t>(count_));
 }
 
-void CursorHistory::forget_bounds() {
+void CursorHistory::clear_bounds() {
   no_activity_since_ms.reset();
   activity_at_ms.reset();
   from_export = false;
 }
 
-void CursorHistory::active(Interval when, const HistoryOptions& tuning) {
+void CursorHistory::record_activity(Interval when, const HistoryOptions& options) {
   if (!activity || when.latest > activity->latest) activity = when;
-  forget_bounds();
-  activity_gaps.add(when.latest, tuning.rhythm_merge);
+  clear_bounds();
+  activity_gaps.add(when.latest, options.rhythm_merge);
 }
 
 void CursorHistory::record_monitoring_gap(TimeMs now) {
-  const bool waited = pin_bytes.value_or(0) > 0 && state != model::State::kDelayed;
-  if (waited) return;
+  const bool had_backlog = pin_bytes.value_or(0) > 0 && state != model::State::kDelayed;
+  if (had_backlog) return;
   const auto was_active = activity ? std::optional(activity->earliest) : activity_at_ms;
   activity.reset();
-  forget_bounds();
+  clear_bounds();
   activity_at_ms = was_active;
   if (mark_delete) first_position_ms = now;
 }
 
 void CursorHistory::observe(const model::TopicView& topic, const model::CursorView& cursor,
-                            const HistoryOptions& tuning, TimeMs now, const DrainPolicies& drains) {
+                            const HistoryOptions& options, TimeMs now, const DrainPolicies& drains) {
   const bool first = seen_ms == 0;
   const auto active_before = activity;
   seen_ms = now;
-  observe_presence(cursor, tuning);
+  observe_presence(cursor, options);
   observe_dispatch(topic, cursor);
   observe_saving(topic, cursor);
-  observe_position(topic, cursor, tuning, drains);
-  observe_consumers(cursor, tuning);
-  observe_clocks(topic, cursor, tuning);
-  observe_backlog(topic, cursor, tuning);
+  observe_position(topic, cursor, options, drains);
+  observe_consumers(cursor, options);
+  observe_clocks(topic, cursor, options);
+  observe_backlog(topic, cursor, options);
   if (first || activity != active_before) active_epoch = topic.epoch;
   if (drains.ttl_seconds <= 0) {
     expiry.reset();
@@ -81,9 +81,9 @@ void CursorHistory::observe(const model::TopicView& topic, const model::CursorVi
 }
 
 // Ends the current pause at the consumer's connection time instead of the poll time. Must run before record_activity().
-void CursorHistory::observe_presence(const model::CursorView& cursor, const HistoryOptions& tuning) {
+void CursorHistory::observe_presence(const model::CursorView& cursor, const HistoryOptions& options) {
   if (cursor.consumers.value_or(0) == 0 || cursor.consumers_at_ms <= consumers_ms || !cursor.connected_since_ms) return;
-  activity_gaps.stay(*cursor.connected_since_ms, cursor.consumers_at_ms, tuning.rhythm_merge);
+  activity_gaps.add_connected(*cursor.connected_since_ms, cursor.consumers_at_ms, options.rhythm_merge);
 }
 
 // Tracks how long dispatch has made no progress. A topic reload resets the broker's counters and restarts the timer.
@@ -99,7 +99,7 @@ void CursorHistory::observe_dispatch(const model::TopicView& topic, const model:
 }
 
 void CursorHistory::moved_forward(const model::TopicView& topic, const model::CursorView& cursor, std::int64_t entries,
-                                  TimeMs before_ms, const HistoryOptions& tuning, const DrainPolicies& drains) {
+                                  TimeMs before_ms, const HistoryOptions& options, const DrainPolicies& drains) {
   const bool draining = expiry_moved_ms && (!activity || activity->latest <= *expiry_moved_ms);
   switch (advance_cause({position_epoch, expired_total, flow_ms, draining}, topic, cursor, entries, drains)) {
     case AdvanceCause::kExpiry:
@@ -109,7 +109,7 @@ void CursorHistory::moved_forward(const model::TopicView& topic, const model::Cu
       eviction_moved_ms = position_ms;
       break;
     case AdvanceCause::kClient:
-      active(when_moved(before_ms, cursor), tuning);
+      record_activity(when_moved(before_ms, cursor), options);
       break;
   }
   rewound_ms.reset();
@@ -121,8 +121,8 @@ void CursorHistory::moved_forward(const model::TopicView& topic, const model::Cu
 // Detects advances that the broker has not persisted: the cursor moved while not in state Open and its cursor ledger
 // did not change. Must run before observe_position().
 void CursorHistory::observe_saving(const model::TopicView& topic, const model::CursorView& cursor) {
-  const bool told = !cursor.cursor_state.empty() && cursor.mark_delete && !cursor.position_is_lower_bound;
-  if (!told || topic.loaded == model::Loaded::kNo || cursor.position_at_ms <= saving_ms_) return;
+  const bool reported = !cursor.cursor_state.empty() && cursor.mark_delete && !cursor.position_is_lower_bound;
+  if (!reported || topic.loaded == model::Loaded::kNo || cursor.position_at_ms <= saving_ms_) return;
   const bool first = saving_ms_ == 0 || topic.epoch != saving_epoch_ || !mark_delete;
   const bool open = cursor.cursor_state == "Open";
   const bool written =
@@ -144,21 +144,21 @@ void CursorHistory::compare_counter(const CounterCheck& check) {
   counter_off_by = 0;
   const bool comparable = counter.at != 0 && counter.at >= frozen_since_ms && check.acked == counter.acked;
   if (comparable && (check.excess > 0) == (counter.excess > 0)) {
-    const auto least = std::min(std::llabs(check.excess), std::llabs(counter.excess));
+    const auto smallest = std::min(std::llabs(check.excess), std::llabs(counter.excess));
     const auto published = std::llabs(check.behind - counter.behind);
-    if (least > published) counter_off_by = check.excess;
+    if (smallest > published) counter_off_by = check.excess;
   }
   counter = check;
 }
 
 void CursorHistory::observe_position(const model::TopicView& topic, const model::CursorView& cursor,
-                                     const HistoryOptions& tuning, const DrainPolicies& drains) {
+                                     const HistoryOptions& options, const DrainPolicies& drains) {
   if (!cursor.mark_delete || cursor.position_is_lower_bound || cursor.position_at_ms <= position_ms) return;
   // Distinguishing client advances from TTL or quota advances requires topic stats from the same poll. If they are
   // missing, wait for the next poll that has both.
-  const bool half = cursor.stats_at_ms != 0 && cursor.stats_at_ms < cursor.position_at_ms;
+  const bool stats_missing = cursor.stats_at_ms != 0 && cursor.stats_at_ms < cursor.position_at_ms;
   const bool drained = drains.ttl_seconds > 0 || (drains.quota && drains.quota->evicts_by_size && drains.quota->bytes);
-  if (drained && half && topic.loaded != model::Loaded::kNo) return;
+  if (drained && stats_missing && topic.loaded != model::Loaded::kNo) return;
   const auto before_ms = position_ms;
   position_ms = cursor.position_at_ms;
   if (!mark_delete) {
@@ -171,12 +171,12 @@ void CursorHistory::observe_position(const model::TopicView& topic, const model:
       backlog_at_stop.reset();
     }
     if (moved < 0) back_ms = position_ms;
-    if (moved > 0) moved_forward(topic, cursor, moved, before_ms, tuning, drains);
+    if (moved > 0) moved_forward(topic, cursor, moved, before_ms, options, drains);
     // Moving back is a seek or reset, unless the topic was reloaded: then the broker lost an unpersisted position.
     if (moved < 0 && topic.epoch == position_epoch) {
       rewound_ms = position_ms;
       rewound_from = mark_delete;
-      active({before_ms, position_ms}, tuning);
+      record_activity({before_ms, position_ms}, options);
     } else if (moved < 0) {
       recovered_from = mark_delete;
     }
@@ -190,7 +190,7 @@ void CursorHistory::observe_position(const model::TopicView& topic, const model:
 
 // Samples the backlog for lag detection. The window restarts whenever a subscription has no consumers.
 void CursorHistory::observe_backlog(const model::TopicView& topic, const model::CursorView& cursor,
-                                    const HistoryOptions& tuning) {
+                                    const HistoryOptions& options) {
   if (!cursor.backlog_entries || cursor.backlog_at_ms <= backlog_ms) return;
   backlog_ms = cursor.backlog_at_ms;
   if (!backlog_at_stop) backlog_at_stop = cursor.backlog_entries;
@@ -209,32 +209,32 @@ void CursorHistory::observe_backlog(const model::TopicView& topic, const model::
   const auto published = topic.messages_in.value_or(0);
   const auto last = backlog.newest();
   if (left <= 0 || (last && published < last->counter)) backlog.clear();
-  if (left > 0) backlog.add({backlog_ms, left, published}, tuning.lag_window);
+  if (left > 0) backlog.add({backlog_ms, left, published}, options.lag_window);
 }
 
-void CursorHistory::observe_consumers(const model::CursorView& cursor, const HistoryOptions& tuning) {
+void CursorHistory::observe_consumers(const model::CursorView& cursor, const HistoryOptions& options) {
   if (!cursor.consumers || cursor.consumers_at_ms <= consumers_ms) return;
   const auto before_ms = consumers_ms;
-  const bool was_there = consumer_seen_ms && *consumer_seen_ms == before_ms;
+  const bool was_connected = consumer_seen_ms && *consumer_seen_ms == before_ms;
   consumers_ms = cursor.consumers_at_ms;
   if (*cursor.consumers > 0) {
     consumer_seen_ms = consumers_ms;
-    active({consumers_ms, consumers_ms}, tuning);
-  } else if (was_there) {
+    record_activity({consumers_ms, consumers_ms}, options);
+  } else if (was_connected) {
     // The last consumer disconnected at some time between the two polls.
     activity = Interval{before_ms, consumers_ms};
-    forget_bounds();
+    clear_bounds();
   }
 }
 
 void CursorHistory::observe_clocks(const model::TopicView& topic, const model::CursorView& cursor,
-                                   const HistoryOptions& tuning) {
+                                   const HistoryOptions& options) {
   if (cursor.stats_at_ms <= stats_ms) return;
   const auto before_ms = stats_ms;
   stats_ms = cursor.stats_at_ms;
   // A flow timestamp counts as new activity only if it is later than the previous poll.
   if (before_ms != 0 && cursor.flow_ms && cursor.flow_ms != flow_ms && *cursor.flow_ms > before_ms) {
-    active({*cursor.flow_ms, *cursor.flow_ms}, tuning);
+    record_activity({*cursor.flow_ms, *cursor.flow_ms}, options);
   }
   flow_ms = cursor.flow_ms;
   // A reloaded topic reports 0 delayed messages until a consumer connects, so accept a lower count only with consumers.

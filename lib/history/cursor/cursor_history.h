@@ -39,7 +39,7 @@ class ActivityGaps {
  public:
   void add(TimeMs at, Duration merge);
   // Records that a consumer was continuously connected from `from` to `until`.
-  void stay(TimeMs from, TimeMs until, Duration merge);
+  void add_connected(TimeMs from, TimeMs until, Duration merge);
 
   // Returns the longest of the last eight pauses, or nullopt if fewer than two have been recorded.
   std::optional<Duration> longest_gap() const;
@@ -53,7 +53,7 @@ class ActivityGaps {
   void fields(Archive& archive) {
     archive.time(last_ms_);
     archive.list(gaps_, count_,
-                 [](Archive& each, Duration& gap, const Duration& before) { each.next_to(gap, before); });
+                 [](Archive& nested, Duration& gap, const Duration& before) { nested.next_to(gap, before); });
   }
 
  private:
@@ -85,7 +85,7 @@ struct CounterCheck {
 
   template <class Archive>
   void fields(Archive& archive) {
-    if (!archive.take(at != 0)) return;
+    if (!archive.presence(at != 0)) return;
     archive.next_time(at);
     archive.next_to(excess, 0);
     archive.next_to(behind, 0);
@@ -209,8 +209,8 @@ struct CursorHistory {
   void record_monitoring_gap(TimeMs now);
 
   // Updates the history from the current view of the cursor. Ignores data that is not newer than the previous call's.
-  void observe(const model::TopicView& topic, const model::CursorView& cursor, const HistoryOptions& tuning, TimeMs now,
-               const DrainPolicies& drains = {});
+  void observe(const model::TopicView& topic, const model::CursorView& cursor, const HistoryOptions& options,
+               TimeMs now, const DrainPolicies& drains = {});
 
   bool operator==(const CursorHistory&) const = default;
 
@@ -240,9 +240,9 @@ struct CursorHistory {
     archive.position(read_position);
     archive.flag(at_end);
     archive.flag(evaluated);
-    archive.word(state, model::State::kOk);
-    archive.word(severity, model::Severity::kCritical);
-    archive.word(drain, model::Drain::kEviction);
+    archive.enumeration(state, model::State::kOk);
+    archive.enumeration(severity, model::Severity::kCritical);
+    archive.enumeration(drain, model::Drain::kEviction);
     archive.flag(saving_);
     archive.number(cursor_ledger_, -1);
     archive.number(cursor_ledger_last_entry_, -1);
@@ -271,21 +271,22 @@ struct CursorHistory {
     archive.part(leftover);
     archive.part(expiry);
     archive.part(annotations);
-    archive.list(last_findings, [](Archive& each, LastFinding& one, const auto& /*before*/) { one.fields(each); });
+    archive.list(last_findings,
+                 [](Archive& nested, LastFinding& item, const auto& /*before*/) { item.fields(nested); });
     if (expiry) expiry->later_fields(archive);
   }
 
  private:
-  void observe_presence(const model::CursorView& cursor, const HistoryOptions& tuning);
+  void observe_presence(const model::CursorView& cursor, const HistoryOptions& options);
   void observe_dispatch(const model::TopicView& topic, const model::CursorView& cursor);
-  void observe_backlog(const model::TopicView& topic, const model::CursorView& cursor, const HistoryOptions& tuning);
-  void observe_position(const model::TopicView& topic, const model::CursorView& cursor, const HistoryOptions& tuning,
+  void observe_backlog(const model::TopicView& topic, const model::CursorView& cursor, const HistoryOptions& options);
+  void observe_position(const model::TopicView& topic, const model::CursorView& cursor, const HistoryOptions& options,
                         const DrainPolicies& drains);
   void moved_forward(const model::TopicView& topic, const model::CursorView& cursor, std::int64_t entries,
-                     TimeMs before_ms, const HistoryOptions& tuning, const DrainPolicies& drains);
+                     TimeMs before_ms, const HistoryOptions& options, const DrainPolicies& drains);
   void observe_saving(const model::TopicView& topic, const model::CursorView& cursor);
-  void observe_consumers(const model::CursorView& cursor, const HistoryOptions& tuning);
-  void observe_clocks(const model::TopicView& topic, const model::CursorView& cursor, const HistoryOptions& tuning);
+  void observe_consumers(const model::CursorView& cursor, const HistoryOptions& options);
+  void observe_clocks(const model::TopicView& topic, const model::CursorView& cursor, const HistoryOptions& options);
 
   TimeMs saving_ms_ = 0;
   std::uint64_t saving_epoch_ = 0;
@@ -293,8 +294,8 @@ struct CursorHistory {
   std::int64_t cursor_ledger_last_entry_ = -1;
   bool saving_ = false;  // the cursor state was Open, in which the broker persists every advance
 
-  void forget_bounds();
-  void active(Interval when, const HistoryOptions& tuning);
+  void clear_bounds();
+  void record_activity(Interval when, const HistoryOptions& options);
 };
 
 }  // namespace tidemark::history

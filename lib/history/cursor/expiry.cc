@@ -5,27 +5,27 @@
 namespace tidemark::history {
 namespace {
 
-constexpr TimeMs kOneLossMs = 24LL * 3600000;
+constexpr TimeMs kLossMergeMs = 24LL * 3600000;
 
 }  // namespace
 
 // Returns nullopt if the delayed count is unreliable, for example because the subscription has no dispatcher yet.
-std::optional<Expiry::Waiting> Expiry::waiting_of(const model::CursorView& cursor) {
-  const bool of_one_document = cursor.backlog_entries && cursor.backlog_at_ms == cursor.stats_at_ms;
-  if (!cursor.delayed_entries || !cursor.messages_out || cursor.type == "None" || !of_one_document) return std::nullopt;
+std::optional<Expiry::Counts> Expiry::counts_of(const model::CursorView& cursor) {
+  const bool same_response = cursor.backlog_entries && cursor.backlog_at_ms == cursor.stats_at_ms;
+  if (!cursor.delayed_entries || !cursor.messages_out || cursor.type == "None" || !same_response) return std::nullopt;
   const auto due = std::max<std::int64_t>(0, *cursor.backlog_entries - *cursor.delayed_entries);
-  return Waiting{*cursor.delayed_entries, due, *cursor.messages_out};
+  return Counts{*cursor.delayed_entries, due, *cursor.messages_out};
 }
 
 // Returns how many of the `expired` messages are certain to have been delayed messages that were never delivered.
-std::int64_t Expiry::undelivered(const Waiting& before, const Waiting& now, std::int64_t expired) {
+std::int64_t Expiry::undelivered(const Counts& before, const Counts& now, std::int64_t expired) {
   if (now.sent != before.sent) return 0;
   if (before.delayed - now.delayed == expired) return expired;
   return before.due == 0 ? std::min(expired, before.delayed) : 0;
 }
 
 TimeMs Expiry::nothing_expired_ms(Duration check) const {
-  return at_ms_ - stands_since_ms_ >= check.count() ? at_ms_ : stood_before_ms_;
+  return at_ms_ - unchanged_since_ms_ >= check.count() ? at_ms_ : nothing_expired_before_reload_ms_;
 }
 
 void Expiry::observe(const model::TopicView& topic, const model::CursorView& cursor, Duration check) {
@@ -33,21 +33,21 @@ void Expiry::observe(const model::TopicView& topic, const model::CursorView& cur
   const auto expired = std::max<std::int64_t>(0, cursor.expired_total.value_or(0));
   const bool same_load = at_ms_ != 0 && topic.epoch == epoch_ && expired >= expired_;
   const auto rise = same_load ? expired - expired_ : 0;
-  if (!same_load) stood_before_ms_ = nothing_expired_ms(check);
-  if (expired > 0) stood_before_ms_ = 0;
+  if (!same_load) nothing_expired_before_reload_ms_ = nothing_expired_ms(check);
+  if (expired > 0) nothing_expired_before_reload_ms_ = 0;
   at_ms_ = cursor.stats_at_ms;
   epoch_ = topic.epoch;
   expired_ = expired;
-  if (!same_load || rise > 0) stands_since_ms_ = at_ms_;
+  if (!same_load || rise > 0) unchanged_since_ms_ = at_ms_;
   if (cursor.earliest_publish_ms) oldest_ = Oldest{*cursor.earliest_publish_ms, at_ms_};
 
-  const auto now = waiting_of(cursor);
-  const auto lost = now && waiting_ && same_load ? undelivered(*waiting_, *now, rise) : 0;
+  const auto now = counts_of(cursor);
+  const auto lost = now && counts_ && same_load ? undelivered(*counts_, *now, rise) : 0;
   if (lost > 0) {
-    const bool goes_on = loss_ && at_ms_ - loss_->at < kOneLossMs;
-    loss_ = Loss{lost + (goes_on ? loss_->messages : 0), at_ms_};
+    const bool continues = loss_ && at_ms_ - loss_->at < kLossMergeMs;
+    loss_ = Loss{lost + (continues ? loss_->messages : 0), at_ms_};
   }
-  waiting_ = now;
+  counts_ = now;
 }
 
 }  // namespace tidemark::history

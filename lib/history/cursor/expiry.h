@@ -31,7 +31,7 @@ class Expiry {
 
   // Number of messages that expired since the topic was loaded, as of at_ms().
   std::int64_t expired() const { return expired_; }
-  TimeMs unchanged_since_ms() const { return stands_since_ms_; }
+  TimeMs unchanged_since_ms() const { return unchanged_since_ms_; }
   TimeMs at_ms() const { return at_ms_; }
 
   // Returns the last time at which no message had expired for a full `check` interval, or 0 if messages have expired
@@ -58,28 +58,28 @@ class Expiry {
   template <class Archive>
   void fields(Archive& archive) {
     archive.time(at_ms_);
-    archive.time(stands_since_ms_);
+    archive.time(unchanged_since_ms_);
     archive.count(epoch_);
     archive.number(expired_);
     archive.part(oldest_);
-    archive.part(waiting_);
+    archive.part(counts_);
     archive.part(loss_);
   }
 
   // Serializes the member added in state file format 3, which is stored at the end of the cursor record.
   template <class Archive>
   void later_fields(Archive& archive) {
-    archive.time(stood_before_ms_);
+    archive.time(nothing_expired_before_reload_ms_);
   }
 
  private:
   // Delayed, due and dispatched message counts from one stats response.
-  struct Waiting {
+  struct Counts {
     std::int64_t delayed = 0;
     std::int64_t due = 0;
     std::int64_t sent = 0;
 
-    bool operator==(const Waiting&) const = default;
+    bool operator==(const Counts&) const = default;
     template <class Archive>
     void fields(Archive& archive) {
       archive.next_to(delayed, 0);
@@ -88,16 +88,16 @@ class Expiry {
     }
   };
 
-  static std::optional<Waiting> waiting_of(const model::CursorView& cursor);
-  static std::int64_t undelivered(const Waiting& before, const Waiting& now, std::int64_t expired);
+  static std::optional<Counts> counts_of(const model::CursorView& cursor);
+  static std::int64_t undelivered(const Counts& before, const Counts& now, std::int64_t expired);
 
   TimeMs at_ms_ = 0;
   std::uint64_t epoch_ = 0;
   std::optional<Oldest> oldest_;
   std::int64_t expired_ = 0;
-  TimeMs stands_since_ms_ = 0;
-  TimeMs stood_before_ms_ = 0;  // result of nothing_expired_ms() before the last topic reload
-  std::optional<Waiting> waiting_;
+  TimeMs unchanged_since_ms_ = 0;
+  TimeMs nothing_expired_before_reload_ms_ = 0;  // result of nothing_expired_ms() before the last topic reload
+  std::optional<Counts> counts_;
   std::optional<Loss> loss_;
 };
 

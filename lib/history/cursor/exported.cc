@@ -9,7 +9,7 @@
 namespace tidemark::history {
 namespace {
 
-bool stands_at(const CursorHistory& history, const model::TopicView& topic, const model::Position& exported) {
+bool is_at_position(const CursorHistory& history, const model::TopicView& topic, const model::Position& exported) {
   return exported == *history.mark_delete ||
          topic.ledgers.normalise(exported) == topic.ledgers.normalise(*history.mark_delete);
 }
@@ -25,7 +25,7 @@ std::size_t ExportedCursors::cursors() const {
 void ExportedCursors::add(ExportedCursors others) {
   for (auto& [name, topic] : others.topics) {
     auto& known = topics[name];
-    known.asked_ms = topic.asked_ms;
+    known.queried_ms = topic.queried_ms;
     for (auto& [cursor, exports] : topic.cursors) {
       auto& all = known.cursors[cursor];
       all.insert(all.end(), exports.begin(), exports.end());
@@ -36,13 +36,13 @@ void ExportedCursors::add(ExportedCursors others) {
 
 void ExportedCursors::shift(Duration by) {
   for (auto& [name, topic] : topics) {
-    topic.asked_ms += by.count();
+    topic.queried_ms += by.count();
     for (auto& [cursor, exports] : topic.cursors) {
-      for (auto& one : exports) {
-        one.at += by.count();
-        one.latest += by.count();
-        if (one.earliest) *one.earliest += by.count();
-        if (one.state != model::State::kUnknown) one.state_since_ms += by.count();
+      for (auto& item : exports) {
+        item.at += by.count();
+        item.latest += by.count();
+        if (item.earliest) *item.earliest += by.count();
+        if (item.state != model::State::kUnknown) item.state_since_ms += by.count();
       }
     }
   }
@@ -58,12 +58,12 @@ void ExportedCursors::retain_monitored(const model::Snapshot& snapshot) {
   for (const auto& topic : snapshot.topics) {
     const auto known = topics.find(topic->name);
     if (known == topics.end()) continue;
-    auto& [asked_ms, cursors] = known->second;
-    const auto told_ms = newest_list(*topic);
-    const auto watched_ms = std::max({asked_ms, told_ms, topic->absent_at_ms});
-    if (snapshot.at_ms - watched_ms > kExportGap.count()) continue;
+    auto& [queried_ms, cursors] = known->second;
+    const auto listed_ms = newest_list(*topic);
+    const auto monitored_ms = std::max({queried_ms, listed_ms, topic->absent_at_ms});
+    if (snapshot.at_ms - monitored_ms > kExportGap.count()) continue;
     // Drop samples of deleted cursors: a later cursor with the same name is a different subscription.
-    if (told_ms != 0)
+    if (listed_ms != 0)
       std::erase_if(cursors, [&](const auto& cursor) { return !model::find_cursor(*topic, cursor.first); });
     if (!cursors.empty()) kept.insert(topics.extract(known));
   }
@@ -79,11 +79,11 @@ void restore_state(CursorHistory& history, const Exported& newest) {
 }
 
 void restore_activity(CursorHistory& history, const model::TopicView& topic, const model::CursorView& cursor,
-                      std::span<const Exported> newest_first, TimeMs asked_ms) {
+                      std::span<const Exported> newest_first, TimeMs queried_ms) {
   if (!history.mark_delete) return;
   const auto known = last_activity(history, topic, cursor);
   // Start of the period that is already known to have no activity.
-  auto silent_since = std::min(known.latest.value_or(asked_ms), asked_ms);
+  auto idle_since = std::min(known.latest.value_or(queried_ms), queried_ms);
   auto earliest = known.earliest;
   auto frozen_since = history.frozen_since_ms;
   // A sample without a position cannot prove inactivity, but it can prove activity.
@@ -95,25 +95,25 @@ void restore_activity(CursorHistory& history, const model::TopicView& topic, con
     if (!exported.mark_delete) continue;
     // Also stop if another sample with the same timestamp has a different position.
     const bool elsewhere = std::any_of(newest_first.begin(), newest_first.end(), [&](const auto& other) {
-      return other.at == exported.at && other.mark_delete && !stands_at(history, topic, *other.mark_delete);
+      return other.at == exported.at && other.mark_delete && !is_at_position(history, topic, *other.mark_delete);
     });
     if (elsewhere) break;
     if (earliest && exported.latest < *earliest) break;
     if (exported.earliest) earliest = std::max(*exported.earliest, earliest.value_or(*exported.earliest));
-    if (exported.at + kExportGap.count() < silent_since) break;
-    silent_since = std::min(silent_since, exported.latest);
+    if (exported.at + kExportGap.count() < idle_since) break;
+    idle_since = std::min(idle_since, exported.latest);
     frozen_since = std::min(frozen_since, exported.at);
   }
-  if (silent_since >= known.latest.value_or(asked_ms)) return;
+  if (idle_since >= known.latest.value_or(queried_ms)) return;
   if (history.activity) {
     // Exported data may narrow an observed activity interval but cannot move it earlier than its start.
-    if (silent_since < asked_ms && silent_since > history.activity->earliest)
-      history.activity = Interval{std::min(earliest.value_or(silent_since), silent_since), silent_since};
+    if (idle_since < queried_ms && idle_since > history.activity->earliest)
+      history.activity = Interval{std::min(earliest.value_or(idle_since), idle_since), idle_since};
     return;
   }
   history.frozen_since_ms = frozen_since;
-  history.no_activity_since_ms = silent_since;
-  if (earliest) history.activity_at_ms = std::min(*earliest, silent_since);
+  history.no_activity_since_ms = idle_since;
+  if (earliest) history.activity_at_ms = std::min(*earliest, idle_since);
   history.from_export = true;
 }
 

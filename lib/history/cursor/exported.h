@@ -29,7 +29,7 @@ struct Exported {
 
 // Exported values for one topic, keyed by cursor name and sorted newest first.
 struct ExportedTopic {
-  TimeMs asked_ms = 0;
+  TimeMs queried_ms = 0;
   std::map<std::string, std::vector<Exported>, std::less<>> cursors;
 
   bool operator==(const ExportedTopic&) const = default;
@@ -61,6 +61,6 @@ void restore_state(CursorHistory& history, const Exported& newest);
 // Extends the cursor's idle time using exported values. Call after CursorHistory::observe() with the same views.
 // Activity observed by this process is never discarded, but its time interval may be narrowed.
 void restore_activity(CursorHistory& history, const model::TopicView& topic, const model::CursorView& cursor,
-                      std::span<const Exported> newest_first, TimeMs asked_ms);
+                      std::span<const Exported> newest_first, TimeMs queried_ms);
 
 }  // namespace tidemark::history

@@ -6,10 +6,10 @@
 namespace tidemark::history {
 namespace {
 
-constexpr std::size_t kLongest = 10;  // maximum size of a 64-bit varint
-constexpr std::size_t kLongestMask = 19;
+constexpr std::size_t kMaxVarintBytes = 10;  // maximum size of a 64-bit varint
+constexpr std::size_t kMaxMaskBytes = 19;
 // Buffer space for all fields of a record plus one list item.
-constexpr std::size_t kRoom = (kMaskBits + 3 * 8) * kLongest;
+constexpr std::size_t kRecordReserve = (kMaskBits + 3 * 8) * kMaxVarintBytes;
 
 template <class Number>
 char* put(char* at, Number value) {
@@ -21,7 +21,7 @@ char* put(char* at, Number value) {
 }  // namespace
 
 void put_text(std::string_view text, std::string& out) {
-  char length[kLongest];
+  char length[kMaxVarintBytes];
   const auto* end = put(length, std::uint64_t{text.size()});
   out.append(length, static_cast<std::size_t>(end - length));
   out.append(text);
@@ -29,48 +29,48 @@ void put_text(std::string_view text, std::string& out) {
 
 void Packer::start(TimeMs poll_ms) {
   poll_ms_ = poll_ms;
-  last_time_ = kTimesFrom;
+  last_time_ = kTimeBase;
 }
 
 void Packer::begin() {
   mask_ = 0;
   bit_ = 0;
   at_ = body_.data();
-  make_room();
+  reserve();
   last_position_ = {};
 }
 
 void Packer::end(std::string& out) const {
   if (bit_ > kMaskBits) throw std::logic_error("a packed record cannot have more than 128 fields");
-  char mask[kLongestMask];
+  char mask[kMaxMaskBytes];
   const auto* mask_end = put(mask, mask_);
   out.append(mask, static_cast<std::size_t>(mask_end - mask));
   out.append(body_.data(), static_cast<std::size_t>(at_ - body_.data()));
 }
 
-void Packer::make_room(std::size_t more) {
+void Packer::reserve(std::size_t more) {
   const auto used = static_cast<std::size_t>(at_ - body_.data());
-  if (body_.size() - used >= kRoom + more) return;
-  body_.resize(2 * (used + kRoom + more));
+  if (body_.size() - used >= kRecordReserve + more) return;
+  body_.resize(2 * (used + kRecordReserve + more));
   at_ = body_.data() + used;
 }
 
 void Packer::next_text(std::string_view text) {
-  make_room(text.size());
-  plain(text.size());
+  reserve(text.size());
+  varint(text.size());
   at_ = std::copy(text.begin(), text.end(), at_);
-  make_room();
+  reserve();
 }
 
 void Packer::next_position(const model::Position& value) {
-  signed_number(wrapped(value.ledger_id, -1, last_position_.ledger_id));
-  signed_number(wrapped(value.entry_id, -1, last_position_.entry_id));
+  signed_number(wrapping_add(value.ledger_id, -1, last_position_.ledger_id));
+  signed_number(wrapping_add(value.entry_id, -1, last_position_.entry_id));
   last_position_ = value;
 }
 
 void Unpacker::start(TimeMs poll_ms, Duration shift) {
   poll_ms_ = poll_ms;
-  last_time_ = kTimesFrom;
+  last_time_ = kTimeBase;
   shift_ = shift;
 }
 
@@ -81,7 +81,7 @@ void Unpacker::begin() {
 }
 
 std::string_view Unpacker::text() {
-  const auto size = plain();
+  const auto size = varint();
   if (size > static_cast<std::size_t>(end_ - at_)) {
     fail();
     return {};
@@ -104,8 +104,8 @@ void Unpacker::fail() {
 }
 
 model::Position Unpacker::next_position() {
-  last_position_.ledger_id = wrapped(last_position_.ledger_id, 1, signed_number());
-  last_position_.entry_id = wrapped(last_position_.entry_id, 1, signed_number());
+  last_position_.ledger_id = wrapping_add(last_position_.ledger_id, 1, signed_number());
+  last_position_.entry_id = wrapping_add(last_position_.entry_id, 1, signed_number());
   return last_position_;
 }
 

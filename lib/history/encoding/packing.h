@@ -22,7 +22,7 @@
 namespace tidemark::history {
 
 // Computes a + sign * b with wraparound, because broker responses may contain any 64-bit value.
-inline std::int64_t wrapped(std::int64_t a, std::int64_t sign, std::int64_t b) {
+inline std::int64_t wrapping_add(std::int64_t a, std::int64_t sign, std::int64_t b) {
   return static_cast<std::int64_t>(static_cast<std::uint64_t>(a) +
                                    static_cast<std::uint64_t>(sign) * static_cast<std::uint64_t>(b));
 }
@@ -36,8 +36,8 @@ inline std::int64_t zigzag_decode(std::uint64_t value) {
 
 // Reserved code for the poll time. The delta that would normally use this code is given the poll time's delta instead.
 constexpr std::uint64_t kPollCode = 1;
-inline std::uint64_t poll_code(TimeMs poll_ms, TimeMs last) { return zigzag_encode(wrapped(poll_ms, -1, last)); }
-inline std::uint64_t swapped(std::uint64_t code, std::uint64_t of_poll) {
+inline std::uint64_t poll_code(TimeMs poll_ms, TimeMs last) { return zigzag_encode(wrapping_add(poll_ms, -1, last)); }
+inline std::uint64_t swap_poll_code(std::uint64_t code, std::uint64_t of_poll) {
   if (code == kPollCode) return of_poll;
   return code == of_poll ? kPollCode : code;
 }
@@ -47,7 +47,7 @@ __extension__ using Mask = unsigned __int128;
 constexpr unsigned kMaskBits = 128;
 
 // Base for the delta encoding of the first timestamp.
-constexpr TimeMs kTimesFrom = 1767225600000;  // 2026-01-01
+constexpr TimeMs kTimeBase = 1767225600000;  // 2026-01-01
 
 // Appends a length-prefixed string, which Unpacker::text() can read.
 void put_text(std::string_view text, std::string& out);
@@ -71,90 +71,90 @@ class Packer {
   }
 
   // Writes `value` unless it equals the default.
-  void number(std::int64_t value, std::int64_t usual = 0) {
-    if (take(value != usual)) signed_number(value);
+  void number(std::int64_t value, std::int64_t default_value = 0) {
+    if (presence(value != default_value)) signed_number(value);
   }
   void number(const std::optional<std::int64_t>& value) {
-    if (take(value.has_value())) signed_number(*value);
+    if (presence(value.has_value())) signed_number(*value);
   }
   void count(std::uint64_t value) {
-    if (take(value != 0)) plain(value);
+    if (presence(value != 0)) varint(value);
   }
-  void flag(bool value) { take(value); }
-  template <class Word>
-  void word(Word value, Word /*last*/) {
+  void flag(bool value) { presence(value); }
+  template <class Enum>
+  void enumeration(Enum value, Enum /*last*/) {
     count(static_cast<std::uint64_t>(value));
   }
   // Writes the difference between `value` and `other`, unless it is zero.
   void near(std::int64_t value, std::int64_t other) {
-    if (take(value != other)) signed_number(wrapped(value, -1, other));
+    if (presence(value != other)) signed_number(wrapping_add(value, -1, other));
   }
   void near(const std::optional<std::int64_t>& value, std::int64_t other) {
-    if (take(value.has_value())) next_to(*value, other);
+    if (presence(value.has_value())) next_to(*value, other);
   }
   void near_count(std::uint64_t value, std::uint64_t other) {
-    if (take(value != other)) plain(value);
+    if (presence(value != other)) varint(value);
   }
   void time(TimeMs value) {
-    if (take(value != 0)) next_time(value);
+    if (presence(value != 0)) next_time(value);
   }
   void time(const std::optional<TimeMs>& value) {
-    if (take(value.has_value())) next_time(*value);
+    if (presence(value.has_value())) next_time(*value);
   }
   void position(const std::optional<model::Position>& value) {
-    if (take(value.has_value())) next_position(*value);
+    if (presence(value.has_value())) next_position(*value);
   }
   // Writes an optional nested object using its fields() function.
   template <class Part>
   void part(std::optional<Part>& value) {
-    if (take(value.has_value())) value->fields(*this);
+    if (presence(value.has_value())) value->fields(*this);
   }
 
   // Writes the first `count` items by calling `visit(packer, item, previous_item)` for each.
-  template <class Items, class Each>
-  void list(Items& items, std::size_t& count, Each each) {
-    if (!take(count != 0)) return;
-    plain(count);
+  template <class Items, class Visitor>
+  void list(Items& items, std::size_t& count, Visitor visit) {
+    if (!presence(count != 0)) return;
+    varint(count);
     typename Items::value_type before{};
     for (std::size_t i = 0; i < count; ++i) {
-      make_room();
-      each(*this, items[i], before);
+      reserve();
+      visit(*this, items[i], before);
       before = items[i];
     }
   }
-  template <class Item, class Each>
-  void list(std::vector<Item>& items, Each each) {
+  template <class Item, class Visitor>
+  void list(std::vector<Item>& items, Visitor visit) {
     auto count = items.size();
-    list(items, count, each);
+    list(items, count, visit);
   }
 
   // The next_* functions always write their value and use no presence bit. Use them for list items.
   void next_time(TimeMs value) {
-    plain(swapped(zigzag_encode(wrapped(value, -1, last_time_)), poll_code(poll_ms_, last_time_)));
+    varint(swap_poll_code(zigzag_encode(wrapping_add(value, -1, last_time_)), poll_code(poll_ms_, last_time_)));
     if (value != poll_ms_) last_time_ = value;
   }
-  void next_to(std::int64_t value, std::int64_t other) { signed_number(wrapped(value, -1, other)); }
+  void next_to(std::int64_t value, std::int64_t other) { signed_number(wrapping_add(value, -1, other)); }
   void next_to(Duration value, Duration other) { next_to(value.count(), other.count()); }
   void next_text(std::string_view text);
-  template <class Word>
-  void next_word(Word value, Word /*last*/) {
-    plain(static_cast<std::uint64_t>(value));
+  template <class Enum>
+  void next_enum(Enum value, Enum /*last*/) {
+    varint(static_cast<std::uint64_t>(value));
   }
 
   // Records a presence bit and returns it.
-  bool take(bool present) {
+  bool presence(bool present) {
     mask_ |= static_cast<Mask>(present) << bit_++;
     return present;
   }
 
  private:
   // Does not check bounds: begin() and list() reserve enough buffer space.
-  void plain(std::uint64_t value) {
+  void varint(std::uint64_t value) {
     for (; value >= 0x80; value >>= 7U) *at_++ = static_cast<char>(value | 0x80U);
     *at_++ = static_cast<char>(value);
   }
-  void make_room(std::size_t more = 0);
-  void signed_number(std::int64_t value) { plain(zigzag_encode(value)); }
+  void reserve(std::size_t more = 0);
+  void signed_number(std::int64_t value) { varint(zigzag_encode(value)); }
   void next_position(const model::Position& value);
 
   Mask mask_ = 0;
@@ -190,84 +190,88 @@ class Unpacker {
   bool failed() const { return failed_; }
   bool at_end() const { return at_ == end_; }
 
-  void number(std::int64_t& value, std::int64_t usual = 0) { value = take() ? signed_number() : usual; }
+  void number(std::int64_t& value, std::int64_t default_value = 0) {
+    value = presence() ? signed_number() : default_value;
+  }
   void number(std::optional<std::int64_t>& value) {
-    if (take()) value = signed_number();
+    if (presence()) value = signed_number();
   }
-  void count(std::uint64_t& value) { value = take() ? plain() : 0; }
-  void flag(bool& value) { value = take(); }
-  template <class Word>
-  void word(Word& value, Word last) {
-    if (take()) return next_word(value, last);
-    value = Word{};
+  void count(std::uint64_t& value) { value = presence() ? varint() : 0; }
+  void flag(bool& value) { value = presence(); }
+  template <class Enum>
+  void enumeration(Enum& value, Enum last) {
+    if (presence()) return next_enum(value, last);
+    value = Enum{};
   }
-  void near(std::int64_t& value, std::int64_t other) { value = take() ? wrapped(other, 1, signed_number()) : other; }
+  void near(std::int64_t& value, std::int64_t other) {
+    value = presence() ? wrapping_add(other, 1, signed_number()) : other;
+  }
   void near(std::optional<std::int64_t>& value, std::int64_t other) {
-    if (take()) next_to(value.emplace(), other);
+    if (presence()) next_to(value.emplace(), other);
   }
-  void near_count(std::uint64_t& value, std::uint64_t other) { value = take() ? plain() : other; }
+  void near_count(std::uint64_t& value, std::uint64_t other) { value = presence() ? varint() : other; }
   void time(TimeMs& value) {
-    if (take()) next_time(value);
+    if (presence()) next_time(value);
   }
   void time(std::optional<TimeMs>& value) {
-    if (take()) next_time(value.emplace());
+    if (presence()) next_time(value.emplace());
   }
   void position(std::optional<model::Position>& value) {
-    if (take()) value = next_position();
+    if (presence()) value = next_position();
   }
   template <class Part>
   void part(std::optional<Part>& value) {
-    if (!take()) return;
+    if (!presence()) return;
     Part part{};
     part.fields(*this);
     value = std::move(part);
   }
 
-  template <class Items, class Each>
-  void list(Items& items, std::size_t& count, Each each) {
-    count = take() ? plain() : 0;
+  template <class Items, class Visitor>
+  void list(Items& items, std::size_t& count, Visitor visit) {
+    count = presence() ? varint() : 0;
     if (count > items.size()) {
       count = 0;
       return fail();
     }
     typename Items::value_type before{};
     for (std::size_t i = 0; i < count; ++i) {
-      each(*this, items[i], before);
+      visit(*this, items[i], before);
       before = items[i];
     }
   }
-  template <class Item, class Each>
-  void list(std::vector<Item>& items, Each each) {
+  template <class Item, class Visitor>
+  void list(std::vector<Item>& items, Visitor visit) {
     items.clear();
-    if (!take()) return;
-    const auto count = plain();
+    if (!presence()) return;
+    const auto count = varint();
     if (count > static_cast<std::size_t>(end_ - at_)) return fail();
     Item before{};
     for (std::size_t i = 0; i < count; ++i) {
-      each(*this, items.emplace_back(), before);
+      visit(*this, items.emplace_back(), before);
       before = items.back();
     }
   }
 
   void next_time(TimeMs& value) {
-    value = wrapped(last_time_, 1, zigzag_decode(swapped(plain(), poll_code(poll_ms_, last_time_))));
+    value = wrapping_add(last_time_, 1, zigzag_decode(swap_poll_code(varint(), poll_code(poll_ms_, last_time_))));
     if (value != poll_ms_) last_time_ = value;
-    if (value != 0) value = wrapped(value, 1, shift_.count());
+    if (value != 0) value = wrapping_add(value, 1, shift_.count());
   }
-  void next_to(std::int64_t& value, std::int64_t other) { value = wrapped(other, 1, signed_number()); }
-  void next_to(Duration& value, Duration other) { value = Duration{wrapped(other.count(), 1, signed_number())}; }
+  void next_to(std::int64_t& value, std::int64_t other) { value = wrapping_add(other, 1, signed_number()); }
+  void next_to(Duration& value, Duration other) { value = Duration{wrapping_add(other.count(), 1, signed_number())}; }
   void next_text(std::string& value) { value = text(); }
-  template <class Word>
-  void next_word(Word& value, Word last) {
-    const auto number = plain();
+  template <class Enum>
+  void next_enum(Enum& value, Enum last) {
+    const auto number = varint();
     if (number > static_cast<std::uint64_t>(last)) return fail();
-    value = static_cast<Word>(number);
+    value = static_cast<Enum>(number);
   }
-  bool take(bool = false) { return ((mask_ >> bit_++) & 1U) != 0; }
+  bool presence(bool = false) { return ((mask_ >> bit_++) & 1U) != 0; }
 
  private:
   void fail();
-  std::uint64_t plain() {
+  std::uint64_t varint() {
     if (at_ != end_ && static_cast<unsigned char>(*at_) < 0x80) return static_cast<unsigned char>(*at_++);
     return read_varint<std::uint64_t>(64);
   }
@@ -282,7 +286,7 @@ class Unpacker {
     fail();
     return 0;
   }
-  std::int64_t signed_number() { return zigzag_decode(plain()); }
+  std::int64_t signed_number() { return zigzag_decode(varint()); }
   model::Position next_position();
 
   const char* at_;

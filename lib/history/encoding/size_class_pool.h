@@ -17,26 +17,26 @@ class SizeClassPool {
 
   // Rounds up to a size class. allocate() and deallocate() require a size rounded this way.
   static constexpr std::size_t size_of(std::size_t needed) { return (needed + kStep - 1) / kStep * kStep; }
-  char* take(std::size_t size);
-  void give_back(char* piece, std::size_t size);
+  char* allocate(std::size_t size);
+  void deallocate(char* buffer, std::size_t size);
 
   // Bytes currently allocated. reserved_bytes() also includes freed buffers that the pools retain.
-  std::size_t taken_bytes() const { return taken_bytes_; }
-  std::size_t kept_bytes() const { return kept_bytes_; }
+  std::size_t allocated_bytes() const { return allocated_bytes_; }
+  std::size_t reserved_bytes() const { return reserved_bytes_; }
 
  private:
-  struct OfOneSize {
-    explicit OfOneSize(std::size_t size);
+  struct SizeClass {
+    explicit SizeClass(std::size_t size);
     boost::pool<> pool;
-    std::size_t taken = 0;
-    std::size_t most = 0;
+    std::size_t allocated = 0;
+    std::size_t peak = 0;
   };
 
   static constexpr std::size_t kStep = 32;
-  static constexpr std::size_t kPooled = 4096;  // larger buffers are allocated directly from the heap
-  std::array<std::optional<OfOneSize>, kPooled / kStep + 1> pools_;
-  std::size_t taken_bytes_ = 0;
-  std::size_t kept_bytes_ = 0;
+  static constexpr std::size_t kMaxPooledSize = 4096;  // larger buffers are allocated directly from the heap
+  std::array<std::optional<SizeClass>, kMaxPooledSize / kStep + 1> pools_;
+  std::size_t allocated_bytes_ = 0;
+  std::size_t reserved_bytes_ = 0;
 };
 
 }  // namespace tidemark::history

@@ -12,9 +12,9 @@ const CursorHistory* Topic::find(std::string_view cursor) const {
   return at != cursors.end() && at->first == cursor ? &at->second : nullptr;
 }
 
-PackedTopic::Head PackedTopic::head_of(const char* piece) {
+PackedTopic::Head PackedTopic::head_of(const char* buffer) {
   Head head;
-  std::memcpy(&head, piece, sizeof head);
+  std::memcpy(&head, buffer, sizeof head);
   return head;
 }
 
@@ -22,33 +22,33 @@ void PackedTopic::assign(std::string_view name, Head head, std::string_view pack
   head.name = static_cast<std::uint32_t>(name.size());
   head.packed = static_cast<std::uint32_t>(packed.size());
   const auto size = size_of(head);
-  if (!piece_ || bytes() != size) {
-    const auto& deleter = piece_.get_deleter();
-    std::unique_ptr<char[], GiveBack> piece(deleter.pool->take(size), deleter);
-    std::copy(name.begin(), name.end(), piece.get() + sizeof head);
-    std::memcpy(piece.get(), &head, sizeof head);
-    piece_ = std::move(piece);
+  if (!buffer_ || bytes() != size) {
+    const auto& deleter = buffer_.get_deleter();
+    std::unique_ptr<char[], Deleter> buffer(deleter.pool->allocate(size), deleter);
+    std::copy(name.begin(), name.end(), buffer.get() + sizeof head);
+    std::memcpy(buffer.get(), &head, sizeof head);
+    buffer_ = std::move(buffer);
   }
-  std::memcpy(piece_.get(), &head, sizeof head);
-  std::copy(packed.begin(), packed.end(), piece_.get() + sizeof head + head.name);
+  std::memcpy(buffer_.get(), &head, sizeof head);
+  std::copy(packed.begin(), packed.end(), buffer_.get() + sizeof head + head.name);
 }
 
 PackedTopic::PackedTopic(SizeClassPool& pool, std::string_view name, TimeMs seen_ms, std::size_t cursors,
                          std::string_view packed)
-    : piece_(nullptr, {&pool}) {
+    : buffer_(nullptr, {&pool}) {
   assign(name, {seen_ms, 0, 0, static_cast<std::uint32_t>(cursors)}, packed);
 }
 
 void PackedTopic::mark(Saved saved) {
   auto changed = head();
   changed.saved = saved;
-  std::memcpy(piece_.get(), &changed, sizeof changed);
+  std::memcpy(buffer_.get(), &changed, sizeof changed);
 }
 
 void PackedTopic::seen_again(TimeMs now) {
   auto changed = head();
   changed.seen_ms = now;
-  std::memcpy(piece_.get(), &changed, sizeof changed);
+  std::memcpy(buffer_.get(), &changed, sizeof changed);
 }
 
 // Layout: the topic record, followed by a name and a record for each cursor.
@@ -68,15 +68,15 @@ void PackedTopic::pack(Topic& topic, Packer& packer, std::string& scratch) {
 }
 
 bool PackedTopic::unpack(Topic& topic, Duration shift) const {
-  const auto about = head();
+  const auto header = head();
   topic.whole = {};
-  const auto seen_ms = about.seen_ms + shift.count();
+  const auto seen_ms = header.seen_ms + shift.count();
   topic.whole.seen_ms = seen_ms;
-  const bool plausible = about.packed != 0 && about.cursors <= about.packed;
-  topic.cursors.resize(plausible ? about.cursors : 0);  // reuses existing elements to avoid allocations
-  if (!plausible) return about.cursors == 0;
+  const bool plausible = header.packed != 0 && header.cursors <= header.packed;
+  topic.cursors.resize(plausible ? header.cursors : 0);  // reuses existing elements to avoid allocations
+  if (!plausible) return header.cursors == 0;
   Unpacker unpacker(packed());
-  unpacker.first_record(topic.whole, about.seen_ms, shift);
+  unpacker.first_record(topic.whole, header.seen_ms, shift);
   for (auto& [name, history] : topic.cursors) {
     name.assign(unpacker.text());
     unpacker.begin();

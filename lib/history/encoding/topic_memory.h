@@ -29,19 +29,19 @@ struct Topic {
 // A topic's name and encoded history in one buffer. Must not outlive the pool it was allocated from.
 class PackedTopic {
  public:
-  PackedTopic(SizeClassPool& pool, std::string_view name) : piece_(nullptr, {&pool}) { assign(name, {}, {}); }
-  PackedTopic(SizeClassPool& pool, const PackedTopic& other) : piece_(nullptr, {&pool}) {
+  PackedTopic(SizeClassPool& pool, std::string_view name) : buffer_(nullptr, {&pool}) { assign(name, {}, {}); }
+  PackedTopic(SizeClassPool& pool, const PackedTopic& other) : buffer_(nullptr, {&pool}) {
     assign(other.name(), other.head(), other.packed());
   }
   // Recreates a topic from bytes previously returned by packed().
   PackedTopic(SizeClassPool& pool, std::string_view name, TimeMs seen_ms, std::size_t cursors, std::string_view packed);
 
-  std::string_view name() const { return {piece_.get() + sizeof(Head), head().name}; }
+  std::string_view name() const { return {buffer_.get() + sizeof(Head), head().name}; }
   TimeMs seen_ms() const { return head().seen_ms; }
   std::size_t cursors() const { return head().cursors; }
   std::size_t bytes() const { return size_of(head()); }
 
-  std::string_view packed() const { return {piece_.get() + sizeof(Head) + head().name, head().packed}; }
+  std::string_view packed() const { return {buffer_.get() + sizeof(Head) + head().name, head().packed}; }
 
   // Whether the state file has the current bytes. kNot: it does not. kSeen and kMissed: it does, and the topic was
   // present in or missing from the last saved poll, respectively.
@@ -65,18 +65,18 @@ class PackedTopic {
     Saved saved = Saved::kNot;
   };
 
-  struct GiveBack {
+  struct Deleter {
     SizeClassPool* pool;
-    void operator()(char* piece) const { pool->give_back(piece, size_of(head_of(piece))); }
+    void operator()(char* buffer) const { pool->deallocate(buffer, size_of(head_of(buffer))); }
   };
 
-  static Head head_of(const char* piece);
+  static Head head_of(const char* buffer);
   static std::size_t size_of(const Head& head) { return SizeClassPool::size_of(sizeof head + head.name + head.packed); }
 
-  Head head() const { return head_of(piece_.get()); }
+  Head head() const { return head_of(buffer_.get()); }
   void assign(std::string_view name, Head head, std::string_view packed);
 
-  std::unique_ptr<char[], GiveBack> piece_;
+  std::unique_ptr<char[], Deleter> buffer_;
 };
 
 }  // namespace tidemark::history

@@ -22,7 +22,7 @@ struct Sample {
 class SampleWindow {
  public:
   // Adds a sample, unless it is less than half a `window` newer than the previous one.
-  void add(const Sample& look, Duration window);
+  void add(const Sample& sample, Duration window);
   void clear() { count_ = 0; }
 
   // Returns the newest sample taken at or before `at`.
@@ -31,21 +31,21 @@ class SampleWindow {
   std::optional<Sample> oldest() const;
 
   bool operator==(const SampleWindow& other) const {
-    return count_ == other.count_ && std::equal(looks_.begin(), looks_.begin() + count_, other.looks_.begin());
+    return count_ == other.count_ && std::equal(samples_.begin(), samples_.begin() + count_, other.samples_.begin());
   }
 
   template <class Archive>
   void fields(Archive& archive) {
-    archive.list(looks_, count_, [](Archive& each, Sample& look, const Sample& before) {
-      each.next_time(look.at);
-      each.next_to(look.value, before.value);
-      each.next_to(look.counter, before.counter);
+    archive.list(samples_, count_, [](Archive& nested, Sample& sample, const Sample& before) {
+      nested.next_time(sample.at);
+      nested.next_to(sample.value, before.value);
+      nested.next_to(sample.counter, before.counter);
     });
   }
 
  private:
-  static constexpr std::size_t kLooks = 3;  // one sample per half window, plus one older than the window
-  std::array<Sample, kLooks> looks_{};
+  static constexpr std::size_t kCapacity = 3;  // one sample per half window, plus one older than the window
+  std::array<Sample, kCapacity> samples_{};
   std::size_t count_ = 0;  // number of valid samples, which are ordered oldest first
 };
 

@@ -25,7 +25,7 @@ void Series::add(TimeMs at, std::int64_t value, Duration window) {
   slot_ms_ = std::max<std::int64_t>(window.count() / kSlots, 1);
   if (last_.at != 0) spread(last_.at, std::min(at, last_.at + slot_ms_));
   last_ = {at, value};
-  forget(at - window.count());
+  drop_before(at - window.count());
 }
 
 // Adds the last sample's value to the time-weighted means of the slots between `from` and `to`.
@@ -51,8 +51,8 @@ Point Series::open_point() const { return {slot_end_ - rounded(middle_ms_), roun
 void Series::close() {
   if (seen_ms_ == 0) return;
   const auto [at, value] = open_point();
-  const bool goes_on = !runs_.empty() && runs_.back().value == value && at - runs_.back().last <= slot_ms_ * 3 / 2;
-  if (goes_on) {
+  const bool continues = !runs_.empty() && runs_.back().value == value && at - runs_.back().last <= slot_ms_ * 3 / 2;
+  if (continues) {
     runs_.back().last = at;
   } else {
     runs_.push_back({at, at, value});
@@ -61,7 +61,7 @@ void Series::close() {
   mean_ = middle_ms_ = 0;
 }
 
-void Series::forget(TimeMs before) {
+void Series::drop_before(TimeMs before) {
   std::erase_if(runs_, [&](const Run& run) { return run.last < before; });
   if (!runs_.empty() && runs_.front().first < before) {
     auto& first = runs_.front().first;
@@ -80,10 +80,10 @@ void Series::shift(Duration by) {
 }
 
 std::vector<Point> Series::points() const {
-  constexpr auto kMost = static_cast<std::size_t>(2 * kSlots);  // bounds the output if the stored runs are corrupt
+  constexpr auto kMaxPoints = static_cast<std::size_t>(2 * kSlots);  // bounds the output if the stored runs are corrupt
   std::vector<Point> points;
   for (const auto& run : runs_) {
-    for (auto at = run.first; at + slot_ms_ / 2 < run.last && points.size() < kMost; at += slot_ms_) {
+    for (auto at = run.first; at + slot_ms_ / 2 < run.last && points.size() < kMaxPoints; at += slot_ms_) {
       points.push_back({at, run.value});
     }
     points.push_back({run.last, run.value});
@@ -102,10 +102,10 @@ void Series::fields(Archive& archive) {
   archive.time(last_.at);
   archive.number(last_.value);
   archive.number(slot_ms_);
-  archive.list(runs_, [](Archive& each, Run& run, const Run& before) {
-    each.next_time(run.first);
-    each.next_time(run.last);
-    each.next_to(run.value, before.value);
+  archive.list(runs_, [](Archive& nested, Run& run, const Run& before) {
+    nested.next_time(run.first);
+    nested.next_time(run.last);
+    nested.next_to(run.value, before.value);
   });
   archive.near(slot_end_, last_.at);
   archive.number(seen_ms_);
@@ -128,15 +128,17 @@ bool Series::unpack(std::string_view bytes) {
   unpacker.start(0);
   unpacker.begin();
   fields(unpacker);
-  constexpr auto kFar = std::numeric_limits<std::int64_t>::max() / 4;
-  const auto near = [](std::int64_t time) { return time >= 0 && time < kFar; };
-  const auto whole = [](double number) { return std::abs(number) < static_cast<double>(kFar); };  // also rejects NaN
+  constexpr auto kMaxValue = std::numeric_limits<std::int64_t>::max() / 4;
+  const auto near = [](std::int64_t time) { return time >= 0 && time < kMaxValue; };
+  const auto whole = [](double number) {
+    return std::abs(number) < static_cast<double>(kMaxValue);
+  };  // also rejects NaN
   const auto in_order = [&](const Run& run) { return near(run.first) && near(run.last) && run.first <= run.last; };
-  const bool sound = !unpacker.failed() && unpacker.at_end() && near(last_.at) && near(slot_end_) && near(slot_ms_) &&
+  const bool valid = !unpacker.failed() && unpacker.at_end() && near(last_.at) && near(slot_end_) && near(slot_ms_) &&
                      near(seen_ms_) && whole(mean_) && whole(middle_ms_) && middle_ms_ >= 0 &&
                      (slot_ms_ > 0 || runs_.empty()) && std::all_of(runs_.begin(), runs_.end(), in_order);
-  if (!sound) *this = {};
-  return sound;
+  if (!valid) *this = {};
+  return valid;
 }
 
 }  // namespace tidemark::history

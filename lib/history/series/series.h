@@ -61,7 +61,7 @@ class Series {
 
   void spread(TimeMs from, TimeMs to);
   void close();
-  void forget(TimeMs before);
+  void drop_before(TimeMs before);
   Point open_point() const;
 
   std::int64_t slot_ms_ = 0;

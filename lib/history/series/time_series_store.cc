@@ -9,8 +9,8 @@ namespace tidemark::history {
 bool TimeSeriesStore::add(std::string_view name, TimeMs at, std::int64_t value, Duration window, Priority priority) {
   auto known = all_.find(name);
   if (known == all_.end()) {
-    if (all_.size() >= (priority == Priority::kHigh ? most_ : most_ - most_ / 10)) {
-      ++refused_;
+    if (all_.size() >= (priority == Priority::kHigh ? capacity_ : capacity_ - capacity_ / 10)) {
+      ++rejected_;
       return false;
     }
     known = all_.emplace(name, Series{}).first;
@@ -26,19 +26,19 @@ const Series* TimeSeriesStore::find(std::string_view name) const {
 
 void TimeSeriesStore::evict_expired(TimeMs now, Duration keep) {
   std::erase_if(all_, [&](const auto& item) { return now - item.second.last_ms() > keep.count(); });
-  if (refused_ > 0) make_room(now);
+  if (rejected_ > 0) evict_stale(now);
 }
 
 // Evicts one stale series per rejected sample, oldest first. A series is stale after a day, so short outages evict
 // nothing.
-void TimeSeriesStore::make_room(TimeMs now) {
-  constexpr Duration kUnseen{24LL * 3600000};
-  std::vector<decltype(all_)::iterator> unseen;
+void TimeSeriesStore::evict_stale(TimeMs now) {
+  constexpr Duration kStaleAfter{24LL * 3600000};
+  std::vector<decltype(all_)::iterator> stale;
   for (auto item = all_.begin(); item != all_.end(); ++item) {
-    if (now - item->second.last_ms() > kUnseen.count()) unseen.push_back(item);
+    if (now - item->second.last_ms() > kStaleAfter.count()) stale.push_back(item);
   }
-  std::ranges::stable_sort(unseen, {}, [](const auto& item) { return item->second.last_ms(); });
-  for (std::size_t i = 0; i < std::min(refused_, unseen.size()); ++i) all_.erase(unseen[i]);
+  std::ranges::stable_sort(stale, {}, [](const auto& item) { return item->second.last_ms(); });
+  for (std::size_t i = 0; i < std::min(rejected_, stale.size()); ++i) all_.erase(stale[i]);
 }
 
 void TimeSeriesStore::shift(Duration by) {
@@ -57,7 +57,7 @@ void TimeSeriesStore::each(const std::function<void(std::string_view, const Seri
 }
 
 void TimeSeriesStore::put(std::string_view name, Series series) {
-  if (all_.size() < most_) all_.insert_or_assign(std::string(name), std::move(series));
+  if (all_.size() < capacity_) all_.insert_or_assign(std::string(name), std::move(series));
 }
 
 }  // namespace tidemark::history

@@ -19,8 +19,8 @@ class TimeSeriesStore {
   enum class Priority { kHigh, kLow };
 
   // `capacity` is the maximum number of series. 20,000 constantly changing series use tens of megabytes.
-  explicit TimeSeriesStore(std::size_t most) : most_(most) {}
-  void limit(std::size_t most) { most_ = most; }
+  explicit TimeSeriesStore(std::size_t capacity) : capacity_(capacity) {}
+  void limit(std::size_t capacity) { capacity_ = capacity; }
 
   // Adds a sample to the named series. Returns false if the series is new and the store is full.
   bool add(std::string_view name, TimeMs at, std::int64_t value, Duration window, Priority priority = Priority::kHigh);
@@ -36,7 +36,7 @@ class TimeSeriesStore {
 
   std::size_t size() const { return all_.size(); }
   // Returns and resets the number of samples rejected because the store was full.
-  std::size_t release_rejected_count() { return std::exchange(refused_, 0); }
+  std::size_t release_rejected_count() { return std::exchange(rejected_, 0); }
   std::size_t bytes() const;
 
   bool operator==(const TimeSeriesStore& other) const { return all_ == other.all_; }
@@ -46,11 +46,11 @@ class TimeSeriesStore {
   void put(std::string_view name, Series series);
 
  private:
-  void make_room(TimeMs now);
+  void evict_stale(TimeMs now);
 
-  std::size_t most_;
+  std::size_t capacity_;
   std::map<std::string, Series, std::less<>> all_;
-  std::size_t refused_ = 0;
+  std::size_t rejected_ = 0;
 };
 
 }  // namespace tidemark::history

@@ -15,7 +15,7 @@ constexpr std::int64_t kEntryMetadata = 20;
 
 // Returns an upper bound on the storage used by the messages published since the topic was loaded.
 std::int64_t stored_bytes(const model::TopicView& topic) {
-  return wrapped(*topic.bytes_in, kEntryMetadata, topic.messages_in.value_or(0));
+  return wrapping_add(*topic.bytes_in, kEntryMetadata, topic.messages_in.value_or(0));
 }
 
 bool exceed(std::int64_t grown, std::int64_t published) {
@@ -23,42 +23,43 @@ bool exceed(std::int64_t grown, std::int64_t published) {
 }
 
 // True if the topic has stayed loaded since `at`. A reload would have reopened its cursors and created a new ledger.
-bool is_load_of(const model::TopicView& topic, TimeMs at) {
-  const auto by = [at](const std::optional<TimeMs>& made) { return made && *made > 0 && *made <= at; };
+bool loaded_since(const model::TopicView& topic, TimeMs at) {
+  const auto by = [at](const std::optional<TimeMs>& created) { return created && *created > 0 && *created <= at; };
   return by(topic.epoch_started_ms) || (topic.ledger_open && by(topic.last_ledger_created_ms));
 }
 
 }  // namespace
 
-std::int64_t Growth::grown() const { return wrapped(newest_.total, -1, first_.total); }
-std::int64_t Growth::published() const { return wrapped(newest_.published, -1, first_.published); }
+std::int64_t Growth::grown() const { return wrapping_add(newest_.total, -1, first_.total); }
+std::int64_t Growth::published() const { return wrapping_add(newest_.published, -1, first_.published); }
 
 bool Growth::exceeds() const { return exceed(grown(), published()); }
 
 // Moves the baseline so that changes between the previous sample and `now` are ignored.
-void Growth::pass_over(const Sample& now) {
-  first_.total = wrapped(now.total, -1, grown());
-  first_.published = wrapped(now.published, -1, published());
+void Growth::skip_interval(const Sample& now) {
+  first_.total = wrapping_add(now.total, -1, grown());
+  first_.published = wrapping_add(now.published, -1, published());
   risen_ms_ += now.at - newest_.at;
 }
 
 // The measurement restarts when storage shrinks or when publishing explains the growth for a whole window. A possible
 // topic reload also restarts it, unless unexplained growth is already being reported.
-void Growth::observe(const model::TopicView& topic, Duration window, Duration apart) {
+void Growth::observe(const model::TopicView& topic, Duration window, Duration max_gap) {
   const auto at = std::max(topic.broker_stats_at_ms, topic.stats_at_ms);
   if (!topic.total_bytes || !topic.bytes_in || at <= newest_.at) return;
   const Sample now{at, *topic.total_bytes, stored_bytes(topic)};
-  const bool read = at - topic.internal_at_ms <= apart.count();
-  const bool watched = at - newest_.at <= apart.count() || (read && is_load_of(topic, newest_.at));
-  const bool comparable = watched && topic.epoch == epoch_ && now.published >= newest_.published;
-  const bool anew = now.total < newest_.total || (!comparable && !unexplained(window));
-  const bool rises = exceed(wrapped(now.total, -1, newest_.total), wrapped(now.published, -1, newest_.published));
+  const bool read = at - topic.internal_at_ms <= max_gap.count();
+  const bool continuous = at - newest_.at <= max_gap.count() || (read && loaded_since(topic, newest_.at));
+  const bool comparable = continuous && topic.epoch == epoch_ && now.published >= newest_.published;
+  const bool restart = now.total < newest_.total || (!comparable && !unexplained(window));
+  const bool rises =
+      exceed(wrapping_add(now.total, -1, newest_.total), wrapping_add(now.published, -1, newest_.published));
   if (comparable && rises) risen_ms_ = at;
-  if (!comparable && !anew) pass_over(now);
+  if (!comparable && !restart) skip_interval(now);
   newest_ = now;
   epoch_ = topic.epoch;
   const bool explained = at - first_.at >= window.count() && !exceeds();
-  if (!anew && !explained && at - risen_ms_ < window.count()) return;
+  if (!restart && !explained && at - risen_ms_ < window.count()) return;
   first_ = newest_;
   risen_ms_ = at;
 }

@@ -13,7 +13,7 @@ class Growth {
  public:
   // Updates from the topic's stats if they are new. Samples more than `max_gap` apart are compared only if the topic is
   // known to have stayed loaded between them.
-  void observe(const model::TopicView& topic, Duration window, Duration apart);
+  void observe(const model::TopicView& topic, Duration window, Duration max_gap);
 
   // Storage growth and published bytes since `since_ms`.
   struct Unexplained {
@@ -30,7 +30,7 @@ class Growth {
   template <class Archive>
   void fields(Archive& archive) {
     archive.count(epoch_);
-    if (!archive.take(newest_.at != 0)) return;
+    if (!archive.presence(newest_.at != 0)) return;
     archive.next_time(newest_.at);
     archive.next_time(first_.at);
     archive.next_time(risen_ms_);
@@ -52,7 +52,7 @@ class Growth {
   std::int64_t grown() const;
   std::int64_t published() const;
   bool exceeds() const;
-  void pass_over(const Sample& now);
+  void skip_interval(const Sample& now);
 
   std::uint64_t epoch_ = 0;
   Sample first_;  // baseline from which growth is measured

@@ -19,7 +19,7 @@ struct LastFinding {
   template <class Archive>
   void fields(Archive& archive) {
     archive.next_text(rule);
-    archive.next_word(severity, model::Severity::kCritical);
+    archive.next_enum(severity, model::Severity::kCritical);
     archive.next_time(since_ms);
   }
 };

@@ -6,7 +6,7 @@
 namespace tidemark::history {
 
 void ReclaimTracker::follow(const model::TopicView& topic, std::int64_t bound, std::optional<std::int64_t> all_bytes) {
-  document_ms_ = std::max(document_ms_, topic.internal_at_ms);
+  response_ms_ = std::max(response_ms_, topic.internal_at_ms);
   bound_ = bound;
   all_bytes_ = all_bytes;
   settled_bytes_ = std::max(settled_bytes_, freed_bytes_);
@@ -14,14 +14,14 @@ void ReclaimTracker::follow(const model::TopicView& topic, std::int64_t bound, s
 }
 
 void ReclaimTracker::observe(const model::TopicView& topic) {
-  if (topic.internal_at_ms <= document_ms_) return;
-  document_ms_ = topic.internal_at_ms;
+  if (topic.internal_at_ms <= response_ms_) return;
+  response_ms_ = topic.internal_at_ms;
   for (const auto& ledger : topic.deleted_ledgers) freed_bytes_ += ledger.id < bound_ ? ledger.bytes.value_or(0) : 0;
   count_kept(topic);
 }
 
 void ReclaimTracker::add_due(std::optional<std::int64_t> bytes) {
-  if (!bytes) untold_ = true;
+  if (!bytes) due_unknown_ = true;
   const auto due = bytes.value_or(0);
   due_bytes_ += due;
   settled_bytes_ += due;

@@ -25,7 +25,7 @@ class ReclaimTracker {
 
   std::optional<std::int64_t> all_bytes() const { return all_bytes_; }
   // Total bytes that past subscription deletions were expected to free. Empty if any amount was unknown.
-  std::optional<std::int64_t> due_bytes() const { return untold_ ? std::nullopt : std::optional(due_bytes_); }
+  std::optional<std::int64_t> due_bytes() const { return due_unknown_ ? std::nullopt : std::optional(due_bytes_); }
   std::int64_t freed_bytes() const { return freed_bytes_; }
   // The part of freed_bytes() that was in the open ledger, which only deleting the topic can free.
   std::int64_t freed_open_bytes() const { return freed_open_bytes_; }
@@ -37,7 +37,7 @@ class ReclaimTracker {
   // Serializes the members; see history/encoding/packing.h.
   template <class Archive>
   void fields(Archive& archive) {
-    archive.time(document_ms_);
+    archive.time(response_ms_);
     archive.number(bound_);
     archive.number(freed_bytes_);
     archive.number(kept_bytes_);
@@ -46,13 +46,13 @@ class ReclaimTracker {
     archive.number(all_bytes_);
     archive.number(due_bytes_);
     archive.number(settled_bytes_);
-    archive.flag(untold_);
+    archive.flag(due_unknown_);
   }
 
  private:
   void count_kept(const model::TopicView& topic);
 
-  TimeMs document_ms_ = 0;
+  TimeMs response_ms_ = 0;
   std::int64_t bound_ = 0;
   std::int64_t freed_bytes_ = 0;
   std::int64_t kept_bytes_ = 0;  // size of the tracked ledgers that still exist
@@ -61,7 +61,7 @@ class ReclaimTracker {
   std::optional<std::int64_t> all_bytes_;
   std::int64_t due_bytes_ = 0;
   std::int64_t settled_bytes_ = 0;
-  bool untold_ = false;
+  bool due_unknown_ = false;
 };
 
 }  // namespace tidemark::history

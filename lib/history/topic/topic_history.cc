@@ -14,8 +14,8 @@ bool needs(const model::TopicView& topic, const model::CursorView& cursor, std::
 
 }  // namespace
 
-void TopicHistory::observe(const model::TopicView& topic, Duration growth_window, Duration apart) {
-  growth.observe(topic, growth_window, apart);
+void TopicHistory::observe(const model::TopicView& topic, Duration growth_window, Duration max_gap) {
+  growth.observe(topic, growth_window, max_gap);
   observe_producers(topic);
   observe_ledgers(topic);
   if (reclaim) reclaim->observe(topic);
@@ -34,8 +34,8 @@ void TopicHistory::observe_producers(const model::TopicView& topic) {
   if (!topic.publishers || at <= producers_ms_) return;
   const auto published = topic.messages_in.value_or(0);
   const bool silent = topic.epoch == epoch_ ? published == messages_in_ : published == 0;
-  const bool nobody = *topic.publishers == 0;
-  if (!nobody) {
+  const bool no_producers = *topic.publishers == 0;
+  if (!no_producers) {
     no_producer_since_ms_.reset();
   } else if (!no_producer_since_ms_ || !silent) {
     no_producer_since_ms_ = at;
@@ -66,11 +66,11 @@ void TopicHistory::observe_ledgers(const model::TopicView& topic) {
 
 // An unloaded topic does not report the size of its last ledger, so the last known size is kept.
 void TopicHistory::observe_last_ledger(const model::Ledger& last) {
-  const bool told = last.entries && last.bytes;
-  if (!told && last.id == last_ledger_) return;
+  const bool reported = last.entries && last.bytes;
+  if (!reported && last.id == last_ledger_) return;
   last_ledger_ = last.id;
-  last_entries_ = told ? last.entries : std::nullopt;
-  last_bytes_ = told ? last.bytes : std::nullopt;
+  last_entries_ = reported ? last.entries : std::nullopt;
+  last_bytes_ = reported ? last.bytes : std::nullopt;
 }
 
 std::optional<model::Ledger> TopicHistory::last_ledger() const {

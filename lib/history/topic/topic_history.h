@@ -19,13 +19,13 @@ namespace tidemark::history {
 class TopicHistory {
  public:
   // Updates from any new data in `topic`. The two durations are passed to Growth::observe().
-  void observe(const model::TopicView& topic, Duration growth_window, Duration apart);
+  void observe(const model::TopicView& topic, Duration growth_window, Duration max_gap);
 
   // Returns since when the topic has had no producers and no new messages, or nullopt if it has producers.
   std::optional<TimeMs> no_producer_since() const { return no_producer_since_ms_; }
 
   // Last time the producer count was read or the topic was confirmed unloaded; 0 if never.
-  TimeMs watched_ms() const { return producers_ms_; }
+  TimeMs monitored_ms() const { return producers_ms_; }
 
   // Returns when a ledger without a reported close time was first seen closed, or nullopt if the rollover was not
   // observed.
@@ -73,13 +73,14 @@ class TopicHistory {
     growth.fields(archive);
     bound.fields(archive);
     archive.part(reclaim);
-    archive.list(closings_, [](Archive& each, auto& closing, const auto& before) {
-      each.next_to(closing.first, before.first);
-      each.next_time(closing.second);
+    archive.list(closings_, [](Archive& nested, auto& closing, const auto& before) {
+      nested.next_to(closing.first, before.first);
+      nested.next_time(closing.second);
     });
     archive.number(last_entries_);
     archive.number(last_bytes_);
-    archive.list(last_findings, [](Archive& each, LastFinding& one, const auto& /*before*/) { one.fields(each); });
+    archive.list(last_findings,
+                 [](Archive& nested, LastFinding& item, const auto& /*before*/) { item.fields(nested); });
   }
 
  private:

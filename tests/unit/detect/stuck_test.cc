@@ -252,14 +252,14 @@ TEST_CASE("a replicator is stalled if it is disconnected or stops while its back
     cursor.backlog_entries = 0;
     bench.state(kStart, {103, 49});
     bench.state(kStart + kHour, {103, 49});
-    const auto swept = [&](int minute, std::int64_t backlog) {
+    const auto broker_stats = [&](int minute, std::int64_t backlog) {
       cursor.backlog_entries = backlog;
       cursor.backlog_at_ms = kStart + kHour + minute * kMinute;
       return bench.poll(cursor.backlog_at_ms, {103, 49}, 0, false).cursors.at(0).state;
     };
-    CHECK(swept(30, 1) == State::kOk);
-    CHECK(swept(31, 0) == State::kOk);
-    for (int minute = 32; minute < 60; ++minute) CHECK(swept(minute, minute) == State::kOk);
+    CHECK(broker_stats(30, 1) == State::kOk);
+    CHECK(broker_stats(31, 0) == State::kOk);
+    for (int minute = 32; minute < 60; ++minute) CHECK(broker_stats(minute, minute) == State::kOk);
     bench.seen.topic.refresh_interval = Duration{0};
     CHECK(bench.state(kStart + 2 * kHour, {103, 49}) == State::kStalled);
   }
@@ -459,7 +459,7 @@ TEST_CASE("consumers that do not keep up are reported as lagging") {
 TEST_CASE("delayed messages published since the last topic stats do not count as lag") {
   Bench bench;
   auto& cursor = bench.seen.cursor;
-  const auto sweep = [&](int minute, std::int64_t backlog) {
+  const auto broker_stats = [&](int minute, std::int64_t backlog) {
     cursor.backlog_entries = backlog;
     cursor.backlog_at_ms = cursor.consumers_at_ms = cursor.position_at_ms = kStart + minute * kMinute;
     bench.seen.topic.messages_in = 1000 + 60 * minute;
@@ -473,20 +473,20 @@ TEST_CASE("delayed messages published since the last topic stats do not count as
   };
   // Only five messages are due.
   CHECK(statistics(0, 600, 595) == State::kOk);
-  for (int minute = 1; minute < 120; ++minute) CHECK(sweep(minute, 600 + 10 * minute) == State::kOk);
+  for (int minute = 1; minute < 120; ++minute) CHECK(broker_stats(minute, 600 + 10 * minute) == State::kOk);
   CHECK(statistics(120, 1800, 1795) == State::kOk);
 
   // Topic stats show a due backlog. The state stays `lagging` until newer topic stats contradict it.
   CHECK(statistics(160, 1900, 600) == State::kLagging);
-  CHECK(sweep(161, 1910) == State::kLagging);
-  CHECK(sweep(170, 1800) == State::kLagging);
+  CHECK(broker_stats(161, 1910) == State::kLagging);
+  CHECK(broker_stats(170, 1800) == State::kLagging);
   // A backlog below an outdated delayed count must not switch the state to `delayed`.
-  CHECK(sweep(170, 590) == State::kLagging);
+  CHECK(broker_stats(170, 590) == State::kLagging);
   CHECK(statistics(171, 600, 600) == State::kDelayed);
-  CHECK(sweep(172, 610) == State::kDelayed);
-  CHECK(sweep(173, 590) == State::kDelayed);
+  CHECK(broker_stats(172, 610) == State::kDelayed);
+  CHECK(broker_stats(173, 590) == State::kDelayed);
   CHECK(statistics(180, 610, 600) == State::kOk);
-  CHECK(sweep(181, 590) == State::kOk);
+  CHECK(broker_stats(181, 590) == State::kOk);
 }
 
 }  // namespace stuck_test

@@ -19,10 +19,10 @@ namespace {
 constexpr std::string_view kTopic = "persistent://acme/shop/orders";
 
 history::HistoryOptions small(std::size_t max_bytes, std::size_t max_removed) {
-  history::HistoryOptions tuning;
-  tuning.max_bytes = max_bytes;
-  tuning.max_removed = max_removed;
-  return tuning;
+  history::HistoryOptions options;
+  options.max_bytes = max_bytes;
+  options.max_removed = max_removed;
+  return options;
 }
 
 std::shared_ptr<model::TopicView> topic_of(const std::string& name, std::vector<std::string> cursors, TimeMs now) {
@@ -61,9 +61,9 @@ void poll(history::History& history, TimeMs now, const std::vector<std::shared_p
 }
 
 std::vector<std::string> names(const std::string& front, std::size_t count) {
-  std::vector<std::string> made;
-  for (std::size_t i = 0; i < count; ++i) made.push_back(front + std::to_string(i));
-  return made;
+  std::vector<std::string> result;
+  for (std::size_t i = 0; i < count; ++i) result.push_back(front + std::to_string(i));
+  return result;
 }
 
 std::vector<std::string> with_old(std::vector<std::string> cursors) {
@@ -147,8 +147,8 @@ TEST_CASE("cursors deleted in the same poll are evicted down to the limit") {
 }
 
 TEST_CASE("new cursors are untracked while the memory limit is reached") {
-  constexpr std::size_t kMost = 20000;
-  history::History history(small(kMost, 0));
+  constexpr std::size_t kMax = 20000;
+  history::History history(small(kMax, 0));
   const std::string topic(kTopic);
   poll(history, kStart, {topic_of(topic, {"old"}, kStart)});
   TimeMs now = kStart;
@@ -158,7 +158,7 @@ TEST_CASE("new cursors are untracked while the memory limit is reached") {
     for (auto& name : names("s" + std::to_string(100 + i) + "-", 20)) listed.push_back(name);
     poll(history, now,
          {topic_of(topic, listed, now), topic_of("persistent://acme/shop/t" + std::to_string(i), {"s"}, now)});
-    CHECK(history.bytes() <= kMost + kMost / 5);  // tracked cursors may still grow
+    CHECK(history.bytes() <= kMax + kMax / 5);  // tracked cursors may still grow
   }
   const auto refused = history.release_overflow();
   CHECK(refused.cursors > 1000);
@@ -219,7 +219,7 @@ TEST_CASE("deleted cursors are evicted for live ones unless they track reclaimed
   }
   const auto known = history.all_of(topic)->cursors;
   const auto of_second =
-      std::count_if(known.begin(), known.end(), [](const auto& one) { return one.first.starts_with("second-"); });
+      std::count_if(known.begin(), known.end(), [](const auto& entry) { return entry.first.starts_with("second-"); });
   CHECK(of_second == 400);
   CHECK(history.find(topic, "leftover"));
   CHECK(history.bytes() < 25000);

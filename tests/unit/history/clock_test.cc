@@ -4,7 +4,7 @@
 #include "history/encoding/packing.h"
 #include "history/history.h"
 #include "support/catch.h"
-#include "unit/history/documents.h"
+#include "unit/history/random_topic.h"
 #include "unit/history/topics.h"
 
 namespace clock_test {
@@ -52,11 +52,11 @@ TEST_CASE("all stored timestamps are shifted when the local clock jumps forward"
   right.adjust_to_clock({kStart, Duration{0}});
   set.adjust_to_clock({kStart - kBehind, Duration{kBehind}});
   for (const auto& [history, from] : {std::pair{&right, kStart}, std::pair{&set, kStart - kBehind}}) {
-    Documents documents(5);
+    RandomTopic generator(5);
     for (int poll = 0; poll < 50; ++poll) {
       model::Snapshot snapshot;
       snapshot.at_ms = from + poll * kMinute;
-      snapshot.topics = {documents.at(snapshot.at_ms)};
+      snapshot.topics = {generator.at(snapshot.at_ms)};
       history->observe(snapshot);
       history->series().add("disk", snapshot.at_ms, poll, Duration{kDay});
     }
@@ -70,13 +70,13 @@ TEST_CASE("all stored timestamps are shifted when the local clock jumps forward"
   int topics = 0;
   right.for_each_packed([&](const history::PackedTopic& topic) {
     ++topics;
-    history::Topic one;
-    REQUIRE(topic.unpack(one));
+    history::Topic expected;
+    REQUIRE(topic.unpack(expected));
     const auto other = set.all_of(topic.name());
     REQUIRE(other.has_value());
-    CHECK(other->whole.seen_ms == one.whole.seen_ms);
-    CHECK(other->whole == one.whole);
-    CHECK(other->cursors == one.cursors);
+    CHECK(other->whole.seen_ms == expected.whole.seen_ms);
+    CHECK(other->whole == expected.whole);
+    CHECK(other->cursors == expected.cursors);
   });
   CHECK(topics == 1);
   CHECK(set.series().find("disk")->last_ms() == right.series().find("disk")->last_ms());

@@ -400,22 +400,22 @@ TEST_CASE("passing entries younger than the TTL across a reload is activity") {
 }
 
 TEST_CASE("SampleWindow keeps a sample that is at least one window old") {
-  SampleWindow trail;
+  SampleWindow samples;
   const Duration window{10 * kMinute};
-  CHECK_FALSE(trail.before(kStart));
+  CHECK_FALSE(samples.before(kStart));
   for (TimeMs at = kStart; at <= kStart + kHour; at += kMinute) {
-    trail.add({at, at - kStart}, window);
-    const auto look = trail.before(at - window.count());
+    samples.add({at, at - kStart}, window);
+    const auto sample = samples.before(at - window.count());
     if (at - kStart < window.count()) {
-      CHECK_FALSE(look);
+      CHECK_FALSE(sample);
     } else {
-      REQUIRE(look.has_value());
-      CHECK(at - look->at >= window.count());
-      CHECK(at - look->at <= 2 * window.count());
+      REQUIRE(sample.has_value());
+      CHECK(at - sample->at >= window.count());
+      CHECK(at - sample->at <= 2 * window.count());
     }
   }
-  trail.clear();
-  CHECK_FALSE(trail.newest());
+  samples.clear();
+  CHECK_FALSE(samples.newest());
 }
 
 TEST_CASE("ActivityGaps does not count continuous activity as a pause") {

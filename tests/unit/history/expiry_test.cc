@@ -18,15 +18,15 @@ struct Sample {
   std::uint64_t epoch = 0;
 };
 
-void show(Expiry& expiry, TimeMs at, const Sample& look, const char* type = "Shared") {
+void show(Expiry& expiry, TimeMs at, const Sample& sample, const char* type = "Shared") {
   OneCursor seen;
   seen.at(at, {101, 9});
-  seen.topic.epoch = look.epoch;
+  seen.topic.epoch = sample.epoch;
   seen.cursor.type = type;
-  seen.cursor.delayed_entries = look.delayed;
-  seen.cursor.backlog_entries = look.backlog;
-  seen.cursor.expired_total = look.expired;
-  seen.cursor.messages_out = look.sent;
+  seen.cursor.delayed_entries = sample.delayed;
+  seen.cursor.backlog_entries = sample.backlog;
+  seen.cursor.expired_total = sample.expired;
+  seen.cursor.messages_out = sample.sent;
   expiry.observe(seen.topic, seen.cursor, kCheck);
 }
 

@@ -26,11 +26,11 @@ std::string read_data(const std::string& name) {
   return text;
 }
 
-constexpr model::Position kPlace{101, 19};
+constexpr model::Position kPosition{101, 19};
 
-history::ExportedCursors of_one(std::vector<Exported> claims, TimeMs asked) {
+history::ExportedCursors exports_of(std::vector<Exported> exports, TimeMs queried_ms) {
   history::ExportedCursors exported;
-  exported.topics["persistent://acme/shop/orders"] = {asked, {{"sub", std::move(claims)}}};
+  exported.topics["persistent://acme/shop/orders"] = {queried_ms, {{"sub", std::move(exports)}}};
   return exported;
 }
 
@@ -48,16 +48,16 @@ model::Snapshot snapshot_of(const OneCursor& seen, TimeMs now) {
 }
 
 // Returns the activity bounds of a new cursor after restoring the given exported samples.
-history::LastActivity after(const OneCursor& seen, std::vector<Exported> claims) {
+history::LastActivity after(const OneCursor& seen, std::vector<Exported> exports) {
   history::History history;
-  history.expect(of_one(std::move(claims), kStart));
+  history.expect(exports_of(std::move(exports), kStart));
   history.observe(snapshot_of(seen, seen.cursor.position_at_ms));
   return activity_of(history, seen);
 }
 
-OneCursor standing() {
+OneCursor idle_cursor() {
   OneCursor seen;
-  seen.at(kStart, kPlace);
+  seen.at(kStart, kPosition);
   seen.cursor.cursor_ledger_last_entry = 5;  // prevents the topic load time from bounding the age
   return seen;
 }
@@ -65,166 +65,167 @@ OneCursor standing() {
 }  // namespace
 
 TEST_CASE("an exported age is restored if the position is unchanged") {
-  const auto known = after(standing(), {{kStart - kMinute, kPlace, kStart - 21 * kDay, kStart - 20 * kDay}});
+  const auto known = after(idle_cursor(), {{kStart - kMinute, kPosition, kStart - 21 * kDay, kStart - 20 * kDay}});
   CHECK(known.latest == kStart - 20 * kDay);
   CHECK(known.latest_source == "an earlier export");
   CHECK(known.earliest == kStart - 21 * kDay);
 }
 
 TEST_CASE("an exported age is restored for an equivalent position") {
-  const auto known = after(standing().at(kStart, {102, -1}), {{kStart, {{101, 99}}, {}, kStart - 20 * kDay}});
+  const auto known = after(idle_cursor().at(kStart, {102, -1}), {{kStart, {{101, 99}}, {}, kStart - 20 * kDay}});
   CHECK(known.latest == kStart - 20 * kDay);
 }
 
 TEST_CASE("simultaneous exports with different positions are both ignored") {
-  const Exported here{kStart - kMinute, kPlace, kStart - 21 * kDay, kStart - 20 * kDay};
+  const Exported here{kStart - kMinute, kPosition, kStart - 21 * kDay, kStart - 20 * kDay};
   auto there = here;
   there.mark_delete->entry_id += 1;
-  const auto alone = after(standing(), {});
-  CHECK(after(standing(), {here, there}).latest == alone.latest);
-  CHECK(after(standing(), {there, here}).latest == alone.latest);
+  const auto alone = after(idle_cursor(), {});
+  CHECK(after(idle_cursor(), {here, there}).latest == alone.latest);
+  CHECK(after(idle_cursor(), {there, here}).latest == alone.latest);
 }
 
 TEST_CASE("shift moves all exported timestamps") {
-  auto all =
-      of_one({{kStart, kPlace, kStart - 2 * kDay, kStart - kDay}, {kStart - kDay, kPlace, {}, kStart - kDay}}, kStart);
-  auto later = of_one({{kStart + kHour, kPlace, kStart - 2 * kDay + kHour, kStart - kDay + kHour},
-                       {kStart - kDay + kHour, kPlace, {}, kStart - kDay + kHour}},
-                      kStart + kHour);
+  auto all = exports_of(
+      {{kStart, kPosition, kStart - 2 * kDay, kStart - kDay}, {kStart - kDay, kPosition, {}, kStart - kDay}}, kStart);
+  auto later = exports_of({{kStart + kHour, kPosition, kStart - 2 * kDay + kHour, kStart - kDay + kHour},
+                           {kStart - kDay + kHour, kPosition, {}, kStart - kDay + kHour}},
+                          kStart + kHour);
   all.shift(Duration{kHour});
   CHECK(all.topics == later.topics);
 }
 
 TEST_CASE("an export with a different position invalidates itself and older exports") {
-  CHECK(after(standing(), {{kStart - kMinute, {{101, 18}}, {}, kStart - 20 * kDay}}).latest == kStart);
-  CHECK(after(standing(), {{kStart - kMinute, {{101, 18}}, {}, kStart - kDay},
-                           {kStart - 2 * kMinute, kPlace, {}, kStart - 20 * kDay}})
+  CHECK(after(idle_cursor(), {{kStart - kMinute, {{101, 18}}, {}, kStart - 20 * kDay}}).latest == kStart);
+  CHECK(after(idle_cursor(), {{kStart - kMinute, {{101, 18}}, {}, kStart - kDay},
+                              {kStart - 2 * kMinute, kPosition, {}, kStart - 20 * kDay}})
             .latest == kStart);
 }
 
 TEST_CASE("an export without a position can only prove activity") {
-  const Exported before{kStart - 10 * kMinute, kPlace, {}, kStart - 20 * kDay};
+  const Exported before{kStart - 10 * kMinute, kPosition, {}, kStart - 20 * kDay};
   SECTION("the exporter saw a client") {
     const Exported between{kStart - kMinute, {}, kStart - 2 * kMinute, kStart - 2 * kMinute};
-    CHECK(after(standing(), {between, before}).latest == kStart);
+    CHECK(after(idle_cursor(), {between, before}).latest == kStart);
   }
   SECTION("the exporter saw no client") {
     const Exported between{kStart - kMinute, {}, {}, kStart - 9 * kMinute};
-    CHECK(after(standing(), {between, before}).latest == kStart - 20 * kDay);
-    CHECK(after(standing(), {between}).latest == kStart);
+    CHECK(after(idle_cursor(), {between, before}).latest == kStart - 20 * kDay);
+    CHECK(after(idle_cursor(), {between}).latest == kStart);
   }
 }
 
 TEST_CASE("only broker timestamps can bridge a monitoring gap") {
-  const std::vector<Exported> claims{{kStart - 3 * kDay, kPlace, {}, kStart - 20 * kDay}};
-  auto seen = standing();
-  CHECK(after(seen, claims).latest == kStart);
+  const std::vector<Exported> exports{{kStart - 3 * kDay, kPosition, {}, kStart - 20 * kDay}};
+  auto seen = idle_cursor();
+  CHECK(after(seen, exports).latest == kStart);
   SECTION("no consumer flow since the export") {
     seen.cursor.flow_ms = kStart - 20 * kDay;
-    CHECK(after(seen, claims).latest == kStart - 20 * kDay);
+    CHECK(after(seen, exports).latest == kStart - 20 * kDay);
   }
   SECTION("consumer flow after the export") {
     seen.cursor.flow_ms = kStart - kDay;
-    CHECK(after(seen, claims).latest == kStart - kDay);
+    CHECK(after(seen, exports).latest == kStart - kDay);
   }
   SECTION("topic loaded before the export") {
     seen.cursor.cursor_state = "NoLedger";
     seen.topic.epoch_started_ms = kStart - 4 * kDay;
-    CHECK(after(seen, claims).latest == kStart - 20 * kDay);
+    CHECK(after(seen, exports).latest == kStart - 20 * kDay);
   }
   SECTION("topic loaded after the export") {
     seen.cursor.cursor_state = "NoLedger";
     seen.topic.epoch_started_ms = kStart - 2 * kDay;
-    CHECK(after(seen, claims).latest == kStart - 2 * kDay);
+    CHECK(after(seen, exports).latest == kStart - 2 * kDay);
   }
 }
 
 TEST_CASE("idle periods from consecutive exporters are joined") {
-  const std::vector<Exported> claims{{kStart, kPlace, {}, kStart - 2 * kDay},
-                                     {kStart - 2 * kDay, kPlace, {}, kStart - 20 * kDay}};
-  CHECK(after(standing(), claims).latest == kStart - 20 * kDay);
+  const std::vector<Exported> exports{{kStart, kPosition, {}, kStart - 2 * kDay},
+                                      {kStart - 2 * kDay, kPosition, {}, kStart - 20 * kDay}};
+  CHECK(after(idle_cursor(), exports).latest == kStart - 20 * kDay);
 }
 
 TEST_CASE("activity between two exporters ends the idle period") {
   const auto came = kStart - 2 * kDay + 5 * kMinute;
-  const std::vector<Exported> claims{{kStart, kPlace, came, came}, {kStart - 2 * kDay, kPlace, {}, kStart - 20 * kDay}};
-  CHECK(after(standing(), claims).latest == came);
+  const std::vector<Exported> exports{{kStart, kPosition, came, came},
+                                      {kStart - 2 * kDay, kPosition, {}, kStart - 20 * kDay}};
+  CHECK(after(idle_cursor(), exports).latest == came);
 }
 
 TEST_CASE("an older export does not override a newer one") {
-  const std::vector<Exported> claims{{kStart, kPlace, {}, kStart - kDay},
-                                     {kStart - 2 * kDay, kPlace, {}, kStart - 20 * kDay}};
-  CHECK(after(standing(), claims).latest == kStart - kDay);
+  const std::vector<Exported> exports{{kStart, kPosition, {}, kStart - kDay},
+                                      {kStart - 2 * kDay, kPosition, {}, kStart - 20 * kDay}};
+  CHECK(after(idle_cursor(), exports).latest == kStart - kDay);
 }
 
 TEST_CASE("a recreated subscription does not inherit the exported age") {
-  auto seen = standing();
+  auto seen = idle_cursor();
   seen.cursor.created_ms = kStart - kDay;
-  CHECK(after(seen, {{kStart, kPlace, {}, kStart - 20 * kDay}}).latest == kStart);
+  CHECK(after(seen, {{kStart, kPosition, {}, kStart - 20 * kDay}}).latest == kStart);
 }
 
 TEST_CASE("observed activity overrides an exported age") {
-  CHECK(after(standing().at(kStart, kPlace, 1), {{kStart, kPlace, {}, kStart - 20 * kDay}}).latest == kStart);
+  CHECK(after(idle_cursor().at(kStart, kPosition, 1), {{kStart, kPosition, {}, kStart - 20 * kDay}}).latest == kStart);
 }
 
 TEST_CASE("exports date an advance that happened while another instance monitored the topic") {
   history::History history;
-  auto seen = standing().at(kStart, {101, 5}, 1);
+  auto seen = idle_cursor().at(kStart, {101, 5}, 1);
   history.observe(snapshot_of(seen, kStart));
   const auto back = kStart + 20 * kDay;
-  const auto place = GENERATE(kPlace, model::Position{101, 10});
-  history.expect(of_one({{back - kMinute, place, {}, kStart + kDay}}, back));
-  seen.at(back, kPlace).cursor.mark_delete.reset();  // broker stats arrive before the position
+  const auto position = GENERATE(kPosition, model::Position{101, 10});
+  history.expect(exports_of({{back - kMinute, position, {}, kStart + kDay}}, back));
+  seen.at(back, kPosition).cursor.mark_delete.reset();  // broker stats arrive before the position
   history.observe(snapshot_of(seen, back));
-  history.observe(snapshot_of(seen.at(back + kMinute, kPlace), back + kMinute));
-  CHECK(activity_of(history, seen).latest == (place == kPlace ? kStart + kDay : back + kMinute));
+  history.observe(snapshot_of(seen.at(back + kMinute, kPosition), back + kMinute));
+  CHECK(activity_of(history, seen).latest == (position == kPosition ? kStart + kDay : back + kMinute));
 }
 
 TEST_CASE("an exported age is restored when the position arrives much later") {
-  auto seen = standing().at(kStart + kHour, kPlace);
+  auto seen = idle_cursor().at(kStart + kHour, kPosition);
   seen.topic.broker_stats_at_ms = kStart + kHour;
-  CHECK(after(seen, {{kStart, kPlace, {}, kStart - 20 * kDay}}).latest == kStart - 20 * kDay);
+  CHECK(after(seen, {{kStart, kPosition, {}, kStart - 20 * kDay}}).latest == kStart - 20 * kDay);
 }
 
 TEST_CASE("exports fetched before a topic moved to this instance are discarded") {
   history::History history;
-  history.expect(of_one({{kStart, kPlace, {}, kStart - 20 * kDay}}, kStart));
+  history.expect(exports_of({{kStart, kPosition, {}, kStart - 20 * kDay}}, kStart));
   model::Snapshot elsewhere;
   elsewhere.at_ms = kStart;
   history.observe(elsewhere);
   const auto came = kStart + 5 * kMinute;
-  const auto seen = standing().at(came, kPlace);
+  const auto seen = idle_cursor().at(came, kPosition);
   history.observe(snapshot_of(seen, came));
   CHECK(activity_of(history, seen).latest == came);
   CHECK(history.release_unrestored_count() == 1);
   // A new query returns the other instance's last sample, which shows recent activity.
-  history.expect(of_one({{came, kPlace, {}, came - kMinute}}, came + kMinute));
+  history.expect(exports_of({{came, kPosition, {}, came - kMinute}}, came + kMinute));
   history.observe(snapshot_of(seen, came + kMinute));
   CHECK(activity_of(history, seen).latest == came - kMinute);
 }
 
 TEST_CASE("an exported age stays queued only while its topic is monitored") {
   history::History history;
-  history.expect(of_one({{kStart, kPlace, {}, kStart - 20 * kDay}}, kStart));
-  auto seen = standing();
+  history.expect(exports_of({{kStart, kPosition, {}, kStart - 20 * kDay}}, kStart));
+  auto seen = idle_cursor();
   seen.cursor.mark_delete.reset();
-  const auto look = [&](TimeMs now) { history.observe(snapshot_of(seen, now)); };
+  const auto sample = [&](TimeMs now) { history.observe(snapshot_of(seen, now)); };
   SECTION("the broker responds") {
-    for (auto now = kStart; now < kStart + kHour; now += kMinute) look(seen.topic.broker_stats_at_ms = now);
-    seen.at(kStart + kHour, kPlace);
-    look(kStart + kHour);
+    for (auto now = kStart; now < kStart + kHour; now += kMinute) sample(seen.topic.broker_stats_at_ms = now);
+    seen.at(kStart + kHour, kPosition);
+    sample(kStart + kHour);
     CHECK(activity_of(history, seen).latest == kStart - 20 * kDay);
   }
   SECTION("the topic is unloaded") {
-    for (auto now = kStart; now < kStart + kHour; now += kMinute) look(seen.topic.absent_at_ms = now);
-    seen.at(kStart + kHour, kPlace);
-    look(kStart + kHour);
+    for (auto now = kStart; now < kStart + kHour; now += kMinute) sample(seen.topic.absent_at_ms = now);
+    seen.at(kStart + kHour, kPosition);
+    sample(kStart + kHour);
     CHECK(activity_of(history, seen).latest == kStart - 20 * kDay);
   }
   SECTION("the broker is unreachable for an hour") {
-    for (auto now = kStart; now < kStart + kHour; now += kMinute) look(now);
-    seen.at(kStart + kHour, kPlace);
-    look(seen.topic.broker_stats_at_ms = kStart + kHour);
+    for (auto now = kStart; now < kStart + kHour; now += kMinute) sample(now);
+    seen.at(kStart + kHour, kPosition);
+    sample(seen.topic.broker_stats_at_ms = kStart + kHour);
     CHECK(activity_of(history, seen).latest == kStart + kHour);
   }
   SECTION("the subscription is deleted and recreated") {
@@ -233,58 +234,58 @@ TEST_CASE("an exported age stays queued only while its topic is monitored") {
     topic->broker_stats_at_ms = kStart;
     without.topics = {topic};
     history.observe(without);
-    seen.at(kStart + kMinute, kPlace);
-    look(seen.topic.broker_stats_at_ms = kStart + kMinute);
+    seen.at(kStart + kMinute, kPosition);
+    sample(seen.topic.broker_stats_at_ms = kStart + kMinute);
     CHECK(activity_of(history, seen).latest == kStart + kMinute);
   }
 }
 
 TEST_CASE("a later query does not replace queued exports") {
   history::History history;
-  auto seen = standing();
+  auto seen = idle_cursor();
   seen.cursor.mark_delete.reset();
   for (const auto now : {kStart, kStart + kHour}) {
-    history.expect(of_one({{kStart, kPlace, {}, kStart - 20 * kDay}}, now));
+    history.expect(exports_of({{kStart, kPosition, {}, kStart - 20 * kDay}}, now));
     history.observe(snapshot_of(seen, seen.topic.broker_stats_at_ms = now));
   }
-  seen.at(kStart + kHour + kMinute, kPlace);
+  seen.at(kStart + kHour + kMinute, kPosition);
   history.observe(snapshot_of(seen, kStart + kHour + kMinute));
   CHECK(activity_of(history, seen).latest == kStart - 20 * kDay);
 }
 
 TEST_CASE("exports fetched before a clock jump are discarded") {
   history::History history;
-  auto seen = standing();
+  auto seen = idle_cursor();
   seen.cursor.mark_delete.reset();
   history.adjust_to_clock({kStart - 30 * kDay, Duration{30 * kDay}});
-  history.expect(of_one({{kStart - 30 * kDay, kPlace, {}, kStart - 31 * kDay}}, kStart - 30 * kDay));
+  history.expect(exports_of({{kStart - 30 * kDay, kPosition, {}, kStart - 31 * kDay}}, kStart - 30 * kDay));
   history.observe(snapshot_of(seen, seen.topic.broker_stats_at_ms = kStart - 30 * kDay));
   history.adjust_to_clock({kStart, Duration{0}});
-  seen.at(kStart, kPlace);
+  seen.at(kStart, kPosition);
   history.observe(snapshot_of(seen, seen.topic.broker_stats_at_ms = kStart));
   CHECK(activity_of(history, seen).latest == kStart);
 }
 
 TEST_CASE("new cursors without consumers or exports are counted once") {
   history::History history;
-  const auto seen = standing();
+  const auto seen = idle_cursor();
   const auto snapshot = snapshot_of(seen, kStart);
   history.observe(snapshot);
   CHECK(history.release_unrestored_count() == 1);
   history.observe(snapshot);
   CHECK(history.release_unrestored_count() == 0);
   // A later query still restores the age of a cursor whose position is already known.
-  history.expect(of_one({{kStart, kPlace, {}, kStart - 20 * kDay}}, kStart + kMinute));
+  history.expect(exports_of({{kStart, kPosition, {}, kStart - 20 * kDay}}, kStart + kMinute));
   history.observe(snapshot);
   CHECK(history.find(seen.topic.name, "sub")->no_activity_since_ms == kStart - 20 * kDay);
 }
 
 TEST_CASE("an exported abandoned state is adopted before the position is read") {
-  auto seen = standing();
+  auto seen = idle_cursor();
   seen.cursor.mark_delete.reset();
   const auto state = GENERATE(model::State::kAbandoned, model::State::kIdle, model::State::kUnknown);
   history::History history;
-  history.expect(of_one({{kStart, kPlace, {}, kStart - 20 * kDay, state, kStart - 12 * kDay}}, kStart));
+  history.expect(exports_of({{kStart, kPosition, {}, kStart - 20 * kDay, state, kStart - 12 * kDay}}, kStart));
   history.observe(snapshot_of(seen, kStart));
   auto known = *history.find(seen.topic.name, "sub");
   CHECK(known.evaluated == (state == model::State::kAbandoned));
@@ -294,7 +295,7 @@ TEST_CASE("an exported abandoned state is adopted before the position is read") 
     CHECK(known.state_since_ms == kStart - 12 * kDay);
   }
   // The age is restored once the position is known.
-  seen.at(kStart + kMinute, kPlace);
+  seen.at(kStart + kMinute, kPosition);
   history.observe(snapshot_of(seen, kStart + kMinute));
   CHECK(activity_of(history, seen).latest == kStart - 20 * kDay);
 }
@@ -317,59 +318,61 @@ TEST_CASE("exporters that stopped at about the same time share one query") {
   ended(kStart - kMinute);  // this exporter is still running
   ended(kStart - 2 * kHour - 10 * kMinute);
   ended(kStart - 2 * kHour);
-  const auto answer = R"({"status":"success","data":{"resultType":"vector","result":[)" + rows + "]}}";
-  const auto moments = restore::parse_exporter_end_times("p", answer, kStart);
+  const auto response = R"({"status":"success","data":{"resultType":"vector","result":[)" + rows + "]}}";
+  const auto moments = restore::parse_exporter_end_times("p", response, kStart);
   REQUIRE(moments.has_value());
   CHECK(*moments == std::vector<TimeMs>{kStart - 2 * kHour + 5 * kMinute, kStart - 3 * kDay + 5 * kMinute});
   CHECK(restore::parse_exporter_end_times("p", "{}", kStart).has_error());
 }
 
 TEST_CASE("merged exports are sorted newest first") {
-  auto all = of_one({{kStart, kPlace, {}, kStart - kHour}}, kStart);
-  all.add(of_one({{kStart - kDay, kPlace, {}, kStart - 20 * kDay}}, kStart));
-  CHECK(all.topics ==
-        of_one({{kStart, kPlace, {}, kStart - kHour}, {kStart - kDay, kPlace, {}, kStart - 20 * kDay}}, kStart).topics);
+  auto all = exports_of({{kStart, kPosition, {}, kStart - kHour}}, kStart);
+  all.add(exports_of({{kStart - kDay, kPosition, {}, kStart - 20 * kDay}}, kStart));
+  CHECK(
+      all.topics ==
+      exports_of({{kStart, kPosition, {}, kStart - kHour}, {kStart - kDay, kPosition, {}, kStart - 20 * kDay}}, kStart)
+          .topics);
 }
 
 TEST_CASE("real Prometheus responses yield one sample per cursor and exporter") {
-  restore::ExportResponses answers;
+  restore::ExportResponses responses;
   using Query = restore::ExportQuery;
-  const auto take = [&](Query query, const std::string& name) {
-    return answers.take(query, name, read_data("prometheus-2.42.0/" + name));
+  const auto ingest = [&](Query query, const std::string& name) {
+    return responses.ingest(query, name, read_data("prometheus-2.42.0/" + name));
   };
-  REQUIRE(take(Query::kActivity, "activity.json").has_value());
-  REQUIRE(take(Query::kActivityTime, "activity_time.json").has_value());
-  REQUIRE(take(Query::kLedger, "ledger.json").has_value());
-  REQUIRE(take(Query::kEntry, "entry.json").has_value());
-  const auto exported = answers.cursors(1796031300000);
+  REQUIRE(ingest(Query::kActivity, "activity.json").has_value());
+  REQUIRE(ingest(Query::kActivityTime, "activity_time.json").has_value());
+  REQUIRE(ingest(Query::kLedger, "ledger.json").has_value());
+  REQUIRE(ingest(Query::kEntry, "entry.json").has_value());
+  const auto exported = responses.cursors(1796031300000);
   REQUIRE(exported.topics.size() == 1);
   const auto& cursors = exported.topics.at("persistent://acme/shop/orders").cursors;
   REQUIRE(cursors.size() == 1);
-  const model::Position place{10, 79};
-  CHECK(cursors.at("gone") == std::vector<Exported>{{1796031239889, place, 1793439225591, 1793439225591},
-                                                    {1796031239545, place, 1793439225542, 1793439225542}});
+  const model::Position position{10, 79};
+  CHECK(cursors.at("gone") == std::vector<Exported>{{1796031239889, position, 1793439225591, 1793439225591},
+                                                    {1796031239545, position, 1793439225542, 1793439225542}});
 }
 
 TEST_CASE("escaped topic and subscription labels are decoded") {
-  restore::ExportResponses answers;
+  restore::ExportResponses responses;
   const auto row = [](const char* bound, const char* value) {
     return std::string(R"({"metric":{)") + bound +
            R"("topic":"persistent://acme/shop/a\\\\b","subscription":"c\\x00d"},"value":[1,")" + value + R"("]})";
   };
-  const auto answer = [](const std::string& rows) {
+  const auto response = [](const std::string& rows) {
     return R"({"status":"success","data":{"resultType":"vector","result":[)" + rows + "]}}";
   };
   using restore::ExportQuery;
-  const auto latest = answer(row(R"("bound":"latest",)", "1735776000"));
-  REQUIRE(answers.take(ExportQuery::kActivity, "p", latest).has_value());
-  REQUIRE(answers.take(ExportQuery::kActivityTime, "p", latest).has_value());
-  REQUIRE(answers.take(ExportQuery::kLedger, "p", answer(row("", "101"))).has_value());
-  REQUIRE(answers.take(ExportQuery::kEntry, "p", answer(row("", "19"))).has_value());
+  const auto latest = response(row(R"("bound":"latest",)", "1735776000"));
+  REQUIRE(responses.ingest(ExportQuery::kActivity, "p", latest).has_value());
+  REQUIRE(responses.ingest(ExportQuery::kActivityTime, "p", latest).has_value());
+  REQUIRE(responses.ingest(ExportQuery::kLedger, "p", response(row("", "101"))).has_value());
+  REQUIRE(responses.ingest(ExportQuery::kEntry, "p", response(row("", "19"))).has_value());
   // If the query range contains two states, the newer one wins.
   const auto states =
-      answer(row(R"("state":"abandoned",)", "1735775000") + "," + row(R"("state":"idle",)", "1735000000"));
-  REQUIRE(answers.take(ExportQuery::kState, "p", states).has_value());
-  const auto found = answers.cursors(kStart);
+      response(row(R"("state":"abandoned",)", "1735775000") + "," + row(R"("state":"idle",)", "1735000000"));
+  REQUIRE(responses.ingest(ExportQuery::kState, "p", states).has_value());
+  const auto found = responses.cursors(kStart);
   REQUIRE(found.topics.contains("persistent://acme/shop/a\\b"));
   const auto& cursors = found.topics.at("persistent://acme/shop/a\\b").cursors;
   REQUIRE(cursors.contains(std::string("c\0d", 3)));
@@ -379,15 +382,15 @@ TEST_CASE("escaped topic and subscription labels are decoded") {
 }
 
 TEST_CASE("an invalid Prometheus response produces an error with the URL") {
-  restore::ExportResponses answers;
+  restore::ExportResponses responses;
   const auto error = [&](std::string_view json) {
-    return answers.take(restore::ExportQuery::kLedger, "GET http://prom:9090/api/v1/query", json).error().text();
+    return responses.ingest(restore::ExportQuery::kLedger, "GET http://prom:9090/api/v1/query", json).error().text();
   };
   CHECK(error("{}") == "GET http://prom:9090/api/v1/query: not an answer of Prometheus' query API");
   CHECK(error(R"({"status":"error","errorType":"execution","error":"too many samples"})") ==
         "GET http://prom:9090/api/v1/query: too many samples");
   CHECK(error("<html>").starts_with("GET http://prom:9090/api/v1/query: byte 0"));
-  CHECK(answers.cursors(kStart).topics.empty());
+  CHECK(responses.cursors(kStart).topics.empty());
 }
 
 }  // namespace exported_test

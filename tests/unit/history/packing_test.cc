@@ -6,7 +6,7 @@
 #include "history/cursor/age.h"
 #include "history/history.h"
 #include "support/catch.h"
-#include "unit/history/documents.h"
+#include "unit/history/random_topic.h"
 
 namespace packing_test {
 
@@ -38,7 +38,7 @@ struct Unpacked {
 };
 
 // Sets the fields that the evaluator normally sets.
-void conclude(CursorHistory& history, TimeMs now, std::int64_t number) {
+void set_evaluation(CursorHistory& history, TimeMs now, std::int64_t number) {
   history.evaluated = true;
   history.state = static_cast<model::State>(number % 9);
   history.severity = static_cast<model::Severity>(number % 3);
@@ -54,12 +54,12 @@ void conclude(CursorHistory& history, TimeMs now, std::int64_t number) {
 
 TEST_CASE("packing after every poll loses no history") {
   for (unsigned seed = 1; seed <= 20; ++seed) {
-    Documents documents(seed);
+    RandomTopic generator(seed);
     history::History history;
     Unpacked plain;
     for (int poll = 0; poll < 200; ++poll) {
       const auto now = kStart + poll * 10 * kMinute;
-      const auto topic = documents.at(now);
+      const auto topic = generator.at(now);
       const auto snapshot = snapshot_of(topic, now);
       INFO("seed " << seed << " poll " << poll);
       plain.observe(*topic, now, history::DrainPolicies{3600, model::BacklogQuota{}, Duration{5 * kMinute}});
@@ -68,8 +68,8 @@ TEST_CASE("packing after every poll loses no history") {
         const auto seen = walk.observe(*topic);
         for (std::size_t i = 0; i < seen.cursors.size(); ++i) {
           if (seen.cursors[i] == nullptr) continue;
-          conclude(*seen.cursors[i], now, poll);
-          conclude(plain.cursors.at(topic->cursors[i].name), now, poll);
+          set_evaluation(*seen.cursors[i], now, poll);
+          set_evaluation(plain.cursors.at(topic->cursors[i].name), now, poll);
         }
       }
       REQUIRE(history.cursors() == plain.cursors.size());
@@ -83,9 +83,9 @@ TEST_CASE("packing after every poll loses no history") {
 }
 
 TEST_CASE("extreme integers survive a round trip") {
-  constexpr auto kLeast = std::numeric_limits<std::int64_t>::min();
-  constexpr auto kMost = std::numeric_limits<std::int64_t>::max();
-  for (const auto number : {kLeast, kLeast + 1, std::int64_t{-1}, std::int64_t{0}, std::int64_t{1}, kMost}) {
+  constexpr auto kMin = std::numeric_limits<std::int64_t>::min();
+  constexpr auto kMax = std::numeric_limits<std::int64_t>::max();
+  for (const auto number : {kMin, kMin + 1, std::int64_t{-1}, std::int64_t{0}, std::int64_t{1}, kMax}) {
     CursorHistory history;
     history.position_ms = number;
     history.mark_delete = model::Position{number, -number - 1};
@@ -148,10 +148,10 @@ TEST_CASE("truncated and corrupt records are decoded safely") {
     cut.fields(unpacker, kStart);
     CHECK(unpacker.failed());
   }
-  std::mt19937_64 dice(7);
+  std::mt19937_64 rng(7);
   for (int round = 0; round < 20000; ++round) {
     auto damaged = bytes;
-    damaged[dice() % damaged.size()] = static_cast<char>(dice());
+    damaged[rng() % damaged.size()] = static_cast<char>(rng());
     history::Unpacker unpacker(damaged);
     unpacker.start(kStart);
     unpacker.begin();

@@ -73,12 +73,12 @@ TEST_CASE("a series has bounded size and compresses constant values") {
 }
 
 TEST_CASE("a series survives a packing round trip") {
-  std::mt19937_64 dice(3);
+  std::mt19937_64 rng(3);
   Series series;
   TimeMs at = kFullHour;
   for (int i = 0; i < 4000; ++i) {
-    at += static_cast<TimeMs>(dice() % (dice() % 50 == 0 ? 9 * kHour : 3 * kMinute));
-    const auto value = static_cast<std::int64_t>(dice() % (dice() % 2 == 0 ? 3 : 100000)) - 10;
+    at += static_cast<TimeMs>(rng() % (rng() % 50 == 0 ? 9 * kHour : 3 * kMinute));
+    const auto value = static_cast<std::int64_t>(rng() % (rng() % 2 == 0 ? 3 : 100000)) - 10;
     series.add(at, value, kWindow);
     if (i % 40 != 0) continue;
     std::string bytes;
@@ -92,16 +92,16 @@ TEST_CASE("a series survives a packing round trip") {
 }
 
 TEST_CASE("corrupt bytes decode to an empty or bounded series") {
-  std::mt19937_64 dice(5);
+  std::mt19937_64 rng(5);
   Series series;
   for (int i = 0; i < 300; ++i) series.add(kFullHour + i * 20 * kMinute, i % 7, kWindow);
   std::string whole;
   series.pack(whole);
   for (int i = 0; i < 3000; ++i) {
     auto bytes = whole;
-    if (i % 2 == 0) bytes.resize(dice() % bytes.size());
-    for (std::size_t n = dice() % 4; n > 0 && !bytes.empty(); --n) {
-      bytes[dice() % bytes.size()] = static_cast<char>(dice());
+    if (i % 2 == 0) bytes.resize(rng() % bytes.size());
+    for (std::size_t n = rng() % 4; n > 0 && !bytes.empty(); --n) {
+      bytes[rng() % bytes.size()] = static_cast<char>(rng());
     }
     Series read;
     if (!read.unpack(bytes)) CHECK(read == Series{});

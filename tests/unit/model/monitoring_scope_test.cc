@@ -76,7 +76,7 @@ TEST_CASE("shard assignment is stable across versions") {
 
 TEST_CASE("the deployment mode determines what an instance reports") {
   struct Case {
-    MonitoringScope share;
+    MonitoringScope scope;
     bool cluster, brokers, policies;
     const char* part_of_namespace;
     const char* part_of_tenant;
@@ -88,12 +88,12 @@ TEST_CASE("the deployment mode determines what an instance reports") {
       Case{{DeploymentMode::kSidecar, {}, "b:8080"}, false, true, false, "on b:8080", "on b:8080"},
       Case{{DeploymentMode::kSidecarCompanion, {}, ""}, true, false, true, "not loaded", "not loaded"},
   };
-  for (const auto& one : kCases) {
-    CHECK(one.share.reports_cluster() == one.cluster);
-    CHECK(one.share.reports_brokers() == one.brokers);
-    CHECK(one.share.reports_policies() == one.policies);
-    CHECK(one.share.part_of_namespace() == one.part_of_namespace);
-    CHECK(one.share.part_of_tenant() == one.part_of_tenant);
+  for (const auto& row : kCases) {
+    CHECK(row.scope.reports_cluster() == row.cluster);
+    CHECK(row.scope.reports_brokers() == row.brokers);
+    CHECK(row.scope.reports_policies() == row.policies);
+    CHECK(row.scope.part_of_namespace() == row.part_of_namespace);
+    CHECK(row.scope.part_of_tenant() == row.part_of_tenant);
   }
 }
 

@@ -18,10 +18,10 @@ TEST_CASE("positions are read as brokers print them") {
 }
 
 TEST_CASE("entry IDs are clamped to prevent overflow") {
-  constexpr std::int64_t kMost = 9007199254740992;
+  constexpr std::int64_t kMax = 9007199254740992;
   // Java's Long.MAX_VALUE and Long.MIN_VALUE.
-  CHECK(parse_position("9223372036854775807:9223372036854775807") == Position{9223372036854775807, kMost});
-  CHECK(parse_position("5:-9223372036854775808") == Position{5, -kMost});
+  CHECK(parse_position("9223372036854775807:9223372036854775807") == Position{9223372036854775807, kMax});
+  CHECK(parse_position("5:-9223372036854775808") == Position{5, -kMax});
   CHECK_FALSE(parse_position("9223372036854775808:0"));
   CHECK_FALSE(parse_position("5:9223372036854775808"));
   CHECK_FALSE(parse_position("5: 1"));

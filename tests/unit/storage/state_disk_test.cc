@@ -117,8 +117,8 @@ TEST_CASE("a corrupt file is not replaced until it has been backed up") {
   history.observe(frozen(5, kStart));
   storage::StateFile next(options(path));  // simulates a configuration reload
   next.follow(file);
-  for (auto* one : {&file, &next}) {
-    const auto saved = storage::save(*one, history, kStart);
+  for (auto* writer : {&file, &next}) {
+    const auto saved = storage::save(*writer, history, kStart);
     REQUIRE_FALSE(saved.has_value());
     CHECK(saved.error().text().starts_with(path + ": cannot be kept under another name, and stays: "));
     CHECK(bytes_of(path) == "something else");
@@ -155,7 +155,7 @@ TEST_CASE("a file without write permission is read and replaced") {
   const bool root = ::geteuid() == 0;  // root ignores file permissions
   if (root) REQUIRE(::chown(fs::path(recorded.path).parent_path().c_str(), kNobody, kNobody) == 0);
   if (root) REQUIRE(::seteuid(kNobody) == 0);
-  check_goes_on(recorded);
+  check_recovery(recorded);
   if (root) REQUIRE(::seteuid(0) == 0);
   CHECK(recorded.folder.files() == std::set<std::string>{"blue.state"});
 }
@@ -247,19 +247,19 @@ TEST_CASE("writing stops when another process has written the file") {
   REQUIRE(storage::save(ours, history, kStart).has_value());
   storage::StateFile theirs(options(path));
   REQUIRE(storage::restore(theirs, other).has_value());
-  const bool anew = GENERATE(false, true);
-  if (anew) fs::remove(path);
+  const bool recreate = GENERATE(false, true);
+  if (recreate) fs::remove(path);
   other.observe(cluster.poll(kStart + kMinute));
   REQUIRE(storage::save(theirs, other, kStart + kMinute).has_value());
   const auto good = bytes_of(path);
   storage::StateFile next(options(path));  // simulates a configuration reload
   history.observe(cluster.poll(kStart + kMinute));
-  for (auto* one : {&ours, &next}) {
-    const auto saved = storage::save(*one, history, kStart + kMinute);
+  for (auto* writer : {&ours, &next}) {
+    const auto saved = storage::save(*writer, history, kStart + kMinute);
     REQUIRE_FALSE(saved.has_value());
     CHECK(saved.error().text().starts_with(path + ": is written by somebody else, too"));
     CHECK(bytes_of(path) == good);
-    if (one == &ours) next.follow(ours);
+    if (writer == &ours) next.follow(ours);
   }
   CHECK(storage::save(theirs, other, kStart + 2 * kMinute).has_value());
   fs::remove(path);

@@ -17,7 +17,7 @@
 
 #include "storage/state.h"
 #include "support/catch.h"
-#include "unit/history/documents.h"
+#include "unit/history/random_topic.h"
 
 namespace tidemark::testing {
 
@@ -60,10 +60,10 @@ inline std::map<std::string, history::Topic> all_of(history::History& history) {
 }
 
 inline void check_same(history::History& a, history::History& b) {
-  const auto one = all_of(a);
+  const auto expected = all_of(a);
   const auto other = all_of(b);
-  REQUIRE(one.size() == other.size());
-  for (const auto& [name, topic] : one) {
+  REQUIRE(expected.size() == other.size());
+  for (const auto& [name, topic] : expected) {
     INFO(name);
     const auto& again = other.at(name);
     REQUIRE(again.whole == topic.whole);
@@ -77,7 +77,7 @@ inline void check_same(history::History& a, history::History& b) {
 // Generates snapshots of topics that change randomly and are occasionally missing.
 class Cluster {
  public:
-  explicit Cluster(unsigned seed, int topics = 5) : dice_(seed) {
+  explicit Cluster(unsigned seed, int topics = 5) : rng_(seed) {
     for (int i = 0; i < topics; ++i) topics_.emplace_back(seed * 100 + static_cast<unsigned>(i));
   }
 
@@ -85,7 +85,7 @@ class Cluster {
     model::Snapshot snapshot;
     snapshot.at_ms = now;
     for (std::size_t i = 0; i < topics_.size(); ++i) {
-      if (dice_() % 10 == 0) continue;
+      if (rng_() % 10 == 0) continue;
       auto topic = std::make_shared<model::TopicView>(*topics_[i].at(now));
       topic->name += "-" + std::to_string(i);
       snapshot.topics.push_back(std::move(topic));
@@ -94,8 +94,8 @@ class Cluster {
   }
 
  private:
-  std::mt19937_64 dice_;
-  std::vector<Documents> topics_;
+  std::mt19937_64 rng_;
+  std::vector<RandomTopic> topics_;
 };
 
 inline model::Snapshot frozen(int topics, TimeMs now) {
@@ -151,7 +151,7 @@ inline void check_is_past(const std::vector<history::History>& after, history::H
 }
 
 // Checks that a damaged file can be read and that the next write produces a valid file.
-inline storage::Restored check_goes_on(const Recorded& recorded, bool write = true) {
+inline storage::Restored check_recovery(const Recorded& recorded, bool write = true) {
   history::History history;
   storage::StateFile file(options(recorded.path));
   const auto restored = storage::restore(file, history);

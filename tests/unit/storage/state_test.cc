@@ -27,19 +27,19 @@ TEST_CASE("history restored after restarts equals uninterrupted history") {
     const Folder folder;
     const auto path = folder / "blue.state";
     Cluster cluster(seed);
-    history::History one;
+    history::History expected;
     auto other = std::make_unique<history::History>();
     auto file = std::make_unique<storage::StateFile>(options(path));
     for (int poll = 0; poll < 120; ++poll) {
       const auto now = kStart + poll * 10 * kMinute;
       const auto snapshot = cluster.poll(now);
       INFO("seed " << seed << " poll " << poll);
-      for (auto* history : {&one, other.get()}) {
+      for (auto* history : {&expected, other.get()}) {
         history->series().add("a", now, poll / 7, Duration{kDay});
         if (poll % 3 == 1) history->series().add("b" + std::to_string(poll), now, poll, Duration{kDay});
       }
-      one.observe(snapshot);
-      one.evict_expired(now);
+      expected.observe(snapshot);
+      expected.evict_expired(now);
       other->observe(snapshot);
       other->evict_expired(now);
       REQUIRE(storage::save(*file, *other, now).has_value());
@@ -52,7 +52,7 @@ TEST_CASE("history restored after restarts equals uninterrupted history") {
       CHECK_FALSE(restored->torn);
       CHECK(restored->written_ms == now);
       CHECK(restored->lost == 0);
-      check_same(one, *other);
+      check_same(expected, *other);
     }
   }
 }
@@ -81,16 +81,16 @@ TEST_CASE("the file is compacted when it has doubled in size") {
   Cluster cluster(3, 2000);
   history::History history;
   std::int64_t first = 0;
-  std::int64_t most = 0;
+  std::int64_t max = 0;
   for (int poll = 0; poll < 12; ++poll) {
     const auto now = kStart + poll * kMinute;
     history.observe(cluster.poll(now));
     REQUIRE(storage::save(file, history, now).has_value());
     if (first == 0) first = file.bytes();
-    most = std::max(most, file.bytes());
+    max = std::max(max, file.bytes());
   }
   CHECK(file.written_bytes() > 3 * first);
-  CHECK(most < file.written_bytes() / 2);
+  CHECK(max < file.written_bytes() / 2);
   CHECK(static_cast<std::int64_t>(fs::file_size(folder / "blue.state")) == file.bytes());
   CHECK(folder.files() == std::set<std::string>{"blue.state"});
 }
@@ -105,7 +105,7 @@ TEST_CASE("a flipped bit never restores incorrect history") {
     bad[at] = static_cast<char>(bad[at] ^ 1 << at % 8);
     write_bytes(recorded.path, bad);
     INFO("byte " << at << " of " << good.size());
-    const auto restored = check_goes_on(recorded, at % 16 == 0);
+    const auto restored = check_recovery(recorded, at % 16 == 0);
     if (!restored.torn && !restored.problem) ++meaningless;
     if (!restored.problem) continue;
     REQUIRE_FALSE(restored.set_aside.empty());
@@ -127,7 +127,7 @@ TEST_CASE("a truncated file keeps all complete polls") {
   for (std::size_t size = 0; size < good.size(); ++size) {
     INFO("cut at " << size << " of " << good.size());
     write_bytes(recorded.path, std::string_view(good).substr(0, size));
-    const auto restored = check_goes_on(recorded, size % 16 == 0);
+    const auto restored = check_recovery(recorded, size % 16 == 0);
     const bool whole = std::find(ends.begin(), ends.end(), size) != ends.end();
     CHECK(restored.problem.has_value() == (size < ends.back()));
     CHECK(restored.torn == (!whole && size > ends.back()));
@@ -164,7 +164,7 @@ TEST_CASE("corruption at the end of the file is distinguished from truncation") 
   for (const auto& row : rows) {
     INFO(row.name);
     write_bytes(recorded.path, row.bytes);
-    const auto restored = check_goes_on(recorded);
+    const auto restored = check_recovery(recorded);
     CHECK(restored.problem.has_value() == row.damaged);
     CHECK(restored.torn == !row.damaged);
     CHECK(restored.written_ms == kStart + (row.whole - 1) * kMinute);
@@ -261,7 +261,7 @@ TEST_CASE("a file with a newer format is backed up and reported") {
     newer[at] = static_cast<char>(newer[at] ^ static_cast<char>(kNewer ^ storage::kStateFormat));
   newer += bytes;
   write_bytes(recorded.path, newer);
-  const auto restored = check_goes_on(recorded);
+  const auto restored = check_recovery(recorded);
   REQUIRE(restored.problem.has_value());
   CHECK(*restored.problem ==
         fmt::format("is of format {}, this Tidemark 1.2.3 knows {} and older", kNewer, storage::kStateFormat));
@@ -273,7 +273,7 @@ TEST_CASE("a file with a newer format is backed up and reported") {
 namespace {
 
 // Writes the contents of the files in tests/data/state: one abandoned cursor and one that is active daily.
-void remember_two(const std::string& path) {
+void write_sample_file(const std::string& path) {
   history::History history;
   storage::StateFile file(options(path));
   OneCursor seen;
@@ -295,13 +295,13 @@ void remember_two(const std::string& path) {
       history::History::Walk walk(history, snapshot);
       const auto walked = walk.observe(*topic);
       walked.topic.whole.last_findings = {{"held_without_cursor", model::Severity::kInfo, 0}};
-      auto& gone = *walked.cursors[0];
-      gone.last_findings = {{"dangling_position", model::Severity::kWarning, kStart + kMinute}};
-      gone.evaluated = true;
-      gone.state = model::State::kAbandoned;
-      gone.severity = model::Severity::kWarning;
-      gone.state_since_ms = kStart + kHour;
-      gone.pin_bytes = 2301;
+      auto& abandoned = *walked.cursors[0];
+      abandoned.last_findings = {{"dangling_position", model::Severity::kWarning, kStart + kMinute}};
+      abandoned.evaluated = true;
+      abandoned.state = model::State::kAbandoned;
+      abandoned.severity = model::Severity::kWarning;
+      abandoned.state_since_ms = kStart + kHour;
+      abandoned.pin_bytes = 2301;
     }
     REQUIRE(storage::save(file, history, now).has_value());
   }
@@ -311,7 +311,7 @@ void remember_two(const std::string& path) {
 
 TEST_CASE("files of all formats are read") {
   if (const char* to = std::getenv("TIDEMARK_WRITE_STATE"))
-    remember_two(fmt::format("{}/format-{}.state", to, storage::kStateFormat));
+    write_sample_file(fmt::format("{}/format-{}.state", to, storage::kStateFormat));
   for (std::uint32_t format = 1; format <= storage::kStateFormat; ++format) {
     history::History history;
     storage::StateFile file(options(fmt::format("{}/state/format-{}.state", TIDEMARK_TEST_DATA, format)));
@@ -327,23 +327,23 @@ TEST_CASE("files of all formats are read") {
     CHECK(topic->whole.no_producer_since() == kStart);
     REQUIRE(topic->whole.last_ledger().has_value() == (format >= 2));
     if (format >= 2) CHECK(topic->whole.last_ledger()->bytes == 500);
-    const auto& gone = *topic->find("gone");
+    const auto& abandoned = *topic->find("gone");
     const bool has_findings = format >= 3;
     CHECK(topic->whole.last_findings.size() == static_cast<std::size_t>(has_findings));
-    REQUIRE(gone.last_findings.size() == static_cast<std::size_t>(has_findings));
+    REQUIRE(abandoned.last_findings.size() == static_cast<std::size_t>(has_findings));
     if (has_findings)
-      CHECK(gone.last_findings[0] ==
+      CHECK(abandoned.last_findings[0] ==
             history::LastFinding{"dangling_position", model::Severity::kWarning, kStart + kMinute});
-    CHECK(gone.frozen_since_ms == kStart);
-    CHECK(gone.first_position_ms == kStart);
-    CHECK(gone.position_ms == kStart + 3 * kDay);
-    CHECK(gone.mark_delete == model::Position{101, 19});
-    CHECK(gone.position_epoch == 2);
-    CHECK(gone.state == model::State::kAbandoned);
-    CHECK(gone.severity == model::Severity::kWarning);
-    CHECK(gone.state_since_ms == kStart + kHour);
-    CHECK(gone.pin_bytes == 2301);
-    CHECK_FALSE(gone.activity.has_value());
+    CHECK(abandoned.frozen_since_ms == kStart);
+    CHECK(abandoned.first_position_ms == kStart);
+    CHECK(abandoned.position_ms == kStart + 3 * kDay);
+    CHECK(abandoned.mark_delete == model::Position{101, 19});
+    CHECK(abandoned.position_epoch == 2);
+    CHECK(abandoned.state == model::State::kAbandoned);
+    CHECK(abandoned.severity == model::Severity::kWarning);
+    CHECK(abandoned.state_since_ms == kStart + kHour);
+    CHECK(abandoned.pin_bytes == 2301);
+    CHECK_FALSE(abandoned.activity.has_value());
     const auto& worker = *topic->find("worker");
     CHECK(worker.consumer_seen_ms == kStart + 3 * kDay);
     CHECK(worker.activity->latest == kStart + 3 * kDay);

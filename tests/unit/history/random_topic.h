@@ -10,9 +10,9 @@
 
 namespace tidemark::testing {
 
-class Documents {
+class RandomTopic {
  public:
-  explicit Documents(unsigned seed) : dice_(seed) {
+  explicit RandomTopic(unsigned seed) : rng_(seed) {
     topic_ = OneCursor{}.topic;
     topic_.publishers = 0;
     topic_.messages_in = 0;
@@ -40,8 +40,8 @@ class Documents {
   }
 
  private:
-  std::int64_t roll(std::int64_t least, std::int64_t most) {
-    return std::uniform_int_distribution<std::int64_t>(least, most)(dice_);
+  std::int64_t roll(std::int64_t min, std::int64_t max) {
+    return std::uniform_int_distribution<std::int64_t>(min, max)(rng_);
   }
   bool one_in(int n) { return roll(1, n) == 1; }
 
@@ -52,7 +52,7 @@ class Documents {
     if (name == "replicator") cursor.kind = model::CursorKind::kReplicator;
     const auto& ledgers = topic_.ledgers.list();
     if (one_in(3) || !cursor.mark_delete) {
-      cursor.mark_delete = model::Position{ledgers[dice_() % ledgers.size()].id, roll(-1, 120)};
+      cursor.mark_delete = model::Position{ledgers[rng_() % ledgers.size()].id, roll(-1, 120)};
       cursor.read_position = model::Position{cursor.mark_delete->ledger_id, roll(0, 200)};
     }
     if (!one_in(4)) cursor.position_at_ms = now;
@@ -75,7 +75,7 @@ class Documents {
     return cursor;
   }
 
-  std::mt19937_64 dice_;
+  std::mt19937_64 rng_;
   model::TopicView topic_;
   std::map<std::string, model::CursorView> cursors_;
 };
