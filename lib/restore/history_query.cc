@@ -53,7 +53,8 @@ Result<Response> parse_response(std::string_view source, std::string_view json) 
   if (response.status != "success" || response.type != "vector") {
     return Error{Errc::kMalformed,
                  std::string(source) + ": " +
-                     (response.error.empty() ? "not an answer of Prometheus' query API" : response.error)};
+                     (response.error.empty() ? "not a Prometheus query response; check restore.prometheus_url"
+                                             : response.error)};
   }
   return response;
 }

@@ -19,12 +19,10 @@ Error on_one_line(const Error& error) { return {error.code(), collect::one_line(
 
 Error with_hint(const Error& error) {
   if (error.code() == Errc::kTimeout) {
-    return {error.code(), error.text() + "; a shorter restore.lookback asks for less, a longer restore.timeout waits"};
+    return {error.code(), error.text() + "; reduce restore.lookback or increase restore.timeout"};
   }
   if (error.code() != Errc::kTooLarge) return error;
-  return {error.code(), error.text() +
-                            "; a shorter restore.lookback finds fewer series, and so does a smaller "
-                            "metrics.max_cursor_series of the daemons that export them"};
+  return {error.code(), error.text() + "; reduce restore.lookback or metrics.max_cursor_series"};
 }
 
 Error status_error(const std::string& url, const http::Head& head) {
@@ -33,9 +31,9 @@ Error status_error(const std::string& url, const http::Head& head) {
   return Error{
       Errc::kHttpStatus,
       "GET " + url + ": status " + std::to_string(head.status) +
-          (overloaded ? "; it is starting, or its query.max-samples or query.timeout allow less: raise them, or "
-                        "shorten restore.lookback"
-                      : "; restore.prometheus_url must be what /api/v1/query stands behind")};
+          (overloaded ? "; Prometheus is starting or the query exceeded its limits. Raise its query.max-samples and "
+                        "query.timeout, or reduce restore.lookback"
+                      : "; check the credentials and that restore.prometheus_url is the Prometheus base URL")};
 }
 
 }  // namespace
@@ -118,7 +116,7 @@ asio::awaitable<Result<std::string>> PrometheusHistoryClient::send_query(std::st
   get.max_body = kMaxResponseBytes;
   get.total = get.idle = std::chrono::duration_cast<Duration>(task.end - std::chrono::steady_clock::now());
   get.connect = std::min(get.connect, get.total);
-  if (get.total.count() <= 0) co_return with_hint({Errc::kTimeout, "GET " + url() + ": not answered in time"});
+  if (get.total.count() <= 0) co_return with_hint({Errc::kTimeout, "GET " + url() + ": timed out"});
   auto target = path_ + "?query=" + urls::percent_encode(query);
   if (moment != 0) target += "&time=" + std::to_string(moment / 1000);
   auto response = co_await client_->get(options_.base.origin, std::move(target), get);

@@ -199,11 +199,11 @@ Result<StateFile::ReadResult> StateFile::read(StateVisitor& visitor) {
                (reader.damaged == 0 || (reader.damaged == 1 && reader.torn));
   if (reader.newer != 0) {
     found.set_aside = set_aside("newer");
-    found.problem = fmt::format("is of format {}, this Tidemark {} knows {} and older", reader.newer, options_.version,
-                                kStateFormat);
+    found.problem = fmt::format("has format version {}, but Tidemark {} supports only {} and older", reader.newer,
+                                options_.version, kStateFormat);
   } else if (!found.torn && (reader.damaged != 0 || reader.good == 0)) {
     found.set_aside = set_aside("damaged");
-    found.problem = reader.damaged != 0 ? "is damaged in " + counted(reader.damaged, "place") : "ends too early";
+    found.problem = reader.damaged != 0 ? "is damaged in " + counted(reader.damaged, "place") : "is truncated";
   } else {
     backup_reason_.clear();
     file_size_ = info.st_size;
@@ -301,8 +301,8 @@ Result<void> StateFile::check_ownership() {
   const bool appending = !replace_ && !needs_rewrite_;
   if (exists && is_open && (on_disk.st_ino != ours.st_ino || (appending && on_disk.st_size > file_size_)))
     return Error{Errc::kIo, path() +
-                                ": is written by somebody else, too, as by another tidemark with this state.path; "
-                                "this one writes again once the file is removed, or after a restart"};
+                                ": was modified by another process, so saving is suspended. "
+                                "Give each Tidemark instance its own state.path and restart"};
   if (appending && (!exists || on_disk.st_size < end_)) needs_rewrite_ = true;
   return {};
 }
@@ -325,8 +325,8 @@ Result<void> StateFile::pack(TimeMs at, std::uint64_t topics, const Fill& change
   if (needs_rewrite_) {
     packed_ = {};
     replace_ = false;
-    return Error{Errc::kTooLarge, fmt::format("{}: needs more than state.max_bytes ({})", options_.path,
-                                              format_bytes(options_.max_bytes))};
+    return Error{Errc::kTooLarge, fmt::format("{}: the history exceeds state.max_bytes ({}); raise the limit",
+                                              options_.path, format_bytes(options_.max_bytes))};
   }
   last_ms_ = at;
   return {};
@@ -370,7 +370,7 @@ Result<void> StateFile::replace() {
   if (!write_at(file.get(), 0, packed_) || ::fdatasync(file.get()) != 0) done = io_error(options_.path, "written");
   if (done && !backup_reason_.empty()) {
     backup_path_ = back_up();
-    if (!backup_reason_.empty()) done = io_error(options_.path, "kept under another name, and stays");
+    if (!backup_reason_.empty()) done = io_error(options_.path, "backed up, so it was not replaced");
   }
   if (done && ::rename(fresh.c_str(), options_.path.c_str()) != 0) done = io_error(options_.path, "written");
   if (!done) {

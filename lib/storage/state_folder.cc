@@ -39,9 +39,8 @@ Result<StateFolder> StateFolder::open(const std::string& path) {
   if (folder < 0 && by_disk) return StateFolder(path, -1, false);
   if (folder < 0) {
     const auto why = failed ? failed.message() : std::generic_category().message(errno);
-    return Error{
-        Errc::kIo,
-        fmt::format("{}: cannot be used as state.path: {}; it is a folder that the daemon may write", path, why)};
+    return Error{Errc::kIo,
+                 fmt::format("{}: cannot be used as state.path: {}; choose a writable directory", path, why)};
   }
   // Lock a file instead of the directory, because NFS does not share directory locks between hosts.
   const int lock = ::openat(folder, "lock", O_RDWR | O_CREAT | O_CLOEXEC, 0640);
@@ -49,9 +48,8 @@ Result<StateFolder> StateFolder::open(const std::string& path) {
   const bool locked = lock >= 0 && ::flock(lock, LOCK_EX | LOCK_NB) == 0;
   if (lock >= 0 && !locked && errno == EWOULDBLOCK) {
     ::close(lock);
-    return Error{
-        Errc::kIo,
-        fmt::format("{}: another tidemark keeps its state there; give each one a state.path of its own", path)};
+    return Error{Errc::kIo,
+                 fmt::format("{}: locked by another Tidemark process; give each instance its own state.path", path)};
   }
   return StateFolder(path, lock, locked);
 }

@@ -152,40 +152,43 @@ std::string lagging_text(const model::CursorVerdict& verdict) {
     if (name == "published_since") published = value != model::Fact(std::int64_t{0});
     if (name == "consumers_ask") permits = value == model::Fact(true);
   }
-  const auto* cause = "does not keep up with what is published";
+  const auto* cause = "Consumption is not keeping up with publishing";
   if (!published)
-    cause = permits ? "takes nothing off its backlog, and nothing is published"
-                    : "its consumers ask for nothing, and nothing is published";
-  return fmt::format("{}: {} behind, and not clearly fewer than before", cause,
+    cause = permits ? "Backlog is not being consumed although publishing has stopped"
+                    : "Consumers have no available permits and publishing has stopped";
+  return fmt::format("{}. The backlog of {} is not shrinking.", cause,
                      counted(verdict.backlog_entries.value_or(0), "entry", "entries"));
 }
 
 std::string summary_of(const model::CursorVerdict& verdict) {
-  const auto pinned = verdict.pinned_bytes ? format_bytes(*verdict.pinned_bytes) : std::string("an unknown amount");
+  const auto pinned =
+      verdict.pinned_bytes ? format_bytes(*verdict.pinned_bytes) : std::string("an unknown amount of storage");
   switch (verdict.state) {
     case State::kAbandoned:
-      return fmt::format("no consumer and no activity for {}, pins {}", age_text(verdict), pinned);
+      return fmt::format("No consumer and no activity for {}. Pins {}.", age_text(verdict), pinned);
     case State::kIdle:
-      return fmt::format("no consumer, last active {} ago, pins {}", last_active_text(verdict), pinned);
+      return fmt::format("No consumer; last active {} ago. Pins {}.", last_active_text(verdict), pinned);
     case State::kUnused:
-      return "no consumer and no activity; pins nothing today, will when someone publishes";
+      return "No consumer and no activity. The backlog is empty, but new messages will be pinned.";
     case State::kRewound:
-      return fmt::format("moved back by a seek or reset, {} to go", pinned);
+      return fmt::format("Cursor was moved back by a seek or reset. Pins {}.", pinned);
     case State::kDelayed:
-      return fmt::format("{} waiting, all of it delayed messages not yet due", pinned);
+      return fmt::format("Backlog consists of delayed messages that are not yet due. Pins {}.", pinned);
     case State::kUnackedBlocked:
-      return fmt::format("consumers hold unacknowledged messages and get no more; stands for {}, pins {}",
-                         age_text(verdict), pinned);
+      return fmt::format(
+          "Consumers are blocked by unacknowledged messages. Cursor has not advanced for {} and pins {}.",
+          age_text(verdict), pinned);
     case State::kAckHole:
-      return fmt::format("{} {} behind; stands for {}, pins {}",
-                         counted(verdict.hole ? verdict.hole->entries : 0, "unacknowledged entry holds",
-                                 "unacknowledged entries hold"),
-                         counted(verdict.hole ? verdict.hole->acked_entries_behind : 0, "acknowledged one"),
-                         age_text(verdict), pinned);
+      return fmt::format(
+          "{} back {}. Cursor has not advanced for {} and pins {}.",
+          counted(verdict.hole ? verdict.hole->entries : 0, "unacknowledged entry holds",
+                  "unacknowledged entries hold"),
+          counted(verdict.hole ? verdict.hole->acked_entries_behind : 0, "acknowledged entry", "acknowledged entries"),
+          age_text(verdict), pinned);
     case State::kStalled:
-      return fmt::format("nothing moves it although there is something to do; stands for {}, pins {}{}",
-                         age_text(verdict), pinned,
-                         verdict.severity == model::Severity::kCritical ? ", and disks will be full" : "");
+      return fmt::format(
+          "Cursor has a backlog but has not advanced for {}. Pins {}.{}", age_text(verdict), pinned,
+          verdict.severity == model::Severity::kCritical ? " Bookie disks are forecast to fill up." : "");
     case State::kLagging:
       return lagging_text(verdict);
     case State::kUnknown:
@@ -263,8 +266,9 @@ model::Finding finding_of(const model::CursorVerdict& verdict, const model::Topi
   finding.ns = topic.ns;
   finding.subject = topic.name + " [" + *finding.cursor + "]";
   finding.since_ms = verdict.since_ms;
-  finding.summary =
-      verdict.state == State::kUnknown ? "kept from the last fresh documents; none is fresh now" : summary_of(verdict);
+  finding.summary = verdict.state == State::kUnknown
+                        ? "Last known state; no current broker data is available to confirm it."
+                        : summary_of(verdict);
   finding.evidence = verdict.evidence;
   return finding;
 }

@@ -47,7 +47,7 @@ std::vector<std::string> Silences::ended(TimeMs now) const {
   std::vector<std::string> lines;
   for (const auto& [pattern, exception] : patterns_) {
     if (!exception.until_ms || *exception.until_ms > now) continue;
-    lines.push_back(fmt::format("the exception '{}' ended with {}: what it silenced speaks again (it was: {})",
+    lines.push_back(fmt::format("silence expired; its findings are reported again pattern='{}' until={} reason='{}'",
                                 pattern.text(), day_text(*exception.until_ms), exception.reason));
   }
   return lines;
@@ -55,7 +55,7 @@ std::vector<std::string> Silences::ended(TimeMs now) const {
 
 void silence(model::Finding& finding, const model::Silence& exception) {
   finding.severity = model::Severity::kInfo;
-  finding.summary += "; silenced";
+  finding.summary += " Silenced";
   if (exception.until_ms) finding.summary += " until " + day_text(*exception.until_ms);
   finding.summary += ": " + exception.reason;
   finding.evidence.emplace_back("exception", exception.reason);

@@ -143,7 +143,7 @@ TEST_CASE("a silence lowers the severity but keeps the state and byte counts") {
   CHECK(finding.rule == "abandoned");
   CHECK(finding.severity == Severity::kInfo);
   CHECK(text_in(finding.evidence, "exception") == "read once a year");
-  CHECK(finding.summary.find("; silenced until ") != std::string::npos);
+  CHECK(finding.summary.find(". Silenced until ") != std::string::npos);
   CHECK(finding_on(evaluation, "gone").severity == Severity::kWarning);
   CHECK_FALSE(text_in(finding_on(evaluation, "gone").evidence, "exception"));
 }
@@ -204,7 +204,7 @@ TEST_CASE("the next matching silence applies when one expires") {
   CHECK(silences.ended(kNow).size() == 1);
   REQUIRE(silences.ended(kNow + kDay).size() == 2);
   CHECK(silences.ended(kNow)[0] ==
-        "the exception 'slow' ended with 2025-01-21: what it silenced speaks again (it was: first)");
+        "silence expired; its findings are reported again pattern='slow' until=2025-01-21 reason='first'");
 }
 
 TEST_CASE("owners and silences also apply to topic findings") {

@@ -309,7 +309,7 @@ TEST_CASE("a disconnected replicator is critical while a disk is filling") {
                                     [](const auto& finding) { return finding.rule == "stalled"; });
     REQUIRE(found != evaluation.findings.end());
     CHECK(found->severity == row.severity);
-    CHECK((found->summary.find("disks will be full") != std::string::npos) ==
+    CHECK((found->summary.find("disks are forecast to fill up") != std::string::npos) ==
           (row.severity == model::Severity::kCritical));
   }
 }
@@ -419,11 +419,11 @@ TEST_CASE("consumers that do not keep up are reported as lagging") {
       REQUIRE(evaluation.findings.size() == 1);
       return evaluation.findings[0].summary;
     };
-    const std::string rest = ": 6000 entries behind, and not clearly fewer than before";
-    CHECK(line(2800, 10) == "does not keep up with what is published" + rest);
-    CHECK(line(2800, 0) == "does not keep up with what is published" + rest);
-    CHECK(line(1000, 10) == "takes nothing off its backlog, and nothing is published" + rest);
-    CHECK(line(1000, 0) == "its consumers ask for nothing, and nothing is published" + rest);
+    const std::string rest = ". The backlog of 6000 entries is not shrinking.";
+    CHECK(line(2800, 10) == "Consumption is not keeping up with publishing" + rest);
+    CHECK(line(2800, 0) == "Consumption is not keeping up with publishing" + rest);
+    CHECK(line(1000, 10) == "Backlog is not being consumed although publishing has stopped" + rest);
+    CHECK(line(1000, 0) == "Consumers have no available permits and publishing has stopped" + rest);
   }
   SECTION("an empty backlog is healthy") {
     cursor.delayed_entries = 1;

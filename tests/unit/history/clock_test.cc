@@ -25,18 +25,18 @@ TEST_CASE("an ambiguous clock jump is resolved in favor of shorter ages") {
   const Duration minute{kMinute};
   const Duration none{0};
   const Row rows[] = {
-      {"nobody's", minute, none, none, none},
-      {"nobody's, ours is ten days behind all the time", minute, 10 * day, 10 * day, none},
-      {"ours was ten days behind", 10 * day + minute, 10 * day, none, 10 * day},
-      {"ours was ten days behind, and the measured time is a little off", 10 * day, 10 * day, Duration{-1500},
+      {"no clock jump", minute, none, none, none},
+      {"constant offset of ten days", minute, 10 * day, 10 * day, none},
+      {"local clock was ten days behind", 10 * day + minute, 10 * day, none, 10 * day},
+      {"local clock was ten days behind, and the measured time is a little off", 10 * day, 10 * day, Duration{-1500},
        10 * day},
-      {"ours was ahead", minute - 10 * day, -10 * day, none, -10 * day},
-      {"ours was ahead, and nothing ran since then", 11 * day, -10 * day, none, none},
-      {"the brokers' was ahead", minute, 10 * day, none, none},
-      {"the brokers' was behind", minute, -10 * day, none, none},
-      {"all were ahead: some time must have passed", -10 * day, none, none, -10 * day},
-      {"the brokers' was set forward, and ours a little back", Duration{-2000}, none, 30 * day, none},
-      {"within what clocks do", Duration{-1000}, Duration{2000}, none, none},
+      {"local clock was ahead", minute - 10 * day, -10 * day, none, -10 * day},
+      {"local clock was ahead, followed by long downtime", 11 * day, -10 * day, none, none},
+      {"broker clock was ahead", minute, 10 * day, none, none},
+      {"broker clock was behind", minute, -10 * day, none, none},
+      {"all clocks jumped back", -10 * day, none, none, -10 * day},
+      {"broker clock was set forward, local clock slightly back", Duration{-2000}, none, 30 * day, none},
+      {"normal drift", Duration{-1000}, Duration{2000}, none, none},
   };
   for (const auto& row : rows) {
     INFO(row.name);

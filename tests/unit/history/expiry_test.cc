@@ -39,15 +39,15 @@ TEST_CASE("delayed messages that expired before delivery are counted") {
     std::int64_t lost;
   };
   const std::vector<Row> rows{
-      {"all of them", {40, 50, 7, 5}, {0, 10, 47, 5}, 40},
-      {"some of them", {40, 50, 7, 5}, {25, 35, 22, 5}, 15},
-      {"they were sent", {40, 50, 7, 5}, {0, 10, 47, 45}, 0},
-      {"they became due", {40, 50, 7, 5}, {0, 50, 7, 5}, 0},
-      {"the others expired", {40, 50, 7, 5}, {40, 40, 17, 5}, 0},
-      {"the others expired and some became due", {40, 50, 7, 5}, {35, 40, 17, 5}, 0},
-      {"loaded anew", {40, 50, 7, 5}, {0, 10, 47, 5, 1}, 0},
-      {"a load that only the counter shows", {40, 50, 7, 5}, {0, 10, 6, 5}, 0},
-      {"nothing else was there to expire, and more came", {40, 40, 7, 5}, {60, 60, 17, 5}, 10},
+      {"all delayed messages expired", {40, 50, 7, 5}, {0, 10, 47, 5}, 40},
+      {"some delayed messages expired", {40, 50, 7, 5}, {25, 35, 22, 5}, 15},
+      {"delayed messages were sent", {40, 50, 7, 5}, {0, 10, 47, 45}, 0},
+      {"delayed messages became due", {40, 50, 7, 5}, {0, 50, 7, 5}, 0},
+      {"due messages expired", {40, 50, 7, 5}, {40, 40, 17, 5}, 0},
+      {"due messages expired and some became due", {40, 50, 7, 5}, {35, 40, 17, 5}, 0},
+      {"topic reloaded", {40, 50, 7, 5}, {0, 10, 47, 5, 1}, 0},
+      {"counter reset", {40, 50, 7, 5}, {0, 10, 6, 5}, 0},
+      {"only delayed messages in a growing backlog", {40, 40, 7, 5}, {60, 60, 17, 5}, 10},
   };
   for (const auto& row : rows) {
     INFO(row.why);

@@ -386,7 +386,8 @@ TEST_CASE("an invalid Prometheus response produces an error with the URL") {
   const auto error = [&](std::string_view json) {
     return responses.ingest(restore::ExportQuery::kLedger, "GET http://prom:9090/api/v1/query", json).error().text();
   };
-  CHECK(error("{}") == "GET http://prom:9090/api/v1/query: not an answer of Prometheus' query API");
+  CHECK(error("{}") ==
+        "GET http://prom:9090/api/v1/query: not a Prometheus query response; check restore.prometheus_url");
   CHECK(error(R"({"status":"error","errorType":"execution","error":"too many samples"})") ==
         "GET http://prom:9090/api/v1/query: too many samples");
   CHECK(error("<html>").starts_with("GET http://prom:9090/api/v1/query: byte 0"));

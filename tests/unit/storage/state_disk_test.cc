@@ -120,7 +120,7 @@ TEST_CASE("a corrupt file is not replaced until it has been backed up") {
   for (auto* writer : {&file, &next}) {
     const auto saved = storage::save(*writer, history, kStart);
     REQUIRE_FALSE(saved.has_value());
-    CHECK(saved.error().text().starts_with(path + ": cannot be kept under another name, and stays: "));
+    CHECK(saved.error().text().starts_with(path + ": cannot be backed up, so it was not replaced: "));
     CHECK(bytes_of(path) == "something else");
   }
   fs::remove(path);
@@ -257,7 +257,7 @@ TEST_CASE("writing stops when another process has written the file") {
   for (auto* writer : {&ours, &next}) {
     const auto saved = storage::save(*writer, history, kStart + kMinute);
     REQUIRE_FALSE(saved.has_value());
-    CHECK(saved.error().text().starts_with(path + ": is written by somebody else, too"));
+    CHECK(saved.error().text().starts_with(path + ": was modified by another process"));
     CHECK(bytes_of(path) == good);
     if (writer == &ours) next.follow(ours);
   }
@@ -277,8 +277,7 @@ TEST_CASE("a second daemon cannot lock the state directory") {
   ::close(lock);
   const auto second = storage::StateFolder::open(path);
   REQUIRE_FALSE(second.has_value());
-  CHECK(second.error().text() ==
-        path + ": another tidemark keeps its state there; give each one a state.path of its own");
+  CHECK(second.error().text() == path + ": locked by another Tidemark process; give each instance its own state.path");
   first.reset();
   CHECK(storage::StateFolder::open(path).has_value());
 }

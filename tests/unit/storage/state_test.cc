@@ -153,13 +153,13 @@ TEST_CASE("corruption at the end of the file is distinguished from truncation") 
     int whole;  // number of complete polls
   };
   const Row rows[] = {
-      {"a bit of the newest poll", flipped, true, 3},
-      {"something behind it", good + std::string(100, 'x'), true, 4},
-      {"a little behind it", good + "x", true, 4},
-      {"zeros, as of a disk that lost power",
-       good.substr(0, newest + 40) + std::string(good.size() - newest - 40, '\0'), true, 3},
-      {"an end that is missing", cut, false, 3},
-      {"a head that is not whole", good.substr(0, newest + 10), false, 3},
+      {"flipped bit in the last poll", flipped, true, 3},
+      {"trailing garbage", good + std::string(100, 'x'), true, 4},
+      {"one trailing byte", good + "x", true, 4},
+      {"zeroed data after a power loss", good.substr(0, newest + 40) + std::string(good.size() - newest - 40, '\0'),
+       true, 3},
+      {"truncated body", cut, false, 3},
+      {"truncated header", good.substr(0, newest + 10), false, 3},
   };
   for (const auto& row : rows) {
     INFO(row.name);
@@ -263,8 +263,8 @@ TEST_CASE("a file with a newer format is backed up and reported") {
   write_bytes(recorded.path, newer);
   const auto restored = check_recovery(recorded);
   REQUIRE(restored.problem.has_value());
-  CHECK(*restored.problem ==
-        fmt::format("is of format {}, this Tidemark 1.2.3 knows {} and older", kNewer, storage::kStateFormat));
+  CHECK(*restored.problem == fmt::format("has format version {}, but Tidemark 1.2.3 supports only {} and older", kNewer,
+                                         storage::kStateFormat));
   CHECK(restored.topics == 0);
   CHECK(restored.set_aside.find("blue.state.newer-20") != std::string::npos);
   CHECK(bytes_of(restored.set_aside) == newer);
