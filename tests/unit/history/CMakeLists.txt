@@ -1,1 +1,1 @@
-tidemark_unit_test(history DEPS history restore)
+tidemark_unit_test(history DEPS history)

@@ -1,12 +1,9 @@
 #include "history/cursor/exported.h"
 
-#include <fstream>
-#include <iterator>
 #include <string>
 
 #include "history/cursor/age.h"
 #include "history/history.h"
-#include "restore/history_query.h"
 #include "support/catch.h"
 #include "unit/history/topics.h"
 
@@ -17,14 +14,6 @@ using namespace tidemark::testing;
 using history::Exported;
 
 namespace {
-
-std::string read_data(const std::string& name) {
-  std::ifstream in(std::string(TIDEMARK_TEST_DATA) + "/" + name);
-  std::string text{std::istreambuf_iterator<char>(in), {}};
-  INFO(name);
-  REQUIRE_FALSE(text.empty());
-  return text;
-}
 
 constexpr model::Position kPosition{101, 19};
 
@@ -300,31 +289,6 @@ TEST_CASE("an exported abandoned state is adopted before the position is read") 
   CHECK(activity_of(history, seen).latest == kStart - 20 * kDay);
 }
 
-TEST_CASE("the cluster name is escaped in PromQL") {
-  const auto queries = restore::export_queries("a\"b\\c\nd", Duration{90000});
-  CHECK(queries[2] ==
-        "last_over_time(tidemark_cursor_mark_delete_ledger_id{pulsar_cluster=\"a\\\"b\\\\\\\\c\\\\nd\"}[90s])");
-}
-
-TEST_CASE("exporters that stopped at about the same time share one query") {
-  CHECK(restore::exporters_query("blue", Duration{7 * kDay}) ==
-        "max_over_time((time() + 0 * tidemark_snapshot_timestamp_seconds{pulsar_cluster=\"blue\"})[604800s:5m])");
-  std::string rows;
-  const auto ended = [&](TimeMs at) {
-    rows += rows.empty() ? "" : ",";
-    rows += R"({"metric":{"instance":"a"},"value":[1,")" + std::to_string(at / 1000) + R"("]})";
-  };
-  ended(kStart - 3 * kDay);
-  ended(kStart - kMinute);  // this exporter is still running
-  ended(kStart - 2 * kHour - 10 * kMinute);
-  ended(kStart - 2 * kHour);
-  const auto response = R"({"status":"success","data":{"resultType":"vector","result":[)" + rows + "]}}";
-  const auto moments = restore::parse_exporter_end_times("p", response, kStart);
-  REQUIRE(moments.has_value());
-  CHECK(*moments == std::vector<TimeMs>{kStart - 2 * kHour + 5 * kMinute, kStart - 3 * kDay + 5 * kMinute});
-  CHECK(restore::parse_exporter_end_times("p", "{}", kStart).has_error());
-}
-
 TEST_CASE("merged exports are sorted newest first") {
   auto all = exports_of({{kStart, kPosition, {}, kStart - kHour}}, kStart);
   all.add(exports_of({{kStart - kDay, kPosition, {}, kStart - 20 * kDay}}, kStart));
@@ -332,66 +296,6 @@ TEST_CASE("merged exports are sorted newest first") {
       all.topics ==
       exports_of({{kStart, kPosition, {}, kStart - kHour}, {kStart - kDay, kPosition, {}, kStart - 20 * kDay}}, kStart)
           .topics);
-}
-
-TEST_CASE("real Prometheus responses yield one sample per cursor and exporter") {
-  restore::ExportResponses responses;
-  using Query = restore::ExportQuery;
-  const auto ingest = [&](Query query, const std::string& name) {
-    return responses.ingest(query, name, read_data("prometheus-2.42.0/" + name));
-  };
-  REQUIRE(ingest(Query::kActivity, "activity.json").has_value());
-  REQUIRE(ingest(Query::kActivityTime, "activity_time.json").has_value());
-  REQUIRE(ingest(Query::kLedger, "ledger.json").has_value());
-  REQUIRE(ingest(Query::kEntry, "entry.json").has_value());
-  const auto exported = responses.cursors(1796031300000);
-  REQUIRE(exported.topics.size() == 1);
-  const auto& cursors = exported.topics.at("persistent://acme/shop/orders").cursors;
-  REQUIRE(cursors.size() == 1);
-  const model::Position position{10, 79};
-  CHECK(cursors.at("gone") == std::vector<Exported>{{1796031239889, position, 1793439225591, 1793439225591},
-                                                    {1796031239545, position, 1793439225542, 1793439225542}});
-}
-
-TEST_CASE("escaped topic and subscription labels are decoded") {
-  restore::ExportResponses responses;
-  const auto row = [](const char* bound, const char* value) {
-    return std::string(R"({"metric":{)") + bound +
-           R"("topic":"persistent://acme/shop/a\\\\b","subscription":"c\\x00d"},"value":[1,")" + value + R"("]})";
-  };
-  const auto response = [](const std::string& rows) {
-    return R"({"status":"success","data":{"resultType":"vector","result":[)" + rows + "]}}";
-  };
-  using restore::ExportQuery;
-  const auto latest = response(row(R"("bound":"latest",)", "1735776000"));
-  REQUIRE(responses.ingest(ExportQuery::kActivity, "p", latest).has_value());
-  REQUIRE(responses.ingest(ExportQuery::kActivityTime, "p", latest).has_value());
-  REQUIRE(responses.ingest(ExportQuery::kLedger, "p", response(row("", "101"))).has_value());
-  REQUIRE(responses.ingest(ExportQuery::kEntry, "p", response(row("", "19"))).has_value());
-  // If the query range contains two states, the newer one wins.
-  const auto states =
-      response(row(R"("state":"abandoned",)", "1735775000") + "," + row(R"("state":"idle",)", "1735000000"));
-  REQUIRE(responses.ingest(ExportQuery::kState, "p", states).has_value());
-  const auto found = responses.cursors(kStart);
-  REQUIRE(found.topics.contains("persistent://acme/shop/a\\b"));
-  const auto& cursors = found.topics.at("persistent://acme/shop/a\\b").cursors;
-  REQUIRE(cursors.contains(std::string("c\0d", 3)));
-  const auto& exported = cursors.at(std::string("c\0d", 3)).front();
-  CHECK(exported.state == model::State::kAbandoned);
-  CHECK(exported.state_since_ms == 1735775000000);
-}
-
-TEST_CASE("an invalid Prometheus response produces an error with the URL") {
-  restore::ExportResponses responses;
-  const auto error = [&](std::string_view json) {
-    return responses.ingest(restore::ExportQuery::kLedger, "GET http://prom:9090/api/v1/query", json).error().text();
-  };
-  CHECK(error("{}") ==
-        "GET http://prom:9090/api/v1/query: not a Prometheus query response; check restore.prometheus_url");
-  CHECK(error(R"({"status":"error","errorType":"execution","error":"too many samples"})") ==
-        "GET http://prom:9090/api/v1/query: too many samples");
-  CHECK(error("<html>").starts_with("GET http://prom:9090/api/v1/query: byte 0"));
-  CHECK(responses.cursors(kStart).topics.empty());
 }
 
 }  // namespace exported_test
