@@ -61,7 +61,7 @@ def test_scan_finds_every_abandoned_subscription_and_no_live_one(secure_cluster,
 
 def test_check_succeeds(secure_cluster, topics, settings):
     result = run("check", secure_cluster.brokers[0].tls_url, *options(settings))
-    assert result.code == 0, result
+    assert result.code == 0, result.out
 
 
 def test_daemon_finds_every_abandoned_subscription_without_loading_topics(secure_cluster, topics, settings):

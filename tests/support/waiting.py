@@ -1,7 +1,8 @@
 """Condition waits. Tests use them instead of fixed sleeps, so a slow machine delays a test without failing it."""
+import os
 import time
 
-TIMEOUT = 60  # seconds
+TIMEOUT = 240 if os.environ.get("TIDEMARK_SANITIZE") else 60  # seconds
 
 
 def wait_until(condition, description, deadline=TIMEOUT, every=None):

@@ -33,10 +33,10 @@ class Tokens:
             "authenticationEnabled": "true",
             "authenticationProviders": "org.apache.pulsar.broker.authentication.AuthenticationProviderToken",
             "authorizationEnabled": "true",
-            "superUserRoles": "admin",
+            "superUserRoles": "admin,broker-admin",
             "tokenSecretKey": "data:;base64," + base64.b64encode(self.key).decode(),
             "brokerClientAuthenticationPlugin": "org.apache.pulsar.client.impl.auth.AuthenticationToken",
-            "brokerClientAuthenticationParameters": "token:" + self.admin,
+            "brokerClientAuthenticationParameters": "token:" + make_token(self.key, "broker-admin"),  # a separate role, as in the Helm chart
         }
 
 

@@ -15,7 +15,7 @@ DATA = pathlib.Path(__file__).resolve().parents[2] / "data"
 RECORDING = str(DATA / "pulsar-4.0.7" / "situation.ndjson")
 
 # A fake pulsar-admin that logs its arguments and forwards the request to the fake broker.
-PULSAR_ADMIN = r'''#!PYTHON
+PULSAR_ADMIN = r'''#!PYTHON -S
 import json, os, sys, urllib.error, urllib.parse, urllib.request
 with open(os.environ["ASKED"], "a") as asked:
     asked.write(json.dumps(sys.argv[1:]) + "\n")
@@ -77,6 +77,7 @@ class Case(unittest.TestCase):
         admin.write_text(PULSAR_ADMIN.replace("PYTHON", sys.executable))
         admin.chmod(0o755)
         env = {**os.environ, "PULSAR_ADMIN": str(admin), "BROKER": broker.url, "ASKED": str(self.folder.path / "asked"), **environment}
+        env["PATH"] = f"{os.path.dirname(sys.executable)}:{env['PATH']}"  # avoids slow version manager shims for python3
         done = subprocess.run(["bash", path, *arguments], cwd=self.inside, env=env, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=100, check=False)
         self.assertEqual(os.listdir(self.inside), [], done)  # a shell injection would have created a file
         return done

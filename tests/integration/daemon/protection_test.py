@@ -1,6 +1,7 @@
 """Protected subscriptions and recording secrets, tested on real broker recordings and edited copies of them."""
 import json
 import pathlib
+import subprocess
 
 import pytest
 

@@ -3,7 +3,7 @@ import base64
 import json
 import unittest
 
-from harness import SWEEP, Broker, Daemon, Folder, run, scan, states, wait_until
+from harness import FAST, options, SWEEP, Broker, Daemon, Folder, run, scan, states, wait_until
 
 FIRST, SECOND = "eyFirst.Secret-0123456789", "eySecond.Secret-9876543210"
 
@@ -91,7 +91,7 @@ class Secrets(unittest.TestCase):
         self.folder.write("token", FIRST)
         self.broker.behave()
         recording = self.folder.path / "recording.ndjson"
-        token = ("--set", f"clusters.0.auth.token_file={self.file}")
+        token = options({**FAST, "clusters.0.auth.token_file": self.file})
         for name, ran in {"record": run("record", self.broker.url, "--out", str(recording), *token),
                           "check": run("check", self.broker.url, *token), "scan": run("scan", self.broker.url, *token)}.items():
             texts[name] = ran.out + ran.err
@@ -104,7 +104,7 @@ class Secrets(unittest.TestCase):
 
     def test_token_echoed_by_the_server_is_not_printed_or_recorded(self):
         recording = self.folder.path / "recording.ndjson"
-        token = ("--set", f"clusters.0.auth.token_file={self.file}")
+        token = options({**FAST, "clusters.0.auth.token_file": self.file})
         echo = json.dumps({"Host": "broker", "Authorization": f"Bearer {FIRST}"})
         for path in ("/admin/v2/.*", SWEEP, "/admin/v2/(clusters|bookies/all|namespaces/.*|persistent/acme/shop|brokers/version)"):
             for how in ({"body": echo}, {"body": f'["{FIRST}"]'}, {"body": FIRST}, {"status": 500, "body": echo},
