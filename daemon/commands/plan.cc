@@ -1,5 +1,4 @@
-// A clean-up to be read and run by a person: a shell script on stdout. Asks and judges as `scan` or `replay` does, and
-// runs nothing.
+// The `plan` command. It evaluates a cluster or a recording and prints a cleanup plan without running it.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -36,7 +35,7 @@ struct PlanCommand {
   std::string out;
 };
 
-// What is planned from, wherever it comes from.
+// The result of scanning a cluster or replaying a recording.
 struct Known {
   std::shared_ptr<const model::Snapshot> snapshot;
   std::shared_ptr<const model::Evaluation> evaluation;
@@ -60,7 +59,7 @@ Result<Known> known_by_recording(const PlanCommand& command, const settings::Set
   return Known{played->snapshot, std::make_shared<const model::Evaluation>(std::move(played->evaluation))};
 }
 
-// Without user and password, should they be in it: the script is kept and passed on.
+// Returns the cluster's URL without credentials, because the script may be shared.
 std::string web_service(const PlanCommand& command, const settings::Settings& settings) {
   const auto cluster = chosen_cluster(settings, command.common);
   if (!cluster) return {};
@@ -76,20 +75,20 @@ Result<void> write(const std::string& script, const std::string& file) {
 }
 
 std::string told(const report::Plan& plan) {
-  return fmt::format("{} to remove, expected to free {}{}; {} left as they are", plan.removals,
-                     plan.all_told ? "" : "at least ", format_bytes(plan.frees_bytes), plan.left_out.size());
+  return fmt::format("{} to remove, expected to free {}{}; {} skipped", plan.removals, plan.all_told ? "" : "at least ",
+                     format_bytes(plan.frees_bytes), plan.left_out.size());
 }
 
-// Some of them may be leftovers, of which only who watches knows for how long.
+// Describes the idle subscriptions. With saved history, some of them might turn out to be abandoned.
 std::string told_of_idle(const model::Evaluation& evaluation, bool remembers) {
   const auto idle = std::count_if(evaluation.cursors.begin(), evaluation.cursors.end(),
                                   [](const auto& one) { return one.state == model::State::kIdle; });
   if (idle == 0) return {};
-  return fmt::format("; {} idle and not in it{}", idle,
-                     remembers ? "" : ": what a daemon with state.path remembers counts with its --config");
+  return fmt::format("; {} idle subscription(s) not included{}", idle,
+                     remembers ? "" : ": pass the daemon's --config to use the history in its state.path");
 }
 
-// Of "expire=7d"; empty when nothing is asked.
+// Parses --what-if, such as "expire=7d". Returns an empty value if the option is not given.
 Result<std::optional<Duration>> asked_expiration(const PlanCommand& command) {
   if (command.what_if.empty()) return std::optional<Duration>{};
   constexpr std::string_view kExpire = "expire=";
@@ -104,7 +103,7 @@ Result<std::optional<Duration>> asked_expiration(const PlanCommand& command) {
 int run(const PlanCommand& command) {
   const bool recorded = !command.from.file.empty();
   if (recorded && !command.common.url.empty()) {
-    return fail(Error{Errc::kConfig, "--from: a plan is made from a recording or by asking a cluster, not both"});
+    return fail(Error{Errc::kConfig, "--from: pass either a recording or a cluster URL, not both"});
   }
   const auto expire = asked_expiration(command);
   if (!expire) return fail(expire.error());
@@ -142,24 +141,23 @@ int run(const PlanCommand& command) {
 
 void add_plan(CLI::App& app, int& status) {
   auto plan = std::make_shared<PlanCommand>();
-  auto* command = app.add_subcommand("plan", "write a shell script that removes what is left behind; runs nothing");
+  auto* command = app.add_subcommand("plan", "Write a script that removes abandoned subscriptions, without running it");
   add_url(*command, plan->common);
-  auto* from = command->add_option("--from", plan->from.file, "a recording instead of a cluster")->type_name("FILE");
-  command
-      ->add_option("--until", plan->from.until,
-                   "of the recording: leave out the polls after this time, in Unix milliseconds")
+  auto* from = command->add_option("--from", plan->from.file, "Read a recording instead of scanning a cluster")
+                   ->type_name("FILE");
+  command->add_option("--until", plan->from.until, "Ignore recorded polls after this time, in Unix milliseconds")
       ->type_name("MS")
       ->needs("--from");
-  auto* via = command->add_option("--via", plan->via, "what the script calls: pulsar-admin or curl")
+  auto* via = command->add_option("--via", plan->via, "Tool that the script uses to call the admin API")
                   ->check(CLI::IsMember({"pulsar-admin", "curl"}));
-  command->add_option("--what-if", plan->what_if, "no script: what an expiration time would have done, and to whom")
+  command->add_option("--what-if", plan->what_if, "List the subscriptions that an expiration policy would delete")
       ->type_name("expire=TIME")
       ->excludes(via);
   auto* format =
       command->add_option("--format", plan->format, "Output format; the text form of a plan is a Bash script")
           ->check(CLI::IsMember({"text", "json"}));
   command->add_flag_callback("--json", [plan] { plan->format = "json"; }, "Same as --format json")->excludes(format);
-  command->add_option("--out,-o", plan->out, "write it there, - for standard output")->type_name("FILE");
+  command->add_option("--out,-o", plan->out, "Output file, or - for standard output")->type_name("FILE");
   add_common(*command, plan->common);
   from->excludes(add_cluster(*command, plan->common));
   add_filter(*command, plan->filter);

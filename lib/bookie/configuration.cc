@@ -11,7 +11,7 @@ namespace {
 using formats::Scalar;
 using formats::Shape;
 
-// A text like "0.90"; what is no share of a disk is as good as unset.
+// Sets a disk usage ratio from a value such as "0.90". Values outside (0, 1) are treated as unset.
 template <auto Member>
 void set_share(Configuration& self, const Scalar& value) {
   auto share = value.as_real();

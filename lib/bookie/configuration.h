@@ -1,6 +1,6 @@
 #pragma once
-// GET /api/v1/config/server_config of a bookie, where its admin API is on: keys that were set, each a text. No metric
-// tells at which usage a bookie stops taking writes; this does.
+// Decodes GET /api/v1/config/server_config of the bookie admin API. The response lists only explicitly set keys. It is
+// the only source of the disk usage at which a bookie stops accepting writes.
 
 #include <optional>
 #include <string_view>
@@ -10,10 +10,10 @@
 namespace tidemark::bookie {
 
 struct Configuration {
-  // 0..1, of a disk. Empty: the default.
-  std::optional<double> disk_usage_threshold;       // a directory above it takes no more
-  std::optional<double> disk_usage_warn_threshold;  // above it major compaction is suspended ...
-  std::optional<bool> forced_when_full;             // ... unless this is set: isForceGCAllowWhenNoSpace
+  // Thresholds are disk usage ratios between 0 and 1. An empty field means that BookKeeper's default applies.
+  std::optional<double> disk_usage_threshold;       // a directory above this usage accepts no writes
+  std::optional<double> disk_usage_warn_threshold;  // major compaction is suspended above this usage
+  std::optional<bool> forced_when_full;             // isForceGCAllowWhenNoSpace: compact even on a full disk
 };
 
 Result<Configuration> decode_configuration(std::string_view body);

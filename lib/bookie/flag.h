@@ -1,5 +1,5 @@
 #pragma once
-// Private to this folder: a bookie writes flags as the texts "true" and "false".
+// Decodes booleans, which bookies encode as the strings "true" and "false". Not for use by other modules.
 
 #include <optional>
 

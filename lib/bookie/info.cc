@@ -20,7 +20,7 @@ Result<Info> decode_info(std::string_view body) {
   Info read{-1, -1};
   if (auto done = formats::read_shape("bookie info", body, info_shape(), read); done.has_error()) return done.error();
   if (read.free_bytes < 0 || read.total_bytes <= 0 || read.free_bytes > read.total_bytes) {
-    return Error{Errc::kMalformed, "bookie info: no freeSpace within a totalSpace"};
+    return Error{Errc::kMalformed, "bookie info: freeSpace or totalSpace is missing or out of range"};
   }
   return read;
 }

@@ -24,7 +24,7 @@ struct Metadata {
   std::string state;
   std::int64_t write_quorum = 1;
   std::int64_t created_ms = 0;
-  Tags tags;  // base64 values
+  Tags tags;  // customMetadata of the ledger, with base64-encoded values
 };
 
 const Shape<Metadata>& metadata_shape() {
@@ -48,7 +48,7 @@ std::string tag(const Tags& tags, const char* name) {
 
 std::string checked(std::string topic) { return model::parse_topic(topic) ? std::move(topic) : std::string{}; }
 
-// "tenant/namespace/persistent/<encoded topic>", of V1 with a cluster between.
+// Converts a managed ledger name, "<namespace>/persistent/<encoded topic>", to a topic name.
 std::string topic_of_managed_ledger(std::string_view name) {
   constexpr std::string_view kDomain = "/persistent/";
   const auto at = name.find(kDomain);
@@ -57,7 +57,7 @@ std::string topic_of_managed_ledger(std::string_view name) {
                  model::decode_cursor_name(name.substr(at + kDomain.size())));
 }
 
-// "tenant/namespace/<encoded topic>".
+// Converts a schema ID, "<namespace>/<encoded topic>", to a topic name.
 std::string topic_of_schema(std::string_view id) {
   const auto at = id.rfind('/');
   if (at == std::string_view::npos) return {};
@@ -94,7 +94,7 @@ StoredLedger ledger_of(std::int64_t id, std::string_view item) {
   ledger.id = id;
   Metadata metadata;
   if (!formats::read_shape("ledger metadata", item, metadata_shape(), metadata)) return ledger;
-  // An open one counts nothing in its metadata, which is not the same as nothing in it.
+  // The metadata of an open ledger reports length 0, so its size is unknown.
   if (metadata.state == "CLOSED" && metadata.length >= 0) ledger.bytes = metadata.length;
   ledger.copies = metadata.write_quorum > 0 ? metadata.write_quorum : 1;
   if (metadata.created_ms > 0) ledger.created_ms = metadata.created_ms;

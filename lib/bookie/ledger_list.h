@@ -1,7 +1,6 @@
 #pragma once
-// GET /api/v1/ledger/list?print_metadata=true&decode_meta=true of a bookie, 4.11 and later: every ledger of the
-// cluster, not of that bookie, with what whoever made it wrote down. With `page` a hundred at a time, {} behind the
-// last; without it all at once, which can kill a small bookie.
+// Decodes GET /api/v1/ledger/list with metadata (BookKeeper 4.11+). Any bookie lists the ledgers of the whole cluster.
+// A page holds 100 ledgers, and pages past the end are empty. An unpaged request can crash a small bookie.
 
 #include <string_view>
 #include <vector>
@@ -11,7 +10,7 @@
 
 namespace tidemark::bookie {
 
-// A ledger whose metadata is missing or no object is one that says nothing of itself.
+// Fails if the body is not a JSON object. A ledger with missing or malformed metadata is returned with only its ID.
 Result<std::vector<model::StoredLedger>> decode_ledger_list(std::string_view body);
 
 }  // namespace tidemark::bookie

@@ -21,7 +21,7 @@ constexpr double kPercent = 100;
 
 using formats::MetricSample;
 
-// Over what is labelled apart: directories, threads.
+// The sum of a metric over all its label sets, such as directories or threads.
 struct Sum {
   std::optional<std::int64_t> value;
   bool bad = false;
@@ -31,7 +31,7 @@ struct Sum {
 
 struct Sums {
   Sum live;
-  bool collected = true;  // each directory was, once at least
+  bool collected = true;  // garbage collection has run at least once in every directory
   Sum written;
   Sum added;
   Sum recovered;
@@ -46,7 +46,7 @@ struct Sums {
 
 struct Summed {
   std::string_view name;
-  bool summary;  // of which only what succeeded counts
+  bool summary;  // for a summary, only samples with success="true" are added
   Sum Sums::* sum;
 };
 
@@ -60,7 +60,7 @@ constexpr std::array kSummed{
     Summed{"bookie_RECLAIMED_COMPACTION_SPACE_BYTES", false, &Sums::reclaimed},
     Summed{"bookie_THREAD_RUNTIME_count", true, &Sums::collections},
     Summed{"bookie_read_cache_hits", false, &Sums::hits},
-    Summed{"bookie_read_cache_hits_count", true, &Sums::hits},  // 4.14
+    Summed{"bookie_read_cache_hits_count", true, &Sums::hits},  // name in BookKeeper 4.14
     Summed{"bookie_read_cache_misses", false, &Sums::misses},
     Summed{"bookie_read_cache_misses_count", true, &Sums::misses},
     Summed{"bookie_readahead_batch_count_count", true, &Sums::fills},
@@ -99,7 +99,7 @@ class Reading {
     figure = static_cast<int>(sample.value);
   }
 
-  // A bookie says 0.0 until its first disk check (10 s after its start), so 0 is no figure. NaN: a disk of no size.
+  // A bookie reports usage 0 until its first disk check, 10 seconds after it starts, so 0 is treated as unknown.
   void take_usage(const MetricSample& sample) {
     auto& known = metrics_.view.dir_usage_ratio;
     auto& blank = metrics_.blank_dirs;
@@ -121,7 +121,7 @@ class Reading {
     const auto* known =
         std::find_if(kSummed.begin(), kSummed.end(), [&](const auto& s) { return s.name == sample.name; });
     if (known == kSummed.end()) return;
-    // In 4.14 the bare name of what is a summary there is a quantile.
+    // BookKeeper 4.14 exports some of these counters as summaries. Their quantile samples must not be added.
     if (known->summary ? formats::label_of(sample.labels, "success") != "true"
                        : formats::label_of(sample.labels, "quantile").has_value())
       return;
@@ -166,8 +166,8 @@ Result<Metrics> decode_metrics(std::string_view text) {
   }
   if (!of_bookie) {
     return Error{Errc::kMalformed,
-                 "no metric of a bookie in the text: another server, or a bookie without PrometheusMetricsProvider; "
-                 "give the port of the bookies' metrics as clusters[].bookies.metrics_port, or their URLs"};
+                 "the response contains no bookie metrics; enable PrometheusMetricsProvider on the bookie, and check "
+                 "clusters[].bookies.metrics_port or the bookie URLs"};
   }
   auto metrics = reading.end();
   metrics.bad_lines = reader.bad_lines();

@@ -5,7 +5,7 @@
 namespace tidemark::bookie {
 namespace {
 
-// {"127.0.0.1:3181":null, ...}: the host names behind the colon, or null.
+// Collects the keys of an object that maps bookie IDs to a host name or null.
 class Names final : public formats::SaxHandler {
  public:
   std::vector<std::string> names;

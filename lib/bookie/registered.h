@@ -1,6 +1,6 @@
 #pragma once
-// GET /api/v1/bookie/list_bookies?type=rw|ro of any bookie, where its admin API is on: all that are registered in the
-// metadata store and take writes, or are read-only. A bookie that answers nothing cannot say that it is in neither.
+// Decodes GET /api/v1/bookie/list_bookies: the writable or read-only bookies that are registered in the metadata store.
+// Any bookie can serve the list, so it also shows whether an unreachable bookie is still registered.
 
 #include <string>
 #include <string_view>
@@ -10,7 +10,7 @@
 
 namespace tidemark::bookie {
 
-// As they are registered: "host:port" by default, with the port of their data.
+// Returns the bookie IDs, by default "host:port" with the data port. Fails if the body is not such a list.
 Result<std::vector<std::string>> decode_registered(std::string_view body);
 
 }  // namespace tidemark::bookie

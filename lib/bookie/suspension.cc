@@ -24,7 +24,8 @@ Result<Suspension> decode_suspension(std::string_view body) {
   }();
   Suspension read;
   if (auto done = formats::read_shape("bookie suspension", body, shape, read); done.has_error()) return done.error();
-  if (!read.major && !read.minor) return Error{Errc::kMalformed, "bookie suspension: tells of no compaction"};
+  if (!read.major && !read.minor)
+    return Error{Errc::kMalformed, "bookie suspension: isMajorGcSuspended and isMinorGcSuspended are missing"};
   return read;
 }
 

@@ -1,6 +1,6 @@
 #pragma once
-// GET /api/v1/bookie/gc/suspend_compaction of a bookie, 4.16 and later: whether its compactions are suspended, which no
-// metric tells. Of several ledger directories only where all of them are.
+// Decodes GET /api/v1/bookie/gc/suspend_compaction (BookKeeper 4.16+). A bookie reports compaction as suspended only if
+// it is suspended in all ledger directories.
 
 #include <optional>
 #include <string_view>
@@ -14,7 +14,7 @@ struct Suspension {
   std::optional<bool> minor;
 };
 
-// kMalformed when it tells neither.
+// Fails with kMalformed if the response contains neither the major nor the minor compaction flag.
 Result<Suspension> decode_suspension(std::string_view body);
 
 }  // namespace tidemark::bookie

@@ -21,25 +21,25 @@ using model::CursorVerdict;
 
 bool is_dots(std::string_view part) { return part == "." || part == ".."; }
 
-// Why a leftover is not touched; empty when it may go.
+// Returns why an abandoned or unused subscription must be skipped, or an empty string if it can be removed.
 std::string obstacle(const CursorVerdict& verdict, bool by_curl) {
   if (verdict.exception) return "silenced: " + verdict.exception->reason;
-  if (!is_leftover(verdict.state)) return "no fresh document says that it still is";
-  if (verdict.stale || !verdict.mark_delete) return "its position is not known well enough to be checked";
+  if (!is_leftover(verdict.state)) return "no recent broker response confirms that the subscription is still inactive";
+  if (verdict.stale || !verdict.mark_delete) return "the current mark-delete position is unknown";
   const auto name = model::parse_topic(verdict.topic);
   if (!can_be_word(verdict.topic) || !can_be_word(verdict.cursor))
-    return "its name is not text that a command can hold";
+    return "the topic or subscription name is empty, contains NUL or is not valid UTF-8";
   if (!by_curl && !pulsar_admin_takes(verdict.cursor))
-    return "pulsar-admin would take this name for something else; --via curl makes a script that can";
-  if (!name || is_dots(name->local)) return "a path made of such a topic name means something else";
+    return "pulsar-admin would misinterpret this subscription name; use --via curl";
+  if (!name || is_dots(name->local)) return "the topic name cannot be used safely in a URL path";
   return {};
 }
 
-// A consumer of a partitioned topic is on all of its partitions: who is alive on one has not left the others.
+// Returns a skip reason if the subscription is still in use on any partition, otherwise an empty string.
 std::string life_elsewhere(const LogicalSubscription& subscription) {
   for (const auto* other : subscription.partitions) {
     if (is_leftover(counted_state(*other))) continue;
-    return "on " + other->topic.str() + " it is " + std::string(model::name_of(other->state));
+    return "the state on partition " + other->topic.str() + " is " + std::string(model::name_of(other->state));
   }
   return {};
 }
@@ -48,8 +48,8 @@ std::string owner_of(const CursorVerdict& verdict) {
   return verdict.owner ? std::string(*verdict.owner) : std::string();
 }
 
-// Owners, their groups and the topics in those by the most that a topic of theirs gives back; on a topic the slowest
-// first, since it is what the others' bytes wait for.
+// Sorts owners, groups and topics by their largest reclaimable size. Within a topic the slowest cursor comes first,
+// because nothing is freed until it is removed.
 void sort_worst_first(std::vector<const CursorVerdict*>& leftovers) {
   using Key = std::pair<std::string, std::string>;
   std::map<std::string, std::int64_t> worst_of_owner;
@@ -86,7 +86,7 @@ PlannedRemoval removal_of(const CursorVerdict& verdict, const Summaries& summari
   return removal;
 }
 
-// By topic, in the order in which they will be run.
+// Computes the bytes that each removal frees, assuming that the removals run in plan order.
 void fill_figures(Plan& plan, const model::Snapshot& snapshot) {
   std::map<std::string_view, std::vector<PlannedRemoval*>> of_topic;
   for (auto& section : plan.sections) {

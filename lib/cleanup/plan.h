@@ -1,6 +1,6 @@
 #pragma once
-// Which subscriptions a clean-up would remove, in which order, and what each would free: the worst topic first, within
-// owners and groups. Pure; plan_script.h writes it down.
+// Builds a cleanup plan: the subscriptions to remove, their order, and the bytes that each removal frees. Sizes are
+// logical bytes (one replica). The functions do no I/O and are thread-safe.
 
 #include <cstdint>
 #include <optional>
@@ -18,53 +18,54 @@ struct PlannedRemoval {
   std::string topic;
   std::string subscription;
   model::State state = model::State::kAbandoned;
-  model::Position mark_delete;               // when it was judged: whoever moved since is alive
-  std::optional<std::int64_t> pinned_bytes;  // logical, as everywhere
-  std::optional<std::int64_t> frees_bytes;   // by this step, when those before it are done; empty = cannot be told
-  std::string why;                           // the finding's summary; not escaped
+  model::Position mark_delete;  // position at planning time; the script skips a cursor that has moved
+  std::optional<std::int64_t> pinned_bytes;
+  std::optional<std::int64_t> frees_bytes;  // bytes freed once the earlier removals are done; empty if unknown
+  std::string why;                          // summary of the finding, not escaped
 };
 
-// The leftovers of one group of one owner.
+// The removals that share an owner and a subscription name group.
 struct PlanSection {
-  std::string owner;  // empty: nobody is known
+  std::string owner;  // empty if the owner is unknown
   std::string group;
   std::vector<PlannedRemoval> removals;
 };
 
-// A leftover that is not touched.
+// An abandoned or unused subscription that the plan does not remove.
 struct LeftOut {
   std::string topic;
   std::string subscription;
   std::string why;
 };
 
-// A namespace with leftovers, for the advice on prevention.
+// The data needed to recommend a subscription expiration time for a namespace.
 struct PlanNamespace {
   std::string name;
   bool policies_known = false;
-  std::optional<std::int64_t> expiration_minutes;  // its own; empty: the broker's
+  std::optional<std::int64_t> expiration_minutes;  // namespace policy; empty if the broker default applies
   std::optional<std::int64_t> broker_expiration_minutes;
-  std::optional<Duration> longest_pause;  // of a subscription that came back; empty: none was seen
+  std::optional<Duration> longest_pause;  // longest inactivity after which a consumer returned
   bool has_protected = false;             // an expiration policy could delete a protected subscription
-  std::vector<LeftOut> kept;              // what an exception keeps, and an expiration would not
+  std::vector<LeftOut> kept;              // silenced subscriptions that an expiration policy would delete
 };
 
 struct Plan {
-  TimeMs at_ms = 0;         // when the verdicts were made
-  TimeMs broker_at_ms = 0;  // the same by the brokers' clocks
+  TimeMs at_ms = 0;         // evaluation time on the local clock
+  TimeMs broker_at_ms = 0;  // evaluation time on the brokers' clock
   std::string cluster;
-  std::string pulsar_cluster;        // as the brokers call it; empty when they did not say
-  std::vector<std::string> brokers;  // "host:port", whom a token may be sent to
+  std::string pulsar_cluster;        // cluster name reported by the brokers; empty if unknown
+  std::vector<std::string> brokers;  // "host:port" addresses to which the script may send a token
   std::vector<PlanSection> sections;
   std::vector<LeftOut> left_out;
   std::vector<PlanNamespace> namespaces;
-  std::vector<std::string> stale;  // findings about metadata that was left or lost, which no removal mends
+  std::vector<std::string> stale;  // stale_topic_metadata findings, which the plan does not fix
   std::size_t removals = 0;
-  std::int64_t frees_bytes = 0;  // of the removals that tell
+  std::int64_t frees_bytes = 0;  // sum over the removals whose size is known
   bool all_told = true;
 };
 
-// `by_curl`: the script can name any subscription; pulsar-admin cannot.
+// Plans the removal of abandoned and unused subscriptions. Silenced subscriptions, which include protected ones, are
+// skipped. Unless `use_curl` is set, names that pulsar-admin would misinterpret are skipped too.
 Plan plan_of(const model::Snapshot& snapshot, const model::Evaluation& evaluation, bool by_curl);
 
 // Renders the plan as a JSON object with the arrays `remove` and `skipped`.

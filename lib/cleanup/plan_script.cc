@@ -15,31 +15,28 @@ namespace {
 
 constexpr std::int64_t kDayMinutes = 24LL * 60;
 
-// A comment: one line, whatever the names in it hold.
+// Formats a one-line shell comment. Line breaks and other unprintable characters are escaped.
 std::string comment(const std::string& text) { return "# " + escape_unprintable(text) + "\n"; }
 
 std::string bytes_of(const std::optional<std::int64_t>& bytes) {
-  return bytes ? format_bytes(*bytes) : std::string("an untold amount");
+  return bytes ? format_bytes(*bytes) : std::string("an unknown amount");
 }
 
 std::string header(const Plan& plan, const ScriptOptions& options) {
   std::string text = "#!/usr/bin/env bash\n";
-  text += comment(fmt::format("Removes {} that tidemark {} found left behind on cluster {} at {}.",
+  text += comment(fmt::format("Removes {} that tidemark {} found abandoned or unused on cluster {} at {}.",
                               counted(plan.removals, "subscription"), options.version,
                               plan.cluster.empty() ? "?" : plan.cluster, format_iso8601(plan.at_ms)));
   text += comment(fmt::format("Expected to free {}{} (logical bytes: one copy).", plan.all_told ? "" : "at least ",
                               format_bytes(plan.frees_bytes)));
-  text +=
-      "#\n"
-      "#   bash FILE         looks at each one again and says what would be done; changes nothing\n"
-      "#   bash FILE --yes   does it\n"
-      "#\n"
-      "# Read it first, and take out the lines of what shall stay. A removed subscription's unread messages are gone "
-      "for it. One that\n"
-      "# has a consumer by then, or that moved, stays; one that is gone already is no fault, so it may be run again. "
-      "To look at a\n"
-      "# subscription loads its topic if it is unloaded. Ends with 1 when something failed.\n"
-      "# Needs bash, python3 and ";
+  text += R"(#
+#   bash FILE         dry run: check each subscription again and print the result
+#   bash FILE --yes   remove the subscriptions
+#
+# Review this script first, and delete the lines of subscriptions that must stay. A removal cannot be undone: the
+# broker deletes the backlog immediately. Subscriptions that have a consumer or have moved are skipped, so the script
+# is safe to run again. The checks load unloaded topics. The exit status is 1 if a check or removal fails.
+# Needs bash, python3 and )";
   text += options.by_curl ? "curl.\n" : "pulsar-admin.\n";
   return text;
 }
@@ -78,7 +75,7 @@ std::string section_of(const PlanSection& section) {
 
 std::string left_out(const Plan& plan) {
   if (plan.left_out.empty()) return {};
-  std::string text = "\n# --- Left as they are\n";
+  std::string text = "\n# --- Skipped subscriptions\n";
   for (const auto& one : plan.left_out)
     text += comment(fmt::format("{} [{}]: {}", one.topic, one.subscription, one.why));
   return text;
@@ -86,12 +83,13 @@ std::string left_out(const Plan& plan) {
 
 std::string stale(const Plan& plan) {
   if (plan.stale.empty()) return {};
-  std::string text = "\n# --- Metadata that was left or lost, which nothing here mends: see `stale_topic_metadata`\n";
+  std::string text = "\n# --- Stale topic metadata, not fixed by this script: see `stale_topic_metadata`\n";
   for (const auto& one : plan.stale) text += comment(one);
   return text;
 }
 
-// Whole days, not below anybody's pause and half of it again.
+// Returns the recommended expiration time: the larger of `abandoned_after` and 1.5 times the longest observed pause,
+// rounded up to whole days.
 std::int64_t advised_minutes(const PlanNamespace& ns, Duration abandoned_after) {
   const auto pause = ns.longest_pause.value_or(Duration{0}).count();
   const auto minutes = std::max(std::max(abandoned_after.count(), pause + pause / 2) / 60000, kDayMinutes);
@@ -99,22 +97,22 @@ std::int64_t advised_minutes(const PlanNamespace& ns, Duration abandoned_after) 
 }
 
 std::string expiration_text(const PlanNamespace& ns) {
-  if (!ns.policies_known) return "its policies could not be read";
+  if (!ns.policies_known) return "the namespace policies could not be read";
   const auto text = [](std::int64_t minutes) {
     return minutes > 0 ? format_duration(Duration{minutes * 60000}) : std::string("never");
   };
   if (ns.expiration_minutes) return "expiration set to " + text(*ns.expiration_minutes);
-  if (!ns.broker_expiration_minutes) return "no expiration of its own, the broker's is unknown";
-  return "no expiration of its own, the broker's is " + text(*ns.broker_expiration_minutes);
+  if (!ns.broker_expiration_minutes) return "no expiration policy, and the broker default is unknown";
+  return "no expiration policy, and the broker default is " + text(*ns.broker_expiration_minutes);
 }
 
-// An expiration knows no exceptions, so where some subscription shall stay no time is advised.
+// Lists the silenced subscriptions that an expiration policy would delete.
 std::string kept_by_exceptions(const PlanNamespace& ns) {
   constexpr std::size_t kNamed = 3;
   std::string text;
   for (std::size_t i = 0; i < std::min(kNamed, ns.kept.size()); ++i) {
     const auto& one = ns.kept[i];
-    text += comment(fmt::format("  no time is advised, it would delete {} [{}], too, which shall stay: {}", one.topic,
+    text += comment(fmt::format("  Do not set an expiration time: it would delete {} [{}] ({})", one.topic,
                                 one.subscription, one.why));
   }
   if (ns.kept.size() > kNamed) text += comment(fmt::format("  and {} more", ns.kept.size() - kNamed));
@@ -124,8 +122,8 @@ std::string kept_by_exceptions(const PlanNamespace& ns) {
 std::string prevention_of(const PlanNamespace& ns, const ScriptOptions& options) {
   const auto minutes = advised_minutes(ns, options.abandoned_after);
   const auto pause = ns.longest_pause
-                         ? "the longest pause after which one came back was " + format_duration(*ns.longest_pause)
-                         : std::string("nobody was seen to come back after a pause");
+                         ? "the longest pause before a consumer returned was " + format_duration(*ns.longest_pause)
+                         : std::string("no consumer was seen to return after a pause");
   auto text = comment(fmt::format("{}: {}; {}", ns.name, expiration_text(ns), pause));
   if (!ns.kept.empty()) return text + kept_by_exceptions(ns);
   if (ns.has_protected)
@@ -146,20 +144,15 @@ std::string prevention_of(const PlanNamespace& ns, const ScriptOptions& options)
 
 std::string prevention(const Plan& plan, const ScriptOptions& options) {
   if (plan.namespaces.empty()) return {};
-  std::string text =
-      "\n# --- So that it does not come back: nothing below is run\n"
-      "# Expiration deletes a subscription that has no consumer for so long, with all that it has not read. Ask its "
-      "users for the longest\n"
-      "# pause they may ever make first; `tidemark plan --what-if expire=TIME` says whom a time would have hurt. Not "
-      "reached are topics\n"
-      "# that are unloaded and replicated subscriptions. A stored 0 was 'as the broker has it' before 2.8.1 and 2.9.0, "
-      "and is 'never'\n"
-      "# since: take it away first.\n";
+  std::string text = R"(
+# --- Prevention (suggested commands, not run)
+# An expiration policy deletes a subscription and its backlog after a period without consumers. Ask the application
+# owners for their longest pause first, and preview the effect with `tidemark plan --what-if expire=TIME`.
+# Replicated subscriptions and subscriptions of unloaded topics do not expire. A namespace value of 0 meant "use the
+# broker default" before Pulsar 2.8.1 and means "never" in later versions, so remove it first.
+)";
   for (const auto& ns : plan.namespaces) text += prevention_of(ns, options);
-  text +=
-      "# `pulsar-admin topics truncate` frees everything at once, by moving EVERY subscription of a topic to its end: "
-      "those in use lose\n"
-      "# what they have not read. It is no part of this plan.\n";
+  text += "# Avoid `pulsar-admin topics truncate`: it also discards the backlog of every active subscription.\n";
   return text;
 }
 

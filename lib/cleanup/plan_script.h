@@ -1,7 +1,6 @@
 #pragma once
-// A plan as a bash script for a person to read and then to run. Without --yes it only looks. Each removal looks again
-// at run time: a subscription that has a consumer, or whose position is not the one that was judged, stays. Nothing
-// here runs anything.
+// Renders a cleanup plan as a Bash script. Without --yes the script is a dry run. It checks each subscription again
+// before removing it, and skips the subscription if it has a consumer or its position has changed.
 
 #include <string>
 
@@ -11,10 +10,10 @@
 namespace tidemark::report {
 
 struct ScriptOptions {
-  bool by_curl = false;                 // else by pulsar-admin
-  std::string url;                      // of the cluster's web service, a default that can be overridden; may be empty
-  std::string version;                  // ours
-  Duration abandoned_after{691200000};  // no advice below it
+  bool by_curl = false;                 // call curl instead of pulsar-admin
+  std::string url;                      // default for PULSAR_URL in the script; may be empty
+  std::string version;                  // Tidemark version
+  Duration abandoned_after{691200000};  // lower limit of the recommended expiration time
 };
 
 std::string plan_script(const Plan& plan, const ScriptOptions& options);

@@ -13,7 +13,7 @@ bool is_printable(char c) { return c >= 0x20 && c < 0x7F; }
 
 bool is_blank(char c) { return static_cast<unsigned char>(c) <= 0x20; }
 
-// '...', with each quote as '\''
+// Wraps `text` in single quotes and escapes the single quotes inside it.
 std::string plain_word(std::string_view text) {
   std::string word = "'";
   for (const char c : text) {
@@ -26,7 +26,7 @@ std::string plain_word(std::string_view text) {
   return word + "'";
 }
 
-// $'...'
+// Quotes `text` with Bash's ANSI-C syntax, $'...'.
 std::string escaped_word(std::string_view text) {
   std::string word = "$'";
   for (const char c : text) {

@@ -1,21 +1,20 @@
 #pragma once
-// Other people's names in a shell script: one word for the shell whatever they hold, and for the eye nothing but what
-// they are.
+// Quoting and validation of untrusted names for use in a shell script.
 
 #include <string>
 #include <string_view>
 
 namespace tidemark::report {
 
-// One word of bash that stands for exactly these bytes. Control characters, and whatever is not printable ASCII, are
-// written as \xHH, so that nothing on the screen differs from what is run. NUL cannot be in a word: see can_be_word().
+// Quotes `text` as one Bash word. Bytes other than printable ASCII are escaped, so a reviewer sees exactly what runs.
+// `text` must not contain NUL; see is_valid_argument().
 std::string shell_word(std::string_view text);
 
-// Whether a program can be given it as an argument and the broker as a name: UTF-8 without NUL, and not empty.
+// True if `text` can be passed as a command-line argument: non-empty UTF-8 without NUL.
 bool can_be_word(std::string_view text);
 
-// Whether `pulsar-admin -s NAME` means this name. Of others it makes an option, the content of a file, another name
-// (older ones trim blanks and quotes), or with ".." the topic itself.
+// True if `pulsar-admin topics unsubscribe -s NAME` uses the name literally. The tool reads "-x" as an option and "@x"
+// as a file, older versions trim spaces and quotes, and ".." addresses the topic itself.
 bool pulsar_admin_takes(std::string_view name);
 
 }  // namespace tidemark::report

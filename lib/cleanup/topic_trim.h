@@ -1,5 +1,5 @@
 #pragma once
-// What removals free on their topic, by the broker's own walk over what one snapshot tells of it.
+// Applies the retention module's ledger trimming model to subscriptions given by name.
 
 #include <cstdint>
 #include <optional>
@@ -10,8 +10,8 @@
 
 namespace tidemark::report {
 
-// What each of `subscriptions` frees, removed one after the other. All empty when the position of a durable cursor is
-// not known.
+// Returns the logical bytes that each subscription frees when they are removed in order. All results are empty if the
+// topic, one of the subscriptions, or the position of any durable cursor is unknown.
 std::vector<std::optional<std::int64_t>> freed_in_order(const model::Snapshot& snapshot, std::string_view topic,
                                                         const std::vector<std::string_view>& subscriptions);
 

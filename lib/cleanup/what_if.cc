@@ -20,7 +20,7 @@
 namespace tidemark::report {
 namespace {
 
-using Key = std::pair<std::string_view, std::string_view>;  // topic, cursor
+using Key = std::pair<std::string_view, std::string_view>;  // topic and subscription
 
 detect::Absence absence_of(const model::CursorVerdict& verdict, TimeMs now, const std::map<Key, Duration>& pauses) {
   detect::Absence absence;
@@ -63,15 +63,16 @@ void fill_figures(WhatIf& what, const model::Snapshot& snapshot) {
   }
 }
 
-std::string lines_of(const std::vector<Expired>& expired) {
-  std::string text;
+std::string lines_of(std::string_view heading, const std::vector<Expired>& expired) {
+  if (expired.empty()) return {};
+  auto text = fmt::format("\n{}\n", heading);
   for (const auto& one : expired) {
     text += escape_unprintable(fmt::format("  {} [{}]: {}, a pause of {}; pins {}, frees {}{}{}", one.topic,
                                            one.subscription, model::name_of(one.state), format_duration(one.pause),
                                            one.pinned_bytes ? format_bytes(*one.pinned_bytes) : "an unknown amount",
                                            one.frees_bytes ? format_bytes(*one.frees_bytes) : "an unknown amount",
-                                           one.away_again ? "; away again" : "",
-                                           one.exception ? "; shall stay: " + *one.exception : "")) +
+                                           one.away_again ? "; inactive again" : "",
+                                           one.exception ? "; must be kept: " + *one.exception : "")) +
             "\n";
   }
   return text;
@@ -100,7 +101,7 @@ void write(formats::JsonWriter& json, std::string_view name, const std::vector<E
 Result<Duration> parse_expiration(std::string_view text) {
   auto length = parse_duration(text);
   if (length && *length < std::chrono::minutes{1})
-    return Error{Errc::kConfig, "Pulsar counts an expiration in minutes"};
+    return Error{Errc::kConfig, "the expiration time must be at least 1m, because Pulsar configures it in minutes"};
   return length;
 }
 
@@ -149,33 +150,24 @@ WhatIf what_if(const model::Snapshot& snapshot, const model::Evaluation& evaluat
 
 std::string what_if_text(const WhatIf& what) {
   auto text = fmt::format(
-      "An expiration of {} would have deleted {} of {}: {} still away, which frees {}{}, and {} that "
-      "came back and would have lost what they had not read{}.\n",
+      "An expiration of {} would have deleted {} of {}: {} now inactive, which frees {}{}, and {} that resumed later "
+      "and would have lost backlog{}.\n",
       format_duration(what.expire), what.would_go, counted(what.subscriptions, "subscription"), what.deleted.size(),
       what.all_told ? "" : "at least ", format_bytes(what.frees_bytes), what.hurt.size(),
-      what.away_again > 0 ? fmt::format(" ({} of them away again)", what.away_again) : "");
-  if (what.silenced > 0)
-    text += counted(what.silenced, "of them shall stay: an exception keeps it.\n",
-                    "of them shall stay: an exception keeps them.\n");
-  if (!what.hurt.empty())
-    text += "\nHurt: came back after a longer pause, and would have lost what they had not read\n";
-  text += lines_of(what.hurt);
-  if (!what.deleted.empty()) text += "\nGone: still away, for so long at least\n";
-  text += lines_of(what.deleted);
-  if (!what.at_risk.empty())
-    text +=
-        "\nAt risk: always came back in time, but may take half as long again as the longest pause, and that would be "
-        "too late\n";
-  text += lines_of(what.at_risk);
-  text += fmt::format(
-      "\nPauses are known of {}, those seen to come back twice or more; of the others nobody can say "
-      "whom it hurts.\n",
-      counted(what.with_rhythm, "subscription"));
+      what.away_again > 0 ? fmt::format(" ({} of them inactive again)", what.away_again) : "");
+  if (what.silenced > 0) {
+    text += fmt::format("Do not set this expiration time: it would delete {}.\n",
+                        counted(what.silenced, "protected or silenced subscription"));
+  }
+  text += lines_of("Resumed: a consumer returned after a longer pause", what.hurt);
+  text += lines_of("Inactive: no consumer for longer than the expiration time", what.deleted);
+  text += lines_of("At risk: 1.5 times the longest pause exceeds the expiration time", what.at_risk);
+  text +=
+      fmt::format("\nPause lengths are known for {} that resumed at least twice. The risk to the others is unknown.\n",
+                  counted(what.with_rhythm, "subscription"));
   if (what.unloaded > 0)
-    text += counted(what.unloaded, "is on an unloaded topic, which the broker does not look at.\n",
-                    "are on unloaded topics, which the broker does not look at.\n");
-  if (what.replicated > 0)
-    text += counted(what.replicated, "is replicated, and never expires.\n", "are replicated, and never expire.\n");
+    text += counted(what.unloaded, "subscription") + " would not expire while the topic is unloaded.\n";
+  if (what.replicated > 0) text += counted(what.replicated, "replicated subscription") + " would not expire.\n";
   return text;
 }
 

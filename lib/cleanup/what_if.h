@@ -1,6 +1,6 @@
 #pragma once
-// What an expiration time for subscriptions would do, by what is known of their pauses: whom it would have deleted, who
-// of them came back, and what that frees.
+// Simulates a subscription expiration policy against the observed periods of inactivity. Sizes are logical bytes. The
+// functions do no I/O and are thread-safe.
 
 #include <cstdint>
 #include <optional>
@@ -19,36 +19,36 @@ struct Expired {
   std::string topic;
   std::string subscription;
   model::State state = model::State::kUnknown;
-  Duration pause{0};  // at least
+  Duration pause{0};  // lower bound of the inactive time
   std::optional<std::int64_t> pinned_bytes;
-  std::optional<std::int64_t> frees_bytes;  // 0 where it came back: it is in use
-  bool away_again = false;                  // of one that was hurt: it is among the deleted, too
-  std::optional<std::string> exception;     // why it shall stay all the same
+  std::optional<std::int64_t> frees_bytes;  // 0 if a consumer returned; empty if unknown
+  bool away_again = false;                  // a consumer returned, but the subscription is inactive again
+  std::optional<std::string> exception;     // set if the subscription is silenced or protected
   bool is_protected = false;                // protected subscriptions do not count towards freed bytes
 };
 
 struct WhatIf {
   Duration expire{0};
-  std::vector<Expired> hurt;     // came back after a longer pause; the longest first
-  std::vector<Expired> deleted;  // away for longer than that; those that free most first
-  std::vector<Expired> at_risk;  // neither, but may still come back too late, by the arithmetic of `expiration_at_risk`
+  std::vector<Expired> hurt;     // resumed after a pause longer than `expire`; longest pause first
+  std::vector<Expired> deleted;  // now inactive for longer than `expire`; most freed bytes first
+  std::vector<Expired> at_risk;  // longest pause is close to `expire`; see the expiration_at_risk rule
   std::size_t subscriptions = 0;
-  std::size_t with_rhythm = 0;  // of them, seen to come back
-  std::size_t unloaded = 0;     // the broker looks at loaded topics only
-  std::size_t replicated = 0;   // never expire
-  std::size_t would_go = 0;     // hurt, deleted or both
-  std::size_t away_again = 0;   // both
-  std::size_t silenced = 0;     // of those that would go: kept by an exception
+  std::size_t with_rhythm = 0;  // subscriptions whose consumers were seen to return
+  std::size_t unloaded = 0;     // subscriptions that do not expire because their topic is unloaded
+  std::size_t replicated = 0;   // subscriptions that do not expire because they are replicated
+  std::size_t would_go = 0;     // subscriptions in `resumed`, `deleted` or both
+  std::size_t away_again = 0;   // subscriptions in both `resumed` and `deleted`
+  std::size_t silenced = 0;     // expiring subscriptions that are silenced or protected
   std::int64_t frees_bytes = 0;
   bool all_told = true;
 };
 
-// "7d" as asked for. kConfig for what Pulsar cannot be told.
+// Parses an expiration time such as "7d". Fails with kConfig if it is invalid or shorter than one minute.
 Result<Duration> parse_expiration(std::string_view text);
 
 WhatIf what_if(const model::Snapshot& snapshot, const model::Evaluation& evaluation, Duration expire);
 
-// For a person, names escaped.
+// Render the result as text, with unprintable characters escaped, or as JSON.
 std::string what_if_text(const WhatIf& what);
 std::string what_if_json(const WhatIf& what);
 

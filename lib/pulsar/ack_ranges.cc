@@ -1,5 +1,5 @@
-// The text of individuallyDeletedMessages: "[(100:19..100:60],(101:-1..101:4]]". Guava's older versions print one
-// character for the two dots, and a range type of another flavour may close or open its ends differently.
+// Parses individuallyDeletedMessages, for example "[(100:19..100:60],(101:-1..101:4]]". Each bound can be open or
+// closed.
 
 #include <charconv>
 
@@ -8,14 +8,14 @@
 namespace tidemark::pulsar {
 namespace {
 
-// U+2025 and U+2026 in UTF-8, and what takes their place.
+// Range separators: two dots, or U+2025 or U+2026 in UTF-8 from older Guava versions.
 constexpr std::string_view kDots[] = {"..", "\xE2\x80\xA5", "\xE2\x80\xA6"};
 
 class RangeScanner {
  public:
   explicit RangeScanner(std::string_view text) : text_(text) {}
 
-  // The next well-formed range; what is none is stepped over.
+  // Reads the next well-formed range and skips malformed text. Returns false at the end of the input.
   bool next(model::AckRange& range) {
     while (true) {
       at_ = text_.find_first_of("([", at_);

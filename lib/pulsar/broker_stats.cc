@@ -15,7 +15,7 @@ using formats::Scalar;
 using formats::Shape;
 
 struct PartialTopic : BrokerStatsTopic {
-  std::int64_t listed_publishers = 0;  // not listed when the broker's exposePublisherStats is off
+  std::int64_t listed_publishers = 0;  // 0 if the broker's exposePublisherStats setting is off
   std::optional<std::int64_t> producer_count;
 };
 
@@ -55,8 +55,8 @@ const Shape<PartialTopic>& bulk_topic_shape() {
   static const auto shape = [] {
     using T = PartialTopic;
     Shape<T> made;
-    // A subscription that the broker left open has swallowed what follows it: then the topic's own numbers stand among
-    // the subscriptions, and the topic is refused.
+    // If the broker omits a subscription's closing brace, the topic's numeric fields appear inside `subscriptions`.
+    // Requiring objects there rejects such a topic.
     constexpr bool kObjectsOnly = true;
     made.value<&T::storage_bytes>("storageSize")
         .value<&T::backlog_bytes>("backlogSize")
@@ -106,7 +106,7 @@ formats::MemberSplitter split_sweep(std::size_t max_topic_bytes, formats::Member
 
 formats::MemberSplitter split_loaded_topics(formats::MemberSplitter::Sink sink) {
   constexpr int kTopicDepth = 2;
-  constexpr std::size_t kMostBytes = std::size_t{64} << 10;  // some numbers
+  constexpr std::size_t kMostBytes = std::size_t{64} << 10;  // each topic has only a few counters
   return {kTopicDepth, kMostBytes, std::move(sink), {}};
 }
 

@@ -32,13 +32,13 @@ Result<void> BrokerStatsReader::feed(std::string_view chunk) {
   since_topic_ += chunk.size();
   if (auto fed = splitter_.feed(chunk); !fed) return fed;
   if (since_topic_ <= most_between_) return {};
-  return Error{Errc::kTooLarge, "no topic in " + format_bytes(static_cast<std::int64_t>(since_topic_)) +
-                                    ": these are no statistics of topics"};
+  return Error{Errc::kTooLarge, "no topic found in " + format_bytes(static_cast<std::int64_t>(since_topic_)) +
+                                    "; the response is not broker stats"};
 }
 
 Result<void> BrokerStatsReader::take(std::span<const std::string> path, std::string_view item) {
   since_topic_ = 0;
-  // By its own name: after a fault the keys above it may be missing.
+  // Check the topic name, because the enclosing domain key can be missing after malformed input.
   if (path.back().starts_with("non-persistent://")) return {};
   auto topic =
       of_ == SweepOf::kNames ? decode_broker_stats_name(path.back()) : decode_broker_stats_topic(path.back(), item);
@@ -63,8 +63,8 @@ Result<void> BrokerStatsReader::finish() {
   if (auto done = splitter_.finish(); !done) return done;
   whole_ = true;
   if (rejected() > 0) {
-    auto text = counted(rejected(), "topic was damaged or too large and was left out",
-                        "topics were damaged or too large and were left out");
+    auto text = counted(rejected(), "topic was malformed or too large and was skipped",
+                        "topics were malformed or too large and were skipped");
     if (!left_out_.empty()) text += ": " + left_out_.front() + (rejected() > 1 ? " and others" : "");
     return Error{Errc::kMalformed, std::move(text)};
   }

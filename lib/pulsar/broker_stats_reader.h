@@ -1,6 +1,6 @@
 #pragma once
-// What a broker has loaded, as a stream: bytes in, decoded topics out, memory bounded by the largest topic allowed.
-// What does not decode or is over the cap is counted and left out; the rest of the broker's topics survive.
+// Streaming decoder for broker stats. Memory use is bounded by `max_topic_bytes`. Topics that are malformed or too
+// large are counted and skipped. Not thread-safe.
 
 #include <cstdint>
 #include <functional>
@@ -16,15 +16,15 @@
 namespace tidemark::pulsar {
 
 enum class SweepOf {
-  kStatistics,  // broker-stats/topics
-  kNames,       // broker-stats/bookieops: topics without anything but a name
+  kStatistics,  // topic statistics from broker-stats/topics
+  kNames,       // only topic names, from broker-stats/bookieops
 };
 
 class BrokerStatsReader {
  public:
   using Sink = std::function<void(BrokerStatsTopic topic)>;
-  // Also sees what comes in, still raw: (namespace, bundle, domain, topic) and the topic's object. For recordings.
-  // Comes before the decoded topic, whose name is given along.
+  // Receives each topic's raw JSON for recording, before Sink is called. `path` holds the namespace, bundle, domain and
+  // topic keys. The arguments are valid only during the call.
   using RawSink =
       std::function<void(std::span<const std::string> path, std::string_view object, const std::string& topic)>;
 
@@ -33,14 +33,14 @@ class BrokerStatsReader {
   BrokerStatsReader(const BrokerStatsReader&) = delete;
   BrokerStatsReader& operator=(const BrokerStatsReader&) = delete;
 
-  // kTooLarge when nothing that could be a topic comes for 64 times the largest topic allowed: whatever that is, it may
-  // never end.
+  // Decodes the next chunk. Fails with kTooLarge after 64 times `max_topic_bytes` without a topic, which stops an
+  // endless response.
   Result<void> feed(std::string_view chunk);
 
-  // An Error when the document ended early, was malformed, or topics had to be left out: the sweep is partial.
+  // Call after the last chunk. Fails if the response was truncated or malformed, or if topics were skipped.
   Result<void> finish();
 
-  // After finish(); none of a document that ended early.
+  // Returns the skipped topics. Empty unless finish() has reached the end of the response.
   LeftOut left_out() const { return whole_ ? LeftOut{rejected(), left_out_} : LeftOut{}; }
 
   std::int64_t topics() const { return topics_; }
@@ -51,7 +51,7 @@ class BrokerStatsReader {
   void leave_out(std::string_view raw_name);
 
   SweepOf of_;
-  std::uint64_t most_between_;  // bytes from one topic to the next
+  std::uint64_t most_between_;  // maximum number of bytes between two topics
   std::uint64_t since_topic_ = 0;
   Sink sink_;
   RawSink raw_;

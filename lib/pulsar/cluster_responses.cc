@@ -24,7 +24,7 @@ const Shape<model::Retention>& retention_shape() {
 
 struct QuotaRow {
   std::optional<std::int64_t> bytes;
-  std::optional<std::int64_t> bytes_before_2_9;  // `limit`
+  std::optional<std::int64_t> bytes_before_2_9;  // the `limit` field, used before Pulsar 2.9
   std::optional<std::int64_t> seconds;
   std::string policy;
 };
@@ -54,7 +54,7 @@ const Shape<QuotaMap>& quota_shape() {
   return shape;
 }
 
-// -1 and 0: no limit.
+// Returns nothing for -1 and 0, which both mean unlimited.
 std::optional<std::int64_t> limit_of(std::optional<std::int64_t> value) {
   return value.value_or(0) > 0 ? value : std::nullopt;
 }
@@ -122,7 +122,8 @@ struct RuntimeConfiguration : model::BrokerDefaults {
   std::string precise;
 };
 
-// As the broker does: gigabytes come first where they are set. The default policy holds for both limits.
+// Builds the default backlog quota. As in the broker, a limit in gigabytes overrides a limit in bytes, and one policy
+// applies to both the size and the age limit.
 std::optional<model::BacklogQuota> quota_of(const RuntimeConfiguration& read) {
   if (!read.quota_bytes && !read.quota_gigabytes && !read.quota_seconds) return std::nullopt;
   model::BacklogQuota quota;
@@ -136,7 +137,7 @@ std::optional<model::BacklogQuota> quota_of(const RuntimeConfiguration& read) {
   return quota;
 }
 
-// Every value is a string there, numbers too.
+// The runtime configuration encodes numbers as strings.
 template <auto Member>
 void set_number(RuntimeConfiguration& self, const Scalar& value) {
   self.*Member = value.as_integer();
@@ -148,7 +149,7 @@ void set_number(RuntimeConfiguration& self, const Scalar& value) {
   self.*Member = Scalar{.kind = Scalar::Kind::kInteger, .integer = number}.as_integer();
 }
 
-// A whole number before 2.9, "2.5" since.
+// backlogQuotaDefaultLimitGB is an integer before Pulsar 2.9 and can be fractional in later versions.
 void set_quota_gigabytes(RuntimeConfiguration& self, const Scalar& value) {
   const auto text = value.as_text().value_or("");
   double number = 0;
@@ -277,7 +278,7 @@ Result<void> decode_topic_policy(Endpoint endpoint, std::string_view body, model
     std::int64_t value = 0;
     const auto got = std::from_chars(body.data(), body.data() + body.size(), value);
     if (got.ec != std::errc{} || got.ptr != body.data() + body.size()) {
-      return Error{Errc::kMalformed, std::string(name_of(endpoint)) + ": no whole number"};
+      return Error{Errc::kMalformed, std::string(name_of(endpoint)) + ": expected an integer"};
     }
     figure = Scalar{.kind = Scalar::Kind::kInteger, .integer = value}.as_integer();
     return {};
@@ -317,7 +318,7 @@ Result<int> decode_partitions(std::string_view body) {
   Partitions read;
   if (auto done = read_shape("partitions", body, partitions_shape(), read); done.has_error()) return done.error();
   if (!read.count || *read.count < 0 || *read.count > kMost) {
-    return Error{Errc::kMalformed, "partitions: no number of partitions"};
+    return Error{Errc::kMalformed, "partitions: the partition count is missing or out of range"};
   }
   return static_cast<int>(*read.count);
 }

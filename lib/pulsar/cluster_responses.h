@@ -1,6 +1,6 @@
 #pragma once
-// The small documents about a cluster: lists, versions, policies, configuration. Each decoder takes a body and nothing
-// else.
+// Decodes cluster-level admin responses: name lists, versions, policies and configuration. The free functions are
+// thread-safe, and fail with kMalformed or kTruncated on invalid input.
 
 #include <cstdint>
 #include <functional>
@@ -16,20 +16,21 @@
 
 namespace tidemark::pulsar {
 
-// ["a","b"]: clusters, brokers, tenants, namespaces.
+// Decodes a JSON array of strings, such as the list of clusters, brokers, tenants or namespaces.
 Result<std::vector<std::string>> decode_string_list(std::string_view body);
 
-// /brokers/version is plain text, in some versions and in recordings a JSON string.
+// Decodes /brokers/version, which is either plain text or a JSON string.
 std::string decode_version(std::string_view body);
-// "4.0.7", "2.10.5.3-SNAPSHOT": what may be shown and kept as one; a page of something else is none.
+// True if `text` looks like a version, such as "4.0.7" or "2.10.5.3-SNAPSHOT", and is safe to log or record.
 bool is_version(std::string_view text);
 
-// Topic lists may hold millions of names: feed the body in pieces, each name is handed over unescaped.
+// Streaming decoder for a JSON array of strings, such as a large topic list. Passes each unescaped string to `sink`.
+// Not thread-safe.
 class StringListReader {
  public:
   explicit StringListReader(std::function<void(std::string)> sink) : sink_(std::move(sink)) {}
   Result<void> feed(std::string_view chunk);
-  Result<void> finish();  // kTruncated when the list did not end
+  Result<void> finish();  // fails with kTruncated if the array is not closed
 
  private:
   std::function<void(std::string)> sink_;
@@ -40,22 +41,23 @@ class StringListReader {
   bool ended_ = false;
 };
 
-// /namespaces/{tenant}/{ns}; `name` is filled by the caller. Absent and null both mean "broker default".
+// Decodes namespace policies. The caller sets `name`. Absent and null policies stay empty, so the broker default
+// applies.
 Result<model::NamespaceView> decode_policies(std::string_view body);
 
-// One of a topic's own policies (Endpoint::kTopicRetention ...) into `policies`. An empty body or null: it has none.
+// Decodes the topic-level policy that `endpoint` selects into `policies`. An empty or null body clears the policy.
 Result<void> decode_topic_policy(Endpoint endpoint, std::string_view body, model::TopicPolicies& policies);
 
-// /brokers/configuration/runtime: a flat map of strings. Keys that are absent stay empty.
+// Decodes /brokers/configuration/runtime. Settings that are absent from the response stay empty.
 Result<model::BrokerDefaults> decode_runtime_configuration(std::string_view body);
 
 // True if decode_runtime_configuration() reads this key. Recordings keep only these broker settings.
 bool is_decoded_setting(std::string_view key);
 
-// How many partitions a topic has; 0: it is none that is partitioned.
+// Decodes the partition count of a topic, which is 0 for a non-partitioned topic.
 Result<int> decode_partitions(std::string_view body);
 
-// /bookies/all: {"bookies":[{"bookieId":"host:port"}]} -> "host:port" each.
+// Decodes /bookies/all into a list of bookie IDs, normally "host:port".
 Result<std::vector<std::string>> decode_bookies(std::string_view body);
 
 }  // namespace tidemark::pulsar

@@ -1,5 +1,5 @@
 #pragma once
-// Private to this folder: how Pulsar writes times and positions, as setters for formats::Shape.
+// formats::Shape setters and tables that the decoders of this module share. Not for use by other modules.
 
 #include <optional>
 
@@ -12,21 +12,21 @@
 
 namespace tidemark::pulsar {
 
-// Epoch milliseconds, 0 or negative for "never".
+// Sets a timestamp from Unix milliseconds. Zero and negative values mean "never" and clear it.
 template <auto Member, class T>
 void set_ms(T& self, const formats::Scalar& value) {
   const auto at = value.as_integer();
   self.*Member = at && *at > 0 ? at : std::nullopt;
 }
 
-// ISO 8601 with an offset.
+// Sets a timestamp from an ISO 8601 string with a UTC offset.
 template <auto Member, class T>
 void set_iso(T& self, const formats::Scalar& value) {
   const auto text = value.as_text();
   self.*Member = text ? parse_iso8601(*text) : std::nullopt;
 }
 
-// "ledger:entry".
+// Sets a position from a "ledgerId:entryId" string.
 template <auto Member, class T>
 void set_position(T& self, const formats::Scalar& value) {
   const auto text = value.as_text();
@@ -41,7 +41,7 @@ void set_replicated(Cursor& self, const formats::Scalar& value) {
   self.replicated = value.as_integer() != 0;
 }
 
-// What internalStats and internal-info both write of a ledger.
+// The ledger fields that internalStats and internal-info have in common.
 inline formats::Shape<model::Ledger> ledger_shape() {
   using L = model::Ledger;
   formats::Shape<L> made;
@@ -59,7 +59,7 @@ inline const formats::Shape<Replicator>& replicator_shape() {
   return shape;
 }
 
-// Cursors that are keyed by URLEncoder output.
+// URL-decodes the cursor names in place.
 template <class Cursors>
 void decode_names(Cursors& cursors) {
   for (auto& cursor : cursors) cursor.name = model::decode_cursor_name(cursor.name);

@@ -10,7 +10,7 @@ namespace {
 
 using formats::Shape;
 
-// {"ledgerId":1,"entryId":2} while it is read: half a position is none.
+// A position that is being decoded. It is valid only if both ledgerId and entryId are present.
 struct PositionParts {
   std::optional<std::int64_t> ledger;
   std::optional<std::int64_t> entry;
@@ -118,7 +118,7 @@ Result<InternalInfo> decode_internal_info(std::string_view body) {
   Building info;
   const auto done = read_shape("internal-info", body, info_shape(), info);
   if (info.partitions) {
-    return Error{Errc::kMalformed, "internal-info: of a partitioned topic; its partitions are to be asked for"};
+    return Error{Errc::kMalformed, "internal-info: the topic is partitioned; request each partition instead"};
   }
   if (done.has_error()) return done.error();
   if (!info.ledgers.empty() && !info.ledgers.back().entries) info.ledgers.back().closed_ms.reset();

@@ -1,6 +1,7 @@
 #pragma once
-// GET .../{topic}/internal-info: the stored metadata of a topic; loads nothing, any broker answers. The only safe view
-// of an unloaded topic. Unknown topics answer 500 (not 404) with an HTML body on every version.
+// Decodes GET .../{topic}/internal-info, the stored metadata of a topic. Any broker can serve it, also for an unloaded
+// topic. An unknown topic gives HTTP 500 with an HTML body. On Pulsar 4.x, the first request in a namespace can load
+// the bundle that holds its __change_events topic.
 
 #include <cstdint>
 #include <optional>
@@ -17,15 +18,15 @@
 namespace tidemark::pulsar {
 
 struct InfoCursor {
-  std::string name;  // decoded
+  std::string name;  // URL-decoded
   std::optional<model::Position> mark_delete;
-  // >= 0: the true position is in a cursor ledger and mark_delete is only a lower bound. -1: closed gracefully, exact.
+  // -1 if `mark_delete` is exact. Otherwise the current position is in this ledger and `mark_delete` is a lower bound.
   std::int64_t cursor_ledger = -1;
-  std::vector<model::AckRange> acked;  // the first kMaxAckRanges (internal_stats.h); 5.0 stores up to 200 000
-  std::int64_t acked_ranges = 0;       // all of them
+  std::vector<model::AckRange> acked;  // the first kMaxAckRanges individually acknowledged ranges
+  std::int64_t acked_ranges = 0;       // total number of acknowledged ranges
   std::optional<TimeMs> created_ms;
   std::optional<TimeMs> modified_ms;
-  std::optional<std::int64_t> compacted_ledger;  // a property of __compaction, told of unloaded topics on 3.0+
+  std::optional<std::int64_t> compacted_ledger;  // ledger ID stored by the __compaction cursor; Pulsar 3.0+
   bool replicated = false;
 };
 
@@ -33,14 +34,13 @@ struct InternalInfo {
   std::int64_t version = 0;
   std::optional<TimeMs> created_ms;
   std::optional<TimeMs> modified_ms;
-  // The last one has neither entries nor bytes, and its closed_ms is left empty (the document's is the time of the
-  // request).
+  // An open last ledger has no entry count, size or close time. The broker reports the request time as its timestamp.
   std::vector<model::Ledger> ledgers;
   std::vector<InfoCursor> cursors;
   std::string shadow_source;  // source topic if this is a shadow topic, otherwise empty
 };
 
-// The parent of a partitioned topic answers with `partitions`; that form is refused as malformed, ask each partition.
+// Fails with kMalformed for invalid input and for a partitioned topic, whose partitions must be requested one by one.
 Result<InternalInfo> decode_internal_info(std::string_view body);
 
 }  // namespace tidemark::pulsar

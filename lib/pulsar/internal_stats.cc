@@ -62,9 +62,11 @@ const Shape<InternalStats>& stats_shape() {
 Result<InternalStats> decode_internal_stats(std::string_view body) {
   InternalStats stats;
   if (auto done = read_shape("internalStats", body, stats_shape(), stats); done.has_error()) return done.error();
-  // Seen on 2.8.2 right after a topic was made. Believed, it would say that every cursor has caught up.
+  // Pulsar 2.8.2 can list no ledgers just after creating a topic. Accepting that would make every cursor look caught
+  // up.
   if (stats.ledgers.empty() && stats.entries > 0) {
-    return Error{Errc::kMalformed, "internalStats: " + counted(stats.entries, "entry", "entries") + " and no ledger"};
+    return Error{Errc::kMalformed, "internalStats: " + counted(stats.entries, "entry", "entries") +
+                                       " reported, but the ledger list is empty"};
   }
   decode_names(stats.cursors);
   return stats;

@@ -1,7 +1,6 @@
 #pragma once
-// GET .../{topic}/internalStats: positions and ledgers of a loaded topic. Loads an unloaded one, like stats.
-// Cursor names are decoded here (the document has URLEncoder output); non-durable cursors are in it too, without a
-// mark.
+// Decodes GET .../{topic}/internalStats, which lists a topic's ledgers and cursor positions. The request loads an
+// unloaded topic. The response includes non-durable cursors without marking them. Cursor names are URL-decoded.
 
 #include <cstdint>
 #include <optional>
@@ -21,39 +20,38 @@ struct InternalCursor {
   std::string name;
   std::optional<model::Position> mark_delete;
   std::optional<model::Position> read_position;
-  std::vector<model::AckRange> acked;         // the first kMaxAckRanges of individuallyDeletedMessages
-  std::int64_t acked_ranges = 0;              // totalNonContiguousDeletedMessagesRange
-  std::optional<std::int64_t> cursor_ledger;  // -1 without one
+  std::vector<model::AckRange> acked;         // the first kMaxAckRanges individually acknowledged ranges
+  std::int64_t acked_ranges = 0;              // total number of acknowledged ranges
+  std::optional<std::int64_t> cursor_ledger;  // -1 if the cursor has no ledger
   std::int64_t cursor_ledger_last_entry = -1;
   std::string state;
   std::optional<TimeMs> ledger_switched_ms;
   bool replicated = false;
 };
 
-// The text of the ranges can be megabytes; a verdict needs the front of it.
+// Limits the acknowledged ranges kept per cursor. The full list can take megabytes, and detection needs only its start.
 inline constexpr std::size_t kMaxAckRanges = 4096;
 
 struct InternalStats {
-  std::int64_t entries_added = 0;  // since load
+  std::int64_t entries_added = 0;  // counted since the topic was loaded
   std::int64_t entries = 0;
   std::int64_t total_bytes = 0;
   std::int64_t current_ledger_entries = 0;
   std::int64_t current_ledger_bytes = 0;
   std::optional<model::Position> last_confirmed;
-  std::string state;  // "LedgerOpened", "ClosedLedger", ...
+  std::string state;  // managed ledger state, such as "LedgerOpened"
   std::optional<TimeMs> last_ledger_created_ms;
   std::optional<TimeMs> last_ledger_failed_ms;
-  std::vector<model::Ledger> ledgers;  // as printed: the open one with 0 entries and 0 bytes
+  std::vector<model::Ledger> ledgers;  // the broker reports 0 entries and 0 bytes for the open ledger
   std::vector<InternalCursor> cursors;
-  std::vector<model::Ledger> schema_ledgers;      // of its schema's versions; only ids
-  std::optional<model::Ledger> compacted_ledger;  // id -1: it has none
+  std::vector<model::Ledger> schema_ledgers;      // ledgers that store the schema; only their IDs are valid
+  std::optional<model::Ledger> compacted_ledger;  // the ID is -1 if the topic has no compacted ledger
 };
 
-// Also kMalformed when it counts entries and lists no ledger: half an answer.
+// Fails with kMalformed for invalid input, including a response that counts entries but lists no ledgers.
 Result<InternalStats> decode_internal_stats(std::string_view body);
 
-// "(100:19..100:60],[...)": every spelling of the bounds that brokers print ('..' and the one-character ellipsis).
-// Reads at most `most` ranges and never copies the text.
+// Parses at most `limit` ranges from an individuallyDeletedMessages string. Malformed ranges are skipped.
 std::vector<model::AckRange> parse_ack_ranges(std::string_view text, std::size_t most);
 
 // Returns the shadow topics of a source topic, which has one cursor "<replicator_prefix>-<shadow topic>" for each.

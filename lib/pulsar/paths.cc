@@ -17,7 +17,7 @@ constexpr std::string_view kV2 = "/admin/v2";
 constexpr std::string_view kEarliest = "getEarliestTimeInBacklog=true";
 constexpr std::string_view kLedgerList = "/api/v1/ledger/list";
 constexpr std::string_view kRegistered = "/api/v1/bookie/list_bookies";
-constexpr std::string_view kV1 = "/admin";  // namespaces of three parts, up to Pulsar 4.0
+constexpr std::string_view kV1 = "/admin";  // serves tenant/cluster/namespace names, up to Pulsar 4.0
 
 // Percent-encodes one path segment. "." and ".." are encoded too, so that path normalization does not remove them.
 std::string encode(std::string_view text) {
@@ -35,7 +35,7 @@ std::vector<std::string_view> split(std::string_view text) {
   }
 }
 
-// "/admin/v2/<kind>/tenant/ns", each part encoded.
+// Builds "/admin/v2/<kind>/<tenant>/<namespace>", or the V1 path for a three-part namespace.
 std::string of_namespace(std::string_view kind, std::string_view ns) {
   const auto parts = split(ns);
   std::string path(parts.size() > 2 ? kV1 : kV2);
@@ -58,11 +58,9 @@ std::string of_topic(std::string_view topic, std::string_view document) {
   return of_topic(topic, topic.starts_with("non-") ? "non-persistent" : "persistent", document);
 }
 
-// Reading paths.
-
 using Parts = std::vector<std::string_view>;
 
-// Decoded parts with a slash between them.
+// URL-decodes the path segments in [from, to) and joins them with slashes.
 std::string join(const Parts& parts, std::size_t from, std::size_t to) {
   std::string out;
   for (std::size_t i = from; i < to; ++i) {
@@ -94,7 +92,7 @@ std::optional<Endpoint> topic_document(std::string_view name) {
   return std::nullopt;
 }
 
-// persistent/tenant/ns[/partitioned] and persistent/tenant/ns/topic/document. `ns_parts`: 2, or 3 for V1.
+// Parses topic list paths and per-topic paths. `ns_parts` is the number of namespace segments: 2, or 3 for V1.
 Route parse_domain(const Parts& parts, std::size_t ns_parts) {
   const bool persistent = parts[0] == "persistent";
   const std::size_t ns_end = 1 + ns_parts;
@@ -118,14 +116,14 @@ Route parse_brokers(const Parts& parts) {
   }
   if (parts.size() != 2) return {};
   if (parts[1] == "version") return {Endpoint::kVersion, {}, {}, {}};
-  // The broker prefers these to a cluster of that name, too.
+  // These paths under /brokers are separate endpoints, not cluster names.
   constexpr std::array<std::string_view, 6> kElsewhere = {
       "health", "ready", "leaderBroker", "configuration", "internal-configuration", "backlog-quota-check"};
   if (std::find(kElsewhere.begin(), kElsewhere.end(), parts[1]) != kElsewhere.end()) return {};
   return {Endpoint::kBrokers, {}, {}, {}};
 }
 
-// schemas/tenant/ns/topic/metadata
+// Parses "schemas/<tenant>/<namespace>/<topic>/metadata".
 Route parse_schemas(const Parts& parts) {
   if (parts.size() != 5 || parts.back() != "metadata") return {};
   auto route = in_namespace(Endpoint::kSchemaMetadata, parts, 3);
@@ -184,7 +182,7 @@ const char* name_of(Endpoint endpoint) {
     case Endpoint::kPartitionedTopics:
       return "partitioned_topics";
     case Endpoint::kBrokerStats:
-      return "sweep";
+      return "broker_stats";
     case Endpoint::kLoadedTopics:
       return "loaded_topics";
     case Endpoint::kStats:

@@ -1,6 +1,6 @@
 #pragma once
-// Every path we ever ask for, made and recognised in one place. There is no function here for an endpoint with a side
-// effect (see docs/design.md, section 3), so there is no way to ask for one by accident.
+// Builds and parses the paths of all broker and bookie requests. Endpoints that modify the cluster are deliberately
+// absent. Builders that take a topic return an empty string for an invalid name. All functions are thread-safe.
 
 #include <optional>
 #include <string>
@@ -14,18 +14,18 @@ enum class Endpoint {
   kVersion,
   kRuntimeConfiguration,
   kTenants,
-  kNamespaces,         // of a tenant
-  kPolicies,           // of a namespace
-  kTopics,             // of a namespace
-  kPartitionedTopics,  // of a namespace
+  kNamespaces,         // namespaces of a tenant
+  kPolicies,           // policies of a namespace
+  kTopics,             // topics of a namespace
+  kPartitionedTopics,  // partitioned topics of a namespace
   kBrokerStats,
-  kLoadedTopics,  // of a broker, by name alone
+  kLoadedTopics,  // names of the topics that a broker has loaded
   kStats,
   kInternalStats,
   kInternalInfo,
-  kPartitions,      // of a partitioned topic: how many
-  kSchemaMetadata,  // of a topic, its partitions together; 4.0+, loads nothing
-  kTopicRetention,  // a topic's own policies: never asked for, since that starts a reader; a recording may hold them
+  kPartitions,      // partition count of a topic
+  kSchemaMetadata,  // schema ledgers of a topic; Pulsar 4.0+
+  kTopicRetention,  // topic-level policies are read from recordings but never requested
   kTopicTtl,
   kTopicQuotas,
   kTopicCompaction,
@@ -33,17 +33,16 @@ enum class Endpoint {
   kBookieMetrics,
   kBookieConfiguration,
   kBookieInfo,
-  kBookieSuspension,   // of its compactions
-  kLedgerList,         // of a bookie: all ledgers of the cluster
-  kBookiesRegistered,  // as one bookie lists them
-  kOther,              // anything else in a recording: ignored
+  kBookieSuspension,   // whether a bookie has suspended compaction
+  kLedgerList,         // all ledgers of the cluster, served by any bookie
+  kBookiesRegistered,  // registered bookies, served by any bookie
+  kOther,              // unrecognized path, which replay ignores
 };
 
-// For metrics and messages, e.g. "internal_stats".
+// Returns the endpoint's name for metric labels and messages, such as "internal_stats".
 const char* name_of(Endpoint endpoint);
 
-// What a path asks for. `ns` is "tenant/ns", `topic` the whole decoded name "persistent://t/n/x"; empty where not part
-// of it.
+// A parsed request path. `ns` is "tenant/namespace" and `topic` is the full topic name. Unused fields are empty.
 struct Route {
   Endpoint endpoint = Endpoint::kOther;
   std::string tenant;
@@ -51,7 +50,7 @@ struct Route {
   std::string topic;
 };
 
-// Ignores the query. Percent escapes are decoded as the broker's URLDecoder does.
+// Parses a request path and ignores its query. Names are decoded as by Java's URLDecoder.
 Route parse_path(std::string_view path);
 
 std::string clusters_path();
@@ -62,19 +61,19 @@ std::string runtime_configuration_path();
 std::string tenants_path();
 std::string namespaces_path(std::string_view tenant);
 std::string policies_path(std::string_view ns);
-std::string topics_path(std::string_view ns);  // includeSystemTopic=true
+std::string topics_path(std::string_view ns);  // the list includes system topics
 std::string partitioned_topics_path(std::string_view ns);
 std::string broker_stats_path();
-// Counts of pending BookKeeper requests by topic: what is wanted is the topics, each that is loaded now.
+// Path of the pending BookKeeper operations per topic, which Tidemark uses as a cheap list of loaded topics.
 std::string loaded_topics_path();
-std::string stats_path(std::string_view topic);  // subscriptionBacklogSize is left at the broker's default
-// With getEarliestTimeInBacklog=true, 2.10+: the broker reads one entry a subscription for it.
+std::string stats_path(std::string_view topic);
+// Path of topic stats with getEarliestTimeInBacklog=true (Pulsar 2.10+). The broker reads one entry per subscription.
 std::string stats_with_earliest_path(std::string_view topic);
 bool asks_for_earliest(std::string_view path);
 std::string internal_stats_path(std::string_view topic);
 std::string internal_info_path(std::string_view topic);
-std::string partitions_path(std::string_view topic);  // of a partitioned topic; makes none, by the broker's default
-// One of the topic's own policies, by its endpoint; of a partitioned topic they are its parent's.
+std::string partitions_path(std::string_view topic);  // this request does not auto-create the topic
+// Path of the topic-level policy that `policy` selects. For a partition, pass the name of the partitioned topic.
 std::string topic_policy_path(std::string_view topic, Endpoint policy);
 std::string schema_metadata_path(std::string_view topic);
 std::string bookies_path();
@@ -82,11 +81,11 @@ std::string bookie_metrics_path();
 std::string bookie_configuration_path();
 std::string bookie_info_path();
 std::string bookie_suspension_path();
-// The whole list at once, which is never asked for; and one page, from 1 on.
+// Paths of the ledger list. Pages start at 1. The unpaged path can overload a bookie and is only used in recordings.
 std::string ledger_list_path();
 std::string ledger_list_path(int page);
 std::optional<int> page_of(std::string_view path);
-std::string bookies_registered_path(bool read_only);  // of all bookies those that take writes, or that are read-only
+std::string bookies_registered_path(bool read_only);  // lists either the read-only or the writable bookies
 bool asks_for_read_only(std::string_view registered_path);
 
 }  // namespace tidemark::pulsar

@@ -1,6 +1,5 @@
 #pragma once
-// A geo-replicator as stats and the sweep show it. Shadow replicators are in neither; only internalStats has their
-// cursors.
+// A geo-replicator as reported by topic stats and broker stats. Shadow replicators appear only in internalStats.
 
 #include <cstdint>
 #include <string>
@@ -8,7 +7,7 @@
 namespace tidemark::pulsar {
 
 struct Replicator {
-  std::string cluster;  // the remote one
+  std::string cluster;  // name of the remote cluster
   bool connected = false;
   std::int64_t backlog_entries = 0;
 };

@@ -1,5 +1,5 @@
 #pragma once
-// GET /schemas/{topic}/metadata, 4.0 and later: which ledgers hold the versions of a topic's schema. Loads nothing.
+// Decodes GET /schemas/{topic}/metadata (Pulsar 4.0+). The request does not load the topic.
 
 #include <cstdint>
 #include <string_view>
@@ -9,7 +9,7 @@
 
 namespace tidemark::pulsar {
 
-// An empty body: the topic has no schema.
+// Returns the IDs of the ledgers that store the topic's schema versions. An empty body means that there is no schema.
 Result<std::vector<std::int64_t>> decode_schema_metadata(std::string_view body);
 
 }  // namespace tidemark::pulsar

@@ -1,4 +1,4 @@
-// A list of a million topic names, read as it arrives.
+// Streaming decoder for JSON arrays of names.
 
 #include "formats/json/sax_reader.h"
 #include "pulsar/cluster_responses.h"
@@ -6,7 +6,7 @@
 namespace tidemark::pulsar {
 namespace {
 
-constexpr std::size_t kMaxNameBytes = 65536;  // escapes included
+constexpr std::size_t kMaxNameBytes = 65536;  // measured before unescaping
 
 Error malformed(char c) { return {Errc::kMalformed, "name list: unexpected byte " + std::to_string(int{c})}; }
 
@@ -18,7 +18,7 @@ Result<void> StringListReader::feed(std::string_view chunk) {
       if (c != '"' || escaped_) {
         escaped_ = c == '\\' && !escaped_;
         item_ += c;
-        if (item_.size() > kMaxNameBytes) return Error{Errc::kTooLarge, "name list: a name of more than 64 KiB"};
+        if (item_.size() > kMaxNameBytes) return Error{Errc::kTooLarge, "name list: a name is longer than 64 KiB"};
         continue;
       }
       in_string_ = false;
@@ -55,7 +55,7 @@ Result<void> StringListReader::feed(std::string_view chunk) {
 }
 
 Result<void> StringListReader::finish() {
-  if (!ended_) return Error{Errc::kTruncated, "name list: it ends early"};
+  if (!ended_) return Error{Errc::kTruncated, "name list: the response is truncated"};
   return {};
 }
 

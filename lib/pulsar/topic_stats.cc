@@ -22,7 +22,7 @@ const Shape<StatsConsumer>& consumer_shape() {
   return shape;
 }
 
-// -1: not asked for.
+// The broker reports backlogSize as -1 if it was not requested.
 void set_backlog_bytes(StatsSubscription& self, const Scalar& value) {
   const auto bytes = value.as_integer();
   self.backlog_bytes = bytes && *bytes >= 0 ? bytes : std::nullopt;

@@ -1,7 +1,7 @@
 #pragma once
-// GET .../{topic}/stats. Loads an unloaded topic: ask only for topics that the owner has just listed.
-// Timestamps are epoch milliseconds and 0 ("never since load") becomes an empty optional. Both spellings of `durable`
-// are read.
+// Decodes GET .../{topic}/stats. The request loads an unloaded topic, so send it only for topics that a broker has just
+// listed. Timestamps are Unix milliseconds, and empty if the event has not happened since the topic was loaded. Rates
+// are messages per second.
 
 #include <cstdint>
 #include <map>
@@ -20,8 +20,8 @@ struct StatsConsumer {
   std::string name;
   std::int64_t available_permits = 0;
   std::int64_t unacked_messages = 0;
-  bool blocked = false;                // blockedConsumerOnUnackedMsgs
-  std::optional<TimeMs> connected_ms;  // connectedSince
+  bool blocked = false;  // the consumer has reached its limit of unacknowledged messages
+  std::optional<TimeMs> connected_ms;
 };
 
 struct StatsSubscription {
@@ -30,20 +30,20 @@ struct StatsSubscription {
   bool replicated = false;
   std::string type;
   std::vector<StatsConsumer> consumers;
-  std::int64_t backlog_entries = 0;           // msgBacklog; may be negative
-  std::optional<std::int64_t> backlog_bytes;  // empty when -1 or absent; on 2.x 0 unless asked for
+  std::int64_t backlog_entries = 0;           // the broker's msgBacklog counter, which can be negative
+  std::optional<std::int64_t> backlog_bytes;  // empty if not reported; Pulsar 2.x reports 0 by default
   std::int64_t delayed_entries = 0;
   std::int64_t unacked_messages = 0;
   bool blocked_on_unacked = false;
   double rate_out = 0;
   std::int64_t messages_out = 0;
-  std::string active_consumer;    // activeConsumerName
-  std::optional<TimeMs> flow_ms;  // lastConsumedFlowTimestamp
+  std::string active_consumer;
+  std::optional<TimeMs> flow_ms;  // when a consumer last requested messages
   std::optional<TimeMs> mark_delete_advanced_ms;
-  std::optional<TimeMs> expired_ms;           // lastExpireTimestamp
-  std::optional<TimeMs> earliest_publish_ms;  // earliestMsgPublishTimeInBacklog, > 0 only
+  std::optional<TimeMs> expired_ms;           // when the TTL last expired messages
+  std::optional<TimeMs> earliest_publish_ms;  // publish time of the oldest backlog message, if requested
   std::int64_t expired_total = 0;
-  std::map<std::string, std::string> properties;  // subscriptionProperties
+  std::map<std::string, std::string> properties;
 };
 
 struct TopicStats {
@@ -53,9 +53,9 @@ struct TopicStats {
   std::int64_t bytes_in = 0;
   std::int64_t publishers = 0;
   double rate_in = 0;
-  std::int64_t open_transactions = 0;  // ongoingTxnCount, 3.0+
-  std::string owner_broker;            // 3.0+
-  // What its backlog quotas are, whoever gave them; 3.0+. -1: no limit.
+  std::int64_t open_transactions = 0;  // reported by Pulsar 3.0 and later
+  std::string owner_broker;            // reported by Pulsar 3.0 and later
+  // Effective backlog quotas, reported by Pulsar 3.0 and later. -1 means unlimited.
   std::optional<std::int64_t> quota_bytes;
   std::optional<std::int64_t> quota_seconds;
   std::vector<StatsSubscription> subscriptions;

@@ -29,7 +29,7 @@ std::string raw_text(std::string_view raw) {
   return text ? std::move(*text) : std::string(raw);
 }
 
-// "/data/ledgers" as "dir-1", in names of metrics mangled to "_data_ledgers" and "dir_1".
+// Replaces the directory in a disk usage metric name, for example "_data_ledgers" with "dir_1".
 std::string metric_name(std::string_view name, AnonymousNames& names) {
   constexpr std::string_view kUsage = "_usage";
   for (const std::string_view prefix : {"bookie_ledger_dir_", "bookie_index_dir_", "bookie_dir_"}) {
@@ -165,7 +165,7 @@ std::string Anonymizer::sweep_key(std::size_t depth, std::string_view raw) {
 }
 
 std::string Anonymizer::sweep_topic(std::string_view object) {
-  // A topic's statistics have members of the same names in a sweep and alone.
+  // Broker stats and topic stats use the same field names for a topic.
   return anonymous_json(Endpoint::kStats, object, names_).text;
 }
 

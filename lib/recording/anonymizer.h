@@ -1,6 +1,6 @@
 #pragma once
-// A recording that may be shown to strangers: every name in it is replaced, the same one always by the same word, so
-// that a replay comes to the same verdicts about other names. Times, positions and sizes stay, they are what is judged.
+// Anonymizes recordings so that they can be shared. Names are replaced consistently, while times, positions and sizes
+// are kept, so a replay gives the same states. Use one Anonymizer per recording. Not thread-safe.
 
 #include <string>
 #include <string_view>
@@ -16,14 +16,14 @@ class Anonymizer {
   std::string cluster(std::string_view name) { return names_.replace(NameKind::kCluster, name); }
   std::string broker_or_bookie(std::string_view name) { return names_.replace(NameKind::kHost, name); }
 
-  // Asks for the same document of the same thing; the query is left out. "/other" for what nobody here reads.
+  // Returns the request path with its names replaced, or "/other" for an endpoint that Tidemark does not read.
   std::string path(std::string_view path);
 
-  // The body of an answer with status 200 as a recording holds it: JSON, or a JSON string with text in it. `null` for
-  // what nobody here reads. Of JSON, what scrub() left.
+  // Returns the anonymized body of an HTTP 200 response as a JSON value, or `null` for an unknown endpoint. JSON bodies
+  // must have passed through scrub() first.
   std::string body(const model::Exchange& exchange);
 
-  // One topic of a sweep and the keys above it, raw as they stand in the document.
+  // Anonymize streamed broker stats: a JSON-escaped key at nesting level `depth`, and the object of one topic.
   std::string sweep_key(std::size_t depth, std::string_view raw);
   std::string sweep_topic(std::string_view object);
 
@@ -31,10 +31,10 @@ class Anonymizer {
   AnonymousNames names_;
 };
 
-// "4.0.7" of "4.0.7-acme-SNAPSHOT": who builds brokers of their own puts their name into it.
+// Strips the version suffix, which may name a company: "4.0.7-acme-SNAPSHOT" becomes "4.0.7".
 std::string anonymous_version(std::string_view version);
 
-// Of a bookie's metrics those of BookKeeper, without labels that name something.
+// Keeps only the BookKeeper metrics of a metrics page, and drops labels that could contain names.
 std::string anonymous_metrics(std::string_view text, AnonymousNames& names);
 
 }  // namespace tidemark::inventory

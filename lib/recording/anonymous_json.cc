@@ -14,7 +14,7 @@ namespace {
 
 using pulsar::Endpoint;
 
-// Whose names the keys of a map are.
+// Returns the kind of name that the keys of an object hold, or nothing if the keys are field names.
 std::optional<NameKind> kind_of_keys(Shape shape) {
   switch (shape) {
     case Shape::kNamespaces:
@@ -87,8 +87,8 @@ Use use_of_document(Endpoint endpoint) {
       return map_of(Shape::kMembers);
     case Endpoint::kBookiesRegistered:
       return map_of(Shape::kHosts);
-    case Endpoint::kLedgerList:    // see anonymous_ledgers.h
-    case Endpoint::kLoadedTopics:  // in no recording: what it says is of use to who judges now
+    case Endpoint::kLedgerList:    // handled by anonymous_ledgers()
+    case Endpoint::kLoadedTopics:  // this endpoint is never recorded
     case Endpoint::kVersion:
     case Endpoint::kBookieMetrics:
     case Endpoint::kOther:
@@ -97,7 +97,7 @@ Use use_of_document(Endpoint endpoint) {
   return kDropped;
 }
 
-// A number and nothing else: an address is made of digits and dots, too.
+// True if the whole text is a number or a boolean. An IP address does not qualify.
 bool is_figure(std::string_view text) {
   double number = 0;
   const auto got = std::from_chars(text.data(), text.data() + text.size(), number);
@@ -167,7 +167,7 @@ class Renamer final : public formats::SaxHandler {
     if (hidden_ > 0) return --hidden_, true;
     levels_.back().array ? writer_.end_array() : writer_.end_object();
     levels_.pop_back();
-    if (!levels_.empty()) use_ = levels_.back().use;  // for an array's next item; a key sets its own
+    if (!levels_.empty()) use_ = levels_.back().use;  // restore the rule for the next array element
     return true;
   }
 
@@ -181,10 +181,10 @@ class Renamer final : public formats::SaxHandler {
 
   AnonymousNames& names_;
   formats::JsonWriter writer_;
-  std::vector<Level> levels_;  // that are shown
-  std::string key_;            // of the value that comes
-  Use use_;                    // of the value that comes
-  int hidden_ = 0;             // brackets open that are left out
+  std::vector<Level> levels_;  // open objects and arrays that are being copied
+  std::string key_;            // key of the next value
+  Use use_;                    // rule for the next value
+  int hidden_ = 0;             // nesting depth inside an omitted object or array
 };
 
 }  // namespace
@@ -199,9 +199,9 @@ AnonymousJson anonymous_json(Endpoint endpoint, std::string_view json, Anonymous
   Renamer renamer(use_of_document(endpoint), names);
   const auto done = formats::read_json(pulsar::name_of(endpoint), json, renamer);
   AnonymousJson made{renamer.take(), done.has_value()};
-  // scrub() could not narrow it.
+  // scrub() cannot filter a malformed configuration, so it may still contain secrets.
   if (!made.whole && is_configuration(endpoint)) made.text.clear();
-  // Damage in a place that is left out, or after the end, must not heal.
+  // Malformed input must produce malformed output, even if the error was in an omitted field.
   if (!made.whole && (made.text.empty() || done.error().code() != Errc::kTruncated)) made.text += "damaged";
   return made;
 }

@@ -11,7 +11,7 @@ namespace {
 using formats::JsonWriter;
 using model::LedgerUse;
 
-// "tenant/namespace/persistent/topic", as a managed ledger is called.
+// Returns the managed ledger name of a topic, "tenant/namespace/persistent/topic".
 std::string managed_ledger(std::string_view topic) {
   const auto name = model::parse_topic(topic);
   if (!name) return {};

@@ -1,5 +1,5 @@
 #pragma once
-// A list of ledgers with other names: they stand in it in base64, so it is written anew from what is read of it.
+// Anonymizes a bookie's ledger list. The names in it are base64-encoded, so the list is decoded and written again.
 
 #include <string>
 #include <string_view>
@@ -8,7 +8,7 @@
 
 namespace tidemark::inventory {
 
-// What is no list becomes a JSON text that is none either.
+// Returns the anonymized list, or the JSON string "damaged" if the input is malformed.
 std::string anonymous_ledgers(std::string_view json, AnonymousNames& names);
 
 }  // namespace tidemark::inventory

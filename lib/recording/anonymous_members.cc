@@ -8,7 +8,7 @@
 namespace tidemark::inventory {
 namespace {
 
-// Members whose text is a name, or whose keys are.
+// Fields whose string values or object keys are names that must be replaced.
 constexpr std::array<std::pair<std::string_view, Use>, 14> kNamed{{
     {"activeConsumerName", named(NameKind::kConsumer)},
     {"allowed_clusters", named(NameKind::kCluster)},
@@ -26,7 +26,7 @@ constexpr std::array<std::pair<std::string_view, Use>, 14> kNamed{{
     {"subscriptions", map_of(Shape::kCursors)},
 }};
 
-// Members that hold figures, times, positions and words of the broker's own, or objects of such.
+// Fields that are copied unchanged because they hold only numbers, times, positions or Pulsar's enum values.
 constexpr std::string_view kCopied =
     "abortedTxnCount accessMode active allowOutOfOrderDelivery availablePermits averageMsgSize avgMessagesPerEntry "
     "backlogQuotaLimitSize backlogQuotaLimitTime backlogSize backlog_quota_map blockedConsumerOnUnackedMsgs "
@@ -92,16 +92,16 @@ Use use_of_member(std::string_view name) {
   return copied.contains(name) ? kAsItIs : kDropped;
 }
 
-// The owner is shown with findings; of the figures only Pulsar's own, since the others' names are users'.
+// Users choose property keys, so only the properties that Tidemark reads are kept.
 Use use_of_property(std::string_view name) {
   if (name == "owner") return named(NameKind::kOwner);
-  if (name == "tidemark.keep") return {true, Shape::kMembers, Texts::kFlag, {}};  // silences; its text is somebody's
+  if (name == "tidemark.keep") return {true, Shape::kMembers, Texts::kFlag, {}};  // the value may be free text
   if (name == "PULSAR.SHADOW_SOURCE") return named(NameKind::kShadowTopic);
   return name == "CompactedTopicLedger" || name == "pulsar.replicated.subscription" ? map_of(Shape::kMembers)
                                                                                     : kDropped;
 }
 
-// Already narrowed by scrub(): settings of storage and statistics.
+// scrub() has already removed the settings that Tidemark does not read.
 Use use_of_setting(std::string_view name) {
   if (name == "clusterName") return named(NameKind::kCluster);
   if (name == "backlogQuotaDefaultRetentionPolicy" || name == "isForceGCAllowWhenNoSpace") return kAsItIs;

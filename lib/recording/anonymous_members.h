@@ -1,6 +1,5 @@
 #pragma once
-// Which members of the documents an anonymous recording keeps, and what becomes of their values. What is not listed in
-// anonymous_members.cc is left out.
+// The allowlist of JSON fields in anonymized recordings, with the rule for each field's value.
 
 #include <string_view>
 
@@ -8,9 +7,9 @@
 
 namespace tidemark::inventory {
 
-// What the keys of an object are.
+// The meaning of the keys of a JSON object.
 enum class Shape {
-  kMembers,  // words of Pulsar's, see kCopied and kNamed
+  kMembers,  // field names defined by Pulsar
   kProperties,
   kConfiguration,
   kNamespaces,
@@ -25,7 +24,7 @@ enum class Shape {
 
 enum class Texts { kLeaveOut, kCopy, kCopyFigures, kFlag, kReplace };
 
-// What becomes of a value: an object's shape, and the rule for a text or an array's texts.
+// How to anonymize a JSON value. `shape` applies to objects; `strings` and `kind` apply to strings.
 struct Use {
   bool kept = false;
   Shape shape = Shape::kMembers;

@@ -9,7 +9,7 @@
 namespace tidemark::inventory {
 namespace {
 
-// Pulsar's own, which rules go by.
+// Names defined by Pulsar. Detection depends on them, so they are not replaced.
 constexpr std::array<std::string_view, 14> kPulsars{"pulsar",
                                                     "system",
                                                     "sla-monitor",
@@ -33,7 +33,7 @@ bool is_number(std::string_view text) {
   return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
 }
 
-// The other way round of model::decode_cursor_name, for what replacements are made of.
+// Inverse of model::decode_cursor_name() for the characters that occur in replacement names.
 std::string encode_cursor_name(std::string_view name) {
   std::string out;
   for (const char c : name) {
@@ -59,14 +59,14 @@ std::string AnonymousNames::one(std::string_view word, std::string_view name) {
   return known_.emplace(name, std::move(replacement)).first->second;
 }
 
-// Part by part between slashes.
+// Replaces each slash-separated segment of `name`.
 std::string AnonymousNames::each(std::string_view first_word, std::string_view word, std::string_view name) {
   std::string out;
   auto now = first_word;
   while (true) {
     const auto slash = name.find('/');
     const auto part = name.substr(0, slash);
-    // A heartbeat's namespace is a broker's address.
+    // The name of a heartbeat namespace contains a broker address.
     out += part.find(':') == std::string_view::npos ? one(now, part) : host(part);
     if (slash == std::string_view::npos) return out;
     out += '/';
@@ -86,8 +86,7 @@ std::string AnonymousNames::host(std::string_view name) {
   return one("host", name.substr(0, colon)) + std::string(name.substr(colon));
 }
 
-// "orders-partition-3", "__change_events", "orders-sub__transaction_pending_ack", of a V1 heartbeat
-// "host:port/healthcheck".
+// Replaces the local part of a topic name. Keeps the affixes that mark partitions, dead-letter and system topics.
 std::string AnonymousNames::local_part(std::string_view name) {
   if (const auto slash = name.find('/'); slash != std::string_view::npos) {
     const auto first = name.substr(0, slash);
@@ -115,7 +114,7 @@ std::string AnonymousNames::topic(std::string_view name) {
   const auto parsed = model::parse_topic(name);
   if (!parsed) return one("topic", name);
   const auto domain = name.substr(0, name.find("://") + 3);
-  // In the order of reading, so that numbers are given in that order.
+  // Two statements ensure that the namespace is numbered before the topic.
   auto made = std::string(domain) + each("tenant", "namespace", parsed->ns) + "/";
   return made += local_part(parsed->local);
 }
@@ -126,7 +125,7 @@ std::string AnonymousNames::cursor(std::string_view name) {
     const auto remote = name.substr(replicator_prefix_.size());
     if (remote.starts_with('.')) return std::string(kReplicatorPrefix) + "." + one("cluster", remote.substr(1));
     if (remote.starts_with('-')) {
-      // A shadow topic, whose name may be encoded on its own.
+      // The cursor of a shadow replicator contains the shadow topic's name, which may be URL-encoded.
       const auto shadow = model::decode_cursor_name(remote.substr(1));
       const auto renamed = replace(NameKind::kShadowTopic, shadow);
       const bool plain = shadow == remote.substr(1);
@@ -154,8 +153,8 @@ std::string AnonymousNames::cursors(std::string_view set) {
   return "[" + out + "]";
 }
 
-// Other digits, and as many: by these a reader is told. Counted on their own, else a consumer that is called by the
-// digits of one reader would give two readers one name.
+// Replaces the random digits of a reader name and keeps their count, by which readers are recognized. Readers have
+// their own counter, because a consumer name can consist of the same digits.
 std::string AnonymousNames::reader_digits(std::string_view digits) {
   const auto [at, is_new] = readers_.try_emplace(std::string(digits));
   if (is_new) {

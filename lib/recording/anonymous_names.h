@@ -1,8 +1,7 @@
 #pragma once
-// Other names for other people's names. The same name becomes the same replacement wherever it stands: as tenant, in a
-// topic, as part of a function's subscription. Replacements are a word and a number in the order of appearance, so
-// nothing can be found out by hashing guesses. What Pulsar itself made of a name stays: the slashes, `-partition-3`,
-// `pulsar.repl.`, `__compaction`, `reader-`, ports.
+// Replaces names with a prefix and a sequence number, such as "topic-3". Unlike hashes, sequence numbers cannot be
+// reversed by guessing. A name always gets the same replacement. Parts defined by Pulsar are kept, such as
+// "-partition-3", "pulsar.repl." and port numbers. Not thread-safe.
 
 #include <cstdint>
 #include <functional>
@@ -15,18 +14,18 @@ namespace tidemark::inventory {
 enum class NameKind {
   kCluster,
   kTenant,
-  kNamespace,    // "tenant/namespace", of V1 with the cluster between
-  kTopic,        // the whole name, "persistent://..."
+  kNamespace,    // "tenant/namespace", or "tenant/cluster/namespace" in the V1 format
+  kTopic,        // full topic name, including the domain
   kShadowTopic,  // a shadow topic or its source, which Pulsar may store under a short name
   kCursor,
-  kEncodedCursor,     // as internalStats writes it, by Java's URLEncoder
-  kCursorSet,         // as Java prints one, "[one, other]"
-  kReplicatorPrefix,  // of the brokers' configuration: becomes Pulsar's own, here and in cursors from then on
-  kHost,              // with a port, as a URL, or alone
+  kEncodedCursor,     // URL-encoded cursor name, as in internalStats
+  kCursorSet,         // cursor names printed as a Java set, "[a, b]"
+  kReplicatorPrefix,  // the replicatorPrefix setting; replaced with the default, also in later cursor names
+  kHost,              // host name, "host:port" or URL
   kProducer,
   kConsumer,
   kOwner,
-  kDirectory,  // as bookies write it into names of metrics
+  kDirectory,  // directory as it appears in a bookie metric name
 };
 
 class AnonymousNames {
@@ -45,9 +44,9 @@ class AnonymousNames {
   std::string reader_digits(std::string_view digits);
 
   std::string replicator_prefix_ = "pulsar.repl";
-  std::map<std::string, std::string> readers_;  // by their digits
+  std::map<std::string, std::string> readers_;  // original reader digits to their replacement
   std::map<std::string, std::string, std::less<>> known_;
-  std::map<std::string, std::int64_t, std::less<>> counts_;  // by word
+  std::map<std::string, std::int64_t, std::less<>> counts_;  // last sequence number of each prefix
 };
 
 }  // namespace tidemark::inventory

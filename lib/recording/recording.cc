@@ -22,7 +22,7 @@
 namespace tidemark::inventory {
 namespace {
 
-constexpr std::string_view kDamaged = "damaged";  // instead of a body that is not kept: no document, to replay as well
+constexpr std::string_view kDamaged = "damaged";  // replaces a malformed body, and is malformed on replay too
 
 std::string json_text(std::string_view text) {
   formats::JsonWriter writer;
@@ -30,7 +30,7 @@ std::string json_text(std::string_view text) {
   return writer.take();
 }
 
-// The raw members of one JSON object.
+// Splits a JSON object into its keys and unparsed values.
 Result<std::map<std::string, std::string>> members_of(std::string_view line) {
   std::map<std::string, std::string> members;
   formats::MemberSplitter splitter(1, std::numeric_limits<std::size_t>::max(),
@@ -54,7 +54,7 @@ std::string text_or_empty(std::string_view raw) {
   return text ? std::move(*text) : std::string{};
 }
 
-// A whole number and nothing else.
+// Parses `raw` as an integer. Trailing characters are an error.
 std::optional<std::int64_t> number_of(const std::string& raw) {
   std::int64_t number = 0;
   const auto* end = raw.data() + raw.size();
@@ -62,24 +62,22 @@ std::optional<std::int64_t> number_of(const std::string& raw) {
   return got.ec == std::errc{} && got.ptr == end ? std::optional(number) : std::nullopt;
 }
 
-// The last line, without its end: whoever wrote it was stopped in the middle.
+// Marks a parse error in an unterminated last line, which an interrupted writer leaves behind.
 Error cut_off(const Error& error) { return {Errc::kTruncated, error.text() + "; the recording was cut off here"}; }
 
-// What may be kept of a body. What is not of the shape that was asked for may be anything: a page that repeats the
-// request, a configuration that cannot be narrowed.
+// Returns the body without sensitive data. Fails for a body in an unexpected format, which could contain secrets.
 Result<std::string> understood(pulsar::Endpoint endpoint, const std::string& body) {
-  if (endpoint == pulsar::Endpoint::kBookieMetrics || body.empty()) return body;  // a topic without a schema has none
+  if (endpoint == pulsar::Endpoint::kBookieMetrics || body.empty()) return body;
   if (endpoint != pulsar::Endpoint::kVersion) return scrub(endpoint, body);
   auto version = pulsar::decode_version(body);
-  if (!pulsar::is_version(version)) return Error{Errc::kMalformed, "no version number"};
+  if (!pulsar::is_version(version)) return Error{Errc::kMalformed, "the response is not a version number"};
   return version;
 }
 
 Error times_go_back(const std::string& path, std::int64_t number, TimeMs from, TimeMs to) {
   return {Errc::kMalformed,
-          fmt::format("{}:{}: times go back from {} to {}; polls stand in a recording in the order of "
-                      "their times",
-                      path, number, from, to)};
+          fmt::format("{}:{}: at_ms decreases from {} to {}; the lines of a recording must be in time order", path,
+                      number, from, to)};
 }
 
 }  // namespace
@@ -98,9 +96,9 @@ void RecordingWriter::begin_line(const model::Exchange& exchange) {
 }
 
 std::string RecordingWriter::body_of(const model::Exchange& exchange) {
-  // An error page says nothing that a verdict needs, and may repeat what was sent.
+  // Error bodies are not needed for detection and may echo the request's credentials.
   if (exchange.status != 200) return "null";
-  if (exchange.body.empty()) return R"("")";  // that says something: a topic without a schema
+  if (exchange.body.empty()) return R"("")";  // sent for a topic without a schema
   const auto endpoint = pulsar::parse_path(exchange.path).endpoint;
   const bool is_text = endpoint == pulsar::Endpoint::kVersion || endpoint == pulsar::Endpoint::kBookieMetrics;
   auto known = understood(endpoint, exchange.body);
@@ -170,7 +168,7 @@ Result<RecordingHead> RecordingReader::parse_head(std::string_view line, const s
     return Error{Errc::kMalformed, name + ":1: not a tidemark recording (its first line has no tidemark_recording)"};
   }
   if ((*members)["tidemark_recording"] != "1") {
-    return Error{Errc::kMalformed, name + ":1: a recording of format " + (*members)["tidemark_recording"] +
+    return Error{Errc::kMalformed, name + ":1: unsupported recording format " + (*members)["tidemark_recording"] +
                                        ", this program reads format 1"};
   }
   RecordingHead head;
@@ -185,19 +183,20 @@ Result<model::Exchange> RecordingReader::parse_line(std::string_view line, const
   auto members = members_of(line);
   if (!members) return members.error().at(where);
   for (const auto* wanted : {"at_ms", "target", "name", "path", "status"}) {
-    if (!members->contains(wanted)) return Error{Errc::kMalformed, where + ": an exchange without " + wanted};
+    if (!members->contains(wanted)) return Error{Errc::kMalformed, where + ": missing field " + wanted};
   }
   model::Exchange exchange;
   const auto at = number_of((*members)["at_ms"]);
   const auto status = number_of((*members)["status"]);
   if (!at || *at < 0 || !status || *status < 0 || *status > 999) {
-    return Error{Errc::kMalformed, where + ": at_ms or status is not a number that it could be"};
+    return Error{Errc::kMalformed,
+                 where + ": at_ms must be a non-negative integer and status must be between 0 and 999"};
   }
   exchange.at_ms = *at;
   exchange.status = static_cast<int>(*status);
   const auto target = text_or_empty((*members)["target"]);
   if (target != "broker" && target != "bookie")
-    return Error{Errc::kMalformed, where + ": target is neither broker nor bookie"};
+    return Error{Errc::kMalformed, where + ": target must be 'broker' or 'bookie'"};
   exchange.target = target == "bookie" ? model::Target::kBookie : model::Target::kBroker;
   if (const auto took = number_of((*members)["took_ms"]); took && *took >= 0) exchange.took = Duration{*took};
   exchange.timed_out = (*members)["timed_out"] == "true";
@@ -229,7 +228,8 @@ Result<void> RecordingReader::read_file(const std::string& path,
     if (line.empty()) continue;
     if (!headed) {
       headed = true;
-      if (line.starts_with("\x1f\x8b")) return Error{Errc::kMalformed, path + ": compressed; unpack it first (gunzip)"};
+      if (line.starts_with("\x1f\x8b"))
+        return Error{Errc::kMalformed, path + ": the file is compressed; decompress it with gunzip first"};
       auto head = parse_head(line, path);
       if (!head) return head.error();
       if (auto done = on_head(*head); !done) return done.error();
@@ -243,7 +243,7 @@ Result<void> RecordingReader::read_file(const std::string& path,
     if (!more) return more.error();
     if (!*more) return {};
   }
-  if (!headed) return Error{Errc::kMalformed, path + ": empty, not a recording"};
+  if (!headed) return Error{Errc::kMalformed, path + ": the file is empty; expected a recording"};
   return {};
 }
 

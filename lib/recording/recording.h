@@ -1,6 +1,6 @@
 #pragma once
-// Exchanges in a file: NDJSON, a head line and then one Exchange a line (docs/design.md section 5). The writer is a tee
-// on the live stream and scrubs what it writes; the reader feeds a Survey as the live stream does.
+// Reads and writes recordings. A recording is an NDJSON file with a header line followed by one HTTP exchange per line.
+// The writer removes sensitive data (see scrub.h) and is not thread-safe.
 
 #include <cstdint>
 #include <functional>
@@ -18,14 +18,15 @@ namespace tidemark::inventory {
 
 class RecordingWriter {
  public:
-  // `out` must outlive the writer, and so must `anonymizer`, without which names stay. Check out's state after
-  // flushing: a full disk shows there.
+  // `out` and the optional `anonymizer` must outlive the writer. Flush `out` and check its state to detect write
+  // errors.
   explicit RecordingWriter(std::ostream& out, Anonymizer* anonymizer = nullptr) : out_(out), anonymizer_(anonymizer) {}
 
   void head(const std::string& cluster, const std::string& version);
   void write(const model::Exchange& exchange);
 
-  // A sweep, topic by topic as it arrives; one at a time. `exchange` without its body.
+  // Write a broker stats response topic by topic. The body of `exchange` is ignored. Nothing else may be written
+  // between the begin and end calls.
   void begin_sweep(const model::Exchange& exchange);
   void sweep_topic(std::span<const std::string> path, std::string_view object);
   void end_sweep();
@@ -39,7 +40,7 @@ class RecordingWriter {
 
   std::ostream& out_;
   Anonymizer* anonymizer_;
-  std::vector<std::string> open_;  // raw keys of the open levels of the sweep
+  std::vector<std::string> open_;  // JSON-escaped keys of the broker stats objects that are still open
   bool first_in_level_ = true;
 };
 
@@ -50,12 +51,12 @@ struct RecordingHead {
 
 class RecordingReader {
  public:
-  // Errors name file and line. `name` stands for the file.
+  // Parse one line of a recording. `name` and `number` are the file name and line number for error messages.
   static Result<RecordingHead> parse_head(std::string_view line, const std::string& name);
   static Result<model::Exchange> parse_line(std::string_view line, const std::string& name, std::int64_t number);
 
-  // Reads a file: `on_head` once, then `on_exchange` a line until it returns false. Empty lines are passed over. kIo,
-  // kMalformed, also when times go back, kTruncated when the last line is cut off.
+  // Calls `on_head` once, then `on_exchange` for each line until it returns false. Skips empty lines. Fails with kIo,
+  // with kMalformed (also for decreasing timestamps), or with kTruncated if the last line is incomplete.
   static Result<void> read_file(const std::string& path,
                                 const std::function<Result<void>(const RecordingHead&)>& on_head,
                                 const std::function<Result<bool>(model::Exchange)>& on_exchange);

@@ -1,6 +1,5 @@
 #pragma once
-// What must never be in a recording: client addresses, roles, passwords, keys, whatever clients put into their
-// metadata. A document is rewritten on its way into the file, so that nobody has to remember to clean it afterwards.
+// Removes client addresses, roles, passwords and client metadata from responses before they are recorded.
 
 #include <string>
 #include <string_view>
@@ -10,12 +9,11 @@
 
 namespace tidemark::inventory {
 
-// The same JSON without: values of `address` and its kin, consumers' and producers' `metadata`, `auth_policies`; of a
-// configuration only the keys about storage and statistics stay. An Error when `json` is no JSON, and where a list of
-// names is expected, when it is anything else.
+// Returns `json` with its sensitive fields emptied. A broker or bookie configuration keeps only the keys that Tidemark
+// decodes. Fails if `json` is malformed, or if a list endpoint did not return a list of strings. Thread-safe.
 Result<std::string> scrub(pulsar::Endpoint endpoint, std::string_view json);
 
-// A broker's or a bookie's: full of secrets, so only what is known to be harmless may be copied.
+// True for the broker and bookie configuration endpoints, whose responses contain secrets.
 bool is_configuration(pulsar::Endpoint endpoint);
 
 }  // namespace tidemark::inventory

@@ -1,6 +1,6 @@
 #pragma once
-// What one cursor holds on to, counted as the broker counts `backlogSize`: whole later ledgers, and inside the first
-// one size - floor(size / entries) x (entry + 1), an integer division, so that the figures are equal to the byte.
+// Computes the data that a cursor keeps from being deleted, with the broker's formula for `backlogSize`: all later
+// ledgers, plus size - floor(size / entries) * (entryId + 1) of the cursor's own ledger. The functions are thread-safe.
 
 #include <cstdint>
 #include <optional>
@@ -11,15 +11,15 @@
 namespace tidemark::retention {
 
 struct Pin {
-  std::optional<std::int64_t> entries;  // after the mark-delete, acknowledged runs behind it included
-  std::optional<std::int64_t> bytes;    // logical, one copy
+  std::optional<std::int64_t> entries;  // entries after the mark-delete position, acknowledged or not
+  std::optional<std::int64_t> bytes;    // logical bytes (one replica)
 };
 
-// Empty figures where a ledger on the way does not tell its size (the last one of an unloaded topic). `ledgers` hold
-// the open ledger with its confirmed entries and bytes.
+// Returns empty values if the size of a pinned ledger is unknown, as for the last ledger of an unloaded topic.
+// `ledgers` must include the open ledger with its confirmed size.
 Pin pinned(const model::Ledgers& ledgers, const model::Position& mark_delete);
 
-// Whether anything is pinned at all, which may be certain although its amount is not. Empty: cannot be told.
+// Returns whether the cursor pins any entry, or nothing if that is unknown. It can be known when the size is not.
 std::optional<bool> pins_something(const model::Ledgers& ledgers, const model::Position& mark_delete);
 
 }  // namespace tidemark::retention

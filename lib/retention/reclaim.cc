@@ -12,7 +12,7 @@ namespace tidemark::retention {
 namespace {
 
 constexpr std::int64_t kMebibyte = 1048576;
-constexpr std::int64_t kMostMinutes = std::int64_t{1} << 40;  // longer than there have been computers
+constexpr std::int64_t kMostMinutes = std::int64_t{1} << 40;  // prevents overflow in the conversion to milliseconds
 constexpr std::int64_t kNoCursor = std::numeric_limits<std::int64_t>::max();
 
 std::int64_t total_bytes(const Topic& topic) {
@@ -26,19 +26,19 @@ bool all_sizes_told(const Topic& topic) {
   return std::all_of(list.begin(), list.end(), [](const auto& ledger) { return ledger.bytes.has_value(); });
 }
 
-// Empty: an untold size (the last ledger's of an unloaded topic) may lift it over the limit.
+// Returns whether the retention size limit allows a deletion, or nothing if that depends on an unknown ledger size.
 std::optional<bool> over_size(const Topic& topic, std::int64_t total, std::int64_t passed) {
   const auto limit = topic.retention->megabytes;
   if (limit < 0) return false;
   const bool whole = topic.habits.compares_whole_size;
-  // What has been passed, the ledger's own size included, counts as deleted; the limit is what must remain.
+  // `passed` includes the current ledger. The broker deletes the ledger only if at least `limit` MiB would remain.
   const bool over =
       whole ? total / kMebibyte >= limit && total > limit * kMebibyte : (total - passed) / kMebibyte >= limit;
   if (over || all_sizes_told(topic)) return over;
   return std::nullopt;
 }
 
-// One behind the ledgers that the broker may delete.
+// Returns the lowest ledger ID that the broker keeps even without any cursor.
 std::int64_t first_spared(const Topic& topic) {
   const auto& last = topic.ledgers->list().back();
   return last.id + (topic.unloaded && last.entries && last.bytes ? 1 : 0);
@@ -47,13 +47,13 @@ std::int64_t first_spared(const Topic& topic) {
 std::optional<bool> too_old(const Topic& topic, const model::Ledger& ledger) {
   const auto minutes = topic.retention->minutes;
   if (minutes <= 0) return minutes == 0;
-  if (ledger.id == topic.ledgers->list().back().id) return false;  // the load closes it
+  if (ledger.id == topic.ledgers->list().back().id) return false;  // loading the topic resets this ledger's age
   if (!ledger.closed_ms) return std::nullopt;
   return topic.now - *ledger.closed_ms > std::min(minutes, kMostMinutes) * 60000;
 }
 
-// Whether retention lets the broker delete `ledger`, with which `passed` bytes are gone: as soon as one of its two
-// limits does. Empty: cannot be told.
+// Returns whether the retention size or time limit allows deleting `ledger`, or nothing if that is unknown. `passed` is
+// the total size of the ledgers up to and including `ledger`.
 std::optional<bool> let_go(const Topic& topic, const model::Ledger& ledger, std::int64_t total, std::int64_t passed) {
   const auto by_size = over_size(topic, total, passed);
   const auto by_age = too_old(topic, ledger);
@@ -62,8 +62,8 @@ std::optional<bool> let_go(const Topic& topic, const model::Ledger& ledger, std:
   return false;
 }
 
-// The broker's walk over the closed ledgers below `bound`: `each(ledger, verdict)` until one is kept, or through all
-// where the version goes on. A verdict is empty where it cannot be told, and then the rest of the walk is not known.
+// Calls `visit(ledger, deletable)` for the closed ledgers below `bound`, oldest first. Stops after the first ledger for
+// which `deletable` is unknown.
 template <class Each>
 void walk(const Topic& topic, std::int64_t bound, Each each) {
   const auto total = total_bytes(topic);
@@ -81,7 +81,7 @@ void walk(const Topic& topic, std::int64_t bound, Each each) {
   }
 }
 
-// Bytes that a trim with this bound deletes, each ledger in BookKeeper counted `copies` times.
+// Returns the bytes deleted by trimming up to `bound`. Ledgers that are not offloaded count `copies` times.
 std::optional<std::int64_t> trimmed(const Topic& topic, std::int64_t bound, std::int64_t copies) {
   if (!topic.retention || topic.ledgers->empty() || total_bytes(topic) > kNoCursor / copies) return std::nullopt;
   std::optional<std::int64_t> deleted = 0;
@@ -95,7 +95,8 @@ std::optional<std::int64_t> trimmed(const Topic& topic, std::int64_t bound, std:
   return deleted;
 }
 
-// What moving the bound forward deletes. Where no closed ledger lies between the two, retention is no question.
+// Returns the bytes freed by moving the trim bound forward. If no closed ledger lies between the two bounds, the result
+// is 0 even when the retention policy is unknown.
 std::optional<std::int64_t> freed(const Topic& topic, std::int64_t from, std::int64_t to, std::int64_t copies = 1) {
   if (topic.ledgers->empty()) return std::nullopt;
   const auto next = std::find_if(topic.ledgers->list().begin(), topic.ledgers->list().end(),
@@ -112,7 +113,7 @@ bool needs_nothing_of_last(const Topic& topic) {
                      [&](const auto& position) { return pins_something(*topic.ledgers, position) == false; });
 }
 
-// The first ledger in which a cursor has something left to read, or that it will go on with.
+// Returns the ID of the ledger that holds, or will hold, the cursor's next entry.
 std::int64_t needed_by(const Topic& topic, const model::Position& mark_delete) {
   const auto next = topic.ledgers->normalise(mark_delete);
   const auto spared = topic.ledgers->empty() ? kNoCursor : first_spared(topic);

@@ -1,7 +1,8 @@
 #pragma once
-// What the broker would delete if cursors were removed, by the broker's own walk: whole closed ledgers below the
-// slowest remaining durable cursor, oldest first, as long as retention lets go of them; never the last ledger. Measured
-// on 2.8.2 to 5.0.1, see docs/truth.md.
+// Predicts what the broker deletes when cursors are removed, following ManagedLedgerImpl.internalTrimLedgers: closed
+// ledgers before the slowest durable cursor are deleted, oldest first, as far as retention allows. Verified against
+// Pulsar 2.8.2 to 5.0.1. A "bound" is the ID of the first ledger that cursors still need. Cursors are given as indices
+// into Topic::durable. Sizes are logical bytes, and empty if unknown. The functions are thread-safe.
 
 #include <cstddef>
 #include <cstdint>
@@ -18,55 +19,55 @@ namespace tidemark::retention {
 
 struct Topic {
   const model::Ledgers* ledgers = nullptr;
-  std::vector<model::Position> durable;       // mark-deletes of every durable cursor, system cursors included
-  std::optional<model::Retention> retention;  // effective; empty = unknown, then every figure is empty
+  std::vector<model::Position> durable;       // mark-delete positions of all durable cursors
+  std::optional<model::Retention> retention;  // effective retention policy; empty if unknown
   TimeMs now = 0;
   TrimBehavior habits;
-  // Whatever is done to it begins with a load. That closes the last ledger, whose age counts anew then, and no position
-  // on a border holds the ledger before it. Where the last one's size is untold, figures leave it out.
+  // Removing a cursor first loads an unloaded topic. The load closes the last ledger, resets its age, and moves cursors
+  // past fully acknowledged ledgers. Results omit the last ledger if its size is unknown.
   bool unloaded = false;
 };
 
-// The cursors that hold the first ledger, and the bytes freed if all of them were removed together; removing any other
-// cursor frees nothing.
+// The cursors that pin the oldest ledger, and the bytes freed by removing all of them. Removing only other cursors
+// frees nothing.
 struct Slowest {
-  std::vector<std::size_t> cursors;   // indices into Topic::durable, ascending
-  std::optional<std::int64_t> bytes;  // empty = cannot be told
-  std::int64_t bound = 0;             // slowest_bound()
+  std::vector<std::size_t> cursors;   // indices into Topic::durable, in ascending order
+  std::optional<std::int64_t> bytes;  // empty if unknown
+  std::int64_t bound = 0;             // ID of the first ledger that these cursors need
 };
 Slowest slowest(const Topic& topic);
 
-// The bytes freed if all of `removed` (indices, ascending) went together: logical ones, or with `copies` (the write
-// quorum) those on disks, where an offloaded ledger counts once.
+// Returns the bytes freed by removing all cursors in `removed`, which must be sorted. Pass the write quorum as `copies`
+// to get physical bytes; offloaded ledgers always count once.
 std::optional<std::int64_t> reclaimable_together(const Topic& topic, const std::vector<std::size_t>& removed,
                                                  std::int64_t copies = 1);
 
-// What each of `order` (indices, each once) frees when they are removed one after the other; their sum is what they
-// free together. Empty where it cannot be told.
+// Returns the bytes that each cursor frees when they are removed one by one. `order` must not contain duplicates.
 std::vector<std::optional<std::int64_t>> freed_in_order(const Topic& topic, const std::vector<std::size_t>& order);
 
-// What goes when all go that are slower than one of `cursors` (indices), for each; empty where it cannot be told.
+// Returns, for each of `cursors`, the bytes freed by removing all cursors that are slower than it.
 std::vector<std::optional<std::int64_t>> freed_behind(const Topic& topic, const std::vector<std::size_t>& cursors);
 
-// The first ledger that those need who are left without `removed` (ascending); with nobody, one behind every ledger.
+// Returns the first ledger ID still needed after removing the cursors in `removed` (sorted), or INT64_MAX if no cursor
+// remains.
 std::int64_t bound_without(const Topic& topic, const std::vector<std::size_t>& removed);
 
-// The first ledger that some durable cursor needs; with none, one behind every ledger.
+// Returns the first ledger ID that any durable cursor needs, or INT64_MAX if there are no cursors.
 std::int64_t slowest_bound(const Topic& topic);
 
-// The first ledger that a cursor needs which stands at `mark_delete`.
+// Returns the first ledger ID that a cursor at `mark_delete` needs.
 std::int64_t bound_of(const Topic& topic, const model::Position& mark_delete);
 
-// Bytes that no durable cursor needs any more and that are still there, by what keeps them.
+// Stored bytes that no durable cursor needs, split by the reason why they are not deleted yet.
 struct Unpinned {
-  std::int64_t retained = 0;          // closed ledgers below the bound that retention keeps
-  std::int64_t let_go = 0;            // the others below it: they go at the next trim
-  std::vector<std::int64_t> waiting;  // their ids
-  std::int64_t boundary = 0;          // 2.x: used-up closed ledgers that a position on their last entry keeps
-  std::int64_t last = 0;              // the last ledger of a loaded topic, when every durable cursor is past all of it
+  std::int64_t retained = 0;          // closed ledgers kept by the retention policy
+  std::int64_t let_go = 0;            // closed ledgers that the next trim will delete
+  std::vector<std::int64_t> waiting;  // IDs of the deletable ledgers
+  std::int64_t boundary = 0;          // Pulsar 2.x: ledgers kept by a cursor on their last entry
+  std::int64_t last = 0;              // fully acknowledged last ledger of a loaded topic
 };
 
-// Where a size, a close time or the retention is untold, what depends on it counts nowhere.
+// Omits ledgers whose classification depends on an unknown size, close time or retention policy.
 Unpinned unpinned(const Topic& topic);
 
 }  // namespace tidemark::retention

@@ -1,5 +1,5 @@
 #pragma once
-// A topic of a snapshot as its trimming sees it.
+// Converts a topic of a snapshot to the input of the ledger trimming model.
 
 #include <cstddef>
 #include <vector>
@@ -9,9 +9,8 @@
 
 namespace tidemark::retention {
 
-// False unless the position of every durable cursor is known: whom the broker waits for is not known then. `cursor_of`:
-// index into view.cursors of each durable position. The ledgers are those of `view`, and live as long; version and
-// broker habits are of the whole cluster.
+// Fills `topic`, except for its `behavior`, and sets `cursor_of` to the index in view.cursors of each durable cursor.
+// `topic` points into `view`. Returns false if the ledgers or the position of a durable cursor are unknown.
 bool see_topic(const model::Snapshot& snapshot, const model::TopicView& view, Topic& topic,
                std::vector<std::size_t>& cursor_of);
 

@@ -40,7 +40,7 @@ TOPIC_PATHS = {
     "internal_stats": topic_path("orders", "internalStats"),
     "internal_info": topic_path("orders", "internal-info"),
 }
-ALL = {**TOPOLOGY, **TOPIC_PATHS, "sweep": BROKER_STATS}
+ALL = {**TOPOLOGY, **TOPIC_PATHS, "broker_stats": BROKER_STATS}
 HTML = {"body": "<html><body>Sign in</body></html>", "content_type": "text/html"}
 SHORT_TIMEOUTS = {"poll__request_timeout": "300ms", "poll__broker_stats_idle_timeout": "300ms", "poll__broker_stats_timeout": "1s"}
 

@@ -218,7 +218,7 @@ class Copy(unittest.TestCase):
         head, *lines = text.splitlines(keepends=True)
         self.assertNotEqual(json.loads(lines[0])["at_ms"], json.loads(lines[-1])["at_ms"])
         for name, content, said in (("cut.ndjson", text[:len(text) - 50], f":{len(lines) + 1}: "),
-                                    ("back.ndjson", head + lines[-1] + lines[0], ":3: times go back from ")):
+                                    ("back.ndjson", head + lines[-1] + lines[0], ":3: at_ms decreases from ")):
             odd = self.folder.write(name, content)
             self.refused(run("replay", str(odd)), name + said)
             for out in (self.file, self.folder.write("kept.ndjson", "precious\n")):

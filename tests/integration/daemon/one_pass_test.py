@@ -39,7 +39,7 @@ class StateIsUsed(Written):
     def test_plan_uses_saved_ages(self):
         alone = run("plan", self.broker.url, *options(FAST))
         self.assertIn("0 to remove", alone.err)
-        self.assertIn("1 idle and not in it: what a daemon with state.path remembers counts with its --config", alone.err)
+        self.assertIn("1 idle subscription(s) not included: pass the daemon's --config to use the history in its state.path", alone.err)
         ran = self.ask("plan")
         self.assertEqual((ran.code, len(ran.err.splitlines())), (0, 2), ran)
         self.assertRegex(ran.err, rf"tidemark: {self.file}: ages go on from what the daemon knew \S+( \S+)? ago\n")

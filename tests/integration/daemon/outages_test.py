@@ -24,7 +24,7 @@ class Serve(WithBroker):
     def test_each_denied_endpoint_is_logged_once_and_counted(self):
         with Daemon(self.broker.url, poll__interval="150ms", poll__topology_interval="150ms") as daemon:
             daemon.wait_states(gone="abandoned")
-            for endpoint, path in {**TOPOLOGY, "sweep": SWEEP}.items():
+            for endpoint, path in {**TOPOLOGY, "broker_stats": SWEEP}.items():
                 with self.subTest(endpoint):
                     self.broker.override(path, status=403, body="no")
                     line = f"{self.broker.url}{path}: 403"
@@ -33,7 +33,7 @@ class Serve(WithBroker):
                     self.assertEqual(len(daemon.log_lines(line)), 1)
                     self.assertEqual(daemon.log_lines(f" {endpoint}"), [])
                     self.assertGreater(daemon.total("tidemark_requests_total", endpoint=endpoint, code="403"), 0)
-                    self.assertEqual(daemon.total("tidemark_brokers_partial"), 1 if endpoint == "sweep" else 0)
+                    self.assertEqual(daemon.total("tidemark_brokers_partial"), 1 if endpoint == "broker_stats" else 0)
                     self.broker.behave()
                     wait_until(lambda e=endpoint: daemon.log_lines(f" {e}"), "the recovery is logged")
                     self.assertIn("answers again", daemon.log_lines(f" {endpoint}")[0])
@@ -58,7 +58,7 @@ class Serve(WithBroker):
     def test_malformed_responses_are_counted(self):
         damage = ((HTML, "malformed"), ({"cut": 3, "chunked": True}, "truncated"))
         with Daemon(self.broker.url, poll__interval="150ms", poll__topology_interval="150ms") as daemon:
-            for endpoint, path in {**TOPOLOGY, "sweep": SWEEP}.items():
+            for endpoint, path in {**TOPOLOGY, "broker_stats": SWEEP}.items():
                 for how, reason in damage:
                     with self.subTest(endpoint, reason=reason):
                         self.broker.override(path, **how)

@@ -122,8 +122,8 @@ class Either:
         script = re.sub(r"(?m)^(unsubscribe .*) \d+$", r"\1 -", self.plan(broker))
         done = self.execute(script, broker, "--yes")
         self.assert_summary(done, "1 of 1 removed, 0 alive, 0 moved, 0 already gone, 0 failed")
-        self.assertIn(f"{topic_name('orders')} [gone]: frees an untold amount\n", done.stdout)
-        self.assertIn("frees 0 B of 0 B and what is untold of 1 (logical", done.stdout)
+        self.assertIn(f"{topic_name('orders')} [gone]: frees an unknown amount\n", done.stdout)
+        self.assertIn("frees 0 B of 0 B plus an unknown amount from 1 subscription(s) (logical", done.stdout)
 
     def test_reactivated_subscriptions_are_kept(self):
         names = ["connected", "looked-in", "moved", "rewound", "still-gone"]
@@ -135,7 +135,7 @@ class Either:
         done = self.execute(script, broker, "--yes")
         self.assert_summary(done, "1 of 5 removed, 2 alive, 2 moved, 0 already gone, 0 failed")
         self.assertIn("[connected]: 2 consumers are connected\n", done.stdout)
-        self.assertIn("[looked-in]: a consumer was there since the plan was made\n", done.stdout)
+        self.assertIn("[looked-in]: a consumer has connected since the plan was made\n", done.stdout)
         self.assertIn("[moved]: moved from 10:79 to 10:80\n", done.stdout)
         self.assertEqual(broker.removed, [("orders", "still-gone")])
         self.assertIn("frees at most ", done.stdout)
@@ -185,7 +185,7 @@ class Either:
         taken = HOSTILE + (NOT_BY_ADMIN if self.via == "curl" else [])
         self.assert_summary(done, f"{len(taken)} of {len(taken)} removed, 0 alive, 0 moved, 0 already gone, 0 failed")
         self.assertEqual(sorted(broker.removed), sorted((topic, name) for name in taken))
-        self.assertEqual(script.count("pulsar-admin would take this name for something else"), 0 if self.via == "curl" else len(NOT_BY_ADMIN))
+        self.assertEqual(script.count("pulsar-admin would misinterpret this subscription name"), 0 if self.via == "curl" else len(NOT_BY_ADMIN))
 
     def test_silenced_and_active_subscriptions_are_skipped(self):
         partition = [Topic(f"parts-partition-{i}", left("gone"), Subscription("half", consumers=i, backlog=120, idle_days=30), first_ledger=20 + 10 * i) for i in range(2)]
@@ -198,7 +198,7 @@ class Either:
                          sorted([f"'{topic_name(topic)}'", "'gone'"] for topic in ("orders", "parts-partition-0", "parts-partition-1")))
         self.assertIn("[silenced]: silenced: read once a year\n", script)
         self.assertIn("[kept]: silenced: by $(touch injected)\\nunsubscribe x\n", script)
-        self.assertIn(f"parts-partition-0 [half]: on {topic_name('parts-partition-1')} it is ok\n", script)
+        self.assertIn(f"parts-partition-0 [half]: the state on partition {topic_name('parts-partition-1')} is ok\n", script)
         self.execute(script, broker, "--yes")
         self.assertEqual(sorted(broker.removed), [("orders", "gone"), ("parts-partition-0", "gone"), ("parts-partition-1", "gone")])
 
@@ -219,7 +219,7 @@ class Either:
         broker = self.broker()
         broker.override(f"/admin/v2/namespaces/{NAMESPACE}", body='{"subscription_expiration_time_minutes":0}')
         script = self.plan(broker)
-        after = script[script.index("# --- So that it does not come back"):script.index("\necho\n")]
+        after = script[script.index("# --- Prevention"):script.index("\necho\n")]
         self.assertTrue(all(line.startswith("#") or not line for line in after.splitlines()), after)
         self.assertIn("# acme/shop: expiration set to never", after)
         lines = [line for line in after.splitlines() if line.startswith("#   ")]
@@ -300,7 +300,7 @@ class ByCurl(Either, Case):
         sends_to(stranger)
         done = self.execute(script, broker, "--yes", PULSAR_TOKEN="eyVery.Secret")
         self.assert_summary(done, "0 of 1 removed, 0 alive, 0 moved, 0 already gone, 1 failed", code=1)
-        self.assertIn("is no known broker", done.stderr)
+        self.assertIn("is not a known broker", done.stderr)
         self.assertEqual(stranger.requests, [])
         sends_to(owner)
         done = self.execute(script, broker, "--yes", PULSAR_TOKEN="eyVery.Secret")
@@ -428,7 +428,7 @@ class WhatIf(Case):
         self.assertEqual([[one["cursor"] for one in answer[kind]] for kind in ("hurt", "deleted")], [[], ["gone"]], answer)
         self.assertEqual([self.ask("60d", "--json").json()[kind] for kind in ("hurt", "deleted")], [[], []])
         text = self.ask("7d").out
-        self.assertIn("An expiration of 7d would have deleted 2 of 3 subscriptions: 2 still away, which frees 20.0 kB, and 1 that came back", text)
+        self.assertIn("An expiration of 7d would have deleted 2 of 3 subscriptions: 2 now inactive, which frees 20.0 kB, and 1 that resumed later", text)
 
     def test_gaps_between_polls_do_not_count_as_consumer_inactivity(self):
         answer = self.ask("12h", "--json").json()
@@ -436,7 +436,7 @@ class WhatIf(Case):
 
     def test_recommended_expiration_exceeds_the_longest_pause(self):
         script = run("plan", "--from", self.recording()).out
-        self.assertIn("the longest pause after which one came back was 10d", script)
+        self.assertIn("the longest pause before a consumer returned was 10d", script)
         self.assertIn(f"set-subscription-expiration-time -t {15 * 24 * 60} 'acme/shop'", script)
 
     def test_invalid_what_if_arguments(self):

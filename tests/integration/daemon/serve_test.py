@@ -97,7 +97,7 @@ class Metrics(WithDaemon):
                      "process_resident_memory_bytes"):
             self.assertIn(name, found)
         self.assertEqual(self.daemon.total("tidemark_up"), 1)
-        self.assertGreater(self.daemon.total("tidemark_requests_total", endpoint="sweep", code="200"), 0)
+        self.assertGreater(self.daemon.total("tidemark_requests_total", endpoint="broker_stats", code="200"), 0)
 
     @unittest.skipUnless(shutil.which("promtool"), "promtool is not installed")
     def test_promtool(self):

@@ -41,7 +41,7 @@ class WithBroker(unittest.TestCase):
             daemon.wait_polls(2)
             self.assertEqual(daemon.total("tidemark_brokers_partial"), 1)
             self.assertEqual(daemon.total("tidemark_up"), 1)
-            self.assertGreater(daemon.total("tidemark_decode_errors_total", endpoint="sweep", reason=reason), 0)
+            self.assertGreater(daemon.total("tidemark_decode_errors_total", endpoint="broker_stats", reason=reason), 0)
             self.assertEqual(len(daemon.log_lines(" warning ")), 1)
 
     def kept(self, daemon):
@@ -124,7 +124,7 @@ class Truncated(WithBroker):
                     daemon.wait_states(gone="unknown", live="unknown", billing="unknown")
                     daemon.wait_polls(2)
                     self.assertEqual(daemon.total("tidemark_brokers_partial"), 1)
-                    self.assertGreater(daemon.total("tidemark_decode_errors_total", endpoint="sweep", reason="truncated"), 0)
+                    self.assertGreater(daemon.total("tidemark_decode_errors_total", endpoint="broker_stats", reason="truncated"), 0)
                     self.kept(daemon)
                     self.broker.behave()
                     daemon.wait_states(gone="abandoned", live="ok", billing="ok", lost="abandoned")
@@ -187,7 +187,7 @@ class Huge(WithBroker):
                 daemon.wait_states(gone="abandoned", live="ok", billing="ok")
                 if how:
                     self.assertEqual(daemon.total("tidemark_brokers_partial"), 1)
-                    self.assertGreater(daemon.total("tidemark_decode_errors_total", endpoint="sweep"), 0)
+                    self.assertGreater(daemon.total("tidemark_decode_errors_total", endpoint="broker_stats"), 0)
                 return daemon.peak_kb()
 
     def test_a_topic_of_a_hundred_megabytes(self):

@@ -6,7 +6,7 @@ namespace configuration_test {
 
 using tidemark::bookie::decode_configuration;
 
-TEST_CASE("the threshold of a bookie's configuration") {
+TEST_CASE("the disk usage threshold is decoded and validated") {
   CHECK(decode_configuration(R"({"diskUsageThreshold":"0.90","bookiePort":"3181"})").value().disk_usage_threshold ==
         0.9);
   CHECK(decode_configuration(R"({"diskUsageThreshold":0.75})").value().disk_usage_threshold == 0.75);
@@ -19,7 +19,7 @@ TEST_CASE("the threshold of a bookie's configuration") {
   CHECK(decode_configuration("<html>").has_error());
 }
 
-TEST_CASE("when a bookie suspends compaction, and whether it forces it instead") {
+TEST_CASE("the compaction settings of a bookie are decoded") {
   const auto told =
       decode_configuration(R"({"diskUsageWarnThreshold":"0.80","isForceGCAllowWhenNoSpace":"true"})").value();
   CHECK(told.disk_usage_warn_threshold == 0.8);

@@ -29,7 +29,7 @@ model::StoredLedger ledger(std::vector<std::pair<std::string, std::string>> tags
 
 }  // namespace
 
-TEST_CASE("a real cluster's ledgers, each by what it says of itself") {
+TEST_CASE("ledgers of a real cluster are classified by their metadata") {
   std::ifstream in(std::string(TIDEMARK_TEST_DATA) + "/pulsar-samples/4.0.7/ledger-list.json");
   REQUIRE(in.good());
   const auto list = decode_ledger_list(std::string{std::istreambuf_iterator<char>(in), {}}).value();
@@ -49,7 +49,7 @@ TEST_CASE("a real cluster's ledgers, each by what it says of itself") {
   CHECK(find(9).use == LedgerUse::kCursor);
   CHECK(find(9).topic == "persistent://t1/ns1/orders");
   CHECK(find(9).cursor == "live");
-  CHECK_FALSE(find(9).bytes);  // open: 0 is what its metadata says, not what is in it
+  CHECK_FALSE(find(9).bytes);  // the size of an open ledger is unknown
   CHECK(find(2).use == LedgerUse::kSchema);
   CHECK(find(2).topic == "persistent://t1/small/__change_events");
   CHECK(find(137).use == LedgerUse::kCompacted);
@@ -59,7 +59,7 @@ TEST_CASE("a real cluster's ledgers, each by what it says of itself") {
   CHECK(find(152).bytes == 5120);
 }
 
-TEST_CASE("names in the metadata of ledgers are encoded as the metadata store's") {
+TEST_CASE("names in ledger metadata are URL-decoded") {
   const auto odd = ledger({{"component", "managed-ledger"},
                            {"pulsar/managed-ledger", "t/n/persistent/a%2Fb+c"},
                            {"pulsar/cursor", "s%2F1"}});
@@ -75,7 +75,7 @@ TEST_CASE("names in the metadata of ledgers are encoded as the metadata store's"
   CHECK(bucket.cursor == "sub");
 }
 
-TEST_CASE("a ledger that is not Pulsar's, or does not say whose it is, is nobody's") {
+TEST_CASE("a ledger without valid Pulsar metadata has an unknown use") {
   for (const auto& tags : std::vector<std::vector<std::pair<std::string, std::string>>>{
            {},
            {{"component", "state-store"}},
@@ -89,7 +89,7 @@ TEST_CASE("a ledger that is not Pulsar's, or does not say whose it is, is nobody
   CHECK(other.value().at(0).use == LedgerUse::kUnknown);
 }
 
-TEST_CASE("ledgers without metadata are in the list, what is no list is none") {
+TEST_CASE("ledgers without metadata are kept and malformed lists are rejected") {
   const auto list = decode_ledger_list(R"({"27":null,"28":"\u0000garbage","x":{},"29":{}})").value();
   REQUIRE(list.size() == 3);
   CHECK(list.at(0).id == 27);

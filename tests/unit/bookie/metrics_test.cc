@@ -58,11 +58,11 @@ TEST_CASE("metrics of real bookies") {
   }
 }
 
-TEST_CASE("what a bookie holds and was given to copy") {
+TEST_CASE("live bytes and recovered bytes are decoded") {
   const auto view = decode_metrics(sample("4.0.7")).value().view;
   CHECK(view.live_bytes == 35511010);
   CHECK(view.recovered_bytes == 0);
-  CHECK_FALSE(decode_metrics(sample("5.0.1")).value().view.live_bytes);  // nothing was collected yet
+  CHECK_FALSE(decode_metrics(sample("5.0.1")).value().view.live_bytes);  // no garbage collection result yet
   const auto copies =
       decode_metrics(
           "bookie_ACTIVE_ENTRY_LOG_SPACE_BYTES{ledgerDir=\"/a/current\"} 1.0E3\nbookie_WRITE_BYTES 4000\n"
@@ -82,7 +82,7 @@ TEST_CASE("what a bookie holds and was given to copy") {
   CHECK_FALSE(partly.recovered_bytes);
 }
 
-TEST_CASE("what is no share of a disk is not its usage") {
+TEST_CASE("disk usage outside 0 to 100 percent is rejected") {
   for (const std::string usage : {"1e300", "100.5", "5000", "-5", "+Inf", "-Inf", "NaN"}) {
     INFO(usage);
     const auto text = "bookie_SERVER_STATUS 1\nbookie_ledger_dir__a_usage " + usage +
@@ -97,7 +97,7 @@ TEST_CASE("what is no share of a disk is not its usage") {
   CHECK(decode_metrics("bookie_ledger_dir__a_usage 5000\n").value().first_bad == "bookie_ledger_dir__a_usage is 5000");
 }
 
-TEST_CASE("a figure that cannot be one is not told, nor is a sum that it is a part of") {
+TEST_CASE("an invalid sample makes the sum that includes it unknown") {
   const std::string good = R"(bookie_SERVER_STATUS 1
 bookie_ledger_writable_dirs 2
 bookie_ACTIVE_ENTRY_LOG_SPACE_BYTES{ledgerDir="/a"} 5
@@ -142,7 +142,7 @@ bookie_BOOKIE_RECOVERY_ADD_ENTRY_count{success="true"} 10
       const auto decoded = decode_metrics(good + line).value();
       CHECK(decoded.bad_figures == 1);
       CHECK(decoded.first_bad.starts_with(row.name + " is "));
-      // Of those that are no sums the good one stands.
+      // Metrics that are not summed keep their earlier valid value.
       const bool summed = row.name != "bookie_SERVER_STATUS" && row.name != "bookie_ledger_writable_dirs";
       CHECK(row.told(decoded.view) != summed);
     }
@@ -153,7 +153,7 @@ bookie_BOOKIE_RECOVERY_ADD_ENTRY_count{success="true"} 10
   CHECK_FALSE(decode_metrics(many).value().view.recovered_bytes);
 }
 
-TEST_CASE("a just started bookie does not know its usage yet") {
+TEST_CASE("disk usage 0 from a newly started bookie is treated as unknown") {
   const auto metrics = decode_metrics(
                            "bookie_SERVER_STATUS -1\nbookie_ledger_dir__a_usage 0.0\n"
                            "bookie_ledger_dir_data_c_usage 50\nbookie_ledger_writable_dirs 3\n")
@@ -164,7 +164,7 @@ TEST_CASE("a just started bookie does not know its usage yet") {
   CHECK(metrics.bad_figures == 0);
 }
 
-TEST_CASE("garbage collection and read cache, by all dialects") {
+TEST_CASE("garbage collection and read cache metrics are decoded for each BookKeeper version") {
   const auto running = decode_metrics(sample("4.0.7")).value().view;
   CHECK(running.live_bytes == 35511010);
   CHECK(running.logs.reclaimed_bytes == 0);
@@ -173,7 +173,7 @@ TEST_CASE("garbage collection and read cache, by all dialects") {
   CHECK(running.read_cache.hits == 0);
   CHECK(running.read_cache.entries == 0);
   const auto newest = decode_metrics(sample("5.0.1")).value().view;
-  CHECK_FALSE(newest.live_bytes);  // 0: no run has seen any
+  CHECK_FALSE(newest.live_bytes);  // a reported 0 is treated as unknown
   CHECK(newest.logs.total_bytes == 0);
   CHECK(newest.logs.collections == 9);
   const auto oldest = decode_metrics(sample("2.8.2")).value().view;
@@ -183,7 +183,7 @@ TEST_CASE("garbage collection and read cache, by all dialects") {
   CHECK(oldest.read_cache.misses == 0);
 }
 
-TEST_CASE("figures of several directories are sums, of a summary what succeeded") {
+TEST_CASE("metrics are summed over directories, counting only successful operations") {
   const auto view = decode_metrics(R"(bookie_ACTIVE_ENTRY_LOG_SPACE_BYTES{ledgerDir="/a/current"} 5
 bookie_RECLAIMED_DELETION_SPACE_BYTES{ledgerDir="/a/current"} 10
 bookie_RECLAIMED_COMPACTION_SPACE_BYTES{ledgerDir="/a/current"} 1.0E2
@@ -208,7 +208,7 @@ bookie_readahead_batch_count_count{success="true"} 4
   CHECK(view.read_cache.fills == 4);
 }
 
-TEST_CASE("names that look alike are left alone") {
+TEST_CASE("metrics with similar names are ignored") {
   const auto view =
       decode_metrics(
           "bookie_dir__data_bk0_ledgers_usage 12\nbookie_writable_dirs 1\nbookie_index_dir__data_index_usage 30\n"
@@ -220,7 +220,7 @@ TEST_CASE("names that look alike are left alone") {
   CHECK(view.dir_usage_ratio.empty());
 }
 
-TEST_CASE("damaged lines are counted, the rest counts") {
+TEST_CASE("malformed lines are counted and the other lines are decoded") {
   const auto metrics =
       decode_metrics("garbage\nbookie_SERVER_STATUS 0\nbookie_ledger_writable_dirs many\n<br>").value();
   CHECK(metrics.bad_lines == 3);
@@ -229,7 +229,7 @@ TEST_CASE("damaged lines are counted, the rest counts") {
   CHECK(!decode_metrics("bookie_SERVER_STATUS NaN").value().view.status);
 }
 
-TEST_CASE("what is no bookie's text") {
+TEST_CASE("a page without bookie metrics is rejected") {
   for (const auto* text : {"", "<html></html>", "pulsar_topics_count 5\n", "{\"reason\":\"no\"}",
                            "Currently stats provider doesn't support exporting metrics in http service\n"}) {
     INFO(text);
@@ -237,7 +237,7 @@ TEST_CASE("what is no bookie's text") {
   }
 }
 
-TEST_CASE("of a bookie that tells of directories without end the first ones are taken") {
+TEST_CASE("ledger directories beyond the limit are counted and ignored") {
   for (const bool blank : {false, true}) {
     std::string text = "bookie_SERVER_STATUS 1\n";
     for (std::size_t i = 0; i < bookie::kMostDirs + 1000; ++i) {
@@ -248,7 +248,7 @@ TEST_CASE("of a bookie that tells of directories without end the first ones are 
     CHECK(metrics.view.dir_usage_ratio.size() == (blank ? 0 : bookie::kMostDirs));
     CHECK(metrics.blank_dirs.size() == (blank ? bookie::kMostDirs : 0));
     CHECK(metrics.more_dirs == (blank ? 1001 : 1000));
-    if (!blank) CHECK(metrics.view.dir_usage_ratio.at("0") == 0.75);  // told again: it is no new one
+    if (!blank) CHECK(metrics.view.dir_usage_ratio.at("0") == 0.75);  // a tracked directory is still updated
     CHECK(metrics.view.writable_dirs == 3);
   }
 }

@@ -7,7 +7,7 @@ namespace suspension_test {
 using namespace tidemark;
 using bookie::decode_suspension;
 
-TEST_CASE("which compactions are suspended is written as texts") {
+TEST_CASE("compaction suspension flags are decoded from strings and booleans") {
   const auto real =
       decode_suspension("{\n  \"isMajorGcSuspended\" : \"true\",\n  \"isMinorGcSuspended\" : \"false\"\n}");
   CHECK(real.value().major == true);
@@ -17,7 +17,7 @@ TEST_CASE("which compactions are suspended is written as texts") {
   CHECK(flags.value().minor == true);
 }
 
-TEST_CASE("what tells of no compaction is no answer") {
+TEST_CASE("a response without a valid suspension flag is rejected") {
   for (const auto* none :
        {"", "{}", "[]", "<html>", R"({"isMajorGcSuspended":"yes"})", R"({"isMajorGcSuspended":1})"}) {
     INFO(none);

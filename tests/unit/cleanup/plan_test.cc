@@ -28,7 +28,7 @@ struct Cluster {
   model::Snapshot snapshot;
   model::Evaluation evaluation;
 
-  // Three closed ledgers of 100 bytes and 10 entries, and an open one.
+  // Adds a topic with three closed ledgers of 10 entries and 100 bytes each, and an empty open ledger.
   void topic(const std::string& name, std::vector<model::CursorVerdict> cursors) {
     auto view = std::make_shared<model::TopicView>();
     view->name = name;
@@ -62,7 +62,7 @@ std::vector<std::string> names_of(const Plan& plan) {
 
 }  // namespace
 
-TEST_CASE("the slowest of a topic goes first, and each step frees what the next one does not hold") {
+TEST_CASE("the slowest cursor is removed first and frees the ledgers before the next cursor") {
   Cluster cluster;
   auto slow = leftover(kTopic, "slow", 3);
   auto fast = leftover(kTopic, "fast", 5);
@@ -77,7 +77,7 @@ TEST_CASE("the slowest of a topic goes first, and each step frees what the next 
   CHECK((plan.removals == 2 && plan.frees_bytes == 300 && plan.all_told));
 }
 
-TEST_CASE("with an unknown position beside it nothing is said of bytes") {
+TEST_CASE("freed bytes are unknown if another cursor's position is unknown") {
   Cluster cluster;
   auto live = report_samples::cursor(kTopic, "live", State::kOk);
   live.mark_delete.reset();
@@ -91,7 +91,7 @@ TEST_CASE("with an unknown position beside it nothing is said of bytes") {
   CHECK(script.find("1 subscription, at least 0 B") != std::string::npos);
 }
 
-TEST_CASE("only subscriptions that are abandoned or unused by a fresh verdict are removed") {
+TEST_CASE("only subscriptions confirmed as abandoned or unused are removed") {
   Cluster cluster;
   std::vector<model::CursorVerdict> cursors;
   for (const auto& word : model::kStates) {
@@ -125,14 +125,14 @@ TEST_CASE("only subscriptions that are abandoned or unused by a fresh verdict ar
   CHECK(left == std::vector<std::string>{"bad\xFF", "kept", "placeless", "stale", "was-abandoned"});
 }
 
-TEST_CASE("a topic whose path would mean another is left alone") {
+TEST_CASE("a topic whose name is a dot segment is skipped") {
   Cluster cluster;
   cluster.topic("persistent://acme/orders/..", {leftover("persistent://acme/orders/..", "gone", 1)});
   CHECK(names_of(cluster.plan()).empty());
   CHECK(cluster.plan().left_out.size() == 1);
 }
 
-TEST_CASE("owners, groups and topics with the most to give come first") {
+TEST_CASE("owners, groups and topics are sorted by reclaimable bytes") {
   Cluster cluster;
   const auto add = [&](const std::string& topic, const std::string& name, const char* owner, const char* group,
                        std::int64_t bytes) {
@@ -151,7 +151,7 @@ TEST_CASE("owners, groups and topics with the most to give come first") {
   CHECK(cluster.plan().sections.size() == 4);
 }
 
-TEST_CASE("what pulsar-admin cannot name stays, and gives nothing") {
+TEST_CASE("a name that pulsar-admin would misinterpret is skipped and frees nothing") {
   Cluster cluster;
   cluster.topic(kTopic, {leftover(kTopic, "-f", 1), leftover(kTopic, "b", 1)});
   auto plan = cluster.plan();
@@ -160,28 +160,28 @@ TEST_CASE("what pulsar-admin cannot name stays, and gives nothing") {
   cluster.by_curl = false;
   plan = cluster.plan();
   CHECK(names_of(plan) == std::vector<std::string>{"b"});
-  CHECK(plan.frees_bytes == 0);  // the other one keeps the same
+  CHECK(plan.frees_bytes == 0);  // the skipped subscription pins the same ledgers
   REQUIRE(plan.left_out.size() == 1);
   CHECK(plan.left_out[0].subscription == "-f");
 }
 
-TEST_CASE("metadata that was left or lost is told as comments") {
+TEST_CASE("stale topic metadata is listed in script comments") {
   Cluster cluster;
   cluster.topic(kTopic, {leftover(kTopic, "gone", 3)});
   const auto script = [&] { return plan_script(cluster.plan(), {}); };
-  CHECK(script().find("Metadata") == std::string::npos);
+  CHECK(script().find("Stale topic metadata") == std::string::npos);
   model::Finding finding;
   finding.rule = model::name_of(model::Rule::kStaleTopicMetadata);
   finding.subject = "acme/orders";
   finding.summary = "1 partition missing\nrm -rf /";
   cluster.evaluation.findings.push_back(finding);
   const auto text = script();
-  CHECK(text.find("\n# --- Metadata that was left or lost, which nothing here mends") != std::string::npos);
+  CHECK(text.find("\n# --- Stale topic metadata, not fixed by this script") != std::string::npos);
   CHECK(text.find("\n# acme/orders: 1 partition missing") != std::string::npos);
   CHECK(text.find("\nrm -rf") == std::string::npos);
 }
 
-TEST_CASE("no text of others becomes a line of the script") {
+TEST_CASE("untrusted text cannot inject lines into the script") {
   Cluster cluster;
   const std::string evil = "x\nrm -rf /\r\nunsubscribe";
   auto one = leftover(kTopic, evil, 1);
@@ -209,19 +209,18 @@ TEST_CASE("no text of others becomes a line of the script") {
   }
 }
 
-TEST_CASE("an expiration is advised that nobody's pause exceeds") {
+TEST_CASE("the recommended expiration time exceeds the longest observed pause") {
   Cluster cluster;
   cluster.topic(kTopic, {leftover(kTopic, "gone", 1)});
   auto plan = cluster.plan();
   REQUIRE(plan.namespaces.size() == 1);
   CHECK(plan.namespaces.at(0).name == "acme/orders");
   CHECK(plan_script(plan, {}).find("-t 11520 'acme/orders'") != std::string::npos);
-  plan.namespaces.at(0).longest_pause = Duration{7LL * 86400000 + 1};  // half as much again: over 10.5 days
+  plan.namespaces.at(0).longest_pause = Duration{7LL * 86400000 + 1};  // 1.5 times this pause rounds up to 11 days
   CHECK(plan_script(plan, {}).find("-t 15840 'acme/orders'") != std::string::npos);
 }
 
-// Whatever an exception keeps, the advised expiration would have deleted it without a word.
-TEST_CASE("no expiration is advised where an exception keeps somebody") {
+TEST_CASE("no expiration time is recommended for a namespace with silenced subscriptions") {
   Cluster cluster;
   std::vector<model::CursorVerdict> cursors{leftover(kTopic, "gone", 1)};
   for (const auto* name : {"yearly", "quarterly\nx", "monthly", "weekly"}) {
@@ -233,11 +232,11 @@ TEST_CASE("no expiration is advised where an exception keeps somebody") {
     ScriptOptions options;
     options.by_curl = cluster.by_curl = by_curl;
     const auto script = plan_script(cluster.plan(), options);
-    const auto advice = script.substr(script.find("# --- So that it does not come back"));
+    const auto advice = script.substr(script.find("# --- Prevention"));
     CHECK(advice.find("set-subscription-expiration-time") == std::string::npos);
     CHECK(advice.find("subscriptionExpirationTime'") == std::string::npos);
-    CHECK(advice.find("it would delete persistent://acme/orders/events [yearly], too, which shall stay: read now and "
-                      "then\n") != std::string::npos);
+    CHECK(advice.find("it would delete persistent://acme/orders/events [yearly] (read now and then)\n") !=
+          std::string::npos);
     CHECK(advice.find("#   and 1 more\n") != std::string::npos);
     CHECK(advice.find("\nx]") == std::string::npos);
   }

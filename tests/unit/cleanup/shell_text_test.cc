@@ -6,10 +6,9 @@ namespace shell_text_test {
 
 using namespace tidemark::report;
 
-// That bash makes of these words what they stand for is shown by tests/integration/daemon/plan_test.py, which runs
-// whole scripts.
+// tests/integration/daemon/plan_test.py checks the quoting with a real Bash.
 
-TEST_CASE("a name is one word of bash") {
+TEST_CASE("a name is quoted as one Bash word") {
   struct Row {
     std::string_view text;
     std::string_view word;
@@ -35,7 +34,7 @@ TEST_CASE("a name is one word of bash") {
   }
 }
 
-TEST_CASE("what can be no argument of a program") {
+TEST_CASE("empty text, NUL and invalid UTF-8 are not valid arguments") {
   CHECK(can_be_word("two\nlines"));
   CHECK(can_be_word("\xC3\xA9"));
   CHECK_FALSE(can_be_word(""));
@@ -43,9 +42,9 @@ TEST_CASE("what can be no argument of a program") {
   CHECK_FALSE(can_be_word("bad\xFF"));
 }
 
-TEST_CASE("what pulsar-admin takes for a subscription's name") {
-  // Seen on 4.0: `-s -f` is an option, `-s @/etc/hostname` what the file says, and `-s ..` deletes the topic. Tools
-  // before 3.3 trim blanks and quotes.
+TEST_CASE("names that pulsar-admin would misinterpret are rejected") {
+  // On Pulsar 4.0, `-s -f` is read as an option, `-s @/etc/hostname` reads the file, and `-s ..` deletes the topic.
+  // Versions before 3.3 trim spaces and quotes.
   for (const auto* name :
        {"-f", "-dash", "@/etc/hostname", ".", "..", "", " blank", "blank ", "\nline", "\"quoted\""}) {
     INFO(name);

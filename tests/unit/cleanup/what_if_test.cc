@@ -31,7 +31,7 @@ struct Cluster {
     evaluation.at_ms = snapshot.at_ms = 100 * kDay;
   }
 
-  // Away for `days`, at the start of `ledger`.
+  // Adds a subscription that has been inactive for `days` and is positioned at the start of `ledger`.
   void add(const std::string& name, State state, std::int64_t days, std::int64_t ledger = 1, int consumers = 0) {
     auto verdict = report_samples::cursor(kTopic, name, state);
     verdict.since_ms = evaluation.at_ms - days * kDay;
@@ -50,7 +50,7 @@ struct Cluster {
 
 }  // namespace
 
-TEST_CASE("an expiration deletes who is away, and hurts who came back after longer") {
+TEST_CASE("expiration affects inactive subscriptions and those that resumed after a longer pause") {
   Cluster cluster;
   cluster.add("gone", State::kAbandoned, 30);
   cluster.add("young", State::kIdle, 5, 2);
@@ -67,20 +67,19 @@ TEST_CASE("an expiration deletes who is away, and hurts who came back after long
   CHECK(what.hurt[0].subscription == "monthly");
   CHECK(what.hurt[0].pause == Duration{31 * kDay});
   CHECK((what.subscriptions == 4 && what.with_rhythm == 2));
-  SECTION("a shorter one hurts more and frees more") {
+  SECTION("a shorter expiration time affects more subscriptions and frees more bytes") {
     const auto shorter = cluster.ask(4);
     REQUIRE((shorter.deleted.size() == 3 && shorter.hurt.size() == 2 && shorter.would_go == 4));
-    CHECK(shorter.hurt[0].subscription == "monthly");  // the longest pause first
+    CHECK(shorter.hurt[0].subscription == "monthly");  // sorted by longest pause
     CHECK(shorter.frees_bytes == 200);
   }
-  SECTION("a pause of just so long is none") {
+  SECTION("a pause equal to the expiration time does not expire") {
     CHECK(cluster.ask(30).deleted.empty());
     CHECK(cluster.ask(31).hurt.empty());
   }
 }
 
-// "0 still away" was said of one that had been away for 14 days: a shorter expiration seemed to free less.
-TEST_CASE("who came back after a pause and is away again is hurt and gone") {
+TEST_CASE("a subscription that resumed and is inactive again appears in both lists") {
   Cluster cluster;
   cluster.add("again", State::kAbandoned, 14);
   cluster.add("live", State::kOk, 0, 3, 1);
@@ -93,19 +92,19 @@ TEST_CASE("who came back after a pause and is away again is hurt and gone") {
     CHECK(what.hurt.size() == (days == 2 ? 1 : 0));
     CHECK(what.away_again == what.hurt.size());
   }
-  CHECK(
-      what_if_text(cluster.ask(2))
-          .starts_with("An expiration of 2d would have deleted 1 of 2 subscriptions: 1 still away, which frees 200 B, "
-                       "and 1 that came back and would have lost what they had not read (1 of them away again).\n"));
-  SECTION("on an unloaded topic it would not have gone again") {
+  CHECK(what_if_text(cluster.ask(2))
+            .starts_with(
+                "An expiration of 2d would have deleted 1 of 2 subscriptions: 1 now inactive, which frees 200 B, "
+                "and 1 that resumed later and would have lost backlog (1 of them inactive again).\n"));
+  SECTION("it is not listed as deleted if its topic is unloaded") {
     cluster.topic->loaded = model::Loaded::kNo;
     const auto what = cluster.ask(2);
     CHECK((what.hurt.size() == 1 && what.deleted.empty() && what.away_again == 0));
   }
 }
 
-// `expiration_at_risk` warned of an expiration that by --what-if hurt nobody.
-TEST_CASE("who may still come back too late is at risk") {
+// --what-if must agree with the expiration_at_risk rule.
+TEST_CASE("a subscription whose longest pause is close to the expiration time is at risk") {
   Cluster cluster;
   cluster.add("weekly", State::kIdle, 2);
   cluster.pause("weekly", 6);
@@ -115,10 +114,10 @@ TEST_CASE("who may still come back too late is at risk") {
   CHECK((what.would_go == 0 && what.frees_bytes == 0));
   CHECK(what_if_text(what).find("\nAt risk: ") != std::string::npos);
   CHECK(cluster.ask(9).at_risk.empty());
-  CHECK(cluster.ask(5).at_risk.empty());  // hurt
+  CHECK(cluster.ask(5).at_risk.empty());  // listed as resumed instead
 }
 
-TEST_CASE("what an exception keeps is marked") {
+TEST_CASE("silenced subscriptions are marked in the result") {
   Cluster cluster;
   cluster.add("yearly", State::kAbandoned, 30);
   cluster.evaluation.cursors[0].exception = model::Silence{"read once a year", {}};
@@ -127,40 +126,41 @@ TEST_CASE("what an exception keeps is marked") {
   CHECK(what.deleted[0].exception == "read once a year");
   CHECK(what.silenced == 1);
   const auto text = what_if_text(what);
-  CHECK(text.find("1 of them shall stay: an exception keeps it.\n") != std::string::npos);
-  CHECK(text.find("; shall stay: read once a year\n") != std::string::npos);
+  CHECK(text.find("Do not set this expiration time: it would delete 1 protected or silenced subscription.\n") !=
+        std::string::npos);
+  CHECK(text.find("; must be kept: read once a year\n") != std::string::npos);
   CHECK(what_if_json(what).find(R"("exception":"read once a year")") != std::string::npos);
 }
 
-TEST_CASE("what the broker never expires") {
+TEST_CASE("cursors that are not reported as deleted") {
   Cluster cluster;
   cluster.add("gone", State::kUnused, 30);
   SECTION("replicated subscriptions") {
     cluster.topic->cursors[0].replicated = true;
     CHECK(cluster.ask(7).replicated == 1);
   }
-  SECTION("those of unloaded topics") {
+  SECTION("subscriptions of unloaded topics") {
     cluster.topic->loaded = model::Loaded::kNo;
     CHECK(cluster.ask(7).unloaded == 1);
   }
-  SECTION("others than subscriptions") {
+  SECTION("cursors that are not subscriptions") {
     cluster.evaluation.cursors[0].kind = model::CursorKind::kReplicator;
     CHECK(cluster.ask(7).subscriptions == 0);
   }
-  SECTION("those that somebody is connected to") { cluster.evaluation.cursors[0].consumers = 1; }
-  SECTION("those of which nothing is known") { cluster.evaluation.cursors[0].state = State::kUnknown; }
+  SECTION("subscriptions with a connected consumer") { cluster.evaluation.cursors[0].consumers = 1; }
+  SECTION("subscriptions in the unknown state") { cluster.evaluation.cursors[0].state = State::kUnknown; }
   CHECK(cluster.ask(7).deleted.empty());
 }
 
-TEST_CASE("the answer as text and as JSON") {
+TEST_CASE("the what-if result is rendered as text and JSON") {
   Cluster cluster;
   cluster.add(report_samples::hostile_name(), State::kAbandoned, 30);
   cluster.add("monthly", State::kIdle, 20, 3);
   cluster.pause("monthly", 31);
   const auto text = what_if_text(cluster.ask(10));
-  CHECK(text.starts_with(
-      "An expiration of 10d would have deleted 2 of 2 subscriptions: 2 still away, which frees 200 B, and 1 that came "
-      "back and would have lost what they had not read (1 of them away again).\n"));
+  CHECK(
+      text.starts_with("An expiration of 10d would have deleted 2 of 2 subscriptions: 2 now inactive, which frees 200 "
+                       "B, and 1 that resumed later and would have lost backlog (1 of them inactive again).\n"));
   CHECK(text.find("[monthly]: idle, a pause of 31d; pins ") != std::string::npos);
   CHECK(text.find('\x1b') == std::string::npos);
   const auto json = what_if_json(cluster.ask(10));

@@ -18,7 +18,7 @@ std::string read(std::string_view text, std::size_t most = 100) {
 
 }  // namespace
 
-TEST_CASE("every spelling of the ranges") {
+TEST_CASE("acknowledged ranges are parsed in every notation") {
   CHECK(read("[(100:19..100:60],(101:-1..101:4]]") == "100:19>100:60 101:-1>101:4 ");
   CHECK(read("[(100:19\xE2\x80\xA5"
              "100:60]]") == "100:19>100:60 ");
@@ -32,7 +32,7 @@ TEST_CASE("every spelling of the ranges") {
   CHECK(read("").empty());
 }
 
-TEST_CASE("what is no range is stepped over") {
+TEST_CASE("malformed ranges are skipped") {
   CHECK(read("[(x..y],(1:2..1:3]]") == "1:2>1:3 ");
   CHECK(read("[(1:2..1:3") == "");
   CHECK(read("[(1:2...1:3],(1:5..1:6]") == "1:5>1:6 ");
@@ -42,12 +42,12 @@ TEST_CASE("what is no range is stepped over") {
   CHECK(read("[[1:-9223372036854775808..1:-9223372036854775808)]") == "1:-9007199254740993>1:-9007199254740993 ");
 }
 
-TEST_CASE("at most as many as asked for") {
+TEST_CASE("range parsing stops at the limit") {
   CHECK(read("[(1:1..1:2],(1:3..1:4],(1:5..1:6]]", 2) == "1:1>1:2 1:3>1:4 ");
   CHECK(read("[(1:1..1:2]]", 0).empty());
 }
 
-TEST_CASE("ranges over ledger borders, before every entry and with ids of 64 bits") {
+TEST_CASE("ranges can span ledgers and use negative or 64-bit IDs") {
   CHECK(read("[(100:19..102:9]]") == "100:19>102:9 ");
   CHECK(read("[(-1:-2..-1:-1],(305:-1..305:19]]") == "-1:-2>-1:-1 305:-1>305:19 ");
   CHECK(read("[(1:2..9223372036854775807:9223372036854775807]]") == "1:2>9223372036854775807:9007199254740992 ");

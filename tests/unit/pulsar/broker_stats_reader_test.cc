@@ -41,7 +41,7 @@ const std::string kEnd =
 
 }  // namespace
 
-TEST_CASE("topics and their raw text; non-persistent ones are nobody's") {
+TEST_CASE("the reader returns persistent topics with their raw JSON") {
   const auto got = read(kStart + kEnd);
   CHECK(got.topics == std::vector<std::string>{"persistent://t/n/a", "persistent://t/n/z"});
   CHECK(got.raw.at(0) == R"(t/n persistent://t/n/a {"subscriptions":{}})");
@@ -50,8 +50,8 @@ TEST_CASE("topics and their raw text; non-persistent ones are nobody's") {
   CHECK(read("{}").error.empty());
 }
 
-// A body without an end was read until the sweep's deadline, five minutes.
-TEST_CASE("what never comes to a topic is given up") {
+// Without this limit, an endless response would be read until the request times out.
+TEST_CASE("the reader aborts a long response that contains no topic") {
   const auto bytes_read = [](std::string_view start, std::string_view more) {
     BrokerStatsReader reader(1000, [](const BrokerStatsTopic&) {});
     REQUIRE(reader.feed(start).has_value());
@@ -68,20 +68,20 @@ TEST_CASE("what never comes to a topic is given up") {
   CHECK(bytes_read(kStart, R"(,"persistent://t/n/b":{"subscriptions":{}})") > 1'000'000 - 100);
 }
 
-TEST_CASE("what is damaged or too large is left out and said, by name where that is known") {
+TEST_CASE("malformed and oversized topics are skipped and reported") {
   const struct {
     std::string text;
     bool named;
   } kDamaged[] = {
-      {R"(,"persistent://t/n/b":{"storageSize":)", false},                                  // left open
-      {R"(,"persistent://t/n/b":{"subscriptions":{"s":{},"x":5}})", true},                  // refused by the decoder
-      {R"(,"persistent://t/n/b":{"storageSize":1 1})", true},                               // not JSON
-      {R"(,"persistent://t/n/b":{"x":")" + std::string(3000, 'x') + "\"}", true},           // over the cap
-      {R"(,"persistent://t/n/b":{"x":")" + std::string(3000, 'x') + R"(","y":[})", false},  // and left open
+      {R"(,"persistent://t/n/b":{"storageSize":)", false},                                  // unclosed object
+      {R"(,"persistent://t/n/b":{"subscriptions":{"s":{},"x":5}})", true},                  // wrong field type
+      {R"(,"persistent://t/n/b":{"storageSize":1 1})", true},                               // invalid JSON
+      {R"(,"persistent://t/n/b":{"x":")" + std::string(3000, 'x') + "\"}", true},           // too large
+      {R"(,"persistent://t/n/b":{"x":")" + std::string(3000, 'x') + R"(","y":[})", false},  // too large and unclosed
       {R"(,"persistent://t/n/b":{"x":)" + std::string(100, '[') + std::string(100, ']') + "}", true},
-      {R"(,"persistent://t/n/b":{"subscriptions":{"\ud83d":{}}})", true},  // half a surrogate pair
+      {R"(,"persistent://t/n/b":{"subscriptions":{"\ud83d":{}}})", true},  // unpaired UTF-16 surrogate
       {R"(,"persistent://t/n/b\ud83d":{"subscriptions":{}})", false},
-      {R"(,"persistent://t/n/b":{})", true},  // of nobody there would be something to say
+      {R"(,"persistent://t/n/b":{})", true},  // missing `subscriptions` field
       {R"(,"persistent://t/n/b":{"storageSize":1e400,"subscriptions":{}})", true},
   };
   for (const auto& damaged : kDamaged) {
@@ -92,22 +92,22 @@ TEST_CASE("what is damaged or too large is left out and said, by name where that
     CHECK(got.left_out.count == 1);
     CHECK(got.left_out.all_named() == damaged.named);
     const std::string name = damaged.named ? ": persistent://t/n/b" : "";
-    CHECK(got.error == "1 topic was damaged or too large and was left out" + name);
+    CHECK(got.error == "1 topic was malformed or too large and was skipped" + name);
   }
-  // The fault hides the domain: the name tells.
+  // After malformed input, non-persistent topics are still recognized by their name.
   const auto got =
       read(R"({"t/n":{"0x0":{"non-persistent":{"non-persistent://t/n/a":{"x":[,"non-persistent://t/n/b":{}}}}})");
   CHECK(got.topics.empty());
   CHECK(got.rejected == 1);
 }
 
-TEST_CASE("a sweep that ends early keeps what came") {
+TEST_CASE("topics before the end of a truncated response are kept") {
   const auto got = read(kStart);
   CHECK(got.topics.size() == 1);
   CHECK(got.error.ends_with("the document ends early"));
 }
 
-TEST_CASE("names that are no UTF-8, and keys given twice, cost nobody anything") {
+TEST_CASE("invalid UTF-8 names and duplicate keys are accepted") {
   const auto got =
       read(kStart + ",\"persistent://t/n/\xFF\xC3\":{\"subscriptions\":{\"\xE9\":{}}}" +
            R"(,"persistent://t/n/b":{"storageSize":1,"storageSize":null,"subscriptions":{"s":{},"s":{}}})" + kEnd);
@@ -115,7 +115,7 @@ TEST_CASE("names that are no UTF-8, and keys given twice, cost nobody anything")
   CHECK(got.topics.size() == 4);
 }
 
-TEST_CASE("the topics that a broker has loaded, by name alone") {
+TEST_CASE("loaded topic names are read from the bookieops response") {
   const auto text = sample("4.0.7", "broker-stats-bookieops.json");
   for (std::size_t cut = 0; cut <= text.size(); cut += 7) {
     std::vector<BrokerStatsTopic> topics;

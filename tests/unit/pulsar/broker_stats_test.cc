@@ -51,7 +51,7 @@ Sweep read(std::string_view text, std::size_t piece = 4096) {
 
 }  // namespace
 
-TEST_CASE("a sweep with a blocked consumer") {
+TEST_CASE("broker stats: blocked consumer") {
   const struct {
     const char* version;
     std::int64_t storage;
@@ -83,12 +83,12 @@ TEST_CASE("a sweep with a blocked consumer") {
     CHECK(workers.backlog_entries == 60);
     CHECK(workers.acked_ranges == 0);
     CHECK(workers.unacked_messages == 20);
-    CHECK(workers.blocked_on_unacked);  // the consumer's flag
+    CHECK(workers.blocked_on_unacked);  // only the consumer has the blocked flag
     CHECK(near(workers.rate_out, want.rate_out));
   }
 }
 
-TEST_CASE("a sweep with ack holes") {
+TEST_CASE("broker stats: acknowledgment holes") {
   const std::pair<const char*, const char*> kNamespaces[] = {
       {"2.10.5", "s04-hole"}, {"3.0.7", "s04-hole-c"}, {"4.0.7", "s04-hole-b"}, {"5.0.1", "s04-hole-b"}};
   for (const auto& [version, ns] : kNamespaces) {
@@ -104,7 +104,7 @@ TEST_CASE("a sweep with ack holes") {
   }
 }
 
-TEST_CASE("names of every kind, in any cutting") {
+TEST_CASE("broker stats: special characters in names, at any chunk size") {
   const std::set<std::string> kTopics = {"back\\slash",  "new\nline", "quo\"te", "tab\tx",     "\xC3\xA9\xE6\xBC\xA2",
                                          "pl+us bl ank", "per%cent",  "q?a#b",   "semi;colon", "subs"};
   const std::set<std::string> kSubscriptions = {
@@ -121,7 +121,7 @@ TEST_CASE("names of every kind, in any cutting") {
     CHECK(sweep.skipped == 0);
     CHECK(sweep.topics.size() == kCounts.at(version));
     for (const auto& name : kTopics) CHECK(sweep.topics.count(prefix + name) == 1);
-    // A topic name with a slash is one of the old kind, up to 4.0; 5.0 refuses it and control characters.
+    // Pulsar 5.0 rejects topic names with a slash or a control character.
     const std::size_t accepted = std::string(version) == "5.0.1" ? 0 : 1;
     CHECK(sweep.topics.count(prefix + "sl/ash") == accepted);
     CHECK(sweep.topics.count(prefix + "ctl\x01") == accepted);
@@ -133,11 +133,11 @@ TEST_CASE("names of every kind, in any cutting") {
   }
 }
 
-TEST_CASE("a sweep: what no recorded document has") {
+TEST_CASE("broker stats: replicators, blocked subscriptions and producer counts") {
   for (const auto* version : {"2.10.5", "5.0.1"}) {
     INFO(version);
     auto text = sample(version, "sweep-blocked.json");
-    // The last topic's, in both.
+    // Edit only the orders topic, which is the last topic in both samples.
     const auto at = text.find("persistent://acme/s08-blocked/orders");
     auto tail = text.substr(at);
     tail = with(
@@ -153,14 +153,14 @@ TEST_CASE("a sweep: what no recorded document has") {
     CHECK(topic.replicators[0].connected);
     CHECK(topic.replicators[0].backlog_entries == 7);
     CHECK(topic.subscriptions.at(0).blocked_on_unacked);
-    CHECK(topic.publishers == 1);  // counted from the list
+    CHECK(topic.publishers == 1);  // falls back to the length of `publishers`
   }
   CHECK(
       decode_broker_stats_topic("x", R"({"publishers":[],"producerCount":3,"subscriptions":{}})").value().publishers ==
       3);
 }
 
-TEST_CASE("a sweep tells since when the first of the consumers is there") {
+TEST_CASE("broker stats: the earliest consumer connection time is kept") {
   const auto read = [](const char* consumers) {
     const auto text = std::string(R"({"subscriptions":{"s":{"consumers":[)") + consumers + "]}}}";
     return decode_broker_stats_topic("x", text).value().subscriptions.at(0).connected_ms;
@@ -172,9 +172,9 @@ TEST_CASE("a sweep tells since when the first of the consumers is there") {
   CHECK(read(R"({"connectedSince":"2026-11-29T22:45:43.812+01:00"})") == parse_iso8601("2026-11-29T21:45:43.812Z"));
 }
 
-TEST_CASE("a topic in which the broker broke off") {
+TEST_CASE("broker stats: a topic with unbalanced braces is skipped") {
   const std::string good = R"({"publishers":[],"subscriptions":{"s":{"consumers":[],"msgBacklog":1}},"storageSize":5})";
-  // The subscription was never closed: its brackets match those that were meant for others, down to the last topic.
+  // Subscription "s" lacks its closing brace, so all later braces close the wrong objects.
   const std::string open =
       R"({"publishers":[],"subscriptions":{"s":{"consumers":[],"t":{"consumers":[]}},"producerCount":0,"storageSize":5})";
   const std::string text = R"({"t/n":{"0x0":{"persistent":{"persistent://t/n/a":)" + good +
@@ -185,7 +185,7 @@ TEST_CASE("a topic in which the broker broke off") {
     CHECK(sweep.topics.count("persistent://t/n/c") == 1);
     CHECK(sweep.skipped == 1);
   }
-  SECTION("the last one of the document") {
+  SECTION("the malformed topic is the last one in the response") {
     const auto last = read(R"({"t/n":{"0x0":{"persistent":{"persistent://t/n/a":)" + good +
                            R"(,"persistent://t/n/b":)" + open + "}}}}");
     CHECK(last.topics.size() == 1);
@@ -194,7 +194,7 @@ TEST_CASE("a topic in which the broker broke off") {
   }
 }
 
-TEST_CASE("errors of one topic name it") {
+TEST_CASE("broker stats: decode errors name the topic") {
   CHECK(decode_broker_stats_topic("persistent://t/n/x", "{\"a\":}").error().text() ==
         "persistent://t/n/x: broker-stats: byte 5: Invalid value.");
   CHECK(decode_broker_stats_topic("bad\\x", "{}").has_error());

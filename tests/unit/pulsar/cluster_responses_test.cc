@@ -21,7 +21,7 @@ model::NamespaceView read(const std::string& version, const std::string& name) {
 
 }  // namespace
 
-TEST_CASE("policies") {
+TEST_CASE("namespace policies are decoded") {
   for (const auto* version : kVersions) {
     INFO(version);
     const auto plain = read(version, "policies-plain.json");
@@ -54,7 +54,7 @@ TEST_CASE("policies") {
   CHECK(decode_policies("[]").error().text() == "policies: byte 0: not an object");
 }
 
-TEST_CASE("runtime configuration") {
+TEST_CASE("the runtime configuration is decoded") {
   for (const auto* version : kVersions) {
     INFO(version);
     const auto text = sample(version, "runtime-configuration.json");
@@ -88,7 +88,7 @@ TEST_CASE("runtime configuration") {
   CHECK(endless.ttl_seconds == std::int64_t{1} << 53);
 }
 
-TEST_CASE("runtime configuration: cursors that the operator declares to be the system's") {
+TEST_CASE("runtime configuration: additional system cursor names") {
   for (const auto* version : {"4.0.7", "5.0.1"}) {
     const auto system_of = [&](const std::string& printed) {
       const auto text = with(sample(version, "runtime-configuration.json"), R"("additionalSystemCursorNames":"[]")",
@@ -101,7 +101,7 @@ TEST_CASE("runtime configuration: cursors that the operator declares to be the s
   }
 }
 
-TEST_CASE("runtime configuration: what decides when ledgers roll over and are deleted") {
+TEST_CASE("runtime configuration: ledger rollover and retention settings") {
   for (const auto* version : {"2.10.5", "4.0.7"}) {
     const auto defaults = decode_runtime_configuration(sample(version, "runtime-configuration.json")).value();
     CHECK(defaults.max_rollover_minutes == 240);
@@ -112,7 +112,7 @@ TEST_CASE("runtime configuration: what decides when ledgers roll over and are de
     CHECK(defaults.ensemble == 1);
     CHECK(defaults.write_quorum == 1);
     CHECK(defaults.precise_age_quota == false);
-    REQUIRE(defaults.quota);  // told that there is none
+    REQUIRE(defaults.quota);  // the quota is known to be unlimited
     CHECK(defaults.quota->size_configured);
     CHECK_FALSE(defaults.quota->bytes);
     CHECK_FALSE(defaults.quota->seconds);
@@ -120,7 +120,7 @@ TEST_CASE("runtime configuration: what decides when ledgers roll over and are de
   CHECK_FALSE(decode_runtime_configuration("{}").value().quota);
 }
 
-TEST_CASE("runtime configuration: the brokers' backlog quota, in gigabytes where those are set") {
+TEST_CASE("runtime configuration: a quota in gigabytes overrides a quota in bytes") {
   const auto quota_of = [](const std::string& gigabytes) {
     auto text = with(sample("4.0.7", "runtime-configuration.json"), R"("backlogQuotaDefaultLimitGB":"-1.0")",
                      R"("backlogQuotaDefaultLimitGB":")" + gigabytes + '"');
@@ -135,7 +135,7 @@ TEST_CASE("runtime configuration: the brokers' backlog quota, in gigabytes where
   CHECK(quota_of("1e300") == std::int64_t{1} << 53);
 }
 
-TEST_CASE("policies: which kinds of quota are given, and how ledgers are spread") {
+TEST_CASE("namespace policies: backlog quota types and persistence settings") {
   const auto policies =
       decode_policies(R"({"backlog_quota_map":{"message_age":{"limitTime":60,"policy":"producer_exception"}},)"
                       R"("persistence":{"bookkeeperEnsemble":3,"bookkeeperWriteQuorum":2}})")
@@ -148,7 +148,7 @@ TEST_CASE("policies: which kinds of quota are given, and how ledgers are spread"
   CHECK_FALSE(decode_policies(R"({"backlog_quota_map":{},"persistence":null})").value().write_quorum);
 }
 
-TEST_CASE("a topic's own policies") {
+TEST_CASE("topic-level policies are decoded") {
   model::TopicPolicies own;
   const auto take = [&](Endpoint endpoint, std::string_view body) {
     return decode_topic_policy(endpoint, body, own).has_value();
@@ -179,7 +179,7 @@ TEST_CASE("a topic's own policies") {
   CHECK_FALSE(take(Endpoint::kTopicRetention, "[1"));
 }
 
-TEST_CASE("versions") {
+TEST_CASE("broker versions are decoded and validated") {
   for (const auto* version : kVersions) CHECK(decode_version(sample(version, "version.json")) == version);
   CHECK(decode_version("4.0.7") == "4.0.7");
   CHECK(decode_version(" 4.0.7\r\n") == "4.0.7");
@@ -191,7 +191,7 @@ TEST_CASE("versions") {
   CHECK(decode_version("\"") == "\"");
 }
 
-TEST_CASE("bookies") {
+TEST_CASE("bookie lists and partition counts are decoded") {
   CHECK(decode_bookies(R"({"bookies":[{"bookieId":"b0:3181"},{"bookieId":"b1:3181"},{},{"bookieId":null}]})").value() ==
         std::vector<std::string>{"b0:3181", "b1:3181"});
   CHECK(decode_bookies("{}").value().empty());

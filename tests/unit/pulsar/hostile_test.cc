@@ -1,5 +1,4 @@
-// Every decoder against real documents that were cut, damaged or given other types: an error or defaults, never a
-// crash.
+// Feeds truncated and corrupted broker responses to the decoders, which must return an error or default values.
 #include <functional>
 #include <random>
 
@@ -48,7 +47,7 @@ std::vector<Subject> subjects() {
 
 }  // namespace
 
-TEST_CASE("cut anywhere, a document is truncated") {
+TEST_CASE("a response cut at any byte fails with kTruncated") {
   for (const auto& subject : subjects()) {
     for (const auto* version : {"2.10.5", "5.0.1"}) {
       INFO(subject.file << " of " << version);
@@ -63,7 +62,7 @@ TEST_CASE("cut anywhere, a document is truncated") {
   }
 }
 
-TEST_CASE("damaged bytes and values of other types never crash") {
+TEST_CASE("corrupted bytes and wrong value types do not crash a decoder") {
   std::mt19937 random(3);
   const std::string kValues[] = {"null", "true", "\"NaN\"", "-1",  "1e400", "99999999999999999999",
                                  "[]",   "{}",   "[[{}]]",  "\"\""};

@@ -29,7 +29,7 @@ TEST_CASE("internal-info of an unloaded topic with ack holes") {
     std::int64_t doc_version;
     TimeMs created, modified;
     std::int64_t first_ledger, first_bytes, second_ledger, last_ledger;
-    std::optional<TimeMs> first_closed;  // 2.x do not say
+    std::optional<TimeMs> first_closed;  // not reported by Pulsar 2.x
     TimeMs cursor_created, cursor_modified;
   };
   const Want kWants[] = {
@@ -50,7 +50,7 @@ TEST_CASE("internal-info of an unloaded topic with ack holes") {
     CHECK(info.ledgers[0].bytes == want.first_bytes);
     CHECK(info.ledgers[0].closed_ms == want.first_closed);
     CHECK(!info.ledgers[0].offloaded);
-    // The document's time of the last one is that of the request.
+    // The broker reports the request time for the open ledger, so the decoder ignores that timestamp.
     CHECK(info.ledgers[5].id == want.last_ledger);
     CHECK(!info.ledgers[5].entries);
     CHECK(!info.ledgers[5].bytes);
@@ -71,7 +71,7 @@ TEST_CASE("internal-info of an unloaded topic with ack holes") {
   }
 }
 
-TEST_CASE("internal-info of a loaded topic has an old position") {
+TEST_CASE("internal-info of a loaded topic has an outdated cursor position") {
   const std::pair<const char*, std::pair<std::int64_t, std::int64_t>> kWants[] = {
       {"2.10.5", {145, 140}}, {"4.0.7", {338, 326}}, {"5.0.1", {326, 313}}};
   for (const auto& [version, want] : kWants) {
@@ -85,24 +85,24 @@ TEST_CASE("internal-info of a loaded topic has an old position") {
   }
 }
 
-TEST_CASE("internal-info of a partitioned topic's parent is refused") {
+TEST_CASE("internal-info of a partitioned topic is rejected") {
   for (const auto* version : kVersions) {
     INFO(version);
     const auto info = decode_internal_info(sample(version, "internal-info-partitions.json"));
     REQUIRE(info.has_error());
     CHECK(info.error().code() == Errc::kMalformed);
-    CHECK(info.error().text() == "internal-info: of a partitioned topic; its partitions are to be asked for");
+    CHECK(info.error().text() == "internal-info: the topic is partitioned; request each partition instead");
   }
 }
 
-TEST_CASE("internal-info: what no recorded document has") {
+TEST_CASE("internal-info: offloaded ledgers and terminated topics") {
   for (const auto* version : {"2.10.5", "5.0.1"}) {
     INFO(version);
     const auto text =
         with(sample(version, "internal-info-holes.json"), "\"isOffloaded\":false", "\"isOffloaded\":true");
     CHECK(decode_internal_info(text).value().ledgers[0].offloaded);
   }
-  // A terminated topic: the last ledger is closed and says so.
+  // The last ledger of a terminated topic is closed and has a valid close time.
   const auto info =
       decode_internal_info(R"({"ledgers":[{"ledgerId":1,"entries":2,"size":3,"timestamp":1795988745256}],)"
                            R"("cursors":{"a":{"cursorsLedgerId":-1}}})")
@@ -111,8 +111,8 @@ TEST_CASE("internal-info: what no recorded document has") {
   CHECK(!info.cursors.at(0).mark_delete);
 }
 
-// Believed, such an answer would say that every cursor is gone.
-TEST_CASE("internal-info: without ledgers or cursors it is none") {
+// Accepting such a response would make every cursor look deleted.
+TEST_CASE("internal-info: the ledgers and cursors fields are required") {
   for (const auto* text : {"{}", R"({"cursors":{}})", R"({"ledgers":null,"cursors":{}})"}) {
     CHECK(decode_internal_info(text).error().text().ends_with("without 'ledgers'"));
   }
@@ -120,12 +120,12 @@ TEST_CASE("internal-info: without ledgers or cursors it is none") {
   CHECK(decode_internal_info(R"({"ledgers":[],"cursors":{}})").value().cursors.empty());
 }
 
-TEST_CASE("internal-info of an unknown topic is an HTML page") {
+TEST_CASE("internal-info: an HTML error page is rejected") {
   const auto info = decode_internal_info("<html>\n<head><title>Error 500 Request failed.</title></head></html>\n");
   CHECK(info.error().text() == "internal-info: byte 0: Invalid value.");
 }
 
-TEST_CASE("internal-info: half a position is none") {
+TEST_CASE("internal-info: incomplete positions are ignored") {
   for (const auto* half : {"null", "{}", "5", R"("5:3")", R"({"ledgerId":5})", R"({"entryId":3})",
                            R"({"ledgerId":5,"entryId":null})", R"({"ledgerId":"5","entryId":3})"}) {
     INFO(half);
@@ -141,7 +141,7 @@ TEST_CASE("internal-info: half a position is none") {
   }
 }
 
-TEST_CASE("internal-info: more ranges than anybody needs are counted") {
+TEST_CASE("internal-info: ranges beyond the limit are counted but not stored") {
   std::string ranges;
   for (int i = 0; i < 10000; ++i) {
     const auto at = [](int entry) { return R"({"ledgerId":5,"entryId":)" + std::to_string(entry) + "}"; };

@@ -17,7 +17,7 @@ using pulsar::testing::with;
 
 namespace {
 
-// A line of /proc/self/status, in KiB.
+// Returns a field of /proc/self/status, in KiB.
 std::int64_t status_kb(const std::string& name) {
   std::ifstream status("/proc/self/status");
   std::string word;
@@ -92,7 +92,7 @@ TEST_CASE("internalStats of a cursor with ack holes") {
   }
 }
 
-TEST_CASE("internalStats just after a load") {
+TEST_CASE("internalStats of a topic that was just loaded") {
   const struct {
     const char* version;
     std::int64_t total, mark_ledger, open_ledger;
@@ -121,7 +121,7 @@ TEST_CASE("internalStats just after a load") {
   }
 }
 
-TEST_CASE("internalStats: what no recorded document has") {
+TEST_CASE("internalStats: ledger creation failures and offloaded ledgers") {
   for (const auto* version : {"2.10.5", "5.0.1"}) {
     INFO(version);
     auto text = sample(version, "internal-stats-holes.json");
@@ -134,7 +134,7 @@ TEST_CASE("internalStats: what no recorded document has") {
   }
 }
 
-TEST_CASE("internalStats: ranges of megabytes, read as far as needed") {
+TEST_CASE("internalStats: ranges beyond the limit are counted but not stored") {
   std::string ranges = "[";
   for (int i = 0; i < 100000; ++i) ranges += "(5:" + std::to_string(2 * i) + "..5:" + std::to_string(2 * i + 1) + "],";
   ranges.back() = ']';
@@ -148,16 +148,16 @@ TEST_CASE("internalStats: ranges of megabytes, read as far as needed") {
   CHECK(!stats.cursors[0].read_position);
 }
 
-TEST_CASE("internalStats: 20 MB of ranges are read where they stand") {
+TEST_CASE("internalStats: 20 MB of ranges are parsed without copying") {
   std::string text = R"({"cursors":{"a":{"individuallyDeletedMessages":"[)";
   for (int i = 0; text.size() < 20000000; ++i)
     text += "(5:" + std::to_string(2 * i) + "..5:" + std::to_string(2 * i + 1) + "],";
   text.back() = ']';
   text += R"(","markDeletePosition":"5:-1"}},"ledgers":[],"totalSize":7})";
-  std::ofstream("/proc/self/clear_refs") << 5;  // the peak starts over
+  std::ofstream("/proc/self/clear_refs") << 5;  // resets the peak resident set size
   const auto before = status_kb("VmRSS:");
   if (status_kb("VmHWM:") > before + 1024) {
-    WARN("the peak of the memory cannot be measured here");
+    WARN("peak memory cannot be measured on this system");
     return;
   }
   const auto stats = decode_internal_stats(text).value();
@@ -167,7 +167,7 @@ TEST_CASE("internalStats: 20 MB of ranges are read where they stand") {
   CHECK(stats.total_bytes == 7);
 }
 
-TEST_CASE("internalStats: values that no position is") {
+TEST_CASE("internalStats: null and out-of-range positions") {
   const auto stats =
       decode_internal_stats(
           R"({"lastConfirmedEntry":null,"ledgers":[],"cursors":{"null":{"markDeletePosition":null,"cursorLedger":null},)"
@@ -182,15 +182,15 @@ TEST_CASE("internalStats: values that no position is") {
   CHECK(pulsar::testing::named(stats.cursors, "nowhere").cursor_ledger == -1);
 }
 
-// Believed, such an answer would say that every cursor is gone.
-TEST_CASE("internalStats: without ledgers or cursors it is none") {
+// Accepting such a response would make every cursor look deleted.
+TEST_CASE("internalStats: the ledgers and cursors fields are required") {
   for (const auto* text : {"{}", R"({"cursors":{}})", R"({"ledgers":{},"cursors":{}})", R"({"reason":"not found"})"}) {
     CHECK(decode_internal_stats(text).error().text().ends_with("without 'ledgers'"));
   }
   CHECK(decode_internal_stats(R"({"ledgers":[],"cursors":[]})").error().text().ends_with("without 'cursors'"));
 }
 
-TEST_CASE("internalStats: cursor names of every kind") {
+TEST_CASE("internalStats: cursor names are URL-decoded") {
   const std::pair<const char*, std::string> kNames[] = {
       {"tenant%2Fns%2Ffunction", "tenant/ns/function"},
       {"a%252Fb", "a%2Fb"},

@@ -28,7 +28,7 @@ void check_topic(const std::string& topic, const std::string& tenant, const std:
   }
 }
 
-// Names of tenants and namespaces match [-=:.\w]*, local names are anything.
+// Tenant and namespace names match [-=:.\w]*, while local topic names can contain any character.
 std::string random_name(std::mt19937& random, bool anything) {
   static const std::string kPlain = "abzAZ019-=:._";
   static const std::string kAll = kPlain + "/%+ ?#&;\\\"'<>{}|^`~!@$*(),[]\n\t\x01\x7f\xC3\xA9\xF0\x9F\x98\x80\xFF";
@@ -42,7 +42,7 @@ std::string random_name(std::mt19937& random, bool anything) {
 
 }  // namespace
 
-TEST_CASE("the paths, literally") {
+TEST_CASE("request paths match the admin API") {
   CHECK(clusters_path() == "/admin/v2/clusters");
   CHECK(brokers_path("c 1") == "/admin/v2/brokers/c%201");
   CHECK(version_path() == "/admin/v2/brokers/version");
@@ -94,7 +94,7 @@ TEST_CASE("the paths, literally") {
   CHECK(parse_path(bookie_suspension_path()).endpoint == Endpoint::kBookieSuspension);
 }
 
-TEST_CASE("reading a path undoes making it, for every topic name") {
+TEST_CASE("topic names survive building and parsing a path") {
   check_topic("persistent://acme/ns-1/orders", "acme", "acme/ns-1");
   check_topic("persistent://t/c/n/x", "t", "t/c");
   check_topic("persistent://t/n/a/b//c", "t", "t/n");
@@ -112,7 +112,7 @@ TEST_CASE("reading a path undoes making it, for every topic name") {
   }
 }
 
-TEST_CASE("reading a path undoes making it, for tenants and namespaces") {
+TEST_CASE("tenant and namespace names survive building and parsing a path") {
   std::mt19937 random(11);
   for (int round = 0; round < 1000; ++round) {
     const auto tenant = random_name(random, round % 2 == 0);
@@ -123,7 +123,7 @@ TEST_CASE("reading a path undoes making it, for tenants and namespaces") {
     }
     CHECK(parse_path(brokers_path(tenant)).endpoint == Endpoint::kBrokers);
     const auto plain = random_name(random, false);
-    const bool old = round % 3 == 0;  // tenant/cluster/namespace
+    const bool old = round % 3 == 0;  // use the V1 format, tenant/cluster/namespace
     const auto ns = plain + "/" + random_name(random, false) + (old ? "/" + random_name(random, false) : "");
     const std::pair<std::string, Endpoint> kPaths[] = {{policies_path(ns), Endpoint::kPolicies},
                                                        {topics_path(ns), Endpoint::kTopics},
@@ -139,7 +139,7 @@ TEST_CASE("reading a path undoes making it, for tenants and namespaces") {
   }
 }
 
-TEST_CASE("paths found in recordings") {
+TEST_CASE("recorded paths are mapped to their endpoints") {
   const auto endpoint = [](std::string_view path) { return std::string(name_of(parse_path(path).endpoint)); };
   CHECK(endpoint("/admin/v2/brokers") == "brokers");
   CHECK(endpoint("/admin/v2/brokers/standalone") == "brokers");
@@ -149,7 +149,7 @@ TEST_CASE("paths found in recordings") {
   CHECK(endpoint("/admin/v2/tenants") == "tenants");
   CHECK(endpoint("/admin/v2/namespaces/acme") == "namespaces");
   CHECK(endpoint("/admin/v2/namespaces/acme/ns") == "policies");
-  CHECK(endpoint("/admin/v2/broker-stats/topics") == "sweep");
+  CHECK(endpoint("/admin/v2/broker-stats/topics") == "broker_stats");
   CHECK(endpoint("/admin/v2/broker-stats/bookieops") == "loaded_topics");
   CHECK(endpoint("/admin/v2/bookies/all") == "bookies");
   CHECK(endpoint("/metrics") == "bookie_metrics");

@@ -1,5 +1,5 @@
 #pragma once
-// Documents that real brokers gave, one folder a version (tests/data/pulsar-samples).
+// Helpers for the real broker responses in tests/data/pulsar-samples, which has one folder per version.
 
 #include <cmath>
 #include <fstream>
@@ -18,14 +18,14 @@ inline std::string sample(const std::string& version, const std::string& name) {
   return {std::istreambuf_iterator<char>(in), {}};
 }
 
-// The text with one piece of it replaced: a real document with something in it that no recorded one has.
+// Replaces the first occurrence of `from` with `to`. Throws if `from` is not found.
 inline std::string with(std::string text, const std::string& from, const std::string& to) {
   const auto at = text.find(from);
   if (at == std::string::npos) throw std::runtime_error("nothing to replace: " + from);
   return text.replace(at, from.size(), to);
 }
 
-// RapidJSON is right to 15 digits.
+// Compares with a tolerance, because RapidJSON parses doubles to about 15 significant digits.
 inline bool near(double a, double b) { return std::abs(a - b) <= 1e-12 * std::abs(b); }
 
 template <class List>
@@ -33,7 +33,7 @@ auto& named(List& list, const std::string& name) {
   for (auto& element : list) {
     if (element.name == name) return element;
   }
-  throw std::runtime_error("not there: " + name);
+  throw std::runtime_error("no element named " + name);
 }
 
 }  // namespace tidemark::pulsar::testing

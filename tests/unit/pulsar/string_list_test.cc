@@ -13,7 +13,7 @@ using pulsar::testing::sample;
 
 using Names = std::vector<std::string>;
 
-TEST_CASE("lists of real brokers") {
+TEST_CASE("name lists from real brokers are decoded") {
   const std::pair<const char*, const char*> kLists[] = {
       {"2.10.5", "s04-hole"}, {"3.0.7", "s04-hole-c"}, {"4.0.7", "s04-hole-b"}, {"5.0.1", "s04-hole-b"}};
   for (const auto& [version, ns] : kLists) {
@@ -28,7 +28,7 @@ TEST_CASE("lists of real brokers") {
   }
 }
 
-TEST_CASE("a list in any cutting") {
+TEST_CASE("a name list is decoded at any chunk size") {
   const std::string text = "[ \"plain\",\n\"q\\\"uo\\\\\",\"caf\\u00e9 \\ud83d\\ude00\",\"\",\"[,]\" ]";
   const Names want = {"plain", "q\"uo\\", "caf\xC3\xA9 \xF0\x9F\x98\x80", "", "[,]"};
   for (std::size_t size = 1; size < text.size(); ++size) {
@@ -41,7 +41,7 @@ TEST_CASE("a list in any cutting") {
   CHECK(decode_string_list("[]").value().empty());
 }
 
-TEST_CASE("what is no list") {
+TEST_CASE("truncated, malformed and oversized name lists are rejected") {
   for (const auto* text : {"", "[", "[\"a\"", "[\"a\",", "[\"a"}) {
     INFO(text);
     CHECK(decode_string_list(text).error().code() == Errc::kTruncated);

@@ -34,7 +34,7 @@ TEST_CASE("stats of a live and an abandoned subscription") {
     double live_rate_out;
     TimeMs live_flow, live_advanced, gone_flow, gone_advanced;
     const char* consumer;
-    std::int64_t gone_bytes;  // 2.x: 0 unless asked for
+    std::int64_t gone_bytes;  // Pulsar 2.x reports 0 by default
   };
   const Want kWants[] = {
       {"2.10.5", 25492, 23342, 30465, 7.866804852526704, "", 7.867803296078625, 1795989303331, 1795989322382,
@@ -94,7 +94,7 @@ TEST_CASE("stats of a live and an abandoned subscription") {
   }
 }
 
-TEST_CASE("stats of a subscription drained by its TTL, nobody ever connected") {
+TEST_CASE("stats of a subscription that never had a consumer and is drained by the TTL") {
   const struct {
     const char* version;
     TimeMs advanced, expired;
@@ -115,7 +115,7 @@ TEST_CASE("stats of a subscription drained by its TTL, nobody ever connected") {
   }
 }
 
-TEST_CASE("stats with delayed, unacknowledged and non-durable ones") {
+TEST_CASE("stats: delayed and unacknowledged messages, readers and replicated subscriptions") {
   for (const auto* version : kVersions) {
     INFO(version);
     auto delayed = read(version, "stats-delayed.json");
@@ -149,7 +149,7 @@ TEST_CASE("stats with delayed, unacknowledged and non-durable ones") {
   }
 }
 
-TEST_CASE("stats: what no recorded document has") {
+TEST_CASE("stats: transactions, replicators, properties and negative backlog") {
   for (const auto* version : {"2.10.5", "5.0.1"}) {
     INFO(version);
     auto text = sample(version, "stats-unacked.json");
@@ -176,7 +176,7 @@ TEST_CASE("stats: what no recorded document has") {
   }
 }
 
-TEST_CASE("stats: either spelling of a flag, and values that mean nothing") {
+TEST_CASE("stats: alternative flag names and placeholder values") {
   auto stats =
       decode_topic_stats(
           R"({"msgRateIn":"NaN","subscriptions":{"a":{"isDurable":false,"isReplicated":true,"backlogSize":-1,)"
@@ -195,7 +195,7 @@ TEST_CASE("stats: either spelling of a flag, and values that mean nothing") {
   CHECK(decode_topic_stats("<html>").error().text() == "stats: byte 0: Invalid value.");
 }
 
-TEST_CASE("stats: null, words and figures that overflow where a number is expected") {
+TEST_CASE("stats: numeric fields with a wrong type or an overflowing value") {
   for (const auto* odd : {"null", "\"NaN\"", "\"Infinity\"", "NaN", "Infinity", "-Infinity", "{}", "[]", "true"}) {
     INFO(odd);
     auto text = std::string(
@@ -227,8 +227,8 @@ TEST_CASE("stats: null, words and figures that overflow where a number is expect
   CHECK(huge.subscriptions[0].expired_ms == std::int64_t{1} << 53);
 }
 
-// Believed, such an answer would say that every subscription is gone.
-TEST_CASE("stats: without subscriptions they are none") {
+// Accepting such a response would make every subscription look deleted.
+TEST_CASE("stats: the subscriptions field is required") {
   for (const auto* text : {"{}", R"({"subscriptions":null})", R"({"msgRateIn":0})", R"({"reason":"not found"})"}) {
     CHECK(decode_topic_stats(text).error().text().ends_with("without 'subscriptions'"));
   }

@@ -23,13 +23,13 @@ using inventory::AnonymousNames;
 using inventory::NameKind;
 using pulsar::Endpoint;
 
-TEST_CASE("what Pulsar made of a name stays, the name does not") {
+TEST_CASE("names are replaced and the parts defined by Pulsar are kept") {
   struct Row {
     NameKind kind;
     const char* name;
     const char* replacement;
   };
-  // In this order: numbers are given as names appear.
+  // The row order matters, because names are numbered as they appear.
   const std::vector<Row> rows{
       {NameKind::kCluster, "blue", "cluster-1"},
       {NameKind::kTenant, "acme", "tenant-1"},
@@ -97,14 +97,14 @@ TEST_CASE("what Pulsar made of a name stays, the name does not") {
   }
 }
 
-TEST_CASE("a consumer that is called as a reader's digits makes no two readers one") {
+TEST_CASE("reader names stay distinct when a consumer has the same digits as a reader") {
   AnonymousNames names;
   CHECK(names.replace(NameKind::kConsumer, "8aa60f73f6") == "consumer-1");
   CHECK(names.replace(NameKind::kCursor, "reader-8aa60f73f6") == "reader-0000000001");
   CHECK(names.replace(NameKind::kCursor, "reader-0aa60f73f6") == "reader-0000000002");
 }
 
-TEST_CASE("the order decides, so nothing can be guessed from a replacement") {
+TEST_CASE("replacements depend only on the order in which names appear") {
   AnonymousNames one;
   AnonymousNames other;
   CHECK(one.replace(NameKind::kTenant, "a") == "tenant-1");
@@ -112,7 +112,7 @@ TEST_CASE("the order decides, so nothing can be guessed from a replacement") {
   CHECK(other.replace(NameKind::kTenant, "a") == "tenant-2");
 }
 
-TEST_CASE("of a document what is known stays") {
+TEST_CASE("anonymized responses keep only allowlisted fields") {
   struct Row {
     Endpoint endpoint;
     const char* json;
@@ -158,7 +158,7 @@ TEST_CASE("of a document what is known stays") {
   }
 }
 
-TEST_CASE("damage stays damage, without what stands behind it") {
+TEST_CASE("malformed JSON stays malformed and the text after the error is dropped") {
   struct Row {
     Endpoint endpoint;
     const char* json;
@@ -180,8 +180,8 @@ TEST_CASE("damage stays damage, without what stands behind it") {
   }
 }
 
-// A decoder that reads a new member must not find it missing in recordings that are anonymous.
-TEST_CASE("every member that a decoder reads is kept") {
+// Fails when a field is added to a decoder but not to the anonymizer's allowlist.
+TEST_CASE("anonymized recordings keep every field that a decoder reads") {
   std::set<std::string> members;
   const std::regex reading(R"re(>\(\s*"(\w+)")re");
   for (const auto& entry : std::filesystem::directory_iterator(TIDEMARK_SOURCE_DIR "/lib/pulsar")) {
@@ -204,7 +204,7 @@ TEST_CASE("every member that a decoder reads is kept") {
   }
 }
 
-TEST_CASE("paths ask for the same of other names") {
+TEST_CASE("names in request paths are replaced") {
   inventory::Anonymizer anonymizer;
   CHECK(anonymizer.path("/admin/v2/brokers/blue") == "/admin/v2/brokers/cluster-1");
   CHECK(anonymizer.path("/admin/v2/brokers/version") == "/admin/v2/brokers/version");
@@ -227,7 +227,7 @@ TEST_CASE("paths ask for the same of other names") {
   CHECK(anonymizer.path("/api/v1/ledger/read?ledger_id=7") == "/other");
 }
 
-TEST_CASE("a list of ledgers says the same of other names") {
+TEST_CASE("names in a ledger list are replaced") {
   const auto tagged = [](const std::string& id, std::vector<std::pair<std::string, std::string>> tags) {
     std::string text;
     for (const auto& [name, value] : tags) text += ",\"" + name + "\":\"" + formats::encode_base64(value) + "\"";
@@ -263,7 +263,7 @@ TEST_CASE("a list of ledgers says the same of other names") {
   CHECK(body.find("YWNtZQ") == std::string::npos);
 }
 
-TEST_CASE("of a bookie's metrics the names and figures stay") {
+TEST_CASE("anonymized bookie metrics keep metric names and values") {
   AnonymousNames names;
   CHECK(inventory::anonymous_metrics("# HELP acme\n"
                                      "bookie_SERVER_STATUS 1\n"
@@ -279,13 +279,13 @@ TEST_CASE("of a bookie's metrics the names and figures stay") {
         "bookie_journal_x{success=\"true\",journalIndex=\"0\"} -Inf\n");
 }
 
-TEST_CASE("versions lose what builders add") {
+TEST_CASE("version suffixes are removed") {
   CHECK(inventory::anonymous_version("4.0.7") == "4.0.7");
   CHECK(inventory::anonymous_version("4.0.7-acme-SNAPSHOT") == "4.0.7");
   CHECK(inventory::anonymous_version("").empty());
 }
 
-TEST_CASE("an anonymous recording, streamed sweep and all") {
+TEST_CASE("a whole recording is anonymized, including streamed broker stats") {
   std::ostringstream out;
   inventory::Anonymizer anonymizer;
   inventory::RecordingWriter writer(out, &anonymizer);
@@ -329,7 +329,7 @@ TEST_CASE("an anonymous recording, streamed sweep and all") {
               R"("persistent://tenant-1/namespace-1/topic-2":{"subscriptions":{"sub-1":{"msgBacklog":1}}}}}}})"));
 }
 
-TEST_CASE("replicators of another prefix are Pulsar's own afterwards") {
+TEST_CASE("a custom replicator prefix is replaced with the default prefix") {
   inventory::AnonymousNames names;
   CHECK(names.replace(NameKind::kReplicatorPrefix, "acme.geo") == "pulsar.repl");
   CHECK(names.replace(NameKind::kCursor, "acme.geo.west") == "pulsar.repl.cluster-1");

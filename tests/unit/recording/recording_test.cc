@@ -39,7 +39,7 @@ constexpr const char* kHead = R"({"tidemark_recording":1,"pulsar_cluster":"c1","
 
 }  // namespace
 
-TEST_CASE("blank lines are none, in front of the first one too") {
+TEST_CASE("blank lines are ignored, even before the header") {
   const std::string line =
       R"({"at_ms":1,"target":"broker","name":"b","path":"/admin/v2/clusters","status":200,"body":["c1"]})";
   const auto exchanges = read("\n" + std::string(kHead) + "\n\n" + line + "\n");
@@ -49,7 +49,7 @@ TEST_CASE("blank lines are none, in front of the first one too") {
   CHECK(read("\n" + line + "\n").has_error());
 }
 
-TEST_CASE("what is written is read again") {
+TEST_CASE("written exchanges can be read back") {
   std::ostringstream out;
   RecordingWriter writer(out);
   writer.head("c\"1", "4.0.7");
@@ -79,7 +79,7 @@ TEST_CASE("what is written is read again") {
   CHECK((*exchanges)[3].body == "a 1\nb \"2\"\n");
 }
 
-TEST_CASE("a configuration that cannot be narrowed is not recorded") {
+TEST_CASE("a malformed configuration is not recorded") {
   std::ostringstream out;
   RecordingWriter writer(out);
   writer.head("c1", "4.0.7");
@@ -91,8 +91,8 @@ TEST_CASE("a configuration that cannot be narrowed is not recorded") {
   CHECK(read(out.str())->at(2).body == R"({"diskUsageThreshold":"0.90"})");
 }
 
-// A server that repeats the request's headers in its answers had the token recorded.
-TEST_CASE("what is not of the shape that was asked for is not recorded") {
+// A server that echoes request headers must not get the token into the recording.
+TEST_CASE("a response in an unexpected format is not recorded") {
   const auto* echo = R"({"Host":"b:8080","Authorization":"Bearer hunter2"})";
   for (const auto* body : {echo, "Bearer hunter2", "\"hunter2\"", "<html>hunter2</html>", R"(["a",{"b":"hunter2"}])"}) {
     std::ostringstream out;
@@ -112,7 +112,7 @@ TEST_CASE("what is not of the shape that was asked for is not recorded") {
   }
 }
 
-TEST_CASE("a sweep is written topic by topic and comes out as one document") {
+TEST_CASE("broker stats written topic by topic are read back as one response") {
   std::ostringstream out;
   RecordingWriter writer(out);
   writer.head("c1", "4.0.7");
@@ -133,7 +133,7 @@ TEST_CASE("a sweep is written topic by topic and comes out as one document") {
       R"("0x1_0x2":{"persistent":{"persistent://a/b/e":{}}}},"x/y":{"0x0_0x1":{"persistent":{"persistent://x/y/z":{}}}}})");
 }
 
-TEST_CASE("an empty sweep is an empty document") {
+TEST_CASE("broker stats without topics are recorded as an empty object") {
   std::ostringstream out;
   RecordingWriter writer(out);
   writer.head("c1", "4.0.7");
@@ -142,7 +142,7 @@ TEST_CASE("an empty sweep is an empty document") {
   CHECK(read(out.str())->at(0).body == "{}");
 }
 
-TEST_CASE("damaged recordings are refused with file and line") {
+TEST_CASE("errors for malformed recordings name the file and line") {
   const auto text_of = [](const std::string& text) {
     const auto got = read(text);
     REQUIRE(got.has_error());
@@ -152,7 +152,7 @@ TEST_CASE("damaged recordings are refused with file and line") {
   CHECK(text_of("{\"a\":1}\n").find(":1: not a tidemark recording") != std::string::npos);
   CHECK(text_of("garbage\n").find(":1: not a tidemark recording") != std::string::npos);
   CHECK(text_of(R"({"tidemark_recording":2})").find("format 2") != std::string::npos);
-  CHECK(text_of(std::string(kHead) + "\n{\"at_ms\":1}\n").find(":2: an exchange without target") != std::string::npos);
+  CHECK(text_of(std::string(kHead) + "\n{\"at_ms\":1}\n").find(":2: missing field target") != std::string::npos);
   const auto cut = text_of(std::string(kHead) + "\n\n{\"at_ms\":1,");
   CHECK(cut.find(":3: ") != std::string::npos);
   CHECK(cut.find("cut off here") != std::string::npos);
@@ -162,7 +162,7 @@ TEST_CASE("damaged recordings are refused with file and line") {
            "\n";
   };
   CHECK(read(std::string(kHead) + "\n" + at(5) + at(5) + at(6)).has_value());
-  CHECK(text_of(std::string(kHead) + "\n" + at(5) + at(7) + at(6)).find(":4: times go back from 7 to 6") !=
+  CHECK(text_of(std::string(kHead) + "\n" + at(5) + at(7) + at(6)).find(":4: at_ms decreases from 7 to 6") !=
         std::string::npos);
   CHECK(text_of("\x1f\x8b\x08").find("gunzip") != std::string::npos);
   const auto missing = RecordingReader::read_file(

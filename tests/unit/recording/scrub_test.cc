@@ -8,7 +8,7 @@ namespace scrub_test {
 using namespace tidemark;
 using pulsar::Endpoint;
 
-TEST_CASE("addresses, metadata and roles do not get into a recording") {
+TEST_CASE("client addresses, client metadata and roles are removed") {
   const auto clean = inventory::scrub(
       Endpoint::kStats,
       R"({"publishers":[{"producerName":"p","address":"/192.0.2.9:4100","metadata":{"token":"hunter2"}}],"x":[1,2.5,true,null,"t"]})");
@@ -19,7 +19,7 @@ TEST_CASE("addresses, metadata and roles do not get into a recording") {
   CHECK(*policies == R"({"auth_policies":{},"deleted":false})");
 }
 
-TEST_CASE("of a broker's configuration only what is known to be harmless stays") {
+TEST_CASE("a broker configuration keeps only the decoded settings") {
   const auto clean = inventory::scrub(
       Endpoint::kRuntimeConfiguration,
       R"({"clusterName":"c1","tlsTrustStorePassword":"hunter2","brokerClientAuthenticationParameters":)"
@@ -28,7 +28,7 @@ TEST_CASE("of a broker's configuration only what is known to be harmless stays")
   CHECK(*clean == R"({"clusterName":"c1","managedLedgerMaxEntriesPerLedger":"50000"})");
 }
 
-TEST_CASE("of a bookie's configuration only what is known to be harmless stays") {
+TEST_CASE("a bookie configuration keeps only the decoded settings") {
   const auto clean =
       inventory::scrub(Endpoint::kBookieConfiguration,
                        R"({"diskUsageThreshold":"0.90","tlsKeyStorePassword":"hunter2","zkServers":"zk-1:2181"})");
@@ -36,9 +36,9 @@ TEST_CASE("of a bookie's configuration only what is known to be harmless stays")
   CHECK(*clean == R"({"diskUsageThreshold":"0.90"})");
 }
 
-TEST_CASE("what is no JSON is said to be none") { CHECK(inventory::scrub(Endpoint::kStats, "<html>").has_error()); }
+TEST_CASE("scrubbing fails for invalid JSON") { CHECK(inventory::scrub(Endpoint::kStats, "<html>").has_error()); }
 
-TEST_CASE("what is read of a broker's configuration is not lost in a recording") {
+TEST_CASE("scrubbing does not change the decoded broker configuration") {
   const std::string text =
       R"({"clusterName":"c1","defaultRetentionTimeInMinutes":"1","defaultRetentionSizeInMB":"2",)"
       R"("ttlDurationDefaultInSeconds":"3","subscriptionExpirationTimeMinutes":"4","statsUpdateFrequencyInSecs":"5",)"

@@ -10,7 +10,7 @@ using model::Position;
 
 namespace {
 
-// The topic of the first case: three closed ledgers of 100 x 10 kB and an open one of 60.
+// Three closed ledgers of 100 entries and an open ledger of 60 entries. Each entry has 10 kB.
 Ledgers orders() {
   return Ledgers{{{101, 100, 1000000, {}, false},
                   {102, 100, 1000000, {}, false},
@@ -20,21 +20,21 @@ Ledgers orders() {
 
 }  // namespace
 
-TEST_CASE("a cursor in mid-ledger pins the rest of it and all that follows") {
+TEST_CASE("a cursor pins the rest of its ledger and all later ledgers") {
   const auto pin = retention::pinned(orders(), {101, 19});
   CHECK(pin.entries == 340);
   CHECK(pin.bytes == 3400000);
 }
 
-TEST_CASE("inside the first ledger bytes are interpolated by integer division, as the broker does") {
-  // 4903 bytes in 20 entries: 245 an entry; after 5 of them 4903 - 245 x 5 remain.
+TEST_CASE("bytes in the cursor's ledger use the broker's integer division") {
+  // The first ledger has 4903 / 20 = 245 bytes per entry, and 5 entries are acknowledged.
   const Ledgers ledgers{{{90, 20, 4903, {}, false}, {91, 3, 700, {}, false}}};
   CHECK(retention::pinned(ledgers, {90, 4}).bytes == 4903 - 245 * 5 + 700);
   CHECK(retention::pinned(ledgers, {90, -1}).bytes == 5603);
   CHECK(retention::pinned(ledgers, {90, 19}).bytes == 700);
 }
 
-TEST_CASE("a caught-up cursor pins nothing, however its place is spelled") {
+TEST_CASE("a caught-up cursor pins nothing, even if its ledger was deleted") {
   CHECK(retention::pinned(orders(), {104, 59}).bytes == 0);
   CHECK(retention::pinned(orders(), {104, 59}).entries == 0);
   const Ledgers reloaded{{{200, 0, 0, {}, false}}};
@@ -42,7 +42,7 @@ TEST_CASE("a caught-up cursor pins nothing, however its place is spelled") {
   CHECK(retention::pinned(Ledgers{}, {1, 1}).entries == 0);
 }
 
-TEST_CASE("the amount is unknown behind a ledger without a size, whether there is one may still be certain") {
+TEST_CASE("an unknown ledger size makes pinned bytes unknown, but pinning can still be detected") {
   const Ledgers unloaded{{{37, 20, 4822, {}, false}, {65, {}, {}, {}, false}}};
   CHECK_FALSE(retention::pinned(unloaded, {37, 9}).bytes);
   CHECK(retention::pins_something(unloaded, {37, 9}) == true);

@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::int64_t kMb = 1048576;
 
-// Five ledgers of one megabyte, the last one open and half full.
+// Four closed ledgers of 1 MiB and an open ledger of 0.5 MiB.
 const Ledgers& ledgers() {
   static const Ledgers five{{{1, 10, kMb, 1000, false},
                              {2, 10, kMb, 2000, false},
@@ -32,7 +32,7 @@ Topic topic(std::vector<model::Position> durable, std::optional<Retention> keep 
 
 }  // namespace
 
-TEST_CASE("only the slowest cursor frees anything, up to the next one's ledger") {
+TEST_CASE("only removing the slowest cursor frees ledgers") {
   const auto t = topic({{1, 3}, {3, 5}, {5, 4}});
   CHECK(share_of(t, 0).bytes == 2 * kMb);
   CHECK(share_of(t, 1).bytes == 0);
@@ -40,12 +40,12 @@ TEST_CASE("only the slowest cursor frees anything, up to the next one's ledger")
   CHECK(share_of(t, 0).shared_with.empty());
 }
 
-TEST_CASE("the last cursor of a topic frees all closed ledgers and never the open one") {
+TEST_CASE("removing the only cursor frees all closed ledgers but not the open ledger") {
   CHECK(share_of(topic({{1, 3}}), 0).bytes == 4 * kMb);
   CHECK(share_of(topic({{5, 2}}), 0).bytes == 0);
 }
 
-TEST_CASE("one after the other they free in all what they free together") {
+TEST_CASE("sequential removals free the same total as a combined removal") {
   using Expected = std::vector<std::optional<std::int64_t>>;
   const auto t = topic({{1, 3}, {3, 5}, {1, 7}, {5, 4}});
   CHECK(retention::freed_in_order(t, {0, 2, 1}) == Expected{0, 2 * kMb, 2 * kMb});
@@ -56,8 +56,8 @@ TEST_CASE("one after the other they free in all what they free together") {
   CHECK(retention::freed_in_order(t, {}).empty());
 }
 
-TEST_CASE("cursors with the same bound are tied and share the figure") {
-  // 1:9 is the last entry of ledger 1, which is (2:-1).
+TEST_CASE("cursors that need the same ledger share their reclaimable bytes") {
+  // Position 1:9 is the last entry of ledger 1, so it is equivalent to 2:-1.
   const auto t = topic({{1, 9}, {2, 4}, {5, 4}});
   CHECK(share_of(t, 0).bytes == 3 * kMb);
   CHECK(share_of(t, 0).shared_with == std::vector<std::size_t>{1});
@@ -70,21 +70,21 @@ TEST_CASE("on 2.x a cursor on the last entry of a closed ledger still pins it") 
   CHECK(share_of(t, 0).bytes == kMb);
 }
 
-TEST_CASE("retention keeps what it keeps") {
-  // 4.5 MB in all; a limit of 2 MB lets go while what remains after a deletion is still 2 MB or more.
+TEST_CASE("ledgers kept by retention are not reclaimable") {
+  // The topic has 4.5 MiB. With a 2 MiB limit, a ledger is deleted only if at least 2 MiB remain.
   CHECK(share_of(topic({{1, 3}}, Retention{-1, 2}), 0).bytes == 2 * kMb);
   CHECK(share_of(topic({{1, 3}}, Retention{-1, -1}), 0).bytes == 0);
-  // By time: at 600 s ledgers closed more than 9 minutes (540 s) ago go: all four.
+  // At 600 seconds, all four closed ledgers are between 9 and 10 minutes old.
   CHECK(share_of(topic({{1, 3}}, Retention{9, -1}), 0).bytes == 4 * kMb);
   CHECK(share_of(topic({{1, 3}}, Retention{10, -1}), 0).bytes == 0);
-  // Unknown retention: no figure rather than a guess, unless there is nothing it could keep.
+  // With unknown retention the result is unknown, unless there is no closed ledger.
   CHECK_FALSE(share_of(topic({{1, 3}}, std::nullopt), 0).bytes);
   const Ledgers only_open{{{229, 51, 5100, {}, false}}};
   const Topic t{&only_open, {{229, 49}, {229, 50}}, std::nullopt, 600000, {}};
   CHECK(share_of(t, 0).bytes == 0);
 }
 
-TEST_CASE("a close time that nobody told leaves the figure empty under a time rule") {
+TEST_CASE("an unknown close time makes the result unknown under time-based retention") {
   const Ledgers untold{{{1, 10, kMb, {}, false}, {2, 1, 10, {}, false}}};
   Topic t{&untold, {{1, 3}}, Retention{9, -1}, 600000, {}};
   CHECK_FALSE(share_of(t, 0).bytes);
@@ -99,17 +99,17 @@ TEST_CASE("several cursors removed together") {
   CHECK(retention::reclaimable_together(t, {}) == 0);
 }
 
-TEST_CASE("on disks every ledger counts as often as it is written, an offloaded one once") {
+TEST_CASE("physical bytes count every replica, but offloaded ledgers only once") {
   const Ledgers mixed{{{1, 10, kMb, 1000, true}, {2, 10, kMb, 2000, false}, {3, 1, 10, {}, false}}};
   const Topic t{&mixed, {{1, 3}}, Retention{0, 0}, 600000, {}};
   CHECK(retention::reclaimable_together(t, {0}) == 2 * kMb);
   CHECK(retention::reclaimable_together(t, {0}, 3) == 4 * kMb);
 }
 
-TEST_CASE("an untold size of the last ledger may let one more go") {
+TEST_CASE("an unknown last ledger size makes the result unknown under size-based retention") {
   const Ledgers unloaded{{{1, 10, 2 * kMb, 1000, false}, {2, 10, 2 * kMb, 2000, false}, {3, {}, {}, {}, false}}};
   Topic t{&unloaded, {{1, 3}}, Retention{-1, 2}, 600000, {}};
-  CHECK_FALSE(share_of(t, 0).bytes);  // the first goes; the second would with 2 MB in the last
+  CHECK_FALSE(share_of(t, 0).bytes);  // deleting ledger 2 depends on the size of ledger 3
   t.retention = Retention{-1, -1};
   CHECK(share_of(t, 0).bytes == 0);
   t.retention = Retention{0, 0};
@@ -122,29 +122,29 @@ TEST_CASE("a removal loads an unloaded topic, which closes its last ledger") {
   t.unloaded = true;
   CHECK(share_of(t, 0).bytes == 4 * kMb);
   CHECK(share_of(t, 1).shared_with.empty());
-  CHECK(retention::reclaimable_together(t, {0, 1}) == 4 * kMb + kMb / 2);  // the one at its end goes on behind it
+  CHECK(retention::reclaimable_together(t, {0, 1}) == 4 * kMb + kMb / 2);  // the remaining cursor is caught up
   CHECK(retention::reclaimable_together(t, {0, 1, 2}) == 4 * kMb + kMb / 2);
   CHECK(retention::unpinned(t).let_go == 0);
   CHECK(retention::unpinned(topic({{5, 4}})).last == kMb / 2);
-  SECTION("its age counts anew") {
+  SECTION("the age of the last ledger is reset") {
     t.retention = Retention{1, -1};
     CHECK(retention::reclaimable_together(t, {0, 1}) == 4 * kMb);
     t.retention = Retention{1, 0};
     CHECK(retention::reclaimable_together(t, {0, 1}) == 4 * kMb + kMb / 2);
   }
-  SECTION("nobody needs any of it") {
+  SECTION("a fully acknowledged last ledger is deletable") {
     t.durable = {{5, 4}};
     CHECK(retention::unpinned(t).let_go == 4 * kMb + kMb / 2);
     CHECK(retention::unpinned(t).last == 0);
     CHECK(share_of(t, 0).bytes == 0);
   }
-  SECTION("2.x let go of a border at the load") {
+  SECTION("on Pulsar 2.x the load moves cursors past fully acknowledged ledgers") {
     t.habits = retention::habits_of("2.10.5");
     t.durable = {{1, 9}, {2, 4}};
     CHECK(share_of(t, 0).shared_with == std::vector<std::size_t>{1});
     CHECK(retention::unpinned(t).boundary == 0);
   }
-  SECTION("an untold size is left out") {
+  SECTION("a last ledger of unknown size is not counted") {
     const Ledgers untold{{{1, 10, kMb, 1000, false}, {2, {}, {}, {}, false}}};
     t.ledgers = &untold;
     t.durable = {{1, 3}};
@@ -152,7 +152,7 @@ TEST_CASE("a removal loads an unloaded topic, which closes its last ledger") {
   }
 }
 
-TEST_CASE("bytes that nobody pins, by what keeps them") {
+TEST_CASE("unpinned bytes are split by the reason why they are still stored") {
   const auto free = retention::unpinned(topic({{3, 5}}));
   CHECK(free.let_go == 2 * kMb);
   CHECK(free.waiting == std::vector<std::int64_t>{1, 2});
@@ -167,7 +167,7 @@ TEST_CASE("bytes that nobody pins, by what keeps them") {
   CHECK(retention::unpinned(topic({})).last == kMb / 2);
 }
 
-TEST_CASE("on 2.x a position on the last entry keeps a used-up ledger") {
+TEST_CASE("on Pulsar 2.x a cursor on the last entry keeps a fully acknowledged ledger") {
   auto t = topic({{2, 9}, {4, 3}});
   CHECK(retention::unpinned(t).boundary == 0);
   CHECK(retention::unpinned(t).let_go == 2 * kMb);
@@ -181,7 +181,7 @@ TEST_CASE("on 2.x a position on the last entry keeps a used-up ledger") {
   CHECK(retention::unpinned(t).retained == 2 * kMb);
 }
 
-TEST_CASE("what differs by version") {
+TEST_CASE("trim behavior is derived from the broker version") {
   CHECK(retention::habits_of("2.8.2").boundary_pins);
   CHECK_FALSE(retention::habits_of("3.0.0").boundary_pins);
   CHECK_FALSE(retention::habits_of("").boundary_pins);
@@ -196,8 +196,8 @@ TEST_CASE("what differs by version") {
   }
 }
 
-TEST_CASE("a ledger that retention keeps ends the walk, or not, by version") {
-  // The first one was closed last, as after a load that closed it anew.
+TEST_CASE("only some versions continue trimming past a retained ledger") {
+  // The first ledger has the newest close time, as can happen after a topic load.
   const Ledgers odd{{{1, 10, kMb, 590000, false}, {2, 10, kMb, 2000, false}, {3, 1, 10, {}, false}}};
   Topic t{&odd, {}, Retention{1, -1}, 600000, {}};
   CHECK(retention::unpinned(t).let_go == 0);
@@ -207,7 +207,7 @@ TEST_CASE("a ledger that retention keeps ends the walk, or not, by version") {
   CHECK(retention::unpinned(t).retained == kMb);
 }
 
-TEST_CASE("2.8.0 deletes everything once the whole is above the limit") {
+TEST_CASE("Pulsar 2.8.0 deletes all closed ledgers once the total size exceeds the limit") {
   auto t = topic({{5, 4}}, Retention{-1, 4});
   CHECK(retention::unpinned(t).let_go == 0);
   t.habits = retention::habits_of("2.8.0");
@@ -216,13 +216,13 @@ TEST_CASE("2.8.0 deletes everything once the whole is above the limit") {
   CHECK(retention::unpinned(t).let_go == 0);
 }
 
-TEST_CASE("limits of retention that overflow as bytes or milliseconds keep everything") {
+TEST_CASE("very large retention limits keep all ledgers without overflowing") {
   constexpr auto kHuge = std::int64_t{1} << 53;
   CHECK(share_of(topic({{1, 3}}, Retention{-1, kHuge}), 0).bytes == 0);
   CHECK(share_of(topic({{1, 3}}, Retention{kHuge, -1}), 0).bytes == 0);
 }
 
-TEST_CASE("a cursor before the first ledger holds all, one behind the last holds nothing") {
+TEST_CASE("a cursor before the first ledger pins everything and a cursor after the last pins nothing") {
   CHECK(share_of(topic({{-1, -2}, {5, 4}}), 0).bytes == 4 * kMb);
   CHECK(share_of(topic({{9, 2}, {5, 4}}), 0).bytes == 0);
   CHECK(share_of(topic({{9, 2}, {5, 4}}), 1).bytes == 0);

@@ -1,5 +1,5 @@
 #pragma once
-// What one cursor of a topic would free, as its verdict says it: nothing unless it is one of the slowest.
+// Computes the reclaimable bytes of one cursor, which are 0 unless it is among the slowest cursors of its topic.
 
 #include <algorithm>
 #include <optional>

@@ -1,5 +1,5 @@
-// The arithmetic of lib/trim against a broker that is simulated slowly: entries are listed one by one, cursors are
-// really removed and ledgers deleted one after the other. It shares nothing with what it checks.
+// Compares the retention module with an independent, naive broker model that enumerates entries, removes cursors and
+// deletes ledgers one at a time.
 #include <algorithm>
 #include <numeric>
 #include <random>
@@ -30,14 +30,14 @@ struct SlowLedger {
 
 struct SlowBroker {
   std::vector<SlowLedger> ledgers;
-  std::vector<std::pair<std::int64_t, std::int64_t>> cursors;  // mark-delete: ledger, entry
+  std::vector<std::pair<std::int64_t, std::int64_t>> cursors;  // mark-delete positions as ledger ID and entry ID
   std::int64_t minutes = 0;
   std::int64_t megabytes = 0;
-  bool two = false;      // of the 2.x kind
-  bool goes_on = false;  // past a ledger that retention keeps
+  bool two = false;      // behave like Pulsar 2.x
+  bool goes_on = false;  // continue trimming past a retained ledger
   bool unloaded = false;
 
-  // The ledger that a cursor needs first: that of the first entry after its place, else the last one.
+  // Returns the ledger of the first entry after the cursor, or the last ledger if the cursor is caught up.
   std::int64_t needed_by(std::pair<std::int64_t, std::int64_t> cursor) const {
     for (const auto& ledger : ledgers) {
       if (two && ledger.id == cursor.first) return ledger.id;
@@ -58,7 +58,7 @@ struct SlowBroker {
     return remains >= megabytes * kMb;
   }
 
-  // What was the last ledger is closed, and an empty one follows.
+  // Loads the topic, which closes the last ledger and opens an empty one.
   void load() {
     ledgers.back().closed = kNow - 1;
     ledgers.push_back({ledgers.back().id + 1, 0, 0, 0});
@@ -66,7 +66,7 @@ struct SlowBroker {
     unloaded = false;
   }
 
-  // Where a load puts a cursor: in front of the first entry after its place, in whatever ledger that is.
+  // Returns the cursor's position after a topic load, which is just before its first unacknowledged entry.
   std::pair<std::int64_t, std::int64_t> place_of(std::pair<std::int64_t, std::int64_t> cursor) const {
     for (const auto& ledger : ledgers) {
       for (std::int64_t entry = 0; entry < ledger.entries; ++entry) {
@@ -76,7 +76,7 @@ struct SlowBroker {
     return {ledgers.back().id, -1};
   }
 
-  // One pass of the broker's trimming; says how much it deleted.
+  // Trims the ledgers once and returns the deleted bytes.
   std::int64_t trim() {
     auto bound = ledgers.back().id;
     for (const auto& cursor : cursors) bound = std::min(bound, needed_by(cursor));
@@ -94,11 +94,11 @@ struct SlowBroker {
     return deleted;
   }
 
-  // After the broker has done what it would anyway: what goes once these are gone too.
+  // Returns the additional bytes that trimming deletes after the given cursors are removed.
   std::int64_t freed_without(const std::vector<std::size_t>& removed) const {
     auto broker = *this;
     if (unloaded) broker.load();
-    // Which ledger a place needs does not change by deleting others before it, only how that is found.
+    // First delete the ledgers that are deletable without any removal.
     broker.trim();
     for (auto at = removed.rbegin(); at != removed.rend(); ++at) {
       broker.cursors.erase(broker.cursors.begin() + static_cast<std::ptrdiff_t>(*at));
@@ -140,7 +140,7 @@ SlowBroker random_broker(Dice& dice) {
   const auto cursors = dice.roll(1, 6);
   for (std::int64_t i = 0; i < cursors; ++i) {
     const auto& ledger = broker.ledgers[static_cast<std::size_t>(dice.roll(0, count - 1))];
-    const bool elsewhere = dice.roll(0, 5) == 0;  // in a ledger that is gone
+    const bool elsewhere = dice.roll(0, 5) == 0;  // the position may be in a deleted ledger
     broker.cursors.emplace_back(elsewhere ? dice.roll(-1, ledger.id) : ledger.id, dice.roll(-1, ledger.entries - 1));
   }
   return broker;
@@ -165,7 +165,7 @@ retention::Topic topic_of(const SlowBroker& broker, const model::Ledgers& ledger
 
 }  // namespace
 
-TEST_CASE("what is called reclaimable is what a slow broker deletes") {
+TEST_CASE("reclaimable bytes equal the bytes that the naive broker model deletes") {
   Dice dice(20250117);
   std::int64_t freed_something = 0;
   for (int round = 0; round < 20000; ++round) {
@@ -195,7 +195,7 @@ TEST_CASE("what is called reclaimable is what a slow broker deletes") {
     }
     const auto freed = broker.freed_without(some);
     REQUIRE(retention::reclaimable_together(topic, some) == freed);
-    // The same, told by those who stay.
+    // The smallest freed_behind() value of the remaining cursors must give the same result.
     std::vector<std::size_t> all(broker.cursors.size());
     std::iota(all.begin(), all.end(), std::size_t{0});
     auto least = retention::reclaimable_together(topic, all);
@@ -205,10 +205,10 @@ TEST_CASE("what is called reclaimable is what a slow broker deletes") {
     }
     REQUIRE(least == freed);
   }
-  CHECK(freed_something > 5000);  // else it would compare zeros
+  CHECK(freed_something > 5000);  // ensures that the test does not compare only zeros
 }
 
-TEST_CASE("what is there without need is told apart completely") {
+TEST_CASE("every unpinned byte is assigned to exactly one category") {
   Dice dice(20250118);
   for (int round = 0; round < 5000; ++round) {
     auto broker = random_broker(dice);
@@ -216,7 +216,7 @@ TEST_CASE("what is there without need is told apart completely") {
     const auto held = retention::unpinned(topic_of(broker, ledgers));
     if (broker.unloaded) broker.load();
     INFO("round " << round);
-    std::int64_t used_up = 0;  // closed, and nobody has anything left to read in it or before
+    std::int64_t used_up = 0;  // bytes of closed ledgers that every cursor has passed
     for (std::size_t at = 0; at + 1 < broker.ledgers.size(); ++at) {
       const auto& ledger = broker.ledgers[at];
       const bool free = std::all_of(broker.cursors.begin(), broker.cursors.end(), [&](const auto& cursor) {
@@ -231,7 +231,7 @@ TEST_CASE("what is there without need is told apart completely") {
   }
 }
 
-TEST_CASE("pinned bytes, added entry by entry") {
+TEST_CASE("pinned bytes match an entry-by-entry count") {
   Dice dice(20250119);
   for (int round = 0; round < 5000; ++round) {
     const auto broker = random_broker(dice);
