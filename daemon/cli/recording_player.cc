@@ -32,7 +32,7 @@ class Player {
     limits_.held_min_bytes = 0;
   }
 
-  Result<void> head(const inventory::RecordingHead& head) {
+  Result<void> head(const recording::RecordingHead& head) {
     options_.cluster = head.cluster;
     inventory_ = std::make_unique<inventory::Inventory>(options_);
     model::Exchange version{0, model::Target::kBroker, "recording", "/admin/v2/brokers/version", 200, head.version};
@@ -130,7 +130,7 @@ Result<Played> play(const Recording& recording, const settings::Settings& settin
   auto patterns = detect::Patterns::compile(limits_of(settings));
   if (!patterns) return patterns.error();
   Player player(recording, settings, filter, std::move(*patterns), each);
-  auto done = inventory::RecordingReader::read_file(
+  auto done = recording::RecordingReader::read_file(
       recording.file, [&](const auto& head) { return player.head(head); },
       [&](const auto& exchange) { return player.take(exchange); });
   const bool cut = !done && done.error().code() == Errc::kTruncated;

@@ -36,27 +36,27 @@ struct PlanCommand {
 };
 
 // The result of scanning a cluster or replaying a recording.
-struct Known {
+struct PlanInput {
   std::shared_ptr<const model::Snapshot> snapshot;
   std::shared_ptr<const model::Evaluation> evaluation;
 };
 
-Result<Known> known_by_asking(const PlanCommand& command, const settings::Settings& settings,
-                              const inventory::Filter& filter) {
+Result<PlanInput> scan_cluster(const PlanCommand& command, const settings::Settings& settings,
+                               const inventory::Filter& filter) {
   const auto cluster = chosen_cluster(settings, command.common);
   if (!cluster) return cluster.error();
   const auto outcome = one_pass(settings, *cluster, filter);
   if (!outcome) return outcome.error();
   for (const auto& line : outcome->problem_lines())
     std::cerr << "tidemark: " << report::escape_unprintable(line) << "\n";
-  return Known{outcome->snapshot, outcome->evaluation};
+  return PlanInput{outcome->snapshot, outcome->evaluation};
 }
 
-Result<Known> known_by_recording(const PlanCommand& command, const settings::Settings& settings,
-                                 const inventory::Filter& filter) {
+Result<PlanInput> replay_recording(const PlanCommand& command, const settings::Settings& settings,
+                                   const inventory::Filter& filter) {
   auto played = play(command.from, settings, filter);
   if (!played) return played.error();
-  return Known{played->snapshot, std::make_shared<const model::Evaluation>(std::move(played->evaluation))};
+  return PlanInput{played->snapshot, std::make_shared<const model::Evaluation>(std::move(played->evaluation))};
 }
 
 // Returns the cluster's URL without credentials, because the script may be shared.
@@ -74,28 +74,28 @@ Result<void> write(const std::string& script, const std::string& file) {
   return out.finish();
 }
 
-std::string told(const report::Plan& plan) {
-  return fmt::format("{} to remove, expected to free {}{}; {} skipped", plan.removals, plan.all_told ? "" : "at least ",
-                     format_bytes(plan.frees_bytes), plan.left_out.size());
+std::string plan_summary(const cleanup::Plan& plan) {
+  return fmt::format("{} to remove, expected to free {}{}; {} skipped", plan.removals,
+                     plan.all_sizes_known ? "" : "at least ", format_bytes(plan.frees_bytes), plan.skipped.size());
 }
 
 // Describes the idle subscriptions. With saved history, some of them might turn out to be abandoned.
-std::string told_of_idle(const model::Evaluation& evaluation, bool remembers) {
+std::string idle_note(const model::Evaluation& evaluation, bool has_history) {
   const auto idle = std::count_if(evaluation.cursors.begin(), evaluation.cursors.end(),
-                                  [](const auto& one) { return one.state == model::State::kIdle; });
+                                  [](const auto& cursor) { return cursor.state == model::State::kIdle; });
   if (idle == 0) return {};
   return fmt::format("; {} idle subscription(s) not included{}", idle,
-                     remembers ? "" : ": pass the daemon's --config to use the history in its state.path");
+                     has_history ? "" : ": pass the daemon's --config to use the history in its state.path");
 }
 
 // Parses --what-if, such as "expire=7d". Returns an empty value if the option is not given.
-Result<std::optional<Duration>> asked_expiration(const PlanCommand& command) {
+Result<std::optional<Duration>> what_if_expiration(const PlanCommand& command) {
   if (command.what_if.empty()) return std::optional<Duration>{};
   constexpr std::string_view kExpire = "expire=";
   if (!command.what_if.starts_with(kExpire)) {
     return Error{Errc::kConfig, "--what-if: '" + command.what_if + "' is not expire=TIME, e.g. expire=7d"};
   }
-  const auto length = report::parse_expiration(std::string_view(command.what_if).substr(kExpire.size()));
+  const auto length = cleanup::parse_expiration(std::string_view(command.what_if).substr(kExpire.size()));
   if (!length) return length.error().at("--what-if");
   return std::optional(*length);
 }
@@ -105,7 +105,7 @@ int run(const PlanCommand& command) {
   if (recorded && !command.common.url.empty()) {
     return fail(Error{Errc::kConfig, "--from: pass either a recording or a cluster URL, not both"});
   }
-  const auto expire = asked_expiration(command);
+  const auto expire = what_if_expiration(command);
   if (!expire) return fail(expire.error());
   auto settings = load_settings(command.common, !recorded);
   if (!settings) return fail(settings.error());
@@ -114,26 +114,27 @@ int run(const PlanCommand& command) {
   if (auto writable = OutputFile::check(command.out, {command.from.file, command.common.config}); !writable)
     return fail(writable.error());
   log::set_level(settings->log.level);
-  const auto known =
-      recorded ? known_by_recording(command, *settings, *filter) : known_by_asking(command, *settings, *filter);
-  if (!known) return recorded ? fail_recording(known.error()) : fail(known.error());
+  const auto input =
+      recorded ? replay_recording(command, *settings, *filter) : scan_cluster(command, *settings, *filter);
+  if (!input) return recorded ? fail_recording(input.error()) : fail(input.error());
 
   const bool json = command.format == "json";
   if (*expire) {
-    const auto what = report::what_if(*known->snapshot, *known->evaluation, **expire);
-    const auto written = write(json ? report::what_if_json(what) + "\n" : report::what_if_text(what), command.out);
+    const auto result = cleanup::what_if(*input->snapshot, *input->evaluation, **expire);
+    const auto written =
+        write(json ? cleanup::what_if_json(result) + "\n" : cleanup::what_if_text(result), command.out);
     return written ? static_cast<int>(kClean) : fail(written.error());
   }
-  const auto plan = report::plan_of(*known->snapshot, *known->evaluation, json || command.via == "curl");
-  report::ScriptOptions options;
-  options.by_curl = command.via == "curl";
+  const auto plan = cleanup::make_plan(*input->snapshot, *input->evaluation, json || command.via == "curl");
+  cleanup::ScriptOptions options;
+  options.use_curl = command.via == "curl";
   options.url = recorded ? std::string() : web_service(command, *settings);
   options.version = TIDEMARK_VERSION;
   options.abandoned_after = settings->detect.abandoned_after;
-  const auto text = json ? report::plan_json(plan) + "\n" : report::plan_script(plan, options);
+  const auto text = json ? cleanup::plan_json(plan) + "\n" : cleanup::plan_script(plan, options);
   if (const auto written = write(text, command.out); !written) return fail(written.error());
-  const bool remembers = recorded || !settings->state.path.empty();
-  std::cerr << "tidemark: " << told(plan) << told_of_idle(*known->evaluation, remembers) << "\n";
+  const bool has_history = recorded || !settings->state.path.empty();
+  std::cerr << "tidemark: " << plan_summary(plan) << idle_note(*input->evaluation, has_history) << "\n";
   return kClean;
 }
 

@@ -32,20 +32,20 @@ struct Record {
 
 class Tee final : public collect::Observer {
  public:
-  Tee(std::ostream& out, inventory::Anonymizer* anonymizer) : writer_(out, anonymizer) {}
+  Tee(std::ostream& out, recording::Anonymizer* anonymizer) : writer_(out, anonymizer) {}
 
-  inventory::RecordingWriter& writer() { return writer_; }
+  recording::RecordingWriter& writer() { return writer_; }
 
   void exchange(const model::Exchange& exchange) override { writer_.write(exchange); }
-  void sweep_begins(const model::Exchange& exchange) override { writer_.begin_sweep(exchange); }
+  void sweep_begins(const model::Exchange& exchange) override { writer_.begin_broker_stats(exchange); }
   void sweep_topic(std::span<const std::string> path, std::string_view object) override {
-    writer_.sweep_topic(path, object);
+    writer_.write_topic(path, object);
   }
-  void sweep_ends() override { writer_.end_sweep(); }
+  void sweep_ends() override { writer_.end_broker_stats(); }
   bool records() const override { return true; }
 
  private:
-  inventory::RecordingWriter writer_;
+  recording::RecordingWriter writer_;
 };
 
 struct Job {
@@ -104,15 +104,15 @@ asio::awaitable<Introduction> introduce(ClusterMonitor* watch) {
 int copy(const Record& options) {
   if (auto writable = OutputFile::check(options.out, {options.from}); !writable) return fail(writable.error());
   OutputFile file;
-  std::unique_ptr<inventory::RecordingWriter> writer;
-  inventory::Anonymizer anonymizer;
+  std::unique_ptr<recording::RecordingWriter> writer;
+  recording::Anonymizer anonymizer;
   std::int64_t lines = 0;
-  auto done = inventory::RecordingReader::read_file(
+  auto done = recording::RecordingReader::read_file(
       options.from,
-      [&](const inventory::RecordingHead& head) -> Result<void> {
+      [&](const recording::RecordingHead& head) -> Result<void> {
         // Only now is it known to be a recording, so that a slip of the pen costs no file.
         if (auto opened = file.open(options.out, OutputFile::Way::kWhole); !opened) return opened.error();
-        writer = std::make_unique<inventory::RecordingWriter>(file.stream(), options.anonymize ? &anonymizer : nullptr);
+        writer = std::make_unique<recording::RecordingWriter>(file.stream(), options.anonymize ? &anonymizer : nullptr);
         writer->head(head.cluster, head.version);
         return {};
       },
@@ -159,7 +159,7 @@ int run(const Record& record_options) {
   if (auto opened = file.open(record_options.out, OutputFile::Way::kAsItComes); !opened) return fail(opened.error());
   io.restart();
 
-  inventory::Anonymizer anonymizer;
+  recording::Anonymizer anonymizer;
   Tee tee(file.stream(), record_options.anonymize ? &anonymizer : nullptr);
   WatchOptions options;
   options.filter = *filter;

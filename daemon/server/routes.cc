@@ -83,10 +83,10 @@ http::ServerResponse metrics(const RouteContext& context, const http::ServerRequ
 http::ServerResponse what_if(const PollResult& outcome, const Query& query) {
   if (query.size() != 1 || query.front().first != "expire")
     return refuse(400, "/api/v1/what-if takes expire=TIME and nothing else, e.g. expire=7d");
-  const auto expire = report::parse_expiration(query.front().second);
+  const auto expire = cleanup::parse_expiration(query.front().second);
   if (!expire) return refuse(400, expire.error().at("expire").text());
   return answer_later(kJsonType, [outcome, after = *expire] {
-    return report::what_if_json(report::what_if(*outcome.snapshot, *outcome.evaluation, after));
+    return cleanup::what_if_json(cleanup::what_if(*outcome.snapshot, *outcome.evaluation, after));
   });
 }
 

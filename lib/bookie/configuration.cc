@@ -13,25 +13,25 @@ using formats::Shape;
 
 // Sets a disk usage ratio from a value such as "0.90". Values outside (0, 1) are treated as unset.
 template <auto Member>
-void set_share(Configuration& self, const Scalar& value) {
-  auto share = value.as_real();
+void set_ratio(Configuration& self, const Scalar& value) {
+  auto ratio = value.as_real();
   if (const auto text = value.as_text()) {
     double number = 0;
-    const auto got = std::from_chars(text->data(), text->data() + text->size(), number);
-    if (got.ec == std::errc{} && got.ptr == text->data() + text->size()) share = number;
+    const auto parsed = std::from_chars(text->data(), text->data() + text->size(), number);
+    if (parsed.ec == std::errc{} && parsed.ptr == text->data() + text->size()) ratio = number;
   }
-  self.*Member = share && *share > 0 && *share < 1 ? share : std::nullopt;
+  self.*Member = ratio && *ratio > 0 && *ratio < 1 ? ratio : std::nullopt;
 }
 
 void set_forced(Configuration& self, const Scalar& value) { self.forced_when_full = as_flag(value); }
 
 const Shape<Configuration>& configuration_shape() {
   static const auto shape = [] {
-    Shape<Configuration> made;
-    made.set<set_share<&Configuration::disk_usage_threshold>>("diskUsageThreshold")
-        .set<set_share<&Configuration::disk_usage_warn_threshold>>("diskUsageWarnThreshold")
+    Shape<Configuration> fields;
+    fields.set<set_ratio<&Configuration::disk_usage_threshold>>("diskUsageThreshold")
+        .set<set_ratio<&Configuration::disk_usage_warn_threshold>>("diskUsageWarnThreshold")
         .set<set_forced>("isForceGCAllowWhenNoSpace");
-    return made;
+    return fields;
   }();
   return shape;
 }

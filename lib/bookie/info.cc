@@ -7,9 +7,9 @@ namespace {
 
 const formats::Shape<Info>& info_shape() {
   static const auto shape = [] {
-    formats::Shape<Info> made;
-    made.value<&Info::free_bytes>("freeSpace").value<&Info::total_bytes>("totalSpace");
-    return made;
+    formats::Shape<Info> fields;
+    fields.value<&Info::free_bytes>("freeSpace").value<&Info::total_bytes>("totalSpace");
+    return fields;
   }();
   return shape;
 }

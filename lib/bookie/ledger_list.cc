@@ -30,13 +30,13 @@ struct Metadata {
 const Shape<Metadata>& metadata_shape() {
   static const auto shape = [] {
     using M = Metadata;
-    Shape<M> made;
-    made.value<&M::length>("length")
+    Shape<M> fields;
+    fields.value<&M::length>("length")
         .value<&M::state>("state")
         .value<&M::write_quorum>("writeQuorumSize")
         .value<&M::created_ms>("ctime")
         .texts<&M::tags>("customMetadata");
-    return made;
+    return fields;
   }();
   return shape;
 }
@@ -110,8 +110,8 @@ Result<std::vector<StoredLedger>> decode_ledger_list(std::string_view body) {
                                    [&](formats::MemberSplitter::Path path, std::string_view item) -> Result<void> {
                                      const auto& key = path.back();
                                      std::int64_t id = -1;
-                                     const auto got = std::from_chars(key.data(), key.data() + key.size(), id);
-                                     if (got.ec == std::errc{} && got.ptr == key.data() + key.size())
+                                     const auto parsed = std::from_chars(key.data(), key.data() + key.size(), id);
+                                     if (parsed.ec == std::errc{} && parsed.ptr == key.data() + key.size())
                                        ledgers.push_back(ledger_of(id, item));
                                      return {};
                                    });

@@ -26,7 +26,7 @@ struct Sum {
   std::optional<std::int64_t> value;
   bool bad = false;
 
-  std::optional<std::int64_t> told() const { return bad ? std::nullopt : value; }
+  std::optional<std::int64_t> known() const { return bad ? std::nullopt : value; }
 };
 
 struct Sums {
@@ -67,16 +67,16 @@ constexpr std::array kSummed{
     Summed{"bookie_readahead_batch_count_sum", true, &Sums::entries},
 };
 
-class Reading {
+class MetricsDecoder {
  public:
-  void take(const MetricSample& sample) {
+  void ingest(const MetricSample& sample) {
     if (sample.name == "bookie_SERVER_STATUS") {
-      take(sample, -1, 1, metrics_.view.status);
+      ingest(sample, -1, 1, metrics_.view.status);
     } else if (sample.name == "bookie_ledger_writable_dirs") {
-      take(sample, 0, 1e6, metrics_.view.writable_dirs);
+      ingest(sample, 0, 1e6, metrics_.view.writable_dirs);
     } else if (sample.name.starts_with(kDirPrefix) && sample.name.ends_with(kDirSuffix) &&
                sample.name.size() > kDirPrefix.size() + kDirSuffix.size()) {
-      take_usage(sample);
+      ingest_usage(sample);
     } else {
       add(sample);
     }
@@ -84,31 +84,31 @@ class Reading {
 
   Metrics end() {
     auto& view = metrics_.view;
-    if (sums_.collected) view.live_bytes = sums_.live.told();
+    if (sums_.collected) view.live_bytes = sums_.live.known();
     view.recovered_bytes = recovered_bytes();
-    view.logs = {sums_.total.told(), sums_.reclaimed.told(), sums_.collections.told()};
-    view.read_cache = {sums_.hits.told(), sums_.misses.told(), sums_.fills.told(), sums_.entries.told()};
+    view.logs = {sums_.total.known(), sums_.reclaimed.known(), sums_.collections.known()};
+    view.read_cache = {sums_.hits.known(), sums_.misses.known(), sums_.fills.known(), sums_.entries.known()};
     view.reachable = true;
     return std::move(metrics_);
   }
 
  private:
-  void take(const MetricSample& sample, double least, double most, std::optional<int>& figure) {
-    const bool good = sample.value >= least && sample.value <= most && std::trunc(sample.value) == sample.value;
+  void ingest(const MetricSample& sample, double min, double max, std::optional<int>& field) {
+    const bool good = sample.value >= min && sample.value <= max && std::trunc(sample.value) == sample.value;
     if (!good) return reject(sample);
-    figure = static_cast<int>(sample.value);
+    field = static_cast<int>(sample.value);
   }
 
   // A bookie reports usage 0 until its first disk check, 10 seconds after it starts, so 0 is treated as unknown.
-  void take_usage(const MetricSample& sample) {
+  void ingest_usage(const MetricSample& sample) {
     auto& known = metrics_.view.dir_usage_ratio;
     auto& blank = metrics_.blank_dirs;
     const bool good = sample.value >= 0 && sample.value <= kPercent;
     if (!good) return reject(sample);
     auto dir = sample.name.substr(kDirPrefix.size());
     dir.remove_suffix(kDirSuffix.size());
-    if (known.size() + blank.size() >= kMostDirs && !known.contains(std::string(dir))) {
-      ++metrics_.more_dirs;
+    if (known.size() + blank.size() >= kMaxDirs && !known.contains(std::string(dir))) {
+      ++metrics_.ignored_dirs;
     } else if (sample.value > 0) {
       known.insert_or_assign(std::string(dir), sample.value / kPercent);
     } else {
@@ -117,7 +117,7 @@ class Reading {
   }
 
   void add(const MetricSample& sample) {
-    constexpr double kMost = 1e17;
+    constexpr double kMaxSum = 1e17;
     const auto* known =
         std::find_if(kSummed.begin(), kSummed.end(), [&](const auto& s) { return s.name == sample.name; });
     if (known == kSummed.end()) return;
@@ -127,7 +127,7 @@ class Reading {
       return;
     auto& sum = sums_.*known->sum;
     const auto before = sum.value.value_or(0);
-    const bool good = sample.value >= 0 && static_cast<double>(before) + sample.value <= kMost;
+    const bool good = sample.value >= 0 && static_cast<double>(before) + sample.value <= kMaxSum;
     if (!good) {
       sum.bad = true;
       return reject(sample);
@@ -137,13 +137,13 @@ class Reading {
   }
 
   void reject(const MetricSample& sample) {
-    constexpr std::size_t kLongest = 200;
-    if (metrics_.bad_figures++ > 0) return;
-    metrics_.first_bad = fmt::format("{} is {}", sample.name.substr(0, kLongest), sample.value);
+    constexpr std::size_t kMaxNameLength = 200;
+    if (metrics_.invalid_values++ > 0) return;
+    metrics_.first_bad = fmt::format("{} is {}", sample.name.substr(0, kMaxNameLength), sample.value);
   }
 
   std::optional<std::int64_t> recovered_bytes() const {
-    const auto written = sums_.written.told();
+    const auto written = sums_.written.known();
     if (!written || sums_.added.bad || sums_.recovered.bad) return std::nullopt;
     const auto recovered = static_cast<double>(sums_.recovered.value.value_or(0));
     const auto entries = static_cast<double>(sums_.added.value.value_or(0)) + recovered;
@@ -157,19 +157,19 @@ class Reading {
 }  // namespace
 
 Result<Metrics> decode_metrics(std::string_view text) {
-  Reading reading;
-  bool of_bookie = false;
+  MetricsDecoder decoder;
+  bool has_bookie_metrics = false;
   formats::MetricsReader reader(text);
   while (const auto sample = reader.next()) {
-    of_bookie = of_bookie || sample->name.starts_with("bookie_");
-    reading.take(*sample);
+    has_bookie_metrics = has_bookie_metrics || sample->name.starts_with("bookie_");
+    decoder.ingest(*sample);
   }
-  if (!of_bookie) {
+  if (!has_bookie_metrics) {
     return Error{Errc::kMalformed,
                  "the response contains no bookie metrics; enable PrometheusMetricsProvider on the bookie, and check "
                  "clusters[].bookies.metrics_port or the bookie URLs"};
   }
-  auto metrics = reading.end();
+  auto metrics = decoder.end();
   metrics.bad_lines = reader.bad_lines();
   return metrics;
 }

@@ -14,16 +14,16 @@
 namespace tidemark::bookie {
 
 // Maximum number of ledger directories tracked per bookie. Further directories are counted and ignored.
-inline constexpr std::size_t kMostDirs = 256;
+inline constexpr std::size_t kMaxDirs = 256;
 
 struct Metrics {
   model::BookieView view;  // the caller sets `view.name`
   std::int64_t bad_lines = 0;
-  std::int64_t more_dirs = 0;           // directories beyond kMaxDirs
+  std::int64_t ignored_dirs = 0;        // directories beyond kMaxDirs
   std::vector<std::string> blank_dirs;  // ledger directories that report usage 0
   // Number of impossible values, such as NaN, negative bytes or usage above 100%. Such a value, and any sum that
   // includes it, is treated as unknown.
-  std::int64_t bad_figures = 0;
+  std::int64_t invalid_values = 0;
   std::string first_bad;  // first invalid sample, as "<name> is <value>"
 
   // True if all directories report usage 0, which means that the bookie has not checked its disks yet.

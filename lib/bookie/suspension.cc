@@ -17,10 +17,10 @@ void set_flag(Suspension& self, const Scalar& value) {
 
 Result<Suspension> decode_suspension(std::string_view body) {
   static const auto shape = [] {
-    formats::Shape<Suspension> made;
-    made.set<set_flag<&Suspension::major>>("isMajorGcSuspended")
+    formats::Shape<Suspension> fields;
+    fields.set<set_flag<&Suspension::major>>("isMajorGcSuspended")
         .set<set_flag<&Suspension::minor>>("isMinorGcSuspended");
-    return made;
+    return fields;
   }();
   Suspension read;
   if (auto done = formats::read_shape("bookie suspension", body, shape, read); done.has_error()) return done.error();

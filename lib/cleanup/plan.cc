@@ -14,29 +14,29 @@
 #include "report/summaries.h"
 #include "retention/protection.h"
 
-namespace tidemark::report {
+namespace tidemark::cleanup {
 namespace {
 
 using model::CursorVerdict;
 
-bool is_dots(std::string_view part) { return part == "." || part == ".."; }
+bool is_dot_segment(std::string_view part) { return part == "." || part == ".."; }
 
 // Returns why an abandoned or unused subscription must be skipped, or an empty string if it can be removed.
-std::string obstacle(const CursorVerdict& verdict, bool by_curl) {
+std::string skip_reason(const CursorVerdict& verdict, bool use_curl) {
   if (verdict.exception) return "silenced: " + verdict.exception->reason;
   if (!is_leftover(verdict.state)) return "no recent broker response confirms that the subscription is still inactive";
   if (verdict.stale || !verdict.mark_delete) return "the current mark-delete position is unknown";
   const auto name = model::parse_topic(verdict.topic);
-  if (!can_be_word(verdict.topic) || !can_be_word(verdict.cursor))
+  if (!is_valid_argument(verdict.topic) || !is_valid_argument(verdict.cursor))
     return "the topic or subscription name is empty, contains NUL or is not valid UTF-8";
-  if (!by_curl && !pulsar_admin_takes(verdict.cursor))
+  if (!use_curl && !is_safe_for_pulsar_admin(verdict.cursor))
     return "pulsar-admin would misinterpret this subscription name; use --via curl";
-  if (!name || is_dots(name->local)) return "the topic name cannot be used safely in a URL path";
+  if (!name || is_dot_segment(name->local)) return "the topic name cannot be used safely in a URL path";
   return {};
 }
 
 // Returns a skip reason if the subscription is still in use on any partition, otherwise an empty string.
-std::string life_elsewhere(const LogicalSubscription& subscription) {
+std::string active_partition_reason(const report::LogicalSubscription& subscription) {
   for (const auto* other : subscription.partitions) {
     if (is_leftover(counted_state(*other))) continue;
     return "the state on partition " + other->topic.str() + " is " + std::string(model::name_of(other->state));
@@ -50,53 +50,57 @@ std::string owner_of(const CursorVerdict& verdict) {
 
 // Sorts owners, groups and topics by their largest reclaimable size. Within a topic the slowest cursor comes first,
 // because nothing is freed until it is removed.
-void sort_worst_first(std::vector<const CursorVerdict*>& leftovers) {
+void sort_worst_first(std::vector<const CursorVerdict*>& candidates) {
   using Key = std::pair<std::string, std::string>;
   std::map<std::string, std::int64_t> worst_of_owner;
   std::map<Key, std::int64_t> worst_of_group;
-  const auto weight = [](const CursorVerdict& one) { return one.topic_reclaimable_bytes.value_or(0); };
-  const auto key = [](const CursorVerdict& one) { return Key{owner_of(one), std::string(one.group)}; };
-  for (const auto* one : leftovers) {
-    auto& owner = worst_of_owner[owner_of(*one)];
-    auto& group = worst_of_group[key(*one)];
-    owner = std::max(owner, weight(*one));
-    group = std::max(group, weight(*one));
+  const auto weight = [](const CursorVerdict& candidate) { return candidate.topic_reclaimable_bytes.value_or(0); };
+  const auto key = [](const CursorVerdict& candidate) {
+    return Key{owner_of(candidate), std::string(candidate.group)};
+  };
+  for (const auto* candidate : candidates) {
+    auto& owner = worst_of_owner[owner_of(*candidate)];
+    auto& group = worst_of_group[key(*candidate)];
+    owner = std::max(owner, weight(*candidate));
+    group = std::max(group, weight(*candidate));
   }
   using Rank = std::tuple<std::int64_t, std::string, std::int64_t, std::string, std::int64_t, std::string,
                           model::Position, std::string>;
   std::vector<std::pair<Rank, const CursorVerdict*>> ranked;
-  for (const auto* one : leftovers) {
-    ranked.emplace_back(
-        Rank{-worst_of_owner[owner_of(*one)], owner_of(*one), -worst_of_group[key(*one)], std::string(one->group),
-             -weight(*one), one->topic.str(), *one->mark_delete, one->cursor.str()},
-        one);
+  for (const auto* candidate : candidates) {
+    ranked.emplace_back(Rank{-worst_of_owner[owner_of(*candidate)], owner_of(*candidate),
+                             -worst_of_group[key(*candidate)], std::string(candidate->group), -weight(*candidate),
+                             candidate->topic.str(), *candidate->mark_delete, candidate->cursor.str()},
+                        candidate);
   }
   std::sort(ranked.begin(), ranked.end());
-  std::transform(ranked.begin(), ranked.end(), leftovers.begin(), [](const auto& one) { return one.second; });
+  std::transform(ranked.begin(), ranked.end(), candidates.begin(),
+                 [](const auto& candidate) { return candidate.second; });
 }
 
-PlannedRemoval removal_of(const CursorVerdict& verdict, const Summaries& summaries) {
+PlannedRemoval removal_of(const CursorVerdict& verdict, const report::Summaries& summaries) {
   PlannedRemoval removal;
   removal.topic = verdict.topic.str();
   removal.subscription = verdict.cursor.str();
   removal.state = verdict.state;
   removal.mark_delete = *verdict.mark_delete;
   removal.pinned_bytes = verdict.pinned_bytes;
-  if (const auto at = summaries.find({verdict.topic, verdict.cursor}); at != summaries.end()) removal.why = at->second;
+  if (const auto at = summaries.find({verdict.topic, verdict.cursor}); at != summaries.end())
+    removal.reason = at->second;
   return removal;
 }
 
 // Computes the bytes that each removal frees, assuming that the removals run in plan order.
-void fill_figures(Plan& plan, const model::Snapshot& snapshot) {
-  std::map<std::string_view, std::vector<PlannedRemoval*>> of_topic;
+void fill_freed_bytes(Plan& plan, const model::Snapshot& snapshot) {
+  std::map<std::string_view, std::vector<PlannedRemoval*>> by_topic;
   for (auto& section : plan.sections) {
-    for (auto& removal : section.removals) of_topic[removal.topic].push_back(&removal);
+    for (auto& removal : section.removals) by_topic[removal.topic].push_back(&removal);
   }
-  for (const auto& [topic, removals] : of_topic) {
+  for (const auto& [topic, removals] : by_topic) {
     std::vector<std::string_view> names;
     for (const auto* removal : removals) names.push_back(removal->subscription);
-    const auto figures = freed_in_order(snapshot, topic, names);
-    for (std::size_t i = 0; i < removals.size(); ++i) removals[i]->frees_bytes = figures[i];
+    const auto freed = freed_in_order(snapshot, topic, names);
+    for (std::size_t i = 0; i < removals.size(); ++i) removals[i]->frees_bytes = freed[i];
   }
 }
 
@@ -104,14 +108,15 @@ void add_namespaces(Plan& plan, const model::Snapshot& snapshot, const model::Ev
                     const std::set<std::string>& names) {
   std::map<std::string_view, Duration> longest;
   for (const auto& pause : evaluation.pauses) {
-    auto& of_namespace = longest[place_of(pause.topic).ns];
-    of_namespace = std::max(of_namespace, pause.longest);
+    auto& namespace_pause = longest[report::place_of(pause.topic).ns];
+    namespace_pause = std::max(namespace_pause, pause.longest);
   }
-  std::map<std::string_view, std::vector<LeftOut>> kept;
-  for (const auto& one : evaluation.cursors) {
-    if (one.kind != model::CursorKind::kSubscription || !one.exception) continue;
-    if (one.exception->reason == retention::kReplicatedReason) continue;  // replicated subscriptions never expire
-    kept[place_of(one.topic).ns].push_back({one.topic.str(), one.cursor.str(), one.exception->reason});
+  std::map<std::string_view, std::vector<SkippedSubscription>> kept;
+  for (const auto& candidate : evaluation.cursors) {
+    if (candidate.kind != model::CursorKind::kSubscription || !candidate.exception) continue;
+    if (candidate.exception->reason == retention::kReplicatedReason) continue;  // replicated subscriptions never expire
+    kept[report::place_of(candidate.topic).ns].push_back(
+        {candidate.topic.str(), candidate.cursor.str(), candidate.exception->reason});
   }
   const retention::Protections protections(snapshot);
   for (const auto& name : names) {
@@ -129,7 +134,7 @@ void add_namespaces(Plan& plan, const model::Snapshot& snapshot, const model::Ev
 
 }  // namespace
 
-Plan plan_of(const model::Snapshot& snapshot, const model::Evaluation& evaluation, bool by_curl) {
+Plan make_plan(const model::Snapshot& snapshot, const model::Evaluation& evaluation, bool use_curl) {
   Plan plan;
   plan.at_ms = evaluation.at_ms;
   plan.broker_at_ms = evaluation.at_ms + snapshot.clock_offset.count();
@@ -137,36 +142,36 @@ Plan plan_of(const model::Snapshot& snapshot, const model::Evaluation& evaluatio
   plan.pulsar_cluster = snapshot.defaults.cluster;
   for (const auto& broker : snapshot.brokers) plan.brokers.push_back(broker.name);
 
-  std::vector<const CursorVerdict*> leftovers;
+  std::vector<const CursorVerdict*> candidates;
   std::set<std::string> namespaces;
-  for (const auto& subscription : logical_subscriptions(evaluation)) {
-    const auto alive = life_elsewhere(subscription);
-    for (const auto* one : subscription.partitions) {
-      if (one->kind != model::CursorKind::kSubscription || !is_leftover(counted_state(*one))) continue;
-      if (!one->exception) namespaces.emplace(subscription.place.ns);
-      auto why = obstacle(*one, by_curl);
-      if (why.empty()) why = alive;
-      if (why.empty()) {
-        leftovers.push_back(one);
+  for (const auto& subscription : report::logical_subscriptions(evaluation)) {
+    const auto partition_reason = active_partition_reason(subscription);
+    for (const auto* candidate : subscription.partitions) {
+      if (candidate->kind != model::CursorKind::kSubscription || !is_leftover(counted_state(*candidate))) continue;
+      if (!candidate->exception) namespaces.emplace(subscription.place.ns);
+      auto reason = skip_reason(*candidate, use_curl);
+      if (reason.empty()) reason = partition_reason;
+      if (reason.empty()) {
+        candidates.push_back(candidate);
       } else {
-        plan.left_out.push_back({one->topic.str(), one->cursor.str(), std::move(why)});
+        plan.skipped.push_back({candidate->topic.str(), candidate->cursor.str(), std::move(reason)});
       }
     }
   }
-  sort_worst_first(leftovers);
-  const auto summaries = state_summaries(evaluation);
-  for (const auto* one : leftovers) {
-    const bool goes_on = !plan.sections.empty() && plan.sections.back().owner == owner_of(*one) &&
-                         plan.sections.back().group == std::string_view(one->group);
-    if (!goes_on) plan.sections.push_back({owner_of(*one), std::string(one->group), {}});
-    plan.sections.back().removals.push_back(removal_of(*one, summaries));
+  sort_worst_first(candidates);
+  const auto summaries = report::state_summaries(evaluation);
+  for (const auto* candidate : candidates) {
+    const bool same_section = !plan.sections.empty() && plan.sections.back().owner == owner_of(*candidate) &&
+                              plan.sections.back().group == std::string_view(candidate->group);
+    if (!same_section) plan.sections.push_back({owner_of(*candidate), std::string(candidate->group), {}});
+    plan.sections.back().removals.push_back(removal_of(*candidate, summaries));
   }
-  fill_figures(plan, snapshot);
+  fill_freed_bytes(plan, snapshot);
   for (const auto& section : plan.sections) {
     for (const auto& removal : section.removals) {
       ++plan.removals;
       plan.frees_bytes += removal.frees_bytes.value_or(0);
-      plan.all_told = plan.all_told && removal.frees_bytes.has_value();
+      plan.all_sizes_known = plan.all_sizes_known && removal.frees_bytes.has_value();
     }
   }
   add_namespaces(plan, snapshot, evaluation, namespaces);
@@ -193,18 +198,18 @@ std::string plan_json(const Plan& plan) {
       json.member("mark_delete", model::to_string(removal.mark_delete));
       json.member("pinned_bytes", removal.pinned_bytes);
       json.member("frees_bytes", removal.frees_bytes);
-      json.member("reason", removal.why);
+      json.member("reason", removal.reason);
       json.end_object();
     }
   }
   json.end_array();
   json.key("skipped");
   json.begin_array();
-  for (const auto& skipped : plan.left_out) {
+  for (const auto& skipped : plan.skipped) {
     json.begin_object();
     json.member("topic", skipped.topic);
     json.member("subscription", skipped.subscription);
-    json.member("reason", skipped.why);
+    json.member("reason", skipped.reason);
     json.end_object();
   }
   json.end_array();
@@ -212,4 +217,4 @@ std::string plan_json(const Plan& plan) {
   return json.take();
 }
 
-}  // namespace tidemark::report
+}  // namespace tidemark::cleanup

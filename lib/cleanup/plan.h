@@ -12,7 +12,7 @@
 #include "model/finding.h"
 #include "model/snapshot.h"
 
-namespace tidemark::report {
+namespace tidemark::cleanup {
 
 struct PlannedRemoval {
   std::string topic;
@@ -21,7 +21,7 @@ struct PlannedRemoval {
   model::Position mark_delete;  // position at planning time; the script skips a cursor that has moved
   std::optional<std::int64_t> pinned_bytes;
   std::optional<std::int64_t> frees_bytes;  // bytes freed once the earlier removals are done; empty if unknown
-  std::string why;                          // summary of the finding, not escaped
+  std::string reason;                       // summary of the finding, not escaped
 };
 
 // The removals that share an owner and a subscription name group.
@@ -32,10 +32,10 @@ struct PlanSection {
 };
 
 // An abandoned or unused subscription that the plan does not remove.
-struct LeftOut {
+struct SkippedSubscription {
   std::string topic;
   std::string subscription;
-  std::string why;
+  std::string reason;
 };
 
 // The data needed to recommend a subscription expiration time for a namespace.
@@ -46,7 +46,7 @@ struct PlanNamespace {
   std::optional<std::int64_t> broker_expiration_minutes;
   std::optional<Duration> longest_pause;  // longest inactivity after which a consumer returned
   bool has_protected = false;             // an expiration policy could delete a protected subscription
-  std::vector<LeftOut> kept;              // silenced subscriptions that an expiration policy would delete
+  std::vector<SkippedSubscription> kept;  // silenced subscriptions that an expiration policy would delete
 };
 
 struct Plan {
@@ -56,19 +56,19 @@ struct Plan {
   std::string pulsar_cluster;        // cluster name reported by the brokers; empty if unknown
   std::vector<std::string> brokers;  // "host:port" addresses to which the script may send a token
   std::vector<PlanSection> sections;
-  std::vector<LeftOut> left_out;
+  std::vector<SkippedSubscription> skipped;
   std::vector<PlanNamespace> namespaces;
   std::vector<std::string> stale;  // stale_topic_metadata findings, which the plan does not fix
   std::size_t removals = 0;
   std::int64_t frees_bytes = 0;  // sum over the removals whose size is known
-  bool all_told = true;
+  bool all_sizes_known = true;
 };
 
 // Plans the removal of abandoned and unused subscriptions. Silenced subscriptions, which include protected ones, are
 // skipped. Unless `use_curl` is set, names that pulsar-admin would misinterpret are skipped too.
-Plan plan_of(const model::Snapshot& snapshot, const model::Evaluation& evaluation, bool by_curl);
+Plan make_plan(const model::Snapshot& snapshot, const model::Evaluation& evaluation, bool use_curl);
 
 // Renders the plan as a JSON object with the arrays `remove` and `skipped`.
 std::string plan_json(const Plan& plan);
 
-}  // namespace tidemark::report
+}  // namespace tidemark::cleanup

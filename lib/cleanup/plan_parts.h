@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-namespace tidemark::report {
+namespace tidemark::cleanup {
 
 inline constexpr std::string_view kPlanStart = R"bash(set -u
 export LC_ALL=C.UTF-8 # Java decodes its arguments with this locale
@@ -214,4 +214,4 @@ echo "frees ${most}$(bytes "$freed") of $(bytes "$freed_all")$unknown_text (logi
 ((failed == 0))
 )bash";
 
-}  // namespace tidemark::report
+}  // namespace tidemark::cleanup

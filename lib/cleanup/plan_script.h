@@ -7,10 +7,10 @@
 #include "base/time.h"
 #include "cleanup/plan.h"
 
-namespace tidemark::report {
+namespace tidemark::cleanup {
 
 struct ScriptOptions {
-  bool by_curl = false;                 // call curl instead of pulsar-admin
+  bool use_curl = false;                // call curl instead of pulsar-admin
   std::string url;                      // default for PULSAR_URL in the script; may be empty
   std::string version;                  // Tidemark version
   Duration abandoned_after{691200000};  // lower limit of the recommended expiration time
@@ -18,4 +18,4 @@ struct ScriptOptions {
 
 std::string plan_script(const Plan& plan, const ScriptOptions& options);
 
-}  // namespace tidemark::report
+}  // namespace tidemark::cleanup

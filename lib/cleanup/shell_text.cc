@@ -6,7 +6,7 @@
 
 #include "formats/text/utf8.h"
 
-namespace tidemark::report {
+namespace tidemark::cleanup {
 namespace {
 
 bool is_printable(char c) { return c >= 0x20 && c < 0x7F; }
@@ -46,19 +46,19 @@ std::string escaped_word(std::string_view text) {
 
 }  // namespace
 
-std::string shell_word(std::string_view text) {
+std::string shell_quote(std::string_view text) {
   return std::all_of(text.begin(), text.end(), is_printable) ? plain_word(text) : escaped_word(text);
 }
 
-bool can_be_word(std::string_view text) {
+bool is_valid_argument(std::string_view text) {
   return !text.empty() && text.find('\0') == std::string_view::npos && formats::is_utf8(text);
 }
 
-bool pulsar_admin_takes(std::string_view name) {
+bool is_safe_for_pulsar_admin(std::string_view name) {
   if (name.empty() || name == "." || name == "..") return false;
   if (name.front() == '-' || name.front() == '@') return false;
   if (is_blank(name.front()) || is_blank(name.back())) return false;
   return name.size() < 2 || name.front() != '"' || name.back() != '"';
 }
 
-}  // namespace tidemark::report
+}  // namespace tidemark::cleanup

@@ -12,19 +12,19 @@
 #include "cleanup/topic_trim.h"
 #include "detect/rules/policy/expiration.h"
 #include "formats/json/json_writer.h"
+#include "formats/text/escape.h"
 #include "model/lookup.h"
 #include "report/logical.h"
-#include "report/text/display_text.h"
 #include "retention/protection.h"
 
-namespace tidemark::report {
+namespace tidemark::cleanup {
 namespace {
 
 using Key = std::pair<std::string_view, std::string_view>;  // topic and subscription
 
 detect::Absence absence_of(const model::CursorVerdict& verdict, TimeMs now, const std::map<Key, Duration>& pauses) {
   detect::Absence absence;
-  if (is_consumerless(verdict.state) && verdict.consumers.value_or(0) == 0 && verdict.since_ms) {
+  if (report::is_consumerless(verdict.state) && verdict.consumers.value_or(0) == 0 && verdict.since_ms) {
     absence.present = Duration{now - *verdict.since_ms};
   }
   const auto pause = pauses.find({verdict.topic, verdict.cursor});
@@ -33,46 +33,47 @@ detect::Absence absence_of(const model::CursorVerdict& verdict, TimeMs now, cons
 }
 
 Expired expired_of(const model::CursorVerdict& verdict, std::string_view protection, Duration pause) {
-  Expired one;
-  one.topic = verdict.topic.str();
-  one.subscription = verdict.cursor.str();
-  one.state = verdict.state;
-  one.pause = pause;
-  one.pinned_bytes = verdict.pinned_bytes;
-  one.frees_bytes = 0;
-  one.is_protected = !protection.empty();
-  if (one.is_protected) one.exception = protection;
-  if (verdict.exception) one.exception = verdict.exception->reason;
-  return one;
+  Expired entry;
+  entry.topic = verdict.topic.str();
+  entry.subscription = verdict.cursor.str();
+  entry.state = verdict.state;
+  entry.pause = pause;
+  entry.pinned_bytes = verdict.pinned_bytes;
+  entry.frees_bytes = 0;
+  entry.is_protected = !protection.empty();
+  if (entry.is_protected) entry.keep_reason = protection;
+  if (verdict.exception) entry.keep_reason = verdict.exception->reason;
+  return entry;
 }
 
-void fill_figures(WhatIf& what, const model::Snapshot& snapshot) {
-  std::map<std::string_view, std::vector<Expired*>> of_topic;
-  for (auto& one : what.deleted) {
-    if (!one.is_protected) of_topic[one.topic].push_back(&one);
+void fill_freed_bytes(WhatIf& result, const model::Snapshot& snapshot) {
+  std::map<std::string_view, std::vector<Expired*>> by_topic;
+  for (auto& entry : result.deleted) {
+    if (!entry.is_protected) by_topic[entry.topic].push_back(&entry);
   }
-  for (const auto& [topic, expired] : of_topic) {
+  for (const auto& [topic, expired] : by_topic) {
     std::vector<std::string_view> names;
-    for (const auto* one : expired) names.push_back(one->subscription);
-    const auto figures = freed_in_order(snapshot, topic, names);
-    for (std::size_t i = 0; i < expired.size(); ++i) expired[i]->frees_bytes = figures[i];
+    for (const auto* entry : expired) names.push_back(entry->subscription);
+    const auto freed = freed_in_order(snapshot, topic, names);
+    for (std::size_t i = 0; i < expired.size(); ++i) expired[i]->frees_bytes = freed[i];
   }
-  for (const auto& one : what.deleted) {
-    what.frees_bytes += one.frees_bytes.value_or(0);
-    what.all_told = what.all_told && one.frees_bytes.has_value();
+  for (const auto& entry : result.deleted) {
+    result.frees_bytes += entry.frees_bytes.value_or(0);
+    result.all_sizes_known = result.all_sizes_known && entry.frees_bytes.has_value();
   }
 }
 
 std::string lines_of(std::string_view heading, const std::vector<Expired>& expired) {
   if (expired.empty()) return {};
   auto text = fmt::format("\n{}\n", heading);
-  for (const auto& one : expired) {
-    text += escape_unprintable(fmt::format("  {} [{}]: {}, a pause of {}; pins {}, frees {}{}{}", one.topic,
-                                           one.subscription, model::name_of(one.state), format_duration(one.pause),
-                                           one.pinned_bytes ? format_bytes(*one.pinned_bytes) : "an unknown amount",
-                                           one.frees_bytes ? format_bytes(*one.frees_bytes) : "an unknown amount",
-                                           one.away_again ? "; inactive again" : "",
-                                           one.exception ? "; must be kept: " + *one.exception : "")) +
+  for (const auto& entry : expired) {
+    text += formats::escape_unprintable(
+                fmt::format("  {} [{}]: {}, a pause of {}; pins {}, frees {}{}{}", entry.topic, entry.subscription,
+                            model::name_of(entry.state), format_duration(entry.pause),
+                            entry.pinned_bytes ? format_bytes(*entry.pinned_bytes) : "an unknown amount",
+                            entry.frees_bytes ? format_bytes(*entry.frees_bytes) : "an unknown amount",
+                            entry.inactive_again ? "; inactive again" : "",
+                            entry.keep_reason ? "; must be kept: " + *entry.keep_reason : "")) +
             "\n";
   }
   return text;
@@ -81,16 +82,16 @@ std::string lines_of(std::string_view heading, const std::vector<Expired>& expir
 void write(formats::JsonWriter& json, std::string_view name, const std::vector<Expired>& expired) {
   json.key(name);
   json.begin_array();
-  for (const auto& one : expired) {
+  for (const auto& entry : expired) {
     json.begin_object();
-    json.member("topic", one.topic);
-    json.member("cursor", one.subscription);
-    json.member("state", model::name_of(one.state));
-    json.member("pause_seconds", one.pause.count() / 1000);
-    json.member("pinned_bytes", one.pinned_bytes);
-    json.member("frees_bytes", one.frees_bytes);
-    json.member("away_again", one.away_again);
-    json.member("exception", one.exception);
+    json.member("topic", entry.topic);
+    json.member("cursor", entry.subscription);
+    json.member("state", model::name_of(entry.state));
+    json.member("pause_seconds", entry.pause.count() / 1000);
+    json.member("pinned_bytes", entry.pinned_bytes);
+    json.member("frees_bytes", entry.frees_bytes);
+    json.member("away_again", entry.inactive_again);
+    json.member("exception", entry.keep_reason);
     json.end_object();
   }
   json.end_array();
@@ -106,89 +107,90 @@ Result<Duration> parse_expiration(std::string_view text) {
 }
 
 WhatIf what_if(const model::Snapshot& snapshot, const model::Evaluation& evaluation, Duration expire) {
-  WhatIf what;
-  what.expire = expire;
+  WhatIf result;
+  result.expire = expire;
   const retention::Protections protections(snapshot);
   std::map<Key, Duration> pauses;
-  for (const auto& one : evaluation.pauses) pauses[{one.topic, one.cursor}] = one.longest;
+  for (const auto& entry : evaluation.pauses) pauses[{entry.topic, entry.cursor}] = entry.longest;
   for (const auto& verdict : evaluation.cursors) {
     if (verdict.kind != model::CursorKind::kSubscription) continue;
-    ++what.subscriptions;
+    ++result.subscriptions;
     const auto absence = absence_of(verdict, evaluation.at_ms, pauses);
-    if (absence.longest) ++what.with_rhythm;
-    auto fate = detect::under_expiration(absence, expire);
-    const bool at_risk = fate == detect::Expiry{} && detect::may_come_back_too_late(absence, expire);
-    if (fate == detect::Expiry{} && !at_risk) continue;
+    if (absence.longest) ++result.with_known_pauses;
+    auto outcome = detect::under_expiration(absence, expire);
+    const bool at_risk = outcome == detect::Expiry{} && detect::may_come_back_too_late(absence, expire);
+    if (outcome == detect::Expiry{} && !at_risk) continue;
     const auto* topic = model::find_topic(snapshot, verdict.topic);
     const auto* cursor = topic != nullptr ? model::find_cursor(*topic, verdict.cursor) : nullptr;
     if (cursor != nullptr && cursor->replicated) {
-      ++what.replicated;
+      ++result.replicated;
       continue;
     }
-    if (!fate.missed && topic != nullptr && topic->loaded == model::Loaded::kNo) {
-      ++what.unloaded;
+    if (!outcome.missed && topic != nullptr && topic->loaded == model::Loaded::kNo) {
+      ++result.unloaded;
       continue;
     }
-    if (topic != nullptr && topic->loaded == model::Loaded::kNo) fate.gone = false;
+    if (topic != nullptr && topic->loaded == model::Loaded::kNo) outcome.gone = false;
     const auto protection = cursor != nullptr ? protections.reason(*topic, *cursor) : std::string_view();
-    if (at_risk) what.at_risk.push_back(expired_of(verdict, protection, *absence.longest));
-    if (fate.missed) what.hurt.push_back(expired_of(verdict, protection, *absence.longest));
-    if (fate.missed) what.hurt.back().away_again = fate.gone;
-    if (fate.gone) what.deleted.push_back(expired_of(verdict, protection, *absence.present));
-    if (fate.missed && fate.gone) ++what.away_again;
-    if ((fate.missed || fate.gone) && (verdict.exception || !protection.empty())) ++what.silenced;
+    if (at_risk) result.at_risk.push_back(expired_of(verdict, protection, *absence.longest));
+    if (outcome.missed) result.resumed.push_back(expired_of(verdict, protection, *absence.longest));
+    if (outcome.missed) result.resumed.back().inactive_again = outcome.gone;
+    if (outcome.gone) result.deleted.push_back(expired_of(verdict, protection, *absence.present));
+    if (outcome.missed && outcome.gone) ++result.inactive_again;
+    if ((outcome.missed || outcome.gone) && (verdict.exception || !protection.empty())) ++result.silenced;
   }
-  what.would_go = what.hurt.size() + what.deleted.size() - what.away_again;
-  fill_figures(what, snapshot);
+  result.expiring = result.resumed.size() + result.deleted.size() - result.inactive_again;
+  fill_freed_bytes(result, snapshot);
   const auto longer = [](const Expired& a, const Expired& b) { return a.pause > b.pause; };
-  std::stable_sort(what.hurt.begin(), what.hurt.end(), longer);
-  std::stable_sort(what.at_risk.begin(), what.at_risk.end(), longer);
-  std::stable_sort(what.deleted.begin(), what.deleted.end(),
+  std::stable_sort(result.resumed.begin(), result.resumed.end(), longer);
+  std::stable_sort(result.at_risk.begin(), result.at_risk.end(), longer);
+  std::stable_sort(result.deleted.begin(), result.deleted.end(),
                    [](const auto& a, const auto& b) { return a.frees_bytes > b.frees_bytes; });
-  return what;
+  return result;
 }
 
-std::string what_if_text(const WhatIf& what) {
+std::string what_if_text(const WhatIf& result) {
   auto text = fmt::format(
       "An expiration of {} would have deleted {} of {}: {} now inactive, which frees {}{}, and {} that resumed later "
       "and would have lost backlog{}.\n",
-      format_duration(what.expire), what.would_go, counted(what.subscriptions, "subscription"), what.deleted.size(),
-      what.all_told ? "" : "at least ", format_bytes(what.frees_bytes), what.hurt.size(),
-      what.away_again > 0 ? fmt::format(" ({} of them inactive again)", what.away_again) : "");
-  if (what.silenced > 0) {
+      format_duration(result.expire), result.expiring, counted(result.subscriptions, "subscription"),
+      result.deleted.size(), result.all_sizes_known ? "" : "at least ", format_bytes(result.frees_bytes),
+      result.resumed.size(),
+      result.inactive_again > 0 ? fmt::format(" ({} of them inactive again)", result.inactive_again) : "");
+  if (result.silenced > 0) {
     text += fmt::format("Do not set this expiration time: it would delete {}.\n",
-                        counted(what.silenced, "protected or silenced subscription"));
+                        counted(result.silenced, "protected or silenced subscription"));
   }
-  text += lines_of("Resumed: a consumer returned after a longer pause", what.hurt);
-  text += lines_of("Inactive: no consumer for longer than the expiration time", what.deleted);
-  text += lines_of("At risk: 1.5 times the longest pause exceeds the expiration time", what.at_risk);
+  text += lines_of("Resumed: a consumer returned after a longer pause", result.resumed);
+  text += lines_of("Inactive: no consumer for longer than the expiration time", result.deleted);
+  text += lines_of("At risk: 1.5 times the longest pause exceeds the expiration time", result.at_risk);
   text +=
       fmt::format("\nPause lengths are known for {} that resumed at least twice. The risk to the others is unknown.\n",
-                  counted(what.with_rhythm, "subscription"));
-  if (what.unloaded > 0)
-    text += counted(what.unloaded, "subscription") + " would not expire while the topic is unloaded.\n";
-  if (what.replicated > 0) text += counted(what.replicated, "replicated subscription") + " would not expire.\n";
+                  counted(result.with_known_pauses, "subscription"));
+  if (result.unloaded > 0)
+    text += counted(result.unloaded, "subscription") + " would not expire while the topic is unloaded.\n";
+  if (result.replicated > 0) text += counted(result.replicated, "replicated subscription") + " would not expire.\n";
   return text;
 }
 
-std::string what_if_json(const WhatIf& what) {
+std::string what_if_json(const WhatIf& result) {
   formats::JsonWriter json;
   json.begin_object();
-  json.member("expire_seconds", what.expire.count() / 1000);
-  json.member("subscriptions", static_cast<std::int64_t>(what.subscriptions));
-  json.member("would_go", static_cast<std::int64_t>(what.would_go));
-  json.member("away_again", static_cast<std::int64_t>(what.away_again));
-  json.member("silenced", static_cast<std::int64_t>(what.silenced));
-  json.member("with_rhythm", static_cast<std::int64_t>(what.with_rhythm));
-  json.member("frees_bytes", what.frees_bytes);
-  json.member("all_told", what.all_told);
-  write(json, "hurt", what.hurt);
-  write(json, "deleted", what.deleted);
-  write(json, "at_risk", what.at_risk);
-  json.member("unloaded", static_cast<std::int64_t>(what.unloaded));
-  json.member("replicated", static_cast<std::int64_t>(what.replicated));
+  json.member("expire_seconds", result.expire.count() / 1000);
+  json.member("subscriptions", static_cast<std::int64_t>(result.subscriptions));
+  json.member("would_go", static_cast<std::int64_t>(result.expiring));
+  json.member("away_again", static_cast<std::int64_t>(result.inactive_again));
+  json.member("silenced", static_cast<std::int64_t>(result.silenced));
+  json.member("with_rhythm", static_cast<std::int64_t>(result.with_known_pauses));
+  json.member("frees_bytes", result.frees_bytes);
+  json.member("all_told", result.all_sizes_known);
+  write(json, "hurt", result.resumed);
+  write(json, "deleted", result.deleted);
+  write(json, "at_risk", result.at_risk);
+  json.member("unloaded", static_cast<std::int64_t>(result.unloaded));
+  json.member("replicated", static_cast<std::int64_t>(result.replicated));
   json.end_object();
   return json.take();
 }
 
-}  // namespace tidemark::report
+}  // namespace tidemark::cleanup

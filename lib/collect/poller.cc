@@ -220,7 +220,8 @@ asio::awaitable<void> Poller::sweep(inventory::Request ask) {
       [observer, filter](std::span<const std::string> path, std::string_view object, const std::string& topic) {
         if (filter->lets_topic(topic)) observer->sweep_topic(path, object);
       },
-      ask.endpoint == pulsar::Endpoint::kLoadedTopics ? pulsar::SweepOf::kNames : pulsar::SweepOf::kStatistics);
+      ask.endpoint == pulsar::Endpoint::kLoadedTopics ? pulsar::BrokerStatsContent::kNames
+                                                      : pulsar::BrokerStatsContent::kStatistics);
   http::BodySink sink = [&](std::string_view chunk) {
     if (tees && !std::exchange(teed, true)) observer->sweep_begins(line);
     return reader.feed(chunk);
@@ -246,7 +247,7 @@ asio::awaitable<void> Poller::sweep(inventory::Request ask) {
     note(ask, *problem);
     if (is_damage(*problem)) observer_.rejected(ask.endpoint, *problem, std::max<std::int64_t>(1, reader.rejected()));
   }
-  inventory_.end_sweep(ask.name, std::move(problem), reader.left_out());
+  inventory_.end_sweep(ask.name, std::move(problem), reader.skipped());
 }
 
 // One page after the other: a bookie's admin port answers its probes, too.

@@ -74,7 +74,7 @@ std::unique_ptr<model::Ledgers> dated_ledgers(const model::TopicView& topic, con
 
 bool see_trim(const model::Snapshot& snapshot, const model::TopicView& topic, const history::TopicHistory& past,
               rules::TrimView& view) {
-  if (!retention::see_topic(snapshot, topic, view.topic, view.cursor_of)) return false;
+  if (!retention::fill_topic(snapshot, topic, view.topic, view.cursor_of)) return false;
   view.dated = dated_ledgers(topic, past);
   if (view.dated) view.topic.ledgers = view.dated.get();
   return true;
@@ -345,7 +345,7 @@ void judge_topics(const model::Snapshot& snapshot, history::History& history, co
                   const Thresholds& limits, model::Evaluation& evaluation) {
   history::History::Walk walk(history, snapshot);
   Scratch scratch(snapshot);
-  scratch.trim.topic.habits = retention::habits_of(snapshot.version);
+  scratch.trim.topic.behavior = retention::trim_behavior_of(snapshot.version);
   scratch.disk_full_ms = first_full_ms(snapshot.bookies, evaluation.disks);
   for (const auto& [name, ns] : snapshot.namespaces) {
     if (ns.refused == 0) continue;

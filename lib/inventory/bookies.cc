@@ -45,16 +45,16 @@ std::string problem_of(const model::Exchange& exchange) {
 
 // What is wrong with metrics that were taken all the same.
 Result<void> complaint_of(const bookie::Metrics& metrics) {
-  if (metrics.bad_figures > 0) {
-    const auto others = metrics.bad_figures > 1 ? fmt::format(" ({} more)", metrics.bad_figures - 1) : "";
+  if (metrics.invalid_values > 0) {
+    const auto others = metrics.invalid_values > 1 ? fmt::format(" ({} more)", metrics.invalid_values - 1) : "";
     return Error{Errc::kMalformed,
                  fmt::format("{}, which no such figure can be{}: counted as not told; see the bookie's log and disks",
                              metrics.first_bad, others)};
   }
-  if (metrics.more_dirs == 0) return {};
+  if (metrics.ignored_dirs == 0) return {};
   return Error{Errc::kTooLarge,
                fmt::format("{} more than {}: the first ones are watched",
-                           counted(metrics.more_dirs, "ledger directory", "ledger directories"), bookie::kMostDirs)};
+                           counted(metrics.ignored_dirs, "ledger directory", "ledger directories"), bookie::kMaxDirs)};
 }
 
 struct Document {
@@ -133,7 +133,7 @@ Result<void> Bookies::take_registered(const model::Exchange& exchange) {
   if (exchange.status != 200) return {};
   const auto decoded = bookie::decode_registered(exchange.body);
   if (!decoded) return decoded.error();
-  registrations_.take(now_, exchange.name, pulsar::asks_for_read_only(exchange.path), *decoded);
+  registrations_.take(now_, exchange.name, pulsar::requests_read_only(exchange.path), *decoded);
   return {};
 }
 
@@ -178,7 +178,7 @@ Result<void> Bookies::take_metrics(Bookie& bookie, const model::Exchange& exchan
   view.usage_threshold = before.usage_threshold;
   view.compaction = before.compaction;
   // Beside one that tells nonsense nobody knows which is on which disk.
-  if (decoded->unchecked() && decoded->bad_figures == 0) bookie.blank_dirs = std::move(decoded->blank_dirs);
+  if (decoded->unchecked() && decoded->invalid_values == 0) bookie.blank_dirs = std::move(decoded->blank_dirs);
   before = std::move(view);
   return complaint_of(*decoded);
 }

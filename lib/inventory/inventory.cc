@@ -106,7 +106,8 @@ void Inventory::take_held() {
 }
 
 // What could not be used is loaded there all the same.
-void Inventory::end_sweep(const std::string& broker, std::optional<Error> problem, const pulsar::LeftOut& left_out) {
+void Inventory::end_sweep(const std::string& broker, std::optional<Error> problem,
+                          const pulsar::SkippedTopics& left_out) {
   sweeps_exist_ = true;
   auto& from = brokers_[broker];
   for (const auto& name : left_out.names) {
@@ -314,10 +315,11 @@ Result<void> Inventory::take_sweep_body(const model::Exchange& exchange) {
   }
   pulsar::BrokerStatsReader reader(
       kMaxRecordedTopicBytes, [&](pulsar::BrokerStatsTopic topic) { sweep_topic(exchange.name, std::move(topic)); }, {},
-      options_.share.sees_loaded_topics() ? pulsar::SweepOf::kStatistics : pulsar::SweepOf::kNames);
+      options_.share.sees_loaded_topics() ? pulsar::BrokerStatsContent::kStatistics
+                                          : pulsar::BrokerStatsContent::kNames);
   auto done = reader.feed(exchange.body);
   if (done) done = reader.finish();
-  end_sweep(exchange.name, done ? std::nullopt : std::optional(done.error()), reader.left_out());
+  end_sweep(exchange.name, done ? std::nullopt : std::optional(done.error()), reader.skipped());
   return done;
 }
 

@@ -83,7 +83,7 @@ class Inventory {
   // A sweep as it is decoded; `end_sweep` without an error makes it whole.
   void begin_sweep(const std::string& broker);
   void sweep_topic(const std::string& broker, pulsar::BrokerStatsTopic topic);
-  void end_sweep(const std::string& broker, std::optional<Error> problem, const pulsar::LeftOut& left_out = {});
+  void end_sweep(const std::string& broker, std::optional<Error> problem, const pulsar::SkippedTopics& left_out = {});
 
   // A topic list as it arrives, name by name; `whole` = it came to its end.
   void list_topic(const std::string& topic);

@@ -39,9 +39,9 @@ class RangeScanner {
 
   bool number(std::int64_t& value) {
     const char* end = text_.data() + text_.size();
-    const auto got = std::from_chars(text_.data() + at_, end, value);
-    if (got.ec != std::errc{}) return false;
-    at_ = static_cast<std::size_t>(got.ptr - text_.data());
+    const auto parsed = std::from_chars(text_.data() + at_, end, value);
+    if (parsed.ec != std::errc{}) return false;
+    at_ = static_cast<std::size_t>(parsed.ptr - text_.data());
     return true;
   }
 
@@ -67,11 +67,11 @@ class RangeScanner {
 
 }  // namespace
 
-std::vector<model::AckRange> parse_ack_ranges(std::string_view text, std::size_t most) {
+std::vector<model::AckRange> parse_ack_ranges(std::string_view text, std::size_t limit) {
   std::vector<model::AckRange> ranges;
   RangeScanner scanner(text);
   model::AckRange range;
-  while (ranges.size() < most && scanner.next(range)) ranges.push_back(range);
+  while (ranges.size() < limit && scanner.next(range)) ranges.push_back(range);
   return ranges;
 }
 

@@ -32,44 +32,44 @@ void earliest_connected(BrokerStatsSubscription& self, const Scalar& value) {
 const Shape<BrokerStatsSubscription>& bulk_subscription_shape() {
   using S = BrokerStatsSubscription;
   static const auto consumer = [] {
-    Shape<S> made;
-    made.set<or_blocked>("blockedConsumerOnUnackedMsgs").set<earliest_connected>("connectedSince");
-    return made;
+    Shape<S> fields;
+    fields.set<or_blocked>("blockedConsumerOnUnackedMsgs").set<earliest_connected>("connectedSince");
+    return fields;
   }();
   static const auto shape = [] {
-    Shape<S> made;
-    made.value<&S::type>("type")
+    Shape<S> fields;
+    fields.value<&S::type>("type")
         .each<&S::consumers>("consumers", consumer)
         .value<&S::backlog_entries>("msgBacklog")
         .value<&S::acked_ranges>("totalNonContiguousDeletedMessagesRange")
         .value<&S::unacked_messages>("unackedMessages")
         .set<or_blocked>("blockedSubscriptionOnUnackedMsgs")
         .value<&S::rate_out>("msgRateOut");
-    return made;
+    return fields;
   }();
   return shape;
 }
 
 const Shape<PartialTopic>& bulk_topic_shape() {
-  static const Shape<PartialTopic> nothing;
+  static const Shape<PartialTopic> no_fields;
   static const auto shape = [] {
     using T = PartialTopic;
-    Shape<T> made;
+    Shape<T> fields;
     // If the broker omits a subscription's closing brace, the topic's numeric fields appear inside `subscriptions`.
     // Requiring objects there rejects such a topic.
     constexpr bool kObjectsOnly = true;
-    made.value<&T::storage_bytes>("storageSize")
+    fields.value<&T::storage_bytes>("storageSize")
         .value<&T::backlog_bytes>("backlogSize")
         .value<&T::messages_in>("msgInCount")
         .value<&T::bytes_in>("bytesInCount")
-        .each<&T::listed_publishers>("publishers", nothing)
+        .each<&T::listed_publishers>("publishers", no_fields)
         .value<&T::producer_count>("producerCount")
         .value<&T::rate_in>("msgRateIn")
         .named<&T::subscriptions, &BrokerStatsSubscription::name>("subscriptions", bulk_subscription_shape(),
                                                                   kObjectsOnly)
         .needed()
         .named<&T::replicators, &Replicator::cluster>("replication", replicator_shape(), kObjectsOnly);
-    return made;
+    return fields;
   }();
   return shape;
 }
@@ -96,7 +96,7 @@ Result<BrokerStatsTopic> decode_broker_stats_name(std::string_view raw_name) {
   return topic;
 }
 
-formats::MemberSplitter split_sweep(std::size_t max_topic_bytes, formats::MemberSplitter::Sink sink) {
+formats::MemberSplitter split_broker_stats(std::size_t max_topic_bytes, formats::MemberSplitter::Sink sink) {
   constexpr int kTopicDepth = 4;
   return {kTopicDepth,
           max_topic_bytes,
@@ -106,8 +106,8 @@ formats::MemberSplitter split_sweep(std::size_t max_topic_bytes, formats::Member
 
 formats::MemberSplitter split_loaded_topics(formats::MemberSplitter::Sink sink) {
   constexpr int kTopicDepth = 2;
-  constexpr std::size_t kMostBytes = std::size_t{64} << 10;  // each topic has only a few counters
-  return {kTopicDepth, kMostBytes, std::move(sink), {}};
+  constexpr std::size_t kMaxTopicBytes = std::size_t{64} << 10;  // each topic has only a few counters
+  return {kTopicDepth, kMaxTopicBytes, std::move(sink), {}};
 }
 
 }  // namespace tidemark::pulsar

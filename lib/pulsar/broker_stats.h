@@ -41,7 +41,7 @@ struct BrokerStatsTopic {
 };
 
 // Topics that were malformed or too large in an otherwise complete broker stats response. `names` may be incomplete.
-struct LeftOut {
+struct SkippedTopics {
   std::int64_t count = 0;
   std::vector<std::string> names;
 
@@ -56,7 +56,7 @@ Result<BrokerStatsTopic> decode_broker_stats_name(std::string_view raw_name);
 
 // Returns a splitter that passes each topic to `sink`, with its JSON-escaped name in `path.back()`. After a malformed
 // topic, the splitter resumes at the next topic.
-formats::MemberSplitter split_sweep(std::size_t max_topic_bytes, formats::MemberSplitter::Sink sink);
+formats::MemberSplitter split_broker_stats(std::size_t max_topic_bytes, formats::MemberSplitter::Sink sink);
 // Returns a splitter that passes each topic of GET /admin/v2/broker-stats/bookieops to `sink`.
 formats::MemberSplitter split_loaded_topics(formats::MemberSplitter::Sink sink);
 

@@ -8,64 +8,67 @@ namespace tidemark::pulsar {
 
 namespace {
 
-constexpr std::uint64_t kMostBetween = 64;
+constexpr std::uint64_t kMaxGapFactor = 64;
 constexpr std::uint64_t kLargeTopic = std::uint64_t{8} << 20;
 
-formats::MemberSplitter splitter_of(SweepOf of, std::size_t max_topic_bytes, formats::MemberSplitter::Sink sink) {
-  return of == SweepOf::kNames ? split_loaded_topics(std::move(sink)) : split_sweep(max_topic_bytes, std::move(sink));
+formats::MemberSplitter splitter_of(BrokerStatsContent content, std::size_t max_topic_bytes,
+                                    formats::MemberSplitter::Sink sink) {
+  return content == BrokerStatsContent::kNames ? split_loaded_topics(std::move(sink))
+                                               : split_broker_stats(max_topic_bytes, std::move(sink));
 }
 
 }  // namespace
 
-BrokerStatsReader::BrokerStatsReader(std::size_t max_topic_bytes, Sink sink, RawSink raw, SweepOf of)
-    : of_(of),
-      most_between_(kMostBetween * (of == SweepOf::kNames ? kLargeTopic : std::uint64_t{max_topic_bytes})),
+BrokerStatsReader::BrokerStatsReader(std::size_t max_topic_bytes, Sink sink, RawSink raw, BrokerStatsContent content)
+    : content_(content),
+      max_gap_bytes_(kMaxGapFactor *
+                     (content == BrokerStatsContent::kNames ? kLargeTopic : std::uint64_t{max_topic_bytes})),
       sink_(std::move(sink)),
       raw_(std::move(raw)),
-      splitter_(splitter_of(of, max_topic_bytes, [this](std::span<const std::string> path, std::string_view item) {
-        return take(path, item);
+      splitter_(splitter_of(content, max_topic_bytes, [this](std::span<const std::string> path, std::string_view item) {
+        return ingest(path, item);
       })) {
-  splitter_.on_skipped_item([this](std::span<const std::string> path) { leave_out(path.back()); });
+  splitter_.on_skipped_item([this](std::span<const std::string> path) { note_skipped(path.back()); });
 }
 
 Result<void> BrokerStatsReader::feed(std::string_view chunk) {
   since_topic_ += chunk.size();
   if (auto fed = splitter_.feed(chunk); !fed) return fed;
-  if (since_topic_ <= most_between_) return {};
+  if (since_topic_ <= max_gap_bytes_) return {};
   return Error{Errc::kTooLarge, "no topic found in " + format_bytes(static_cast<std::int64_t>(since_topic_)) +
                                     "; the response is not broker stats"};
 }
 
-Result<void> BrokerStatsReader::take(std::span<const std::string> path, std::string_view item) {
+Result<void> BrokerStatsReader::ingest(std::span<const std::string> path, std::string_view item) {
   since_topic_ = 0;
   // Check the topic name, because the enclosing domain key can be missing after malformed input.
   if (path.back().starts_with("non-persistent://")) return {};
-  auto topic =
-      of_ == SweepOf::kNames ? decode_broker_stats_name(path.back()) : decode_broker_stats_topic(path.back(), item);
+  auto topic = content_ == BrokerStatsContent::kNames ? decode_broker_stats_name(path.back())
+                                                      : decode_broker_stats_topic(path.back(), item);
   if (!topic) {
     ++rejected_;
-    leave_out(path.back());
+    note_skipped(path.back());
     return {};
   }
-  if (raw_ && of_ == SweepOf::kStatistics) raw_(path, item, topic->name);
+  if (raw_ && content_ == BrokerStatsContent::kStatistics) raw_(path, item, topic->name);
   ++topics_;
   sink_(std::move(*topic));
   return {};
 }
 
-void BrokerStatsReader::leave_out(std::string_view raw_name) {
-  constexpr std::size_t kMostNames = 1000;
+void BrokerStatsReader::note_skipped(std::string_view raw_name) {
+  constexpr std::size_t kMaxNames = 1000;
   auto topic = decode_broker_stats_name(raw_name);
-  if (topic && left_out_.size() < kMostNames) left_out_.push_back(std::move(topic->name));
+  if (topic && skipped_names_.size() < kMaxNames) skipped_names_.push_back(std::move(topic->name));
 }
 
 Result<void> BrokerStatsReader::finish() {
   if (auto done = splitter_.finish(); !done) return done;
-  whole_ = true;
+  complete_ = true;
   if (rejected() > 0) {
     auto text = counted(rejected(), "topic was malformed or too large and was skipped",
                         "topics were malformed or too large and were skipped");
-    if (!left_out_.empty()) text += ": " + left_out_.front() + (rejected() > 1 ? " and others" : "");
+    if (!skipped_names_.empty()) text += ": " + skipped_names_.front() + (rejected() > 1 ? " and others" : "");
     return Error{Errc::kMalformed, std::move(text)};
   }
   return {};

@@ -15,7 +15,7 @@
 
 namespace tidemark::pulsar {
 
-enum class SweepOf {
+enum class BrokerStatsContent {
   kStatistics,  // topic statistics from broker-stats/topics
   kNames,       // only topic names, from broker-stats/bookieops
 };
@@ -28,7 +28,8 @@ class BrokerStatsReader {
   using RawSink =
       std::function<void(std::span<const std::string> path, std::string_view object, const std::string& topic)>;
 
-  BrokerStatsReader(std::size_t max_topic_bytes, Sink sink, RawSink raw = {}, SweepOf of = SweepOf::kStatistics);
+  BrokerStatsReader(std::size_t max_topic_bytes, Sink sink, RawSink raw = {},
+                    BrokerStatsContent content = BrokerStatsContent::kStatistics);
 
   BrokerStatsReader(const BrokerStatsReader&) = delete;
   BrokerStatsReader& operator=(const BrokerStatsReader&) = delete;
@@ -41,24 +42,24 @@ class BrokerStatsReader {
   Result<void> finish();
 
   // Returns the skipped topics. Empty unless finish() has reached the end of the response.
-  LeftOut left_out() const { return whole_ ? LeftOut{rejected(), left_out_} : LeftOut{}; }
+  SkippedTopics skipped() const { return complete_ ? SkippedTopics{rejected(), skipped_names_} : SkippedTopics{}; }
 
   std::int64_t topics() const { return topics_; }
   std::int64_t rejected() const { return rejected_ + splitter_.skipped_items(); }
 
  private:
-  Result<void> take(std::span<const std::string> path, std::string_view item);
-  void leave_out(std::string_view raw_name);
+  Result<void> ingest(std::span<const std::string> path, std::string_view item);
+  void note_skipped(std::string_view raw_name);
 
-  SweepOf of_;
-  std::uint64_t most_between_;  // maximum number of bytes between two topics
+  BrokerStatsContent content_;
+  std::uint64_t max_gap_bytes_;  // maximum number of bytes between two topics
   std::uint64_t since_topic_ = 0;
   Sink sink_;
   RawSink raw_;
   std::int64_t topics_ = 0;
   std::int64_t rejected_ = 0;
-  std::vector<std::string> left_out_;
-  bool whole_ = false;
+  std::vector<std::string> skipped_names_;
+  bool complete_ = false;
   formats::MemberSplitter splitter_;
 };
 

@@ -15,9 +15,9 @@ using formats::Shape;
 const Shape<model::Retention>& retention_shape() {
   static const auto shape = [] {
     using R = model::Retention;
-    Shape<R> made;
-    made.value<&R::minutes>("retentionTimeInMinutes").value<&R::megabytes>("retentionSizeInMB");
-    return made;
+    Shape<R> fields;
+    fields.value<&R::minutes>("retentionTimeInMinutes").value<&R::megabytes>("retentionSizeInMB");
+    return fields;
   }();
   return shape;
 }
@@ -39,17 +39,17 @@ struct QuotaMap {
 const Shape<QuotaMap>& quota_shape() {
   static const auto row = [] {
     using Q = QuotaRow;
-    Shape<Q> made;
-    made.value<&Q::bytes>("limitSize")
+    Shape<Q> fields;
+    fields.value<&Q::bytes>("limitSize")
         .value<&Q::bytes_before_2_9>("limit")
         .value<&Q::seconds>("limitTime")
         .value<&Q::policy>("policy");
-    return made;
+    return fields;
   }();
   static const auto shape = [] {
-    Shape<QuotaMap> made;
-    made.object<&QuotaMap::by_size>("destination_storage", row).object<&QuotaMap::by_age>("message_age", row);
-    return made;
+    Shape<QuotaMap> fields;
+    fields.object<&QuotaMap::by_size>("destination_storage", row).object<&QuotaMap::by_age>("message_age", row);
+    return fields;
   }();
   return shape;
 }
@@ -82,9 +82,10 @@ struct Persistence {
 
 const Shape<Persistence>& persistence_shape() {
   static const auto shape = [] {
-    Shape<Persistence> made;
-    made.value<&Persistence::ensemble>("bookkeeperEnsemble").value<&Persistence::write_quorum>("bookkeeperWriteQuorum");
-    return made;
+    Shape<Persistence> fields;
+    fields.value<&Persistence::ensemble>("bookkeeperEnsemble")
+        .value<&Persistence::write_quorum>("bookkeeperWriteQuorum");
+    return fields;
   }();
   return shape;
 }
@@ -97,8 +98,8 @@ struct Policies : model::NamespaceView {
 const Shape<Policies>& policies_shape() {
   static const auto shape = [] {
     using P = Policies;
-    Shape<P> made;
-    made.value<&P::deleted>("deleted")
+    Shape<P> fields;
+    fields.value<&P::deleted>("deleted")
         .object<&P::retention>("retention_policies", retention_shape())
         .value<&P::ttl_seconds>("message_ttl_in_seconds")
         .value<&P::expiration_minutes>("subscription_expiration_time_minutes")
@@ -107,7 +108,7 @@ const Shape<Policies>& policies_shape() {
         .object<&P::persistence>("persistence", persistence_shape())
         .strings<&P::replication_clusters>("replication_clusters")
         .texts<&P::properties>("properties");
-    return made;
+    return fields;
   }();
   return shape;
 }
@@ -144,8 +145,8 @@ void set_number(RuntimeConfiguration& self, const Scalar& value) {
   const auto text = value.as_text();
   if (!text) return;
   std::int64_t number = 0;
-  const auto got = std::from_chars(text->data(), text->data() + text->size(), number);
-  if (got.ec != std::errc{} || got.ptr != text->data() + text->size()) return;
+  const auto parsed = std::from_chars(text->data(), text->data() + text->size(), number);
+  if (parsed.ec != std::errc{} || parsed.ptr != text->data() + text->size()) return;
   self.*Member = Scalar{.kind = Scalar::Kind::kInteger, .integer = number}.as_integer();
 }
 
@@ -153,8 +154,8 @@ void set_number(RuntimeConfiguration& self, const Scalar& value) {
 void set_quota_gigabytes(RuntimeConfiguration& self, const Scalar& value) {
   const auto text = value.as_text().value_or("");
   double number = 0;
-  const auto got = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (got.ec == std::errc{} && got.ptr == text.data() + text.size()) self.quota_gigabytes = number;
+  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (parsed.ec == std::errc{} && parsed.ptr == text.data() + text.size()) self.quota_gigabytes = number;
 }
 
 void set_replicator_prefix(RuntimeConfiguration& self, const Scalar& value) {
@@ -169,8 +170,8 @@ void set_system_cursors(RuntimeConfiguration& self, const Scalar& value) {
 const Shape<RuntimeConfiguration>& configuration_shape() {
   static const auto shape = [] {
     using C = RuntimeConfiguration;
-    Shape<C> made;
-    made.value<&C::cluster>("clusterName")
+    Shape<C> fields;
+    fields.value<&C::cluster>("clusterName")
         .set<set_number<&C::retention_minutes>>("defaultRetentionTimeInMinutes")
         .set<set_number<&C::retention_megabytes>>("defaultRetentionSizeInMB")
         .set<set_number<&C::ttl_seconds>>("ttlDurationDefaultInSeconds")
@@ -194,7 +195,7 @@ const Shape<RuntimeConfiguration>& configuration_shape() {
         .set<set_number<&C::max_ledger_megabytes>>("managedLedgerMaxSizePerLedgerMbytes")
         .set<set_replicator_prefix>("replicatorPrefix")
         .set<set_system_cursors>("additionalSystemCursorNames");
-    return made;
+    return fields;
   }();
   return shape;
 }
@@ -205,9 +206,9 @@ struct Partitions {
 
 const Shape<Partitions>& partitions_shape() {
   static const auto shape = [] {
-    Shape<Partitions> made;
-    made.value<&Partitions::count>("partitions");
-    return made;
+    Shape<Partitions> fields;
+    fields.value<&Partitions::count>("partitions");
+    return fields;
   }();
   return shape;
 }
@@ -222,14 +223,14 @@ struct Bookies {
 
 const Shape<Bookies>& bookies_shape() {
   static const auto bookie = [] {
-    Shape<Bookie> made;
-    made.value<&Bookie::id>("bookieId");
-    return made;
+    Shape<Bookie> fields;
+    fields.value<&Bookie::id>("bookieId");
+    return fields;
   }();
   static const auto shape = [] {
-    Shape<Bookies> made;
-    made.list<&Bookies::list>("bookies", bookie);
-    return made;
+    Shape<Bookies> fields;
+    fields.list<&Bookies::list>("bookies", bookie);
+    return fields;
   }();
   return shape;
 }
@@ -248,14 +249,14 @@ std::string decode_version(std::string_view body) {
 }
 
 bool is_version(std::string_view text) {
-  constexpr std::size_t kLongestVersion = 64;
+  constexpr std::size_t kMaxVersionLength = 64;
   const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
-  const auto belongs = [&](char c) {
+  const auto is_allowed = [&](char c) {
     return is_digit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
            std::string_view(".-_+").find(c) != std::string_view::npos;
   };
-  return !text.empty() && text.size() <= kLongestVersion && is_digit(text.front()) &&
-         std::all_of(text.begin(), text.end(), belongs);
+  return !text.empty() && text.size() <= kMaxVersionLength && is_digit(text.front()) &&
+         std::all_of(text.begin(), text.end(), is_allowed);
 }
 
 Result<model::NamespaceView> decode_policies(std::string_view body) {
@@ -272,15 +273,15 @@ Result<model::NamespaceView> decode_policies(std::string_view body) {
 
 Result<void> decode_topic_policy(Endpoint endpoint, std::string_view body, model::TopicPolicies& policies) {
   const bool none = body.empty() || body == "null";
-  const auto number = [&](std::optional<std::int64_t>& figure) -> Result<void> {
-    figure.reset();
+  const auto number = [&](std::optional<std::int64_t>& field) -> Result<void> {
+    field.reset();
     if (none) return {};
     std::int64_t value = 0;
-    const auto got = std::from_chars(body.data(), body.data() + body.size(), value);
-    if (got.ec != std::errc{} || got.ptr != body.data() + body.size()) {
+    const auto parsed = std::from_chars(body.data(), body.data() + body.size(), value);
+    if (parsed.ec != std::errc{} || parsed.ptr != body.data() + body.size()) {
       return Error{Errc::kMalformed, std::string(name_of(endpoint)) + ": expected an integer"};
     }
-    figure = Scalar{.kind = Scalar::Kind::kInteger, .integer = value}.as_integer();
+    field = Scalar{.kind = Scalar::Kind::kInteger, .integer = value}.as_integer();
     return {};
   };
   if (endpoint == Endpoint::kTopicTtl) return number(policies.ttl_seconds);
@@ -314,10 +315,10 @@ Result<model::BrokerDefaults> decode_runtime_configuration(std::string_view body
 bool is_decoded_setting(std::string_view key) { return configuration_shape().find(key) != nullptr; }
 
 Result<int> decode_partitions(std::string_view body) {
-  constexpr std::int64_t kMost = 1'000'000;
+  constexpr std::int64_t kMaxPartitions = 1'000'000;
   Partitions read;
   if (auto done = read_shape("partitions", body, partitions_shape(), read); done.has_error()) return done.error();
-  if (!read.count || *read.count < 0 || *read.count > kMost) {
+  if (!read.count || *read.count < 0 || *read.count > kMaxPartitions) {
     return Error{Errc::kMalformed, "partitions: the partition count is missing or out of range"};
   }
   return static_cast<int>(*read.count);

@@ -44,17 +44,17 @@ void set_replicated(Cursor& self, const formats::Scalar& value) {
 // The ledger fields that internalStats and internal-info have in common.
 inline formats::Shape<model::Ledger> ledger_shape() {
   using L = model::Ledger;
-  formats::Shape<L> made;
-  made.value<&L::id>("ledgerId").value<&L::entries>("entries").value<&L::bytes>("size");
-  return made;
+  formats::Shape<L> fields;
+  fields.value<&L::id>("ledgerId").value<&L::entries>("entries").value<&L::bytes>("size");
+  return fields;
 }
 
 inline const formats::Shape<Replicator>& replicator_shape() {
   static const auto shape = [] {
     using R = Replicator;
-    formats::Shape<R> made;
-    made.value<&R::connected>("connected").value<&R::backlog_entries>("replicationBacklog");
-    return made;
+    formats::Shape<R> fields;
+    fields.value<&R::connected>("connected").value<&R::backlog_entries>("replicationBacklog");
+    return fields;
   }();
   return shape;
 }

@@ -15,7 +15,7 @@ struct PositionParts {
   std::optional<std::int64_t> ledger;
   std::optional<std::int64_t> entry;
 
-  std::optional<model::Position> whole() const {
+  std::optional<model::Position> position() const {
     return ledger && entry ? std::optional(model::Position{*ledger, *entry}) : std::nullopt;
   }
 };
@@ -25,24 +25,24 @@ struct RangeParts {
   PositionParts to;
 };
 
-struct BuildingCursor : InfoCursor {
+struct PartialCursor : InfoCursor {
   PositionParts stored;
   std::vector<RangeParts> ranges;
 };
 
 struct Partition {};
 
-struct Building : InternalInfo {
-  std::vector<BuildingCursor> read;
+struct PartialInfo : InternalInfo {
+  std::vector<PartialCursor> read;
   std::optional<Partition> partitions;
 };
 
 const Shape<PositionParts>& position_shape() {
   static const auto shape = [] {
     using P = PositionParts;
-    Shape<P> made;
-    made.value<&P::ledger>("ledgerId").value<&P::entry>("entryId");
-    return made;
+    Shape<P> fields;
+    fields.value<&P::ledger>("ledgerId").value<&P::entry>("entryId");
+    return fields;
   }();
   return shape;
 }
@@ -50,43 +50,43 @@ const Shape<PositionParts>& position_shape() {
 const Shape<RangeParts>& range_shape() {
   static const auto shape = [] {
     using R = RangeParts;
-    Shape<R> made;
-    made.object<&R::from>("from", position_shape()).object<&R::to>("to", position_shape());
-    return made;
+    Shape<R> fields;
+    fields.object<&R::from>("from", position_shape()).object<&R::to>("to", position_shape());
+    return fields;
   }();
   return shape;
 }
 
-const Shape<BuildingCursor>& cursor_shape() {
-  using C = BuildingCursor;
+const Shape<PartialCursor>& cursor_shape() {
+  using C = PartialCursor;
   static const auto properties =
       Shape<C>().value<&C::compacted_ledger>("CompactedTopicLedger").set<set_replicated<C>>(kReplicatedProperty);
   static const auto shape = [] {
-    Shape<C> made;
-    made.object<&C::stored>("markDelete", position_shape())
+    Shape<C> fields;
+    fields.object<&C::stored>("markDelete", position_shape())
         .value<&C::cursor_ledger>("cursorsLedgerId")
         .list<&C::ranges>("individualDeletedMessages", range_shape())
         .flat("properties", properties)
         .set<set_iso<&C::created_ms, C>>("creationDate")
         .set<set_iso<&C::modified_ms, C>>("modificationDate");
-    return made;
+    return fields;
   }();
   return shape;
 }
 
-const Shape<Building>& info_shape() {
-  static const Shape<Partition> nothing;
-  static const auto properties = Shape<Building>().value<&Building::shadow_source>("PULSAR.SHADOW_SOURCE");
+const Shape<PartialInfo>& info_shape() {
+  static const Shape<Partition> no_fields;
+  static const auto properties = Shape<PartialInfo>().value<&PartialInfo::shadow_source>("PULSAR.SHADOW_SOURCE");
   static const auto ledger = [] {
     using L = model::Ledger;
-    auto made = ledger_shape();
-    made.set<set_ms<&L::closed_ms, L>>("timestamp").value<&L::offloaded>("isOffloaded");
-    return made;
+    auto fields = ledger_shape();
+    fields.set<set_ms<&L::closed_ms, L>>("timestamp").value<&L::offloaded>("isOffloaded");
+    return fields;
   }();
   static const auto shape = [] {
-    using I = Building;
-    Shape<I> made;
-    made.value<&I::version>("version")
+    using I = PartialInfo;
+    Shape<I> fields;
+    fields.value<&I::version>("version")
         .set<set_iso<&I::created_ms, I>>("creationDate")
         .set<set_iso<&I::modified_ms, I>>("modificationDate")
         .list<&I::ledgers>("ledgers", ledger)
@@ -94,17 +94,17 @@ const Shape<Building>& info_shape() {
         .named<&I::read, &InfoCursor::name>("cursors", cursor_shape())
         .needed()
         .flat("properties", properties)
-        .object<&I::partitions>("partitions", nothing);
-    return made;
+        .object<&I::partitions>("partitions", no_fields);
+    return fields;
   }();
   return shape;
 }
 
-InfoCursor finished(BuildingCursor read) {
-  read.mark_delete = read.stored.whole();
+InfoCursor finished(PartialCursor read) {
+  read.mark_delete = read.stored.position();
   for (const auto& range : read.ranges) {
-    const auto after = range.from.whole();
-    const auto through = range.to.whole();
+    const auto after = range.from.position();
+    const auto through = range.to.position();
     if (!after || !through) continue;
     ++read.acked_ranges;
     if (read.acked.size() < kMaxAckRanges) read.acked.push_back({*after, *through});
@@ -115,7 +115,7 @@ InfoCursor finished(BuildingCursor read) {
 }  // namespace
 
 Result<InternalInfo> decode_internal_info(std::string_view body) {
-  Building info;
+  PartialInfo info;
   const auto done = read_shape("internal-info", body, info_shape(), info);
   if (info.partitions) {
     return Error{Errc::kMalformed, "internal-info: the topic is partitioned; request each partition instead"};

@@ -17,8 +17,8 @@ const Shape<InternalCursor>& internal_cursor_shape() {
   static const auto properties = Shape<InternalCursor>().set<set_replicated<InternalCursor>>(kReplicatedProperty);
   static const auto shape = [] {
     using C = InternalCursor;
-    Shape<C> made;
-    made.set<set_position<&C::mark_delete, C>>("markDeletePosition")
+    Shape<C> fields;
+    fields.set<set_position<&C::mark_delete, C>>("markDeletePosition")
         .set<set_position<&C::read_position, C>>("readPosition")
         .set_in_place<set_acked>("individuallyDeletedMessages")
         .value<&C::acked_ranges>("totalNonContiguousDeletedMessagesRange")
@@ -27,7 +27,7 @@ const Shape<InternalCursor>& internal_cursor_shape() {
         .value<&C::state>("state")
         .flat("properties", properties)
         .set<set_iso<&C::ledger_switched_ms, C>>("lastLedgerSwitchTimestamp");
-    return made;
+    return fields;
   }();
   return shape;
 }
@@ -36,8 +36,8 @@ const Shape<InternalStats>& stats_shape() {
   static const auto ledger = ledger_shape().value<&model::Ledger::offloaded>("offloaded");
   static const auto shape = [] {
     using S = InternalStats;
-    Shape<S> made;
-    made.value<&S::entries_added>("entriesAddedCounter")
+    Shape<S> fields;
+    fields.value<&S::entries_added>("entriesAddedCounter")
         .value<&S::entries>("numberOfEntries")
         .value<&S::total_bytes>("totalSize")
         .value<&S::current_ledger_entries>("currentLedgerEntries")
@@ -52,7 +52,7 @@ const Shape<InternalStats>& stats_shape() {
         .object<&S::compacted_ledger>("compactedLedger", ledger)
         .named<&S::cursors, &InternalCursor::name>("cursors", internal_cursor_shape())
         .needed();
-    return made;
+    return fields;
   }();
   return shape;
 }

@@ -52,7 +52,7 @@ struct InternalStats {
 Result<InternalStats> decode_internal_stats(std::string_view body);
 
 // Parses at most `limit` ranges from an individuallyDeletedMessages string. Malformed ranges are skipped.
-std::vector<model::AckRange> parse_ack_ranges(std::string_view text, std::size_t most);
+std::vector<model::AckRange> parse_ack_ranges(std::string_view text, std::size_t limit);
 
 // Returns the shadow topics of a source topic, which has one cursor "<replicator_prefix>-<shadow topic>" for each.
 std::vector<std::string> shadow_topics(const InternalStats& stats, const std::string& replicator_prefix);

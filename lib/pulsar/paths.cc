@@ -36,7 +36,7 @@ std::vector<std::string_view> split(std::string_view text) {
 }
 
 // Builds "/admin/v2/<kind>/<tenant>/<namespace>", or the V1 path for a three-part namespace.
-std::string of_namespace(std::string_view kind, std::string_view ns) {
+std::string namespace_path(std::string_view kind, std::string_view ns) {
   const auto parts = split(ns);
   std::string path(parts.size() > 2 ? kV1 : kV2);
   path.append("/").append(kind);
@@ -44,18 +44,18 @@ std::string of_namespace(std::string_view kind, std::string_view ns) {
   return path;
 }
 
-std::string of_topic(std::string_view topic, std::string_view kind, std::string_view document) {
+std::string topic_path(std::string_view topic, std::string_view kind, std::string_view resource) {
   const auto name = model::parse_topic(topic);
   if (!name) return {};
   std::string path(kV2);
   path.append("/").append(kind);
   const auto slash = name->ns.find('/');
   for (const auto part : {name->tenant, name->ns.substr(slash + 1), name->local}) path.append("/").append(encode(part));
-  return path.append("/").append(document);
+  return path.append("/").append(resource);
 }
 
-std::string of_topic(std::string_view topic, std::string_view document) {
-  return of_topic(topic, topic.starts_with("non-") ? "non-persistent" : "persistent", document);
+std::string topic_path(std::string_view topic, std::string_view resource) {
+  return topic_path(topic, topic.starts_with("non-") ? "non-persistent" : "persistent", resource);
 }
 
 using Parts = std::vector<std::string_view>;
@@ -81,13 +81,13 @@ constexpr std::array<std::pair<Endpoint, std::string_view>, 4> kTopicPolicies{{
     {Endpoint::kTopicCompaction, "compactionThreshold"},
 }};
 
-std::optional<Endpoint> topic_document(std::string_view name) {
+std::optional<Endpoint> topic_endpoint(std::string_view name) {
   if (name == "stats") return Endpoint::kStats;
   if (name == "internalStats") return Endpoint::kInternalStats;
   if (name == "internal-info") return Endpoint::kInternalInfo;
   if (name == "partitions") return Endpoint::kPartitions;
-  for (const auto& [endpoint, document] : kTopicPolicies) {
-    if (name == document) return endpoint;
+  for (const auto& [endpoint, resource] : kTopicPolicies) {
+    if (name == resource) return endpoint;
   }
   return std::nullopt;
 }
@@ -101,12 +101,12 @@ Route parse_domain(const Parts& parts, std::size_t ns_parts) {
     return in_namespace(Endpoint::kPartitionedTopics, parts, ns_end);
   }
   if (parts.size() < ns_end + 2) return {};
-  const auto document = topic_document(parts.back());
-  if (!document) return {};
+  const auto resource = topic_endpoint(parts.back());
+  if (!resource) return {};
   const std::string topic = std::string(parts[0]) + "://" + join(parts, 1, parts.size() - 1);
   const auto name = model::parse_topic(topic);
   if (!name) return {};
-  return {*document, std::string(name->tenant), std::string(name->ns), topic};
+  return {*resource, std::string(name->tenant), std::string(name->ns), topic};
 }
 
 Route parse_brokers(const Parts& parts) {
@@ -117,9 +117,9 @@ Route parse_brokers(const Parts& parts) {
   if (parts.size() != 2) return {};
   if (parts[1] == "version") return {Endpoint::kVersion, {}, {}, {}};
   // These paths under /brokers are separate endpoints, not cluster names.
-  constexpr std::array<std::string_view, 6> kElsewhere = {
+  constexpr std::array<std::string_view, 6> kOtherEndpoints = {
       "health", "ready", "leaderBroker", "configuration", "internal-configuration", "backlog-quota-check"};
-  if (std::find(kElsewhere.begin(), kElsewhere.end(), parts[1]) != kElsewhere.end()) return {};
+  if (std::find(kOtherEndpoints.begin(), kOtherEndpoints.end(), parts[1]) != kOtherEndpoints.end()) return {};
   return {Endpoint::kBrokers, {}, {}, {}};
 }
 
@@ -247,28 +247,28 @@ std::string version_path() { return "/admin/v2/brokers/version"; }
 std::string runtime_configuration_path() { return "/admin/v2/brokers/configuration/runtime"; }
 std::string tenants_path() { return "/admin/v2/tenants"; }
 std::string namespaces_path(std::string_view tenant) { return "/admin/v2/namespaces/" + encode(tenant); }
-std::string policies_path(std::string_view ns) { return of_namespace("namespaces", ns); }
-std::string topics_path(std::string_view ns) { return of_namespace("persistent", ns) + "?includeSystemTopic=true"; }
+std::string policies_path(std::string_view ns) { return namespace_path("namespaces", ns); }
+std::string topics_path(std::string_view ns) { return namespace_path("persistent", ns) + "?includeSystemTopic=true"; }
 std::string partitioned_topics_path(std::string_view ns) {
-  return of_namespace("persistent", ns) + "/partitioned?includeSystemTopic=true";
+  return namespace_path("persistent", ns) + "/partitioned?includeSystemTopic=true";
 }
 std::string broker_stats_path() { return "/admin/v2/broker-stats/topics"; }
 std::string loaded_topics_path() { return "/admin/v2/broker-stats/bookieops"; }
-std::string stats_path(std::string_view topic) { return of_topic(topic, "stats"); }
+std::string stats_path(std::string_view topic) { return topic_path(topic, "stats"); }
 std::string stats_with_earliest_path(std::string_view topic) {
-  return of_topic(topic, "stats").append("?").append(kEarliest);
+  return topic_path(topic, "stats").append("?").append(kEarliest);
 }
-bool asks_for_earliest(std::string_view path) { return path.find(kEarliest) != std::string_view::npos; }
-std::string internal_stats_path(std::string_view topic) { return of_topic(topic, "internalStats"); }
-std::string internal_info_path(std::string_view topic) { return of_topic(topic, "internal-info"); }
-std::string partitions_path(std::string_view topic) { return of_topic(topic, "partitions"); }
+bool requests_earliest_time(std::string_view path) { return path.find(kEarliest) != std::string_view::npos; }
+std::string internal_stats_path(std::string_view topic) { return topic_path(topic, "internalStats"); }
+std::string internal_info_path(std::string_view topic) { return topic_path(topic, "internal-info"); }
+std::string partitions_path(std::string_view topic) { return topic_path(topic, "partitions"); }
 std::string topic_policy_path(std::string_view topic, Endpoint policy) {
-  for (const auto& [endpoint, document] : kTopicPolicies) {
-    if (policy == endpoint) return of_topic(topic, document);
+  for (const auto& [endpoint, resource] : kTopicPolicies) {
+    if (policy == endpoint) return topic_path(topic, resource);
   }
   return {};
 }
-std::string schema_metadata_path(std::string_view topic) { return of_topic(topic, "schemas", "metadata"); }
+std::string schema_metadata_path(std::string_view topic) { return topic_path(topic, "schemas", "metadata"); }
 std::string bookies_path() { return "/admin/v2/bookies/all"; }
 std::string bookie_metrics_path() { return "/metrics"; }
 std::string bookie_configuration_path() { return "/api/v1/config/server_config"; }
@@ -282,12 +282,12 @@ std::optional<int> page_of(std::string_view path) {
   if (at == std::string_view::npos || at == 0 || (path[at - 1] != '?' && path[at - 1] != '&')) return std::nullopt;
   const auto text = path.substr(at + kPage.size());
   int page = 0;
-  const auto got = std::from_chars(text.data(), text.data() + text.size(), page);
-  return got.ec == std::errc{} ? std::optional(page) : std::nullopt;
+  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), page);
+  return parsed.ec == std::errc{} ? std::optional(page) : std::nullopt;
 }
 std::string bookies_registered_path(bool read_only) {
   return std::string(kRegistered) + (read_only ? "?type=ro" : "?type=rw");
 }
-bool asks_for_read_only(std::string_view registered_path) { return registered_path.ends_with("?type=ro"); }
+bool requests_read_only(std::string_view registered_path) { return registered_path.ends_with("?type=ro"); }
 
 }  // namespace tidemark::pulsar

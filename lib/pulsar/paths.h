@@ -69,7 +69,7 @@ std::string loaded_topics_path();
 std::string stats_path(std::string_view topic);
 // Path of topic stats with getEarliestTimeInBacklog=true (Pulsar 2.10+). The broker reads one entry per subscription.
 std::string stats_with_earliest_path(std::string_view topic);
-bool asks_for_earliest(std::string_view path);
+bool requests_earliest_time(std::string_view path);
 std::string internal_stats_path(std::string_view topic);
 std::string internal_info_path(std::string_view topic);
 std::string partitions_path(std::string_view topic);  // this request does not auto-create the topic
@@ -86,6 +86,6 @@ std::string ledger_list_path();
 std::string ledger_list_path(int page);
 std::optional<int> page_of(std::string_view path);
 std::string bookies_registered_path(bool read_only);  // lists either the read-only or the writable bookies
-bool asks_for_read_only(std::string_view registered_path);
+bool requests_read_only(std::string_view registered_path);
 
 }  // namespace tidemark::pulsar

@@ -28,8 +28,8 @@ Result<std::vector<std::int64_t>> decode_schema_metadata(std::string_view body) 
   if (auto done = formats::read_shape("schema metadata", body, shape, schema); done.has_error()) return done.error();
   std::vector<std::int64_t> ledgers;
   schema.index.push_back(schema.info);
-  for (const auto& one : schema.index) {
-    if (one.ledger) ledgers.push_back(*one.ledger);
+  for (const auto& version : schema.index) {
+    if (version.ledger) ledgers.push_back(*version.ledger);
   }
   return ledgers;
 }

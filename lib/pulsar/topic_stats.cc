@@ -11,13 +11,13 @@ using formats::Shape;
 const Shape<StatsConsumer>& consumer_shape() {
   static const auto shape = [] {
     using C = StatsConsumer;
-    Shape<C> made;
-    made.value<&C::name>("consumerName")
+    Shape<C> fields;
+    fields.value<&C::name>("consumerName")
         .value<&C::available_permits>("availablePermits")
         .value<&C::unacked_messages>("unackedMessages")
         .value<&C::blocked>("blockedConsumerOnUnackedMsgs")
         .set<set_iso<&C::connected_ms, C>>("connectedSince");
-    return made;
+    return fields;
   }();
   return shape;
 }
@@ -31,8 +31,8 @@ void set_backlog_bytes(StatsSubscription& self, const Scalar& value) {
 const Shape<StatsSubscription>& subscription_shape() {
   static const auto shape = [] {
     using S = StatsSubscription;
-    Shape<S> made;
-    made.value<&S::durable>("durable")
+    Shape<S> fields;
+    fields.value<&S::durable>("durable")
         .value<&S::durable>("isDurable")
         .value<&S::replicated>("replicated")
         .value<&S::replicated>("isReplicated")
@@ -52,7 +52,7 @@ const Shape<StatsSubscription>& subscription_shape() {
         .set<set_ms<&S::earliest_publish_ms, S>>("earliestMsgPublishTimeInBacklog")
         .value<&S::expired_total>("totalMsgExpired")
         .texts<&S::properties>("subscriptionProperties");
-    return made;
+    return fields;
   }();
   return shape;
 }
@@ -68,8 +68,8 @@ const Shape<TopicStats>& topic_shape() {
   static const auto publisher = Shape<TopicStats>().set<classify_producer>("producerName");
   static const auto shape = [] {
     using T = TopicStats;
-    Shape<T> made;
-    made.value<&T::storage_bytes>("storageSize")
+    Shape<T> fields;
+    fields.value<&T::storage_bytes>("storageSize")
         .value<&T::backlog_bytes>("backlogSize")
         .value<&T::messages_in>("msgInCounter")
         .value<&T::bytes_in>("bytesInCounter")
@@ -82,7 +82,7 @@ const Shape<TopicStats>& topic_shape() {
         .named<&T::subscriptions, &StatsSubscription::name>("subscriptions", subscription_shape())
         .needed()
         .named<&T::replicators, &Replicator::cluster>("replication", replicator_shape());
-    return made;
+    return fields;
   }();
   return shape;
 }

@@ -13,7 +13,7 @@
 #include "recording/anonymous_json.h"
 #include "recording/anonymous_ledgers.h"
 
-namespace tidemark::inventory {
+namespace tidemark::recording {
 namespace {
 
 using pulsar::Endpoint;
@@ -134,7 +134,7 @@ std::string Anonymizer::path(std::string_view path) {
     case Endpoint::kBookieInfo:
       return pulsar::bookie_info_path();
     case Endpoint::kBookiesRegistered:
-      return pulsar::bookies_registered_path(pulsar::asks_for_read_only(path));
+      return pulsar::bookies_registered_path(pulsar::requests_read_only(path));
     case Endpoint::kOther:
       break;
   }
@@ -147,11 +147,11 @@ std::string Anonymizer::body(const model::Exchange& exchange) {
   if (endpoint == Endpoint::kBookieMetrics) return json_string(anonymous_metrics(exchange.body, names_));
   if (endpoint == Endpoint::kLedgerList) return anonymous_ledgers(exchange.body, names_);
   if (endpoint == Endpoint::kVersion) return json_string(anonymous_version(pulsar::decode_version(exchange.body)));
-  const auto made = anonymous_json(endpoint, exchange.body, names_);
-  return made.whole ? made.text : json_string(made.text);
+  const auto result = anonymous_json(endpoint, exchange.body, names_);
+  return result.valid ? result.text : json_string(result.text);
 }
 
-std::string Anonymizer::sweep_key(std::size_t depth, std::string_view raw) {
+std::string Anonymizer::broker_stats_key(std::size_t depth, std::string_view raw) {
   switch (depth) {
     case 0:
       return names_.replace(NameKind::kNamespace, raw_text(raw));
@@ -164,9 +164,9 @@ std::string Anonymizer::sweep_key(std::size_t depth, std::string_view raw) {
   }
 }
 
-std::string Anonymizer::sweep_topic(std::string_view object) {
+std::string Anonymizer::broker_stats_topic(std::string_view object) {
   // Broker stats and topic stats use the same field names for a topic.
   return anonymous_json(Endpoint::kStats, object, names_).text;
 }
 
-}  // namespace tidemark::inventory
+}  // namespace tidemark::recording

@@ -9,7 +9,7 @@
 #include "pulsar/paths.h"
 #include "recording/anonymous_names.h"
 
-namespace tidemark::inventory {
+namespace tidemark::recording {
 
 class Anonymizer {
  public:
@@ -24,8 +24,8 @@ class Anonymizer {
   std::string body(const model::Exchange& exchange);
 
   // Anonymize streamed broker stats: a JSON-escaped key at nesting level `depth`, and the object of one topic.
-  std::string sweep_key(std::size_t depth, std::string_view raw);
-  std::string sweep_topic(std::string_view object);
+  std::string broker_stats_key(std::size_t depth, std::string_view raw);
+  std::string broker_stats_topic(std::string_view object);
 
  private:
   AnonymousNames names_;
@@ -37,4 +37,4 @@ std::string anonymous_version(std::string_view version);
 // Keeps only the BookKeeper metrics of a metrics page, and drops labels that could contain names.
 std::string anonymous_metrics(std::string_view text, AnonymousNames& names);
 
-}  // namespace tidemark::inventory
+}  // namespace tidemark::recording

@@ -9,7 +9,7 @@
 #include "recording/anonymous_members.h"
 #include "recording/scrub.h"
 
-namespace tidemark::inventory {
+namespace tidemark::recording {
 namespace {
 
 using pulsar::Endpoint;
@@ -34,14 +34,14 @@ std::optional<NameKind> kind_of_keys(Shape shape) {
   }
 }
 
-Use use_of_key(Shape shape, std::string_view key) {
+FieldRule rule_for_key(Shape shape, std::string_view key) {
   switch (shape) {
     case Shape::kMembers:
-      return use_of_member(key);
+      return rule_for_field(key);
     case Shape::kProperties:
-      return use_of_property(key);
+      return rule_for_property(key);
     case Shape::kConfiguration:
-      return use_of_setting(key);
+      return rule_for_setting(key);
     case Shape::kNamespaces:
       return map_of(Shape::kBundles);
     case Shape::kBundles:
@@ -53,7 +53,7 @@ Use use_of_key(Shape shape, std::string_view key) {
   }
 }
 
-Use use_of_document(Endpoint endpoint) {
+FieldRule rule_for_response(Endpoint endpoint) {
   switch (endpoint) {
     case Endpoint::kClusters:
       return named(NameKind::kCluster);
@@ -98,17 +98,17 @@ Use use_of_document(Endpoint endpoint) {
 }
 
 // True if the whole text is a number or a boolean. An IP address does not qualify.
-bool is_figure(std::string_view text) {
+bool is_number_or_boolean(std::string_view text) {
   double number = 0;
-  const auto got = std::from_chars(text.data(), text.data() + text.size(), number);
-  return text == "true" || text == "false" || (got.ec == std::errc{} && got.ptr == text.data() + text.size());
+  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
+  return text == "true" || text == "false" || (parsed.ec == std::errc{} && parsed.ptr == text.data() + text.size());
 }
 
 class Renamer final : public formats::SaxHandler {
  public:
-  Renamer(Use document, AnonymousNames& names) : names_(names), use_(document) {}
+  Renamer(FieldRule root, AnonymousNames& names) : names_(names), rule_(root) {}
 
-  std::string take() { return writer_.take(); }
+  std::string release() { return writer_.take(); }
 
   bool start_object() override { return open(false); }
   bool start_array() override { return open(true); }
@@ -117,9 +117,9 @@ class Renamer final : public formats::SaxHandler {
 
   bool key(std::string_view name) override {
     if (hidden_ > 0) return true;
-    const auto shape = levels_.back().use.shape;
+    const auto shape = levels_.back().rule.shape;
     const auto kind = kind_of_keys(shape);
-    use_ = use_of_key(shape, name);
+    rule_ = rule_for_key(shape, name);
     key_ = kind ? names_.replace(*kind, name) : std::string(name);
     return true;
   }
@@ -128,16 +128,16 @@ class Renamer final : public formats::SaxHandler {
   bool boolean(bool v) override { return put(v); }
   bool null() override { return put(nullptr); }
   bool text(std::string_view v) override {
-    switch (use_.texts) {
-      case Texts::kCopy:
+    switch (rule_.strings) {
+      case StringAction::kCopy:
         return put(v);
-      case Texts::kCopyFigures:
-        return !is_figure(v) || put(v);
-      case Texts::kFlag:
+      case StringAction::kCopyNumbers:
+        return !is_number_or_boolean(v) || put(v);
+      case StringAction::kFlag:
         return put(v == "false" ? v : "true");
-      case Texts::kReplace:
-        return !is_shown() || put(names_.replace(use_.kind, v));
-      case Texts::kLeaveOut:
+      case StringAction::kReplace:
+        return !is_shown() || put(names_.replace(rule_.kind, v));
+      case StringAction::kOmit:
         break;
     }
     return true;
@@ -146,10 +146,10 @@ class Renamer final : public formats::SaxHandler {
  private:
   struct Level {
     bool array = false;
-    Use use;
+    FieldRule rule;
   };
 
-  bool is_shown() const { return hidden_ == 0 && use_.kept; }
+  bool is_shown() const { return hidden_ == 0 && rule_.kept; }
 
   void write_key() {
     if (!levels_.empty() && !levels_.back().array) writer_.key(key_);
@@ -158,7 +158,7 @@ class Renamer final : public formats::SaxHandler {
   bool open(bool array) {
     if (!is_shown()) return ++hidden_, true;
     write_key();
-    levels_.push_back({array, use_});
+    levels_.push_back({array, rule_});
     array ? writer_.begin_array() : writer_.begin_object();
     return true;
   }
@@ -167,7 +167,7 @@ class Renamer final : public formats::SaxHandler {
     if (hidden_ > 0) return --hidden_, true;
     levels_.back().array ? writer_.end_array() : writer_.end_object();
     levels_.pop_back();
-    if (!levels_.empty()) use_ = levels_.back().use;  // restore the rule for the next array element
+    if (!levels_.empty()) rule_ = levels_.back().rule;  // restore the rule for the next array element
     return true;
   }
 
@@ -183,7 +183,7 @@ class Renamer final : public formats::SaxHandler {
   formats::JsonWriter writer_;
   std::vector<Level> levels_;  // open objects and arrays that are being copied
   std::string key_;            // key of the next value
-  Use use_;                    // rule for the next value
+  FieldRule rule_;             // rule for the next value
   int hidden_ = 0;             // nesting depth inside an omitted object or array
 };
 
@@ -196,14 +196,14 @@ bool is_bundle(std::string_view key) {
 bool is_domain(std::string_view key) { return key == "persistent" || key == "non-persistent"; }
 
 AnonymousJson anonymous_json(Endpoint endpoint, std::string_view json, AnonymousNames& names) {
-  Renamer renamer(use_of_document(endpoint), names);
+  Renamer renamer(rule_for_response(endpoint), names);
   const auto done = formats::read_json(pulsar::name_of(endpoint), json, renamer);
-  AnonymousJson made{renamer.take(), done.has_value()};
+  AnonymousJson result{renamer.release(), done.has_value()};
   // scrub() cannot filter a malformed configuration, so it may still contain secrets.
-  if (!made.whole && is_configuration(endpoint)) made.text.clear();
+  if (!result.valid && is_configuration(endpoint)) result.text.clear();
   // Malformed input must produce malformed output, even if the error was in an omitted field.
-  if (!made.whole && (made.text.empty() || done.error().code() != Errc::kTruncated)) made.text += "damaged";
-  return made;
+  if (!result.valid && (result.text.empty() || done.error().code() != Errc::kTruncated)) result.text += "damaged";
+  return result;
 }
 
-}  // namespace tidemark::inventory
+}  // namespace tidemark::recording

@@ -8,11 +8,11 @@
 #include "pulsar/paths.h"
 #include "recording/anonymous_names.h"
 
-namespace tidemark::inventory {
+namespace tidemark::recording {
 
 struct AnonymousJson {
   std::string text;
-  bool whole = true;  // false if the input is malformed; `text` is then malformed too
+  bool valid = true;  // false if the input is malformed; `text` is then malformed too
 };
 
 AnonymousJson anonymous_json(pulsar::Endpoint endpoint, std::string_view json, AnonymousNames& names);
@@ -21,4 +21,4 @@ AnonymousJson anonymous_json(pulsar::Endpoint endpoint, std::string_view json, A
 bool is_bundle(std::string_view key);
 bool is_domain(std::string_view key);
 
-}  // namespace tidemark::inventory
+}  // namespace tidemark::recording

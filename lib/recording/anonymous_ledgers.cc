@@ -5,7 +5,7 @@
 #include "formats/text/base64.h"
 #include "model/names.h"
 
-namespace tidemark::inventory {
+namespace tidemark::recording {
 namespace {
 
 using formats::JsonWriter;
@@ -75,4 +75,4 @@ std::string anonymous_ledgers(std::string_view json, AnonymousNames& names) {
   return writer.take();
 }
 
-}  // namespace tidemark::inventory
+}  // namespace tidemark::recording

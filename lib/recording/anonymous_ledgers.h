@@ -6,9 +6,9 @@
 
 #include "recording/anonymous_names.h"
 
-namespace tidemark::inventory {
+namespace tidemark::recording {
 
 // Returns the anonymized list, or the JSON string "damaged" if the input is malformed.
 std::string anonymous_ledgers(std::string_view json, AnonymousNames& names);
 
-}  // namespace tidemark::inventory
+}  // namespace tidemark::recording

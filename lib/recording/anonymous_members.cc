@@ -5,11 +5,11 @@
 #include <set>
 #include <utility>
 
-namespace tidemark::inventory {
+namespace tidemark::recording {
 namespace {
 
 // Fields whose string values or object keys are names that must be replaced.
-constexpr std::array<std::pair<std::string_view, Use>, 14> kNamed{{
+constexpr std::array<std::pair<std::string_view, FieldRule>, 14> kNamed{{
     {"activeConsumerName", named(NameKind::kConsumer)},
     {"allowed_clusters", named(NameKind::kCluster)},
     {"bookieId", named(NameKind::kHost)},
@@ -85,29 +85,29 @@ std::set<std::string_view> words_of(std::string_view text) {
 
 }  // namespace
 
-Use use_of_member(std::string_view name) {
+FieldRule rule_for_field(std::string_view name) {
   const auto* at = std::ranges::find(kNamed, name, [](const auto& entry) { return entry.first; });
   if (at != kNamed.end()) return at->second;
   static const auto copied = words_of(kCopied);
-  return copied.contains(name) ? kAsItIs : kDropped;
+  return copied.contains(name) ? kUnchanged : kDropped;
 }
 
 // Users choose property keys, so only the properties that Tidemark reads are kept.
-Use use_of_property(std::string_view name) {
+FieldRule rule_for_property(std::string_view name) {
   if (name == "owner") return named(NameKind::kOwner);
-  if (name == "tidemark.keep") return {true, Shape::kMembers, Texts::kFlag, {}};  // the value may be free text
+  if (name == "tidemark.keep") return {true, Shape::kMembers, StringAction::kFlag, {}};  // the value may be free text
   if (name == "PULSAR.SHADOW_SOURCE") return named(NameKind::kShadowTopic);
   return name == "CompactedTopicLedger" || name == "pulsar.replicated.subscription" ? map_of(Shape::kMembers)
                                                                                     : kDropped;
 }
 
 // scrub() has already removed the settings that Tidemark does not read.
-Use use_of_setting(std::string_view name) {
+FieldRule rule_for_setting(std::string_view name) {
   if (name == "clusterName") return named(NameKind::kCluster);
-  if (name == "backlogQuotaDefaultRetentionPolicy" || name == "isForceGCAllowWhenNoSpace") return kAsItIs;
+  if (name == "backlogQuotaDefaultRetentionPolicy" || name == "isForceGCAllowWhenNoSpace") return kUnchanged;
   if (name == "replicatorPrefix") return named(NameKind::kReplicatorPrefix);
   if (name == "additionalSystemCursorNames") return named(NameKind::kCursorSet);
-  return {true, Shape::kMembers, Texts::kCopyFigures, {}};
+  return {true, Shape::kMembers, StringAction::kCopyNumbers, {}};
 }
 
-}  // namespace tidemark::inventory
+}  // namespace tidemark::recording

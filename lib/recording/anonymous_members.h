@@ -5,7 +5,7 @@
 
 #include "recording/anonymous_names.h"
 
-namespace tidemark::inventory {
+namespace tidemark::recording {
 
 // The meaning of the keys of a JSON object.
 enum class Shape {
@@ -22,24 +22,26 @@ enum class Shape {
   kHosts,
 };
 
-enum class Texts { kLeaveOut, kCopy, kCopyFigures, kFlag, kReplace };
+enum class StringAction { kOmit, kCopy, kCopyNumbers, kFlag, kReplace };
 
 // How to anonymize a JSON value. `shape` applies to objects; `strings` and `kind` apply to strings.
-struct Use {
+struct FieldRule {
   bool kept = false;
   Shape shape = Shape::kMembers;
-  Texts texts = Texts::kLeaveOut;
+  StringAction strings = StringAction::kOmit;
   NameKind kind = NameKind::kCursor;
 };
 
-inline constexpr Use kDropped{};
-inline constexpr Use kAsItIs{true, Shape::kMembers, Texts::kCopy, {}};
+inline constexpr FieldRule kDropped{};
+inline constexpr FieldRule kUnchanged{true, Shape::kMembers, StringAction::kCopy, {}};
 
-constexpr Use map_of(Shape shape) { return {true, shape, Texts::kLeaveOut, {}}; }
-constexpr Use named(NameKind kind, Shape shape = Shape::kMembers) { return {true, shape, Texts::kReplace, kind}; }
+constexpr FieldRule map_of(Shape shape) { return {true, shape, StringAction::kOmit, {}}; }
+constexpr FieldRule named(NameKind kind, Shape shape = Shape::kMembers) {
+  return {true, shape, StringAction::kReplace, kind};
+}
 
-Use use_of_member(std::string_view name);
-Use use_of_property(std::string_view name);
-Use use_of_setting(std::string_view name);
+FieldRule rule_for_field(std::string_view name);
+FieldRule rule_for_property(std::string_view name);
+FieldRule rule_for_setting(std::string_view name);
 
-}  // namespace tidemark::inventory
+}  // namespace tidemark::recording

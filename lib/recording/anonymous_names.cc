@@ -6,28 +6,28 @@
 
 #include "model/names.h"
 
-namespace tidemark::inventory {
+namespace tidemark::recording {
 namespace {
 
 // Names defined by Pulsar. Detection depends on them, so they are not replaced.
-constexpr std::array<std::string_view, 14> kPulsars{"pulsar",
-                                                    "system",
-                                                    "sla-monitor",
-                                                    "healthcheck",
-                                                    "transaction_coordinator_assign",
-                                                    "__change_events",
-                                                    "__transaction_buffer_snapshot",
-                                                    "__transaction_buffer_snapshot_segments",
-                                                    "__transaction_buffer_snapshot_indexes",
-                                                    "__compaction",
-                                                    "pulsar.dedup",
-                                                    "__pending_ack_state",
-                                                    "transaction.subscription",
-                                                    "transaction-buffer-sub"};
+constexpr std::array<std::string_view, 14> kReservedNames{"pulsar",
+                                                          "system",
+                                                          "sla-monitor",
+                                                          "healthcheck",
+                                                          "transaction_coordinator_assign",
+                                                          "__change_events",
+                                                          "__transaction_buffer_snapshot",
+                                                          "__transaction_buffer_snapshot_segments",
+                                                          "__transaction_buffer_snapshot_indexes",
+                                                          "__compaction",
+                                                          "pulsar.dedup",
+                                                          "__pending_ack_state",
+                                                          "transaction.subscription",
+                                                          "transaction-buffer-sub"};
 constexpr std::string_view kPendingAck = "__transaction_pending_ack";
 constexpr std::string_view kReplicatorPrefix = "pulsar.repl";
 
-bool is_pulsars(std::string_view name) { return std::ranges::find(kPulsars, name) != kPulsars.end(); }
+bool is_reserved(std::string_view name) { return std::ranges::find(kReservedNames, name) != kReservedNames.end(); }
 
 bool is_number(std::string_view text) {
   return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
@@ -52,26 +52,26 @@ std::string encode_cursor_name(std::string_view name) {
 
 }  // namespace
 
-std::string AnonymousNames::one(std::string_view word, std::string_view name) {
-  if (name.empty() || is_pulsars(name)) return std::string(name);
+std::string AnonymousNames::numbered(std::string_view prefix, std::string_view name) {
+  if (name.empty() || is_reserved(name)) return std::string(name);
   if (const auto at = known_.find(name); at != known_.end()) return at->second;
-  auto replacement = std::string(word) + "-" + std::to_string(++counts_[std::string(word)]);
+  auto replacement = std::string(prefix) + "-" + std::to_string(++counts_[std::string(prefix)]);
   return known_.emplace(name, std::move(replacement)).first->second;
 }
 
 // Replaces each slash-separated segment of `name`.
-std::string AnonymousNames::each(std::string_view first_word, std::string_view word, std::string_view name) {
+std::string AnonymousNames::segments(std::string_view first_prefix, std::string_view prefix, std::string_view name) {
   std::string out;
-  auto now = first_word;
+  auto current_prefix = first_prefix;
   while (true) {
     const auto slash = name.find('/');
     const auto part = name.substr(0, slash);
     // The name of a heartbeat namespace contains a broker address.
-    out += part.find(':') == std::string_view::npos ? one(now, part) : host(part);
+    out += part.find(':') == std::string_view::npos ? numbered(current_prefix, part) : host(part);
     if (slash == std::string_view::npos) return out;
     out += '/';
     name.remove_prefix(slash + 1);
-    now = word;
+    current_prefix = prefix;
   }
 }
 
@@ -82,16 +82,16 @@ std::string AnonymousNames::host(std::string_view name) {
   const auto colon = name.rfind(':');
   const bool has_port = colon != std::string_view::npos && colon > 0 && is_number(name.substr(colon + 1)) &&
                         (name.find(':') == colon || name[colon - 1] == ']');
-  if (!has_port) return one("host", name);
-  return one("host", name.substr(0, colon)) + std::string(name.substr(colon));
+  if (!has_port) return numbered("host", name);
+  return numbered("host", name.substr(0, colon)) + std::string(name.substr(colon));
 }
 
 // Replaces the local part of a topic name. Keeps the affixes that mark partitions, dead-letter and system topics.
 std::string AnonymousNames::local_part(std::string_view name) {
   if (const auto slash = name.find('/'); slash != std::string_view::npos) {
     const auto first = name.substr(0, slash);
-    const auto made = first.find(':') == std::string_view::npos ? local_part(first) : host(first);
-    return made + "/" + local_part(name.substr(slash + 1));
+    const auto result = first.find(':') == std::string_view::npos ? local_part(first) : host(first);
+    return result + "/" + local_part(name.substr(slash + 1));
   }
   constexpr std::string_view kPartition = "-partition-";
   const auto partition = name.rfind(kPartition);
@@ -103,27 +103,27 @@ std::string AnonymousNames::local_part(std::string_view name) {
   }
   if (name.size() > kPendingAck.size() && name.ends_with(kPendingAck)) {
     name.remove_suffix(kPendingAck.size());
-    return one("topic", name) + std::string(kPendingAck);
+    return numbered("topic", name) + std::string(kPendingAck);
   }
-  if (is_pulsars(name)) return std::string(name);
-  if (name.starts_with("__")) return "__" + one("topic", name.substr(2));
-  return one("topic", name);
+  if (is_reserved(name)) return std::string(name);
+  if (name.starts_with("__")) return "__" + numbered("topic", name.substr(2));
+  return numbered("topic", name);
 }
 
 std::string AnonymousNames::topic(std::string_view name) {
   const auto parsed = model::parse_topic(name);
-  if (!parsed) return one("topic", name);
+  if (!parsed) return numbered("topic", name);
   const auto domain = name.substr(0, name.find("://") + 3);
   // Two statements ensure that the namespace is numbered before the topic.
-  auto made = std::string(domain) + each("tenant", "namespace", parsed->ns) + "/";
-  return made += local_part(parsed->local);
+  auto result = std::string(domain) + segments("tenant", "namespace", parsed->ns) + "/";
+  return result += local_part(parsed->local);
 }
 
 std::string AnonymousNames::cursor(std::string_view name) {
-  if (is_pulsars(name)) return std::string(name);
+  if (is_reserved(name)) return std::string(name);
   if (name.starts_with(replicator_prefix_)) {
     const auto remote = name.substr(replicator_prefix_.size());
-    if (remote.starts_with('.')) return std::string(kReplicatorPrefix) + "." + one("cluster", remote.substr(1));
+    if (remote.starts_with('.')) return std::string(kReplicatorPrefix) + "." + numbered("cluster", remote.substr(1));
     if (remote.starts_with('-')) {
       // The cursor of a shadow replicator contains the shadow topic's name, which may be URL-encoded.
       const auto shadow = model::decode_cursor_name(remote.substr(1));
@@ -136,12 +136,12 @@ std::string AnonymousNames::cursor(std::string_view name) {
     return std::string(front) + reader_digits(name.substr(front.size()));
   }
   if (model::parse_topic(name)) return topic(name);
-  return each("sub", "sub", name);
+  return segments("sub", "sub", name);
 }
 
 // Keeps the parts of a producer name that identify shadow topics and dead-letter topics.
 std::string AnonymousNames::producer(std::string_view name) {
-  auto replacement = one("producer", name);
+  auto replacement = numbered("producer", name);
   const auto source = model::shadow_source_of_producer(name);
   if (!source.empty()) replacement.append("-").append(topic(source)).append("-->");
   return replacement.append(model::dead_letter_suffix(name));
@@ -167,11 +167,11 @@ std::string AnonymousNames::reader_digits(std::string_view digits) {
 std::string AnonymousNames::replace(NameKind kind, std::string_view name) {
   switch (kind) {
     case NameKind::kCluster:
-      return one("cluster", name);
+      return numbered("cluster", name);
     case NameKind::kTenant:
-      return one("tenant", name);
+      return numbered("tenant", name);
     case NameKind::kNamespace:
-      return each("tenant", "namespace", name);
+      return segments("tenant", "namespace", name);
     case NameKind::kTopic:
       return topic(name);
     case NameKind::kShadowTopic:
@@ -190,16 +190,16 @@ std::string AnonymousNames::replace(NameKind kind, std::string_view name) {
     case NameKind::kProducer:
       return producer(name);
     case NameKind::kConsumer:
-      return one("consumer", name);
+      return numbered("consumer", name);
     case NameKind::kOwner:
-      return one("owner", name);
+      return numbered("owner", name);
     case NameKind::kDirectory: {
-      auto made = one("dir", name);
-      std::ranges::replace(made, '-', '_');
-      return made;
+      auto result = numbered("dir", name);
+      std::ranges::replace(result, '-', '_');
+      return result;
     }
   }
   return {};
 }
 
-}  // namespace tidemark::inventory
+}  // namespace tidemark::recording

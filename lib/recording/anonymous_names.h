@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-namespace tidemark::inventory {
+namespace tidemark::recording {
 
 enum class NameKind {
   kCluster,
@@ -33,8 +33,8 @@ class AnonymousNames {
   std::string replace(NameKind kind, std::string_view name);
 
  private:
-  std::string one(std::string_view word, std::string_view name);
-  std::string each(std::string_view first_word, std::string_view word, std::string_view name);
+  std::string numbered(std::string_view prefix, std::string_view name);
+  std::string segments(std::string_view first_prefix, std::string_view prefix, std::string_view name);
   std::string host(std::string_view name);
   std::string topic(std::string_view name);
   std::string local_part(std::string_view name);
@@ -49,4 +49,4 @@ class AnonymousNames {
   std::map<std::string, std::int64_t, std::less<>> counts_;  // last sequence number of each prefix
 };
 
-}  // namespace tidemark::inventory
+}  // namespace tidemark::recording

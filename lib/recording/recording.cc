@@ -19,7 +19,7 @@
 #include "pulsar/cluster_responses.h"
 #include "recording/scrub.h"
 
-namespace tidemark::inventory {
+namespace tidemark::recording {
 namespace {
 
 constexpr std::string_view kDamaged = "damaged";  // replaces a malformed body, and is malformed on replay too
@@ -58,15 +58,17 @@ std::string text_or_empty(std::string_view raw) {
 std::optional<std::int64_t> number_of(const std::string& raw) {
   std::int64_t number = 0;
   const auto* end = raw.data() + raw.size();
-  const auto got = std::from_chars(raw.data(), end, number);
-  return got.ec == std::errc{} && got.ptr == end ? std::optional(number) : std::nullopt;
+  const auto parsed = std::from_chars(raw.data(), end, number);
+  return parsed.ec == std::errc{} && parsed.ptr == end ? std::optional(number) : std::nullopt;
 }
 
 // Marks a parse error in an unterminated last line, which an interrupted writer leaves behind.
-Error cut_off(const Error& error) { return {Errc::kTruncated, error.text() + "; the recording was cut off here"}; }
+Error truncation_error(const Error& error) {
+  return {Errc::kTruncated, error.text() + "; the recording was cut off here"};
+}
 
 // Returns the body without sensitive data. Fails for a body in an unexpected format, which could contain secrets.
-Result<std::string> understood(pulsar::Endpoint endpoint, const std::string& body) {
+Result<std::string> sanitize(pulsar::Endpoint endpoint, const std::string& body) {
   if (endpoint == pulsar::Endpoint::kBookieMetrics || body.empty()) return body;
   if (endpoint != pulsar::Endpoint::kVersion) return scrub(endpoint, body);
   auto version = pulsar::decode_version(body);
@@ -74,7 +76,7 @@ Result<std::string> understood(pulsar::Endpoint endpoint, const std::string& bod
   return version;
 }
 
-Error times_go_back(const std::string& path, std::int64_t number, TimeMs from, TimeMs to) {
+Error out_of_order_error(const std::string& path, std::int64_t number, TimeMs from, TimeMs to) {
   return {Errc::kMalformed,
           fmt::format("{}:{}: at_ms decreases from {} to {}; the lines of a recording must be in time order", path,
                       number, from, to)};
@@ -101,7 +103,7 @@ std::string RecordingWriter::body_of(const model::Exchange& exchange) {
   if (exchange.body.empty()) return R"("")";  // sent for a topic without a schema
   const auto endpoint = pulsar::parse_path(exchange.path).endpoint;
   const bool is_text = endpoint == pulsar::Endpoint::kVersion || endpoint == pulsar::Endpoint::kBookieMetrics;
-  auto known = understood(endpoint, exchange.body);
+  auto known = sanitize(endpoint, exchange.body);
   if (!known) return json_text(kDamaged);
   if (!anonymizer_) return is_text || known->empty() ? json_text(*known) : *known;
   return anonymizer_->body(
@@ -116,7 +118,7 @@ void RecordingWriter::write(const model::Exchange& exchange) {
   out_ << "}\n";
 }
 
-void RecordingWriter::begin_sweep(const model::Exchange& exchange) {
+void RecordingWriter::begin_broker_stats(const model::Exchange& exchange) {
   begin_line(exchange);
   out_ << '{';
   open_.clear();
@@ -142,22 +144,22 @@ void RecordingWriter::descend(std::span<const std::string> path) {
   }
 }
 
-void RecordingWriter::sweep_topic(std::span<const std::string> path, std::string_view object) {
+void RecordingWriter::write_topic(std::span<const std::string> path, std::string_view object) {
   const auto json = scrub(pulsar::Endpoint::kBrokerStats, object);
   if (!json) return;
-  if (!anonymizer_) return add_to_sweep(path, *json);
+  if (!anonymizer_) return append_topic(path, *json);
   std::vector<std::string> other;
-  for (std::size_t i = 0; i < path.size(); ++i) other.push_back(anonymizer_->sweep_key(i, path[i]));
-  add_to_sweep(other, anonymizer_->sweep_topic(*json));
+  for (std::size_t i = 0; i < path.size(); ++i) other.push_back(anonymizer_->broker_stats_key(i, path[i]));
+  append_topic(other, anonymizer_->broker_stats_topic(*json));
 }
 
-void RecordingWriter::add_to_sweep(std::span<const std::string> path, std::string_view json) {
+void RecordingWriter::append_topic(std::span<const std::string> path, std::string_view json) {
   descend(path);
   out_ << (first_in_level_ ? "" : ",") << '"' << path.back() << "\":" << json;
   first_in_level_ = false;
 }
 
-void RecordingWriter::end_sweep() {
+void RecordingWriter::end_broker_stats() {
   ascend(0);
   out_ << "}}\n";
 }
@@ -220,14 +222,14 @@ Result<void> RecordingReader::read_file(const std::string& path,
   if (!file) return Error{Errc::kIo, path + ": cannot be opened: " + std::generic_category().message(errno)};
   std::string line;
   std::int64_t number = 0;
-  bool headed = false;
+  bool has_header = false;
   TimeMs newest = 0;
   while (std::getline(file, line)) {
     ++number;
     if (!line.empty() && line.back() == '\r') line.pop_back();
     if (line.empty()) continue;
-    if (!headed) {
-      headed = true;
+    if (!has_header) {
+      has_header = true;
       if (line.starts_with("\x1f\x8b"))
         return Error{Errc::kMalformed, path + ": the file is compressed; decompress it with gunzip first"};
       auto head = parse_head(line, path);
@@ -236,15 +238,15 @@ Result<void> RecordingReader::read_file(const std::string& path,
       continue;
     }
     auto exchange = parse_line(line, path, number);
-    if (!exchange) return file.eof() ? cut_off(exchange.error()) : exchange.error();
-    if (exchange->at_ms < newest) return times_go_back(path, number, newest, exchange->at_ms);
+    if (!exchange) return file.eof() ? truncation_error(exchange.error()) : exchange.error();
+    if (exchange->at_ms < newest) return out_of_order_error(path, number, newest, exchange->at_ms);
     newest = exchange->at_ms;
     const auto more = on_exchange(std::move(*exchange));
     if (!more) return more.error();
     if (!*more) return {};
   }
-  if (!headed) return Error{Errc::kMalformed, path + ": the file is empty; expected a recording"};
+  if (!has_header) return Error{Errc::kMalformed, path + ": the file is empty; expected a recording"};
   return {};
 }
 
-}  // namespace tidemark::inventory
+}  // namespace tidemark::recording

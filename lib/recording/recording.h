@@ -14,7 +14,7 @@
 #include "model/exchange.h"
 #include "recording/anonymizer.h"
 
-namespace tidemark::inventory {
+namespace tidemark::recording {
 
 class RecordingWriter {
  public:
@@ -27,14 +27,14 @@ class RecordingWriter {
 
   // Write a broker stats response topic by topic. The body of `exchange` is ignored. Nothing else may be written
   // between the begin and end calls.
-  void begin_sweep(const model::Exchange& exchange);
-  void sweep_topic(std::span<const std::string> path, std::string_view object);
-  void end_sweep();
+  void begin_broker_stats(const model::Exchange& exchange);
+  void write_topic(std::span<const std::string> path, std::string_view object);
+  void end_broker_stats();
 
  private:
   void begin_line(const model::Exchange& exchange);
   std::string body_of(const model::Exchange& exchange);
-  void add_to_sweep(std::span<const std::string> path, std::string_view json);
+  void append_topic(std::span<const std::string> path, std::string_view json);
   void descend(std::span<const std::string> path);
   void ascend(std::size_t depth);
 
@@ -62,4 +62,4 @@ class RecordingReader {
                                 const std::function<Result<bool>(model::Exchange)>& on_exchange);
 };
 
-}  // namespace tidemark::inventory
+}  // namespace tidemark::recording

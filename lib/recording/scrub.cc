@@ -10,7 +10,7 @@
 #include "formats/json/sax_reader.h"
 #include "pulsar/cluster_responses.h"
 
-namespace tidemark::inventory {
+namespace tidemark::recording {
 namespace {
 
 // Fields whose values are emptied. The authorization fields appear when a server echoes the request headers.
@@ -119,4 +119,4 @@ Result<std::string> scrub(pulsar::Endpoint endpoint, std::string_view json) {
   return scrubber.release();
 }
 
-}  // namespace tidemark::inventory
+}  // namespace tidemark::recording

@@ -7,7 +7,7 @@
 #include "base/result.h"
 #include "pulsar/paths.h"
 
-namespace tidemark::inventory {
+namespace tidemark::recording {
 
 // Returns `json` with its sensitive fields emptied. A broker or bookie configuration keeps only the keys that Tidemark
 // decodes. Fails if `json` is malformed, or if a list endpoint did not return a list of strings. Thread-safe.
@@ -16,4 +16,4 @@ Result<std::string> scrub(pulsar::Endpoint endpoint, std::string_view json);
 // True for the broker and bookie configuration endpoints, whose responses contain secrets.
 bool is_configuration(pulsar::Endpoint endpoint);
 
-}  // namespace tidemark::inventory
+}  // namespace tidemark::recording

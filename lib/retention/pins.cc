@@ -21,17 +21,17 @@ Pin pinned(const model::Ledgers& ledgers, const model::Position& mark_delete) {
 
 std::optional<bool> pins_something(const model::Ledgers& ledgers, const model::Position& mark_delete) {
   const auto from = ledgers.normalise(mark_delete);
-  bool untold = false;
+  bool unknown = false;
   for (const auto& ledger : ledgers.list()) {
     if (ledger.id < from.ledger_id) continue;
     const auto passed = ledger.id == from.ledger_id ? from.entry_id + 1 : 0;
     if (!ledger.entries) {
-      untold = true;
+      unknown = true;
     } else if (*ledger.entries > passed) {
       return true;
     }
   }
-  if (untold) return std::nullopt;
+  if (unknown) return std::nullopt;
   return false;
 }
 

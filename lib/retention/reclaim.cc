@@ -12,7 +12,7 @@ namespace tidemark::retention {
 namespace {
 
 constexpr std::int64_t kMebibyte = 1048576;
-constexpr std::int64_t kMostMinutes = std::int64_t{1} << 40;  // prevents overflow in the conversion to milliseconds
+constexpr std::int64_t kMaxMinutes = std::int64_t{1} << 40;  // prevents overflow in the conversion to milliseconds
 constexpr std::int64_t kNoCursor = std::numeric_limits<std::int64_t>::max();
 
 std::int64_t total_bytes(const Topic& topic) {
@@ -21,7 +21,7 @@ std::int64_t total_bytes(const Topic& topic) {
   return total;
 }
 
-bool all_sizes_told(const Topic& topic) {
+bool all_sizes_known(const Topic& topic) {
   const auto& list = topic.ledgers->list();
   return std::all_of(list.begin(), list.end(), [](const auto& ledger) { return ledger.bytes.has_value(); });
 }
@@ -30,16 +30,16 @@ bool all_sizes_told(const Topic& topic) {
 std::optional<bool> over_size(const Topic& topic, std::int64_t total, std::int64_t passed) {
   const auto limit = topic.retention->megabytes;
   if (limit < 0) return false;
-  const bool whole = topic.habits.compares_whole_size;
+  const bool whole = topic.behavior.compares_whole_size;
   // `passed` includes the current ledger. The broker deletes the ledger only if at least `limit` MiB would remain.
   const bool over =
       whole ? total / kMebibyte >= limit && total > limit * kMebibyte : (total - passed) / kMebibyte >= limit;
-  if (over || all_sizes_told(topic)) return over;
+  if (over || all_sizes_known(topic)) return over;
   return std::nullopt;
 }
 
 // Returns the lowest ledger ID that the broker keeps even without any cursor.
-std::int64_t first_spared(const Topic& topic) {
+std::int64_t first_undeletable(const Topic& topic) {
   const auto& last = topic.ledgers->list().back();
   return last.id + (topic.unloaded && last.entries && last.bytes ? 1 : 0);
 }
@@ -49,12 +49,13 @@ std::optional<bool> too_old(const Topic& topic, const model::Ledger& ledger) {
   if (minutes <= 0) return minutes == 0;
   if (ledger.id == topic.ledgers->list().back().id) return false;  // loading the topic resets this ledger's age
   if (!ledger.closed_ms) return std::nullopt;
-  return topic.now - *ledger.closed_ms > std::min(minutes, kMostMinutes) * 60000;
+  return topic.now - *ledger.closed_ms > std::min(minutes, kMaxMinutes) * 60000;
 }
 
 // Returns whether the retention size or time limit allows deleting `ledger`, or nothing if that is unknown. `passed` is
 // the total size of the ledgers up to and including `ledger`.
-std::optional<bool> let_go(const Topic& topic, const model::Ledger& ledger, std::int64_t total, std::int64_t passed) {
+std::optional<bool> retention_allows_deletion(const Topic& topic, const model::Ledger& ledger, std::int64_t total,
+                                              std::int64_t passed) {
   const auto by_size = over_size(topic, total, passed);
   const auto by_age = too_old(topic, ledger);
   if (by_size == true || by_age == true) return true;
@@ -64,20 +65,20 @@ std::optional<bool> let_go(const Topic& topic, const model::Ledger& ledger, std:
 
 // Calls `visit(ledger, deletable)` for the closed ledgers below `bound`, oldest first. Stops after the first ledger for
 // which `deletable` is unknown.
-template <class Each>
-void walk(const Topic& topic, std::int64_t bound, Each each) {
+template <class Visitor>
+void walk(const Topic& topic, std::int64_t bound, Visitor visit) {
   const auto total = total_bytes(topic);
-  const auto end = std::min(bound, first_spared(topic));
+  const auto end = std::min(bound, first_undeletable(topic));
   std::int64_t passed = 0;
   bool ended = false;
   for (const auto& ledger : topic.ledgers->list()) {
     if (ledger.id >= end) break;
     passed += ledger.bytes.value_or(0);
-    auto verdict = ended ? std::optional(false) : let_go(topic, ledger, total, passed);
-    if (verdict == true && !ledger.bytes) verdict.reset();
-    each(ledger, verdict);
-    if (!verdict) break;
-    ended = ended || (!*verdict && !topic.habits.skips_retained);
+    auto deletable = ended ? std::optional(false) : retention_allows_deletion(topic, ledger, total, passed);
+    if (deletable == true && !ledger.bytes) deletable.reset();
+    visit(ledger, deletable);
+    if (!deletable) break;
+    ended = ended || (!*deletable && !topic.behavior.skips_retained);
   }
 }
 
@@ -85,10 +86,10 @@ void walk(const Topic& topic, std::int64_t bound, Each each) {
 std::optional<std::int64_t> trimmed(const Topic& topic, std::int64_t bound, std::int64_t copies) {
   if (!topic.retention || topic.ledgers->empty() || total_bytes(topic) > kNoCursor / copies) return std::nullopt;
   std::optional<std::int64_t> deleted = 0;
-  walk(topic, bound, [&](const model::Ledger& ledger, std::optional<bool> verdict) {
-    if (!verdict) {
+  walk(topic, bound, [&](const model::Ledger& ledger, std::optional<bool> deletable) {
+    if (!deletable) {
       deleted.reset();
-    } else if (*verdict) {
+    } else if (*deletable) {
       *deleted += *ledger.bytes * (ledger.offloaded ? 1 : copies);
     }
   });
@@ -101,14 +102,14 @@ std::optional<std::int64_t> freed(const Topic& topic, std::int64_t from, std::in
   if (topic.ledgers->empty()) return std::nullopt;
   const auto next = std::find_if(topic.ledgers->list().begin(), topic.ledgers->list().end(),
                                  [&](const auto& ledger) { return ledger.id >= from; });
-  if (next == topic.ledgers->list().end() || next->id >= std::min(to, first_spared(topic))) return 0;
+  if (next == topic.ledgers->list().end() || next->id >= std::min(to, first_undeletable(topic))) return 0;
   const auto after = trimmed(topic, to, copies);
   const auto before = trimmed(topic, from, copies);
   if (!after || !before) return std::nullopt;
   return *after - *before;
 }
 
-bool needs_nothing_of_last(const Topic& topic) {
+bool all_caught_up(const Topic& topic) {
   return std::all_of(topic.durable.begin(), topic.durable.end(),
                      [&](const auto& position) { return pins_something(*topic.ledgers, position) == false; });
 }
@@ -116,10 +117,10 @@ bool needs_nothing_of_last(const Topic& topic) {
 // Returns the ID of the ledger that holds, or will hold, the cursor's next entry.
 std::int64_t needed_by(const Topic& topic, const model::Position& mark_delete) {
   const auto next = topic.ledgers->normalise(mark_delete);
-  const auto spared = topic.ledgers->empty() ? kNoCursor : first_spared(topic);
+  const auto undeletable = topic.ledgers->empty() ? kNoCursor : first_undeletable(topic);
   const auto* own = topic.ledgers->find(next.ledger_id);
-  const bool used_up = own != nullptr && own->id < spared && next.entry_id + 1 >= own->entries.value_or(kNoCursor);
-  return used_up ? spared : next.ledger_id;
+  const bool used_up = own != nullptr && own->id < undeletable && next.entry_id + 1 >= own->entries.value_or(kNoCursor);
+  return used_up ? undeletable : next.ledger_id;
 }
 
 std::int64_t needed_from(const Topic& topic) {
@@ -131,8 +132,8 @@ std::int64_t needed_from(const Topic& topic) {
 }  // namespace
 
 std::int64_t bound_of(const Topic& topic, const model::Position& mark_delete) {
-  const bool border_holds = topic.habits.boundary_pins && !topic.unloaded;
-  if (border_holds && topic.ledgers->find(mark_delete.ledger_id) != nullptr) return mark_delete.ledger_id;
+  const bool boundary_pins = topic.behavior.boundary_pins && !topic.unloaded;
+  if (boundary_pins && topic.ledgers->find(mark_delete.ledger_id) != nullptr) return mark_delete.ledger_id;
   return needed_by(topic, mark_delete);
 }
 
@@ -144,29 +145,29 @@ std::int64_t slowest_bound(const Topic& topic) {
 
 Slowest slowest(const Topic& topic) {
   Slowest found;
-  auto least = kNoCursor;
+  auto lowest = kNoCursor;
   auto next = kNoCursor;
   for (std::size_t i = 0; i < topic.durable.size(); ++i) {
     const auto bound = bound_of(topic, topic.durable[i]);
-    if (bound < least) {
-      next = std::exchange(least, bound);
+    if (bound < lowest) {
+      next = std::exchange(lowest, bound);
       found.cursors.clear();
-    } else if (bound > least) {
+    } else if (bound > lowest) {
       next = std::min(next, bound);
     }
-    if (bound == least) found.cursors.push_back(i);
+    if (bound == lowest) found.cursors.push_back(i);
   }
-  found.bound = least;
-  found.bytes = freed(topic, least, next);
+  found.bound = lowest;
+  found.bytes = freed(topic, lowest, next);
   return found;
 }
 
 std::int64_t bound_without(const Topic& topic, const std::vector<std::size_t>& removed) {
   auto remaining = kNoCursor;
-  auto gone = removed.begin();
+  auto next_removed = removed.begin();
   for (std::size_t i = 0; i < topic.durable.size(); ++i) {
-    if (gone != removed.end() && *gone == i) {
-      ++gone;
+    if (next_removed != removed.end() && *next_removed == i) {
+      ++next_removed;
     } else {
       remaining = std::min(remaining, bound_of(topic, topic.durable[i]));
     }
@@ -184,25 +185,25 @@ std::vector<std::optional<std::int64_t>> freed_in_order(const Topic& topic, cons
   std::multiset<std::int64_t> bounds;
   for (const auto& position : topic.durable) bounds.insert(bound_of(topic, position));
   const auto bound = [&bounds] { return bounds.empty() ? kNoCursor : *bounds.begin(); };
-  std::vector<std::optional<std::int64_t>> figures;
+  std::vector<std::optional<std::int64_t>> sizes;
   for (const auto index : order) {
     const auto before = bound();
     bounds.erase(bounds.find(bound_of(topic, topic.durable[index])));
-    figures.push_back(freed(topic, before, bound()));
+    sizes.push_back(freed(topic, before, bound()));
   }
-  return figures;
+  return sizes;
 }
 
 std::vector<std::optional<std::int64_t>> freed_behind(const Topic& topic, const std::vector<std::size_t>& cursors) {
   const auto slowest = slowest_bound(topic);
   std::map<std::int64_t, std::optional<std::int64_t>> by_bound;
-  std::vector<std::optional<std::int64_t>> figures;
+  std::vector<std::optional<std::int64_t>> sizes;
   for (const auto index : cursors) {
     const auto [at, is_new] = by_bound.try_emplace(bound_of(topic, topic.durable[index]));
     if (is_new) at->second = freed(topic, slowest, at->first);
-    figures.push_back(at->second);
+    sizes.push_back(at->second);
   }
-  return figures;
+  return sizes;
 }
 
 Unpinned unpinned(const Topic& topic) {
@@ -210,20 +211,20 @@ Unpinned unpinned(const Topic& topic) {
   if (topic.ledgers->empty()) return held;
   const auto bound = slowest_bound(topic);
   const auto needed = needed_from(topic);
-  const auto spared = std::min(needed, first_spared(topic));
+  const auto undeletable = std::min(needed, first_undeletable(topic));
   for (const auto& ledger : topic.ledgers->list()) {
-    if (ledger.id >= bound && ledger.id < spared) held.boundary += ledger.bytes.value_or(0);
+    if (ledger.id >= bound && ledger.id < undeletable) held.boundary += ledger.bytes.value_or(0);
   }
-  if (!topic.unloaded && needs_nothing_of_last(topic)) held.last = topic.ledgers->list().back().bytes.value_or(0);
+  if (!topic.unloaded && all_caught_up(topic)) held.last = topic.ledgers->list().back().bytes.value_or(0);
   if (!topic.retention) return held;
-  walk(topic, needed, [&](const model::Ledger& ledger, std::optional<bool> verdict) {
+  walk(topic, needed, [&](const model::Ledger& ledger, std::optional<bool> deletable) {
     const auto bytes = ledger.bytes.value_or(0);
-    if (verdict == false) {
+    if (deletable == false) {
       held.retained += bytes;
       if (ledger.id >= bound) held.boundary -= bytes;
-    } else if (verdict == true && ledger.id < bound) {
-      held.let_go += bytes;
-      held.waiting.push_back(ledger.id);
+    } else if (deletable == true && ledger.id < bound) {
+      held.deletable += bytes;
+      held.deletable_ids.push_back(ledger.id);
     }
   });
   return held;

@@ -22,7 +22,7 @@ struct Topic {
   std::vector<model::Position> durable;       // mark-delete positions of all durable cursors
   std::optional<model::Retention> retention;  // effective retention policy; empty if unknown
   TimeMs now = 0;
-  TrimBehavior habits;
+  TrimBehavior behavior;
   // Removing a cursor first loads an unloaded topic. The load closes the last ledger, resets its age, and moves cursors
   // past fully acknowledged ledgers. Results omit the last ledger if its size is unknown.
   bool unloaded = false;
@@ -60,11 +60,11 @@ std::int64_t bound_of(const Topic& topic, const model::Position& mark_delete);
 
 // Stored bytes that no durable cursor needs, split by the reason why they are not deleted yet.
 struct Unpinned {
-  std::int64_t retained = 0;          // closed ledgers kept by the retention policy
-  std::int64_t let_go = 0;            // closed ledgers that the next trim will delete
-  std::vector<std::int64_t> waiting;  // IDs of the deletable ledgers
-  std::int64_t boundary = 0;          // Pulsar 2.x: ledgers kept by a cursor on their last entry
-  std::int64_t last = 0;              // fully acknowledged last ledger of a loaded topic
+  std::int64_t retained = 0;                // closed ledgers kept by the retention policy
+  std::int64_t deletable = 0;               // closed ledgers that the next trim will delete
+  std::vector<std::int64_t> deletable_ids;  // IDs of the deletable ledgers
+  std::int64_t boundary = 0;                // Pulsar 2.x: ledgers kept by a cursor on their last entry
+  std::int64_t last = 0;                    // fully acknowledged last ledger of a loaded topic
 };
 
 // Omits ledgers whose classification depends on an unknown size, close time or retention policy.

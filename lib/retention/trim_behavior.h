@@ -16,6 +16,6 @@ struct TrimBehavior {
   bool readers_pin = false;
 };
 
-TrimBehavior habits_of(std::string_view version);
+TrimBehavior trim_behavior_of(std::string_view version);
 
 }  // namespace tidemark::retention

@@ -11,7 +11,7 @@ namespace tidemark::retention {
 
 // Fills `topic`, except for its `behavior`, and sets `cursor_of` to the index in view.cursors of each durable cursor.
 // `topic` points into `view`. Returns false if the ledgers or the position of a durable cursor are unknown.
-bool see_topic(const model::Snapshot& snapshot, const model::TopicView& view, Topic& topic,
-               std::vector<std::size_t>& cursor_of);
+bool fill_topic(const model::Snapshot& snapshot, const model::TopicView& view, Topic& topic,
+                std::vector<std::size_t>& cursor_of);
 
 }  // namespace tidemark::retention

@@ -52,7 +52,7 @@ struct Totals {
 Result<Totals> decode(std::FILE* in) {
   Totals totals;
   auto splitter =
-      tidemark::pulsar::split_sweep(kMaxTopicBytes, [&totals](auto path, std::string_view item) -> Result<void> {
+      tidemark::pulsar::split_broker_stats(kMaxTopicBytes, [&totals](auto path, std::string_view item) -> Result<void> {
         const auto topic = tidemark::pulsar::decode_broker_stats_topic(path.back(), item);
         if (topic.has_error()) {
           ++totals.lost;

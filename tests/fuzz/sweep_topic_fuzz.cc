@@ -12,11 +12,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (topic.has_error()) tidemark::fuzz::require(!topic.error().text().empty(), "an error without a text");
 
   std::int64_t items = 0;
-  auto splitter = pulsar::split_sweep(4096, [&items](auto path, std::string_view item) -> tidemark::Result<void> {
-    ++items;
-    static_cast<void>(pulsar::decode_broker_stats_topic(path.back(), item).has_error());
-    return {};
-  });
+  auto splitter =
+      pulsar::split_broker_stats(4096, [&items](auto path, std::string_view item) -> tidemark::Result<void> {
+        ++items;
+        static_cast<void>(pulsar::decode_broker_stats_topic(path.back(), item).has_error());
+        return {};
+      });
   const auto fed = splitter.feed(text);
   tidemark::fuzz::require(fed.has_value(), "a splitter that can resync gave up");
   static_cast<void>(splitter.finish().has_error());

@@ -140,7 +140,7 @@ Result<void> Inventory::take_stats(TopicCacheEntry& facts, const model::Exchange
   // In a replay too, where nobody asks: a document is good for as long as it was when it was recorded.
   plan_after_documents(facts, false, now_, times_);
   if (!document) return document.error();
-  if (pulsar::asks_for_earliest(exchange.path)) facts.earliest_ms = now_;
+  if (pulsar::requests_earliest_time(exchange.path)) facts.earliest_ms = now_;
   facts.take_stats(std::move(*document), now_);
   facts.info_schedule.owed = facts.lacks_creation();
   return {};

@@ -62,7 +62,7 @@ class Poller {
     Result<void> done;
     for (std::size_t i = 0; i < body.size() && done; i += step) done = reader.feed(body.substr(i, step));
     if (done) done = reader.finish();
-    inventory_.end_sweep(ask.name, done ? std::nullopt : std::optional(done.error()), reader.left_out());
+    inventory_.end_sweep(ask.name, done ? std::nullopt : std::optional(done.error()), reader.skipped());
   }
 
   RecordedCluster& cluster_;

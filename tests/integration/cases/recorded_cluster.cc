@@ -65,7 +65,7 @@ std::string json_list(const Names& names) {
 
 Result<RecordedCluster> RecordedCluster::load(const std::string& file, std::optional<TimeMs> until) {
   RecordedCluster result;
-  auto done = inventory::RecordingReader::read_file(
+  auto done = recording::RecordingReader::read_file(
       file,
       [&](const auto& head) -> Result<void> {
         result.cluster_ = head.cluster;

@@ -20,10 +20,10 @@ TEST_CASE("the disk usage threshold is decoded and validated") {
 }
 
 TEST_CASE("the compaction settings of a bookie are decoded") {
-  const auto told =
+  const auto known =
       decode_configuration(R"({"diskUsageWarnThreshold":"0.80","isForceGCAllowWhenNoSpace":"true"})").value();
-  CHECK(told.disk_usage_warn_threshold == 0.8);
-  CHECK(told.forced_when_full == true);
+  CHECK(known.disk_usage_warn_threshold == 0.8);
+  CHECK(known.forced_when_full == true);
   CHECK(decode_configuration(R"({"isForceGCAllowWhenNoSpace":"false"})").value().forced_when_full == false);
   CHECK_FALSE(decode_configuration(R"({"isForceGCAllowWhenNoSpace":"maybe"})").value().forced_when_full);
   CHECK_FALSE(decode_configuration("{}").value().disk_usage_warn_threshold);

@@ -34,8 +34,8 @@ TEST_CASE("ledgers of a real cluster are classified by their metadata") {
   REQUIRE(in.good());
   const auto list = decode_ledger_list(std::string{std::istreambuf_iterator<char>(in), {}}).value();
   const auto find = [&](std::int64_t id) {
-    for (const auto& one : list) {
-      if (one.id == id) return one;
+    for (const auto& entry : list) {
+      if (entry.id == id) return entry;
     }
     throw std::runtime_error("no ledger " + std::to_string(id));
   };

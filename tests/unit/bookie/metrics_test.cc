@@ -39,7 +39,7 @@ TEST_CASE("metrics of real bookies") {
     const auto text = sample(want.pulsar);
     const auto metrics = decode_metrics(text).value();
     CHECK(metrics.bad_lines == 0);
-    CHECK(metrics.bad_figures == 0);
+    CHECK(metrics.invalid_values == 0);
     CHECK(metrics.view.reachable);
     CHECK(metrics.view.status == want.status);
     CHECK(metrics.view.writable_dirs == want.writable);
@@ -90,7 +90,7 @@ TEST_CASE("disk usage outside 0 to 100 percent is rejected") {
     const auto decoded = decode_metrics(text).value();
     CHECK(decoded.view.dir_usage_ratio == std::map<std::string, double>{{"_b", 0.5}, {"_c", 1.0}});
     CHECK(decoded.view.status == 1);
-    CHECK(decoded.bad_figures == 1);
+    CHECK(decoded.invalid_values == 1);
     CHECK(decoded.blank_dirs.empty());
     CHECK(decoded.first_bad.starts_with("bookie_ledger_dir__a_usage is "));
   }
@@ -114,7 +114,7 @@ bookie_BOOKIE_RECOVERY_ADD_ENTRY_count{success="true"} 10
 )";
   struct Row {
     std::string name;
-    bool (*told)(const model::BookieView& view);
+    bool (*known)(const model::BookieView& view);
   };
   using View = model::BookieView;
   const std::vector<Row> rows{
@@ -134,20 +134,20 @@ bookie_BOOKIE_RECOVERY_ADD_ENTRY_count{success="true"} 10
       {"bookie_BOOKIE_ADD_ENTRY_count", [](const View& view) { return view.recovered_bytes.has_value(); }},
       {"bookie_BOOKIE_RECOVERY_ADD_ENTRY_count", [](const View& view) { return view.recovered_bytes.has_value(); }},
   };
-  CHECK(decode_metrics(good).value().bad_figures == 0);
+  CHECK(decode_metrics(good).value().invalid_values == 0);
   for (const auto& row : rows) {
     for (const std::string value : {"NaN", "+Inf", "-Inf", "-2", "1e300"}) {
       INFO(row.name << ' ' << value);
       const auto line = row.name + "{success=\"true\"} " + value + '\n';
       const auto decoded = decode_metrics(good + line).value();
-      CHECK(decoded.bad_figures == 1);
+      CHECK(decoded.invalid_values == 1);
       CHECK(decoded.first_bad.starts_with(row.name + " is "));
       // Metrics that are not summed keep their earlier valid value.
       const bool summed = row.name != "bookie_SERVER_STATUS" && row.name != "bookie_ledger_writable_dirs";
-      CHECK(row.told(decoded.view) != summed);
+      CHECK(row.known(decoded.view) != summed);
     }
   }
-  CHECK(decode_metrics("bookie_SERVER_STATUS 0.5\n").value().bad_figures == 1);
+  CHECK(decode_metrics("bookie_SERVER_STATUS 0.5\n").value().invalid_values == 1);
   std::string many;
   for (int i = 0; i < 100; ++i) many += "bookie_WRITE_BYTES{disk=\"" + std::to_string(i) + "\"} 9e16\n";
   CHECK_FALSE(decode_metrics(many).value().view.recovered_bytes);
@@ -161,7 +161,7 @@ TEST_CASE("disk usage 0 from a newly started bookie is treated as unknown") {
   CHECK(metrics.view.status == -1);
   CHECK(metrics.view.writable_dirs == 3);
   CHECK(metrics.view.dir_usage_ratio == std::map<std::string, double>{{"data_c", 0.5}});
-  CHECK(metrics.bad_figures == 0);
+  CHECK(metrics.invalid_values == 0);
 }
 
 TEST_CASE("garbage collection and read cache metrics are decoded for each BookKeeper version") {
@@ -240,14 +240,14 @@ TEST_CASE("a page without bookie metrics is rejected") {
 TEST_CASE("ledger directories beyond the limit are counted and ignored") {
   for (const bool blank : {false, true}) {
     std::string text = "bookie_SERVER_STATUS 1\n";
-    for (std::size_t i = 0; i < bookie::kMostDirs + 1000; ++i) {
+    for (std::size_t i = 0; i < bookie::kMaxDirs + 1000; ++i) {
       text += "bookie_ledger_dir_" + std::to_string(i) + "_usage " + (blank ? "0.0" : "50.0") + "\n";
     }
     text += "bookie_ledger_dir_0_usage 75.0\nbookie_ledger_writable_dirs 3\n";
     const auto metrics = decode_metrics(text).value();
-    CHECK(metrics.view.dir_usage_ratio.size() == (blank ? 0 : bookie::kMostDirs));
-    CHECK(metrics.blank_dirs.size() == (blank ? bookie::kMostDirs : 0));
-    CHECK(metrics.more_dirs == (blank ? 1001 : 1000));
+    CHECK(metrics.view.dir_usage_ratio.size() == (blank ? 0 : bookie::kMaxDirs));
+    CHECK(metrics.blank_dirs.size() == (blank ? bookie::kMaxDirs : 0));
+    CHECK(metrics.ignored_dirs == (blank ? 1001 : 1000));
     if (!blank) CHECK(metrics.view.dir_usage_ratio.at("0") == 0.75);  // a tracked directory is still updated
     CHECK(metrics.view.writable_dirs == 3);
   }

@@ -9,7 +9,7 @@
 namespace plan_test {
 
 using namespace tidemark;
-using namespace tidemark::report;
+using namespace tidemark::cleanup;
 using model::State;
 
 namespace {
@@ -24,7 +24,7 @@ model::CursorVerdict leftover(const std::string& topic, const std::string& name,
 }
 
 struct Cluster {
-  bool by_curl = true;
+  bool use_curl = true;
   model::Snapshot snapshot;
   model::Evaluation evaluation;
 
@@ -49,7 +49,7 @@ struct Cluster {
     ns.retention = model::Retention{0, 0};
   }
 
-  Plan plan() const { return plan_of(snapshot, evaluation, by_curl); }
+  Plan plan() const { return make_plan(snapshot, evaluation, use_curl); }
 };
 
 std::vector<std::string> names_of(const Plan& plan) {
@@ -74,7 +74,7 @@ TEST_CASE("the slowest cursor is removed first and frees the ledgers before the 
   REQUIRE(names_of(plan) == std::vector<std::string>{"slow", "fast"});
   CHECK(plan.sections.at(0).removals.at(0).frees_bytes == 200);
   CHECK(plan.sections.at(0).removals.at(1).frees_bytes == 100);
-  CHECK((plan.removals == 2 && plan.frees_bytes == 300 && plan.all_told));
+  CHECK((plan.removals == 2 && plan.frees_bytes == 300 && plan.all_sizes_known));
 }
 
 TEST_CASE("freed bytes are unknown if another cursor's position is unknown") {
@@ -84,7 +84,7 @@ TEST_CASE("freed bytes are unknown if another cursor's position is unknown") {
   cluster.topic(kTopic, {leftover(kTopic, "gone", 3), live});
   const auto plan = cluster.plan();
   CHECK(plan.sections.at(0).removals.at(0).frees_bytes == std::nullopt);
-  CHECK_FALSE(plan.all_told);
+  CHECK_FALSE(plan.all_sizes_known);
   const auto script = plan_script(plan, {});
   CHECK(script.find("unsubscribe 'persistent://acme/orders/events' 'gone' 1:3 -\n") != std::string::npos);
   CHECK(script.find("Expected to free at least 0 B") != std::string::npos);
@@ -95,32 +95,32 @@ TEST_CASE("only subscriptions confirmed as abandoned or unused are removed") {
   Cluster cluster;
   std::vector<model::CursorVerdict> cursors;
   for (const auto& word : model::kStates) {
-    auto one = leftover(kTopic, std::string(word.name), 1);
-    one.state = word.state;
-    cursors.push_back(one);
+    auto candidate = leftover(kTopic, std::string(word.name), 1);
+    candidate.state = word.state;
+    cursors.push_back(candidate);
   }
   for (const auto kind : {model::CursorKind::kReplicator, model::CursorKind::kDedup, model::CursorKind::kCompaction,
                           model::CursorKind::kSystem, model::CursorKind::kReader}) {
-    auto one = leftover(kTopic, model::name_of(kind), 1);
-    one.kind = kind;
-    cursors.push_back(one);
+    auto candidate = leftover(kTopic, model::name_of(kind), 1);
+    candidate.kind = kind;
+    cursors.push_back(candidate);
   }
   auto kept = leftover(kTopic, "kept", 1);
   kept.exception = model::Silence{"read once a year", std::nullopt};
   auto stale = leftover(kTopic, "stale", 1);
   stale.stale = true;
-  auto placeless = leftover(kTopic, "placeless", 1);
-  placeless.mark_delete.reset();
+  auto no_position = leftover(kTopic, "placeless", 1);
+  no_position.mark_delete.reset();
   auto was_abandoned = leftover(kTopic, "was-abandoned", 1);
   was_abandoned.state = State::kUnknown;
   was_abandoned.last_state = State::kAbandoned;
   auto garbage = leftover(kTopic, "bad\xFF", 1);
-  for (const auto& one : {kept, stale, placeless, was_abandoned, garbage}) cursors.push_back(one);
+  for (const auto& candidate : {kept, stale, no_position, was_abandoned, garbage}) cursors.push_back(candidate);
   cluster.topic(kTopic, cursors);
   const auto plan = cluster.plan();
   CHECK(names_of(plan) == std::vector<std::string>{"abandoned", "unused"});
   std::vector<std::string> left;
-  for (const auto& one : plan.left_out) left.push_back(one.subscription);
+  for (const auto& candidate : plan.skipped) left.push_back(candidate.subscription);
   std::sort(left.begin(), left.end());
   CHECK(left == std::vector<std::string>{"bad\xFF", "kept", "placeless", "stale", "was-abandoned"});
 }
@@ -129,18 +129,18 @@ TEST_CASE("a topic whose name is a dot segment is skipped") {
   Cluster cluster;
   cluster.topic("persistent://acme/orders/..", {leftover("persistent://acme/orders/..", "gone", 1)});
   CHECK(names_of(cluster.plan()).empty());
-  CHECK(cluster.plan().left_out.size() == 1);
+  CHECK(cluster.plan().skipped.size() == 1);
 }
 
 TEST_CASE("owners, groups and topics are sorted by reclaimable bytes") {
   Cluster cluster;
   const auto add = [&](const std::string& topic, const std::string& name, const char* owner, const char* group,
                        std::int64_t bytes) {
-    auto one = leftover("persistent://acme/orders/" + topic, name, 1);
-    one.topic_reclaimable_bytes = bytes;
-    one.group = group;
-    if (owner != nullptr) one.owner = std::string(owner);
-    cluster.topic(one.topic.str(), {one});
+    auto candidate = leftover("persistent://acme/orders/" + topic, name, 1);
+    candidate.topic_reclaimable_bytes = bytes;
+    candidate.group = group;
+    if (owner != nullptr) candidate.owner = std::string(owner);
+    cluster.topic(candidate.topic.str(), {candidate});
   };
   add("a", "1", "anna", "x", 10);
   add("b", "2", nullptr, "y", 50);
@@ -157,12 +157,12 @@ TEST_CASE("a name that pulsar-admin would misinterpret is skipped and frees noth
   auto plan = cluster.plan();
   CHECK(plan.removals == 2);
   CHECK(plan.frees_bytes == 300);
-  cluster.by_curl = false;
+  cluster.use_curl = false;
   plan = cluster.plan();
   CHECK(names_of(plan) == std::vector<std::string>{"b"});
   CHECK(plan.frees_bytes == 0);  // the skipped subscription pins the same ledgers
-  REQUIRE(plan.left_out.size() == 1);
-  CHECK(plan.left_out[0].subscription == "-f");
+  REQUIRE(plan.skipped.size() == 1);
+  CHECK(plan.skipped[0].subscription == "-f");
 }
 
 TEST_CASE("stale topic metadata is listed in script comments") {
@@ -184,12 +184,12 @@ TEST_CASE("stale topic metadata is listed in script comments") {
 TEST_CASE("untrusted text cannot inject lines into the script") {
   Cluster cluster;
   const std::string evil = "x\nrm -rf /\r\nunsubscribe";
-  auto one = leftover(kTopic, evil, 1);
-  one.group = evil;
-  one.owner = evil;
+  auto candidate = leftover(kTopic, evil, 1);
+  candidate.group = evil;
+  candidate.owner = evil;
   auto kept = leftover(kTopic, evil + "2", 1);
   kept.exception = model::Silence{evil, std::nullopt};
-  cluster.topic(kTopic, {one, kept});
+  cluster.topic(kTopic, {candidate, kept});
   cluster.snapshot.cluster = evil;
   model::Finding finding;
   finding.rule = "abandoned";
@@ -197,9 +197,9 @@ TEST_CASE("untrusted text cannot inject lines into the script") {
   finding.cursor = evil;
   finding.summary = evil;
   cluster.evaluation.findings.push_back(finding);
-  for (const bool by_curl : {false, true}) {
+  for (const bool use_curl : {false, true}) {
     ScriptOptions options;
-    options.by_curl = cluster.by_curl = by_curl;
+    options.use_curl = cluster.use_curl = use_curl;
     options.url = "http://broker:8080";
     const auto script = plan_script(cluster.plan(), options);
     CHECK(script.find("\nrm -rf") == std::string::npos);
@@ -228,9 +228,9 @@ TEST_CASE("no expiration time is recommended for a namespace with silenced subsc
     cursors.back().exception = model::Silence{"read now and then", {}};
   }
   cluster.topic(kTopic, cursors);
-  for (const bool by_curl : {false, true}) {
+  for (const bool use_curl : {false, true}) {
     ScriptOptions options;
-    options.by_curl = cluster.by_curl = by_curl;
+    options.use_curl = cluster.use_curl = use_curl;
     const auto script = plan_script(cluster.plan(), options);
     const auto advice = script.substr(script.find("# --- Prevention"));
     CHECK(advice.find("set-subscription-expiration-time") == std::string::npos);

@@ -4,7 +4,7 @@
 
 namespace shell_text_test {
 
-using namespace tidemark::report;
+using namespace tidemark::cleanup;
 
 // tests/integration/daemon/plan_test.py checks the quoting with a real Bash.
 
@@ -30,16 +30,16 @@ TEST_CASE("a name is quoted as one Bash word") {
   };
   for (const auto& row : rows) {
     INFO(row.text);
-    CHECK(shell_word(row.text) == row.word);
+    CHECK(shell_quote(row.text) == row.word);
   }
 }
 
 TEST_CASE("empty text, NUL and invalid UTF-8 are not valid arguments") {
-  CHECK(can_be_word("two\nlines"));
-  CHECK(can_be_word("\xC3\xA9"));
-  CHECK_FALSE(can_be_word(""));
-  CHECK_FALSE(can_be_word(std::string_view("a\0b", 3)));
-  CHECK_FALSE(can_be_word("bad\xFF"));
+  CHECK(is_valid_argument("two\nlines"));
+  CHECK(is_valid_argument("\xC3\xA9"));
+  CHECK_FALSE(is_valid_argument(""));
+  CHECK_FALSE(is_valid_argument(std::string_view("a\0b", 3)));
+  CHECK_FALSE(is_valid_argument("bad\xFF"));
 }
 
 TEST_CASE("names that pulsar-admin would misinterpret are rejected") {
@@ -48,12 +48,12 @@ TEST_CASE("names that pulsar-admin would misinterpret are rejected") {
   for (const auto* name :
        {"-f", "-dash", "@/etc/hostname", ".", "..", "", " blank", "blank ", "\nline", "\"quoted\""}) {
     INFO(name);
-    CHECK_FALSE(pulsar_admin_takes(name));
+    CHECK_FALSE(is_safe_for_pulsar_admin(name));
   }
   for (const auto* name :
        {"a", "a-b", "a@b", "...", ".a", "two words", "\"a", "\"", "50%off", "a+b", "team/a", "\xC3\xA9"}) {
     INFO(name);
-    CHECK(pulsar_admin_takes(name));
+    CHECK(is_safe_for_pulsar_admin(name));
   }
 }
 

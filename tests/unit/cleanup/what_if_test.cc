@@ -6,7 +6,7 @@
 namespace what_if_test {
 
 using namespace tidemark;
-using namespace tidemark::report;
+using namespace tidemark::cleanup;
 using model::State;
 using report_samples::kDay;
 
@@ -45,7 +45,7 @@ struct Cluster {
   void pause(const std::string& name, std::int64_t days) {
     evaluation.pauses.push_back({kTopic, name, Duration{days * kDay}});
   }
-  WhatIf ask(std::int64_t days) const { return what_if(snapshot, evaluation, Duration{days * kDay}); }
+  WhatIf simulate(std::int64_t days) const { return what_if(snapshot, evaluation, Duration{days * kDay}); }
 };
 
 }  // namespace
@@ -58,24 +58,24 @@ TEST_CASE("expiration affects inactive subscriptions and those that resumed afte
   cluster.pause("monthly", 31);
   cluster.add("weekly", State::kOk, 0, 3, 1);
   cluster.pause("weekly", 7);
-  const auto what = cluster.ask(10);
-  REQUIRE((what.deleted.size() == 2 && what.hurt.size() == 1 && what.would_go == 2));
-  CHECK(what.deleted[0].subscription == "gone");
-  CHECK(what.deleted[0].pause == Duration{30 * kDay});
-  CHECK(what.deleted[0].frees_bytes == 100);
-  CHECK(what.frees_bytes == 100);
-  CHECK(what.hurt[0].subscription == "monthly");
-  CHECK(what.hurt[0].pause == Duration{31 * kDay});
-  CHECK((what.subscriptions == 4 && what.with_rhythm == 2));
+  const auto result = cluster.simulate(10);
+  REQUIRE((result.deleted.size() == 2 && result.resumed.size() == 1 && result.expiring == 2));
+  CHECK(result.deleted[0].subscription == "gone");
+  CHECK(result.deleted[0].pause == Duration{30 * kDay});
+  CHECK(result.deleted[0].frees_bytes == 100);
+  CHECK(result.frees_bytes == 100);
+  CHECK(result.resumed[0].subscription == "monthly");
+  CHECK(result.resumed[0].pause == Duration{31 * kDay});
+  CHECK((result.subscriptions == 4 && result.with_known_pauses == 2));
   SECTION("a shorter expiration time affects more subscriptions and frees more bytes") {
-    const auto shorter = cluster.ask(4);
-    REQUIRE((shorter.deleted.size() == 3 && shorter.hurt.size() == 2 && shorter.would_go == 4));
-    CHECK(shorter.hurt[0].subscription == "monthly");  // sorted by longest pause
+    const auto shorter = cluster.simulate(4);
+    REQUIRE((shorter.deleted.size() == 3 && shorter.resumed.size() == 2 && shorter.expiring == 4));
+    CHECK(shorter.resumed[0].subscription == "monthly");  // sorted by longest pause
     CHECK(shorter.frees_bytes == 200);
   }
   SECTION("a pause equal to the expiration time does not expire") {
-    CHECK(cluster.ask(30).deleted.empty());
-    CHECK(cluster.ask(31).hurt.empty());
+    CHECK(cluster.simulate(30).deleted.empty());
+    CHECK(cluster.simulate(31).resumed.empty());
   }
 }
 
@@ -85,21 +85,21 @@ TEST_CASE("a subscription that resumed and is inactive again appears in both lis
   cluster.add("live", State::kOk, 0, 3, 1);
   cluster.pause("again", 3);
   for (const auto days : {2, 5}) {
-    const auto what = cluster.ask(days);
-    REQUIRE((what.deleted.size() == 1 && what.would_go == 1));
-    CHECK(what.deleted[0].pause == Duration{14 * kDay});
-    CHECK(what.frees_bytes == 200);
-    CHECK(what.hurt.size() == (days == 2 ? 1 : 0));
-    CHECK(what.away_again == what.hurt.size());
+    const auto result = cluster.simulate(days);
+    REQUIRE((result.deleted.size() == 1 && result.expiring == 1));
+    CHECK(result.deleted[0].pause == Duration{14 * kDay});
+    CHECK(result.frees_bytes == 200);
+    CHECK(result.resumed.size() == (days == 2 ? 1 : 0));
+    CHECK(result.inactive_again == result.resumed.size());
   }
-  CHECK(what_if_text(cluster.ask(2))
+  CHECK(what_if_text(cluster.simulate(2))
             .starts_with(
                 "An expiration of 2d would have deleted 1 of 2 subscriptions: 1 now inactive, which frees 200 B, "
                 "and 1 that resumed later and would have lost backlog (1 of them inactive again).\n"));
   SECTION("it is not listed as deleted if its topic is unloaded") {
     cluster.topic->loaded = model::Loaded::kNo;
-    const auto what = cluster.ask(2);
-    CHECK((what.hurt.size() == 1 && what.deleted.empty() && what.away_again == 0));
+    const auto result = cluster.simulate(2);
+    CHECK((result.resumed.size() == 1 && result.deleted.empty() && result.inactive_again == 0));
   }
 }
 
@@ -108,28 +108,28 @@ TEST_CASE("a subscription whose longest pause is close to the expiration time is
   Cluster cluster;
   cluster.add("weekly", State::kIdle, 2);
   cluster.pause("weekly", 6);
-  const auto what = cluster.ask(8);
-  REQUIRE(what.at_risk.size() == 1);
-  CHECK(what.at_risk[0].pause == Duration{6 * kDay});
-  CHECK((what.would_go == 0 && what.frees_bytes == 0));
-  CHECK(what_if_text(what).find("\nAt risk: ") != std::string::npos);
-  CHECK(cluster.ask(9).at_risk.empty());
-  CHECK(cluster.ask(5).at_risk.empty());  // listed as resumed instead
+  const auto result = cluster.simulate(8);
+  REQUIRE(result.at_risk.size() == 1);
+  CHECK(result.at_risk[0].pause == Duration{6 * kDay});
+  CHECK((result.expiring == 0 && result.frees_bytes == 0));
+  CHECK(what_if_text(result).find("\nAt risk: ") != std::string::npos);
+  CHECK(cluster.simulate(9).at_risk.empty());
+  CHECK(cluster.simulate(5).at_risk.empty());  // listed as resumed instead
 }
 
 TEST_CASE("silenced subscriptions are marked in the result") {
   Cluster cluster;
   cluster.add("yearly", State::kAbandoned, 30);
   cluster.evaluation.cursors[0].exception = model::Silence{"read once a year", {}};
-  const auto what = cluster.ask(7);
-  REQUIRE(what.deleted.size() == 1);
-  CHECK(what.deleted[0].exception == "read once a year");
-  CHECK(what.silenced == 1);
-  const auto text = what_if_text(what);
+  const auto result = cluster.simulate(7);
+  REQUIRE(result.deleted.size() == 1);
+  CHECK(result.deleted[0].keep_reason == "read once a year");
+  CHECK(result.silenced == 1);
+  const auto text = what_if_text(result);
   CHECK(text.find("Do not set this expiration time: it would delete 1 protected or silenced subscription.\n") !=
         std::string::npos);
   CHECK(text.find("; must be kept: read once a year\n") != std::string::npos);
-  CHECK(what_if_json(what).find(R"("exception":"read once a year")") != std::string::npos);
+  CHECK(what_if_json(result).find(R"("exception":"read once a year")") != std::string::npos);
 }
 
 TEST_CASE("cursors that are not reported as deleted") {
@@ -137,19 +137,19 @@ TEST_CASE("cursors that are not reported as deleted") {
   cluster.add("gone", State::kUnused, 30);
   SECTION("replicated subscriptions") {
     cluster.topic->cursors[0].replicated = true;
-    CHECK(cluster.ask(7).replicated == 1);
+    CHECK(cluster.simulate(7).replicated == 1);
   }
   SECTION("subscriptions of unloaded topics") {
     cluster.topic->loaded = model::Loaded::kNo;
-    CHECK(cluster.ask(7).unloaded == 1);
+    CHECK(cluster.simulate(7).unloaded == 1);
   }
   SECTION("cursors that are not subscriptions") {
     cluster.evaluation.cursors[0].kind = model::CursorKind::kReplicator;
-    CHECK(cluster.ask(7).subscriptions == 0);
+    CHECK(cluster.simulate(7).subscriptions == 0);
   }
   SECTION("subscriptions with a connected consumer") { cluster.evaluation.cursors[0].consumers = 1; }
   SECTION("subscriptions in the unknown state") { cluster.evaluation.cursors[0].state = State::kUnknown; }
-  CHECK(cluster.ask(7).deleted.empty());
+  CHECK(cluster.simulate(7).deleted.empty());
 }
 
 TEST_CASE("the what-if result is rendered as text and JSON") {
@@ -157,13 +157,13 @@ TEST_CASE("the what-if result is rendered as text and JSON") {
   cluster.add(report_samples::hostile_name(), State::kAbandoned, 30);
   cluster.add("monthly", State::kIdle, 20, 3);
   cluster.pause("monthly", 31);
-  const auto text = what_if_text(cluster.ask(10));
+  const auto text = what_if_text(cluster.simulate(10));
   CHECK(
       text.starts_with("An expiration of 10d would have deleted 2 of 2 subscriptions: 2 now inactive, which frees 200 "
                        "B, and 1 that resumed later and would have lost backlog (1 of them inactive again).\n"));
   CHECK(text.find("[monthly]: idle, a pause of 31d; pins ") != std::string::npos);
   CHECK(text.find('\x1b') == std::string::npos);
-  const auto json = what_if_json(cluster.ask(10));
+  const auto json = what_if_json(cluster.simulate(10));
   CHECK(json.starts_with(
       R"({"expire_seconds":864000,"subscriptions":2,"would_go":2,"away_again":1,"silenced":0,"with_rhythm":1,"frees_bytes":200,"all_told":true,"hurt":[{"topic":"persistent://acme/orders/events","cursor":"monthly","state":"idle","pause_seconds":2678400,)"));
 }

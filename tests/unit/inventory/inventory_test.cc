@@ -376,7 +376,7 @@ TEST_CASE("the oldest message that waits is asked for once a day where a TTL app
       REQUIRE(inventory.take(from_broker(at, asks[0].path, internal_of("7:19"))).has_value());
       REQUIRE(inventory.take(from_broker(at, asks[1].path, stats_of({.name = "sub", .backlog = 5}))).has_value());
       (void)inventory.end_poll();
-      return pulsar::asks_for_earliest(asks[1].path);
+      return pulsar::requests_earliest_time(asks[1].path);
     };
     CHECK(asked(kStart) == row.asks);
     CHECK_FALSE(asked(kStart + 7 * kHour));

@@ -8,9 +8,9 @@ using pulsar::parse_ack_ranges;
 
 namespace {
 
-std::string read(std::string_view text, std::size_t most = 100) {
+std::string read(std::string_view text, std::size_t limit = 100) {
   std::string out;
-  for (const auto& range : parse_ack_ranges(text, most)) {
+  for (const auto& range : parse_ack_ranges(text, limit)) {
     out += to_string(range.after) + ">" + to_string(range.through) + " ";
   }
   return out;

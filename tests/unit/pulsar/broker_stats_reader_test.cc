@@ -15,7 +15,7 @@ struct Read {
   std::vector<std::string> topics;
   std::vector<std::string> raw;
   std::int64_t rejected = 0;
-  LeftOut left_out;
+  SkippedTopics skipped;
   std::string error;
 };
 
@@ -30,7 +30,7 @@ Read read(std::string_view text, std::size_t cap = 1U << 20U) {
   if (done) done = reader.finish();
   if (!done) got.error = done.error().text();
   got.rejected = reader.rejected();
-  got.left_out = reader.left_out();
+  got.skipped = reader.skipped();
   CHECK(reader.topics() == static_cast<std::int64_t>(got.topics.size()));
   return got;
 }
@@ -89,8 +89,8 @@ TEST_CASE("malformed and oversized topics are skipped and reported") {
     const auto got = read(kStart + damaged.text + kEnd, 1000);
     CHECK(got.topics == std::vector<std::string>{"persistent://t/n/a", "persistent://t/n/z"});
     CHECK(got.rejected == 1);
-    CHECK(got.left_out.count == 1);
-    CHECK(got.left_out.all_named() == damaged.named);
+    CHECK(got.skipped.count == 1);
+    CHECK(got.skipped.all_named() == damaged.named);
     const std::string name = damaged.named ? ": persistent://t/n/b" : "";
     CHECK(got.error == "1 topic was malformed or too large and was skipped" + name);
   }
@@ -120,7 +120,7 @@ TEST_CASE("loaded topic names are read from the bookieops response") {
   for (std::size_t cut = 0; cut <= text.size(); cut += 7) {
     std::vector<BrokerStatsTopic> topics;
     BrokerStatsReader reader(
-        1, [&](BrokerStatsTopic topic) { topics.push_back(std::move(topic)); }, {}, SweepOf::kNames);
+        1, [&](BrokerStatsTopic topic) { topics.push_back(std::move(topic)); }, {}, BrokerStatsContent::kNames);
     REQUIRE(reader.feed(std::string_view(text).substr(0, cut)).has_value());
     REQUIRE(reader.feed(std::string_view(text).substr(cut)).has_value());
     REQUIRE(reader.finish().has_value());
@@ -129,9 +129,9 @@ TEST_CASE("loaded topic names are read from the bookieops response") {
     CHECK(topics[1].name == "persistent://public/default/a");
     CHECK(topics[1].subscriptions.empty());
   }
-  BrokerStatsReader torn(1, [](const BrokerStatsTopic&) {}, {}, SweepOf::kNames);
-  REQUIRE(torn.feed(std::string_view(text).substr(0, 100)).has_value());
-  CHECK_FALSE(torn.finish().has_value());
+  BrokerStatsReader truncated(1, [](const BrokerStatsTopic&) {}, {}, BrokerStatsContent::kNames);
+  REQUIRE(truncated.feed(std::string_view(text).substr(0, 100)).has_value());
+  CHECK_FALSE(truncated.finish().has_value());
 }
 
 }  // namespace broker_stats_reader_test

@@ -20,7 +20,7 @@ namespace {
 
 constexpr std::size_t kCap = 1U << 20U;
 
-struct Sweep {
+struct DecodedStats {
   std::map<std::string, BrokerStatsTopic> topics;
   std::set<std::string> namespaces;
   std::int64_t undecoded = 0;
@@ -28,25 +28,26 @@ struct Sweep {
   Errc code = Errc::kNone;
 };
 
-Sweep read(std::string_view text, std::size_t piece = 4096) {
-  Sweep sweep;
+DecodedStats read(std::string_view text, std::size_t chunk_size = 4096) {
+  DecodedStats stats;
   auto splitter =
-      split_sweep(kCap, [&sweep](formats::MemberSplitter::Path path, std::string_view item) -> Result<void> {
+      split_broker_stats(kCap, [&stats](formats::MemberSplitter::Path path, std::string_view item) -> Result<void> {
         auto topic = decode_broker_stats_topic(path.back(), item);
         if (topic.has_error()) {
-          ++sweep.undecoded;
+          ++stats.undecoded;
           return {};
         }
-        sweep.namespaces.insert(path.front());
+        stats.namespaces.insert(path.front());
         auto name = topic->name;
-        sweep.topics.emplace(std::move(name), std::move(*topic));
+        stats.topics.emplace(std::move(name), std::move(*topic));
         return {};
       });
-  for (std::size_t at = 0; at < text.size(); at += piece) REQUIRE(splitter.feed(text.substr(at, piece)).has_value());
+  for (std::size_t at = 0; at < text.size(); at += chunk_size)
+    REQUIRE(splitter.feed(text.substr(at, chunk_size)).has_value());
   const auto done = splitter.finish();
-  if (done.has_error()) sweep.code = done.error().code();
-  sweep.skipped = splitter.skipped_items();
-  return sweep;
+  if (done.has_error()) stats.code = done.error().code();
+  stats.skipped = splitter.skipped_items();
+  return stats;
 }
 
 }  // namespace
@@ -63,11 +64,11 @@ TEST_CASE("broker stats: blocked consumer") {
                 {"5.0.1", 13747, 3.916, 1.276, 2}};
   for (const auto& want : kWants) {
     INFO(want.version);
-    auto sweep = read(sample(want.version, "sweep-blocked.json"));
-    CHECK(sweep.code == Errc::kNone);
-    CHECK(sweep.topics.size() == want.topics);
-    CHECK(sweep.namespaces == std::set<std::string>{"acme/s08-blocked"});
-    auto& topic = sweep.topics.at("persistent://acme/s08-blocked/orders");
+    auto stats = read(sample(want.version, "sweep-blocked.json"));
+    CHECK(stats.code == Errc::kNone);
+    CHECK(stats.topics.size() == want.topics);
+    CHECK(stats.namespaces == std::set<std::string>{"acme/s08-blocked"});
+    auto& topic = stats.topics.at("persistent://acme/s08-blocked/orders");
     CHECK(topic.storage_bytes == want.storage);
     CHECK(topic.backlog_bytes == want.storage);
     CHECK(topic.messages_in == 60);
@@ -93,8 +94,8 @@ TEST_CASE("broker stats: acknowledgment holes") {
       {"2.10.5", "s04-hole"}, {"3.0.7", "s04-hole-c"}, {"4.0.7", "s04-hole-b"}, {"5.0.1", "s04-hole-b"}};
   for (const auto& [version, ns] : kNamespaces) {
     INFO(version);
-    auto sweep = read(sample(version, "sweep-holes.json"));
-    auto& topic = sweep.topics.at("persistent://acme/" + std::string(ns) + "/oddname");
+    auto stats = read(sample(version, "sweep-holes.json"));
+    auto& topic = stats.topics.at("persistent://acme/" + std::string(ns) + "/oddname");
     const auto& cursor = named(topic.subscriptions, "team/a%b+c d \xC3\xA9");
     CHECK(cursor.acked_ranges == 2);
     CHECK(cursor.backlog_entries == 83);
@@ -115,21 +116,22 @@ TEST_CASE("broker stats: special characters in names, at any chunk size") {
   for (const auto* version : kVersions) {
     INFO(version);
     const auto text = sample(version, "sweep-names.json");
-    auto sweep = read(text);
-    CHECK(sweep.code == Errc::kNone);
-    CHECK(sweep.undecoded == 0);
-    CHECK(sweep.skipped == 0);
-    CHECK(sweep.topics.size() == kCounts.at(version));
-    for (const auto& name : kTopics) CHECK(sweep.topics.count(prefix + name) == 1);
+    auto stats = read(text);
+    CHECK(stats.code == Errc::kNone);
+    CHECK(stats.undecoded == 0);
+    CHECK(stats.skipped == 0);
+    CHECK(stats.topics.size() == kCounts.at(version));
+    for (const auto& name : kTopics) CHECK(stats.topics.count(prefix + name) == 1);
     // Pulsar 5.0 rejects topic names with a slash or a control character.
     const std::size_t accepted = std::string(version) == "5.0.1" ? 0 : 1;
-    CHECK(sweep.topics.count(prefix + "sl/ash") == accepted);
-    CHECK(sweep.topics.count(prefix + "ctl\x01") == accepted);
+    CHECK(stats.topics.count(prefix + "sl/ash") == accepted);
+    CHECK(stats.topics.count(prefix + "ctl\x01") == accepted);
     std::set<std::string> subscriptions;
-    for (const auto& subscription : sweep.topics.at(prefix + "subs").subscriptions)
+    for (const auto& subscription : stats.topics.at(prefix + "subs").subscriptions)
       subscriptions.insert(subscription.name);
     for (const auto& name : kSubscriptions) CHECK(subscriptions.count(name) == 1);
-    for (const std::size_t piece : {1U, 7U, 65536U}) CHECK(read(text, piece).topics.size() == sweep.topics.size());
+    for (const std::size_t chunk_size : {1U, 7U, 65536U})
+      CHECK(read(text, chunk_size).topics.size() == stats.topics.size());
   }
 }
 
@@ -146,8 +148,8 @@ TEST_CASE("broker stats: replicators, blocked subscriptions and producer counts"
     tail = with(tail, "\"blockedSubscriptionOnUnackedMsgs\":false", "\"blockedSubscriptionOnUnackedMsgs\":true");
     tail = with(tail, "\"blockedConsumerOnUnackedMsgs\":true", "\"blockedConsumerOnUnackedMsgs\":false");
     tail = with(tail, "\"producerCount\":1,", "");
-    auto sweep = read(text.substr(0, at) + tail);
-    auto& topic = sweep.topics.at("persistent://acme/s08-blocked/orders");
+    auto stats = read(text.substr(0, at) + tail);
+    auto& topic = stats.topics.at("persistent://acme/s08-blocked/orders");
     REQUIRE(topic.replicators.size() == 1);
     CHECK(topic.replicators[0].cluster == "west");
     CHECK(topic.replicators[0].connected);
@@ -179,11 +181,11 @@ TEST_CASE("broker stats: a topic with unbalanced braces is skipped") {
       R"({"publishers":[],"subscriptions":{"s":{"consumers":[],"t":{"consumers":[]}},"producerCount":0,"storageSize":5})";
   const std::string text = R"({"t/n":{"0x0":{"persistent":{"persistent://t/n/a":)" + good +
                            R"(,"persistent://t/n/b":)" + open + R"(,"persistent://t/n/c":)" + good + "}}}}";
-  for (const std::size_t piece : {1U, 13U, 100000U}) {
-    const auto sweep = read(text, piece);
-    CHECK(sweep.topics.size() == 2);
-    CHECK(sweep.topics.count("persistent://t/n/c") == 1);
-    CHECK(sweep.skipped == 1);
+  for (const std::size_t chunk_size : {1U, 13U, 100000U}) {
+    const auto stats = read(text, chunk_size);
+    CHECK(stats.topics.size() == 2);
+    CHECK(stats.topics.count("persistent://t/n/c") == 1);
+    CHECK(stats.skipped == 1);
   }
   SECTION("the malformed topic is the last one in the response") {
     const auto last = read(R"({"t/n":{"0x0":{"persistent":{"persistent://t/n/a":)" + good +

@@ -150,17 +150,17 @@ TEST_CASE("namespace policies: backlog quota types and persistence settings") {
 
 TEST_CASE("topic-level policies are decoded") {
   model::TopicPolicies own;
-  const auto take = [&](Endpoint endpoint, std::string_view body) {
+  const auto ingest = [&](Endpoint endpoint, std::string_view body) {
     return decode_topic_policy(endpoint, body, own).has_value();
   };
-  CHECK(take(Endpoint::kTopicRetention, R"({"retentionTimeInMinutes":-1,"retentionSizeInMB":10})"));
+  CHECK(ingest(Endpoint::kTopicRetention, R"({"retentionTimeInMinutes":-1,"retentionSizeInMB":10})"));
   CHECK(own.retention == model::Retention{-1, 10});
-  CHECK(take(Endpoint::kTopicTtl, "3600"));
+  CHECK(ingest(Endpoint::kTopicTtl, "3600"));
   CHECK(own.ttl_seconds == 3600);
-  CHECK(take(Endpoint::kTopicCompaction, "0"));
+  CHECK(ingest(Endpoint::kTopicCompaction, "0"));
   CHECK(own.compaction_threshold_bytes == 0);
-  CHECK(
-      take(Endpoint::kTopicQuotas, R"({"destination_storage":{"limitSize":5,"policy":"consumer_backlog_eviction"}})"));
+  CHECK(ingest(Endpoint::kTopicQuotas,
+               R"({"destination_storage":{"limitSize":5,"policy":"consumer_backlog_eviction"}})"));
   REQUIRE(own.quota);
   CHECK(own.quota->bytes == 5);
   CHECK(own.quota->evicts_by_size);
@@ -168,15 +168,15 @@ TEST_CASE("topic-level policies are decoded") {
   for (const auto* none : {"", "null"}) {
     for (const auto endpoint :
          {Endpoint::kTopicRetention, Endpoint::kTopicTtl, Endpoint::kTopicCompaction, Endpoint::kTopicQuotas}) {
-      CHECK(take(endpoint, none));
+      CHECK(ingest(endpoint, none));
     }
     CHECK_FALSE(own.retention);
     CHECK_FALSE(own.ttl_seconds);
     CHECK_FALSE(own.compaction_threshold_bytes);
     CHECK_FALSE(own.quota);
   }
-  CHECK_FALSE(take(Endpoint::kTopicTtl, "often"));
-  CHECK_FALSE(take(Endpoint::kTopicRetention, "[1"));
+  CHECK_FALSE(ingest(Endpoint::kTopicTtl, "often"));
+  CHECK_FALSE(ingest(Endpoint::kTopicRetention, "[1"));
 }
 
 TEST_CASE("broker versions are decoded and validated") {

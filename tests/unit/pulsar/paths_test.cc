@@ -67,8 +67,8 @@ TEST_CASE("request paths match the admin API") {
   CHECK(parse_path(partitions_path("persistent://a/b/c")).topic == "persistent://a/b/c");
   const auto earliest = stats_with_earliest_path("persistent://a/b/c");
   CHECK(earliest == "/admin/v2/persistent/a/b/c/stats?getEarliestTimeInBacklog=true");
-  CHECK(asks_for_earliest(earliest));
-  CHECK_FALSE(asks_for_earliest(stats_path("persistent://a/b/c")));
+  CHECK(requests_earliest_time(earliest));
+  CHECK_FALSE(requests_earliest_time(stats_path("persistent://a/b/c")));
   CHECK(parse_path(earliest).endpoint == Endpoint::kStats);
   CHECK(ledger_list_path(3) == "/api/v1/ledger/list?print_metadata=true&decode_meta=true&page=3");
   CHECK(page_of(ledger_list_path(3)) == 3);
@@ -86,8 +86,8 @@ TEST_CASE("request paths match the admin API") {
   CHECK(parse_path(bookie_metrics_path()).endpoint == Endpoint::kBookieMetrics);
   CHECK(bookies_registered_path(false) == "/api/v1/bookie/list_bookies?type=rw");
   CHECK(parse_path(bookies_registered_path(true)).endpoint == Endpoint::kBookiesRegistered);
-  CHECK(asks_for_read_only(bookies_registered_path(true)));
-  CHECK_FALSE(asks_for_read_only(bookies_registered_path(false)));
+  CHECK(requests_read_only(bookies_registered_path(true)));
+  CHECK_FALSE(requests_read_only(bookies_registered_path(false)));
   CHECK(bookie_info_path() == "/api/v1/bookie/info");
   CHECK(parse_path(bookie_info_path()).endpoint == Endpoint::kBookieInfo);
   CHECK(bookie_suspension_path() == "/api/v1/bookie/gc/suspend_compaction");

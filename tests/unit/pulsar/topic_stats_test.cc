@@ -32,9 +32,9 @@ TEST_CASE("stats of a live and an abandoned subscription") {
     double rate_in;
     const char* owner;
     double live_rate_out;
-    TimeMs live_flow, live_advanced, gone_flow, gone_advanced;
+    TimeMs live_flow, live_advanced, abandoned_flow, abandoned_advanced;
     const char* consumer;
-    std::int64_t gone_bytes;  // Pulsar 2.x reports 0 by default
+    std::int64_t abandoned_bytes;  // Pulsar 2.x reports 0 by default
   };
   const Want kWants[] = {
       {"2.10.5", 25492, 23342, 30465, 7.866804852526704, "", 7.867803296078625, 1795989303331, 1795989322382,
@@ -84,13 +84,13 @@ TEST_CASE("stats of a live and an abandoned subscription") {
     CHECK(live.consumers[0].unacked_messages == 0);
     CHECK(!live.consumers[0].blocked);
 
-    const auto& gone = named(stats.subscriptions, "gone");
-    CHECK(gone.consumers.empty());
-    CHECK(gone.backlog_entries == 100);
-    CHECK(gone.backlog_bytes == want.gone_bytes);
-    CHECK(gone.flow_ms == want.gone_flow);
-    CHECK(gone.mark_delete_advanced_ms == want.gone_advanced);
-    CHECK(gone.rate_out == 0);
+    const auto& abandoned = named(stats.subscriptions, "gone");
+    CHECK(abandoned.consumers.empty());
+    CHECK(abandoned.backlog_entries == 100);
+    CHECK(abandoned.backlog_bytes == want.abandoned_bytes);
+    CHECK(abandoned.flow_ms == want.abandoned_flow);
+    CHECK(abandoned.mark_delete_advanced_ms == want.abandoned_advanced);
+    CHECK(abandoned.rate_out == 0);
   }
 }
 
@@ -106,12 +106,12 @@ TEST_CASE("stats of a subscription that never had a consumer and is drained by t
   for (const auto& want : kWants) {
     INFO(want.version);
     auto stats = read(want.version, "stats-ttl.json");
-    const auto& gone = named(stats.subscriptions, "gone");
-    CHECK(gone.type == "None");
-    CHECK(!gone.flow_ms);
-    CHECK(gone.mark_delete_advanced_ms == want.advanced);
-    CHECK(gone.expired_ms == want.expired);
-    CHECK(gone.expired_total == want.total);
+    const auto& abandoned = named(stats.subscriptions, "gone");
+    CHECK(abandoned.type == "None");
+    CHECK(!abandoned.flow_ms);
+    CHECK(abandoned.mark_delete_advanced_ms == want.advanced);
+    CHECK(abandoned.expired_ms == want.expired);
+    CHECK(abandoned.expired_total == want.total);
   }
 }
 

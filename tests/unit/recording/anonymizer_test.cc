@@ -19,9 +19,9 @@ namespace anonymizer_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
-using inventory::AnonymousNames;
-using inventory::NameKind;
 using pulsar::Endpoint;
+using recording::AnonymousNames;
+using recording::NameKind;
 
 TEST_CASE("names are replaced and the parts defined by Pulsar are kept") {
   struct Row {
@@ -105,9 +105,9 @@ TEST_CASE("reader names stay distinct when a consumer has the same digits as a r
 }
 
 TEST_CASE("replacements depend only on the order in which names appear") {
-  AnonymousNames one;
+  AnonymousNames first;
   AnonymousNames other;
-  CHECK(one.replace(NameKind::kTenant, "a") == "tenant-1");
+  CHECK(first.replace(NameKind::kTenant, "a") == "tenant-1");
   CHECK(other.replace(NameKind::kTenant, "b") == "tenant-1");
   CHECK(other.replace(NameKind::kTenant, "a") == "tenant-2");
 }
@@ -152,9 +152,9 @@ TEST_CASE("anonymized responses keep only allowlisted fields") {
   for (const auto& row : rows) {
     INFO(row.json);
     AnonymousNames names;
-    const auto made = inventory::anonymous_json(row.endpoint, row.json, names);
-    CHECK(made.whole);
-    CHECK(made.text == row.anonymous);
+    const auto result = recording::anonymous_json(row.endpoint, row.json, names);
+    CHECK(result.valid);
+    CHECK(result.text == row.anonymous);
   }
 }
 
@@ -174,9 +174,9 @@ TEST_CASE("malformed JSON stays malformed and the text after the error is droppe
   for (const auto& row : rows) {
     INFO(row.json);
     AnonymousNames names;
-    const auto made = inventory::anonymous_json(row.endpoint, row.json, names);
-    CHECK_FALSE(made.whole);
-    CHECK(made.text == row.anonymous);
+    const auto result = recording::anonymous_json(row.endpoint, row.json, names);
+    CHECK_FALSE(result.valid);
+    CHECK(result.text == row.anonymous);
   }
 }
 
@@ -197,15 +197,15 @@ TEST_CASE("anonymized recordings keep every field that a decoder reads") {
     bool kept = false;
     for (const auto endpoint : {Endpoint::kStats, Endpoint::kRuntimeConfiguration}) {
       AnonymousNames names;
-      const auto scrubbed = inventory::scrub(endpoint, "{" + quoted + ":7}");
-      kept = kept || inventory::anonymous_json(endpoint, *scrubbed, names).text.find(quoted) != std::string::npos;
+      const auto scrubbed = recording::scrub(endpoint, "{" + quoted + ":7}");
+      kept = kept || recording::anonymous_json(endpoint, *scrubbed, names).text.find(quoted) != std::string::npos;
     }
     CHECK(kept);
   }
 }
 
 TEST_CASE("names in request paths are replaced") {
-  inventory::Anonymizer anonymizer;
+  recording::Anonymizer anonymizer;
   CHECK(anonymizer.path("/admin/v2/brokers/blue") == "/admin/v2/brokers/cluster-1");
   CHECK(anonymizer.path("/admin/v2/brokers/version") == "/admin/v2/brokers/version");
   CHECK(anonymizer.path("/admin/v2/namespaces/acme") == "/admin/v2/namespaces/tenant-1");
@@ -243,7 +243,7 @@ TEST_CASE("names in a ledger list are replaced") {
                                  {"pulsar/delayedIndexTopic", "persistent://acme/shop/x"},
                                  {"pulsar/delayedIndexCursor", "audit"}}) +
                     R"(,"4":null,"5":{"state":"OPEN","password":"acme","customMetadata":{"x":"YWNtZQ=="}}})";
-  inventory::Anonymizer anonymizer;
+  recording::Anonymizer anonymizer;
   const auto body = anonymizer.body({0, model::Target::kBookie, "b:1", pulsar::ledger_list_path(1), 200, list});
   const auto ledgers = bookie::decode_ledger_list(body).value();
   REQUIRE(ledgers.size() == 5);
@@ -265,7 +265,7 @@ TEST_CASE("names in a ledger list are replaced") {
 
 TEST_CASE("anonymized bookie metrics keep metric names and values") {
   AnonymousNames names;
-  CHECK(inventory::anonymous_metrics("# HELP acme\n"
+  CHECK(recording::anonymous_metrics("# HELP acme\n"
                                      "bookie_SERVER_STATUS 1\n"
                                      "bookie_ledger_dir__data_acme_usage 62.5\n"
                                      "bookie_ledger_dir__data_acme_usage{instance=\"acme\"} NaN\n"
@@ -280,15 +280,15 @@ TEST_CASE("anonymized bookie metrics keep metric names and values") {
 }
 
 TEST_CASE("version suffixes are removed") {
-  CHECK(inventory::anonymous_version("4.0.7") == "4.0.7");
-  CHECK(inventory::anonymous_version("4.0.7-acme-SNAPSHOT") == "4.0.7");
-  CHECK(inventory::anonymous_version("").empty());
+  CHECK(recording::anonymous_version("4.0.7") == "4.0.7");
+  CHECK(recording::anonymous_version("4.0.7-acme-SNAPSHOT") == "4.0.7");
+  CHECK(recording::anonymous_version("").empty());
 }
 
 TEST_CASE("a whole recording is anonymized, including streamed broker stats") {
   std::ostringstream out;
-  inventory::Anonymizer anonymizer;
-  inventory::RecordingWriter writer(out, &anonymizer);
+  recording::Anonymizer anonymizer;
+  recording::RecordingWriter writer(out, &anonymizer);
   writer.head("blue", "4.0.7-acme");
   auto exchange = from_broker(kStart, "/admin/v2/tenants", R"(["acme"])");
   exchange.name = "b-1:8080";
@@ -304,13 +304,13 @@ TEST_CASE("a whole recording is anonymized, including streamed broker stats") {
   exchange.body = "4.0.7-acme";
   writer.write(exchange);
   exchange.path = "/admin/v2/broker-stats/topics";
-  writer.begin_sweep(exchange);
+  writer.begin_broker_stats(exchange);
   for (const auto* topic : {"x", "caf\\u00e9"}) {
     const std::vector<std::string> path{"acme/shop", "0x0_0x1", "persistent",
                                         std::string("persistent://acme/shop/") + topic};
-    writer.sweep_topic(path, R"({"subscriptions":{"s":{"msgBacklog":1}}})");
+    writer.write_topic(path, R"({"subscriptions":{"s":{"msgBacklog":1}}})");
   }
-  writer.end_sweep();
+  writer.end_broker_stats();
   const auto at = std::to_string(kStart);
   const auto line = [&](const std::string& path, int status, const std::string& body) {
     return R"({"at_ms":)" + at + R"(,"target":"broker","name":"host-1:8080","path":")" + path + R"(","status":)" +
@@ -330,7 +330,7 @@ TEST_CASE("a whole recording is anonymized, including streamed broker stats") {
 }
 
 TEST_CASE("a custom replicator prefix is replaced with the default prefix") {
-  inventory::AnonymousNames names;
+  recording::AnonymousNames names;
   CHECK(names.replace(NameKind::kReplicatorPrefix, "acme.geo") == "pulsar.repl");
   CHECK(names.replace(NameKind::kCursor, "acme.geo.west") == "pulsar.repl.cluster-1");
   CHECK(names.replace(NameKind::kCluster, "west") == "cluster-1");

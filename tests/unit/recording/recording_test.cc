@@ -11,8 +11,8 @@ namespace recording_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
-using inventory::RecordingReader;
-using inventory::RecordingWriter;
+using recording::RecordingReader;
+using recording::RecordingWriter;
 
 namespace {
 
@@ -116,15 +116,15 @@ TEST_CASE("broker stats written topic by topic are read back as one response") {
   std::ostringstream out;
   RecordingWriter writer(out);
   writer.head("c1", "4.0.7");
-  writer.begin_sweep(from_broker(kStart, "/admin/v2/broker-stats/topics", ""));
+  writer.begin_broker_stats(from_broker(kStart, "/admin/v2/broker-stats/topics", ""));
   const auto topic = [&](std::vector<std::string> path, const std::string& object) {
-    writer.sweep_topic(path, object);
+    writer.write_topic(path, object);
   };
   topic({"a/b", "0x0_0x1", "persistent", "persistent://a/b/c"}, R"({"storageSize":1})");
   topic({"a/b", "0x0_0x1", "persistent", "persistent://a/b/d"}, R"({"publishers":[{"address":"/192.0.2.9:4100"}]})");
   topic({"a/b", "0x1_0x2", "persistent", "persistent://a/b/e"}, "{}");
   topic({"x/y", "0x0_0x1", "persistent", "persistent://x/y/z"}, "{}");
-  writer.end_sweep();
+  writer.end_broker_stats();
   const auto exchanges = read(out.str());
   REQUIRE(exchanges.has_value());
   CHECK(
@@ -137,16 +137,16 @@ TEST_CASE("broker stats without topics are recorded as an empty object") {
   std::ostringstream out;
   RecordingWriter writer(out);
   writer.head("c1", "4.0.7");
-  writer.begin_sweep(from_broker(kStart, "/admin/v2/broker-stats/topics", ""));
-  writer.end_sweep();
+  writer.begin_broker_stats(from_broker(kStart, "/admin/v2/broker-stats/topics", ""));
+  writer.end_broker_stats();
   CHECK(read(out.str())->at(0).body == "{}");
 }
 
 TEST_CASE("errors for malformed recordings name the file and line") {
   const auto text_of = [](const std::string& text) {
-    const auto got = read(text);
-    REQUIRE(got.has_error());
-    return got.error().text();
+    const auto parsed = read(text);
+    REQUIRE(parsed.has_error());
+    return parsed.error().text();
   };
   CHECK(text_of("").find("empty") != std::string::npos);
   CHECK(text_of("{\"a\":1}\n").find(":1: not a tidemark recording") != std::string::npos);

@@ -9,18 +9,18 @@ using namespace tidemark;
 using pulsar::Endpoint;
 
 TEST_CASE("client addresses, client metadata and roles are removed") {
-  const auto clean = inventory::scrub(
+  const auto clean = recording::scrub(
       Endpoint::kStats,
       R"({"publishers":[{"producerName":"p","address":"/192.0.2.9:4100","metadata":{"token":"hunter2"}}],"x":[1,2.5,true,null,"t"]})");
   REQUIRE(clean.has_value());
   CHECK(*clean == R"({"publishers":[{"producerName":"p","address":"","metadata":{}}],"x":[1,2.5,true,null,"t"]})");
-  const auto policies = inventory::scrub(
+  const auto policies = recording::scrub(
       Endpoint::kPolicies, R"({"auth_policies":{"namespace_auth":{"role-7":["consume"]}},"deleted":false})");
   CHECK(*policies == R"({"auth_policies":{},"deleted":false})");
 }
 
 TEST_CASE("a broker configuration keeps only the decoded settings") {
-  const auto clean = inventory::scrub(
+  const auto clean = recording::scrub(
       Endpoint::kRuntimeConfiguration,
       R"({"clusterName":"c1","tlsTrustStorePassword":"hunter2","brokerClientAuthenticationParameters":)"
       R"({"token":"hunter2"},"managedLedgerMaxEntriesPerLedger":"50000","somethingNew":["hunter2"]})");
@@ -30,13 +30,13 @@ TEST_CASE("a broker configuration keeps only the decoded settings") {
 
 TEST_CASE("a bookie configuration keeps only the decoded settings") {
   const auto clean =
-      inventory::scrub(Endpoint::kBookieConfiguration,
+      recording::scrub(Endpoint::kBookieConfiguration,
                        R"({"diskUsageThreshold":"0.90","tlsKeyStorePassword":"hunter2","zkServers":"zk-1:2181"})");
   REQUIRE(clean.has_value());
   CHECK(*clean == R"({"diskUsageThreshold":"0.90"})");
 }
 
-TEST_CASE("scrubbing fails for invalid JSON") { CHECK(inventory::scrub(Endpoint::kStats, "<html>").has_error()); }
+TEST_CASE("scrubbing fails for invalid JSON") { CHECK(recording::scrub(Endpoint::kStats, "<html>").has_error()); }
 
 TEST_CASE("scrubbing does not change the decoded broker configuration") {
   const std::string text =
@@ -47,14 +47,14 @@ TEST_CASE("scrubbing does not change the decoded broker configuration") {
       R"("backlogQuotaDefaultRetentionPolicy":"consumer_backlog_eviction","replicatorPrefix":"geo",)"
       R"("messageExpiryCheckIntervalInMinutes":"10","subscriptionExpiryCheckIntervalInMinutes":"11",)"
       R"("additionalSystemCursorNames":"[auditor]"})";
-  const auto whole = pulsar::decode_runtime_configuration(text).value();
-  REQUIRE(whole.compaction_threshold_bytes == 6);
-  REQUIRE(whole.expiry_check_minutes == 10);
-  REQUIRE(whole.expiration_check_minutes == 11);
-  REQUIRE(whole.cursor_names.system.size() == 1);
-  const auto clean = inventory::scrub(Endpoint::kRuntimeConfiguration, text);
+  const auto valid = pulsar::decode_runtime_configuration(text).value();
+  REQUIRE(valid.compaction_threshold_bytes == 6);
+  REQUIRE(valid.expiry_check_minutes == 10);
+  REQUIRE(valid.expiration_check_minutes == 11);
+  REQUIRE(valid.cursor_names.system.size() == 1);
+  const auto clean = recording::scrub(Endpoint::kRuntimeConfiguration, text);
   REQUIRE(clean.has_value());
-  CHECK(pulsar::decode_runtime_configuration(*clean).value() == whole);
+  CHECK(pulsar::decode_runtime_configuration(*clean).value() == valid);
 }
 
 }  // namespace scrub_test

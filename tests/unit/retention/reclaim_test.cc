@@ -2,7 +2,7 @@
 
 #include "retention/pins.h"
 #include "support/catch.h"
-#include "unit/retention/share.h"
+#include "unit/retention/reclaimable.h"
 
 namespace reclaim_test {
 
@@ -10,7 +10,7 @@ using namespace tidemark;
 using model::Ledgers;
 using model::Retention;
 using retention::Topic;
-using testing::share_of;
+using testing::reclaimable_by;
 
 namespace {
 
@@ -34,15 +34,15 @@ Topic topic(std::vector<model::Position> durable, std::optional<Retention> keep 
 
 TEST_CASE("only removing the slowest cursor frees ledgers") {
   const auto t = topic({{1, 3}, {3, 5}, {5, 4}});
-  CHECK(share_of(t, 0).bytes == 2 * kMb);
-  CHECK(share_of(t, 1).bytes == 0);
-  CHECK(share_of(t, 2).bytes == 0);
-  CHECK(share_of(t, 0).shared_with.empty());
+  CHECK(reclaimable_by(t, 0).bytes == 2 * kMb);
+  CHECK(reclaimable_by(t, 1).bytes == 0);
+  CHECK(reclaimable_by(t, 2).bytes == 0);
+  CHECK(reclaimable_by(t, 0).shared_with.empty());
 }
 
 TEST_CASE("removing the only cursor frees all closed ledgers but not the open ledger") {
-  CHECK(share_of(topic({{1, 3}}), 0).bytes == 4 * kMb);
-  CHECK(share_of(topic({{5, 2}}), 0).bytes == 0);
+  CHECK(reclaimable_by(topic({{1, 3}}), 0).bytes == 4 * kMb);
+  CHECK(reclaimable_by(topic({{5, 2}}), 0).bytes == 0);
 }
 
 TEST_CASE("sequential removals free the same total as a combined removal") {
@@ -59,37 +59,37 @@ TEST_CASE("sequential removals free the same total as a combined removal") {
 TEST_CASE("cursors that need the same ledger share their reclaimable bytes") {
   // Position 1:9 is the last entry of ledger 1, so it is equivalent to 2:-1.
   const auto t = topic({{1, 9}, {2, 4}, {5, 4}});
-  CHECK(share_of(t, 0).bytes == 3 * kMb);
-  CHECK(share_of(t, 0).shared_with == std::vector<std::size_t>{1});
-  CHECK(share_of(t, 1).bytes == 3 * kMb);
+  CHECK(reclaimable_by(t, 0).bytes == 3 * kMb);
+  CHECK(reclaimable_by(t, 0).shared_with == std::vector<std::size_t>{1});
+  CHECK(reclaimable_by(t, 1).bytes == 3 * kMb);
 }
 
 TEST_CASE("on 2.x a cursor on the last entry of a closed ledger still pins it") {
   auto t = topic({{1, 9}, {2, 4}});
-  t.habits.boundary_pins = true;
-  CHECK(share_of(t, 0).bytes == kMb);
+  t.behavior.boundary_pins = true;
+  CHECK(reclaimable_by(t, 0).bytes == kMb);
 }
 
 TEST_CASE("ledgers kept by retention are not reclaimable") {
   // The topic has 4.5 MiB. With a 2 MiB limit, a ledger is deleted only if at least 2 MiB remain.
-  CHECK(share_of(topic({{1, 3}}, Retention{-1, 2}), 0).bytes == 2 * kMb);
-  CHECK(share_of(topic({{1, 3}}, Retention{-1, -1}), 0).bytes == 0);
+  CHECK(reclaimable_by(topic({{1, 3}}, Retention{-1, 2}), 0).bytes == 2 * kMb);
+  CHECK(reclaimable_by(topic({{1, 3}}, Retention{-1, -1}), 0).bytes == 0);
   // At 600 seconds, all four closed ledgers are between 9 and 10 minutes old.
-  CHECK(share_of(topic({{1, 3}}, Retention{9, -1}), 0).bytes == 4 * kMb);
-  CHECK(share_of(topic({{1, 3}}, Retention{10, -1}), 0).bytes == 0);
+  CHECK(reclaimable_by(topic({{1, 3}}, Retention{9, -1}), 0).bytes == 4 * kMb);
+  CHECK(reclaimable_by(topic({{1, 3}}, Retention{10, -1}), 0).bytes == 0);
   // With unknown retention the result is unknown, unless there is no closed ledger.
-  CHECK_FALSE(share_of(topic({{1, 3}}, std::nullopt), 0).bytes);
+  CHECK_FALSE(reclaimable_by(topic({{1, 3}}, std::nullopt), 0).bytes);
   const Ledgers only_open{{{229, 51, 5100, {}, false}}};
   const Topic t{&only_open, {{229, 49}, {229, 50}}, std::nullopt, 600000, {}};
-  CHECK(share_of(t, 0).bytes == 0);
+  CHECK(reclaimable_by(t, 0).bytes == 0);
 }
 
 TEST_CASE("an unknown close time makes the result unknown under time-based retention") {
-  const Ledgers untold{{{1, 10, kMb, {}, false}, {2, 1, 10, {}, false}}};
-  Topic t{&untold, {{1, 3}}, Retention{9, -1}, 600000, {}};
-  CHECK_FALSE(share_of(t, 0).bytes);
+  const Ledgers unknown{{{1, 10, kMb, {}, false}, {2, 1, 10, {}, false}}};
+  Topic t{&unknown, {{1, 3}}, Retention{9, -1}, 600000, {}};
+  CHECK_FALSE(reclaimable_by(t, 0).bytes);
   t.retention = Retention{0, 0};
-  CHECK(share_of(t, 0).bytes == kMb);
+  CHECK(reclaimable_by(t, 0).bytes == kMb);
 }
 
 TEST_CASE("several cursors removed together") {
@@ -109,22 +109,22 @@ TEST_CASE("physical bytes count every replica, but offloaded ledgers only once")
 TEST_CASE("an unknown last ledger size makes the result unknown under size-based retention") {
   const Ledgers unloaded{{{1, 10, 2 * kMb, 1000, false}, {2, 10, 2 * kMb, 2000, false}, {3, {}, {}, {}, false}}};
   Topic t{&unloaded, {{1, 3}}, Retention{-1, 2}, 600000, {}};
-  CHECK_FALSE(share_of(t, 0).bytes);  // deleting ledger 2 depends on the size of ledger 3
+  CHECK_FALSE(reclaimable_by(t, 0).bytes);  // deleting ledger 2 depends on the size of ledger 3
   t.retention = Retention{-1, -1};
-  CHECK(share_of(t, 0).bytes == 0);
+  CHECK(reclaimable_by(t, 0).bytes == 0);
   t.retention = Retention{0, 0};
-  CHECK(share_of(t, 0).bytes == 4 * kMb);
+  CHECK(reclaimable_by(t, 0).bytes == 4 * kMb);
 }
 
 TEST_CASE("a removal loads an unloaded topic, which closes its last ledger") {
   auto t = topic({{1, 3}, {5, 1}, {5, 4}});
   CHECK(retention::reclaimable_together(t, {0, 1}) == 4 * kMb);
   t.unloaded = true;
-  CHECK(share_of(t, 0).bytes == 4 * kMb);
-  CHECK(share_of(t, 1).shared_with.empty());
+  CHECK(reclaimable_by(t, 0).bytes == 4 * kMb);
+  CHECK(reclaimable_by(t, 1).shared_with.empty());
   CHECK(retention::reclaimable_together(t, {0, 1}) == 4 * kMb + kMb / 2);  // the remaining cursor is caught up
   CHECK(retention::reclaimable_together(t, {0, 1, 2}) == 4 * kMb + kMb / 2);
-  CHECK(retention::unpinned(t).let_go == 0);
+  CHECK(retention::unpinned(t).deletable == 0);
   CHECK(retention::unpinned(topic({{5, 4}})).last == kMb / 2);
   SECTION("the age of the last ledger is reset") {
     t.retention = Retention{1, -1};
@@ -134,46 +134,46 @@ TEST_CASE("a removal loads an unloaded topic, which closes its last ledger") {
   }
   SECTION("a fully acknowledged last ledger is deletable") {
     t.durable = {{5, 4}};
-    CHECK(retention::unpinned(t).let_go == 4 * kMb + kMb / 2);
+    CHECK(retention::unpinned(t).deletable == 4 * kMb + kMb / 2);
     CHECK(retention::unpinned(t).last == 0);
-    CHECK(share_of(t, 0).bytes == 0);
+    CHECK(reclaimable_by(t, 0).bytes == 0);
   }
   SECTION("on Pulsar 2.x the load moves cursors past fully acknowledged ledgers") {
-    t.habits = retention::habits_of("2.10.5");
+    t.behavior = retention::trim_behavior_of("2.10.5");
     t.durable = {{1, 9}, {2, 4}};
-    CHECK(share_of(t, 0).shared_with == std::vector<std::size_t>{1});
+    CHECK(reclaimable_by(t, 0).shared_with == std::vector<std::size_t>{1});
     CHECK(retention::unpinned(t).boundary == 0);
   }
   SECTION("a last ledger of unknown size is not counted") {
-    const Ledgers untold{{{1, 10, kMb, 1000, false}, {2, {}, {}, {}, false}}};
-    t.ledgers = &untold;
+    const Ledgers unknown{{{1, 10, kMb, 1000, false}, {2, {}, {}, {}, false}}};
+    t.ledgers = &unknown;
     t.durable = {{1, 3}};
-    CHECK(share_of(t, 0).bytes == kMb);
+    CHECK(reclaimable_by(t, 0).bytes == kMb);
   }
 }
 
 TEST_CASE("unpinned bytes are split by the reason why they are still stored") {
   const auto free = retention::unpinned(topic({{3, 5}}));
-  CHECK(free.let_go == 2 * kMb);
-  CHECK(free.waiting == std::vector<std::int64_t>{1, 2});
+  CHECK(free.deletable == 2 * kMb);
+  CHECK(free.deletable_ids == std::vector<std::int64_t>{1, 2});
   CHECK(free.retained == 0);
   CHECK(retention::unpinned(topic({{3, 5}}, Retention{-1, 4})).retained == 2 * kMb);
-  CHECK(retention::unpinned(topic({{3, 5}}, Retention{9, -1})).let_go == 2 * kMb);
-  CHECK(retention::unpinned(topic({{3, 5}}, std::nullopt)).let_go == 0);
+  CHECK(retention::unpinned(topic({{3, 5}}, Retention{9, -1})).deletable == 2 * kMb);
+  CHECK(retention::unpinned(topic({{3, 5}}, std::nullopt)).deletable == 0);
   CHECK(retention::unpinned(topic({{5, 4}})).last == kMb / 2);
   CHECK(retention::unpinned(topic({{5, 3}})).last == 0);
   CHECK(retention::unpinned(topic({{5, 4}, {4, 2}})).last == 0);
-  CHECK(retention::unpinned(topic({})).let_go == 4 * kMb);
+  CHECK(retention::unpinned(topic({})).deletable == 4 * kMb);
   CHECK(retention::unpinned(topic({})).last == kMb / 2);
 }
 
 TEST_CASE("on Pulsar 2.x a cursor on the last entry keeps a fully acknowledged ledger") {
   auto t = topic({{2, 9}, {4, 3}});
   CHECK(retention::unpinned(t).boundary == 0);
-  CHECK(retention::unpinned(t).let_go == 2 * kMb);
-  t.habits = retention::habits_of("2.10.5");
+  CHECK(retention::unpinned(t).deletable == 2 * kMb);
+  t.behavior = retention::trim_behavior_of("2.10.5");
   CHECK(retention::unpinned(t).boundary == kMb);
-  CHECK(retention::unpinned(t).let_go == kMb);
+  CHECK(retention::unpinned(t).deletable == kMb);
   t.retention.reset();
   CHECK(retention::unpinned(t).boundary == kMb);
   t.retention = Retention{-1, -1};
@@ -182,17 +182,17 @@ TEST_CASE("on Pulsar 2.x a cursor on the last entry keeps a fully acknowledged l
 }
 
 TEST_CASE("trim behavior is derived from the broker version") {
-  CHECK(retention::habits_of("2.8.2").boundary_pins);
-  CHECK_FALSE(retention::habits_of("3.0.0").boundary_pins);
-  CHECK_FALSE(retention::habits_of("").boundary_pins);
-  CHECK(retention::habits_of("2.8.1").readers_pin);
-  CHECK_FALSE(retention::habits_of("2.8.2").readers_pin);
-  CHECK(retention::habits_of("2.8.0").compares_whole_size);
-  CHECK_FALSE(retention::habits_of("2.8.1").compares_whole_size);
+  CHECK(retention::trim_behavior_of("2.8.2").boundary_pins);
+  CHECK_FALSE(retention::trim_behavior_of("3.0.0").boundary_pins);
+  CHECK_FALSE(retention::trim_behavior_of("").boundary_pins);
+  CHECK(retention::trim_behavior_of("2.8.1").readers_pin);
+  CHECK_FALSE(retention::trim_behavior_of("2.8.2").readers_pin);
+  CHECK(retention::trim_behavior_of("2.8.0").compares_whole_size);
+  CHECK_FALSE(retention::trim_behavior_of("2.8.1").compares_whole_size);
   for (const auto* skips : {"2.8.1", "2.9.0", "2.10.5", "2.11.2", "3.0.1", "3.1.3"})
-    CHECK(retention::habits_of(skips).skips_retained);
+    CHECK(retention::trim_behavior_of(skips).skips_retained);
   for (const auto* stops : {"2.8.0", "2.10.6", "2.11.3", "3.0.2", "3.2.0", "4.0.7", "5.0.1"}) {
-    CHECK_FALSE(retention::habits_of(stops).skips_retained);
+    CHECK_FALSE(retention::trim_behavior_of(stops).skips_retained);
   }
 }
 
@@ -200,32 +200,32 @@ TEST_CASE("only some versions continue trimming past a retained ledger") {
   // The first ledger has the newest close time, as can happen after a topic load.
   const Ledgers odd{{{1, 10, kMb, 590000, false}, {2, 10, kMb, 2000, false}, {3, 1, 10, {}, false}}};
   Topic t{&odd, {}, Retention{1, -1}, 600000, {}};
-  CHECK(retention::unpinned(t).let_go == 0);
+  CHECK(retention::unpinned(t).deletable == 0);
   CHECK(retention::unpinned(t).retained == 2 * kMb);
-  t.habits = retention::habits_of("2.10.5");
-  CHECK(retention::unpinned(t).let_go == kMb);
+  t.behavior = retention::trim_behavior_of("2.10.5");
+  CHECK(retention::unpinned(t).deletable == kMb);
   CHECK(retention::unpinned(t).retained == kMb);
 }
 
 TEST_CASE("Pulsar 2.8.0 deletes all closed ledgers once the total size exceeds the limit") {
   auto t = topic({{5, 4}}, Retention{-1, 4});
-  CHECK(retention::unpinned(t).let_go == 0);
-  t.habits = retention::habits_of("2.8.0");
-  CHECK(retention::unpinned(t).let_go == 4 * kMb);
+  CHECK(retention::unpinned(t).deletable == 0);
+  t.behavior = retention::trim_behavior_of("2.8.0");
+  CHECK(retention::unpinned(t).deletable == 4 * kMb);
   t.retention = Retention{-1, 5};
-  CHECK(retention::unpinned(t).let_go == 0);
+  CHECK(retention::unpinned(t).deletable == 0);
 }
 
 TEST_CASE("very large retention limits keep all ledgers without overflowing") {
   constexpr auto kHuge = std::int64_t{1} << 53;
-  CHECK(share_of(topic({{1, 3}}, Retention{-1, kHuge}), 0).bytes == 0);
-  CHECK(share_of(topic({{1, 3}}, Retention{kHuge, -1}), 0).bytes == 0);
+  CHECK(reclaimable_by(topic({{1, 3}}, Retention{-1, kHuge}), 0).bytes == 0);
+  CHECK(reclaimable_by(topic({{1, 3}}, Retention{kHuge, -1}), 0).bytes == 0);
 }
 
 TEST_CASE("a cursor before the first ledger pins everything and a cursor after the last pins nothing") {
-  CHECK(share_of(topic({{-1, -2}, {5, 4}}), 0).bytes == 4 * kMb);
-  CHECK(share_of(topic({{9, 2}, {5, 4}}), 0).bytes == 0);
-  CHECK(share_of(topic({{9, 2}, {5, 4}}), 1).bytes == 0);
+  CHECK(reclaimable_by(topic({{-1, -2}, {5, 4}}), 0).bytes == 4 * kMb);
+  CHECK(reclaimable_by(topic({{9, 2}, {5, 4}}), 0).bytes == 0);
+  CHECK(reclaimable_by(topic({{9, 2}, {5, 4}}), 1).bytes == 0);
   CHECK(retention::pinned(ledgers(), {-1, -2}).bytes == 4 * kMb + kMb / 2);
   CHECK(retention::pinned(ledgers(), {9, 2}).bytes == 0);
   CHECK(retention::pins_something(ledgers(), {9, 2}) == false);

@@ -9,12 +9,12 @@
 #include "retention/pins.h"
 #include "retention/reclaim.h"
 #include "support/catch.h"
-#include "unit/retention/share.h"
+#include "unit/retention/reclaimable.h"
 
 namespace slow_model_test {
 
 using namespace tidemark;
-using testing::share_of;
+using testing::reclaimable_by;
 
 namespace {
 
@@ -33,14 +33,14 @@ struct SlowBroker {
   std::vector<std::pair<std::int64_t, std::int64_t>> cursors;  // mark-delete positions as ledger ID and entry ID
   std::int64_t minutes = 0;
   std::int64_t megabytes = 0;
-  bool two = false;      // behave like Pulsar 2.x
-  bool goes_on = false;  // continue trimming past a retained ledger
+  bool pulsar_2 = false;        // behave like Pulsar 2.x
+  bool skips_retained = false;  // continue trimming past a retained ledger
   bool unloaded = false;
 
   // Returns the ledger of the first entry after the cursor, or the last ledger if the cursor is caught up.
   std::int64_t needed_by(std::pair<std::int64_t, std::int64_t> cursor) const {
     for (const auto& ledger : ledgers) {
-      if (two && ledger.id == cursor.first) return ledger.id;
+      if (pulsar_2 && ledger.id == cursor.first) return ledger.id;
     }
     for (const auto& ledger : ledgers) {
       for (std::int64_t entry = 0; entry < ledger.entries; ++entry) {
@@ -50,7 +50,7 @@ struct SlowBroker {
     return ledgers.back().id;
   }
 
-  bool may_go(std::size_t at) const {
+  bool may_delete(std::size_t at) const {
     if (minutes >= 0 && kNow - ledgers[at].closed > minutes * 60000) return true;
     if (megabytes < 0) return false;
     std::int64_t remains = 0;
@@ -62,12 +62,12 @@ struct SlowBroker {
   void load() {
     ledgers.back().closed = kNow - 1;
     ledgers.push_back({ledgers.back().id + 1, 0, 0, 0});
-    for (auto& cursor : cursors) cursor = place_of(cursor);
+    for (auto& cursor : cursors) cursor = position_after_load(cursor);
     unloaded = false;
   }
 
   // Returns the cursor's position after a topic load, which is just before its first unacknowledged entry.
-  std::pair<std::int64_t, std::int64_t> place_of(std::pair<std::int64_t, std::int64_t> cursor) const {
+  std::pair<std::int64_t, std::int64_t> position_after_load(std::pair<std::int64_t, std::int64_t> cursor) const {
     for (const auto& ledger : ledgers) {
       for (std::int64_t entry = 0; entry < ledger.entries; ++entry) {
         if (std::pair{ledger.id, entry} > cursor) return {ledger.id, entry - 1};
@@ -82,10 +82,10 @@ struct SlowBroker {
     for (const auto& cursor : cursors) bound = std::min(bound, needed_by(cursor));
     std::int64_t deleted = 0;
     for (std::size_t at = 0; at + 1 < ledgers.size() && ledgers[at].id < bound;) {
-      if (may_go(at)) {
+      if (may_delete(at)) {
         deleted += ledgers[at].bytes;
         ledgers.erase(ledgers.begin() + static_cast<std::ptrdiff_t>(at));
-      } else if (goes_on) {
+      } else if (skips_retained) {
         ++at;
       } else {
         break;
@@ -120,8 +120,8 @@ class Dice {
 
 SlowBroker random_broker(Dice& dice) {
   SlowBroker broker;
-  broker.two = dice.roll(0, 1) == 1;
-  broker.goes_on = dice.roll(0, 1) == 1;
+  broker.pulsar_2 = dice.roll(0, 1) == 1;
+  broker.skips_retained = dice.roll(0, 1) == 1;
   broker.unloaded = dice.roll(0, 2) == 0;
   broker.minutes = dice.roll(-1, 40);
   if (dice.roll(0, 2) == 0) broker.minutes = 0;
@@ -157,8 +157,8 @@ model::Ledgers ledgers_of(const SlowBroker& broker) {
 retention::Topic topic_of(const SlowBroker& broker, const model::Ledgers& ledgers) {
   retention::Topic topic{&ledgers, {}, model::Retention{broker.minutes, broker.megabytes}, kNow, {}};
   for (const auto& [ledger, entry] : broker.cursors) topic.durable.push_back({ledger, entry});
-  topic.habits.boundary_pins = broker.two;
-  topic.habits.skips_retained = broker.goes_on;
+  topic.behavior.boundary_pins = broker.pulsar_2;
+  topic.behavior.skips_retained = broker.skips_retained;
   topic.unloaded = broker.unloaded;
   return topic;
 }
@@ -173,17 +173,17 @@ TEST_CASE("reclaimable bytes equal the bytes that the naive broker model deletes
     const auto ledgers = ledgers_of(broker);
     const auto topic = topic_of(broker, ledgers);
     INFO("round " << round);
-    auto asked = broker;
-    if (asked.unloaded) asked.load();
-    auto slowest = asked.ledgers.back().id;
-    for (const auto& cursor : asked.cursors) slowest = std::min(slowest, asked.needed_by(cursor));
-    for (std::size_t i = 0; i < asked.cursors.size(); ++i) {
-      const auto needed = asked.needed_by(asked.cursors[i]);
+    auto loaded = broker;
+    if (loaded.unloaded) loaded.load();
+    auto slowest = loaded.ledgers.back().id;
+    for (const auto& cursor : loaded.cursors) slowest = std::min(slowest, loaded.needed_by(cursor));
+    for (std::size_t i = 0; i < loaded.cursors.size(); ++i) {
+      const auto needed = loaded.needed_by(loaded.cursors[i]);
       std::vector<std::size_t> group;
-      for (std::size_t j = 0; j < asked.cursors.size(); ++j) {
-        if (asked.needed_by(asked.cursors[j]) == needed) group.push_back(j);
+      for (std::size_t j = 0; j < loaded.cursors.size(); ++j) {
+        if (loaded.needed_by(loaded.cursors[j]) == needed) group.push_back(j);
       }
-      const auto share = share_of(topic, i);
+      const auto share = reclaimable_by(topic, i);
       const auto expected = needed == slowest ? broker.freed_without(group) : 0;
       REQUIRE(share.bytes == expected);
       if (needed == slowest) REQUIRE(share.shared_with.size() + 1 == group.size());
@@ -198,12 +198,12 @@ TEST_CASE("reclaimable bytes equal the bytes that the naive broker model deletes
     // The smallest freed_behind() value of the remaining cursors must give the same result.
     std::vector<std::size_t> all(broker.cursors.size());
     std::iota(all.begin(), all.end(), std::size_t{0});
-    auto least = retention::reclaimable_together(topic, all);
+    auto lowest = retention::reclaimable_together(topic, all);
     const auto behind = retention::freed_behind(topic, all);
     for (const auto i : all) {
-      if (std::find(some.begin(), some.end(), i) == some.end()) least = std::min(least, behind[i]);
+      if (std::find(some.begin(), some.end(), i) == some.end()) lowest = std::min(lowest, behind[i]);
     }
-    REQUIRE(least == freed);
+    REQUIRE(lowest == freed);
   }
   CHECK(freed_something > 5000);  // ensures that the test does not compare only zeros
 }
@@ -221,13 +221,13 @@ TEST_CASE("every unpinned byte is assigned to exactly one category") {
       const auto& ledger = broker.ledgers[at];
       const bool free = std::all_of(broker.cursors.begin(), broker.cursors.end(), [&](const auto& cursor) {
         auto plain = broker;
-        plain.two = false;
+        plain.pulsar_2 = false;
         return plain.needed_by(cursor) > ledger.id;
       });
       if (free) used_up += ledger.bytes;
     }
-    REQUIRE(held.retained + held.let_go + held.boundary == used_up);
-    REQUIRE(held.let_go == broker.trim());
+    REQUIRE(held.retained + held.deletable + held.boundary == used_up);
+    REQUIRE(held.deletable == broker.trim());
   }
 }
 

@@ -142,9 +142,9 @@ void let_go(const TopicContext& c, const retention::Unpinned& held, Findings& ou
   std::int64_t by_reader = 0;
   std::int64_t lately = 0;
   std::string reader;
-  for (const auto id : held.waiting) {
+  for (const auto id : held.deletable_ids) {
     const auto bytes = c.trim->topic.ledgers->find(id)->bytes.value_or(0);
-    const auto* behind = c.trim->topic.habits.readers_pin ? reader_behind(c, id) : nullptr;
+    const auto* behind = c.trim->topic.behavior.readers_pin ? reader_behind(c, id) : nullptr;
     if (behind != nullptr) {
       by_reader += bytes;
       reader = behind->name;
@@ -162,7 +162,7 @@ void unloaded(const TopicContext& c, const retention::Unpinned& held, Findings& 
   const auto facts = [&](model::Evidence& evidence) {
     if (c.topic.absent_at_ms != 0) evidence.emplace_back("not_loaded_at_ms", c.topic.absent_at_ms);
   };
-  report(c, kUnloaded, held.let_go, facts, out);
+  report(c, kUnloaded, held.deletable, facts, out);
 }
 
 }  // namespace
@@ -177,7 +177,7 @@ void held_without_cursor(const TopicContext& c, Findings& out) {
   auto held = retention::unpinned(c.trim->topic);
   retained(c, held, out);
   if (c.topic.loaded == model::Loaded::kNo) return unloaded(c, held, out);
-  if (c.trim->topic.habits.boundary_pins && !c.topic.ledger_open) {
+  if (c.trim->topic.behavior.boundary_pins && !c.topic.ledger_open) {
     // A full last ledger that was closed, and no publish came that would make the next one.
     held.boundary += std::exchange(held.last, 0);
   }

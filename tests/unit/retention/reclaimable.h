@@ -9,15 +9,15 @@
 
 namespace tidemark::testing {
 
-struct Fraction {
+struct Reclaimable {
   std::optional<std::int64_t> bytes = 0;
   std::vector<std::size_t> shared_with;
 };
 
-inline Fraction share_of(const retention::Topic& topic, std::size_t index) {
+inline Reclaimable reclaimable_by(const retention::Topic& topic, std::size_t index) {
   const auto slowest = retention::slowest(topic);
   if (!std::binary_search(slowest.cursors.begin(), slowest.cursors.end(), index)) return {};
-  Fraction share{slowest.bytes, slowest.cursors};
+  Reclaimable share{slowest.bytes, slowest.cursors};
   std::erase(share.shared_with, index);
   return share;
 }

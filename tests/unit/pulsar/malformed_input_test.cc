@@ -10,7 +10,7 @@
 #include "support/catch.h"
 #include "unit/pulsar/sample.h"
 
-namespace hostile_test {
+namespace malformed_input_test {
 
 using namespace tidemark;
 using namespace tidemark::pulsar;
@@ -32,7 +32,7 @@ std::function<Result<void>(std::string_view)> dropping(Result<T> (*decode)(std::
   };
 }
 
-Result<BrokerStatsTopic> sweep_topic(std::string_view text) {
+Result<BrokerStatsTopic> broker_stats_topic(std::string_view text) {
   return decode_broker_stats_topic("persistent://t/n/x", text);
 }
 
@@ -42,7 +42,7 @@ std::vector<Subject> subjects() {
           {"internal-info-holes.json", dropping(decode_internal_info)},
           {"policies-retention.json", dropping(decode_policies)},
           {"topics.json", dropping(decode_string_list)},
-          {"stats-unacked.json", dropping(sweep_topic)}};
+          {"stats-unacked.json", dropping(broker_stats_topic)}};
 }
 
 }  // namespace
@@ -85,4 +85,4 @@ TEST_CASE("corrupted bytes and wrong value types do not crash a decoder") {
   }
 }
 
-}  // namespace hostile_test
+}  // namespace malformed_input_test
