@@ -1,2 +1,1 @@
-# What real brokers answer, read by lib/pulsar. (tests/e2e runs real brokers.)
-tidemark_unit_test(pulsar_documents DEPS pulsar)
+tidemark_unit_test(pulsar DEPS pulsar)
