@@ -1,4 +1,4 @@
-// The non-template parts of Asio and Beast, compiled here once instead of in every file that includes them.
+// Compiles the non-template parts of Asio and Beast once for the whole project.
 
 #include <boost/asio/impl/src.hpp>
 #include <boost/asio/ssl/impl/src.hpp>

@@ -1,5 +1,4 @@
-// Starting, counting and sleeping, over shared state: a coroutine that ends after its Tasks or Timers are gone must
-// find something to count down.
+// Tasks and Timers share their state with their coroutines, because a coroutine can outlive the object that started it.
 
 #include "async/spawn.h"
 
@@ -26,7 +25,8 @@ std::atomic<std::uint64_t> failures{0};
 void report(const std::string& name, const std::exception_ptr& thrown) {
   if (!thrown) return;
   ++failures;
-  log::error("http", "task '" + name + "' ended with an exception: " + exception_message(thrown));
+  log::error("async",
+             "Task failed with an exception task=\"" + name + "\" error=\"" + exception_message(thrown) + "\"");
 }
 
 void start(const asio::any_io_executor& executor, std::string name, asio::awaitable<void> task,
@@ -38,8 +38,7 @@ void start(const asio::any_io_executor& executor, std::string name, asio::awaita
                  });
 }
 
-// A timer that others may cancel while it is awaited. Leaves their list even when the coroutine that holds it is
-// destroyed instead of resumed.
+// A timer that is registered in a list for its whole lifetime, so that the list's owner can cancel it.
 class ListedTimer {
  public:
   using List = std::set<asio::steady_timer*>;
@@ -51,7 +50,7 @@ class ListedTimer {
   ListedTimer(const ListedTimer&) = delete;
   ListedTimer& operator=(const ListedTimer&) = delete;
 
-  // True when the time came, false when it was cancelled before.
+  // Returns true if the timer expired, and false if it was cancelled.
   asio::awaitable<bool> wait_until(asio::steady_timer::time_point at) {
     boost::system::error_code ec;
     timer_.expires_at(at);
@@ -66,7 +65,7 @@ class ListedTimer {
 
 }  // namespace
 
-// NOLINTNEXTLINE(performance-unnecessary-value-param): executors are passed by value, as Asio does it
+// NOLINTNEXTLINE(performance-unnecessary-value-param): Asio passes executors by value
 void spawn(asio::any_io_executor executor, std::string name, asio::awaitable<void> task) {
   start(executor, std::move(name), std::move(task), {});
 }
@@ -77,7 +76,7 @@ std::string exception_message(const std::exception_ptr& thrown) {
   } catch (const std::exception& e) {
     return e.what();
   } catch (...) {
-    return "no reason given";
+    return "unknown exception";
   }
 }
 
@@ -94,7 +93,7 @@ struct Tasks::State {
 
   asio::any_io_executor executor;
   std::size_t running = 0;
-  ListedTimer::List waiters;  // of idle() calls
+  ListedTimer::List waiters;  // One timer per pending idle() call.
 
   void ended() {
     if (--running > 0) return;
@@ -117,7 +116,7 @@ asio::awaitable<bool> Tasks::idle(Duration deadline) {
   const auto until = asio::steady_timer::clock_type::now() + deadline;
   ListedTimer timer(state->executor, state->waiters);
   bool late = false;
-  while (state->running > 0 && !late) {  // a task may start another one while this one is waking up
+  while (state->running > 0 && !late) {  // A new task may start before this coroutine resumes.
     late = co_await timer.wait_until(until);
   }
   co_return state->running == 0;

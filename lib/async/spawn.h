@@ -1,7 +1,6 @@
 #pragma once
-// How coroutines are started, counted, waited for and put to sleep. co_spawn with `detached` would swallow exceptions,
-// and a coroutine still suspended at exit would be destroyed after the objects it points to: so all are spawned here,
-// and shutdown waits for Tasks::idle. io thread only.
+// Starts and tracks coroutines. Use this instead of co_spawn with `detached`, which discards exceptions. Call from the
+// I/O thread unless noted otherwise. See docs/coroutines.md.
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
@@ -15,19 +14,19 @@
 
 namespace tidemark::async {
 
-// Starts `task`. What it throws is logged under `name` and counted in failed_tasks(). `name` must hold no secret.
+// Starts `task`. If it throws, the exception is logged with `name`, so the name must not contain secrets.
 void spawn(boost::asio::any_io_executor executor, std::string name, boost::asio::awaitable<void> task);
 
-// What an exception of any type says, for the log. `thrown` is not null. Any thread.
+// Returns the message of an exception of any type. `thrown` must not be null. Thread-safe.
 std::string exception_message(const std::exception_ptr& thrown);
 
-// Coroutines of this process that ended with an exception: a bug each. Any thread.
+// Returns the number of spawned coroutines that ended with an exception. Thread-safe.
 std::uint64_t failed_tasks();
 
-// Sleeps that nobody can end early; for the few places without a Timers.
+// Suspends the calling coroutine. The sleep cannot be cancelled; use Timers if shutdown must interrupt it.
 boost::asio::awaitable<void> sleep_for(Duration length);
 
-// Coroutines that belong together. May be destroyed while some still run: the count is shared with them.
+// A group of coroutines that can be awaited together. Destroying the group does not cancel them.
 class Tasks {
  public:
   explicit Tasks(boost::asio::any_io_executor executor);
@@ -36,7 +35,7 @@ class Tasks {
   void spawn(std::string name, boost::asio::awaitable<void> task);
   std::size_t running() const;
 
-  // True when none is running any more, false when `deadline` passed first. Do not await it from one of the tasks.
+  // Waits until all tasks have finished. Returns false on timeout. Do not await this from a task in the group.
   boost::asio::awaitable<bool> idle(Duration deadline);
 
  private:
@@ -44,13 +43,13 @@ class Tasks {
   std::shared_ptr<State> state_;
 };
 
-// Sleeps that shutdown can end.
+// Provides sleeps that can all be cancelled at shutdown.
 class Timers {
  public:
   explicit Timers(boost::asio::any_io_executor executor);
-  ~Timers();  // as close()
+  ~Timers();  // Calls close().
 
-  // True after the full length, false when close() ended it (at once, if it was called before).
+  // Sleeps for `length`. Returns false if close() is called during or before the sleep.
   boost::asio::awaitable<bool> sleep_for(Duration length);
 
   void close();

@@ -38,7 +38,7 @@ const char* name_of(Errc code) {
 
 void throw_exception_from_error(const Error& error, const boost::source_location& where) {
   throw std::logic_error(std::string(where.file_name()) + ":" + std::to_string(where.line()) +
-                         ": value of a failed result: " + error.text());
+                         ": value() called on a failed Result: " + error.text());
 }
 
 }  // namespace tidemark

@@ -6,7 +6,7 @@
 namespace tidemark::log {
 namespace {
 
-// stdout belongs to tables and JSON, so everything said goes to stderr.
+// Logs go to stderr because stdout carries command output.
 spdlog::logger& logger() {
   static const auto instance = [] {
     auto made = std::make_shared<spdlog::logger>("tidemark", std::make_shared<spdlog::sinks::stderr_sink_mt>());

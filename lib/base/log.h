@@ -1,6 +1,6 @@
 #pragma once
-// One line an event on stderr, with the room that speaks. Callers build the text with fmt and keep secrets out of it;
-// spdlog stays behind this header because it is slow to compile.
+// Logging to stderr, one line per event. Callers must keep secrets out of messages. Wraps spdlog, which is slow to
+// compile.
 
 #include <string>
 #include <string_view>
@@ -9,10 +9,10 @@ namespace tidemark::log {
 
 enum class Level { kDebug, kInfo, kWarning, kError, kOff };
 
-// Not thread safe; call before other threads log.
+// Sets the minimum level that is logged. Call before other threads start logging.
 void set_level(Level level);
 
-// Thread safe.
+// Each function writes one log line tagged with the module name. Thread-safe.
 void debug(std::string_view module_name, std::string_view text);
 void info(std::string_view module_name, std::string_view text);
 void warning(std::string_view module_name, std::string_view text);

@@ -9,44 +9,44 @@
 namespace tidemark {
 namespace {
 
-constexpr const char* kNoLookaround = "RE2, which reads it, has no lookaround ('(?=', '(?!', '(?<=', '(?<!')";
+constexpr const char* kNoLookaround = "RE2 does not support lookaround ('(?=', '(?!', '(?<=', '(?<!')";
 
-constexpr const char* kNoClass = "a class of characters such as '[:word:]' is none that there is";
+constexpr const char* kNoClass = "unknown character class";
 
-// In our words: the library's are short.
-const char* fault_of(const RE2& regex) {
+// Describes a regex syntax error. RE2's own messages quote the pattern and do not mention unsupported features.
+const char* describe_error(const RE2& regex) {
   const auto& at = regex.error_arg();
   switch (regex.error_code()) {
     case RE2::ErrorMissingParen:
     case RE2::ErrorUnexpectedParen:
-      return at.rfind("(?", 0) == 0 ? kNoLookaround : "a '(' or ')' is without the other";
+      return at.rfind("(?", 0) == 0 ? kNoLookaround : "unmatched '(' or ')'";
     case RE2::ErrorBadPerlOp:
     case RE2::ErrorBadNamedCapture:
       return kNoLookaround;
     case RE2::ErrorMissingBracket:
-      return "a '[' is without its ']'";
+      return "missing ']'";
     case RE2::ErrorRepeatArgument:
-      return "nothing stands before a '*', '+', '?' or '{'";
+      return "'*', '+', '?' or '{' has nothing to repeat";
     case RE2::ErrorRepeatOp:
-      return "two of '*', '+' and '{' stand one behind the other";
+      return "two consecutive repetition operators";
     case RE2::ErrorRepeatSize:
-      return "a '{' repeats more than 1000 times, or has its ends swapped";
+      return "repetition count exceeds 1000 or its minimum exceeds its maximum";
     case RE2::ErrorBadCharRange:
       if (at.rfind("[:", 0) == 0 || at.rfind('\\', 0) == 0) return kNoClass;
-      return "a range such as 'z-a' has its ends swapped";
+      return "reversed character range such as 'z-a'";
     case RE2::ErrorBadCharClass:
       return kNoClass;
     case RE2::ErrorTrailingBackslash:
-      return "a '\\' stands at its end";
+      return "trailing backslash";
     case RE2::ErrorBadEscape:
-      if (at.size() > 1 && at[1] >= '1' && at[1] <= '9') return "RE2, which reads it, has no backreferences ('\\1')";
-      return "a '\\' stands before a character that it gives no meaning";
+      if (at.size() > 1 && at[1] >= '1' && at[1] <= '9') return "RE2 does not support backreferences ('\\1')";
+      return "invalid escape sequence";
     case RE2::ErrorBadUTF8:
-      return "it is not UTF-8";
+      return "invalid UTF-8";
     case RE2::ErrorPatternTooLarge:
-      return "it is too large";
+      return "pattern is too large";
     default:
-      return "it is too complex";
+      return "pattern is too complex";
   }
 }
 
@@ -56,11 +56,11 @@ Result<Pattern> Pattern::compile(std::string_view text) {
   RE2::Options options;
   options.set_log_errors(false);
   auto regex = std::make_shared<const RE2>(std::string(text), options);
-  if (!regex->ok()) return Error{Errc::kConfig, std::string("not a regular expression: ") + fault_of(*regex)};
+  if (!regex->ok()) return Error{Errc::kConfig, std::string("not a regular expression: ") + describe_error(*regex)};
   return Pattern(std::move(regex));
 }
 
-// Newer versions take a view of a library of their own, of which StringPiece is another name.
+// re2::StringPiece works with both old RE2 releases and newer ones that use absl::string_view.
 bool Pattern::found_in(std::string_view text) const {
   return RE2::PartialMatch(re2::StringPiece(text.data(), text.size()), *regex_);
 }

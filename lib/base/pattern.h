@@ -1,6 +1,5 @@
 #pragma once
-// A regular expression that an operator wrote. Searching takes time that is linear in the text, whatever the expression
-// is: a poll waits for it, and the names that it is searched for in were written by others. Hence RE2.
+// A user-supplied regular expression. RE2 matches in linear time, so no pattern can stall a poll.
 
 #include <memory>
 #include <string_view>
@@ -15,10 +14,10 @@ namespace tidemark {
 
 class Pattern {
  public:
-  // An Error says what is wrong with the expression and does not repeat it.
+  // Compiles an RE2 pattern. Returns kConfig with a description of the syntax error, without quoting the pattern.
   static Result<Pattern> compile(std::string_view text);
 
-  // Anywhere in `text`; any thread.
+  // Returns true if the pattern matches anywhere in `text`. Thread-safe.
   bool found_in(std::string_view text) const;
 
  private:

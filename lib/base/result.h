@@ -1,7 +1,6 @@
 #pragma once
-// How failure travels: a Result<T> carries a value or an Error, and an Error is one line a person can act on.
-// Exceptions mean bugs. Data that the cluster did not give is not an error; it is an empty optional or the verdict
-// `unknown`.
+// Error handling. A function that can fail returns Result<T>, which holds a value or an Error. Exceptions are reserved
+// for bugs. Data that a cluster does not report is represented as an empty optional, not as an error.
 
 #include <boost/system/result.hpp>
 #include <string>
@@ -10,25 +9,25 @@
 namespace tidemark {
 
 enum class Errc {
-  kNone,          // default-constructed; never in a returned Error
-  kConfig,        // the user's configuration or command line
-  kIo,            // a local file
-  kNetwork,       // no connection, reset, name not resolved
-  kTls,           // handshake or verification
-  kTimeout,       // a deadline of ours
-  kUnauthorized,  // 401
-  kForbidden,     // 403
-  kHttpStatus,    // any other status that is not the wanted one
-  kMalformed,     // a document that is not what its format says
-  kTruncated,     // a document that ended early
-  kTooLarge,      // over a cap of ours
-  kCancelled,     // we are shutting down
+  kNone,          // Only used by a default-constructed Error.
+  kConfig,        // Invalid configuration or command line.
+  kIo,            // A local file operation failed.
+  kNetwork,       // DNS lookup or TCP connection failed.
+  kTls,           // TLS handshake or certificate verification failed.
+  kTimeout,       // The operation timed out.
+  kUnauthorized,  // HTTP 401.
+  kForbidden,     // HTTP 403.
+  kHttpStatus,    // Any other unexpected HTTP status.
+  kMalformed,     // The input could not be parsed.
+  kTruncated,     // The input ended unexpectedly.
+  kTooLarge,      // The input exceeded a size limit.
+  kCancelled,     // The operation was cancelled by shutdown.
 };
 
-// The identifier used in metrics and tests, e.g. "timeout".
+// Returns the error code's name as used in metric labels, e.g. "timeout".
 const char* name_of(Errc code);
 
-// `text` is one line without secrets: where (file:line, URL), what, and where it helps what to do.
+// An error code and a message for the user. The message names the file or URL and must not contain secrets.
 class [[nodiscard]] Error {
  public:
   Error() = default;
@@ -37,7 +36,7 @@ class [[nodiscard]] Error {
   Errc code() const { return code_; }
   const std::string& text() const { return text_; }
 
-  // The same error seen from one step further out: "<where>: <text>".
+  // Returns a copy of this error whose message is prefixed with "<where>: ".
   Error at(const std::string& where) const { return {code_, where + ": " + text_}; }
 
  private:
@@ -45,7 +44,7 @@ class [[nodiscard]] Error {
   std::string text_;
 };
 
-// Taking the value of a failed Result is a bug, hence an exception.
+// Boost calls this when value() is used on a failed Result. Throws std::logic_error.
 [[noreturn]] void throw_exception_from_error(const Error& error, const boost::source_location& where);
 
 template <class T = void>

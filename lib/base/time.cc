@@ -8,8 +8,8 @@
 namespace tidemark {
 namespace {
 
-// Reads exactly `digits` decimal digits at the front of `text` and drops them.
-bool take_number(std::string_view& text, std::size_t digits, int& out) {
+// Parses exactly `digits` decimal digits and removes them from the front of `text`.
+bool consume_number(std::string_view& text, std::size_t digits, int& out) {
   if (text.size() < digits) return false;
   const auto end = text.data() + digits;
   const auto got = std::from_chars(text.data(), end, out);
@@ -18,13 +18,13 @@ bool take_number(std::string_view& text, std::size_t digits, int& out) {
   return true;
 }
 
-bool take(std::string_view& text, char c) {
+bool consume(std::string_view& text, char c) {
   if (text.empty() || text.front() != c) return false;
   text.remove_prefix(1);
   return true;
 }
 
-int take_fraction_ms(std::string_view& text) {
+int consume_fraction_ms(std::string_view& text) {
   int ms = 0;
   int scale = 100;
   while (!text.empty() && text.front() >= '0' && text.front() <= '9') {
@@ -35,15 +35,15 @@ int take_fraction_ms(std::string_view& text) {
   return ms;
 }
 
-// Offset from UTC in minutes; empty when the tail is not an offset.
-std::optional<int> take_offset(std::string_view& text) {
-  if (text.empty() || take(text, 'Z')) return 0;
-  const int sign = take(text, '+') ? 1 : (take(text, '-') ? -1 : 0);
+// Parses a UTC offset and returns it in minutes, or nullopt if it is invalid.
+std::optional<int> consume_offset(std::string_view& text) {
+  if (text.empty() || consume(text, 'Z')) return 0;
+  const int sign = consume(text, '+') ? 1 : (consume(text, '-') ? -1 : 0);
   int hours = 0;
   int minutes = 0;
-  if (sign == 0 || !take_number(text, 2, hours)) return std::nullopt;
-  take(text, ':');
-  if (!text.empty() && text.front() >= '0' && text.front() <= '9' && !take_number(text, 2, minutes)) {
+  if (sign == 0 || !consume_number(text, 2, hours)) return std::nullopt;
+  consume(text, ':');
+  if (!text.empty() && text.front() >= '0' && text.front() <= '9' && !consume_number(text, 2, minutes)) {
     return std::nullopt;
   }
   return sign * (hours * 60 + minutes);
@@ -69,14 +69,14 @@ std::optional<TimeMs> parse_iso8601(std::string_view text) {
   int minute = 0;
   int second = 0;
   int ms = 0;
-  if (!take_number(text, 4, year) || !take(text, '-') || !take_number(text, 2, month) || !take(text, '-') ||
-      !take_number(text, 2, day) || !take(text, 'T') || !take_number(text, 2, hour) || !take(text, ':') ||
-      !take_number(text, 2, minute)) {
+  if (!consume_number(text, 4, year) || !consume(text, '-') || !consume_number(text, 2, month) || !consume(text, '-') ||
+      !consume_number(text, 2, day) || !consume(text, 'T') || !consume_number(text, 2, hour) || !consume(text, ':') ||
+      !consume_number(text, 2, minute)) {
     return std::nullopt;
   }
-  if (take(text, ':') && !take_number(text, 2, second)) return std::nullopt;
-  if (take(text, '.')) ms = take_fraction_ms(text);
-  const auto offset = take_offset(text);
+  if (consume(text, ':') && !consume_number(text, 2, second)) return std::nullopt;
+  if (consume(text, '.')) ms = consume_fraction_ms(text);
+  const auto offset = consume_offset(text);
   const std::chrono::year_month_day date{std::chrono::year{year}, std::chrono::month{static_cast<unsigned>(month)},
                                          std::chrono::day{static_cast<unsigned>(day)}};
   if (!offset || !text.empty() || !date.ok() || hour > 23 || minute > 59 || second > 60) return std::nullopt;

@@ -1,6 +1,6 @@
 #pragma once
-// Points in time are epoch milliseconds, as in Pulsar's documents and our recordings; lengths are chrono milliseconds.
-// Code that judges takes `now` as a value: only the daemon, collect and the simulator hold a Clock.
+// Timestamps are milliseconds since the Unix epoch, as in Pulsar's admin API. Detection code receives the current time
+// as an argument instead of reading a Clock.
 
 #include <chrono>
 #include <cstdint>
@@ -10,14 +10,14 @@
 
 namespace tidemark {
 
-using TimeMs = std::int64_t;  // epoch milliseconds, UTC
+using TimeMs = std::int64_t;  // Milliseconds since the Unix epoch.
 using Duration = std::chrono::milliseconds;
 
 class Clock {
  public:
   virtual ~Clock() = default;
   virtual TimeMs now() const = 0;
-  // Of any origin, and nobody sets it; the machine's sleep counts. What now() went beside it is a clock that was set.
+  // Returns monotonic time in milliseconds, including system suspend. Compare it with now() to detect wall-clock jumps.
   virtual TimeMs steady() const { return now(); }
 };
 
@@ -27,11 +27,11 @@ class SystemClock final : public Clock {
   TimeMs steady() const override;
 };
 
-// Broker timestamps: "2025-01-09T22:00:00Z", offsets "+02:00", fractions of one to nine digits, seconds optional.
-// Empty when the text is not one.
+// Parses a timestamp such as "2025-01-09T22:00:00Z". Seconds, fraction and UTC offset are optional. Returns nullopt if
+// the text is invalid.
 std::optional<TimeMs> parse_iso8601(std::string_view text);
 
-// "2025-01-09T22:00:00Z"; with milliseconds when there are any.
+// Formats a timestamp as "2025-01-09T22:00:00Z". Milliseconds are included if they are not zero.
 std::string format_iso8601(TimeMs at);
 
 }  // namespace tidemark

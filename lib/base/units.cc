@@ -33,8 +33,8 @@ constexpr std::array<Unit, 14> kSizeUnits{{{"", 1},
                                            {"TB", 1LL << 40},
                                            {"TiB", 1LL << 40}}};
 
-// A whole number and the letters behind it, taken off the front of `text`.
-bool take_quantity(std::string_view& text, std::int64_t& number, std::string_view& unit) {
+// Parses an integer and its unit suffix, and removes both from the front of `text`.
+bool consume_quantity(std::string_view& text, std::int64_t& number, std::string_view& unit) {
   const auto got = std::from_chars(text.data(), text.data() + text.size(), number);
   if (got.ec != std::errc{} || number < 0) return false;
   text.remove_prefix(static_cast<std::size_t>(got.ptr - text.data()));
@@ -60,18 +60,19 @@ bool overflows(std::int64_t number, std::int64_t factor) {
 }  // namespace
 
 Result<Duration> parse_duration(std::string_view text) {
-  const auto refuse = [&] {
-    return Error{Errc::kConfig, fmt::format("'{}' is not a length of time; write e.g. 90s, 30m, 6h, 8d", text)};
+  const auto invalid = [&] {
+    return Error{Errc::kConfig,
+                 fmt::format("'{}' is not a valid duration; use a number and a unit, e.g. 90s, 30m, 6h or 8d", text)};
   };
   auto rest = text;
   std::int64_t total = 0;
-  if (rest.empty()) return refuse();
+  if (rest.empty()) return invalid();
   while (!rest.empty()) {
     std::int64_t number = 0;
     std::string_view name;
-    if (!take_quantity(rest, number, name)) return refuse();
+    if (!consume_quantity(rest, number, name)) return invalid();
     const auto* unit = find_unit(kTimeUnits, name);
-    if (unit == nullptr || overflows(number, unit->factor)) return refuse();
+    if (unit == nullptr || overflows(number, unit->factor)) return invalid();
     total += number * unit->factor;
   }
   return Duration{total};
@@ -82,9 +83,9 @@ Result<std::int64_t> parse_size(std::string_view text) {
   std::int64_t number = 0;
   std::string_view name;
   const Unit* unit = nullptr;
-  if (take_quantity(rest, number, name) && rest.empty()) unit = find_unit(kSizeUnits, name);
+  if (consume_quantity(rest, number, name) && rest.empty()) unit = find_unit(kSizeUnits, name);
   if (unit == nullptr || overflows(number, unit->factor)) {
-    return Error{Errc::kConfig, fmt::format("'{}' is not a size; write e.g. 512KiB, 16MiB, 1GiB", text)};
+    return Error{Errc::kConfig, fmt::format("'{}' is not a valid size; use e.g. 512KiB, 16MiB or 1GiB", text)};
   }
   return number * unit->factor;
 }

@@ -1,6 +1,5 @@
 #pragma once
-// Lengths of time and sizes as people write and read them: "8d", "90s", "1GiB". Used by the configuration, the command
-// line and every table.
+// Parses and formats human-readable durations, sizes and counts.
 
 #include <concepts>
 #include <cstdint>
@@ -12,24 +11,24 @@
 
 namespace tidemark {
 
-// "500ms", "5s", "30m", "6h", "8d", "2w", and sums such as "1d12h". A bare number is refused: its unit would be a
-// guess.
+// Parses a duration such as "500ms", "30m", "2w" or "1d12h". Returns kConfig if it is invalid or has no unit.
 Result<Duration> parse_duration(std::string_view text);
 
-// "1024", "64KiB", "16MiB", "1GiB", "2TiB" (powers of 1024; KB/MB/GB mean the same, as in Pulsar's own tools).
+// Parses a size such as "1024" or "16MiB" into bytes, or returns kConfig. As in Pulsar's tools, KB, MB and GB are also
+// powers of 1024.
 Result<std::int64_t> parse_size(std::string_view text);
 
-// The two largest units: "8d 1h", "3m 20s", "450ms".
+// Formats a duration with its two largest units, e.g. "8d 1h" or "450ms".
 std::string format_duration(Duration length);
 
-// "1 topic", "2 topics"; `many` where that is not `one` and an s: "1 entry is", "2 entries are".
+// Formats a count with its noun, e.g. "1 topic" or "2 topics". The default plural appends an "s".
 std::string counted_number(std::int64_t count, std::string_view singular, std::string_view plural);
 template <std::integral Count>
 std::string counted(Count count, std::string_view singular, std::string_view plural = {}) {
   return counted_number(static_cast<std::int64_t>(count), singular, plural);
 }
 
-// "3.4 MB" with powers of 1000 for people; exact figures belong to JSON and metrics.
+// Formats a size for display with powers of 1000, e.g. "3.4 MB".
 std::string format_bytes(std::int64_t bytes);
 
 }  // namespace tidemark

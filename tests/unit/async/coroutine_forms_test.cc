@@ -1,5 +1,5 @@
-// The forms of co_await that this project writes must be compiled rightly by every compiler it is built with: g++ 12
-// gets neighbours of them wrong (see coroutine_faults.cc). Run it under the address sanitizer as well.
+// Checks that the compiler handles the co_await forms used in this project. g++ 12 miscompiles several similar forms;
+// see docs/coroutines.md.
 
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/co_spawn.hpp>
@@ -114,13 +114,13 @@ awaitable<int> throws(Tracked value) {
   co_return 0;
 }
 
-// Not CHECK(co_await ...): Catch repeats the expression behind `false &&`, where g++ 12 awaits it all the same.
+// Replaces CHECK(co_await ...). Catch2 repeats the expression after `false &&`, and g++ 12 awaits it a second time.
 template <class T>
 void same(const T& got, const std::type_identity_t<T>& wanted) {
   CHECK(got == wanted);
 }
 
-// Runs it and requires that what came to life is gone again.
+// Runs a coroutine and checks that every Tracked object was destroyed exactly once.
 void balanced(const std::function<awaitable<void>()>& form) {
   REQUIRE(Tracked::live == 0);
   {
@@ -136,7 +136,7 @@ awaitable<void> named_lambda() {
   same(co_await call(std::move(function)), 7);
   std::function<int()> erased = [tracked] { return tracked.value(); };
   same(co_await call_function(std::move(erased)), 7);
-  same(co_await call([&tracked] { return tracked.value(); }), 7);  // captures by reference may stay
+  same(co_await call([&tracked] { return tracked.value(); }), 7);  // Reference captures are safe.
 }
 
 awaitable<void> coroutine_function_spawned() {
@@ -202,7 +202,7 @@ awaitable<void> nested_and_control_flow() {
     default:
       FAIL("switch");
   }
-  const bool both = co_await less(1, 2) && i == 3;  // awaiting on the left only
+  const bool both = co_await less(1, 2) && i == 3;  // co_await is safe on the left of &&.
   CHECK(both);
   same((co_await make(3)).value(), 3);
 }
@@ -226,14 +226,14 @@ awaitable<void> exceptions() {
   try {
     co_await throws(Tracked(1));
   } catch (const std::runtime_error& e) {
-    caught = e.what();  // awaiting in here is not allowed
+    caught = e.what();  // co_await is not allowed in a catch block.
   }
   CHECK(caught == "thrown");
 }
 
 }  // namespace
 
-TEST_CASE("the forms of co_await that are written here") {
+TEST_CASE("the co_await forms used in this project compile correctly") {
   const std::map<std::string, std::function<awaitable<void>()>> forms = {
       {"a named lambda, moved in", named_lambda},
       {"a coroutine function, spawned", coroutine_function_spawned},
@@ -254,7 +254,7 @@ TEST_CASE("the forms of co_await that are written here") {
   }
 }
 
-TEST_CASE("coroutines destroyed while suspended free what they hold") {
+TEST_CASE("destroying a suspended coroutine destroys its locals") {
   REQUIRE(Tracked::live == 0);
   {
     Io io;

@@ -1,5 +1,3 @@
-// Counting, waiting and sleeping, and above all what happens when one side of it goes away first.
-
 #include "async/spawn.h"
 
 #include <stdexcept>
@@ -29,7 +27,7 @@ asio::awaitable<void> naps(Duration length, int& ended) {
 
 }  // namespace
 
-TEST_CASE("what a task throws is counted, not lost and not fatal") {
+TEST_CASE("task exceptions are caught and counted") {
   log::set_level(log::Level::kOff);
   Io io;
   const auto before = failed_tasks();
@@ -54,7 +52,7 @@ TEST_CASE("idle waits for all tasks") {
   CHECK(tasks.running() == 0);
 }
 
-TEST_CASE("idle gives up at its deadline") {
+TEST_CASE("idle returns false at its deadline") {
   Io io;
   Tasks tasks(io.executor());
   int ended = 0;
@@ -63,7 +61,7 @@ TEST_CASE("idle gives up at its deadline") {
   CHECK(tasks.running() == 1);
 }
 
-TEST_CASE("tasks may outlive their Tasks") {
+TEST_CASE("tasks can outlive their group") {
   Io io;
   int ended = 0;
   {
@@ -93,7 +91,7 @@ TEST_CASE("sleeps end when the timers are closed") {
   CHECK(io.until([&] { return woken == 3; }));
 }
 
-TEST_CASE("what still sleeps or waits when the io_context goes is harmless") {
+TEST_CASE("suspended coroutines are destroyed safely with the io_context") {
   auto io = std::make_unique<Io>();
   Tasks tasks(io->executor());
   Timers timers(io->executor());

@@ -1,6 +1,6 @@
 #pragma once
-// A value that knows how many of its kind are alive, so that one freed twice or never shows without a crash. The string
-// in it is long enough to sit on the heap, for the address sanitizer.
+// A value that counts its live instances to detect leaks and double destruction. Its string is heap-allocated so that
+// AddressSanitizer detects them too.
 
 #include <string>
 #include <utility>
@@ -25,7 +25,7 @@ class Tracked {
   std::string text_;
 };
 
-// The struct that must not be a temporary in a co_await expression, and the one that may.
+// With g++ 12, a temporary in a co_await expression is unsafe if it is an aggregate and safe if it has a constructor.
 struct Aggregate {
   Tracked a;
   int b = 0;

@@ -10,7 +10,7 @@ using tidemark::Pattern;
 
 namespace {
 
-std::string fault_of(const std::string& text) {
+std::string compile_error(const std::string& text) {
   const auto pattern = Pattern::compile(text);
   REQUIRE_FALSE(pattern.has_value());
   return pattern.error().text();
@@ -20,7 +20,7 @@ bool finds(const std::string& pattern, const std::string& text) { return Pattern
 
 }  // namespace
 
-TEST_CASE("a pattern is searched for anywhere, in characters and not in bytes") {
+TEST_CASE("patterns match anywhere and operate on Unicode characters") {
   CHECK(finds("b", "abc"));
   CHECK_FALSE(finds("^b", "abc"));
   CHECK(finds(R"(^persistent://acme/[a-z]+/orders(-\d{1,3})? \[sub\]$)", "persistent://acme/shop/orders-7 [sub]"));
@@ -29,7 +29,7 @@ TEST_CASE("a pattern is searched for anywhere, in characters and not in bytes") 
   CHECK(finds("", "anything"));
 }
 
-TEST_CASE("no pattern takes more than linear time") {
+TEST_CASE("pathological patterns match in linear time") {
   const std::string hostile = std::string(100000, 'a') + "!";
   for (const auto* pattern : {"(a+)+$", "^(a|a)*$", "(a|aa)+$", "([a-z]+)*[0-9]$", "(.*)(.*)(.*)(.*)(.*)x$"}) {
     INFO(pattern);
@@ -37,29 +37,29 @@ TEST_CASE("no pattern takes more than linear time") {
   }
 }
 
-TEST_CASE("what is no regular expression is said in our words") {
-  CHECK(fault_of("(") == "not a regular expression: a '(' or ')' is without the other");
-  CHECK(fault_of("a)").find("without the other") != std::string::npos);
-  CHECK(fault_of("[a").find("a '[' is without its ']'") != std::string::npos);
-  CHECK(fault_of("*.log").find("nothing stands before") != std::string::npos);
-  CHECK(fault_of("a**").find("one behind the other") != std::string::npos);
-  CHECK(fault_of("[z-a]").find("ends swapped") != std::string::npos);
-  CHECK(fault_of("[[:no:]]").find("class of characters") != std::string::npos);
-  CHECK(fault_of("\\p{No such}").find("class of characters") != std::string::npos);
-  CHECK(fault_of("a{1,2000}").find("more than 1000 times") != std::string::npos);
-  CHECK(fault_of("a\\").find("at its end") != std::string::npos);
-  CHECK(fault_of("\\y").find("gives no meaning") != std::string::npos);
-  CHECK(fault_of("\xff").find("not UTF-8") != std::string::npos);
-  CHECK(fault_of("((((a{100}){100}){100}){100})").find("repeats more than 1000") != std::string::npos);
-  CHECK(fault_of(std::string(20000, '(')).find("not a regular expression") != std::string::npos);
+TEST_CASE("syntax errors are described") {
+  CHECK(compile_error("(") == "not a regular expression: unmatched '(' or ')'");
+  CHECK(compile_error("a)").find("unmatched '(' or ')'") != std::string::npos);
+  CHECK(compile_error("[a").find("missing ']'") != std::string::npos);
+  CHECK(compile_error("*.log").find("nothing to repeat") != std::string::npos);
+  CHECK(compile_error("a**").find("consecutive repetition") != std::string::npos);
+  CHECK(compile_error("[z-a]").find("reversed character range") != std::string::npos);
+  CHECK(compile_error("[[:no:]]").find("unknown character class") != std::string::npos);
+  CHECK(compile_error("\\p{No such}").find("unknown character class") != std::string::npos);
+  CHECK(compile_error("a{1,2000}").find("count exceeds 1000") != std::string::npos);
+  CHECK(compile_error("a\\").find("trailing backslash") != std::string::npos);
+  CHECK(compile_error("\\y").find("invalid escape") != std::string::npos);
+  CHECK(compile_error("\xff").find("invalid UTF-8") != std::string::npos);
+  CHECK(compile_error("((((a{100}){100}){100}){100})").find("count exceeds 1000") != std::string::npos);
+  CHECK(compile_error(std::string(20000, '(')).find("not a regular expression") != std::string::npos);
 }
 
-TEST_CASE("what RE2 leaves out to be fast is named") {
+TEST_CASE("errors name the features that RE2 does not support") {
   for (const auto* lookaround : {"(?=a)b", "a(?!b)", "(?<=a)b", "(?<!a)b"}) {
     INFO(lookaround);
-    CHECK(fault_of(lookaround).find("no lookaround") != std::string::npos);
+    CHECK(compile_error(lookaround).find("does not support lookaround") != std::string::npos);
   }
-  CHECK(fault_of("(a)\\1").find("no backreferences") != std::string::npos);
+  CHECK(compile_error("(a)\\1").find("does not support backreferences") != std::string::npos);
 }
 
 }  // namespace pattern_test

@@ -6,7 +6,7 @@ namespace time_test {
 
 using namespace tidemark;
 
-TEST_CASE("broker timestamps of every spelling are read") {
+TEST_CASE("all broker timestamp formats are parsed") {
   CHECK(parse_iso8601("1970-01-01T00:00:00Z") == 0);
   CHECK(parse_iso8601("2025-01-09T22:00:00Z") == 1736460000000);
   CHECK(parse_iso8601("2025-01-09T22:00Z") == 1736460000000);
@@ -16,7 +16,7 @@ TEST_CASE("broker timestamps of every spelling are read") {
   CHECK(parse_iso8601("2026-11-29T21:42:52.540123456Z") == 1795988572540);
 }
 
-TEST_CASE("what is no timestamp is empty, never a guess") {
+TEST_CASE("invalid timestamps return nullopt") {
   for (const auto* text : {"", "2025", "2025-13-01T00:00:00Z", "2025-02-30T00:00:00Z", "2025-01-09 22:00:00Z",
                            "2025-01-09T25:00:00Z", "2025-01-09T22:00:00ZZ", "2025-01-09T22:00:00+x"}) {
     INFO(text);
@@ -24,7 +24,7 @@ TEST_CASE("what is no timestamp is empty, never a guess") {
   }
 }
 
-TEST_CASE("a timestamp survives being written and read") {
+TEST_CASE("timestamps round-trip through formatting and parsing") {
   for (const TimeMs at : {TimeMs{0}, TimeMs{1736460000000}, TimeMs{1795988572540}}) {
     CHECK(parse_iso8601(format_iso8601(at)) == at);
   }

@@ -6,7 +6,7 @@ namespace units_test {
 
 using namespace tidemark;
 
-TEST_CASE("lengths of time") {
+TEST_CASE("durations are parsed") {
   CHECK(parse_duration("8d").value() == std::chrono::hours{192});
   CHECK(parse_duration("500ms").value() == Duration{500});
   CHECK(parse_duration("1d12h").value() == std::chrono::hours{36});
@@ -18,7 +18,7 @@ TEST_CASE("lengths of time") {
   }
 }
 
-TEST_CASE("sizes") {
+TEST_CASE("sizes are parsed") {
   CHECK(parse_size("1024").value() == 1024);
   CHECK(parse_size("16MiB").value() == 16LL << 20);
   CHECK(parse_size("1GB").value() == 1LL << 30);
@@ -28,7 +28,7 @@ TEST_CASE("sizes") {
   }
 }
 
-TEST_CASE("lengths and sizes for people") {
+TEST_CASE("durations and sizes are formatted for display") {
   CHECK(format_duration(Duration{450}) == "450ms");
   CHECK(format_duration(std::chrono::seconds{200}) == "3m 20s");
   CHECK(format_duration(std::chrono::hours{193}) == "8d 1h");
@@ -38,7 +38,7 @@ TEST_CASE("lengths and sizes for people") {
   CHECK(format_bytes(999960) == "1.0 MB");
 }
 
-TEST_CASE("one and many") {
+TEST_CASE("counted selects the singular or plural") {
   CHECK(counted(0, "topic") == "0 topics");
   CHECK(counted(1, "topic") == "1 topic");
   CHECK(counted(std::size_t{2}, "topic") == "2 topics");
