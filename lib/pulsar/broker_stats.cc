@@ -39,7 +39,7 @@ const Shape<BrokerStatsSubscription>& bulk_subscription_shape() {
   static const auto shape = [] {
     Shape<S> fields;
     fields.value<&S::type>("type")
-        .each<&S::consumers>("consumers", consumer)
+        .for_each<&S::consumers>("consumers", consumer)
         .value<&S::backlog_entries>("msgBacklog")
         .value<&S::acked_ranges>("totalNonContiguousDeletedMessagesRange")
         .value<&S::unacked_messages>("unackedMessages")
@@ -62,12 +62,12 @@ const Shape<PartialTopic>& bulk_topic_shape() {
         .value<&T::backlog_bytes>("backlogSize")
         .value<&T::messages_in>("msgInCount")
         .value<&T::bytes_in>("bytesInCount")
-        .each<&T::listed_publishers>("publishers", no_fields)
+        .for_each<&T::listed_publishers>("publishers", no_fields)
         .value<&T::producer_count>("producerCount")
         .value<&T::rate_in>("msgRateIn")
         .named<&T::subscriptions, &BrokerStatsSubscription::name>("subscriptions", bulk_subscription_shape(),
                                                                   kObjectsOnly)
-        .needed()
+        .required()
         .named<&T::replicators, &Replicator::cluster>("replication", replicator_shape(), kObjectsOnly);
     return fields;
   }();

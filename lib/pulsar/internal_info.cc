@@ -90,9 +90,9 @@ const Shape<PartialInfo>& info_shape() {
         .set<set_iso<&I::created_ms, I>>("creationDate")
         .set<set_iso<&I::modified_ms, I>>("modificationDate")
         .list<&I::ledgers>("ledgers", ledger)
-        .needed()
+        .required()
         .named<&I::read, &InfoCursor::name>("cursors", cursor_shape())
-        .needed()
+        .required()
         .flat("properties", properties)
         .object<&I::partitions>("partitions", no_fields);
     return fields;

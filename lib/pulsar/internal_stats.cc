@@ -47,11 +47,11 @@ const Shape<InternalStats>& stats_shape() {
         .set<set_iso<&S::last_ledger_created_ms, S>>("lastLedgerCreatedTimestamp")
         .set<set_iso<&S::last_ledger_failed_ms, S>>("lastLedgerCreationFailureTimestamp")
         .list<&S::ledgers>("ledgers", ledger)
-        .needed()
+        .required()
         .list<&S::schema_ledgers>("schemaLedgers", ledger)
         .object<&S::compacted_ledger>("compactedLedger", ledger)
         .named<&S::cursors, &InternalCursor::name>("cursors", internal_cursor_shape())
-        .needed();
+        .required();
     return fields;
   }();
   return shape;

@@ -73,14 +73,14 @@ const Shape<TopicStats>& topic_shape() {
         .value<&T::backlog_bytes>("backlogSize")
         .value<&T::messages_in>("msgInCounter")
         .value<&T::bytes_in>("bytesInCounter")
-        .each<&T::publishers>("publishers", publisher)
+        .for_each<&T::publishers>("publishers", publisher)
         .value<&T::rate_in>("msgRateIn")
         .value<&T::open_transactions>("ongoingTxnCount")
         .value<&T::owner_broker>("ownerBroker")
         .value<&T::quota_bytes>("backlogQuotaLimitSize")
         .value<&T::quota_seconds>("backlogQuotaLimitTime")
         .named<&T::subscriptions, &StatsSubscription::name>("subscriptions", subscription_shape())
-        .needed()
+        .required()
         .named<&T::replicators, &Replicator::cluster>("replication", replicator_shape());
     return fields;
   }();

@@ -11,7 +11,7 @@
 namespace tidemark::formats {
 namespace {
 
-// RapidJSON's output stream over a std::string.
+// A RapidJSON output stream that appends to a std::string.
 struct StringSink {
   using Ch = char;
   std::string text;
@@ -25,7 +25,7 @@ struct JsonWriter::Impl {
   StringSink sink;
   rapidjson::Writer<StringSink> writer{sink};
 
-  // Calls `put` with `text`, or with its mended copy.
+  // Calls `put` with `text` after replacing any invalid UTF-8.
   template <class Put>
   static void with_valid(std::string_view text, Put put) {
     if (is_utf8(text)) {
@@ -55,7 +55,7 @@ void JsonWriter::key(std::string_view name) {
 void JsonWriter::null() { impl_->writer.Null(); }
 
 void JsonWriter::value(std::string_view text) {
-  // RapidJSON refuses a null pointer, which an empty view may hold.
+  // An empty string_view may hold a null pointer, which RapidJSON rejects.
   if (text.empty()) text = "";
   Impl::with_valid(text, [this](std::string_view valid) {
     impl_->writer.String(valid.data(), static_cast<rapidjson::SizeType>(valid.size()));

@@ -1,7 +1,6 @@
 #pragma once
-// Writes compact JSON in the order it is called. What is asked of it always comes out valid: text that is no UTF-8 is
-// mended, a number that JSON cannot say (NaN, infinity) is null. Integers are exact, doubles the shortest text that
-// reads back equal, without ".0" when whole.
+// Streaming writer for compact JSON. Invalid UTF-8 is replaced with U+FFFD, and NaN and infinity are written as null.
+// Doubles use the shortest form that round-trips. Not thread-safe.
 
 #include <cstddef>
 #include <cstdint>
@@ -35,7 +34,7 @@ class JsonWriter {
   void value(double number);
   void value(std::nullptr_t) { null(); }
 
-  // Empty = null.
+  // Writes null for an empty optional.
   template <class T>
   void value(const std::optional<T>& maybe) {
     if (maybe) {
@@ -46,12 +45,12 @@ class JsonWriter {
   }
 
   template <class T>
-  void member(std::string_view name, const T& its_value) {
+  void member(std::string_view name, const T& member_value) {
     key(name);
-    value(its_value);
+    value(member_value);
   }
 
-  // The text so far; the writer starts anew.
+  // Returns the JSON written so far and resets the writer.
   std::string take();
 
  private:

@@ -8,7 +8,7 @@ namespace tidemark::formats {
 namespace {
 
 constexpr std::size_t kMaxKeyBytes = 65536;
-constexpr int kMaxNest = 64;  // the decoders' own limit, see formats/json/sax_reader.h
+constexpr int kMaxNest = 64;  // Matches kMaxJsonDepth, the nesting limit of the JSON parser.
 
 constexpr std::array<bool, 256> table_of(std::string_view chars) {
   std::array<bool, 256> table{};
@@ -22,8 +22,8 @@ constexpr auto kScalarEnd = table_of(" \t\r\n,:\"{}[]");
 
 bool is(const std::array<bool, 256>& table, char c) { return table[static_cast<unsigned char>(c)]; }
 
-// Appends as far as `limit`, which is also the most that capacity grows to: the last step goes there at once, because
-// std::string takes less than a doubling for a doubling.
+// Appends `part` without letting the size or capacity exceed `limit`. std::string at least doubles its capacity when it
+// grows, so the last allocation goes straight to the limit.
 void append_within(std::string& to, std::string_view part, std::size_t limit) {
   part = part.substr(0, limit - std::min(limit, to.size()));
   const std::size_t needed = to.size() + part.size();
@@ -55,7 +55,7 @@ Result<void> MemberSplitter::feed(std::string_view chunk) {
   std::size_t i = 0;
   while (i < chunk.size() && !failed_) i = step(chunk, i);
   if (failed_) return *failed_;
-  keep_rest(chunk);
+  buffer_remainder(chunk);
   offset_ += static_cast<std::int64_t>(chunk.size());
   last_byte_ = chunk.back();
   return {};
@@ -64,18 +64,18 @@ Result<void> MemberSplitter::feed(std::string_view chunk) {
 Result<void> MemberSplitter::finish() {
   if (failed_) return *failed_;
   if (state_ == State::kDone) return {};
-  if (state_ == State::kLost) return Error{Errc::kMalformed, lost_why_ + ", and nothing to go on with after it"};
-  return Error{Errc::kTruncated, at_byte(0, "the document ends early")};
+  if (state_ == State::kResyncing) return Error{Errc::kMalformed, resync_reason_ + "; no valid item follows"};
+  return Error{Errc::kTruncated, at_byte(0, "unexpected end of JSON")};
 }
 
 std::size_t MemberSplitter::step(std::string_view chunk, std::size_t i) {
-  if (state_ == State::kItem || state_ == State::kLost) return read_value(chunk, i);
+  if (state_ == State::kItem || state_ == State::kResyncing) return read_value(chunk, i);
   if (state_ == State::kInKey) return read_key(chunk, i);
   const char c = chunk[i];
   if (is(kWhitespace, c)) return i + 1;
   switch (state_) {
     case State::kStart:
-      if (c != '{') return fault(i, "not a JSON object");
+      if (c != '{') return syntax_error(i, "not a JSON object");
       level_ = 1;
       state_ = State::kFirstKey;
       return i + 1;
@@ -85,11 +85,11 @@ std::size_t MemberSplitter::step(std::string_view chunk, std::size_t i) {
         state_ = State::kInKey;
         return begin_string(i);
       }
-      if (c != '}' || state_ == State::kKey) return fault(i, "a key was expected");
+      if (c != '}' || state_ == State::kKey) return syntax_error(i, "expected a key");
       end_level();
       return i + 1;
     case State::kColon:
-      if (c != ':') return fault(i, "':' was expected");
+      if (c != ':') return syntax_error(i, "expected ':'");
       state_ = State::kValue;
       return i + 1;
     case State::kValue:
@@ -100,22 +100,22 @@ std::size_t MemberSplitter::step(std::string_view chunk, std::size_t i) {
       } else if (c == ',') {
         state_ = State::kKey;
       } else {
-        return fault(i, "',' or '}' was expected");
+        return syntax_error(i, "expected ',' or '}'");
       }
       return i + 1;
     default:
-      return fault(i, "text after the end of the object");
+      return syntax_error(i, "unexpected text after the JSON object");
   }
 }
 
 std::size_t MemberSplitter::begin_string(std::size_t i) {
   in_string_ = true;
-  string_cut_ = false;
+  string_split_ = false;
   string_from_ = i + 1;
   return i + 1;
 }
 
-// Just behind the closing quote, or the end of the chunk with in_string_ still set.
+// Returns the offset after the string's closing quote, or the chunk size if the string continues in the next chunk.
 std::size_t MemberSplitter::skip_string(std::string_view chunk, std::size_t i) {
   if (escaped_ && i < chunk.size()) {
     escaped_ = false;
@@ -135,10 +135,10 @@ std::size_t MemberSplitter::skip_string(std::string_view chunk, std::size_t i) {
   return chunk.size();
 }
 
-// The string whose closing quote is at `end`; at most kMaxKeyBytes of it when it was cut.
+// Returns the string whose closing quote is at `end`. A string that spans chunks is truncated to kMaxKeyBytes.
 std::string_view MemberSplitter::string_text(std::string_view chunk, std::size_t end) {
   const auto part = chunk.substr(string_from_, end - string_from_);
-  if (!string_cut_) return part;
+  if (!string_split_) return part;
   append_within(key_, part, kMaxKeyBytes);
   return key_;
 }
@@ -147,7 +147,7 @@ std::size_t MemberSplitter::read_key(std::string_view chunk, std::size_t i) {
   const std::size_t after = skip_string(chunk, i);
   if (in_string_) return after;
   const auto text = string_text(chunk, after - 1);
-  if (text.size() >= kMaxKeyBytes) return fault(after, "a key of more than 64 KiB");
+  if (text.size() >= kMaxKeyBytes) return syntax_error(after, "key is longer than 64 KiB");
   path_[static_cast<std::size_t>(level_ - 1)].assign(text);
   state_ = State::kColon;
   return after;
@@ -157,7 +157,7 @@ std::size_t MemberSplitter::begin_value(std::string_view chunk, std::size_t i) {
   const char c = chunk[i];
   if (c == '{' && level_ < depth_) {
     const auto& key = path_[static_cast<std::size_t>(level_ - 1)];
-    if (has_prefix(key)) {  // brackets too many before it
+    if (has_prefix(key)) {  // An item key at this level means that too many brackets were closed.
       key_ = key;
       resume_at(i);
       return i;
@@ -166,16 +166,16 @@ std::size_t MemberSplitter::begin_value(std::string_view chunk, std::size_t i) {
     state_ = State::kFirstKey;
     return i + 1;
   }
-  if (c == '}' || c == ']' || c == ',' || c == ':') return fault(i, "a value was expected");
-  begin_item(i, level_ == depth_ ? Fate::kDeliver : Fate::kIgnore);
+  if (c == '}' || c == ']' || c == ',' || c == ':') return syntax_error(i, "expected a value");
+  begin_item(i, level_ == depth_ ? Action::kDeliver : Action::kIgnore);
   if (c == '"') return begin_string(i);
   scalar_ = c != '{' && c != '[';
   return i;
 }
 
-void MemberSplitter::begin_item(std::size_t i, Fate fate) {
+void MemberSplitter::begin_item(std::size_t i, Action action) {
   state_ = State::kItem;
-  fate_ = fate;
+  action_ = action;
   scalar_ = false;
   nest_ = 0;
   last_is_free_ = false;
@@ -229,27 +229,27 @@ std::size_t MemberSplitter::read_scalar(std::string_view chunk, std::size_t i) {
 void MemberSplitter::end_value(std::string_view chunk, std::size_t end) {
   state_ = State::kAfter;
   scalar_ = false;
-  if (fate_ == Fate::kDiscard) return leave_out();
-  if (fate_ != Fate::kDeliver) return;
+  if (action_ == Action::kDiscard) return report_skipped();
+  if (action_ != Action::kDeliver) return;
   auto item = chunk.substr(from_, end - from_);
   if (carry_.size() + item.size() > max_item_bytes_) {
     ++skipped_;
-    return leave_out();
+    return report_skipped();
   }
   if (!carry_.empty()) {
     append_within(carry_, item, max_item_bytes_);
     item = carry_;
   }
   ++items_;
-  if (auto taken = sink_(path_, item); taken.has_error()) failed_ = taken.error();
+  if (auto result = sink_(path_, item); result.has_error()) failed_ = result.error();
 }
 
 void MemberSplitter::open(bool array) {
   if (nest_ < kMaxNest) {
     const auto bit = std::uint64_t{1} << nest_;
     arrays_ = array ? arrays_ | bit : arrays_ & ~bit;
-  } else if (fate_ == Fate::kDeliver) {  // no decoder takes it; from here on levels are only counted
-    fate_ = Fate::kDiscard;
+  } else if (action_ == Action::kDeliver) {  // The item is nested too deeply to parse, so skip it.
+    action_ = Action::kDiscard;
     ++skipped_;
   }
   if (++nest_ == 2) below_free_ = last_is_free_;
@@ -258,15 +258,15 @@ void MemberSplitter::open(bool array) {
 bool MemberSplitter::close(bool array, std::size_t i) {
   --nest_;
   if (nest_ >= kMaxNest || ((arrays_ >> nest_) & 1) == (array ? 1U : 0U)) return true;
-  fault(i, array ? "']' closes an object" : "'}' closes an array");
+  syntax_error(i, array ? "']' closes an object" : "'}' closes an array");
   return false;
 }
 
 void MemberSplitter::end_level() { state_ = --level_ == 0 ? State::kDone : State::kAfter; }
 
-// Only once it closed: what is left open may have swallowed others.
-void MemberSplitter::leave_out() {
-  if (left_out_) left_out_(path_);
+// Reports a skipped item. Call only after its brackets closed, because an unclosed item may contain other items.
+void MemberSplitter::report_skipped() {
+  if (on_skipped_) on_skipped_(path_);
 }
 
 void MemberSplitter::note_string(std::string_view chunk, std::size_t end) {
@@ -274,11 +274,11 @@ void MemberSplitter::note_string(std::string_view chunk, std::size_t end) {
   const auto text = string_text(chunk, end);
   if (nest_ == 1) last_is_free_ = text == resync_.free_member;
   if (text.size() >= kMaxKeyBytes || !has_prefix(text)) return;
-  if (!string_cut_) key_.assign(text);
+  if (!string_split_) key_.assign(text);
   key_end_ = offset_ + static_cast<std::int64_t>(end);
 }
 
-// Whether the '{' at `i` belongs to a key that can only stand at depth_.
+// Returns true if the '{' at `i` directly follows a key that marks the start of a new item.
 bool MemberSplitter::starts_member(std::string_view chunk, std::size_t i) const {
   if (key_end_ < 0 || key_end_ + 2 != offset_ + static_cast<std::int64_t>(i)) return false;
   if ((i > 0 ? chunk[i - 1] : last_byte_) != ':') return false;
@@ -287,31 +287,31 @@ bool MemberSplitter::starts_member(std::string_view chunk, std::size_t i) const 
 }
 
 bool MemberSplitter::has_prefix(std::string_view text) const {
-  if (text.empty() || !is(prefix_starts_, text.front())) return false;  // nearly every string
+  if (text.empty() || !is(prefix_starts_, text.front())) return false;  // Fast path for most strings.
   const auto& prefixes = resync_.key_prefixes;
   return std::any_of(prefixes.begin(), prefixes.end(), [text](const auto& prefix) { return text.starts_with(prefix); });
 }
 
-// Goes on with the member key_ whose value opens at `i`.
+// Resumes after a syntax error with the item named key_, whose value starts at offset `i`.
 void MemberSplitter::resume_at(std::size_t i) {
-  const bool counted = state_ == State::kLost || (state_ == State::kItem && fate_ == Fate::kDiscard);
+  const bool counted = state_ == State::kResyncing || (state_ == State::kItem && action_ == Action::kDiscard);
   if (!counted) ++skipped_;
   for (auto& key : path_) key.clear();
   path_.back() = key_;
   level_ = depth_;
-  begin_item(i, Fate::kDeliver);
+  begin_item(i, Action::kDeliver);
 }
 
-void MemberSplitter::keep_rest(std::string_view chunk) {
+void MemberSplitter::buffer_remainder(std::string_view chunk) {
   if (in_string_) {
-    if (!string_cut_) key_.clear();
-    string_cut_ = true;
+    if (!string_split_) key_.clear();
+    string_split_ = true;
     append_within(key_, chunk.substr(std::min(string_from_, chunk.size())), kMaxKeyBytes);
   }
-  if (state_ != State::kItem || fate_ != Fate::kDeliver) return;
+  if (state_ != State::kItem || action_ != Action::kDeliver) return;
   const auto part = chunk.substr(from_);
   if (carry_.size() + part.size() > max_item_bytes_) {
-    fate_ = Fate::kDiscard;
+    action_ = Action::kDiscard;
     ++skipped_;
     carry_.clear();
   } else {
@@ -319,16 +319,16 @@ void MemberSplitter::keep_rest(std::string_view chunk) {
   }
 }
 
-std::size_t MemberSplitter::fault(std::size_t i, const char* what) {
+std::size_t MemberSplitter::syntax_error(std::size_t i, const char* what) {
   auto text = at_byte(i, what);
-  const bool counted = state_ == State::kItem && fate_ == Fate::kDiscard;
+  const bool counted = state_ == State::kItem && action_ == Action::kDiscard;
   if (!counted) ++skipped_;
   if (resync_.key_prefixes.empty()) {
     failed_ = Error{Errc::kMalformed, std::move(text)};
     return i;
   }
-  lost_why_ = std::move(text);
-  state_ = State::kLost;
+  resync_reason_ = std::move(text);
+  state_ = State::kResyncing;
   nest_ = 0;
   return i;
 }

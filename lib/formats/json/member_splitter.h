@@ -1,13 +1,7 @@
 #pragma once
-// Cuts a huge JSON object, as it arrives, into the members at one depth and hands each over as raw text: a broker's
-// sweep may be hundreds of MB, so neither the document nor a tree of it is ever held. It looks only at quotes and
-// brackets; whether an item is good JSON its decoder finds out. All state survives a cut anywhere, also inside an
-// escape.
-//
-// A broker that fails while it renders one topic logs that and goes on, leaving an object or array of that topic open.
-// With `Resync` the splitter finds its feet again at the next member whose key starts with one of the prefixes and
-// whose value is an object, written without blanks ("persistent://t/n/x":{) as brokers do: such a key can only stand at
-// `depth`, wherever the brackets claim to be. Everything between the fault and that key is lost and counted once.
+// Splits a streamed JSON object into its members at a given depth, called items. Broker stats can be hundreds of
+// megabytes, so only one item is buffered at a time. Input chunks may end at any byte. The splitter tracks only quotes
+// and brackets; the caller parses each item. Not thread-safe.
 
 #include <array>
 #include <cstdint>
@@ -23,43 +17,45 @@
 
 namespace tidemark::formats {
 
+// Enables recovery from malformed JSON. A broker that fails to serialize one topic leaves its brackets unclosed and
+// continues with the next topic.
 struct Resync {
+  // After a syntax error, splitting resumes at the next `"key":{` whose key starts with one of these prefixes.
   std::vector<std::string> key_prefixes;
-  // The member of an item below which keys are chosen by users and may look like anything ("subscriptions"): a key
-  // there is no sign of a fault.
+  // Name of an item's member that has user-chosen keys, e.g. "subscriptions". Those keys never trigger recovery.
   std::string free_member;
 };
 
 class MemberSplitter {
  public:
-  // `path`: the raw (still escaped) keys from the top down to the member's own, `depth` of them. After a resync the
-  // keys above the member are empty until they are seen again. Both views die with the call. An error of the sink ends
-  // the stream; an item that merely fails to decode is the caller's to count.
+  // The sink receives each item's JSON text and its path of still-escaped keys. Both are valid only during the call.
+  // After error recovery, unknown parent keys are empty. An error from the sink stops the splitter.
   using Path = std::span<const std::string>;
   using Sink = std::function<Result<void>(Path path, std::string_view item)>;
 
-  // Depth 1 is the root's own members. Items over `max_item_bytes` are left out and counted.
+  // Depth 1 selects the members of the root object. Items larger than `max_item_bytes` are skipped and counted.
   MemberSplitter(int depth, std::size_t max_item_bytes, Sink sink, Resync resync = {});
 
-  // Is told the path of each item that is whole, as far as anybody can see, and left out for its size or depth.
-  void on_skipped_item(std::function<void(Path path)> told) { left_out_ = std::move(told); }
+  // Sets a callback that receives the path of each complete item skipped for its size or nesting depth.
+  void on_skipped_item(std::function<void(Path path)> callback) { on_skipped_ = std::move(callback); }
 
-  // After an error every further call returns the same one: kMalformed, or the sink's.
+  // Processes the next chunk. Returns kMalformed or the sink's error; later calls return the same error.
   Result<void> feed(std::string_view chunk);
-  // kTruncated when the root did not close; kMalformed when it was still searching for a place to resync.
+  // Call at the end of input. Returns kTruncated if the root object is unclosed, or kMalformed if error recovery
+  // failed.
   Result<void> finish();
 
-  // Items lost: over the cap, or to a fault. Not zero = the document is partial.
+  // Returns the number of items skipped because they were too large or malformed.
   std::int64_t skipped_items() const { return skipped_; }
   std::int64_t items() const { return items_; }
-  // The memory it holds on to; never more than the cap (and 64 KiB for a key).
+  // Returns the capacity of the item buffer in bytes. It never exceeds `max_item_bytes`.
   std::size_t carry_capacity() const { return carry_.capacity(); }
 
  private:
-  enum class State : std::uint8_t { kStart, kFirstKey, kKey, kInKey, kColon, kValue, kItem, kAfter, kLost, kDone };
-  // What becomes of the value being read: an item; an item already counted as lost; a value above `depth` that is no
-  // object.
-  enum class Fate : std::uint8_t { kDeliver, kDiscard, kIgnore };
+  enum class State : std::uint8_t { kStart, kFirstKey, kKey, kInKey, kColon, kValue, kItem, kAfter, kResyncing, kDone };
+  // How to handle the current value: pass it to the sink, drop it as a skipped item, or ignore it because it is not an
+  // item.
+  enum class Action : std::uint8_t { kDeliver, kDiscard, kIgnore };
 
   std::size_t step(std::string_view chunk, std::size_t i);
   std::size_t begin_string(std::size_t i);
@@ -67,56 +63,56 @@ class MemberSplitter {
   std::string_view string_text(std::string_view chunk, std::size_t end);
   std::size_t read_key(std::string_view chunk, std::size_t i);
   std::size_t begin_value(std::string_view chunk, std::size_t i);
-  void begin_item(std::size_t i, Fate fate);
+  void begin_item(std::size_t i, Action action);
   std::size_t read_value(std::string_view chunk, std::size_t i);
   std::size_t read_scalar(std::string_view chunk, std::size_t i);
   void end_value(std::string_view chunk, std::size_t end);
   void open(bool array);
   bool close(bool array, std::size_t i);
   void end_level();
-  void leave_out();
+  void report_skipped();
   void note_string(std::string_view chunk, std::size_t end);
   bool starts_member(std::string_view chunk, std::size_t i) const;
   bool has_prefix(std::string_view text) const;
   void resume_at(std::size_t i);
-  void keep_rest(std::string_view chunk);
-  std::size_t fault(std::size_t i, const char* what);
+  void buffer_remainder(std::string_view chunk);
+  std::size_t syntax_error(std::size_t i, const char* what);
   std::string at_byte(std::size_t i, const char* what) const;
 
   int depth_;
   std::size_t max_item_bytes_;
   Sink sink_;
-  std::function<void(Path path)> left_out_;
+  std::function<void(Path path)> on_skipped_;
   Resync resync_;
-  std::array<bool, 256> prefix_starts_{};  // first bytes of its prefixes
+  std::array<bool, 256> prefix_starts_{};  // True for the first byte of each resync prefix.
 
   State state_ = State::kStart;
   std::optional<Error> failed_;
-  std::string lost_why_;
-  int level_ = 0;                  // objects open around the value
-  std::vector<std::string> path_;  // depth_ keys
+  std::string resync_reason_;
+  int level_ = 0;                  // Number of open objects around the current value.
+  std::vector<std::string> path_;  // One key per nesting level.
   std::int64_t items_ = 0;
   std::int64_t skipped_ = 0;
-  std::int64_t offset_ = 0;  // of the chunk's first byte in the document
-  char last_byte_ = 0;       // the one before the chunk
+  std::int64_t offset_ = 0;  // Offset of the current chunk in the whole input.
+  char last_byte_ = 0;       // Last byte of the previous chunk.
 
-  // Inside a value.
-  Fate fate_ = Fate::kDeliver;
+  // State of the value being read.
+  Action action_ = Action::kDeliver;
   bool scalar_ = false;
   int nest_ = 0;
-  std::uint64_t arrays_ = 0;   // one bit a level
-  bool last_is_free_ = false;  // the last string on the item's first level was the free member's name
-  bool below_free_ = false;    // and its value was opened
-  std::string carry_;          // the item's part from earlier chunks
-  std::size_t from_ = 0;       // where its part in this chunk starts
+  std::uint64_t arrays_ = 0;   // Bit N is set if nesting level N is an array.
+  bool last_is_free_ = false;  // The item's latest top-level string equals Resync::free_member.
+  bool below_free_ = false;    // The splitter is inside the value of Resync::free_member.
+  std::string carry_;          // Bytes of the current item from earlier chunks.
+  std::size_t from_ = 0;       // Offset of the current item in this chunk.
 
-  // Strings, in keys and values alike.
+  // State of the string being read, which may be a key or a value.
   bool in_string_ = false;
   bool escaped_ = false;
-  bool string_cut_ = false;      // key_ has its beginning, from earlier chunks
-  std::size_t string_from_ = 0;  // where its part in this chunk starts
-  std::string key_;              // never longer than kMaxKeyBytes
-  std::int64_t key_end_ = -1;    // where key_, a candidate for resync, had its closing quote
+  bool string_split_ = false;    // The string began in an earlier chunk; key_ holds that part.
+  std::size_t string_from_ = 0;  // Offset of the current string in this chunk.
+  std::string key_;              // Holds at most kMaxKeyBytes.
+  std::int64_t key_end_ = -1;    // Input offset of the closing quote of the last key with a resync prefix.
 };
 
 }  // namespace tidemark::formats

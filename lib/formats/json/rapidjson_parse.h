@@ -1,9 +1,8 @@
 #pragma once
-// Private to this folder: RapidJSON's reader behind a statically bound sink, so that formats/shape.cc pays no virtual
-// call an event. Included by .cc files only, it is slow to compile.
+// Runs RapidJSON's reader with a handler bound at compile time, which avoids a virtual call per event. Slow to compile,
+// so include it only from .cc files in this folder.
 //
-// Iterative parsing because the default recurses; MemoryStream and no SIMD flag because the fast paths read past the
-// text.
+// Parsing is iterative to bound stack use. SIMD is off because RapidJSON's SIMD code reads past the end of the input.
 
 #include <rapidjson/error/en.h>
 #include <rapidjson/memorystream.h>
@@ -21,21 +20,20 @@
 
 namespace tidemark::formats {
 
-// RapidJSON builds each text in memory before it hands it over. This stream can leave one out, which then reads as an
-// empty one.
-class LeapingStream : public rapidjson::MemoryStream {
+// An input stream that can skip the contents of a string, so that RapidJSON does not copy large string values.
+class SkippingStream : public rapidjson::MemoryStream {
  public:
   using MemoryStream::MemoryStream;
 
-  Ch Take() {  // NOLINT(readability-identifier-naming): RapidJSON's name
-    const Ch taken = MemoryStream::Take();
+  Ch Take() {  // NOLINT(readability-identifier-naming): name required by RapidJSON
+    const Ch result = MemoryStream::Take();
     if (src_ == from_) src_ = to_;
-    return taken;
+    return result;
   }
 
-  // Right behind a key: leaves out its text and returns it. Empty, and nothing is left out, when the value is no text
-  // or has escapes in it.
-  std::optional<std::string_view> leap() {
+  // Call directly after a key. Returns a view of its string value, which RapidJSON then reads as empty. Returns nullopt
+  // and skips nothing if the value is not a string or contains escapes.
+  std::optional<std::string_view> skip_string_value() {
     constexpr std::string_view kBlank = " \t\r\n";
     const std::string_view rest(src_, static_cast<std::size_t>(end_ - src_));
     const auto colon = rest.find_first_not_of(kBlank);
@@ -54,7 +52,7 @@ class LeapingStream : public rapidjson::MemoryStream {
   const Ch* to_ = nullptr;
 };
 
-// Gives RapidJSON's events to `Sink` (the events of SaxHandler) and caps the nesting.
+// Forwards RapidJSON events to a `Sink` with the methods of SaxHandler, and limits the nesting depth.
 template <class Stream, class Sink>
 class SaxBridge {
  public:
@@ -62,30 +60,30 @@ class SaxBridge {
 
   bool too_deep() const { return depth_ > kMaxJsonDepth; }
 
-  // NOLINTBEGIN(readability-identifier-naming): RapidJSON's names
+  // NOLINTBEGIN(readability-identifier-naming): names required by RapidJSON
   bool Null() { return sink_.null(); }
   bool Bool(bool value) { return sink_.boolean(value); }
   bool Int(int value) { return sink_.integer(value); }
   bool Uint(unsigned value) { return sink_.integer(value); }
   bool Int64(std::int64_t value) { return sink_.integer(value); }
   bool Uint64(std::uint64_t value) {
-    constexpr auto kMost = static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max());
-    return value > kMost ? sink_.real(static_cast<double>(value)) : sink_.integer(static_cast<std::int64_t>(value));
+    constexpr auto kMax = static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max());
+    return value > kMax ? sink_.real(static_cast<double>(value)) : sink_.integer(static_cast<std::int64_t>(value));
   }
   bool Double(double value) { return sink_.real(value); }
   bool RawNumber(const char*, rapidjson::SizeType, bool) { return false; }
   bool String(const char* text, rapidjson::SizeType size, bool) {
-    if constexpr (kLeaps) {
-      if (std::exchange(told_, false)) return true;
+    if constexpr (kCanSkip) {
+      if (std::exchange(string_delivered_, false)) return true;
     }
     return sink_.text({text, size});
   }
   bool Key(const char* text, rapidjson::SizeType size, bool) {
     if (!sink_.key({text, size})) return false;
-    if constexpr (kLeaps) {
-      const auto in_place = sink_.wants_text_in_place() ? stream_.leap() : std::nullopt;
-      told_ = in_place.has_value();
-      return !told_ || sink_.text(*in_place);
+    if constexpr (kCanSkip) {
+      const auto in_place = sink_.wants_text_in_place() ? stream_.skip_string_value() : std::nullopt;
+      string_delivered_ = in_place.has_value();
+      return !string_delivered_ || sink_.text(*in_place);
     }
     return true;
   }
@@ -96,16 +94,16 @@ class SaxBridge {
   // NOLINTEND(readability-identifier-naming)
 
  private:
-  static constexpr bool kLeaps = std::is_same_v<Stream, LeapingStream>;
+  static constexpr bool kCanSkip = std::is_same_v<Stream, SkippingStream>;
 
   Stream& stream_;
   Sink& sink_;
   int depth_ = 0;
-  bool told_ = false;  // the sink has the coming text already
+  bool string_delivered_ = false;  // The next string value was already passed to the sink.
 };
 
 template <class Stream = rapidjson::MemoryStream, class Sink>
-Result<void> parse_json(std::string_view document, std::string_view json, Sink& sink) {
+Result<void> parse_json(std::string_view source, std::string_view json, Sink& sink) {
   Stream stream(json.data(), json.size());
   rapidjson::Reader reader;
   SaxBridge<Stream, Sink> bridge(stream, sink);
@@ -114,10 +112,10 @@ Result<void> parse_json(std::string_view document, std::string_view json, Sink& 
   const bool stopped = done.Code() == rapidjson::kParseErrorTermination;
   const bool ended = !stopped && stream.Tell() >= json.size();
   std::string what = rapidjson::GetParseError_En(done.Code());
-  if (stopped) what = bridge.too_deep() ? "nested too deeply" : std::string(sink.complaint());
-  if (ended) what = json.empty() ? "empty" : "the text ends early";
+  if (stopped) what = bridge.too_deep() ? "nested too deeply" : std::string(sink.error_message());
+  if (ended) what = json.empty() ? "empty input" : "unexpected end of JSON";
   return Error{ended ? Errc::kTruncated : Errc::kMalformed,
-               std::string(document) + ": byte " + std::to_string(done.Offset()) + ": " + what};
+               std::string(source) + ": byte " + std::to_string(done.Offset()) + ": " + what};
 }
 
 }  // namespace tidemark::formats

@@ -5,7 +5,7 @@
 namespace tidemark::formats {
 namespace {
 
-class OneText final : public SaxHandler {
+class StringHandler final : public SaxHandler {
  public:
   bool text(std::string_view value) override {
     out_ = value;
@@ -19,8 +19,8 @@ class OneText final : public SaxHandler {
 
 }  // namespace
 
-Result<void> read_json(std::string_view document, std::string_view json, SaxHandler& handler) {
-  return parse_json(document, json, handler);
+Result<void> read_json(std::string_view source, std::string_view json, SaxHandler& handler) {
+  return parse_json(source, json, handler);
 }
 
 Result<std::string> unescape_json(std::string_view raw) {
@@ -28,7 +28,7 @@ Result<std::string> unescape_json(std::string_view raw) {
   std::string quoted;
   quoted.reserve(raw.size() + 2);
   quoted.append(1, '"').append(raw).append(1, '"');
-  OneText handler;
+  StringHandler handler;
   if (auto done = read_json("string", quoted, handler); done.has_error()) return done.error();
   return handler.take();
 }

@@ -1,7 +1,5 @@
 #pragma once
-// Reads a JSON text as a run of events, without a tree and without recursion. Decoders usually want
-// formats/json/shape.h, which turns the events into members of a struct by a table; this is for the rest. RapidJSON
-// stays behind it.
+// Event-based (SAX) JSON parsing. To decode JSON into a struct, use formats/json/shape.h instead.
 
 #include <cstdint>
 #include <string>
@@ -11,10 +9,10 @@
 
 namespace tidemark::formats {
 
-// Objects and arrays in one another. Brokers need 8.
+// Maximum nesting depth of JSON objects and arrays. Broker responses use up to 8 levels.
 inline constexpr int kMaxJsonDepth = 64;
 
-// Every event may return false to stop the reading with kMalformed. Views die with the call.
+// Receives JSON events. Returning false stops parsing with kMalformed. String views are valid only during the call.
 class SaxHandler {
  public:
   virtual ~SaxHandler() = default;
@@ -24,18 +22,18 @@ class SaxHandler {
   virtual bool end_array() { return true; }
   virtual bool key(std::string_view) { return true; }
   virtual bool integer(std::int64_t) { return true; }
-  virtual bool real(double) { return true; }  // also integers beyond 64 bits, NaN and infinities
+  virtual bool real(double) { return true; }  // Also receives NaN, infinity and integers beyond int64.
   virtual bool text(std::string_view) { return true; }
   virtual bool boolean(bool) { return true; }
   virtual bool null() { return true; }
-  // Why an event returned false, for the error's text.
-  virtual std::string_view complaint() const { return "not what was expected here"; }
+  // Returns the error message to report after an event handler returned false.
+  virtual std::string_view error_message() const { return "unexpected value"; }
 };
 
-// Errors read "<document>: byte <offset>: <what>"; a text that just ends early is kTruncated.
-Result<void> read_json(std::string_view document, std::string_view json, SaxHandler& handler);
+// Parses `json`. Returns kMalformed or kTruncated with the message "<source>: byte <offset>: <problem>".
+Result<void> read_json(std::string_view source, std::string_view json, SaxHandler& handler);
 
-// What stands between the quotes of a raw JSON string ("caf\u00e9" without them). kMalformed on a broken escape.
+// Decodes the escapes in a JSON string given without its quotes. Returns kMalformed for an invalid escape.
 Result<std::string> unescape_json(std::string_view raw);
 
 }  // namespace tidemark::formats

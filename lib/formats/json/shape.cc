@@ -31,10 +31,10 @@ void ShapeTable::add(const Field& field) {
   slots_[slot] = static_cast<std::uint8_t>(fields_.size());
 }
 
-void ShapeTable::need_last() {
+void ShapeTable::require_last() {
   auto& field = fields_.back();
-  field.bit = std::uint32_t{1} << (fields_.size() - 1);  // there are fewer fields than bits, or as many
-  needed_ |= field.bit;
+  field.bit = std::uint32_t{1} << (fields_.size() - 1);  // A table has at most 32 fields.
+  required_ |= field.bit;
 }
 
 std::string_view ShapeTable::key_of(std::uint32_t bits) const {
@@ -61,17 +61,17 @@ namespace shape_detail {
 namespace {
 
 template <class T, class V>
-bool take(T& to, const std::optional<V>& got) {
+bool assign_if_present(T& to, const std::optional<V>& got) {
   if (got) to = *got;
   return got.has_value();
 }
 
 }  // namespace
 
-bool assign(std::int64_t& to, const Scalar& value) { return take(to, value.as_integer()); }
-bool assign(double& to, const Scalar& value) { return take(to, value.as_real()); }
-bool assign(bool& to, const Scalar& value) { return take(to, value.as_bool()); }
-bool assign(std::string& to, const Scalar& value) { return take(to, value.as_text()); }
+bool assign(std::int64_t& to, const Scalar& value) { return assign_if_present(to, value.as_integer()); }
+bool assign(double& to, const Scalar& value) { return assign_if_present(to, value.as_real()); }
+bool assign(bool& to, const Scalar& value) { return assign_if_present(to, value.as_bool()); }
+bool assign(std::string& to, const Scalar& value) { return assign_if_present(to, value.as_text()); }
 bool assign(int& to, const Scalar& value) {
   const auto got = value.as_integer();
   if (!got || !std::in_range<int>(*got)) return false;
@@ -86,36 +86,36 @@ namespace {
 using Kind = ShapeTable::Kind;
 using Field = ShapeTable::Field;
 
-// Follows the events with one frame for every object or list that a table knows; whatever no table knows is only
-// counted through.
+// SAX handler that fills a struct from a ShapeTable. Keeps one stack frame per known object or array and skips the
+// rest.
 class ShapeReader {
  public:
   ShapeReader(const ShapeTable& root, void* out) : root_(root), out_(out) { frames_.reserve(8); }
 
   bool start_object() {
-    if (unknown_ > 0) return ++unknown_, true;
-    if (frames_.empty()) return push({&root_, nullptr, out_, root_.needed_bits()});
+    if (skip_depth_ > 0) return ++skip_depth_, true;
+    if (frames_.empty()) return push({&root_, nullptr, out_, root_.required_bits()});
     Frame& top = frames_.back();
     const Field* field = current();
-    if (!field) return ++unknown_, true;
+    if (!field) return ++skip_depth_, true;
     if (in_members(top) && field->kind == Kind::kMap) {
       top.missing &= ~field->bit;
       field->clear(top.self);
       return push({nullptr, field, top.self});
     }
     const bool expected = in_members(top) ? field->kind == Kind::kObject : field->inner != nullptr;
-    if (!expected) return ++unknown_, true;
+    if (!expected) return ++skip_depth_, true;
     top.missing &= ~field->bit;
-    return push({field->inner, nullptr, field->element(top.self, key_), field->inner->needed_bits()});
+    return push({field->inner, nullptr, field->element(top.self, key_), field->inner->required_bits()});
   }
 
   bool start_array() {
-    if (unknown_ > 0) return ++unknown_, true;
-    if (frames_.empty()) return complain("not an object");
+    if (skip_depth_ > 0) return ++skip_depth_, true;
+    if (frames_.empty()) return fail("expected an object");
     Frame& top = frames_.back();
     const Field* field = current();
-    if (misplaced(top)) return complain("a list where objects belong");
-    if (!field || !in_members(top) || field->kind != Kind::kList) return ++unknown_, true;
+    if (misplaced(top)) return fail("expected an object, got an array");
+    if (!field || !in_members(top) || field->kind != Kind::kList) return ++skip_depth_, true;
     top.missing &= ~field->bit;
     field->clear(top.self);
     return push({nullptr, field, top.self});
@@ -125,7 +125,7 @@ class ShapeReader {
   bool end_array() { return end(); }
 
   bool key(std::string_view text) {
-    if (unknown_ > 0) return true;
+    if (skip_depth_ > 0) return true;
     Frame& top = frames_.back();
     if (in_members(top)) {
       top.field = top.table->find(text);
@@ -135,9 +135,9 @@ class ShapeReader {
     return true;
   }
 
-  // Of the key just read: its text may be given where it stands, instead of being built first.
+  // Returns true if the string value of the current key should be passed without copying.
   bool wants_text_in_place() const {
-    return unknown_ == 0 && in_members(frames_.back()) && current() != nullptr && current()->in_place;
+    return skip_depth_ == 0 && in_members(frames_.back()) && current() != nullptr && current()->in_place;
   }
 
   bool integer(std::int64_t value) { return scalar({.kind = Scalar::Kind::kInteger, .integer = value}); }
@@ -146,16 +146,16 @@ class ShapeReader {
   bool boolean(bool value) { return scalar({.kind = Scalar::Kind::kBool, .flag = value}); }
   bool null() { return scalar({}); }
 
-  std::string_view complaint() const { return complaint_; }
+  std::string_view error_message() const { return error_message_; }
 
  private:
-  // An object read by a table (`field` = the member whose value comes next, null when unknown), or a list or map of
-  // `field` (`table` null).
+  // An open JSON container. For an object, `field` is the current member, or null if it is unknown. For a list or map,
+  // `table` is null and `field` describes the elements.
   struct Frame {
     const ShapeTable* table;
     const Field* field;
     void* self;
-    std::uint32_t missing = 0;  // of what `table` needs
+    std::uint32_t missing = 0;  // Bit mask of required members not yet seen.
   };
 
   static bool in_members(const Frame& frame) { return frame.table != nullptr; }
@@ -168,17 +168,17 @@ class ShapeReader {
   }
 
   bool end() {
-    if (unknown_ > 0) return --unknown_, true;
+    if (skip_depth_ > 0) return --skip_depth_, true;
     const Frame top = frames_.back();
     frames_.pop_back();
-    if (top.missing != 0) return complain("without '" + std::string(top.table->key_of(top.missing)) + "'");
+    if (top.missing != 0) return fail("missing required field '" + std::string(top.table->key_of(top.missing)) + "'");
     if (!in_members(top) && top.field->done) top.field->done(top.self);
     return true;
   }
 
   bool scalar(const Scalar& value) {
-    if (unknown_ > 0) return true;
-    if (frames_.empty()) return complain("not an object");
+    if (skip_depth_ > 0) return true;
+    if (frames_.empty()) return fail("expected an object");
     const Frame& top = frames_.back();
     const Field* field = top.field;
     if (!field) return true;
@@ -186,30 +186,30 @@ class ShapeReader {
       if (field->scalar && field->kind == Kind::kScalar) field->scalar(top.self, value);
       return true;
     }
-    if (field->objects_only && value.kind != Scalar::Kind::kNull) return complain("a value where objects belong");
+    if (field->objects_only && value.kind != Scalar::Kind::kNull) return fail("expected an object, got a scalar");
     if (field->entry) field->entry(top.self, key_, value);
     return true;
   }
 
-  bool complain(std::string what) {
-    complaint_ = std::move(what);
+  bool fail(std::string what) {
+    error_message_ = std::move(what);
     return false;
   }
 
   const ShapeTable& root_;
   void* out_;
   std::vector<Frame> frames_;
-  int unknown_ = 0;  // levels open inside something that no table knows
-  std::string key_;  // in a map
-  std::string complaint_;
+  int skip_depth_ = 0;  // Nesting depth inside a skipped value.
+  std::string key_;     // Key of the current map entry.
+  std::string error_message_;
 };
 
 }  // namespace
 
-Result<void> read_shape(std::string_view document, std::string_view json, const ShapeTable& shape, void* out) {
+Result<void> read_shape(std::string_view source, std::string_view json, const ShapeTable& shape, void* out) {
   ShapeReader reader(shape, out);
-  if (shape.reads_in_place()) return parse_json<LeapingStream>(document, json, reader);
-  return parse_json(document, json, reader);
+  if (shape.reads_in_place()) return parse_json<SkippingStream>(source, json, reader);
+  return parse_json(source, json, reader);
 }
 
 }  // namespace tidemark::formats

@@ -1,12 +1,11 @@
 #pragma once
-// Decoding by table: a Shape<T> lists which JSON member fills which member of T, and read_shape() runs a text through
-// it without a tree. Unknown members are ignored, a member of the wrong type leaves its field as it was, of a member
-// given twice the last one counts. So a decoder is a list like
+// Table-driven JSON decoding. A Shape<T> maps JSON members to the fields of T, and read_shape() fills a T without
+// building a DOM. Unknown members and values of the wrong type are ignored. For duplicate members the last one wins.
 //
 //   Shape<Consumer> shape;
 //   shape.value<&Consumer::name>("consumerName").value<&Consumer::permits>("availablePermits");
 //
-// built once (a function's static) and used for every document.
+// Build each shape once, as a function-local static. A finished shape can be used from any thread.
 
 #include <array>
 #include <cstdint>
@@ -21,7 +20,7 @@
 
 namespace tidemark::formats {
 
-// One JSON value that is neither object nor array. The getters are empty when it is of another type.
+// A JSON value other than an object or array. Each getter returns nullopt if the value has a different type.
 struct Scalar {
   enum class Kind : std::uint8_t { kNull, kBool, kInteger, kReal, kText };
 
@@ -33,32 +32,32 @@ struct Scalar {
 
   std::optional<bool> as_bool() const { return kind == Kind::kBool ? std::optional(flag) : std::nullopt; }
   std::optional<std::string_view> as_text() const { return kind == Kind::kText ? std::optional(text) : std::nullopt; }
-  // Brokers write some counts as 5 in one version and 5.0 in another. Cut to what a double holds exactly: nothing in a
-  // cluster counts that far, and nobody who adds a few needs to mind an overflow. Empty beyond 64 bits.
+  // as_integer() also accepts 5.0, which some broker versions write for counts. It clamps to +/-kMaxInteger so that
+  // small sums cannot overflow, and returns nullopt outside the int64 range.
   static constexpr std::int64_t kMaxInteger = std::int64_t{1} << 53;
   std::optional<std::int64_t> as_integer() const;
-  // Finite only.
+  // Returns nullopt for NaN and infinity.
   std::optional<double> as_real() const;
 };
 
-// The table behind a Shape, without its type.
+// The type-erased field table of a Shape.
 class ShapeTable {
  public:
   enum class Kind : std::uint8_t { kScalar, kObject, kList, kMap };
 
-  // What is done with one member. `self` is the struct it belongs to. Only the functions that its kind needs are set.
+  // Describes how to decode one JSON member into the struct `self`. Only the callbacks needed for `kind` are set.
   struct Field {
     std::string_view key;
     Kind kind = Kind::kScalar;
-    void (*scalar)(void* self, const Scalar& value) = nullptr;                       // the member
-    void (*entry)(void* self, std::string_view key, const Scalar& value) = nullptr;  // each scalar of a map or list
+    void (*scalar)(void* self, const Scalar& value) = nullptr;                       // Stores a scalar member.
+    void (*entry)(void* self, std::string_view key, const Scalar& value) = nullptr;  // Stores a list or map entry.
     void (*clear)(void* self) = nullptr;
-    void* (*element)(void* self, std::string_view key) = nullptr;  // where the next object goes
+    void* (*element)(void* self, std::string_view key) = nullptr;  // Returns the destination of the next nested object.
     void (*done)(void* self) = nullptr;
-    const ShapeTable* inner = nullptr;  // of those objects; must outlive this table
+    const ShapeTable* inner = nullptr;  // Table for nested objects. Must outlive this table.
     bool objects_only = false;
-    bool in_place = false;  // a text is given where it stands in the document
-    std::uint32_t bit = 0;  // of needed(), if the table's objects need it
+    bool in_place = false;  // Passes string values as views into the input.
+    std::uint32_t bit = 0;  // This field's bit in required_bits(), or 0 if it is optional.
   };
 
   const Field* find(std::string_view key) const {
@@ -70,17 +69,17 @@ class ShapeTable {
     return nullptr;
   }
 
-  // Whether it, or a table inside it, has a member that is read in place.
+  // Returns true if this table or a nested one reads a string without copying it.
   bool reads_in_place() const { return reads_in_place_; }
 
-  // Of the members without which an object is malformed.
-  std::uint32_t needed_bits() const { return needed_; }
-  std::string_view key_of(std::uint32_t bits) const;  // the first of them
+  // Returns a bit mask of the required members.
+  std::uint32_t required_bits() const { return required_; }
+  std::string_view key_of(std::uint32_t bits) const;  // Returns the key of the first member in the mask.
 
  protected:
-  // Keys are literals; at most kSlots / 2 of them.
+  // Adds a field, whose key must be a string literal. Throws std::logic_error beyond kSlots / 2 fields.
   void add(const Field& field);
-  void need_last();
+  void require_last();
 
  private:
   static constexpr std::size_t kSlots = 64;
@@ -90,17 +89,17 @@ class ShapeTable {
   }
 
   bool reads_in_place_ = false;
-  std::uint32_t needed_ = 0;
+  std::uint32_t required_ = 0;
   std::vector<Field> fields_;
-  std::array<std::uint8_t, kSlots> slots_{};  // 1 + index into fields_
+  std::array<std::uint8_t, kSlots> slots_{};  // Hash table of indexes into fields_, plus 1. 0 marks a free slot.
 };
 
-// For each name whether it occurs again later on. Empty when none does.
+// Returns a flag per name that is true if the name occurs again later. Returns an empty vector if all are unique.
 std::vector<bool> repeated_later(const std::vector<std::string_view>& names);
 
 namespace shape_detail {
 
-// Each tells whether the value was of its type.
+// Each overload stores `value` in `to`, or returns false if the types do not match.
 bool assign(std::int64_t& to, const Scalar& value);
 bool assign(int& to, const Scalar& value);
 bool assign(double& to, const Scalar& value);
@@ -115,7 +114,7 @@ bool assign(std::optional<V>& to, const Scalar& value) {
 }
 
 template <class C, class Name>
-void keep_last_of_each(std::vector<C>& list, Name name) {
+void remove_duplicates(std::vector<C>& list, Name name) {
   if (list.size() < 2) return;
   std::vector<std::string_view> names;
   names.reserve(list.size());
@@ -134,34 +133,34 @@ void keep_last_of_each(std::vector<C>& list, Name name) {
 template <class T>
 class Shape : public ShapeTable {
  public:
-  // A number, string, bool, or an optional of one.
+  // Decodes a number, string or bool into `Member`, which may be a std::optional.
   template <auto Member>
   Shape& value(std::string_view key) {
     return set<[](T& self, const Scalar& scalar) { shape_detail::assign(self.*Member, scalar); }>(key);
   }
 
-  // Whatever Setter(T&, const Scalar&) makes of it.
+  // Passes a scalar member to Setter(T&, const Scalar&).
   template <auto Setter>
   Shape& set(std::string_view key) {
     add({.key = key, .scalar = [](void* self, const Scalar& scalar) { Setter(of(self), scalar); }});
     return *this;
   }
 
-  // The same for a text that may be megabytes long: it is not copied before Setter sees it.
+  // Like set(), but avoids copying the string. Use it for values that can be megabytes long.
   template <auto Setter>
   Shape& set_in_place(std::string_view key) {
     add({.key = key, .scalar = [](void* self, const Scalar& scalar) { Setter(of(self), scalar); }, .in_place = true});
     return *this;
   }
 
-  // The member just added must be there, as the object or list that it is: an object without it is not what it is taken
-  // for, and its silence would be believed.
-  Shape& needed() {
-    need_last();
+  // Marks the last added object, list or map as required. If it is missing, decoding fails instead of treating it as
+  // empty.
+  Shape& required() {
+    require_last();
     return *this;
   }
 
-  // An object into a member, or into an optional member that it makes.
+  // Decodes a nested object into `Member`, which may be a std::optional.
   template <auto Member, class C>
   Shape& object(std::string_view key, const Shape<C>& inner) {
     add({.key = key,
@@ -171,7 +170,7 @@ class Shape : public ShapeTable {
     return *this;
   }
 
-  // An object whose members are read as if they were T's own.
+  // Decodes the members of a nested object into T itself.
   Shape& flat(std::string_view key, const Shape<T>& inner) {
     add({.key = key,
          .kind = Kind::kObject,
@@ -180,7 +179,7 @@ class Shape : public ShapeTable {
     return *this;
   }
 
-  // [{...}, ...] into a std::vector<C>.
+  // Decodes an array of objects into a std::vector<C>.
   template <auto Member, class C>
   Shape& list(std::string_view key, const Shape<C>& inner) {
     add({.key = key,
@@ -191,9 +190,9 @@ class Shape : public ShapeTable {
     return *this;
   }
 
-  // [{...}, ...] whose elements are read into T itself, one after another; Count says how many there were.
+  // Decodes every object of an array into T itself, and stores the number of objects in `Count`.
   template <auto Count>
-  Shape& each(std::string_view key, const Shape<T>& inner) {
+  Shape& for_each(std::string_view key, const Shape<T>& inner) {
     add({.key = key,
          .kind = Kind::kList,
          .clear = [](void* self) { of(self).*Count = 0; },
@@ -202,8 +201,8 @@ class Shape : public ShapeTable {
     return *this;
   }
 
-  // {"name": {...}, ...} into a std::vector<C>, each with its key in Name. With `objects_only` anything else for a
-  // value makes the text malformed.
+  // Decodes a map of objects into a std::vector<C> and stores each key in `Name`. With `objects_only`, a value other
+  // than an object or null is an error.
   template <auto Member, auto Name, class C>
   Shape& named(std::string_view key, const Shape<C>& inner, bool objects_only = false) {
     add({.key = key,
@@ -214,13 +213,13 @@ class Shape : public ShapeTable {
            element.*Name = name;
            return &element;
          },
-         .done = [](void* self) { shape_detail::keep_last_of_each(of(self).*Member, Name); },
+         .done = [](void* self) { shape_detail::remove_duplicates(of(self).*Member, Name); },
          .inner = &inner,
          .objects_only = objects_only});
     return *this;
   }
 
-  // ["text", ...] into a std::vector<std::string>.
+  // Decodes an array of strings into a std::vector<std::string>.
   template <auto Member>
   Shape& strings(std::string_view key) {
     add({.key = key,
@@ -233,7 +232,7 @@ class Shape : public ShapeTable {
     return *this;
   }
 
-  // {"key": "text", ...} into a std::map<std::string, std::string>.
+  // Decodes an object with string values into a std::map<std::string, std::string>.
   template <auto Member>
   Shape& texts(std::string_view key) {
     add({.key = key,
@@ -254,7 +253,7 @@ class Shape : public ShapeTable {
   }
   template <class C>
   static C& number(std::optional<C>& member) {
-    return *member;  // set when the list began
+    return *member;  // The counter was initialized at the start of the array.
   }
   template <class C>
   static void* fresh(C& member) {
@@ -266,12 +265,12 @@ class Shape : public ShapeTable {
   }
 };
 
-Result<void> read_shape(std::string_view document, std::string_view json, const ShapeTable& shape, void* out);
+Result<void> read_shape(std::string_view source, std::string_view json, const ShapeTable& shape, void* out);
 
-// kMalformed when the text is not one JSON object; what was read before an error stays in `out`.
+// Decodes a JSON object into `out`. Returns kMalformed or kTruncated, in which case `out` may be partly filled.
 template <class T>
-Result<void> read_shape(std::string_view document, std::string_view json, const Shape<T>& shape, T& out) {
-  return read_shape(document, json, static_cast<const ShapeTable&>(shape), static_cast<void*>(&out));
+Result<void> read_shape(std::string_view source, std::string_view json, const Shape<T>& shape, T& out) {
+  return read_shape(source, json, static_cast<const ShapeTable&>(shape), static_cast<void*>(&out));
 }
 
 }  // namespace tidemark::formats

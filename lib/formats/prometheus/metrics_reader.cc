@@ -30,25 +30,25 @@ std::optional<double> number(std::string_view text) {
   return value;
 }
 
-// "name{labels} value [timestamp]", trimmed. Label values may hold braces and quotes, what follows the block may not.
+// Parses a trimmed line of the form "name{labels} value [timestamp]". Label values may contain braces and quotes.
 std::optional<MetricSample> sample(std::string_view line) {
-  MetricSample made;
+  MetricSample parsed;
   auto end = line.find_first_of("{ \t");
   if (end == std::string_view::npos) return std::nullopt;
-  made.name = line.substr(0, end);
+  parsed.name = line.substr(0, end);
   if (line[end] == '{') {
     const auto close = line.rfind('}');
     if (close == std::string_view::npos || close < end) return std::nullopt;
-    made.labels = trim(line.substr(end + 1, close - end - 1));
+    parsed.labels = trim(line.substr(end + 1, close - end - 1));
     end = close + 1;
   }
   const auto values = trim(line.substr(end));
   const auto blank = values.find_first_of(kBlank);
   const auto value = number(values.substr(0, blank));
   const bool stamped = blank != std::string_view::npos;
-  if (!is_name(made.name) || !value || (stamped && !number(trim(values.substr(blank))))) return std::nullopt;
-  made.value = *value;
-  return made;
+  if (!is_name(parsed.name) || !value || (stamped && !number(trim(values.substr(blank))))) return std::nullopt;
+  parsed.value = *value;
+  return parsed;
 }
 
 }  // namespace
@@ -59,7 +59,7 @@ std::optional<MetricSample> MetricsReader::next() {
     const auto line = trim(rest_.substr(0, end));
     rest_.remove_prefix(end == std::string_view::npos ? rest_.size() : end + 1);
     if (line.empty() || line.front() == '#') continue;
-    if (auto made = sample(line)) return made;
+    if (auto parsed = sample(line)) return parsed;
     ++bad_lines_;
   }
   return std::nullopt;

@@ -1,8 +1,6 @@
 #pragma once
-// Reads Prometheus text as bookies write it: samples are pulled one by one, nothing is copied and nothing is kept.
-// Bookies have no HELP, repeat TYPE, scatter the series of a family, mix ", " with "," in one label block, write empty
-// braces, NaN and -Infinity, and do not escape label values. So a line counts if it has a name and a value; one that
-// has not is counted and stepped over, never the end of the scrape.
+// A lenient, zero-copy parser for the Prometheus text format. Bookies repeat TYPE lines, interleave metric families and
+// do not escape label values, so any line with a name and a value is accepted. Other lines are counted and skipped.
 
 #include <cstdint>
 #include <optional>
@@ -10,10 +8,10 @@
 
 namespace tidemark::formats {
 
-// Views into the text.
+// One sample. Its string views point into the parsed text.
 struct MetricSample {
   std::string_view name;
-  std::string_view labels;  // as written between the braces; empty without
+  std::string_view labels;  // Raw text between the braces; empty if there are no labels.
   double value = 0;
 };
 
@@ -22,7 +20,7 @@ class MetricsReader {
   // `text` must outlive the reader and the samples.
   explicit MetricsReader(std::string_view text) : rest_(text) {}
 
-  // The next sample; empty at the end. Comments are passed over.
+  // Returns the next sample, or nullopt at the end of the input.
   std::optional<MetricSample> next();
 
   std::int64_t bad_lines() const { return bad_lines_; }
@@ -32,7 +30,7 @@ class MetricsReader {
   std::int64_t bad_lines_ = 0;
 };
 
-// The value of one label as written (not unescaped); empty without it.
+// Returns the still-escaped value of the label `name`, or nullopt if it is absent.
 std::optional<std::string_view> label_of(std::string_view labels, std::string_view name);
 
 }  // namespace tidemark::formats

@@ -1,5 +1,5 @@
 #pragma once
-// Base64 as RFC 4648 writes it, padding included: how Java prints bytes in JSON.
+// Base64 with padding (RFC 4648). Inputs must be smaller than 1 GiB.
 
 #include <optional>
 #include <string>
@@ -9,7 +9,7 @@ namespace tidemark::formats {
 
 std::string encode_base64(std::string_view bytes);
 
-// Empty when it is none.
+// Returns nullopt if `text` is not canonical base64.
 std::optional<std::string> decode_base64(std::string_view text);
 
 }  // namespace tidemark::formats

@@ -18,7 +18,7 @@ struct Range {
   char32_t last;
 };
 
-// Seen by nobody, or changing how the rest of the line is seen.
+// Code points that are invisible or change how the rest of a line is displayed.
 constexpr std::array<Range, 14> kHidden{{{0x00, 0x1F},
                                          {0x7F, 0x9F},
                                          {0xAD, 0xAD},
@@ -39,7 +39,7 @@ bool is_hidden(char32_t value) {
                              [value](const Range& range) { return range.first <= value && value <= range.last; });
 }
 
-void append_named(std::string& out, char32_t value) {
+void append_escaped(std::string& out, char32_t value) {
   const auto number = static_cast<std::uint32_t>(value);
   if (value == '\n') {
     out += "\\n";
@@ -56,7 +56,7 @@ void append_named(std::string& out, char32_t value) {
   }
 }
 
-// The hexadecimal number that `text` begins with, of so many digits.
+// Parses the first `digits` characters of `text` as a hexadecimal number.
 std::optional<std::uint32_t> hex_of(std::string_view text, std::size_t digits) {
   if (text.size() < digits) return std::nullopt;
   std::uint32_t value = 0;
@@ -64,8 +64,7 @@ std::optional<std::uint32_t> hex_of(std::string_view text, std::size_t digits) {
   return bad == std::errc{} && end == text.data() + digits ? std::optional(value) : std::nullopt;
 }
 
-// Appends what the escape behind a backslash stands for and takes it off; one that escape_name() does not make stands
-// for itself.
+// Decodes the escape sequence after a backslash and removes it from `escape`. Unknown sequences are kept literally.
 void append_unescaped(std::string& out, std::string_view& escape) {
   const auto letter = escape.empty() ? '\0' : escape[0];
   const auto digits = letter == 'x' ? 2U : letter == 'u' ? 4U : letter == 'U' ? 8U : 0U;
@@ -93,7 +92,7 @@ std::string escape_unprintable(std::string_view text) {
   while (!text.empty()) {
     const auto point = first_code_point(text);
     if (is_hidden(point.value)) {
-      append_named(out, point.value);
+      append_escaped(out, point.value);
     } else {
       append_utf8(out, point.value);
     }
@@ -112,7 +111,7 @@ std::string escape_name(std::string_view name) {
     } else if (point.value == '\\') {
       out += "\\\\";
     } else if (is_hidden(point.value)) {
-      append_named(out, point.value);
+      append_escaped(out, point.value);
     } else {
       out += name.substr(0, point.bytes);
     }

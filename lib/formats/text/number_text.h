@@ -1,6 +1,5 @@
 #pragma once
-// A number as the shortest text that reads back equal, which to_chars almost gives: it writes 700000.0 as "7e+05", and
-// people read these pages too, so whole numbers are written out as far as a double is exact.
+// Formats numbers in the shortest form that round-trips. Integers up to 2^53 never use exponent notation.
 
 #include <array>
 #include <charconv>

@@ -1,6 +1,6 @@
 #pragma once
-// Names come from other people's clients and may hold any byte, but JSON, the Prometheus text and HTML must be valid
-// UTF-8: one bad label would cost a whole scrape. Every writer passes names through here.
+// UTF-8 helpers based on utf8proc. Pulsar names can contain arbitrary bytes, but JSON, HTML and Prometheus output must
+// be valid UTF-8.
 
 #include <cstddef>
 #include <cstdint>
@@ -11,16 +11,16 @@ namespace tidemark::formats {
 
 struct CodePoint {
   char32_t value = 0;
-  std::size_t bytes = 0;  // length in the text; 0 at its end
-  bool valid = false;     // false: `bytes` of garbage, value is U+FFFD
+  std::size_t bytes = 0;  // Encoded length; 0 if the text is empty.
+  bool valid = false;     // False for an invalid byte, which decodes as U+FFFD.
 };
 
-// The code point at the front of `text`. Overlong forms, surrogates and values above U+10FFFF are garbage.
+// Decodes the first code point of `text`. Overlong forms, surrogates and values above U+10FFFF are invalid.
 CodePoint first_code_point(std::string_view text);
 
 bool is_utf8(std::string_view text);
 
-// `text` with each piece of garbage replaced by U+FFFD.
+// Returns `text` with every invalid byte replaced by U+FFFD.
 std::string valid_utf8(std::string_view text);
 
 void append_utf8(std::string& out, char32_t value);

@@ -6,7 +6,7 @@ namespace base64_test {
 
 using namespace tidemark::formats;
 
-TEST_CASE("base64, both ways") {
+TEST_CASE("base64 round-trips") {
   const std::pair<std::string, std::string> rows[] = {
       {"", ""},        {"f", "Zg=="},          {"fo", "Zm8="},
       {"foo", "Zm9v"}, {"foobar", "Zm9vYmFy"}, {std::string("\0\xFF\xFE", 3), "AP/+"}};
@@ -16,7 +16,7 @@ TEST_CASE("base64, both ways") {
   }
 }
 
-TEST_CASE("what is no base64") {
+TEST_CASE("invalid base64 is rejected") {
   for (const auto* none : {"Z", "Zg", "Zg=", "Z===", "Zm 9", "Zm9-", "Zg==Zg==", "Zm9v\n"})
     CHECK_FALSE(decode_base64(none));
 }

@@ -8,7 +8,7 @@ namespace escape_test {
 
 using namespace tidemark::formats;
 
-TEST_CASE("names as text, and back") {
+TEST_CASE("escaped names round-trip") {
   struct Row {
     std::string name;
     std::string text;
@@ -34,7 +34,7 @@ TEST_CASE("names as text, and back") {
   }
 }
 
-TEST_CASE("no two names look alike") {
+TEST_CASE("different names have different escaped forms") {
   const std::vector<std::string> names{
       std::string("a\0", 2),
       "a\\x00",
@@ -47,8 +47,8 @@ TEST_CASE("no two names look alike") {
       "\xEF\xBF\xBD",
       "\\xff",
       "\xEF\xBB\xBF"
-      "a",                 // U+FEFF and an a
-      "\xF3\xBB\xBE\xBA",  // U+FBFBA, of which U+FBFB is a beginning
+      "a",                 // U+FEFF followed by 'a'
+      "\xF3\xBB\xBE\xBA",  // U+FBFBA, whose hex digits start with those of U+FBFB
       "\xF3\xBE\xBF\xBA",  // U+FEFFA
   };
   std::set<std::string> texts;
@@ -59,7 +59,7 @@ TEST_CASE("no two names look alike") {
   CHECK(texts.size() == names.size());
 }
 
-TEST_CASE("a text that nobody wrote is a name as it stands") {
+TEST_CASE("unknown escape sequences are kept literally") {
   for (const std::string text : {"a\\", "a\\q", "a\\x1", "a\\u12", "a\\U11000000", "a\\xg0"}) {
     CHECK(unescape_name(text) == text);
   }

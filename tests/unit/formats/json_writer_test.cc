@@ -55,7 +55,7 @@ TEST_CASE("numbers are exact and short") {
   CHECK(written(-std::numeric_limits<double>::infinity()) == "null");
 }
 
-TEST_CASE("any text comes back from a parser") {
+TEST_CASE("strings round-trip through a JSON parser") {
   const std::vector<std::string> rows{"",
                                       "quote \" backslash \\ slash /",
                                       "line\nfeed\ttab\rreturn",
@@ -80,7 +80,7 @@ TEST_CASE("any text comes back from a parser") {
   }
 }
 
-TEST_CASE("text that is no UTF-8 is mended") {
+TEST_CASE("invalid UTF-8 is replaced") {
   CHECK(written("a\xFF"
                 "b") ==
         "\"a\xEF\xBF\xBD"

@@ -1,4 +1,4 @@
-// The splitter on documents without a fault, or with one that ends them. Faults that are overcome: resync_test.cc.
+// Tests MemberSplitter without error recovery. resync_test.cc covers recovery.
 #include "formats/json/member_splitter.h"
 
 #include <random>
@@ -19,7 +19,7 @@ namespace {
 
 using Items = std::vector<std::string>;
 
-// Four levels, blanks, escapes, brackets and quotes in strings, empty objects on every level, values of every type.
+// Four-level JSON with whitespace, escapes, brackets in strings, empty objects and every value type.
 const std::string kBrokerStats =
     R"( {"t/n":{"0x0_0x4":{"persistent":{"persistent://t/n/a":{"s":{"caf\u00e9 \\\"}{][":[1,-2.5e3,"]"]}},)"
     R"("persistent://t/n/b" : { "x" : "\\" } },"non-persistent":{}},"0x4_0x8":{"persistent":{)"
@@ -41,7 +41,7 @@ const Items kSweepItems = {
 
 }  // namespace
 
-TEST_CASE("items of the fourth level, with the keys above them") {
+TEST_CASE("items at depth 4 are delivered with their key paths") {
   const auto got = split_whole(kBrokerStats, 4);
   CHECK(got.items == kSweepItems);
   CHECK(got.skipped == 0);
@@ -55,7 +55,7 @@ TEST_CASE("a flat map has depth 1") {
   CHECK(split_whole(" {} \n", 4).code == Errc::kNone);
 }
 
-TEST_CASE("any cutting gives the same items") {
+TEST_CASE("chunk sizes do not affect the items") {
   const auto whole = split_whole(kBrokerStats, 4);
   for (std::size_t size = 1; size <= 50; ++size) {
     INFO("pieces of " << size);
@@ -63,12 +63,12 @@ TEST_CASE("any cutting gives the same items") {
   }
   std::mt19937 random(20250109);
   for (int round = 0; round < 500; ++round) {
-    std::uniform_int_distribution<std::size_t> size(0, 40);  // also empty pieces
+    std::uniform_int_distribution<std::size_t> size(0, 40);  // Includes empty chunks.
     CHECK(split_by(kBrokerStats, 4, 1U << 20U, {}, [&] { return size(random); }) == whole);
   }
 }
 
-TEST_CASE("a cut between any two bytes, escapes included") {
+TEST_CASE("input can be split at any byte, including inside an escape") {
   const auto whole = split_whole(kBrokerStats, 4);
   for (std::size_t at = 1; at < kBrokerStats.size(); ++at) {
     INFO("cut at " << at << ": " << kBrokerStats.substr(at > 8 ? at - 8 : 0, 16));
@@ -81,7 +81,7 @@ TEST_CASE("a cut between any two bytes, escapes included") {
   }
 }
 
-TEST_CASE("an item over the cap is left out and counted, the rest goes on") {
+TEST_CASE("an oversized item is skipped and counted") {
   const std::string big(1000, 'x');
   const std::string text =
       R"({"a":{"v":1},"big":{"v":")" + big + R"(","w":["}"]},"bigger":")" + big + R"(","z":{"v":2}})";
@@ -90,7 +90,7 @@ TEST_CASE("an item over the cap is left out and counted, the rest goes on") {
   CHECK(whole.items == rest);
   CHECK(whole.skipped == 2);
   for (const std::size_t size : {1U, 7U, 64U, 199U, 200U, 201U, 999U}) CHECK(split_in(size, text, 1, 200) == whole);
-  SECTION("exactly the cap is not over it") {
+  SECTION("an item exactly at the size limit is delivered") {
     const std::string item = "{\"v\":\"" + std::string(192, 'x') + "\"}";
     REQUIRE(item.size() == 200);
     for (const std::size_t size : {1U, 150U, 5000U}) {
@@ -100,7 +100,7 @@ TEST_CASE("an item over the cap is left out and counted, the rest goes on") {
   }
 }
 
-TEST_CASE("an item nested more deeply than any decoder takes is left out") {
+TEST_CASE("an item that is nested too deeply is skipped") {
   const std::string deep = std::string(1000, '[') + std::string(1000, ']');
   for (const std::size_t size : {1U, 100U, 5000U}) {
     const auto got = split_in(size, "{\"deep\":" + deep + ",\"z\":1}", 1);
@@ -109,7 +109,7 @@ TEST_CASE("an item nested more deeply than any decoder takes is left out") {
   }
 }
 
-TEST_CASE("one topic of 100 MB takes no memory") {
+TEST_CASE("a 100 MB item is skipped with bounded memory") {
   constexpr std::size_t kCap = 1U << 20U;
   Items names;
   MemberSplitter splitter(4, kCap, [&names](MemberSplitter::Path path, std::string_view) -> Result<void> {
@@ -117,9 +117,9 @@ TEST_CASE("one topic of 100 MB takes no memory") {
     return {};
   });
   REQUIRE(splitter.feed(R"({"t/n":{"0x0":{"persistent":{"before":{},"big":{"consumers":[{"name":"c"})").has_value());
-  std::string piece;
-  while (piece.size() < 64U << 10U) piece += R"(,{"name":"a consumer {[\"","unackedMessages":12})";
-  for (std::size_t sent = 0; sent < 100U << 20U; sent += piece.size()) REQUIRE(splitter.feed(piece).has_value());
+  std::string chunk;
+  while (chunk.size() < 64U << 10U) chunk += R"(,{"name":"a consumer {[\"","unackedMessages":12})";
+  for (std::size_t sent = 0; sent < 100U << 20U; sent += chunk.size()) REQUIRE(splitter.feed(chunk).has_value());
   REQUIRE(splitter.feed(R"(]},"after":{}}}}})").has_value());
   CHECK(splitter.finish().has_value());
   CHECK(names == Items{"before", "after"});
@@ -128,7 +128,7 @@ TEST_CASE("one topic of 100 MB takes no memory") {
   CHECK(splitter.carry_capacity() <= kCap);
 }
 
-TEST_CASE("the carry settles at the largest item, below the cap") {
+TEST_CASE("the item buffer never grows beyond the size limit") {
   std::string text = "{";
   for (int i = 0; i < 300; ++i) text += "\"k" + std::to_string(i) + "\":\"" + std::string(3000, 'x') + "\",";
   text += "\"z\":0}";
@@ -141,7 +141,7 @@ TEST_CASE("the carry settles at the largest item, below the cap") {
   CHECK(splitter.carry_capacity() <= 4096);
 }
 
-TEST_CASE("without resync a fault ends the stream and keeps what came before") {
+TEST_CASE("without resync a syntax error stops the splitter after the valid items") {
   const struct {
     const char* text;
     const char* error;
@@ -170,7 +170,7 @@ TEST_CASE("without resync a fault ends the stream and keeps what came before") {
   }
 }
 
-TEST_CASE("a document that ends early is truncated, at every length") {
+TEST_CASE("every proper prefix of the input is reported as truncated") {
   const auto whole = split_whole(kBrokerStats, 4);
   const auto end = kBrokerStats.rfind('}');
   for (std::size_t size = 0; size <= end; ++size) {
@@ -181,7 +181,7 @@ TEST_CASE("a document that ends early is truncated, at every length") {
   }
 }
 
-TEST_CASE("a key of more than 64 KiB is a fault, not memory") {
+TEST_CASE("a key longer than 64 KiB is an error") {
   const std::string text = "{\"" + std::string(200000, 'k') + "\":1}";
   for (const std::size_t size : {1000U, 1U << 20U}) {
     const auto got = split_in(size, text, 1);
@@ -190,7 +190,7 @@ TEST_CASE("a key of more than 64 KiB is a fault, not memory") {
   }
 }
 
-TEST_CASE("an error of the sink ends the stream and stays") {
+TEST_CASE("a sink error stops the splitter and is returned by later calls") {
   int calls = 0;
   MemberSplitter splitter(1, 100, [&calls](MemberSplitter::Path, std::string_view) -> Result<void> {
     if (++calls == 2) return Error{Errc::kCancelled, "enough"};

@@ -49,7 +49,7 @@ TEST_CASE("samples with and without labels") {
   CHECK(got.bad == 0);
 }
 
-TEST_CASE("values as Java and Go write them") {
+TEST_CASE("Java and Go number formats are parsed") {
   CHECK(one("x 1.795E9").value == 1.795e9);
   CHECK(one("x 1.0E-5\n").value == 1.0e-5);
   CHECK(one("x -0.0").value == 0);
@@ -61,7 +61,7 @@ TEST_CASE("values as Java and Go write them") {
   CHECK(one("x 9223372036854775807").value == 9223372036854775807.0);
 }
 
-TEST_CASE("the oddities of bookies") {
+TEST_CASE("non-standard bookie output is accepted") {
   CHECK(one("jvm_threads_current{} 59.0").labels.empty());
   CHECK(one("  x \t 2  ").value == 2);
   CHECK(one("x 2\r\n").value == 2);
@@ -75,7 +75,7 @@ TEST_CASE("the oddities of bookies") {
   CHECK(label_of(mixed.labels, "indexDir") == "/a/current");
   CHECK(label_of(mixed.labels, "ledgerDir") == "/b/current");
   CHECK(!label_of(mixed.labels, "Dir"));
-  // 4.14.0 ends its blocks with a stray quote.
+  // BookKeeper 4.14.0 ends label blocks with a stray quote.
   const auto stray = one("x_count{success=\"true\", \"} 7");
   CHECK(stray.value == 7);
   CHECK(label_of(stray.labels, "success") == "true");
@@ -93,7 +93,7 @@ TEST_CASE("families may be scattered, repeated and without TYPE") {
   CHECK(got.bad == 0);
 }
 
-TEST_CASE("a line that is none is counted and stepped over") {
+TEST_CASE("invalid lines are counted and skipped") {
   for (const auto* bad :
        {"<html>", "{}", "x", "x y", "x 1 2 3", "x{a=\"1\" 5", "9x 1", "x-y 1", "x 1,5", "x{} ", "x 0x10", "x }1{ 2",
         "{a=\"1\"} 2", "x 1e999", "Currently stats provider doesn't support exporting"}) {

@@ -1,5 +1,5 @@
-// A broker that fails while it renders one topic goes on with the next and leaves brackets open: everything else in the
-// document must survive.
+// A broker that fails to serialize one topic leaves brackets unclosed. The splitter must still deliver the other
+// topics.
 #include "support/catch.h"
 #include "unit/formats/split.h"
 
@@ -21,14 +21,14 @@ std::string topic(const std::string& name, const std::string& body) {
 const std::string kGood =
     R"({"publishers":[],"replication":{},"subscriptions":{"s":{"consumers":[]}},"storageSize":1})";
 
-// The broken topic stands between `a` and `c`, then come another bundle and another namespace.
+// Builds broker stats with a malformed topic between topics `a` and `c`, followed by another bundle and namespace.
 std::string document(const std::string& broken) {
   return R"({"t/n":{"0x0_0x4":{"persistent":{)" + topic("a", kGood) + "," + topic("b", broken) + "," +
          topic("c", kGood) + R"(}},"0x4_0x8":{"persistent":{)" + topic("d", kGood) +
          R"(}}},"t/m":{"0x0_0x8":{"persistent":{)" + topic("e", kGood) + "}}}}";
 }
 
-// The topic's last key, and whether the keys above it were known.
+// Returns the local topic name of each delivered item.
 Items names(const Items& items) {
   Items out;
   for (const auto& item : items) {
@@ -41,26 +41,26 @@ Items names(const Items& items) {
 
 }  // namespace
 
-TEST_CASE("a topic left unfinished costs that topic only") {
+TEST_CASE("only the malformed topic is lost") {
   const std::string kBroken[] = {
-      // a consumer, its list and the subscription are open
+      // Unclosed consumer, consumer list and subscription.
       R"({"publishers":[],"subscriptions":{"s1":{"consumers":[{"address":"x","s2":{"consumers":[]}},"storageSize":1})",
-      // the list and the subscription are open
+      // Unclosed consumer list and subscription.
       R"({"publishers":[],"subscriptions":{"s1":{"consumers":[,"s2":{"consumers":[]}},"storageSize":1})",
-      // only the subscription: every bracket still has its partner
+      // Unclosed subscription, with no mismatched bracket types.
       R"({"publishers":[],"subscriptions":{"s1":{"consumers":[],"s2":{"consumers":[]}},"storageSize":1})",
-      // a publisher
+      // Unclosed publisher.
       R"({"publishers":[{"producerName":"p")",
       R"({"publishers":[)",
-      // a replicator
+      // Unclosed replicator.
       R"({"publishers":[],"replication":{"west":{"connected":true)",
       R"({"publishers":[],"replication":{)",
-      // at once
+      // The topic ends directly after its opening brace.
       "{",
-      // too many brackets
+      // Too many closing brackets.
       R"({"subscriptions":{}}]}})",
       R"({"a":[}])",
-      // not JSON
+      // Invalid JSON.
       R"({"subscriptions":{}},oops)",
   };
   for (const auto& broken : kBroken) {
@@ -68,7 +68,7 @@ TEST_CASE("a topic left unfinished costs that topic only") {
     INFO(broken);
     const auto whole = split_whole(text, 4, 1U << 20U, topic_resync());
     const auto got = names(whole.items);
-    // A topic that was complete before the fault may be among them.
+    // The malformed topic may also be delivered if its brackets closed before the error.
     Items others = got;
     others.erase(std::remove(others.begin(), others.end(), "b"), others.end());
     CHECK(others == Items{"a", "c", "d", "e"});
@@ -77,16 +77,16 @@ TEST_CASE("a topic left unfinished costs that topic only") {
   }
 }
 
-TEST_CASE("levels are right again after a resync") {
+TEST_CASE("key paths are correct again after a resync") {
   const auto got = split_whole(document(R"({"publishers":[)"), 4, 1U << 20U, topic_resync());
   CHECK(got.code == Errc::kNone);
   REQUIRE(got.items.size() == 4);
-  CHECK(got.items[1] == "///persistent://t/n/c: " + kGood);  // the keys above were lost
+  CHECK(got.items[1] == "///persistent://t/n/c: " + kGood);  // The parent keys are unknown after a resync.
   CHECK(got.items[2].starts_with("/0x4_0x8/persistent/persistent://t/n/d: "));
   CHECK(got.items[3].starts_with("t/m/0x0_0x8/persistent/persistent://t/n/e: "));
 }
 
-TEST_CASE("a broken topic over the cap does not swallow the rest") {
+TEST_CASE("an oversized malformed topic does not hide later topics") {
   const auto text = document(R"({"publishers":[{"producerName":")" + std::string(5000, 'x') + "\"");
   for (const std::size_t size : {1U, 100U, 3000U, 100000U}) {
     const auto got = split_in(size, text, 4, 1000, topic_resync());
@@ -96,7 +96,7 @@ TEST_CASE("a broken topic over the cap does not swallow the rest") {
   }
 }
 
-TEST_CASE("several broken topics are counted one by one") {
+TEST_CASE("each malformed topic is counted") {
   const auto text = R"({"t/n":{"0x0":{"persistent":{)" + topic("a", "{\"x\":[") + "," + topic("b", kGood) + "," +
                     topic("c", "{\"x\":[}") + "," + topic("d", "{\"x\":{") + "," + topic("e", kGood) + "}}}}";
   const auto got = split_whole(text, 4, 1U << 20U, topic_resync());
@@ -105,7 +105,7 @@ TEST_CASE("several broken topics are counted one by one") {
   CHECK(got.code == Errc::kNone);
 }
 
-TEST_CASE("a broken last topic: nothing to go on with, what came before is kept") {
+TEST_CASE("earlier topics are kept if the last topic is malformed") {
   const auto text = R"({"t/n":{"0x0":{"persistent":{)" + topic("a", kGood) + "," + topic("b", "{\"x\":[") + "}}}}";
   const auto got = split_whole(text, 4, 1U << 20U, topic_resync());
   CHECK(names(got.items) == Items{"a"});
@@ -113,12 +113,12 @@ TEST_CASE("a broken last topic: nothing to go on with, what came before is kept"
   CHECK(got.skipped == 1);
 }
 
-TEST_CASE("a subscription with the name of a topic is no fault") {
+TEST_CASE("a subscription named like a topic does not trigger a resync") {
   const std::string nasty =
       R"({"publishers":[{"metadata":{"persistent://t/n/m":"x"}}],"subscriptions":{"persistent://t/n/evil":{"msgBacklog":3},)"
       R"("non-persistent://x/y/z":{}},"storageSize":1})";
   const auto text = document(nasty);
-  for (const std::size_t cap : {std::size_t{1} << 20U, std::size_t{60}}) {  // also when it is discarded
+  for (const std::size_t cap : {std::size_t{1} << 20U, std::size_t{60}}) {  // The small limit skips the item.
     const auto whole = split_whole(text, 4, cap, topic_resync());
     CHECK(whole.code == Errc::kNone);
     if (cap > 1000) {
@@ -132,14 +132,14 @@ TEST_CASE("a subscription with the name of a topic is no fault") {
   }
 }
 
-TEST_CASE("a topic name inside a text is no topic") {
+TEST_CASE("a topic name inside a string value does not start an item") {
   const auto text =
       document(R"({"publishers":[,"note":"\",\"persistent://t/n/fake\":{\"x\":1}","x":["persistent://t/n/y",{}])");
   const auto got = split_whole(text, 4, 1U << 20U, topic_resync());
   CHECK(names(got.items) == Items{"a", "c", "d", "e"});
 }
 
-TEST_CASE("an answer that is no document at all") {
+TEST_CASE("a non-JSON response is rejected") {
   const auto got = split_whole("<html><body>\"500\" {oops}</body></html>", 4, 1U << 20U, topic_resync());
   CHECK(got.items.empty());
   CHECK(got.code == Errc::kMalformed);

@@ -10,7 +10,7 @@ using formats::unescape_json;
 
 namespace {
 
-// Writes down what it hears.
+// Records every SAX event as text.
 class Recorder final : public formats::SaxHandler {
  public:
   bool start_object() override { return say("{"); }
@@ -48,7 +48,7 @@ TEST_CASE("every kind of event") {
   CHECK(heard(" \"text\" ") == "s:text ");
 }
 
-TEST_CASE("numbers beyond 64 bits, NaN and infinities are real") {
+TEST_CASE("NaN, infinity and integers beyond int64 are delivered as doubles") {
   CHECK(heard("9223372036854775807") == "i:9223372036854775807 ");
   CHECK(heard("-9223372036854775808") == "i:-9223372036854775808 ");
   CHECK(heard("9223372036854775808").starts_with("d:9223372036854775808"));
@@ -58,7 +58,7 @@ TEST_CASE("numbers beyond 64 bits, NaN and infinities are real") {
   CHECK(heard("\"NaN\"") == "s:NaN ");
 }
 
-TEST_CASE("errors name the document and the byte") {
+TEST_CASE("errors include the source name and byte offset") {
   Recorder recorder;
   const auto error_of = [&](std::string_view json) { return read_json("stats", json, recorder).error(); };
   CHECK(error_of("{\"a\":1 \"b\"}").text() == "stats: byte 7: Missing a comma or '}' after an object member.");
@@ -74,7 +74,7 @@ TEST_CASE("errors name the document and the byte") {
   }
 }
 
-TEST_CASE("nesting is capped, and does not recurse") {
+TEST_CASE("the nesting depth is limited") {
   const auto nested = [](std::size_t depth) { return std::string(depth, '[') + std::string(depth, ']'); };
   CHECK(heard(nested(formats::kMaxJsonDepth)).starts_with("[ [ ["));
   CHECK(heard(nested(formats::kMaxJsonDepth + 1)) == "test: byte 64: nested too deeply");

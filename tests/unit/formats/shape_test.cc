@@ -61,7 +61,7 @@ const Shape<Root>& root_shape() {
         .named<&Root::named, &Leaf::name>("named", leaf)
         .named<&Root::strict, &Leaf::name>("strict", leaf, true)
         .texts<&Root::texts>("texts")
-        .each<&Root::counted>("counted", adding)
+        .for_each<&Root::counted>("counted", adding)
         .flat("inner", adding)
         .set_in_place<[](Root& self, const Scalar& value) {
           self.in_place.emplace_back(value.as_text().value_or("not a text"));
@@ -86,7 +86,7 @@ std::string error_of(std::string_view json) {
 
 }  // namespace
 
-TEST_CASE("scalars go to their members") {
+TEST_CASE("scalars are decoded into struct members") {
   const auto root = read(R"({"integer":5,"small":-3,"real":2.5,"flag":true,"text":"x","maybe":0,"maybeText":""})");
   CHECK(root.integer == 5);
   CHECK(root.small == -3);
@@ -97,7 +97,7 @@ TEST_CASE("scalars go to their members") {
   CHECK(root.maybe_text == "");
 }
 
-TEST_CASE("whole numbers and real ones stand for one another") {
+TEST_CASE("integers and doubles are converted to the member's type") {
   CHECK(read(R"({"integer":5.0})").integer == 5);
   CHECK(read(R"({"real":5})").real == 5);
 }
@@ -153,19 +153,19 @@ TEST_CASE("objects, lists and maps") {
   REQUIRE(root.named.size() == 2);
   CHECK(root.named[0].name == "x");
   CHECK(root.named[0].count == 1);
-  CHECK(root.named[1].name == "inner");  // the table's own member comes later than the key
+  CHECK(root.named[1].name == "inner");  // A "name" member overwrites the map key.
   CHECK(root.texts == std::map<std::string, std::string>{{"k", "v"}});
   CHECK(root.counted == 3);
   CHECK(root.sum == 13);
 }
 
-TEST_CASE("unknown members are passed over, whatever is in them") {
+TEST_CASE("unknown members are skipped") {
   const auto root = read(R"({"?":{"integer":1,"list":[{"count":1}]},"??":[[{"integer":2}]],"integer":3,"":4})");
   CHECK(root.integer == 3);
   CHECK(root.list.empty());
 }
 
-TEST_CASE("of a member given twice the last one counts") {
+TEST_CASE("the last duplicate member wins") {
   const auto root = read(
       R"({"integer":1,"integer":2,"list":[{},{}],"list":[{}],"leaf":{"name":"x"},"leaf":{"count":1},)"
       R"("named":{"a":{"count":1},"b":{"count":2},"a":{"count":3},"c":{},"b":{"count":4}},"texts":{"k":"1","k":"2"}})");
@@ -180,20 +180,20 @@ TEST_CASE("of a member given twice the last one counts") {
   CHECK(root.texts.at("k") == "2");
 }
 
-TEST_CASE("maps that must hold objects only") {
+TEST_CASE("objects_only rejects other map values") {
   CHECK(read(R"({"strict":{"a":{},"b":null}})").strict.size() == 1);
   CHECK(error_of(R"({"strict":{"a":{},"storageSize":5}})") == "test: byte 32: a value where objects belong");
   CHECK(error_of(R"({"strict":{"a":{},"b":[]}})") == "test: byte 22: a list where objects belong");
 }
 
-TEST_CASE("what is no object is refused") {
+TEST_CASE("the root value must be an object") {
   CHECK(error_of("[]") == "test: byte 0: not an object");
   CHECK(error_of("5").ends_with("not an object"));
   CHECK(error_of("null").ends_with("not an object"));
   CHECK(error_of("{").ends_with("the text ends early"));
 }
 
-TEST_CASE("a table of many members finds each of them") {
+TEST_CASE("every key of a large table is found") {
   Shape<Leaf> shape;
   const std::vector<std::string> keys = [] {
     std::vector<std::string> made;
@@ -208,7 +208,7 @@ TEST_CASE("a table of many members finds each of them") {
   CHECK_THROWS_AS(shape.value<&Leaf::count>("one more"), std::logic_error);
 }
 
-TEST_CASE("a text in place is what it would be otherwise, and what follows it is not lost") {
+TEST_CASE("reading a string in place gives the same result as copying it") {
   const auto of = [](const std::string& value) {
     const auto root = read("{\"inPlace\"" + value + ",\"integer\":5,\"text\":\"behind\"}");
     CHECK(root.integer == 5);
@@ -233,7 +233,7 @@ TEST_CASE("a text in place is what it would be otherwise, and what follows it is
   CHECK(error_of(R"({"inPlace" "a"})") == "test: byte 11: Missing a colon after a name of object member.");
 }
 
-TEST_CASE("numbers are cut to what can be counted with") {
+TEST_CASE("large integers are clamped") {
   constexpr std::int64_t kMost = 9007199254740992;
   CHECK(read(R"({"integer":9007199254740991})").integer == kMost - 1);
   CHECK(read(R"({"integer":9223372036854775807})").integer == kMost);

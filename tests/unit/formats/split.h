@@ -1,6 +1,5 @@
 #pragma once
-// Runs a text through a MemberSplitter in given pieces and keeps everything it said, so that two cuttings can be
-// compared.
+// Feeds text to a MemberSplitter in chunks and records the results, so that tests can compare chunk sizes.
 
 #include <cstdint>
 #include <string>
@@ -16,7 +15,7 @@ inline Resync topic_resync() {
 }
 
 struct SplitResult {
-  std::vector<std::string> items;  // "key/key: text"
+  std::vector<std::string> items;  // Each entry has the form "key/key: JSON".
   std::int64_t skipped = 0;
   Errc code = Errc::kNone;
   std::string error;
@@ -24,7 +23,7 @@ struct SplitResult {
   bool operator==(const SplitResult&) const = default;
 };
 
-// `cut()` gives the size of the next piece.
+// `cut()` returns the size of the next chunk.
 template <class Cut>
 SplitResult split_by(std::string_view text, int depth, std::size_t cap, const Resync& resync, Cut cut) {
   SplitResult result;
@@ -39,9 +38,9 @@ SplitResult split_by(std::string_view text, int depth, std::size_t cap, const Re
       resync);
   Result<void> done;
   while (!text.empty() && done.has_value()) {
-    const auto piece = text.substr(0, cut());
-    done = splitter.feed(piece);
-    text.remove_prefix(piece.size());
+    const auto chunk = text.substr(0, cut());
+    done = splitter.feed(chunk);
+    text.remove_prefix(chunk.size());
   }
   if (done.has_value()) done = splitter.finish();
   if (done.has_error()) {

@@ -6,10 +6,10 @@ namespace utf8_test {
 
 using namespace tidemark::formats;
 
-TEST_CASE("garbage is replaced and valid text kept") {
+TEST_CASE("invalid bytes are replaced and valid UTF-8 is kept") {
   struct Row {
     std::string text;
-    std::string mended;
+    std::string repaired;
   };
   const std::string mark = "\xEF\xBF\xBD";
   const std::vector<Row> rows{
@@ -19,25 +19,25 @@ TEST_CASE("garbage is replaced and valid text kept") {
       {"caf\xC3\xA9", "caf\xC3\xA9"},
       {"\xE6\xBD\xAE", "\xE6\xBD\xAE"},                 // three bytes
       {"\xF0\x9F\x8C\x8A", "\xF0\x9F\x8C\x8A"},         // four bytes
-      {"a\xFFz", "a" + mark + "z"},                     // no sequence starts so
-      {"\xC3", mark},                                   // cut short
-      {"\xC3(", mark + "("},                            // not continued
+      {"a\xFFz", "a" + mark + "z"},                     // invalid lead byte
+      {"\xC3", mark},                                   // truncated sequence
+      {"\xC3(", mark + "("},                            // missing continuation byte
       {"\xC0\xAF", mark + mark},                        // overlong
       {"\xE0\x80\x80", mark + mark + mark},             // overlong
       {"\xED\xA0\x80", mark + mark + mark},             // surrogate
       {"\xF4\x90\x80\x80", mark + mark + mark + mark},  // above U+10FFFF
       {"\xF4\x8F\xBF\xBF", "\xF4\x8F\xBF\xBF"},         // U+10FFFF
-      {"\x80tail \xC2\xB5", mark + "tail \xC2\xB5"},    // a lone continuation
+      {"\x80tail \xC2\xB5", mark + "tail \xC2\xB5"},    // stray continuation byte
   };
   for (const auto& row : rows) {
-    INFO(row.mended);
-    CHECK(valid_utf8(row.text) == row.mended);
-    CHECK(is_utf8(row.text) == (row.text == row.mended));
+    INFO(row.repaired);
+    CHECK(valid_utf8(row.text) == row.repaired);
+    CHECK(is_utf8(row.text) == (row.text == row.repaired));
     CHECK(is_utf8(valid_utf8(row.text)));
   }
 }
 
-TEST_CASE("every code point survives writing and reading") {
+TEST_CASE("every code point round-trips") {
   for (char32_t value = 0; value <= 0x10FFFF; value += value < 0x3000 ? 1 : 97) {
     if (value >= 0xD800 && value <= 0xDFFF) continue;
     std::string text;
