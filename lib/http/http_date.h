@@ -1,5 +1,5 @@
 #pragma once
-// The Date header: what the server's clock says, in the one form that RFC 9110 lets servers send. Any thread.
+// Parses and formats the HTTP Date header (RFC 9110). Thread-safe.
 
 #include <optional>
 #include <string>
@@ -9,7 +9,7 @@
 
 namespace tidemark::http {
 
-// "Fri, 10 Jan 2025 00:00:00 GMT"; empty for anything else (the two obsolete forms included).
+// Parses a date such as "Fri, 10 Jan 2025 00:00:00 GMT". Returns nullopt for any other format.
 std::optional<TimeMs> parse_http_date(std::string_view text);
 
 std::string format_http_date(TimeMs at);

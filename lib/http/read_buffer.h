@@ -1,6 +1,6 @@
 #pragma once
-// What was read and not yet used, in one run of memory. Fixed size: Beast's growing buffer starts with reads of 512
-// bytes, which makes a 500 MB answer three times slower. Private to this room.
+// A fixed-size socket read buffer. Beast's growing buffer reads 512 bytes at a time, which is three times slower for
+// large responses.
 
 #include <cstddef>
 #include <cstring>
@@ -11,7 +11,7 @@ namespace tidemark::http {
 
 class ReadBuffer {
  public:
-  // The memory stays untouched until something is read into it.
+  // Leaves the memory uninitialized, so unused pages do not become resident.
   explicit ReadBuffer(std::size_t capacity)
       : capacity_(capacity), memory_(std::make_unique_for_overwrite<char[]>(capacity)) {}
 
@@ -19,7 +19,7 @@ class ReadBuffer {
   bool full() const { return end_ - begin_ == capacity_; }
   void consume(std::size_t bytes) { begin_ += bytes; }
 
-  // Makes the room behind the data as large as possible; views of data() end here.
+  // Moves unconsumed bytes to the front of the buffer. Invalidates views returned by data().
   void compact() {
     std::memmove(memory_.get(), memory_.get() + begin_, end_ - begin_);
     end_ -= begin_;

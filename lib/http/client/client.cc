@@ -1,6 +1,3 @@
-// The path of one request: a kept connection if there is one, else a new one; write; feed what comes to the reader.
-// Errors of every layer below get the URL in front here and nowhere else.
-
 #include "http/client/client.h"
 
 #include <algorithm>
@@ -58,14 +55,15 @@ struct Call {
   Deadline connect_by;
   Deadline done_by;
 
-  // Without the query: it is the part of a URL where secrets are put.
+  // Describes the request for error messages. Omits the query, which may contain secrets.
   std::string where() const { return "GET " + origin.url() + path.substr(0, path.find('?')); }
 
   Result<void> check() const {
     if (path.empty() || path.front() != '/' || !printable(path)) {
-      return Error{Errc::kMalformed, "GET " + origin.url() + ": the path cannot stand on a request line"};
+      return Error{Errc::kMalformed, "GET " + origin.url() + ": invalid request path"};
     }
-    if (has_control(options.authorization)) return Error{Errc::kConfig, where() + ": line break in the credentials"};
+    if (has_control(options.authorization))
+      return Error{Errc::kConfig, where() + ": credentials contain a line break or control character"};
     return {};
   }
 
@@ -79,35 +77,35 @@ struct Call {
     return text + "\r\n";
   }
 
-  // The next byte must come by then.
+  // Returns the deadline for the next read or write.
   Deadline next_by() const { return std::min(Clock::now() + options.idle, done_by); }
 
   Error timeout() const {
-    if (Clock::now() >= done_by) return {Errc::kTimeout, "not complete within " + format_duration(options.total)};
-    return {Errc::kTimeout, "no byte for " + format_duration(options.idle)};
+    if (Clock::now() >= done_by) return {Errc::kTimeout, "request timed out after " + format_duration(options.total)};
+    return {Errc::kTimeout, "timed out: no data received for " + format_duration(options.idle)};
   }
 };
 
 using CallPointer = std::shared_ptr<const Call>;
 
-// What became of a request on one connection.
+// The result of sending a request on one connection.
 struct AttemptResult {
   Result<Head> result = Error{};
-  bool unanswered = false;  // the connection died before the first byte of an answer
+  bool no_response = false;  // The connection closed before any response byte arrived.
 };
 
-// An error of the connection, seen from a response that has come so far.
+// Converts a connection error into a request error. A disconnect in the middle of a response becomes kTruncated.
 Error interrupted(const Error& error, const Call& call, const ResponseReader& reader) {
   if (error.code() == Errc::kTimeout) return call.timeout();
   if (error.code() == Errc::kNetwork && reader.started()) {
-    return {Errc::kTruncated, "the answer ended early: " + error.text()};
+    return {Errc::kTruncated, "incomplete response: " + error.text()};
   }
   return error;
 }
 
 asio::awaitable<Result<void>> read_response(std::shared_ptr<Connection> connection, CallPointer call,
                                             std::shared_ptr<ResponseReader> reader) {
-  Result<void> complete;  // named: g++ 12 with ASan takes a temporary in co_return for uninitialized
+  Result<void> complete;  // With ASan, g++ 12 wrongly reports a temporary in co_return as uninitialized.
   auto& buffer = connection->buffer();
   while (!reader->done()) {
     const auto got = co_await connection->read(call->next_by());
@@ -117,7 +115,7 @@ asio::awaitable<Result<void>> read_response(std::shared_ptr<Connection> connecti
     if (!used) co_return used.error();
     buffer.consume(*used);
     if (*used == 0 && buffer.full()) {
-      co_return Error{Errc::kMalformed, "a line of the answer is longer than the read buffer"};
+      co_return Error{Errc::kMalformed, "response contains a header or chunk-size line longer than 64 KiB"};
     }
   }
   co_return complete;
@@ -140,21 +138,21 @@ struct Client::State {
   static asio::awaitable<Result<Response>> collect(std::shared_ptr<State> self, std::shared_ptr<Call> call);
 };
 
-// A remembered address that no longer answers is looked up afresh, once, in the second half of the time.
+// Opens a connection. Cached addresses get half of the connect timeout; if they fail, the host name is resolved again.
 asio::awaitable<Result<std::shared_ptr<Connection>>> Client::State::connect(CallPointer call) {
   for (;;) {
-    const bool remembered = resolver.knows(call->origin.host);
+    const bool cached = resolver.is_cached(call->origin.host);
     const auto addresses = co_await resolver.find(call->origin.host, call->connect_by);
     if (!addresses) co_return addresses.error();
     const auto now = Clock::now();
-    const auto deadline = remembered ? now + (call->connect_by - now) / 2 : call->connect_by;
+    const auto deadline = cached ? now + (call->connect_by - now) / 2 : call->connect_by;
     auto connection = pool.create(call->origin);
     const auto connected = co_await connection->connect(*addresses, tls, deadline);
     if (connected) co_return connection;
-    resolver.forget(call->origin.host);
+    resolver.evict(call->origin.host);
     const auto code = connected.error().code();
     const bool may_have_moved = code == Errc::kNetwork || code == Errc::kTimeout;
-    if (!remembered || !may_have_moved) co_return connected.error();
+    if (!cached || !may_have_moved) co_return connected.error();
   }
 }
 
@@ -162,7 +160,8 @@ asio::awaitable<AttemptResult> Client::State::exchange(std::shared_ptr<Connectio
   AttemptResult outcome;
   const auto& authorization = call->options.authorization;
   if (!authorization.empty()) warn_if_unencrypted(call->origin);
-  const auto reader = std::make_shared<ResponseReader>(call->options.max_body, guarded(authorization, call->sink));
+  const auto reader =
+      std::make_shared<ResponseReader>(call->options.max_body, with_echo_guard(authorization, call->sink));
   const auto request = call->request();
   auto ok = co_await connection->write(request, call->next_by());
   if (!ok) {
@@ -171,15 +170,15 @@ asio::awaitable<AttemptResult> Client::State::exchange(std::shared_ptr<Connectio
     ok = co_await read_response(connection, call, reader);
   }
   if (!ok) {
-    outcome.unanswered = ok.error().code() == Errc::kNetwork && !reader->started();
+    outcome.no_response = ok.error().code() == Errc::kNetwork && !reader->started();
     outcome.result = ok.error();
     co_return outcome;
   }
-  // Bytes behind the answer belong to nothing we asked for.
+  // Do not reuse a connection that has unexpected bytes after the response.
   if (reader->keep_alive() && connection->buffer().data().empty()) pool.put(std::move(connection));
   auto& head = reader->head();
-  if (repeats(authorization, head.reason)) head.reason.clear();
-  if (repeats(authorization, head.location)) head.location.clear();
+  if (contains_secret(authorization, head.reason)) head.reason.clear();
+  if (contains_secret(authorization, head.location)) head.location.clear();
   outcome.result = std::move(head);
   co_return outcome;
 }
@@ -188,13 +187,13 @@ asio::awaitable<Result<Head>> Client::State::run(std::shared_ptr<State> self, Ca
   if (auto ok = call->check(); !ok) co_return ok.error();
   if (self->closed) co_return Error(Errc::kCancelled, call->where() + ": shutting down");
   AttemptResult outcome;
-  if (auto kept = self->pool.take(call->origin)) {
-    outcome = co_await self->exchange(std::move(kept), call);
+  if (auto pooled = self->pool.take(call->origin)) {
+    outcome = co_await self->exchange(std::move(pooled), call);
   } else {
-    outcome.unanswered = true;
+    outcome.no_response = true;
   }
-  // The server may close a kept connection at the very moment we use it. Such a request was not answered by anyone.
-  if (outcome.unanswered) {
+  // The server may have closed the pooled connection, so retry once on a new one.
+  if (outcome.no_response) {
     auto fresh = co_await self->connect(call);
     if (!fresh) co_return fresh.error().at(call->where());
     outcome = co_await self->exchange(std::move(*fresh), call);
@@ -216,7 +215,7 @@ asio::awaitable<Result<Response>> Client::State::collect(std::shared_ptr<State> 
   co_return response;
 }
 
-// NOLINTNEXTLINE(performance-unnecessary-value-param): executors are passed by value, as Asio does it
+// NOLINTNEXTLINE(performance-unnecessary-value-param): Asio passes executors by value
 Result<std::unique_ptr<Client>> Client::create(asio::any_io_executor executor, const TlsOptions& tls) {
   auto context = make_tls_context(tls);
   if (!context) return context.error();

@@ -1,9 +1,8 @@
 #pragma once
-// The only way out of the process: GET requests over kept connections, each bounded in time and size. There is no means
-// to send another method, by design. Redirects are not followed; the caller reads Head::location and decides.
+// An HTTP/1.1 client with connection pooling, timeouts and size limits. It deliberately supports only GET and does not
+// follow redirects. Use it only on the executor's thread.
 //
-// Everything runs on the io thread of the given executor. Never write `co_await client.stream(..., [copied]{...})` or
-// pass a temporary aggregate there: g++ 12 frees such a temporary twice. Name the sink and move it in.
+// Store a sink in a variable before passing it: g++ 12 destroys a temporary lambda twice in a co_await expression.
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
@@ -21,69 +20,67 @@
 namespace tidemark::http {
 
 struct TlsOptions {
-  std::string ca_file;    // PEM; empty = the system's authorities
-  bool verify = true;     // chain and host name
-  std::string cert_file;  // PEM chain of a client certificate; needs key_file
+  std::string ca_file;    // PEM file of trusted CAs. Empty selects the system trust store.
+  bool verify = true;     // Verifies the certificate chain and host name.
+  std::string cert_file;  // PEM client certificate chain. Requires key_file.
   std::string key_file;
 };
 
 struct GetOptions {
-  GetOptions() = default;  // not an aggregate, see above
+  GetOptions() = default;  // Avoids a g++ 12 bug with aggregates; see docs/coroutines.md.
 
-  Duration connect{10'000};                      // name lookup, TCP and TLS together
-  Duration idle{30'000};                         // longest wait without a byte
-  Duration total{30'000};                        // everything from the call to the last byte
-  std::size_t max_body = std::size_t{64} << 20;  // decoded bytes of a 2xx body
+  Duration connect{10'000};                      // Timeout for DNS lookup, TCP connect and TLS handshake.
+  Duration idle{30'000};                         // Timeout between two reads.
+  Duration total{30'000};                        // Timeout for the whole request.
+  std::size_t max_body = std::size_t{64} << 20;  // Maximum decompressed size of a 2xx body, in bytes.
   bool accept_gzip = false;
-  std::string authorization;  // header value, or "" for none; never logged, never in an Error
+  std::string authorization;  // Authorization header value, or empty. Never logged.
 };
 
+// The status and metadata of a response.
 struct Head {
   int status = 0;
   std::string content_type;
-  std::string location;        // as sent, may be relative
-  std::optional<TimeMs> date;  // the server's own clock
-  std::size_t body_bytes = 0;  // decoded
-  Duration elapsed{0};         // call to last byte
-  std::string reason;          // first 2 KiB of the body when the status is not 2xx
+  std::string location;        // Location header; may be a relative URL.
+  std::optional<TimeMs> date;  // Server time from the Date header.
+  std::size_t body_bytes = 0;  // Body size after decompression.
+  Duration elapsed{0};         // Duration of the whole request.
+  std::string reason;          // First 2 KiB of the body of a non-2xx response.
 };
 
 struct Response {
   Head head;
-  std::string body;  // of a 2xx answer only; otherwise see Head::reason
+  std::string body;  // Empty unless the status is 2xx; see Head::reason.
 };
 
-// Gets decoded bytes as they arrive, in pieces of any size. An Error ends the request; the caller gets it with the URL
-// in front. Must not block and must not call into the Client.
+// Receives the decompressed body in chunks. Returning an error aborts the request. Must not block or call the Client.
 using BodySink = std::function<Result<void>(std::string_view)>;
 
-// Errors carry one line that starts with "GET http://host:port/path" (the query is left out):
-//   kNetwork    name not resolved, refused, reset, closed before an answer
-//   kTls        handshake, untrusted certificate, wrong host name
-//   kTimeout    connect, idle or total, the text says which
-//   kTooLarge   over max_body
-//   kMalformed  not HTTP, not the gzip it claims to be, or an answer that repeats the credentials it was sent; also a
-//               path that cannot stand on a request line
-//   kTruncated  the body ended before its length, its final chunk or its gzip trailer
-//   kCancelled  close() was called
-// Any status is a success here, with its Head.
+// A response with any HTTP status counts as success. Error messages start with "GET http://host:port/path".
+//   kNetwork    DNS lookup failed, or the connection was refused or closed before a response.
+//   kTls        The TLS handshake or certificate verification failed.
+//   kTimeout    A timeout in GetOptions expired.
+//   kTooLarge   The body exceeds max_body.
+//   kMalformed  The path, HTTP framing or gzip data is invalid, or the response contains the credentials.
+//   kTruncated  The response is incomplete.
+//   kCancelled  close() was called.
 class Client {
  public:
-  // kConfig when a TLS file cannot be used; the text names the key (tls.ca_file, tls.cert_file, tls.key_file).
+  // Returns kConfig, naming the configuration key, if a TLS file cannot be loaded.
   static Result<std::unique_ptr<Client>> create(boost::asio::any_io_executor executor, const TlsOptions& tls);
-  ~Client();  // as close(); requests still running end with kCancelled
+  ~Client();  // Calls close(). Requests in progress fail with kCancelled.
 
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;
 
-  // `path` starts with '/' and may hold a query; it must be encoded already.
+  // get() buffers the body and stream() passes it to `sink`. `path` must be percent-encoded and may include a query.
   boost::asio::awaitable<Result<Response>> get(Origin origin, std::string path, GetOptions options);
   boost::asio::awaitable<Result<Head>> stream(Origin origin, std::string path, GetOptions options, BodySink sink);
 
   void close();
 
  private:
-  struct State;  // shared with running requests, so that they may outlive the Client
+  struct State;  // Shared with requests in progress, which may outlive the Client.
   explicit Client(std::shared_ptr<State> state);
   std::shared_ptr<State> state_;
 };

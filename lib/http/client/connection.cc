@@ -1,5 +1,5 @@
-// beast::tcp_stream gives the deadlines: when one passes it closes the socket, which ends even an operation that no
-// cancellation would reach. Asio's `operation || timer` does not (it waits for the loser).
+// Timeouts use beast::tcp_stream, which closes the socket at the deadline. Asio's `operation || timer` is unsuitable
+// because it waits for both operations to finish.
 
 #include "http/client/connection.h"
 
@@ -27,7 +27,7 @@ using boost::system::error_code;
 
 bool passed(Deadline deadline) { return std::chrono::steady_clock::now() >= deadline; }
 
-Error too_late() { return {Errc::kTimeout, "timeout"}; }
+Error timeout_error() { return {Errc::kTimeout, "timeout"}; }
 
 }  // namespace
 
@@ -35,13 +35,13 @@ struct Connection::Streams {
   explicit Streams(asio::any_io_executor executor_in) : executor(std::move(executor_in)) {}
 
   asio::any_io_executor executor;
-  std::optional<beast::tcp_stream> tcp;  // a new one for each address tried
+  std::optional<beast::tcp_stream> tcp;  // Recreated for every connection attempt.
   std::optional<asio::ssl::stream<beast::tcp_stream&>> tls;
   bool closed = false;
 
   Error error_of(const error_code& ec) const {
     if (closed) return {Errc::kCancelled, "shutting down"};
-    if (ec == beast::error::timeout) return too_late();
+    if (ec == beast::error::timeout) return timeout_error();
     if (ec.category() == asio::error::get_ssl_category()) return {Errc::kTls, "TLS: " + ec.message()};
     if (ec == asio::ssl::error::stream_truncated || ec == asio::error::eof) {
       return {Errc::kNetwork, "the server closed the connection"};
@@ -60,7 +60,7 @@ void Connection::close() {
 }
 
 asio::awaitable<Result<void>> Connection::connect(Addresses addresses, TlsContext tls, Deadline deadline) {
-  Error last{Errc::kNetwork, "the name has no address"};
+  Error last{Errc::kNetwork, "the host name has no IP address"};
   bool connected = false;
   for (std::size_t i = 0; i < addresses.size() && !connected; ++i) {
     const auto now = std::chrono::steady_clock::now();
@@ -85,13 +85,14 @@ asio::awaitable<Result<void>> Connection::connect_to(std::string address, Deadli
     auto& stream = streams_->tcp.emplace(streams_->executor);
     stream.expires_at(deadline);
     co_await stream.async_connect(endpoint, asio::redirect_error(asio::use_awaitable, ec));
-    // A request is one small write: waiting for more to fill a segment would only delay it.
+    // Disable Nagle's algorithm, which would only delay small requests.
     if (!ec) stream.socket().set_option(tcp::no_delay(true), ec);
   }
   if (!ec) co_return Result<void>{};
   const auto error = streams_->error_of(ec);
-  if (error.code() == Errc::kTimeout) co_return Error{Errc::kTimeout, "no connection to " + address + " in time"};
-  co_return error.at("connect to " + address);
+  if (error.code() == Errc::kTimeout)
+    co_return Error{Errc::kTimeout, "connection to " + address + " timed out; check the address and firewall rules"};
+  co_return error.at("cannot connect to " + address);
 }
 
 asio::awaitable<Result<void>> Connection::handshake(TlsContext tls, Deadline deadline) {
@@ -103,12 +104,12 @@ asio::awaitable<Result<void>> Connection::handshake(TlsContext tls, Deadline dea
   if (!ec) co_return Result<void>{};
   const auto error = streams_->error_of(ec);
   if (error.code() == Errc::kCancelled) co_return error;
-  if (error.code() == Errc::kTimeout) co_return Error{Errc::kTimeout, "no TLS handshake in time"};
+  if (error.code() == Errc::kTimeout) co_return Error{Errc::kTimeout, "TLS handshake timed out"};
   co_return explain_handshake(stream.native_handle(), origin_.host, ec);
 }
 
 asio::awaitable<Result<void>> Connection::write(std::string_view bytes, Deadline deadline) {
-  if (passed(deadline)) co_return too_late();
+  if (passed(deadline)) co_return timeout_error();
   error_code ec;
   const auto buffer = asio::buffer(bytes.data(), bytes.size());
   streams_->tcp->expires_at(deadline);
@@ -122,8 +123,8 @@ asio::awaitable<Result<void>> Connection::write(std::string_view bytes, Deadline
 }
 
 asio::awaitable<Result<std::size_t>> Connection::read(Deadline deadline) {
-  // Checked here as well: a socket that always has data ready could win against the timer for ever.
-  if (passed(deadline)) co_return too_late();
+  // Check the deadline explicitly, because the timer may never fire while data keeps arriving.
+  if (passed(deadline)) co_return timeout_error();
   error_code ec;
   std::size_t got = 0;
   buffer_.compact();

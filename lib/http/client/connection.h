@@ -1,6 +1,5 @@
 #pragma once
-// One outgoing TCP or TLS connection, every step of it bounded by a deadline. Cancelling is closing: Beast and Asio
-// leave a stream unusable after any other kind. Private to this room.
+// An outgoing TCP or TLS connection with a deadline on every operation. Call close() to cancel an operation.
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
@@ -19,8 +18,8 @@ namespace tidemark::http {
 
 using Deadline = std::chrono::steady_clock::time_point;
 
-// Errors: kNetwork (refused, reset, closed), kTls, kTimeout (the deadline), kCancelled (close()). Await one operation
-// at a time; the Connection and what is passed by view must stay until it ends.
+// Operations fail with kNetwork, kTls, kTimeout or kCancelled. Run one at a time on the I/O thread. The Connection and
+// any string_view argument must outlive the operation.
 class Connection {
  public:
   Connection(boost::asio::any_io_executor executor, Origin origin);
@@ -28,10 +27,10 @@ class Connection {
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
 
-  // Tries the addresses in turn, sharing the time among those left.
+  // Tries the addresses in order, dividing the remaining time equally among the untried ones.
   boost::asio::awaitable<Result<void>> connect(Addresses addresses, TlsContext tls, Deadline deadline);
   boost::asio::awaitable<Result<void>> write(std::string_view bytes, Deadline deadline);
-  // Reads into buffer(); 0 = the peer closed in good order.
+  // Reads into buffer() and returns the byte count. Returns 0 if the server closed the connection cleanly.
   boost::asio::awaitable<Result<std::size_t>> read(Deadline deadline);
 
   const Origin& origin() const { return origin_; }

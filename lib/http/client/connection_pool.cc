@@ -1,5 +1,3 @@
-// A single timer sweeps the idle ones while there are any. The state is shared with its handler, which may run late.
-
 #include "http/client/connection_pool.h"
 
 #include <algorithm>
@@ -17,7 +15,7 @@ using Clock = std::chrono::steady_clock;
 
 constexpr std::size_t kMaxIdlePerOrigin = 4;
 constexpr auto kMaxIdle = std::chrono::seconds(25);
-constexpr auto kBrokerStats = std::chrono::seconds(5);
+constexpr auto kEvictionInterval = std::chrono::seconds(5);
 
 struct Idle {
   std::shared_ptr<Connection> connection;
@@ -31,9 +29,9 @@ struct ConnectionPool::State : std::enable_shared_from_this<ConnectionPool::Stat
 
   asio::any_io_executor executor;
   asio::steady_timer timer;
-  bool sweeping = false;
+  bool eviction_scheduled = false;
   bool closed = false;
-  std::map<Origin, std::vector<Idle>> idle;  // oldest first
+  std::map<Origin, std::vector<Idle>> idle;  // Idle connections per server, oldest first.
   std::vector<std::weak_ptr<Connection>> all;
 
   static void drop_old(std::vector<Idle>& list) {
@@ -41,21 +39,21 @@ struct ConnectionPool::State : std::enable_shared_from_this<ConnectionPool::Stat
     list.erase(list.begin(), std::find_if(list.begin(), list.end(), [&](const Idle& i) { return i.since > limit; }));
   }
 
-  void sweep_later() {
-    if (sweeping || closed) return;
-    sweeping = true;
-    timer.expires_after(kBrokerStats);
+  void schedule_eviction() {
+    if (eviction_scheduled || closed) return;
+    eviction_scheduled = true;
+    timer.expires_after(kEvictionInterval);
     timer.async_wait([weak = weak_from_this()](const boost::system::error_code& ec) {
       const auto self = weak.lock();
-      if (self && !ec) self->sweep();
+      if (self && !ec) self->evict_expired();
     });
   }
 
-  void sweep() {
-    sweeping = false;
+  void evict_expired() {
+    eviction_scheduled = false;
     for (auto& [origin, list] : idle) drop_old(list);
     std::erase_if(idle, [](const auto& entry) { return entry.second.empty(); });
-    if (!idle.empty()) sweep_later();
+    if (!idle.empty()) schedule_eviction();
   }
 };
 
@@ -85,7 +83,7 @@ void ConnectionPool::put(std::shared_ptr<Connection> connection) {
   auto& list = state_->idle[connection->origin()];
   if (list.size() >= kMaxIdlePerOrigin) list.erase(list.begin());
   list.push_back({std::move(connection), Clock::now()});
-  state_->sweep_later();
+  state_->schedule_eviction();
 }
 
 void ConnectionPool::close() {

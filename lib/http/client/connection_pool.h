@@ -1,6 +1,5 @@
 #pragma once
-// Connections kept open between requests, and the list of all that are in use, so that close() can end them.
-// Private to this room.
+// Keeps idle connections for reuse and tracks active ones, so that close() can close them all. Not thread-safe.
 
 #include <boost/asio/any_io_executor.hpp>
 #include <memory>
@@ -12,15 +11,16 @@ namespace tidemark::http {
 class ConnectionPool {
  public:
   explicit ConnectionPool(boost::asio::any_io_executor executor);
-  ~ConnectionPool();  // as close()
+  ~ConnectionPool();  // Calls close().
 
-  // The idle connection to `origin` that was used last, or null. The server may have closed it meanwhile.
+  // Removes and returns the most recently used idle connection to `origin`, or null. The server may have closed it.
   std::shared_ptr<Connection> take(const Origin& origin);
 
-  // A new one, not yet connected.
+  // Creates a connection that is not yet connected.
   std::shared_ptr<Connection> create(const Origin& origin);
 
-  // Keeps it for the next request, up to 4 an origin and 25 s (Pulsar's Jetty closes at 30 s).
+  // Returns a connection to the pool, which keeps up to 4 per server for 25 s. Pulsar closes idle connections after 30
+  // s.
   void put(std::shared_ptr<Connection> connection);
 
   void close();

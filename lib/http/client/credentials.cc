@@ -16,7 +16,7 @@ void trim_line_end(std::string& text) {
   while (!text.empty() && (text.back() == '\n' || text.back() == '\r' || text.back() == ' ')) text.pop_back();
 }
 
-// A line break inside would add headers of its own to every request.
+// A line break in a secret would inject extra HTTP headers.
 bool has_control_character(std::string_view text) {
   return std::any_of(text.begin(), text.end(), [](char c) { return static_cast<unsigned char>(c) < ' ' || c == 0x7f; });
 }
@@ -24,34 +24,35 @@ bool has_control_character(std::string_view text) {
 }  // namespace
 
 Credentials Credentials::token_file(std::filesystem::path path) {
-  Credentials made;
-  made.kind_ = Kind::kTokenFile;
-  made.file_ = std::move(path);
-  return made;
+  Credentials credentials;
+  credentials.kind_ = Kind::kTokenFile;
+  credentials.file_ = std::move(path);
+  return credentials;
 }
 
 Credentials Credentials::basic(std::string user, std::filesystem::path password_file) {
-  Credentials made;
-  made.kind_ = Kind::kBasic;
-  made.user_ = std::move(user);
-  made.file_ = std::move(password_file);
-  return made;
+  Credentials credentials;
+  credentials.kind_ = Kind::kBasic;
+  credentials.user_ = std::move(user);
+  credentials.file_ = std::move(password_file);
+  return credentials;
 }
 
 Result<void> Credentials::refresh() {
   std::error_code failed;
   const auto time = std::filesystem::last_write_time(file_, failed);
   const auto size = failed ? std::uintmax_t{0} : std::filesystem::file_size(file_, failed);
-  if (failed) return Error{Errc::kConfig, file_.string() + ": cannot read the secret: " + failed.message()};
+  if (failed) return Error{Errc::kConfig, file_.string() + ": cannot read the credentials file: " + failed.message()};
   if (!secret_.empty() && time == read_time_ && size == read_size_) return {};
 
   std::ifstream in(file_, std::ios::binary);
   std::string content{std::istreambuf_iterator<char>(in), {}};
-  if (!in.is_open() || in.bad()) return Error{Errc::kConfig, file_.string() + ": cannot read the secret"};
+  if (!in.is_open() || in.bad())
+    return Error{Errc::kConfig, file_.string() + ": cannot read the credentials file; check its permissions"};
   trim_line_end(content);
-  if (content.empty()) return Error{Errc::kConfig, file_.string() + ": the secret is empty"};
+  if (content.empty()) return Error{Errc::kConfig, file_.string() + ": the credentials file is empty"};
   if (has_control_character(content))
-    return Error{Errc::kConfig, file_.string() + ": the secret must be a single line"};
+    return Error{Errc::kConfig, file_.string() + ": the credentials file must contain a single line"};
   secret_ = std::move(content);
   read_time_ = time;
   read_size_ = size;

@@ -1,7 +1,6 @@
 #pragma once
-// What goes into the Authorization header. Secrets live in files that others rotate, so a file is read again whenever
-// its time or size changes. Nothing here prints a secret, and errors name the file only.
-// Not thread safe: io thread.
+// Builds the Authorization header from a token or password file. The file is reloaded when its modification time or
+// size changes. Errors never include its contents. Not thread-safe.
 
 #include <cstdint>
 #include <filesystem>
@@ -13,15 +12,15 @@ namespace tidemark::http {
 
 class Credentials {
  public:
-  Credentials() = default;  // none: authorization() is ""
+  Credentials() = default;  // No authentication.
 
-  static Credentials token_file(std::filesystem::path path);  // Bearer, one line
+  static Credentials token_file(std::filesystem::path path);
   static Credentials basic(std::string user, std::filesystem::path password_file);
 
   bool none() const { return kind_ == Kind::kNone; }
 
-  // The header's value, "Bearer ..." or "Basic ...", or "" for none. Trailing line ends of a file are trimmed. kConfig
-  // when the file cannot be read, is empty, or when the secret has line breaks or control characters inside.
+  // Returns "Bearer ...", "Basic ..." or an empty string. Trailing whitespace in the file is ignored. Returns kConfig
+  // if the file is unreadable, empty or contains control characters.
   Result<std::string> authorization();
 
  private:
@@ -33,7 +32,7 @@ class Credentials {
   std::string user_;
   std::string secret_;
   std::filesystem::path file_;
-  std::filesystem::file_time_type read_time_{};  // of the content held in secret_
+  std::filesystem::file_time_type read_time_{};  // Modification time of the file when it was last read.
   std::uintmax_t read_size_ = 0;
 };
 

@@ -1,6 +1,6 @@
 #pragma once
-// Answers that repeat the credentials of their request: a debugging proxy, an error page with the request's headers in
-// it. They are refused here, before anything can show, log or record them. Private to this room.
+// Detects responses that echo the request's credentials, such as a proxy's error page, before they are logged or
+// recorded.
 
 #include <string>
 #include <string_view>
@@ -9,11 +9,11 @@
 
 namespace tidemark::http {
 
-// `sink`, with a watch for the secret of `authorization` in front of it, wherever the pieces are cut; kMalformed when
-// it comes. As it is where there is no secret, or one so short that it may well stand there by chance.
-BodySink guarded(std::string_view authorization, BodySink sink);
+// Wraps `sink` so that it fails with kMalformed if the body contains the secret in `authorization`. Secrets shorter
+// than 8 bytes are ignored because they could match by chance.
+BodySink with_echo_guard(std::string_view authorization, BodySink sink);
 
-// The same for a text at hand.
-bool repeats(std::string_view authorization, std::string_view text);
+// Returns true if `text` contains the secret in `authorization`.
+bool contains_secret(std::string_view authorization, std::string_view text);
 
 }  // namespace tidemark::http

@@ -1,4 +1,4 @@
-// The lookup's handler owns the shared state, so it may come back long after everybody stopped waiting.
+// A DNS lookup's completion handler shares ownership of the state, because it can run after the Resolver is destroyed.
 
 #include "http/client/resolver.h"
 
@@ -21,7 +21,7 @@ struct Lookup {
   explicit Lookup(const asio::any_io_executor& executor) : resolver(executor) {}
 
   tcp::resolver resolver;
-  std::optional<Result<Addresses>> answer;
+  std::optional<Result<Addresses>> result;
   std::vector<std::shared_ptr<asio::steady_timer>> waiters;
 
   void wake() {
@@ -37,7 +37,7 @@ struct Resolver::State : std::enable_shared_from_this<Resolver::State> {
 
   asio::any_io_executor executor;
   bool closed = false;
-  std::map<std::string, Addresses> known;
+  std::map<std::string, Addresses> cache;
   std::map<std::string, std::shared_ptr<Lookup>> running;
 
   std::shared_ptr<Lookup> join(const std::string& host) {
@@ -47,18 +47,18 @@ struct Resolver::State : std::enable_shared_from_this<Resolver::State> {
     lookup->resolver.async_resolve(
         host, "", [self = shared_from_this(), lookup, host](const boost::system::error_code& ec, const auto& found) {
           self->running.erase(host);
-          lookup->answer = self->keep(host, ec, found);
+          lookup->result = self->cache_result(host, ec, found);
           lookup->wake();
         });
     return lookup;
   }
 
-  Result<Addresses> keep(const std::string& host, const boost::system::error_code& ec,
-                         const tcp::resolver::results_type& found) {
-    if (ec) return Error{Errc::kNetwork, "the name '" + host + "' cannot be resolved: " + ec.message()};
+  Result<Addresses> cache_result(const std::string& host, const boost::system::error_code& ec,
+                                 const tcp::resolver::results_type& found) {
+    if (ec) return Error{Errc::kNetwork, "cannot resolve host '" + host + "': " + ec.message()};
     Addresses addresses;
     for (const auto& entry : found) addresses.push_back(entry.endpoint().address().to_string());
-    if (!addresses.empty()) known[host] = addresses;
+    if (!addresses.empty()) cache[host] = addresses;
     return addresses;
   }
 };
@@ -72,19 +72,19 @@ asio::awaitable<Result<Addresses>> Resolver::find(std::string host, std::chrono:
   asio::ip::make_address(host, ec);
   if (!ec) co_return Addresses(1, host);
   if (state->closed) co_return Error{Errc::kCancelled, "shutting down"};
-  if (const auto known = state->known.find(host); known != state->known.end()) co_return known->second;
+  if (const auto cache = state->cache.find(host); cache != state->cache.end()) co_return cache->second;
 
   const auto lookup = state->join(host);
   const auto timer = std::make_shared<asio::steady_timer>(state->executor, deadline);
   lookup->waiters.push_back(timer);
   co_await timer->async_wait(asio::redirect_error(asio::use_awaitable, ec));
   if (state->closed) co_return Error{Errc::kCancelled, "shutting down"};
-  if (!lookup->answer) co_return Error{Errc::kTimeout, "the name '" + host + "' was not resolved in time"};
-  co_return *lookup->answer;
+  if (!lookup->result) co_return Error{Errc::kTimeout, "DNS lookup of '" + host + "' timed out"};
+  co_return *lookup->result;
 }
 
-bool Resolver::knows(const std::string& host) const { return state_->known.count(host) > 0; }
-void Resolver::forget(const std::string& host) { state_->known.erase(host); }
+bool Resolver::is_cached(const std::string& host) const { return state_->cache.count(host) > 0; }
+void Resolver::evict(const std::string& host) { state_->cache.erase(host); }
 
 void Resolver::close() {
   state_->closed = true;

@@ -1,7 +1,6 @@
 #pragma once
-// Names to addresses, remembered until a connection fails. A running getaddrinfo cannot be cancelled, so callers wait
-// beside it and leave at their deadline; a second caller for the same name joins the lookup under way. Private to this
-// room.
+// A caching DNS resolver. Concurrent callers share one lookup per host. getaddrinfo cannot be cancelled, so a lookup
+// continues after its callers time out. Not thread-safe.
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
@@ -14,19 +13,19 @@
 
 namespace tidemark::http {
 
-using Addresses = std::vector<std::string>;  // textual IPv4 and IPv6 addresses, in the resolver's order
+using Addresses = std::vector<std::string>;  // IPv4 and IPv6 addresses in the order returned by DNS.
 
 class Resolver {
  public:
   explicit Resolver(boost::asio::any_io_executor executor);
   ~Resolver();
 
-  // kNetwork when the name has no address, kTimeout at the deadline, kCancelled after close(). The Resolver must stay
-  // until the answer is there.
+  // Resolves `host`. Returns kNetwork if the lookup fails, kTimeout at the deadline, or kCancelled after close(). The
+  // Resolver must outlive the call.
   boost::asio::awaitable<Result<Addresses>> find(std::string host, std::chrono::steady_clock::time_point deadline);
 
-  bool knows(const std::string& host) const;
-  void forget(const std::string& host);
+  bool is_cached(const std::string& host) const;
+  void evict(const std::string& host);
   void close();
 
  private:

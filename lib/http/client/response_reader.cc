@@ -1,4 +1,4 @@
-// Derives from Beast's basic_parser: it checks the framing, and hands over fields and body bytes without storing them.
+// Uses Beast's basic_parser, which validates the HTTP framing without storing the headers or the body.
 
 #include "http/client/response_reader.h"
 
@@ -28,7 +28,7 @@ std::string text_of(beast::string_view view) { return {view.data(), view.size()}
 class ResponseReader::Parser final : public beast::http::basic_parser<false> {
  public:
   Parser(std::size_t max_body, BodySink sink) : max_body_(max_body), sink_(std::move(sink)) {
-    body_limit(boost::none);  // ours counts decoded bytes
+    body_limit(boost::none);  // deliver() limits the decompressed size instead.
     header_limit(kMaxHead);
   }
 
@@ -40,7 +40,9 @@ class ResponseReader::Parser final : public beast::http::basic_parser<false> {
       used += put({bytes.data() + used, bytes.size() - used}, ec);
       if (failure_.code() != Errc::kNone) return failure_;
       if (ec == beast::http::error::need_more) break;
-      if (ec) return Error{Errc::kMalformed, "not a valid HTTP response: " + ec.message()};
+      if (ec)
+        return Error{Errc::kMalformed, "not a valid HTTP response (" + ec.message() +
+                                           "); check the port and whether it requires https://"};
     }
     if (is_done()) {
       if (auto whole = check_complete(); !whole) return whole.error();
@@ -49,13 +51,17 @@ class ResponseReader::Parser final : public beast::http::basic_parser<false> {
   }
 
   Result<void> end_of_stream() {
-    if (!got_some()) return Error{Errc::kNetwork, "the server closed the connection without an answer"};
+    if (!got_some())
+      return Error{
+          Errc::kNetwork,
+          "the server closed the connection without responding; check the port and whether it requires https://"};
     beast::error_code ec;
     put_eof(ec);
     if (ec) {
-      return Error{Errc::kTruncated, is_header_done()
-                                         ? "the body ended early, after " + std::to_string(raw_bytes_) + " bytes"
-                                         : std::string("the answer ended inside its head")};
+      return Error{Errc::kTruncated,
+                   is_header_done()
+                       ? "incomplete response: connection closed after " + std::to_string(raw_bytes_) + " bytes"
+                       : std::string("incomplete response: connection closed in the headers")};
     }
     return check_complete();
   }
@@ -69,12 +75,12 @@ class ResponseReader::Parser final : public beast::http::basic_parser<false> {
 
   Result<void> check_complete() const {
     if (inflater_ && raw_bytes_ > 0 && !inflater_->complete()) {
-      return Error{Errc::kTruncated, "the gzip body ended early"};
+      return Error{Errc::kTruncated, "incomplete response: gzip data is truncated"};
     }
     return {};
   }
 
-  // Keeps the first failure and gives Beast some error code, which makes it stop.
+  // Records the error and sets `ec` to an arbitrary failure so that Beast stops parsing.
   void fail(Error error, beast::error_code& ec) {
     failure_ = std::move(error);
     ec = beast::http::error::end_of_stream;
@@ -92,15 +98,15 @@ class ResponseReader::Parser final : public beast::http::basic_parser<false> {
   }
 
   Error too_large() const {
-    return {Errc::kTooLarge, "the body is larger than the cap of " + std::to_string(max_body_) + " bytes"};
+    return {Errc::kTooLarge, "response body exceeds the limit of " + std::to_string(max_body_) + " bytes"};
   }
 
-  std::size_t take_body(std::string_view bytes, beast::error_code& ec) {
+  std::size_t consume_body(std::string_view bytes, beast::error_code& ec) {
     raw_bytes_ += bytes.size();
     if (abandoned_) return bytes.size();
-    auto taken =
-        inflater_ ? inflater_->feed(bytes, [this](std::string_view piece) { return deliver(piece); }) : deliver(bytes);
-    if (!taken) fail(taken.error(), ec);
+    auto result =
+        inflater_ ? inflater_->feed(bytes, [this](std::string_view chunk) { return deliver(chunk); }) : deliver(bytes);
+    if (!result) fail(result.error(), ec);
     return bytes.size();
   }
 
@@ -108,7 +114,7 @@ class ResponseReader::Parser final : public beast::http::basic_parser<false> {
 
   void on_response_impl(int code, beast::string_view, int, beast::error_code& ec) override {
     head_.status = code;
-    if (code < 200) fail({Errc::kMalformed, "interim answer " + std::to_string(code) + " that was not asked for"}, ec);
+    if (code < 200) fail({Errc::kMalformed, "unexpected interim response HTTP " + std::to_string(code)}, ec);
   }
 
   void on_field_impl(beast::http::field field, beast::string_view, beast::string_view value,
@@ -135,25 +141,25 @@ class ResponseReader::Parser final : public beast::http::basic_parser<false> {
     if (name == "gzip" || name == "x-gzip") {
       inflater_ = std::make_unique<formats::Inflater>();
     } else if (name != "identity" && !name.empty()) {
-      fail({Errc::kMalformed, "Content-Encoding '" + name + "' that was not asked for"}, ec);
+      fail({Errc::kMalformed, "unsupported Content-Encoding '" + name + "'"}, ec);
     }
   }
 
   void on_header_impl(beast::error_code&) override {}
 
-  // Refuses early what is known to be too large.
+  // Rejects an oversized body as soon as its Content-Length is known.
   void on_body_init_impl(const boost::optional<std::uint64_t>& length, beast::error_code& ec) override {
     if (length && *length > max_body_ && success()) fail(too_large(), ec);
   }
 
   std::size_t on_body_impl(beast::string_view body, beast::error_code& ec) override {
-    return take_body({body.data(), body.size()}, ec);
+    return consume_body({body.data(), body.size()}, ec);
   }
 
   void on_chunk_header_impl(std::uint64_t, beast::string_view, beast::error_code&) override {}
 
   std::size_t on_chunk_body_impl(std::uint64_t, beast::string_view body, beast::error_code& ec) override {
-    return take_body({body.data(), body.size()}, ec);
+    return consume_body({body.data(), body.size()}, ec);
   }
 
   void on_finish_impl(beast::error_code&) override {}

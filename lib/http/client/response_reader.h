@@ -1,6 +1,5 @@
 #pragma once
-// One HTTP response from bytes, without a socket: head, transfer coding, gzip, caps. The client feeds it what it reads;
-// the tests feed it cut at every byte. Private to this room.
+// Incrementally parses one HTTP response, including chunked encoding and gzip. Performs no I/O. Not thread-safe.
 
 #include <cstddef>
 #include <memory>
@@ -13,24 +12,24 @@ namespace tidemark::http {
 
 class ResponseReader {
  public:
-  // `max_body` counts decoded bytes. `sink` gets the decoded body when the status is 2xx.
+  // `sink` receives the decompressed body of a 2xx response, up to `max_body` bytes.
   ResponseReader(std::size_t max_body, BodySink sink);
   ~ResponseReader();
   ResponseReader(const ResponseReader&) = delete;
   ResponseReader& operator=(const ResponseReader&) = delete;
 
-  // Takes what it can and says how many bytes that was; give the rest again with more behind it. After an Error or once
-  // done() holds it must not be called again.
+  // Returns the number of bytes consumed. Pass the remainder again with more data. Do not call after an error or
+  // done().
   Result<std::size_t> feed(std::string_view bytes);
 
-  // The peer closed. kTruncated when the response needed more.
+  // Call when the server closes the connection. Returns kTruncated if the response is incomplete.
   Result<void> end_of_stream();
 
-  bool started() const;     // any byte was taken
-  bool done() const;        // the body is complete, or is an error page too long to be worth reading on
-  bool keep_alive() const;  // once done: the connection may carry another request
+  bool started() const;     // True once any input has been received.
+  bool done() const;        // True if the response is complete or is an error page over 64 KiB.
+  bool keep_alive() const;  // True if the response is complete and the connection can be reused.
 
-  Head& head();  // elapsed stays 0
+  Head& head();  // The caller is responsible for setting Head::elapsed.
 
  private:
   class Parser;

@@ -1,5 +1,5 @@
 #pragma once
-// Client side TLS: what the configuration asks for, and errors that say which key to set. Private to this room.
+// TLS setup and error messages for the HTTP client.
 
 #include <boost/system/error_code.hpp>
 #include <memory>
@@ -8,22 +8,22 @@
 #include "base/result.h"
 #include "http/client/client.h"
 
-struct ssl_st;  // OpenSSL's SSL
+struct ssl_st;  // OpenSSL's SSL type.
 namespace boost::asio::ssl {
-class context;  // NOLINT(readability-identifier-naming): Asio's name
+class context;  // NOLINT(readability-identifier-naming): declared by Asio
 }
 
 namespace tidemark::http {
 
 using TlsContext = std::shared_ptr<boost::asio::ssl::context>;
 
-// TLS 1.2 or later. kConfig when a file cannot be used.
+// Creates a context for TLS 1.2 or later. Returns kConfig if a certificate or key file cannot be loaded.
 Result<TlsContext> make_tls_context(const TlsOptions& options);
 
-// Before the handshake: server name indication and, when the context verifies, the name to be found in the certificate.
+// Sets the host name for SNI and certificate verification. Call before the handshake.
 Result<void> expect_host(ssl_st* session, const std::string& host);
 
-// What went wrong in the handshake, as kTls.
+// Returns a kTls error that explains a failed handshake and suggests a fix.
 Error explain_handshake(ssl_st* session, const std::string& host, const boost::system::error_code& ec);
 
 }  // namespace tidemark::http

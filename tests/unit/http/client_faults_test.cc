@@ -1,5 +1,4 @@
-// What the client says when the other side is slow, gone, lying or too large. Limits are short, and only error codes
-// are asserted: a busy machine may be late, but not wrong.
+// Tests the client against slow, unreachable and misbehaving servers. Elapsed time is never asserted.
 
 #include <boost/asio/io_context.hpp>
 
@@ -55,20 +54,20 @@ bool has(const Error& error, const std::string& text) { return error.text().find
 
 }  // namespace
 
-TEST_CASE("a server that accepts and never answers") {
+TEST_CASE("a request times out if the server never responds") {
   Pair pair;
   pair.faults.hang = true;
   const auto idle = pair.failure(within(5000, 60, 5000), "/x?token=hunter2");
   CHECK(idle.code() == Errc::kTimeout);
   CHECK(has(idle, "GET http://127.0.0.1:"));
-  CHECK(has(idle, "no byte for 60ms"));
+  CHECK(has(idle, "no data received for 60ms"));
   CHECK_FALSE(has(idle, "hunter2"));
   const auto total = pair.failure(within(5000, 5000, 60));
   CHECK(total.code() == Errc::kTimeout);
-  CHECK(has(total, "not complete within 60ms"));
+  CHECK(has(total, "request timed out after 60ms"));
 }
 
-TEST_CASE("a server that answers too late") {
+TEST_CASE("a delayed response fails only if it exceeds the timeout") {
   Pair pair;
   pair.faults.delay = Duration{10'000};
   CHECK(pair.failure(within(5000, 60, 5000)).code() == Errc::kTimeout);
@@ -76,17 +75,17 @@ TEST_CASE("a server that answers too late") {
   CHECK(pair.io.run(pair.client->get(pair.origin(), "/", within(5000, 5000, 5000))).has_value());
 }
 
-TEST_CASE("a listener whose connections nobody accepts") {
+TEST_CASE("a request times out if the server never accepts the connection") {
   Io io;
   boost::asio::ip::tcp::acceptor silent(io.context(), {boost::asio::ip::make_address("127.0.0.1"), 0});
   auto client = Client::create(io.executor(), TlsOptions{}).value();
   Origin origin(false, "127.0.0.1", silent.local_endpoint().port());
   CHECK(io.run(client->get(origin, "/", within(5000, 60, 5000))).error().code() == Errc::kTimeout);
-  origin.tls = true;  // waits in the handshake
+  origin.tls = true;  // The client now blocks in the TLS handshake.
   CHECK(io.run(client->get(origin, "/", within(60, 5000, 5000))).error().code() == Errc::kTimeout);
 }
 
-TEST_CASE("a body that trickles is bounded by the total only") {
+TEST_CASE("the total timeout stops a slowly arriving body") {
   Io io;
   boost::asio::ip::tcp::acceptor acceptor(io.context(), {boost::asio::ip::make_address("127.0.0.1"), 0});
   const auto trickle = [&]() -> boost::asio::awaitable<void> {
@@ -106,10 +105,10 @@ TEST_CASE("a body that trickles is bounded by the total only") {
   const auto got = io.run(client->get(origin, "/", within(5000, 5000, 150)));
   REQUIRE(got.has_error());
   CHECK(got.error().code() == Errc::kTimeout);
-  CHECK(has(got.error(), "not complete"));
+  CHECK(has(got.error(), "request timed out"));
 }
 
-TEST_CASE("bodies that are cut") {
+TEST_CASE("a truncated body fails with kTruncated") {
   Pair pair;
   pair.response.body = shared(sample_text(100'000));
   for (const auto chunk : Sizes{0, 1000}) {
@@ -120,11 +119,11 @@ TEST_CASE("bodies that are cut") {
       CHECK(pair.failure().code() == Errc::kTruncated);
     }
   }
-  pair.faults.cut_after = 100'000;  // all of it, but not the final chunk
+  pair.faults.cut_after = 100'000;  // Sends the whole body but omits the terminating chunk.
   CHECK(pair.failure().code() == Errc::kTruncated);
 }
 
-TEST_CASE("a gzip body that is cut") {
+TEST_CASE("truncated and invalid gzip bodies are rejected") {
   Pair pair;
   const auto packed = gzip(sample_text(10'000));
   pair.response.body = shared(packed.substr(0, packed.size() / 2));
@@ -134,7 +133,7 @@ TEST_CASE("a gzip body that is cut") {
   CHECK(pair.failure().code() == Errc::kMalformed);
 }
 
-TEST_CASE("bodies over the cap") {
+TEST_CASE("a body larger than max_body fails with kTooLarge") {
   Pair pair;
   pair.response.body = shared(sample_text(100'000));
   GetOptions options;
@@ -149,7 +148,7 @@ TEST_CASE("bodies over the cap") {
   CHECK(pair.failure(options).code() == Errc::kTooLarge);
 }
 
-TEST_CASE("an error page without an end does not hold the client") {
+TEST_CASE("the client stops reading an oversized error page") {
   Pair pair;
   pair.response.status = 500;
   pair.response.body = shared(std::string(std::size_t{5} << 20, 'e'));
@@ -160,7 +159,7 @@ TEST_CASE("an error page without an end does not hold the client") {
   CHECK(got->head.body_bytes < (std::size_t{1} << 20));
 }
 
-TEST_CASE("an error of the sink ends the request and reaches the caller") {
+TEST_CASE("a sink error aborts the request and is returned to the caller") {
   Pair pair;
   pair.response.body = shared(sample_text(std::size_t{1} << 20));
   int calls = 0;
@@ -175,7 +174,7 @@ TEST_CASE("an error of the sink ends the request and reaches the caller") {
   CHECK(calls == 1);
 }
 
-TEST_CASE("nobody listens") {
+TEST_CASE("a refused connection fails with kNetwork") {
   Io io;
   std::uint16_t port = 0;
   {
@@ -187,22 +186,22 @@ TEST_CASE("nobody listens") {
   REQUIRE(refused.has_error());
   CHECK(refused.error().code() == Errc::kNetwork);
   CHECK(has(refused.error(), "refused"));
-  for (int i = 0; i < 2; ++i) {  // the second time with a remembered address
+  for (int i = 0; i < 2; ++i) {  // A second attempt must fail in the same way.
     CHECK(io.run(client->get({false, "localhost", port}, "/", GetOptions{})).error().code() == Errc::kNetwork);
   }
 }
 
-TEST_CASE("a name that does not exist") {
+TEST_CASE("a DNS error names the host") {
   Io io;
   auto client = Client::create(io.executor(), TlsOptions{}).value();
-  // ".invalid" never resolves (RFC 6761). Without a reachable name server the answer may come late: both are right.
+  // ".invalid" never resolves (RFC 6761). The lookup times out instead if no DNS server is reachable.
   const auto got = io.run(client->get({false, "nowhere.invalid", 80}, "/", within(3000, 5000, 5000)));
   REQUIRE(got.has_error());
   CHECK((got.error().code() == Errc::kNetwork || got.error().code() == Errc::kTimeout));
   CHECK(has(got.error(), "nowhere.invalid"));
 }
 
-TEST_CASE("what is not HTTP") {
+TEST_CASE("non-HTTP responses are rejected") {
   Io io;
   ScriptedServer server(io,
                         {{"SSH-2.0-OpenSSH\r\n\r\n"}, {"HTTP/1.1 200 OK\r\nX: " + std::string(100'000, 'x')}, {""}});
@@ -210,11 +209,11 @@ TEST_CASE("what is not HTTP") {
   const auto code = [&] { return io.run(client->get(server.origin(), "/", GetOptions{})).error().code(); };
   CHECK(code() == Errc::kMalformed);
   CHECK(code() == Errc::kMalformed);
-  CHECK(code() == Errc::kNetwork);  // closed without a byte, on a new connection: not tried again
+  CHECK(code() == Errc::kNetwork);  // A new connection that closes without a response is not retried.
   CHECK(server.connections() == 3);
 }
 
-TEST_CASE("paths and credentials that would break the request line") {
+TEST_CASE("invalid characters in paths and credentials are rejected") {
   Pair pair;
   for (const auto* path : {"", "x", "/a b", "/a\r\nX: y", "/\xc3\xa9", "*"}) {
     INFO(path);
@@ -227,17 +226,17 @@ TEST_CASE("paths and credentials that would break the request line") {
   CHECK_FALSE(has(error, "hunter2"));
 }
 
-TEST_CASE("close ends what is running and refuses what comes") {
+TEST_CASE("close cancels running and future requests") {
   Pair pair;
   pair.faults.hang = true;
   Errc code = Errc::kNone;
-  const auto one = [&]() -> boost::asio::awaitable<void> {
+  const auto send_request = [&]() -> boost::asio::awaitable<void> {
     auto path = std::string("/");
     const auto got = co_await pair.client->get(pair.origin(), std::move(path), GetOptions{});
     code = got.has_error() ? got.error().code() : Errc::kNone;
   };
   SECTION("close") {
-    async::spawn(pair.io.executor(), "one", one());
+    async::spawn(pair.io.executor(), "one", send_request());
     REQUIRE(pair.io.until([&] { return pair.server->connections() == 1; }));
     pair.client->close();
     REQUIRE(pair.io.until([&] { return code != Errc::kNone; }));
@@ -245,16 +244,16 @@ TEST_CASE("close ends what is running and refuses what comes") {
     CHECK(pair.failure().code() == Errc::kCancelled);
   }
   SECTION("destruction") {
-    async::spawn(pair.io.executor(), "one", one());
+    async::spawn(pair.io.executor(), "one", send_request());
     REQUIRE(pair.io.until([&] { return pair.server->connections() == 1; }));
     pair.client.reset();
     REQUIRE(pair.io.until([&] { return code != Errc::kNone; }));
     CHECK(code == Errc::kCancelled);
   }
   SECTION("in the middle of connecting") {
-    // After each number of steps that it takes to connect, in turn.
+    // Closes the client at each stage of connection setup.
     const int steps = GENERATE(range(0, 6));
-    async::spawn(pair.io.executor(), "one", one());
+    async::spawn(pair.io.executor(), "one", send_request());
     for (int i = 0; i < steps; ++i) pair.io.context().run_one();
     pair.client->close();
     REQUIRE(pair.io.until([&] { return code != Errc::kNone; }));
@@ -262,16 +261,16 @@ TEST_CASE("close ends what is running and refuses what comes") {
   }
 }
 
-TEST_CASE("coroutines left behind at the end are destroyed without harm") {
+TEST_CASE("suspended requests are destroyed safely with the io_context") {
   auto pair = std::make_unique<Pair>();
   pair->faults.hang = true;
-  const auto one = [](Client& client, Origin origin) -> boost::asio::awaitable<void> {
+  const auto send_request = [](Client& client, Origin origin) -> boost::asio::awaitable<void> {
     auto path = std::string("/");
     co_await client.get(std::move(origin), std::move(path), GetOptions{});
   };
-  async::spawn(pair->io.executor(), "one", one(*pair->client, pair->origin()));
+  async::spawn(pair->io.executor(), "one", send_request(*pair->client, pair->origin()));
   REQUIRE(pair->io.until([&] { return pair->server->connections() == 1; }));
-  pair.reset();  // the client and the server first, then the io_context with what is still suspended
+  pair.reset();  // Destroys the client and server before the io_context.
 }
 
 }  // namespace client_faults_test

@@ -1,4 +1,4 @@
-// The client against our own server on loopback: what works when nothing goes wrong.
+// Tests the HTTP client against a loopback server.
 
 #include "http/client/client.h"
 
@@ -21,7 +21,7 @@ namespace {
 
 using Sizes = std::initializer_list<std::size_t>;
 
-// A server whose every path answers with `response`, and a client.
+// A client and a server that returns `response` for every path.
 struct Pair {
   Pair()
       : server(Server::listen(io.executor(), "127.0.0.1", 0,
@@ -47,7 +47,7 @@ struct Pair {
 
 }  // namespace
 
-TEST_CASE("get") {
+TEST_CASE("get returns the status, headers and body") {
   Pair pair;
   pair.response.body = shared("{}");
   pair.response.content_type = "application/json";
@@ -70,7 +70,7 @@ TEST_CASE("get") {
   CHECK_FALSE(pair.requests[0].accepts_gzip);
 }
 
-TEST_CASE("a status that is not 2xx is an answer, with the start of its body") {
+TEST_CASE("a non-2xx response succeeds and keeps the start of its body") {
   Pair pair;
   pair.response.body = shared("{\"reason\":\"Namespace not found\"}");
   for (const int status : {301, 307, 401, 403, 404, 412, 429, 500, 503}) {
@@ -84,7 +84,7 @@ TEST_CASE("a status that is not 2xx is an answer, with the start of its body") {
   CHECK(pair.server->connections() == 1);
 }
 
-TEST_CASE("stream takes chunks of every size") {
+TEST_CASE("stream handles chunks of any size") {
   Pair pair;
   for (const auto chunk : Sizes{1, 2, 15, 16, 17, 255, 4096, 65535, 65536, 65537, 1000000}) {
     INFO("chunks of " << chunk);
@@ -99,7 +99,7 @@ TEST_CASE("stream takes chunks of every size") {
     const auto head = pair.io.run(pair.client->stream(pair.origin(), "/", GetOptions{}, std::move(sink)));
     REQUIRE(head.has_value());
     CHECK(head->body_bytes == body.size());
-    CHECK((got == body));  // no need to print them
+    CHECK((got == body));  // The extra parentheses stop Catch2 from printing the bodies.
   }
   CHECK(pair.server->connections() == 1);
 }
@@ -113,7 +113,7 @@ TEST_CASE("large bodies") {
   CHECK((got->body == body));
 }
 
-TEST_CASE("gzip is unpacked while it arrives") {
+TEST_CASE("gzip responses are decompressed") {
   Pair pair;
   const auto body = sample_text(500'000);
   pair.response.body = shared(gzip(body));
@@ -130,24 +130,24 @@ TEST_CASE("gzip is unpacked while it arrives") {
   }
 }
 
-TEST_CASE("connections are kept, and shared by nobody at the same time") {
+TEST_CASE("connections are reused but not shared by concurrent requests") {
   Pair pair;
   for (int i = 0; i < 5; ++i) REQUIRE(pair.get().has_value());
   CHECK(pair.server->connections() == 1);
 
   int ended = 0;
-  const auto one = [&]() -> boost::asio::awaitable<void> {
+  const auto send_request = [&]() -> boost::asio::awaitable<void> {
     auto path = std::string("/");
     const auto got = co_await pair.client->get(pair.origin(), std::move(path), GetOptions{});
     if (got) ++ended;
   };
   pair.faults.emplace().delay = Duration{20};
-  for (int i = 0; i < 10; ++i) async::spawn(pair.io.executor(), "one", one());
+  for (int i = 0; i < 10; ++i) async::spawn(pair.io.executor(), "one", send_request());
   REQUIRE(pair.io.until([&] { return ended == 10; }));
-  CHECK(pair.io.until([&] { return pair.server->connections() == 4; }));  // the others were one too many to keep
+  CHECK(pair.io.until([&] { return pair.server->connections() == 4; }));  // The pool keeps four idle connections.
 }
 
-TEST_CASE("a kept connection that died is replaced, once") {
+TEST_CASE("a request is retried once if its pooled connection was closed") {
   const std::string ok = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
   Io io;
   ScriptedServer server(io, {{ok}, {ok, ok}, {ok}});
@@ -155,12 +155,12 @@ TEST_CASE("a kept connection that died is replaced, once") {
   const auto get = [&] { return io.run(client->get(server.origin(), "/", GetOptions{})); };
   REQUIRE(get().has_value());
   REQUIRE(io.until([&] { return server.open_connections() == 0; }));
-  REQUIRE(get().has_value());  // the first connection was closed meanwhile
+  REQUIRE(get().has_value());  // The server has closed the pooled connection.
   CHECK(server.connections() == 2);
   REQUIRE(get().has_value());
   CHECK(server.connections() == 2);
 
-  // The last connection ends, and so does every new one: no third attempt.
+  // If the retry's connection also closes, the client must not try a third time.
   REQUIRE(get().has_value());
   CHECK(server.connections() == 3);
   REQUIRE(io.until([&] { return server.open_connections() == 0; }));
@@ -170,7 +170,7 @@ TEST_CASE("a kept connection that died is replaced, once") {
   CHECK(server.connections() == 4);
 }
 
-TEST_CASE("a connection with bytes behind the answer is not used again") {
+TEST_CASE("a connection with extra bytes after the response is not reused") {
   const std::string extra =
       "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nokHTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nevil";
   const std::string ok = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
@@ -182,7 +182,7 @@ TEST_CASE("a connection with bytes behind the answer is not used again") {
   CHECK(server.connections() == 2);
 }
 
-TEST_CASE("the request as it goes out") {
+TEST_CASE("the request line and headers are serialized") {
   Io io;
   ScriptedServer server(io, {{"HTTP/1.1 204 No Content\r\n\r\n"}});
   auto client = Client::create(io.executor(), TlsOptions{}).value();
@@ -191,7 +191,7 @@ TEST_CASE("the request as it goes out") {
                                      "\r\nUser-Agent: tidemark\r\nAccept: */*\r\nAccept-Encoding: identity\r\n\r\n");
 }
 
-TEST_CASE("names are looked up") {
+TEST_CASE("host names are resolved") {
   Pair pair;
   const auto got = pair.io.run(pair.client->get({false, "localhost", pair.server->port()}, "/", GetOptions{}));
   CHECK(got.has_value());

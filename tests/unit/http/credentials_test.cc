@@ -1,5 +1,3 @@
-// What stands in the Authorization header, that rotated files are noticed, and that no error repeats a secret.
-
 #include "http/client/credentials.h"
 
 #include "support/catch.h"
@@ -24,16 +22,16 @@ TEST_CASE("a token file is read again when it changed") {
   CHECK(token.authorization().value() == "Bearer first");
   CHECK(token.authorization().value() == "Bearer first");
 
-  folder.write("token", "the second one\r\n");  // another size
+  folder.write("token", "the second one\r\n");  // Changes the file size.
   CHECK(token.authorization().value() == "Bearer the second one");
 
   folder.write("token", "the third one\r\n");
-  folder.write("token", "the fourth 1\r\n\n");  // the same size as the second, another time
+  folder.write("token", "the fourth 1\r\n\n");  // Keeps the size, so only the modification time changes.
   std::filesystem::last_write_time(path, std::filesystem::file_time_type::clock::now() + std::chrono::hours(1));
   CHECK(token.authorization().value() == "Bearer the fourth 1");
 }
 
-TEST_CASE("a token file that is swapped for another one, as Kubernetes does it") {
+TEST_CASE("a token is reloaded after a Kubernetes-style symlink swap") {
   TempFolder folder;
   folder.write("v1", "old\n");
   folder.write("v2", "newer\n");
@@ -45,7 +43,7 @@ TEST_CASE("a token file that is swapped for another one, as Kubernetes does it")
   CHECK(token.authorization().value() == "Bearer newer");
 }
 
-TEST_CASE("files that cannot be used are named") {
+TEST_CASE("credential errors name the file but not its contents") {
   TempFolder folder;
   const auto check = [](Credentials credentials, const std::string& name) {
     const auto got = credentials.authorization();
@@ -61,7 +59,7 @@ TEST_CASE("files that cannot be used are named") {
   check(Credentials::token_file(folder.file("")), folder.file("").string());
   check(Credentials::basic("user", folder.file("none")), "none");
 
-  // A file that vanishes later is an error too, not the old secret.
+  // A deleted token file must produce an error instead of the cached token.
   const auto path = folder.write("gone", "hunter2");
   auto token = Credentials::token_file(path);
   CHECK(token.authorization().has_value());
@@ -69,7 +67,7 @@ TEST_CASE("files that cannot be used are named") {
   check(token, "gone");
 }
 
-TEST_CASE("basic") {
+TEST_CASE("basic authentication encodes the user and password") {
   TempFolder folder;
   auto basic = Credentials::basic("Aladdin", folder.write("password", "open sesame\n"));
   CHECK(basic.authorization().value() == "Basic QWxhZGRpbjpvcGVuIHNlc2FtZQ==");

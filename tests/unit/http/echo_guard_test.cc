@@ -1,5 +1,3 @@
-// A server that repeats the request's headers had the token recorded and shown.
-
 #include "http/client/echo_guard.h"
 
 #include "support/catch.h"
@@ -11,15 +9,15 @@ using namespace tidemark::http;
 
 namespace {
 
-// What the sink got of `pieces`, and "refused" behind it.
-std::string passed(std::string_view authorization, const std::vector<std::string_view>& pieces) {
+// Returns the bytes that reached the sink, followed by " refused" if the guard rejected a chunk.
+std::string passed(std::string_view authorization, const std::vector<std::string_view>& chunks) {
   std::string got;
-  const auto sink = guarded(authorization, [&](std::string_view bytes) -> Result<void> {
+  const auto sink = with_echo_guard(authorization, [&](std::string_view bytes) -> Result<void> {
     got += bytes;
     return {};
   });
-  for (const auto piece : pieces) {
-    if (const auto fed = sink(piece); !fed) {
+  for (const auto chunk : chunks) {
+    if (const auto fed = sink(chunk); !fed) {
       CHECK(fed.error().code() == Errc::kMalformed);
       CHECK(fed.error().text().find("hunter2") == std::string::npos);
       return got + " refused";
@@ -32,7 +30,7 @@ constexpr std::string_view kBearer = "Bearer hunter2-hunter2";
 
 }  // namespace
 
-TEST_CASE("an answer that repeats the credentials is refused wherever it is cut") {
+TEST_CASE("echoed credentials are detected across chunk boundaries") {
   const std::string_view text = "{\"Authorization\":\"Bearer hunter2-hunter2\"}";
   for (std::size_t first = 0; first <= text.size(); ++first) {
     for (auto second = first; second <= text.size(); ++second) {
@@ -47,16 +45,16 @@ TEST_CASE("an answer that repeats the credentials is refused wherever it is cut"
   CHECK(passed(kBearer, bytes).ends_with(" refused"));
 }
 
-TEST_CASE("everything else passes") {
+TEST_CASE("bodies without the credentials pass through") {
   CHECK(passed(kBearer, {"Bearer hunter2-", "", "hunter3", "x"}) == "Bearer hunter2-hunter3x");
   CHECK(passed("", {"a", "b"}) == "ab");
-  CHECK(passed("Bearer short", {"a short text"}) == "a short text");  // it may stand there by chance
+  CHECK(passed("Bearer short", {"a short text"}) == "a short text");  // Short secrets could match by chance.
 }
 
-TEST_CASE("basic credentials may come back with their filling escaped") {
+TEST_CASE("basic credentials are detected when their padding is escaped") {
   CHECK(passed("Basic dGlkZTpodW50ZXI=", {"Basic dGlkZTpodW50ZXI\\u003d"}) == " refused");
-  CHECK(repeats("Basic dGlkZTpodW50ZXI=", "dGlkZTpodW50ZXI"));
-  CHECK_FALSE(repeats("", "x"));
+  CHECK(contains_secret("Basic dGlkZTpodW50ZXI=", "dGlkZTpodW50ZXI"));
+  CHECK_FALSE(contains_secret("", "x"));
 }
 
 }  // namespace echo_guard_test

@@ -1,6 +1,5 @@
 #pragma once
-// Runs coroutines to their end, or until something holds, on an io_context of the test's own. The limit is there for
-// tests that would hang; nothing waits for it otherwise. Declare it before the clients and servers that run on it.
+// An io_context for tests, with a 30 s timeout on every wait. Declare it before the clients and servers that use it.
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>
@@ -21,13 +20,13 @@ class Io {
   boost::asio::any_io_executor executor() { return context_.get_executor(); }
   boost::asio::io_context& context() { return context_; }
 
-  // What is ready now, without waiting.
+  // Runs all ready handlers without blocking.
   void poll() {
     context_.restart();
     context_.poll();
   }
 
-  // False when `condition` did not come true in time.
+  // Runs handlers until `condition` is true. Returns false on timeout.
   bool until(const std::function<bool()>& condition) {
     const auto limit = std::chrono::steady_clock::now() + kLimit;
     while (!condition() && std::chrono::steady_clock::now() < limit) {
@@ -37,7 +36,7 @@ class Io {
     return condition();
   }
 
-  // Throws what the coroutine throws, and when it does not end in time.
+  // Runs a coroutine to completion. Rethrows its exception, and throws on timeout.
   template <class T>
   T run(boost::asio::awaitable<T> task) {
     std::optional<T> value;

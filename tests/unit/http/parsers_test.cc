@@ -1,5 +1,4 @@
-// Everything of the room that works on bytes without a socket. Each document is given whole, byte by byte, and cut in
-// two at every place: network reads end anywhere.
+// Tests HTTP parsing without sockets. Responses are fed whole, byte by byte, and split at every offset.
 
 #include "http/client/response_reader.h"
 #include "http/http_date.h"
@@ -17,17 +16,17 @@ using tidemark::test::shared;
 
 namespace {
 
-struct Got {
+struct ParseResult {
   Errc code = Errc::kNone;
-  std::string text;  // of the error
+  std::string text;  // Error message.
   Head head;
   std::string body;
   bool keep_alive = false;
 };
 
-// Feeds as the client does: what was not taken comes again in front of the next piece. `close`: the peer ends there.
-Got read(const std::vector<std::string_view>& pieces, bool close, std::size_t max_body) {
-  Got got;
+// Feeds chunks to a ResponseReader as the client does. If `close` is set, the connection then ends.
+ParseResult read(const std::vector<std::string_view>& chunks, bool close, std::size_t max_body) {
+  ParseResult got;
   ResponseReader reader(max_body, [&](std::string_view bytes) -> Result<void> {
     got.body += bytes;
     return {};
@@ -37,9 +36,9 @@ Got read(const std::vector<std::string_view>& pieces, bool close, std::size_t ma
     got.text = error.text();
   };
   std::string pending;
-  for (const auto piece : pieces) {
+  for (const auto chunk : chunks) {
     if (reader.done()) break;
-    pending += piece;
+    pending += chunk;
     const auto used = reader.feed(pending);
     if (!used) {
       fail(used.error());
@@ -50,18 +49,18 @@ Got read(const std::vector<std::string_view>& pieces, bool close, std::size_t ma
   if (!reader.done() && close) {
     if (const auto ended = reader.end_of_stream(); !ended) fail(ended.error());
   } else if (!reader.done()) {
-    got.code = Errc::kTimeout;  // stands for: wants more
+    got.code = Errc::kTimeout;  // Signals that the reader is still waiting for input.
   }
   got.head = reader.head();
   got.keep_alive = reader.keep_alive();
   return got;
 }
 
-Got read_every_way(const std::string& text, bool close = true, std::size_t max_body = 1 << 20) {
+ParseResult read_every_way(const std::string& text, bool close = true, std::size_t max_body = 1 << 20) {
   const auto whole = read({text}, close, max_body);
   std::vector<std::string_view> bytes;
   for (std::size_t i = 0; i < text.size(); ++i) bytes.push_back(std::string_view(text).substr(i, 1));
-  std::vector<Got> others = {read(bytes, close, max_body)};
+  std::vector<ParseResult> others = {read(bytes, close, max_body)};
   if (text.size() < 2000) {
     for (std::size_t i = 1; i < text.size(); ++i) {
       others.push_back(read({std::string_view(text).substr(0, i), std::string_view(text).substr(i)}, close, max_body));
@@ -88,7 +87,7 @@ std::string with_length(const std::string& headers, const std::string& body) {
 
 }  // namespace
 
-TEST_CASE("a response with a length") {
+TEST_CASE("a response with Content-Length is parsed") {
   const auto got = read_every_way(with_length(
       "Content-Type: application/json\r\nDate: Fri, 10 Jan 2025 00:00:00 GMT\r\nLocation: /x\r\n", "{\"a\":1}"));
   CHECK(got.code == Errc::kNone);
@@ -123,7 +122,7 @@ TEST_CASE("responses without a body, and bodies that end with the connection") {
   CHECK_FALSE(read_every_way(with_length("Connection: close\r\n", "x")).keep_alive);
 }
 
-TEST_CASE("a response that ends early") {
+TEST_CASE("an incomplete response fails with kTruncated") {
   const std::string texts[] = {
       ok("Content-Length: 10\r\n", "012345678"),
       ok("Content-Length: 10\r\n", ""),
@@ -142,7 +141,7 @@ TEST_CASE("a response that ends early") {
   CHECK(read({}, true, 10).code == Errc::kNetwork);
 }
 
-TEST_CASE("what is not HTTP, or not what was asked for") {
+TEST_CASE("invalid or unsupported responses fail with kMalformed") {
   const std::string texts[] = {
       "SSH-2.0-OpenSSH_9.2\r\n\r\n",
       "HTTP/1.1 abc\r\n\r\n",
@@ -173,14 +172,14 @@ TEST_CASE("gzip responses") {
   CHECK(read_every_way(with_length(header, "not gzip at all")).code == Errc::kMalformed);
   CHECK(read_every_way(with_length(header, packed + "garbage behind it")).code == Errc::kMalformed);
   auto damaged = packed;
-  damaged.back() = static_cast<char>(damaged.back() ^ 1);  // the length in the trailer
+  damaged.back() = static_cast<char>(damaged.back() ^ 1);  // Corrupts the length in the gzip trailer.
   CHECK(read_every_way(with_length(header, damaged)).code == Errc::kMalformed);
   const auto page =
       "HTTP/1.1 503 No\r\nContent-Length: " + std::to_string(packed.size()) + "\r\n" + header + "\r\n" + packed;
   CHECK(read_every_way(page).head.reason == text.substr(0, 2048));
 }
 
-TEST_CASE("the cap counts decoded bytes") {
+TEST_CASE("the body limit applies to decompressed bytes") {
   const auto bomb = gzip(std::string(std::size_t{8} << 20, '\0'));
   REQUIRE(bomb.size() < 100'000);
   const auto got = read({with_length("Content-Encoding: gzip\r\n", bomb)}, true, 100'000);
@@ -188,12 +187,13 @@ TEST_CASE("the cap counts decoded bytes") {
   CHECK(got.body.size() <= 100'000);
   CHECK(read_every_way(with_length("", "12345"), true, 5).code == Errc::kNone);
   CHECK(read_every_way(with_length("", "123456"), true, 5).code == Errc::kTooLarge);
-  CHECK(read({ok("Content-Length: 6\r\n", "1")}, false, 5).code == Errc::kTooLarge);  // before the rest came
+  CHECK(read({ok("Content-Length: 6\r\n", "1")}, false, 5).code ==
+        Errc::kTooLarge);  // Content-Length exceeds the limit.
   CHECK(read_every_way(ok("Transfer-Encoding: chunked\r\n", "3\r\nabc\r\n3\r\ndef\r\n"), true, 5).code ==
         Errc::kTooLarge);
 }
 
-TEST_CASE("error pages are kept short") {
+TEST_CASE("error pages are truncated to 2 KiB") {
   const auto page = [](std::size_t size) {
     return "HTTP/1.1 404 Not Found\r\nContent-Length: " + std::to_string(size) + "\r\n\r\n" + std::string(size, 'e');
   };
@@ -210,7 +210,7 @@ TEST_CASE("error pages are kept short") {
   CHECK_FALSE(endless.keep_alive);
 }
 
-TEST_CASE("an error of the sink ends the response") {
+TEST_CASE("a sink error stops parsing") {
   ResponseReader reader(100, [](std::string_view) -> Result<void> { return Error{Errc::kForbidden, "enough"}; });
   const auto got = reader.feed(with_length("", "abc"));
   REQUIRE(got.has_error());
@@ -230,7 +230,7 @@ TEST_CASE("response headers are serialized") {
   CHECK(response.payload().empty());
 }
 
-TEST_CASE("dates of HTTP") {
+TEST_CASE("HTTP dates are parsed and formatted") {
   CHECK(parse_http_date("Fri, 10 Jan 2025 00:00:00 GMT") == 1736467200000);
   CHECK(parse_http_date("Sun, 06 Nov 1994 08:49:37 GMT") == 784111777000);
   CHECK(format_http_date(784111777999) == "Sun, 06 Nov 1994 08:49:37 GMT");

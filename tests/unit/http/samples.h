@@ -1,5 +1,5 @@
 #pragma once
-// Bytes for the tests: bodies, their gzip form, and a folder that disappears with the test.
+// Sample response bodies and a temporary directory for HTTP tests.
 
 #include <cstdint>
 #include <filesystem>
@@ -12,7 +12,7 @@
 
 namespace tidemark::test {
 
-// Not compressible to nothing, and the same on every run.
+// Returns deterministic pseudo-random letters that compress poorly.
 inline std::string sample_text(std::size_t size) {
   std::string text;
   text.reserve(size);

@@ -1,6 +1,6 @@
 #pragma once
-// A server that sends exactly the bytes it is told, for what our own Server would never do. Connection n gets
-// answers[n], one string a request, and is closed when there is no more; without an entry it is closed at once.
+// A test server that sends raw bytes. Connection n receives the strings in responses[n], one per request, and is then
+// closed.
 
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/read_until.hpp>
@@ -18,10 +18,10 @@ namespace tidemark::test {
 
 class ScriptedServer {
  public:
-  ScriptedServer(Io& io, std::vector<std::vector<std::string>> answers)
+  ScriptedServer(Io& io, std::vector<std::vector<std::string>> responses)
       : io_(io),
         acceptor_(io.context(), {boost::asio::ip::make_address("127.0.0.1"), 0}),
-        answers_(std::move(answers)) {
+        responses_(std::move(responses)) {
     async::spawn(io.executor(), "scripted server", accept());
   }
 
@@ -38,13 +38,13 @@ class ScriptedServer {
     while (!ec) {
       auto socket = co_await acceptor_.async_accept(boost::asio::redirect_error(boost::asio::use_awaitable, ec));
       if (ec) break;
-      auto script = connections_ < answers_.size() ? answers_[connections_] : std::vector<std::string>{};
+      auto script = connections_ < responses_.size() ? responses_[connections_] : std::vector<std::string>{};
       ++connections_;
-      async::spawn(io_.executor(), "scripted connection", answer(std::move(socket), std::move(script)));
+      async::spawn(io_.executor(), "scripted connection", reply(std::move(socket), std::move(script)));
     }
   }
 
-  boost::asio::awaitable<void> answer(tcp::socket socket, std::vector<std::string> script) {
+  boost::asio::awaitable<void> reply(tcp::socket socket, std::vector<std::string> script) {
     ++open_;
     boost::system::error_code ec;
     for (const auto& text : script) {
@@ -62,7 +62,7 @@ class ScriptedServer {
 
   Io& io_;
   tcp::acceptor acceptor_;
-  std::vector<std::vector<std::string>> answers_;
+  std::vector<std::vector<std::string>> responses_;
   std::size_t connections_ = 0;
   std::size_t open_ = 0;
   std::string last_request_;

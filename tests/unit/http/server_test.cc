@@ -1,4 +1,4 @@
-// The server seen from raw sockets, where our client is too polite, and how it stops.
+// Tests the HTTP server through raw sockets, which allows malformed requests.
 
 #include "http/server/server.h"
 
@@ -48,7 +48,7 @@ struct Fixture {
   }
 
   // Sends `text` and returns everything until the server closes.
-  std::string talk(const std::string& text) {
+  std::string round_trip(const std::string& text) {
     auto socket = connect();
     asio::write(socket, asio::buffer(text));
     return rest(socket);
@@ -72,9 +72,9 @@ struct Fixture {
   std::unique_ptr<Server> server;
 };
 
-std::string status_of(const std::string& answer) { return answer.substr(0, answer.find('\r')); }
+std::string status_of(const std::string& reply) { return reply.substr(0, reply.find('\r')); }
 
-std::string body_of(const std::string& answer) { return answer.substr(answer.find("\r\n\r\n") + 4); }
+std::string body_of(const std::string& reply) { return reply.substr(reply.find("\r\n\r\n") + 4); }
 
 constexpr const char* kClose = "Host: h\r\nConnection: close\r\n\r\n";
 
@@ -109,7 +109,7 @@ TEST_CASE("a request is parsed wherever the input is split") {
 TEST_CASE("Accept-Encoding determines whether gzip is accepted") {
   const auto accepts = [](const std::string& value) {
     Fixture f;
-    f.talk("GET / HTTP/1.1\r\nAccept-Encoding: " + value + "\r\n" + kClose);
+    f.round_trip("GET / HTTP/1.1\r\nAccept-Encoding: " + value + "\r\n" + kClose);
     return f.requests.at(0).accepts_gzip;
   };
   for (const auto* value : {"gzip", "deflate, gzip", "*"}) CHECK(accepts(value));
@@ -118,15 +118,15 @@ TEST_CASE("Accept-Encoding determines whether gzip is accepted") {
 
 TEST_CASE("an absolute URL is accepted as the request target") {
   Fixture f;
-  f.talk("POST http://h:1/-/reload?x HTTP/1.1\r\nContent-Length: 3\r\n\r\nabcGET /next HTTP/1.0\r\n\r\n");
+  f.round_trip("POST http://h:1/-/reload?x HTTP/1.1\r\nContent-Length: 3\r\n\r\nabcGET /next HTTP/1.0\r\n\r\n");
   CHECK(f.requests.at(0).path == "/-/reload");
   CHECK(f.requests.at(1).path == "/next");
 }
 
 TEST_CASE("allow_delete permits DELETE but not unknown methods") {
   Fixture f({.allow_delete = true});
-  CHECK(status_of(f.talk("DELETE / HTTP/1.0\r\n\r\n")) == "HTTP/1.1 200 OK");
-  CHECK(status_of(f.talk("BREW / HTTP/1.0\r\n\r\n")) == "HTTP/1.1 405 Method Not Allowed");
+  CHECK(status_of(f.round_trip("DELETE / HTTP/1.0\r\n\r\n")) == "HTTP/1.1 200 OK");
+  CHECK(status_of(f.round_trip("BREW / HTTP/1.0\r\n\r\n")) == "HTTP/1.1 405 Method Not Allowed");
 }
 
 TEST_CASE("injected faults chunk and truncate the body") {
@@ -134,7 +134,7 @@ TEST_CASE("injected faults chunk and truncate the body") {
     Fixture f;
     f.response.body = shared("hello");
     f.faults = sim::HttpFaults{chunk_bytes, cut_after};
-    return body_of(f.talk(std::string("GET / HTTP/1.1\r\n") + (cut_after ? "\r\n" : kClose)));
+    return body_of(f.round_trip(std::string("GET / HTTP/1.1\r\n") + (cut_after ? "\r\n" : kClose)));
   };
   CHECK(wire(0, {}) == "hello");
   CHECK(wire(0, 2) == "he");
@@ -143,7 +143,7 @@ TEST_CASE("injected faults chunk and truncate the body") {
   CHECK(wire(3, {}) == "3\r\nhel\r\n2\r\nlo\r\n0\r\n\r\n");
 }
 
-TEST_CASE("a body that takes long is made by a worker, and one that fails is a 500") {
+TEST_CASE("make_body runs on a worker and its exceptions produce HTTP 500") {
   asio::thread_pool pool(1);
   ServerLimits limits;
   const bool has_workers = GENERATE(true, false);
@@ -154,100 +154,103 @@ TEST_CASE("a body that takes long is made by a worker, and one that fails is a 5
     maker = std::this_thread::get_id();
     return std::string("made");
   };
-  CHECK(body_of(f.talk(std::string("GET / HTTP/1.1\r\n") + kClose)) == "made");
+  CHECK(body_of(f.round_trip(std::string("GET / HTTP/1.1\r\n") + kClose)) == "made");
   CHECK((maker != std::this_thread::get_id()) == has_workers);
   f.response.make_body = []() -> std::string { throw std::runtime_error("a bug"); };
   log::set_level(log::Level::kOff);
-  CHECK(status_of(f.talk(std::string("GET / HTTP/1.1\r\n") + kClose)) == "HTTP/1.1 500 Internal Server Error");
-  f.response.make_body = []() -> std::string { throw std::runtime_error(""); };  // was an empty 200
-  CHECK(status_of(f.talk(std::string("GET / HTTP/1.1\r\n") + kClose)) == "HTTP/1.1 500 Internal Server Error");
+  CHECK(status_of(f.round_trip(std::string("GET / HTTP/1.1\r\n") + kClose)) == "HTTP/1.1 500 Internal Server Error");
+  f.response.make_body = []() -> std::string { throw std::runtime_error(""); };
+  CHECK(status_of(f.round_trip(std::string("GET / HTTP/1.1\r\n") + kClose)) == "HTTP/1.1 500 Internal Server Error");
   f.response.make_body = []() -> std::string { throw 7; };
-  CHECK(status_of(f.talk(std::string("GET / HTTP/1.1\r\n") + kClose)) == "HTTP/1.1 500 Internal Server Error");
-  pool.join();  // its thread lets go of the io_context only after the answer is on its way
+  CHECK(status_of(f.round_trip(std::string("GET / HTTP/1.1\r\n") + kClose)) == "HTTP/1.1 500 Internal Server Error");
+  pool.join();  // The worker may still reference the io_context after the response is sent.
 }
 
 TEST_CASE("HEAD has the headers of GET and no body") {
   Fixture f;
   f.response.body = shared("hello");
-  auto get = f.talk(std::string("GET / HTTP/1.1\r\n") + kClose);
-  auto head = f.talk(std::string("HEAD / HTTP/1.1\r\n") + kClose);
+  auto get = f.round_trip(std::string("GET / HTTP/1.1\r\n") + kClose);
+  auto head = f.round_trip(std::string("HEAD / HTTP/1.1\r\n") + kClose);
   CHECK(body_of(get) == "hello");
   CHECK(body_of(head).empty());
   CHECK(head.find("Content-Length: 5\r\n") != std::string::npos);
   CHECK(status_of(head) == "HTTP/1.1 200 OK");
   f.faults.emplace().chunk_bytes = 2;
-  CHECK(body_of(f.talk(std::string("HEAD / HTTP/1.1\r\n") + kClose)).empty());
+  CHECK(body_of(f.round_trip(std::string("HEAD / HTTP/1.1\r\n") + kClose)).empty());
 }
 
-TEST_CASE("methods") {
+TEST_CASE("POST and PUT are accepted and DELETE is rejected by default") {
   Fixture f;
-  CHECK(status_of(f.talk(std::string("POST /-/reload HTTP/1.1\r\nContent-Length: 3\r\n") + kClose + "abc")) ==
+  CHECK(status_of(f.round_trip(std::string("POST /-/reload HTTP/1.1\r\nContent-Length: 3\r\n") + kClose + "abc")) ==
         "HTTP/1.1 200 OK");
   CHECK(f.requests.back().method == "POST");
-  CHECK(status_of(f.talk(std::string("PUT / HTTP/1.1\r\nContent-Length: 0\r\n") + kClose)) == "HTTP/1.1 200 OK");
-  const auto refused = f.talk("DELETE / HTTP/1.1\r\nHost: h\r\n\r\n");
+  CHECK(status_of(f.round_trip(std::string("PUT / HTTP/1.1\r\nContent-Length: 0\r\n") + kClose)) == "HTTP/1.1 200 OK");
+  const auto refused = f.round_trip("DELETE / HTTP/1.1\r\nHost: h\r\n\r\n");
   CHECK(status_of(refused) == "HTTP/1.1 405 Method Not Allowed");
   CHECK(refused.find("Allow: GET, HEAD, POST, PUT\r\n") != std::string::npos);
   CHECK(f.requests.size() == 2);
 }
 
-TEST_CASE("requests on one connection, one after the other and all at once") {
+TEST_CASE("pipelined requests each get a response") {
   Fixture f;
   f.response.body = shared("hello");
   const std::string request = "GET / HTTP/1.1\r\nHost: h\r\n\r\n";
-  const auto all = f.talk(request + request + request + "GET /last HTTP/1.1\r\n" + kClose);
+  const auto all = f.round_trip(request + request + request + "GET /last HTTP/1.1\r\n" + kClose);
   CHECK(f.requests.size() == 4);
-  std::size_t answers = 0;
-  for (auto at = all.find("hello"); at != std::string::npos; at = all.find("hello", at + 1)) ++answers;
-  CHECK(answers == 4);
+  std::size_t responses = 0;
+  for (auto at = all.find("hello"); at != std::string::npos; at = all.find("hello", at + 1)) ++responses;
+  CHECK(responses == 4);
   CHECK(all.find("Connection: close") == all.rfind("Connection: close"));
 }
 
-TEST_CASE("HTTP/1.0 is closed after the answer") {
+TEST_CASE("an HTTP/1.0 connection is closed after the response") {
   Fixture f;
   f.response.body = shared("hello");
-  CHECK(body_of(f.talk("GET / HTTP/1.0\r\n\r\n")) == "hello");
+  CHECK(body_of(f.round_trip("GET / HTTP/1.0\r\n\r\n")) == "hello");
 }
 
-TEST_CASE("garbage") {
+TEST_CASE("malformed requests are rejected") {
   Fixture f;
-  CHECK(status_of(f.talk("garbage\r\n\r\n")) == "HTTP/1.1 400 Bad Request");
-  CHECK(status_of(f.talk(std::string("\x16\x03\x01\x00\xa5", 5) + "hello, TLS\r\n")) == "HTTP/1.1 400 Bad Request");
-  CHECK(status_of(f.talk(std::string(200'000, 'x'))).rfind("HTTP/1.1 4", 0) == 0);
+  CHECK(status_of(f.round_trip("garbage\r\n\r\n")) == "HTTP/1.1 400 Bad Request");
+  CHECK(status_of(f.round_trip(std::string("\x16\x03\x01\x00\xa5", 5) + "hello, TLS\r\n")) ==
+        "HTTP/1.1 400 Bad Request");
+  CHECK(status_of(f.round_trip(std::string(200'000, 'x'))).rfind("HTTP/1.1 4", 0) == 0);
   for (const std::string fields : {"no colon", "Content-Length: 3\r\nTransfer-Encoding: chunked"}) {
-    CHECK(status_of(f.talk("POST / HTTP/1.1\r\n" + fields + "\r\n\r\n")) == "HTTP/1.1 400 Bad Request");
+    CHECK(status_of(f.round_trip("POST / HTTP/1.1\r\n" + fields + "\r\n\r\n")) == "HTTP/1.1 400 Bad Request");
   }
   CHECK(f.requests.empty());
 }
 
-TEST_CASE("heads and bodies over the limits") {
+TEST_CASE("oversized headers and bodies are rejected") {
   ServerLimits limits;
   limits.head_bytes = 1000;
   limits.body_bytes = 100;
   Fixture f(limits);
   const std::string long_header = "X: " + std::string(1000, 'x') + "\r\n";
-  CHECK(status_of(f.talk("GET / HTTP/1.1\r\n" + long_header + kClose)) ==
+  CHECK(status_of(f.round_trip("GET / HTTP/1.1\r\n" + long_header + kClose)) ==
         "HTTP/1.1 431 Request Header Fields Too Large");
-  CHECK(status_of(f.talk("GET /" + std::string(20'000, 'x') + " HTTP/1.1\r\n" + kClose)) ==
+  CHECK(status_of(f.round_trip("GET /" + std::string(20'000, 'x') + " HTTP/1.1\r\n" + kClose)) ==
         "HTTP/1.1 431 Request Header Fields Too Large");
   const auto post = [](std::size_t size) {
     return "POST / HTTP/1.1\r\nContent-Length: " + std::to_string(size) + "\r\n" + kClose + std::string(size, 'x');
   };
-  CHECK(status_of(f.talk(post(100))) == "HTTP/1.1 200 OK");
-  CHECK(status_of(f.talk(post(101))) == "HTTP/1.1 413 Payload Too Large");
-  CHECK(status_of(f.talk(post(500'000))) == "HTTP/1.1 413 Payload Too Large");
+  CHECK(status_of(f.round_trip(post(100))) == "HTTP/1.1 200 OK");
+  CHECK(status_of(f.round_trip(post(101))) == "HTTP/1.1 413 Payload Too Large");
+  CHECK(status_of(f.round_trip(post(500'000))) == "HTTP/1.1 413 Payload Too Large");
 }
 
-TEST_CASE("a handler that throws") {
+TEST_CASE("a handler exception produces HTTP 500") {
   log::set_level(log::Level::kOff);
   Fixture f;
-  CHECK(status_of(f.talk(std::string("GET /throw HTTP/1.1\r\n") + kClose)) == "HTTP/1.1 500 Internal Server Error");
-  CHECK(status_of(f.talk(std::string("GET /throw-int HTTP/1.1\r\n") + kClose)) == "HTTP/1.1 500 Internal Server Error");
-  CHECK(status_of(f.talk(std::string("GET / HTTP/1.1\r\n") + kClose)) == "HTTP/1.1 200 OK");
+  CHECK(status_of(f.round_trip(std::string("GET /throw HTTP/1.1\r\n") + kClose)) ==
+        "HTTP/1.1 500 Internal Server Error");
+  CHECK(status_of(f.round_trip(std::string("GET /throw-int HTTP/1.1\r\n") + kClose)) ==
+        "HTTP/1.1 500 Internal Server Error");
+  CHECK(status_of(f.round_trip(std::string("GET / HTTP/1.1\r\n") + kClose)) == "HTTP/1.1 200 OK");
   log::set_level(log::Level::kInfo);
 }
 
-TEST_CASE("senders that are too slow are closed") {
+TEST_CASE("slow clients are disconnected") {
   ServerLimits limits;
   limits.idle = Duration{60};
   Fixture f(limits);
@@ -258,7 +261,7 @@ TEST_CASE("senders that are too slow are closed") {
   CHECK(f.rest(half).empty());
   CHECK(f.io.until([&] { return f.server->connections() == 0; }));
 
-  // One byte after the other does not help: the whole request has one deadline.
+  // Sending one byte at a time must not extend the request deadline.
   auto drip = f.connect();
   bool closed = false;
   const auto send = [&]() -> asio::awaitable<void> {
@@ -273,7 +276,7 @@ TEST_CASE("senders that are too slow are closed") {
   CHECK(f.io.until([&] { return closed; }));
 }
 
-TEST_CASE("too many connections") {
+TEST_CASE("connections beyond the limit are closed") {
   ServerLimits limits;
   limits.connections = 2;
   Fixture f(limits);
@@ -281,14 +284,14 @@ TEST_CASE("too many connections") {
   auto second = f.connect();
   REQUIRE(f.io.until([&] { return f.server->connections() == 2; }));
   auto third = f.connect();
-  CHECK(f.rest(third).empty());  // closed at once
+  CHECK(f.rest(third).empty());
   asio::write(first, asio::buffer(std::string("GET / HTTP/1.1\r\n") + kClose));
   CHECK(status_of(f.rest(first)) == "HTTP/1.1 200 OK");
   REQUIRE(f.io.until([&] { return f.server->connections() == 1; }));
-  CHECK(status_of(f.talk(std::string("GET / HTTP/1.1\r\n") + kClose)) == "HTTP/1.1 200 OK");
+  CHECK(status_of(f.round_trip(std::string("GET / HTTP/1.1\r\n") + kClose)) == "HTTP/1.1 200 OK");
 }
 
-TEST_CASE("errors of listen") {
+TEST_CASE("listen reports unusable addresses") {
   Fixture f;
   const auto handler = [](const ServerRequest&) { return ServerResponse{}; };
   const auto where = "127.0.0.1:" + std::to_string(f.server->port());
@@ -305,7 +308,7 @@ TEST_CASE("errors of listen") {
   CHECK(foreign.error().text().find("192.0.2.1:0") != std::string::npos);
 }
 
-TEST_CASE("stop lets a running answer end and closes the idle") {
+TEST_CASE("stop completes active requests and closes idle connections") {
   Fixture f;
   f.response.make_body = [&] {
     f.server->stop();
@@ -318,16 +321,16 @@ TEST_CASE("stop lets a running answer end and closes the idle") {
   f.io.run(f.server->drained(Duration{20'000}));
   CHECK(f.server->connections() == 0);
   CHECK(f.rest(idle).empty());
-  const auto answer = f.rest(busy);
-  CHECK(body_of(answer) == "hello");
-  CHECK(answer.find("Connection: close\r\n") != std::string::npos);
+  const auto reply = f.rest(busy);
+  CHECK(body_of(reply) == "hello");
+  CHECK(reply.find("Connection: close\r\n") != std::string::npos);
   boost::system::error_code ec;
   tcp::socket late(f.io.context());
   late.connect({asio::ip::make_address("127.0.0.1"), f.server->port()}, ec);
   CHECK(ec == asio::error::connection_refused);
 }
 
-TEST_CASE("drained closes what does not end") {
+TEST_CASE("drained closes connections that outlast the deadline") {
   Fixture f;
   f.response.body = shared(std::string(std::size_t{32} << 20, 'x'));
   auto stuck = f.connect();
@@ -339,7 +342,7 @@ TEST_CASE("drained closes what does not end") {
   CHECK(f.rest(stuck).size() < f.response.body->size());
 }
 
-TEST_CASE("a reader that does not read is given up") {
+TEST_CASE("a client that stops reading is disconnected") {
   ServerLimits limits;
   limits.idle = Duration{60};
   Fixture f(limits);
@@ -350,7 +353,7 @@ TEST_CASE("a reader that does not read is given up") {
   CHECK(f.io.until([&] { return f.server->connections() == 0; }));
 }
 
-TEST_CASE("the server may go while connections are open") {
+TEST_CASE("destroying the server closes open connections") {
   Fixture f;
   f.faults.emplace().hang = true;
   auto hanging = f.connect();
