@@ -1,159 +1,155 @@
-# Every key with its default and why it is what it is. Copy what you change; leave out the rest. Paths and hosts are examples.
-# Lengths of time: 500ms, 90s, 30m, 6h, 8d, 2w, 1d12h. Sizes: 512KiB, 8MiB, 1GiB.
-# On the command line the same keys are written  --set poll.interval=30s --set clusters.0.url=http://broker:8080
+# An example of every configuration section. Copy only the keys that you need to change.
+# Numbers, durations and booleans show the defaults. Names, URLs, paths and patterns are examples.
+# See docs/reference/configuration.md for details.
 
-# Metrics, API and page. Nothing here changes anything, but subscription names are to be seen: keep it inside.
+# Address for metrics, the API and the web page. They have no authentication, so keep the port on a trusted network.
 listen: 0.0.0.0:10920
 
 clusters:
-  # The only key without a default: the admin URL of any broker, or of a service before them. The brokers are found from it
-  # and then asked directly, so this process must reach each of them.
+  # Required: the admin URL of a broker or of a service in front of the brokers. Tidemark discovers the brokers and must
+  # be able to reach each one directly.
   - url: https://pulsar.example:8443
-    # The label `pulsar_cluster`. Default: what the cluster calls itself, else the URL's host. Of several clusters each needs one.
+    # Value of the pulsar_cluster label. Required if more than one cluster is configured.
     name: blue
-    # Default: every broker is polled. `sidecar`: only the broker at `url`, and of it what it has loaded; one beside each broker.
-    # `sidecar_companion`: one daemon for what they leave, unloaded topics, bookies and policies. docs/scale.md says which is for whom.
+    # cluster, sidecar or sidecar_companion. See docs/scale.md.
     mode: cluster
-    # Default: one daemon for all of it. With 3, three daemons split the cluster by namespaces, each told here which it is;
-    # without `shard` it is the number at the end of the host's name, as pods of a StatefulSet have it.
+    # Divides the namespaces between several instances. If shard is omitted, the numeric suffix of the host name is
+    # used.
     shards: 1
     shard: 0
     auth:
-      # No default. A file, never the token itself: it is read again when it changes, so a rotated secret needs no restart.
+      # The token file is reloaded when it changes, so rotation needs no restart.
       token_file: /run/secrets/tidemark/token
     tls:
-      # Default: the system's authorities.
+      # Omit to use the system trust store.
       ca_file: /etc/tidemark/ca.pem
-      # Default. With false anyone on the way can read the token.
+      # Disabling certificate verification exposes the token to interception.
       verify: true
-      # No default. For brokers that ask for a client certificate; both or none.
+      # Client certificate and key for mutual TLS.
       cert_file: /etc/tidemark/tls.crt
       key_file: /etc/tidemark/tls.key
     bookies:
-      # Default: the broker is asked which bookies there are, and each one's metrics are read at this port.
+      # HTTP port of the bookies discovered through the broker.
       metrics_port: 8000
 
   - url: http://pulsar-green.example:8080
     name: green
     auth:
-      # Instead of a token, for proxies that want it. A token and this together are refused: only one can be sent.
+      # HTTP basic authentication. Cannot be combined with token_file.
       basic: {user: watcher, password_file: /run/secrets/tidemark/password}
     bookies:
-      # Default: none. For bookies that listen where the broker does not say.
+      # Lists the bookies explicitly instead of discovering them.
       urls: [http://bookie-0.example:8000, http://bookie-1.example:8000]
 
-# How often and how hard the cluster is asked. The defaults cost a broker a few requests a second.
+# Polling frequency and limits. The defaults send each broker a few requests per second.
 poll:
-  # Brokers renew their statistics once a minute; asking more often reads the same again.
+  # Brokers refresh their stats once per minute by default, so faster polling returns the same data.
   interval: 1m
-  # Brokers, namespaces, policies and topic lists change slowly and are the dearer question.
+  # How often to list brokers, namespaces, policies and topics.
   topology_interval: 10m
-  # Calls a second to one broker about single topics that look stuck: few enough not to be seen in its latency.
+  # Rate limit per broker for detailed stats of individual topics.
   topic_requests_per_second: 5
-  # Calls a second to the whole cluster about topics that are not loaded: each reads metadata, none loads the topic.
+  # Rate limit per cluster for reading the metadata of unloaded topics.
   metadata_requests_per_second: 20
-  # To one broker at once. More only queues in its admin threads.
+  # Maximum concurrent requests per broker.
   requests_in_flight: 2
-  # For one document.
+  # Timeout for each request other than broker stats.
   request_timeout: 30s
-  # A sweep may be hundreds of megabytes, so it is a silence that ends it early, not its length ...
+  # Broker stats can be hundreds of megabytes, so they have separate idle and total timeouts.
   broker_stats_idle_timeout: 30s
-  # ... but no sweep is waited for longer than this.
   broker_stats_timeout: 5m
-  # Topics and subscriptions, some 5 kB of memory each. What comes beyond is only counted: a hostile stream of names ends no container.
+  # Limits memory use. Topics and subscriptions beyond this total are counted but not analyzed.
   max_tracked_objects: 5000000
-  # One topic with more statistics than this (some 20,000 consumers) is reported as unknown; memory stays bounded.
+  # A topic with larger stats (about 20,000 consumers) is reported as unknown.
   max_topic_bytes: 8MiB
-  # Default: never. Ledgers that nothing refers to are found by two looks through all of the cluster's ledgers, this far
-  # apart. The list is read from one bookie's admin API, a hundred ledgers at a time; that bookie walks through the metadata
-  # of all of them for each page, and one with little memory may not survive it. Once a day is often enough.
+  # How often to list all ledgers to find orphans. 0s disables it; 1d is usually enough. Listing can exhaust the memory
+  # of a small bookie.
   ledger_list_interval: 0s
-  # Any other document: a namespace's topic list is the largest.
+  # Maximum size of a response other than broker stats.
   max_response_bytes: 64MiB
-  # gzip saves network and costs the broker CPU; worth it across zones. Brokers before 3.0 ignore it.
+  # gzip saves bandwidth but costs broker CPU. It requires Pulsar 3.0 or later.
   compression: none
-  # true asks unloaded topics for exact figures, which loads them: it writes metadata, opens a ledger, resets their clocks.
+  # Loading an unloaded topic gives exact stats, but writes metadata and resets its last-activity timestamps.
   load_topics: false
-  # Share of topic_requests_per_second for topics that look healthy, so that one that hides from the suspicions is found in time.
+  # Fraction of topic_requests_per_second used to inspect apparently healthy topics in rotation.
   healthy_sample_ratio: 0.02
 
-# When something is worth a word.
+# Detection thresholds.
 detect:
-  # Longer than a week, so that a weekly job with a late run is not called a leak.
+  # Idle time after which a subscription is abandoned. Eight days allows for a weekly job that runs late.
   abandoned_after: 8d
-  # Longer than a redeployment or a rebalance.
+  # Time without progress after which a cursor is stuck. Keep it longer than a redeployment takes.
   stuck_after: 30m
-  # Compaction started by hand, and the cursors of system topics, have no measure but time.
+  # Time without progress after which an internal cursor, such as a system topic's, is stalled.
   internal_stuck_after: 1d
-  # Not worked off over the window, and worth more than the floor of publishing: a lag.
+  # A subscription lags if its backlog has not shrunk for lag_window and took longer than lag_floor to publish.
   lag_window: 30m
   lag_floor: 10m
-  # A batch job reads many times in one run; runs, not reads, make its rhythm.
+  # Activity separated by less than this counts as one run of a periodic job.
   rhythm_merge: 1h
-  # A week holds a weekend, which is no growth.
+  # Period over which to measure growth in subscriptions without consumers.
   growth_window: 7d
-  # Subscriptions that were made together and that nobody used for this long are a `creation_burst`.
+  # Time after which unused subscriptions that were created together are reported as creation_burst.
   burst_after: 1d
-  # A bookie whose read-ahead cache is of no use for this long has `read_cache_thrash`.
+  # How long a bookie's read-ahead cache must be ineffective before read_cache_thrash is reported.
   thrash_after: 10m
-  # Two weeks hold two weekends, so that what fills on workdays and empties on Sundays is no growth.
+  # Disk forecasts use two weeks of history so that weekly cycles are not mistaken for growth.
   disk_window: 14d
   disk_min_history: 3d
-  # Storage that no cursor pins is normal in small amounts: the open ledger alone.
+  # Minimum size at which to report topic storage that no cursor pins.
   held_min_bytes: 1GiB
 
-# Default: none. What made a subscription, by its name, where the built-in patterns do not know your names. First match wins.
-# origin: per_instance, batch_job, test_or_dev, function_or_sink, reader_like or named.
+# Classifies subscriptions by name. The first match wins.
+# Origins: per_instance, batch_job, test_or_dev, function_or_sink, reader_like, named.
 origins:
   - {pattern: '^etl-\d{8}', origin: batch_job}
 
-# Default: none. Whom to ask, where neither the subscription nor its namespace has a property `owner`. First match wins.
+# Assigns an owner if neither the subscription nor its namespace has an "owner" property. The first match wins.
 owners:
   - {pattern: '^persistent://shop/orders/', owner: team-orders}
 
-# Default: none. What is meant to be as it is: its findings are only `info`, and it counts among no leftovers.
+# Lowers matching findings to severity info and excludes them from reclaimable storage.
 silences:
   - pattern: '^persistent://shop/audit/.* \[ledger-.*\]$'
-    # Default: for good. To the end of that day in UTC; then it speaks again.
+    # Last day of the silence, in UTC. Omit for a permanent silence.
     until: 2026-12-31
-    # No default: it is shown beside every finding that this silences.
+    # The reason is required and is shown with each silenced finding.
     reason: read once a year by the auditors
 
 metrics:
-  # Series are what Prometheus pays for; totals always cover every cursor.
+  # Maximum number of cursors exported as individual series. Totals always include every cursor.
   max_cursor_series: 5000
 
-# Bounds of what is remembered of one cluster, whatever names come and go. Who has no place is judged as just seen, and said so.
+# Limits on the in-memory history of each cluster.
 history:
-  # Some 100 bytes a subscription are enough. Who is remembered is not forgotten for who comes.
+  # Each subscription needs about 100 bytes. At the limit, new subscriptions get no history.
   max_bytes: 1GiB
-  # Those that are gone and remembered for `removed` and the receipts of clean-ups.
+  # Maximum number of deleted subscriptions and topics to keep.
   max_removed: 100000
-  # Followed over time: counts of topics, namespaces and tenants, storage, disks.
+  # Maximum number of internal time series for subscription counts, storage and disk usage.
   max_series: 20000
 
-# Default: none, and a restart forgets. On a volume that outlives the pod: local or attached, not shared by two daemons.
+# Saves history across restarts. Disabled unless path is set.
 state:
-  # A folder, made when it is not there; one file a cluster, named by it, so give clusters names.
+  # A directory on a persistent volume, created if missing. Instances cannot share it.
   path: /var/lib/tidemark
-  # Of one such file. What does not fit is not written, and said so; the last good file stays.
+  # Maximum size of one cluster's state file. At the limit, saving fails and the previous file is kept.
   max_bytes: 1GiB
 
-# Default: none. Ages that a former self or a sibling exported are taken from Prometheus, for cursors that stand where they stood.
+# Restores idle times from metrics that Tidemark exported earlier. Disabled unless prometheus_url is set.
 restore:
   prometheus_url: http://prometheus.monitoring:9090
-  # How long ago that may have been at most.
+  # Maximum age of the samples to restore.
   lookback: 7d
-  # A poll waits no longer than this for it.
+  # Maximum time that a poll waits for Prometheus.
   timeout: 15s
-  # New subscriptions are everyday life, and each question goes over all series of the cluster.
+  # Minimum time between restore attempts.
   interval: 5m
   auth:
-    # The clusters' tokens are never sent to Prometheus: it has its own.
+    # Credentials for Prometheus. Cluster credentials are never sent to it.
     token_file: /var/run/secrets/prometheus/token
   tls:
     ca_file: /etc/ssl/prometheus-ca.pem
-    # As for clusters: `false` lets anyone in between read the token.
     verify: true
 
 log:

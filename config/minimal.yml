@@ -1,2 +1,2 @@
-# All that Tidemark must be told: where one broker answers. Everything else has a default; see example.yml.
+# The minimal configuration: the admin URL of one broker. See example.yml for all other keys.
 clusters: [{url: http://localhost:8080}]

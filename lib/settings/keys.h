@@ -1,7 +1,6 @@
 #pragma once
-// The table of every key there is, made once from the rows in keys.cc. Loading, --set, validation, "did you mean" and
-// the manual are all driven by it, so a new key is a member in settings.h and one row. A path writes list entries as
-// "[]", e.g. "clusters[].bookies.urls[]"; a person writes numbers: "clusters.0.bookies.urls.1".
+// The table of configuration keys, which drives loading, --set, validation and the reference page. Table paths mark
+// lists with "[]", as in "clusters[].url". Users write indexes instead, as in "clusters.0.url". The table is immutable.
 
 #include <array>
 #include <cstddef>
@@ -15,38 +14,38 @@
 
 namespace tidemark::settings {
 
-// Which entry, for each "[]" of a path from left to right.
+// The list index for each "[]" in a key path, from left to right.
 using Index = std::array<std::size_t, 2>;
 
 struct Key {
   std::string path;
-  std::string kind;       // for the manual: "length of time from 1s to 1d"
-  std::string fallback;   // the default as a person would write it; empty: none
-  bool required = false;  // has no default and cannot be left out
+  std::string kind;           // Type description, e.g. "duration from 1s to 1d".
+  std::string default_value;  // Default in configuration syntax; empty if there is none.
+  bool required = false;
   std::string help;
 
-  // Reads `text` into its place; an entry one past the end of a list is added, also where `text` is wrong. Errors do
-  // not name the key.
+  // Parses `text` and stores the value. An index one past the end appends a list entry, even if parsing fails. Errors
+  // do not include the key name.
   std::function<Result<void>(Settings&, const Index&, std::string_view text)> set;
-  // The value as a person would write it. The entry must exist, or be one past the end: then its default.
+  // Returns the value in configuration syntax. An index one past the end gives the default; larger ones are not
+  // allowed.
   std::function<std::string(Settings, const Index&)> get;
-  // Adds each value in `settings` that is out of range, or missing; the error begins with the key as a person writes
-  // it.
+  // Appends an error, prefixed with the key name, for each value of this key that is invalid or missing.
   std::function<void(const Settings&, std::vector<Error>&)> check;
 };
 
 const std::vector<Key>& keys();
 
-// Null when there is none.
+// Returns the key with this table path, or nullptr.
 const Key* find_key(std::string_view path);
 
-// What may follow `group` ("" is the top): names, or the single "[]" of a list. Empty when `group` is not a group.
+// Returns the key names directly under `group`, or {"[]"} if it is a list. Pass "" for the top level.
 std::vector<std::string> children(std::string_view group);
 
-// `path` with the numbers of `index` in place of "[]".
-std::string spelled(std::string_view path, const Index& index);
+// Converts a table path such as "clusters[].url" to the form shown to users, such as "clusters.0.url".
+std::string display_path(std::string_view path, const Index& index);
 
-// "unknown key 'detect.stuck_aftr'; did you mean 'stuck_after'?", or where secrets and keys of other groups belong.
+// Returns the error for an unknown key, with a suggested correction if there is one.
 Error unknown_key(std::string_view group, const Index& index, std::string_view name);
 
 }  // namespace tidemark::settings

@@ -1,6 +1,6 @@
 #pragma once
-// From what a person wrote to Settings: a YAML file, then `--set` on top, then one check of the whole. A mistake is a
-// line that names the place and, where there is one, the nearest right spelling; values of secrets are never repeated.
+// Loads the configuration in three steps: read the YAML file, apply --set overrides, then validate the result. Error
+// messages give the location and never quote secrets.
 
 #include <string>
 #include <string_view>
@@ -11,24 +11,22 @@
 
 namespace tidemark::settings {
 
-// Reads `path`. Errc::kIo when it cannot be read, Errc::kConfig when it is no configuration. Every value given is
-// checked on its own: "FILE:LINE:COLUMN: key: what" in `mistakes`, and it stays as it was. What is missing is left to
-// validate(), because --set may still give it.
-Result<Settings> load_file(const std::string& path, ValidationErrors& mistakes);
+// Reads a YAML file. Returns kIo if it is unreadable, or kConfig if it is not a YAML mapping. Invalid values keep their
+// defaults and are added to `errors`. Missing keys are left to validate(), because --set may supply them.
+Result<Settings> load_file(const std::string& path, ValidationErrors& errors);
 
-// An error of validate() ("key: what") with the place in `path` where that key stands, or else what it is missing from.
+// Prefixes each line of a validate() error with the file, line and column of its key, or of the nearest parent key.
 Error with_locations(const Error& error, const std::string& path);
 
-// The same for text at hand; `name` stands for the file in errors.
-Result<Settings> load_text(std::string_view text, const std::string& name, ValidationErrors& mistakes);
+// Like load_file(), but parses `text`. Errors use `name` as the file name.
+Result<Settings> load_text(std::string_view text, const std::string& name, ValidationErrors& errors);
 
-// One "dotted.key=value" on top of `settings`, list entries by number: "clusters.0.url=http://broker:8080". The number
-// one past the end adds an entry. On an error `settings` is as it was; the error begins with "--set: ".
+// Applies an override such as "clusters.0.url=http://broker:8080". An index one past the end appends a list entry. On
+// failure, returns kConfig and leaves `settings` unchanged.
 Result<void> apply_set(Settings& settings, std::string_view assignment);
 
-// Whether `settings` can be worked with: each value in its range, at least one cluster, what belongs together is
-// together. Files that it names need not exist. The Error has a line for each mistake that does not rest on one of
-// `before`; they begin with the key and have no place, since --set may have the last word.
+// Checks ranges, required keys and constraints between keys, but not whether files exist. Returns kConfig with one
+// "key: problem" line per error. Omits errors that result from those in `before`.
 Result<void> validate(const Settings& settings, const ValidationErrors& before = {});
 
 }  // namespace tidemark::settings

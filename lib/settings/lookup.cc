@@ -1,4 +1,4 @@
-// Finding one's way in the table: the groups and lists are not rows of it, they follow from the paths.
+// Lookups in the key table. The table has only leaf keys; sections and lists are derived from their paths.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -9,9 +9,9 @@
 namespace tidemark::settings {
 namespace {
 
-constexpr std::size_t kLongestName = 32;
+constexpr std::size_t kMaxNameLength = 32;
 
-// "clusters[].url" -> "clusters", "[]", "url".
+// Splits a key path such as "clusters[].url" into "clusters", "[]" and "url".
 std::vector<std::string_view> parts_of(std::string_view path) {
   std::vector<std::string_view> parts;
   while (!path.empty()) {
@@ -23,7 +23,7 @@ std::vector<std::string_view> parts_of(std::string_view path) {
   return parts;
 }
 
-// Names of this sort hold a secret in other programs' files, so someone will try them here.
+// If `name` looks like an inline secret, such as "token", returns the file-based key to use instead.
 std::string secret_advice(std::string_view name) {
   for (const auto* word : {"token", "jwt", "secret", "api_key", "auth_params", "authParams", "bearer"}) {
     if (name == word) return "auth.token_file";
@@ -33,13 +33,13 @@ std::string secret_advice(std::string_view name) {
 }
 
 bool is_plain(std::string_view name) {
-  return name.size() <= kLongestName && std::all_of(name.begin(), name.end(), [](char c) {
+  return name.size() <= kMaxNameLength && std::all_of(name.begin(), name.end(), [](char c) {
            return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_' || c == '-';
          });
 }
 
-// A key of another group with this very name: the indentation is wrong, or the group is missing.
-std::string elsewhere(std::string_view name) {
+// Returns the path of a key with this name in any section. A match usually means the YAML is wrongly indented.
+std::string find_in_any_section(std::string_view name) {
   for (const auto& key : keys()) {
     const auto parts = parts_of(key.path);
     const auto found = std::find(parts.begin(), parts.end(), name);
@@ -68,7 +68,7 @@ std::vector<std::string> children(std::string_view group) {
   return names;
 }
 
-std::string spelled(std::string_view path, const Index& index) {
+std::string display_path(std::string_view path, const Index& index) {
   std::string text;
   std::size_t depth = 0;
   for (const auto part : parts_of(path)) {
@@ -80,18 +80,19 @@ std::string spelled(std::string_view path, const Index& index) {
 
 Error unknown_key(std::string_view group, const Index& index, std::string_view name) {
   const auto known = children(group);
-  const auto place = spelled(group, index);
-  const auto list = fmt::format("known here: {}", fmt::join(known, ", "));
+  const auto location = display_path(group, index);
+  const auto list = fmt::format("valid keys: {}", fmt::join(known, ", "));
   const bool near_secrets = group.find("auth") != std::string_view::npos;
   if (near_secrets && !is_plain(name)) {
-    return {Errc::kConfig, fmt::format("unknown key in '{}' (not repeated, it may be a secret); {}", place, list)};
+    return {Errc::kConfig,
+            fmt::format("unknown key in '{}' (not shown because it may be a secret); {}", location, list)};
   }
-  auto line = "unknown key " + in_quotes(place.empty() ? std::string(name) : fmt::format("{}.{}", place, name));
+  auto line = "unknown key " + in_quotes(location.empty() ? std::string(name) : fmt::format("{}.{}", location, name));
   if (const auto file = secret_advice(name); !file.empty()) {
-    line += fmt::format("; a secret must not stand here: put it into a file and name that in '{}'", file);
+    line += fmt::format("; store the secret in a file and set '{}' to its path", file);
   } else if (const auto near = nearest(name, known)) {
     line += fmt::format("; did you mean '{}'?", *near);
-  } else if (const auto other = elsewhere(name); !other.empty()) {
+  } else if (const auto other = find_in_any_section(name); !other.empty()) {
     line += fmt::format("; did you mean '{}'?", other);
   } else {
     line += "; " + list;

@@ -1,6 +1,5 @@
 #pragma once
-// How a row of the table becomes a Key: it follows member pointers from Settings to the value, and at a list takes the
-// entry that the index names. For keys.cc only.
+// Templates that build a Key from a chain of member pointers into Settings. Used only by keys.cc.
 
 #include <fmt/format.h>
 
@@ -19,18 +18,18 @@ inline constexpr bool kIsList = false;
 template <class T>
 inline constexpr bool kIsList<std::vector<T>> = true;
 
-// The value behind the first member, null when the list before it is too short. Adds the entry one past the end.
+// Follows member pointers to a value. A list index one past the end appends an entry; a larger one returns nullptr.
 template <class Object, class Member, class... Rest>
 auto* follow(Object& object, const std::size_t* index, Member member, Rest... rest) {
   auto& next = object.*member;
   if constexpr (kIsList<std::remove_reference_t<decltype(next)>>) {
     if (*index == next.size()) next.emplace_back();
-    const bool there = *index < next.size();
+    const bool exists = *index < next.size();
     if constexpr (sizeof...(rest) == 0) {
-      return there ? &next[*index] : nullptr;
+      return exists ? &next[*index] : nullptr;
     } else {
       using Found = decltype(follow(next[0], index, rest...));
-      return there ? follow(next[*index], index + 1, rest...) : Found{nullptr};
+      return exists ? follow(next[*index], index + 1, rest...) : Found{nullptr};
     }
   } else if constexpr (sizeof...(rest) == 0) {
     return &next;
@@ -39,7 +38,7 @@ auto* follow(Object& object, const std::size_t* index, Member member, Rest... re
   }
 }
 
-// Calls `visitor(value, index)` for the value in each entry.
+// Follows member pointers and calls `visitor(value, index)` once for every list entry along the path.
 template <class Object, class Visitor>
 void visit(const Object& object, Index& index, std::size_t, const Visitor& visitor) {
   visitor(object, std::as_const(index));
@@ -74,23 +73,23 @@ Key row(std::string path, std::tuple<Members...> members, Kind kind, std::string
     return std::apply([&](auto... m) { return kind.print(*follow(settings, index.data(), m...)); }, members);
   };
   const auto set = [=](Settings& settings, const Index& index, std::string_view text) -> Result<void> {
-    auto* place = std::apply([&](auto... m) { return follow(settings, index.data(), m...); }, members);
-    if (place == nullptr) return Error{Errc::kConfig, "entries of a list are numbered from 0 without gaps"};
+    auto* target = std::apply([&](auto... m) { return follow(settings, index.data(), m...); }, members);
+    if (target == nullptr) return Error{Errc::kConfig, "list indexes must start at 0 and have no gaps"};
     auto value = kind.parse(text);
     if (!value) return value.error();
-    *place = std::move(*value);
+    *target = std::move(*value);
     return {};
   };
-  const auto check = [=](const Settings& settings, std::vector<Error>& mistakes) {
+  const auto check = [=](const Settings& settings, std::vector<Error>& errors) {
     const auto visitor = [&](const auto& value, const Index& index) {
-      if (auto good = kind.check(value); !good) mistakes.push_back(good.error().at(spelled(path, index)));
+      if (auto valid = kind.check(value); !valid) errors.push_back(valid.error().at(display_path(path, index)));
     };
     Index index{};
     std::apply([&](auto... m) { visit(settings, index, 0, visitor, m...); }, members);
   };
-  auto fallback = get(Settings{}, Index{});
-  const bool required = fallback.empty() && is_required(kind);
-  return {path, kind.describe(), std::move(fallback), required, std::move(help), set, get, check};
+  auto default_value = get(Settings{}, Index{});
+  const bool required = default_value.empty() && is_required(kind);
+  return {path, kind.describe(), std::move(default_value), required, std::move(help), set, get, check};
 }
 
 }  // namespace tidemark::settings

@@ -1,7 +1,6 @@
 #pragma once
-// What a person can configure, as plain structs with the defaults that serve most clusters; they are grouped as the
-// YAML file is. keys.cc names, describes and checks each one: a member that is not in its table cannot be set. An empty
-// text means 'not given'. Nothing here is a secret: secrets live in files that are named here.
+// The configuration and its defaults, structured like the YAML file. keys.cc documents and validates every member. An
+// empty string means "not set". Secrets are referenced by file path and never stored here.
 
 #include <cstdint>
 #include <string>
@@ -12,11 +11,11 @@
 
 namespace tidemark::settings {
 
-// Which part of a cluster this process watches. Other modes are added when they do something.
+// Selects which part of a cluster this instance monitors.
 enum class Mode {
-  kCluster,           // every broker
-  kSidecar,           // the broker at `url` and the topics that it has loaded
-  kSidecarCompanion,  // what they leave: topics that no broker has loaded, bookies, policies
+  kCluster,           // The whole cluster.
+  kSidecar,           // Only the topics loaded on the broker at `url`.
+  kSidecarCompanion,  // Unloaded topics, bookies and policies, which sidecars do not cover.
 };
 
 enum class Compression { kNone, kGzip };
@@ -25,41 +24,41 @@ struct Basic {
   bool operator==(const Basic&) const = default;
 
   std::string user;
-  std::string password_file;  // read again when it changes
+  std::string password_file;
 };
 
-// At most one of the two ways.
+// Token and basic authentication are mutually exclusive.
 struct Auth {
   bool operator==(const Auth&) const = default;
 
-  std::string token_file;  // a bearer token; read again when it changes
+  std::string token_file;
   Basic basic;
 };
 
 struct Tls {
   bool operator==(const Tls&) const = default;
 
-  std::string ca_file;  // PEM; empty: the system's authorities
+  std::string ca_file;  // Empty selects the system trust store.
   bool verify = true;
-  std::string cert_file;  // PEM; client certificate, with key_file
+  std::string cert_file;
   std::string key_file;
 };
 
 struct Bookies {
   bool operator==(const Bookies&) const = default;
 
-  std::vector<std::string> urls;  // http[s]://host[:port]; empty: the brokers are asked, with metrics_port
+  std::vector<std::string> urls;  // If empty, bookies are discovered through the broker.
   int metrics_port = 8000;
 };
 
 struct Cluster {
   bool operator==(const Cluster&) const = default;
 
-  std::string name;  // empty: asked from the cluster, else the URL's host
-  std::string url;   // http[s]://host[:port], no path, no user
+  std::string name;  // If empty, the name is read from the cluster.
+  std::string url;
   Mode mode = Mode::kCluster;
-  int shards = 1;     // processes that split the cluster by namespaces
-  std::string shard;  // which of them, from 0; empty: the number behind the last '-' of the host's name
+  int shards = 1;
+  std::string shard;  // Zero-based shard index. If empty, the numeric suffix of the host name is used.
   Auth auth;
   Tls tls;
   Bookies bookies;
@@ -68,19 +67,19 @@ struct Cluster {
 struct Poll {
   Duration interval = std::chrono::seconds{60};
   Duration topology_interval = std::chrono::minutes{10};
-  double topic_requests_per_second = 5;      // calls a second to one broker
-  int max_tracked_objects = 5000000;         // topics and subscriptions of one cluster
-  double metadata_requests_per_second = 20;  // calls a second to the whole cluster
-  int requests_in_flight = 2;                // to one broker
+  double topic_requests_per_second = 5;  // Rate limit per broker.
+  int max_tracked_objects = 5000000;
+  double metadata_requests_per_second = 20;  // Rate limit per cluster.
+  int requests_in_flight = 2;                // Concurrency limit per broker.
   Duration request_timeout = std::chrono::seconds{30};
-  Duration broker_stats_idle_timeout = std::chrono::seconds{30};  // without a byte
-  Duration broker_stats_timeout = std::chrono::minutes{5};        // in all
-  std::int64_t max_topic_bytes = 8LL << 20;                       // one topic in the sweep
-  std::int64_t max_response_bytes = 64LL << 20;                   // any other document
-  Compression compression = Compression::kNone;                   // of the sweep
+  Duration broker_stats_idle_timeout = std::chrono::seconds{30};
+  Duration broker_stats_timeout = std::chrono::minutes{5};
+  std::int64_t max_topic_bytes = 8LL << 20;
+  std::int64_t max_response_bytes = 64LL << 20;
+  Compression compression = Compression::kNone;
   bool load_topics = false;
-  double healthy_sample_ratio = 0.02;  // 0 to 1, of topic_requests_per_second
-  Duration ledger_list_interval{0};    // 0: never
+  double healthy_sample_ratio = 0.02;
+  Duration ledger_list_interval{0};  // 0 disables ledger listing.
 };
 
 struct Detect {
@@ -98,14 +97,13 @@ struct Detect {
   std::int64_t held_min_bytes = 1LL << 30;
 };
 
-// Looked at in order, before the built-in patterns.
+// Classifies subscriptions by name. Entries are tried in order, before the built-in patterns.
 struct Origin {
-  std::string pattern;  // RE2, searched for in the subscription's name
-  std::string origin;   // one of per_instance, batch_job, test_or_dev, function_or_sink, reader_like, named
+  std::string pattern;
+  std::string origin;
 };
 
-// Both patterns: RE2, searched for in "persistent://tenant/namespace/topic [subscription]"; the first one
-// counts.
+// Owner and silence patterns are searched for in "persistent://tenant/namespace/topic [subscription]".
 struct Owner {
   std::string pattern;
   std::string owner;
@@ -113,7 +111,7 @@ struct Owner {
 
 struct Silence {
   std::string pattern;
-  std::string until;  // 2026-12-31, to the end of that day in UTC; empty: for good
+  std::string until;  // Last day of the silence as YYYY-MM-DD in UTC. Empty means no expiry.
   std::string reason;
 };
 
@@ -121,27 +119,27 @@ struct Metrics {
   int max_cursor_series = 5000;
 };
 
-// Where ages are asked for that a former self or a sibling exported; nowhere without a URL.
+// Restores idle times from metrics previously exported to Prometheus. Disabled if the URL is empty.
 struct Restore {
-  std::string prometheus_url;  // http[s]://host[:port][/path], what /api/v1/query stands behind
+  std::string prometheus_url;
   Duration lookback = std::chrono::hours{7 * 24};
   Duration timeout = std::chrono::seconds{15};
-  Duration interval = std::chrono::minutes{5};  // between two questions, at least
-  Auth auth;                                    // of its own: what clusters are given goes to them alone
+  Duration interval = std::chrono::minutes{5};
+  Auth auth;  // Cluster credentials are never sent to Prometheus.
   Tls tls;
 };
 
-// How much is remembered of one cluster, whatever names come.
+// Limits on the in-memory history of each cluster.
 struct History {
-  std::int64_t max_bytes = 1LL << 30;  // of cursors and topics
-  int max_removed = 100000;            // cursors and topics that are gone
-  int max_series = 20000;              // over time: of topics, namespaces, disks
+  std::int64_t max_bytes = 1LL << 30;
+  int max_removed = 100000;
+  int max_series = 20000;
 };
 
-// Where what is remembered outlives the daemon; nowhere without a path.
+// Saves history to disk across restarts. Disabled if the path is empty.
 struct State {
-  std::string path;                    // a folder of its own
-  std::int64_t max_bytes = 1LL << 30;  // of one cluster's file
+  std::string path;
+  std::int64_t max_bytes = 1LL << 30;
 };
 
 struct Log {
@@ -149,7 +147,7 @@ struct Log {
 };
 
 struct Settings {
-  std::string listen = "0.0.0.0:10920";  // host:port, [address]:port for IPv6; port 0 = any free one
+  std::string listen = "0.0.0.0:10920";
   std::vector<Cluster> clusters;
   Poll poll;
   Detect detect;

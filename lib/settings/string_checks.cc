@@ -13,23 +13,24 @@
 namespace tidemark::settings {
 namespace {
 
-constexpr std::size_t kLongestFileName = 1024;
+constexpr std::size_t kMaxPathLength = 1024;
 
 Error invalid_string(std::string text) { return {Errc::kConfig, std::move(text)}; }
 
-// A token, a "token:..." of a client's configuration, a PEM file.
+// Returns true if `text` looks like a token or PEM data rather than a file path.
 bool looks_like_content(std::string_view text) {
   for (const std::string_view start : {"eyJ", "token:", "-----"}) {
     if (text.substr(0, start.size()) == start) return true;
   }
-  return text.size() > kLongestFileName || !is_any_text(text);
+  return text.size() > kMaxPathLength || !is_any_text(text);
 }
 
 }  // namespace
 
 Result<void> is_any_text(std::string_view text) {
   const auto is_control = [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; };
-  if (std::any_of(text.begin(), text.end(), is_control)) return invalid_string("must be one line of plain text");
+  if (std::any_of(text.begin(), text.end(), is_control))
+    return invalid_string("must be a single line without control characters");
   return {};
 }
 
@@ -62,23 +63,23 @@ Result<void> is_listen_address(std::string_view text) {
 Result<void> is_file_name(std::string_view text) {
   if (looks_like_content(text)) {
     return invalid_string(
-        "must name a file, and this looks like what should be in the file; put it there and give the name");
+        "expected a file path, but the value looks like a token or certificate; save it to a file and use that path");
   }
-  if (text.find("://") != std::string_view::npos) return invalid_string("must be a file's name, not a URL");
+  if (text.find("://") != std::string_view::npos) return invalid_string("must be a file path, not a URL");
   if (!text.empty() && text.find_first_not_of(" \t") == std::string_view::npos)
-    return invalid_string("is nothing but blanks");
+    return invalid_string("must not be blank");
   return {};
 }
 
 Result<void> is_date(std::string_view text) {
   if (text.size() == 10 && parse_iso8601(std::string(text) + "T00:00:00Z")) return {};
-  return invalid_string(fmt::format("{} is not a date; write e.g. 2026-12-31", in_quotes(text)));
+  return invalid_string(fmt::format("{} is not a valid date; use YYYY-MM-DD, e.g. 2026-12-31", in_quotes(text)));
 }
 
 Result<void> is_shard(std::string_view text) {
   const bool digits = std::all_of(text.begin(), text.end(), [](char c) { return c >= '0' && c <= '9'; });
   if (digits && !text.empty() && text.size() <= 3) return {};
-  return invalid_string(fmt::format("{} is not the number of a shard; they are numbered from 0", in_quotes(text)));
+  return invalid_string(fmt::format("{} is not a valid shard index; use an integer from 0 to 999", in_quotes(text)));
 }
 
 Result<void> is_regex(std::string_view text) {

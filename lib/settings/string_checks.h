@@ -1,6 +1,5 @@
 #pragma once
-// What a text must look like, one function a rule. Each error says what is wrong and what to write; a text that may
-// hold a secret (a token, a URL with a password) is not repeated in it.
+// Validators for string settings. Each returns kConfig with a suggested fix and avoids quoting possible secrets.
 
 #include <string_view>
 
@@ -8,25 +7,26 @@
 
 namespace tidemark::settings {
 
+// Accepts any text without control characters.
 Result<void> is_any_text(std::string_view text);
 
-// http[s]://host[:port][/], nothing else: no user, path, query or second host.
+// Accepts http[s]://host[:port] with an optional trailing slash.
 Result<void> is_url(std::string_view text);
-Result<void> is_base_url(std::string_view text);  // the same with a path, or nothing at all
+Result<void> is_base_url(std::string_view text);  // Like is_url(), but also allows a path.
 
-// host:port or [IPv6]:port, port 0 to 65535.
+// Accepts host:port or [IPv6]:port with a port from 0 to 65535.
 Result<void> is_listen_address(std::string_view text);
 
-// A file's name, and not what should be in the file.
+// Accepts a file path. Rejects URLs and inline secrets.
 Result<void> is_file_name(std::string_view text);
 
-// A day as 2026-12-31.
+// Accepts a date in the form YYYY-MM-DD.
 Result<void> is_date(std::string_view text);
 
-// The number of a shard, 0 to 999.
+// Accepts a shard index from 0 to 999.
 Result<void> is_shard(std::string_view text);
 
-// A regular expression as base/pattern.h takes it.
+// Accepts an RE2 regular expression.
 Result<void> is_regex(std::string_view text);
 
 }  // namespace tidemark::settings

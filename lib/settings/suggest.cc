@@ -1,5 +1,3 @@
-// The distance is optimal string alignment (a swap of neighbours is one step): it is what typing errors look like, and
-// words here are short enough for the full table.
 #include "settings/suggest.h"
 
 #include <algorithm>
@@ -8,10 +6,11 @@
 namespace tidemark::settings {
 namespace {
 
-constexpr std::size_t kLongestWord = 64;
-constexpr std::size_t kShortestStart = 3;
-constexpr std::size_t kLongestQuote = 60;
+constexpr std::size_t kMaxWordLength = 64;
+constexpr std::size_t kMinPrefixLength = 3;
+constexpr std::size_t kMaxQuoteLength = 60;
 
+// Returns the edit distance, counting a swap of adjacent characters as one edit (optimal string alignment).
 std::size_t distance(std::string_view a, std::string_view b) {
   std::vector<std::vector<std::size_t>> cost(a.size() + 1, std::vector<std::size_t>(b.size() + 1));
   for (std::size_t i = 0; i <= a.size(); ++i) cost[i][0] = i;
@@ -31,18 +30,18 @@ std::size_t distance(std::string_view a, std::string_view b) {
 }  // namespace
 
 std::optional<std::string> nearest(std::string_view text, const std::vector<std::string>& words) {
-  if (text.size() > kLongestWord) return std::nullopt;
+  if (text.size() > kMaxWordLength) return std::nullopt;
   const std::string* best = nullptr;
-  std::size_t least = std::max<std::size_t>(1, text.size() / 3) + 1;
+  std::size_t best_distance = std::max<std::size_t>(1, text.size() / 3) + 1;
   for (const auto& word : words) {
     const auto steps = distance(text, word);
-    if (steps < least && steps < word.size()) {
-      least = steps;
+    if (steps < best_distance && steps < word.size()) {
+      best_distance = steps;
       best = &word;
     }
   }
   for (const auto& word : words) {
-    const bool is_start = text.size() >= kShortestStart && word.compare(0, text.size(), text) == 0;
+    const bool is_start = text.size() >= kMinPrefixLength && word.compare(0, text.size(), text) == 0;
     if (best == nullptr && is_start) best = &word;
   }
   if (best == nullptr) return std::nullopt;
@@ -51,11 +50,11 @@ std::optional<std::string> nearest(std::string_view text, const std::vector<std:
 
 std::string in_quotes(std::string_view text) {
   std::string out = "'";
-  for (const char c : text.substr(0, kLongestQuote)) {
+  for (const char c : text.substr(0, kMaxQuoteLength)) {
     const auto byte = static_cast<unsigned char>(c);
     out += byte < 0x20 || byte == 0x7f ? ' ' : c;
   }
-  if (text.size() > kLongestQuote) out += "...";
+  if (text.size() > kMaxQuoteLength) out += "...";
   return out + "'";
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// What a person probably meant, and text from outside made fit for one line of an error.
+// Helpers for configuration error messages.
 
 #include <optional>
 #include <string>
@@ -8,11 +8,10 @@
 
 namespace tidemark::settings {
 
-// The word nearest to `text`, when it is near enough to be a slip of the hand (letters missing, added, changed or
-// swapped), else one that begins with it.
+// Returns the word that `text` most likely misspells, or else a word that starts with `text`, or nullopt.
 std::optional<std::string> nearest(std::string_view text, const std::vector<std::string>& words);
 
-// In quotes, on one line, shortened when long.
+// Quotes `text` for an error message. Replaces control characters and truncates after 60 bytes.
 std::string in_quotes(std::string_view text);
 
 }  // namespace tidemark::settings

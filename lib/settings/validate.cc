@@ -1,5 +1,4 @@
-// The whole of a configuration: each value by its row of the table, then what only several values together can get
-// wrong.
+// Validates each configuration value, then the constraints between values.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -18,18 +17,19 @@
 namespace tidemark::settings {
 namespace {
 
-// What is found, but for what follows from an earlier mistake.
+// Collects validation errors, omitting those caused by an error that was already reported.
 class Validator {
  public:
   explicit Validator(const ValidationErrors& before) : before_(before) {}
 
-  // `what` begins with a key. `rests_on`: the keys whose values it goes by.
-  void refuse(const std::vector<std::string>& rests_on, std::string what) {
-    if (std::any_of(rests_on.begin(), rests_on.end(), [&](const auto& key) { return before_.affects(key); })) return;
-    found_.add(Error(Errc::kConfig, std::move(what)));
+  // Adds an error unless one of the keys in `depends_on` is already invalid. `message` must start with a key name.
+  void reject(const std::vector<std::string>& depends_on, std::string message) {
+    if (std::any_of(depends_on.begin(), depends_on.end(), [&](const auto& key) { return before_.affects(key); }))
+      return;
+    found_.add(Error(Errc::kConfig, std::move(message)));
   }
-  // Of a value alone.
-  void refuse(const Error& mistake) { refuse({mistake.text().substr(0, mistake.text().find(": "))}, mistake.text()); }
+  // Adds an error that depends only on the key at the start of its message.
+  void reject(const Error& error) { reject({error.text().substr(0, error.text().find(": "))}, error.text()); }
 
   const ValidationErrors& found() const { return found_; }
 
@@ -38,65 +38,68 @@ class Validator {
   ValidationErrors found_;
 };
 
-void check_pairs(const Auth& auth, const Tls& tls, const std::string& place, Validator& whole) {
-  const auto user = place + ".auth.basic.user";
-  const auto password = place + ".auth.basic.password_file";
+void check_credentials(const Auth& auth, const Tls& tls, const std::string& location, Validator& validator) {
+  const auto user = location + ".auth.basic.user";
+  const auto password = location + ".auth.basic.password_file";
   const auto& basic = auth.basic;
   if (basic.user.empty() != basic.password_file.empty()) {
-    whole.refuse({user, password}, place + ".auth.basic: needs both 'user' and 'password_file'");
+    validator.reject({user, password}, location + ".auth.basic: requires both 'user' and 'password_file'");
   }
   if (!basic.user.empty() && !auth.token_file.empty()) {
-    whole.refuse({user, place + ".auth.token_file"},
-                 place + ".auth: has 'token_file' and 'basic'; one of the two is sent, leave the other out");
+    validator.reject({user, location + ".auth.token_file"},
+                     location + ".auth: 'token_file' and 'basic' are mutually exclusive; remove one");
   }
   if (tls.cert_file.empty() != tls.key_file.empty()) {
-    whole.refuse({place + ".tls.cert_file", place + ".tls.key_file"},
-                 place + ".tls: a client certificate needs both 'cert_file' and 'key_file'");
+    validator.reject({location + ".tls.cert_file", location + ".tls.key_file"},
+                     location + ".tls: a client certificate requires both 'cert_file' and 'key_file'");
   }
 }
 
 std::string without_slashes(const std::string& url) { return url.substr(0, url.find_last_not_of('/') + 1); }
 
-void check_part(const Cluster& cluster, const std::string& place, Validator& whole) {
+void check_scope(const Cluster& cluster, const std::string& location, Validator& validator) {
   if (cluster.mode == Mode::kSidecar && !cluster.bookies.urls.empty()) {
-    whole.refuse({place + ".mode"},
-                 place + ".bookies.urls: a sidecar looks at no bookies; list them where 'mode: sidecar_companion' is");
+    validator.reject(
+        {location + ".mode"},
+        location + ".bookies.urls: a sidecar does not monitor bookies; set this on the 'sidecar_companion' instance");
   }
   if (cluster.shards > 1 && cluster.mode != Mode::kCluster) {
-    whole.refuse({place + ".mode", place + ".shards"},
-                 place + ".shards: only 'mode: cluster' is split; sidecars are parts already");
+    validator.reject({location + ".mode", location + ".shards"},
+                     location + ".shards: sharding requires 'mode: cluster'");
   }
   if (is_shard(cluster.shard) && !cluster.shard.empty() && std::stoi(cluster.shard) >= cluster.shards) {
-    whole.refuse({place + ".shard", place + ".shards"},
-                 fmt::format("{}.shard: {} of {} shards there is none; they are numbered from 0", place, cluster.shard,
-                             cluster.shards));
+    validator.reject(
+        {location + ".shard", location + ".shards"},
+        fmt::format("{}.shard: must be between 0 and {}, got {}", location, cluster.shards - 1, cluster.shard));
   }
 }
 
-// Two clusters under one name would mix their series, and without a configured one two may call themselves the same.
-void check_clusters(const Settings& settings, Validator& whole) {
+// Multiple clusters need explicit, unique names. Their self-reported names could collide and mix their metrics.
+void check_clusters(const Settings& settings, Validator& validator) {
   if (settings.clusters.empty()) {
-    return whole.refuse({"clusters"}, "clusters: none is given; the least is  clusters: [{url: http://HOST:8080}]");
+    return validator.reject({"clusters"},
+                            "clusters: at least one cluster is required, e.g. clusters: [{url: http://HOST:8080}]");
   }
   std::map<std::string, std::string> names;
   std::map<std::string, std::string> urls;
   for (std::size_t i = 0; i < settings.clusters.size(); ++i) {
     const auto& cluster = settings.clusters[i];
-    const auto place = fmt::format("clusters.{}", i);
-    check_pairs(cluster.auth, cluster.tls, place, whole);
-    check_part(cluster, place, whole);
-    const auto [same_url, new_url] = urls.emplace(without_slashes(cluster.url), place);
+    const auto location = fmt::format("clusters.{}", i);
+    check_credentials(cluster.auth, cluster.tls, location, validator);
+    check_scope(cluster, location, validator);
+    const auto [same_url, new_url] = urls.emplace(without_slashes(cluster.url), location);
     if (!new_url && !cluster.url.empty()) {
-      whole.refuse({place + ".url"}, fmt::format("{}.url: {} has it already", place, same_url->second));
+      validator.reject({location + ".url"},
+                       fmt::format("{}.url: duplicates the URL of {}", location, same_url->second));
     }
     if (cluster.name.empty() && settings.clusters.size() > 1) {
-      whole.refuse({place + ".name"},
-                   place + ": has no 'name'; of several clusters each needs one, for two may call themselves the same");
+      validator.reject({location + ".name"},
+                       location + ": 'name' is required when more than one cluster is configured");
     }
-    const auto [same_name, new_name] = names.emplace(cluster.name, place);
+    const auto [same_name, new_name] = names.emplace(cluster.name, location);
     if (!new_name && !cluster.name.empty()) {
-      whole.refuse({place + ".name"},
-                   fmt::format("{}.name: {} is called {} already", place, same_name->second, in_quotes(cluster.name)));
+      validator.reject({location + ".name"}, fmt::format("{}.name: {} already uses the name {}", location,
+                                                         same_name->second, in_quotes(cluster.name)));
     }
   }
 }
@@ -104,27 +107,25 @@ void check_clusters(const Settings& settings, Validator& whole) {
 }  // namespace
 
 Result<void> validate(const Settings& settings, const ValidationErrors& before) {
-  Validator whole(before);
+  Validator validator(before);
   std::vector<Error> values;
   for (const auto& key : keys()) key.check(settings, values);
-  for (const auto& mistake : values) whole.refuse(mistake);
-  check_pairs(settings.restore.auth, settings.restore.tls, "restore", whole);
-  check_clusters(settings, whole);
+  for (const auto& error : values) validator.reject(error);
+  check_credentials(settings.restore.auth, settings.restore.tls, "restore", validator);
+  check_clusters(settings, validator);
   if (settings.detect.disk_min_history > settings.detect.disk_window) {
-    whole.refuse(
-        {"detect.disk_min_history", "detect.disk_window"},
-        "detect.disk_min_history: is longer than 'detect.disk_window', of which nothing more is kept: no disk would "
-        "ever be watched for long enough");
+    validator.reject({"detect.disk_min_history", "detect.disk_window"},
+                     "detect.disk_min_history: must not exceed 'detect.disk_window'");
   }
-  const auto least =
-      settings.detect.disk_window / 20;  // 8 points of those that are kept, see detect/rules/disk/disks.h
-  if (settings.detect.disk_min_history < least) {
-    whole.refuse({"detect.disk_min_history", "detect.disk_window"},
-                 fmt::format("detect.disk_min_history: is less than a twentieth of 'detect.disk_window', of which too "
-                             "little is kept to tell a slope so soon; let it be {} at least, or that shorter",
-                             format_duration(least)));
+  // Disk history is downsampled. One twentieth of the window holds the 8 samples needed to estimate a growth rate.
+  const auto minimum = settings.detect.disk_window / 20;
+  if (settings.detect.disk_min_history < minimum) {
+    validator.reject({"detect.disk_min_history", "detect.disk_window"},
+                     fmt::format("detect.disk_min_history: must be at least {} (1/20 of 'detect.disk_window'); "
+                                 "increase it or shorten the window",
+                                 format_duration(minimum)));
   }
-  if (!whole.found().empty()) return whole.found().all();
+  if (!validator.found().empty()) return validator.found().all();
   return {};
 }
 

@@ -1,6 +1,5 @@
 #pragma once
-// Mistakes of a configuration are told all at once, whoever finds them: the reader of the file, --set, or the look at
-// the whole. So each of these goes on behind a mistake, and says nothing that only follows from an earlier one.
+// Collects configuration errors from the file, --set and validation, so that the user sees all of them in one run.
 
 #include <fmt/format.h>
 
@@ -15,29 +14,29 @@ namespace tidemark::settings {
 
 class ValidationErrors {
  public:
-  // `key`, as a person writes it ("clusters.0.url"): it, and what is in it, has no value to rely on because of this
-  // one.
-  void add(Error mistake, std::string key = {}) {
-    list_.push_back(std::move(mistake));
+  // Records an error. `key`, e.g. "clusters.0.url", marks that key and everything under it as invalid.
+  void add(Error error, std::string key = {}) {
+    list_.push_back(std::move(error));
     if (!key.empty()) keys_.push_back(std::move(key));
   }
 
-  // Whether there was one about `key`, about what it is in, or about what is in it.
+  // Returns true if an error was recorded for `key`, one of its parents or one of its children.
   bool affects(std::string_view key) const {
-    return std::any_of(keys_.begin(), keys_.end(),
-                       [key](const std::string& one) { return key == one || is_in(one, key) || is_in(key, one); });
+    return std::any_of(keys_.begin(), keys_.end(), [key](const std::string& invalid) {
+      return key == invalid || is_in(invalid, key) || is_in(key, invalid);
+    });
   }
 
   bool empty() const { return list_.empty(); }
 
-  // Of one mistake or more: a line each. Of very many, as of a file that is something else, the first ones.
+  // Combines the first 20 errors into one kConfig error with a line for each.
   Error all() const {
-    constexpr std::size_t kMost = 20;
+    constexpr std::size_t kMaxShown = 20;
     std::string text;
-    for (std::size_t i = 0; i < std::min(list_.size(), kMost); ++i) {
+    for (std::size_t i = 0; i < std::min(list_.size(), kMaxShown); ++i) {
       text += fmt::format("{}{}", i > 0 ? "\n" : "", list_[i].text());
     }
-    if (list_.size() > kMost) text += fmt::format("\nand {} more", list_.size() - kMost);
+    if (list_.size() > kMaxShown) text += fmt::format("\nand {} more", list_.size() - kMaxShown);
     return {Errc::kConfig, text};
   }
 

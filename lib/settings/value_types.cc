@@ -1,4 +1,3 @@
-// Reading and writing one value. Numbers are whole tokens: '5x' or '5 ' is refused, not read as 5.
 #include "settings/value_types.h"
 
 #include <array>
@@ -15,10 +14,10 @@ struct Unit {
   std::int64_t factor;
 };
 
-constexpr std::array<Unit, 5> kLengths{{{"d", 86400000}, {"h", 3600000}, {"m", 60000}, {"s", 1000}, {"ms", 1}}};
+constexpr std::array<Unit, 5> kDurationUnits{{{"d", 86400000}, {"h", 3600000}, {"m", 60000}, {"s", 1000}, {"ms", 1}}};
 constexpr std::array<Unit, 4> kSizes{{{"TiB", 1LL << 40}, {"GiB", 1LL << 30}, {"MiB", 1LL << 20}, {"KiB", 1LL << 10}}};
 
-// The parsers of base repeat the text as it is, so what cannot stand on one line does not reach them.
+// parse_duration() and parse_size() quote their input in errors, so long or multi-line text is rejected first.
 bool is_short_and_plain(std::string_view text) { return in_quotes(text) == fmt::format("'{}'", text); }
 
 template <class T>
@@ -27,40 +26,40 @@ bool read_number(std::string_view text, T& value) {
   return got.ec == std::errc{} && got.ptr == text.data() + text.size();
 }
 
-Error is_not(std::string_view text, const char* what) {
-  return {Errc::kConfig, fmt::format("{} is not a {}", in_quotes(text), what)};
+Error invalid_value(std::string_view text, const char* what) {
+  return {Errc::kConfig, fmt::format("{} is not a valid {}", in_quotes(text), what)};
 }
 
 }  // namespace
 
 Result<std::string> Text::parse(std::string_view text) const {
   std::string value(text);
-  if (auto good = check(value); !good) return good.error();
+  if (auto valid = check(value); !valid) return valid.error();
   return value;
 }
 
 Result<void> Text::check(const std::string& value) const {
   if (!value.empty()) return test(value);
-  if (required) return Error{Errc::kConfig, "missing"};
+  if (required) return Error{Errc::kConfig, "a value is required"};
   return {};
 }
 
 Result<bool> Flag::parse(std::string_view text) {
   if (text == "true") return true;
   if (text == "false") return false;
-  return Error{Errc::kConfig, fmt::format("{} is neither true nor false", in_quotes(text))};
+  return Error{Errc::kConfig, fmt::format("must be true or false, got {}", in_quotes(text))};
 }
 
-Result<Duration> LengthTraits::parse(std::string_view text) {
-  if (!is_short_and_plain(text)) return is_not(text, kWord);
+Result<Duration> DurationTraits::parse(std::string_view text) {
+  if (!is_short_and_plain(text)) return invalid_value(text, kTypeName);
   return parse_duration(text);
 }
 
-std::string LengthTraits::print(Duration value) {
+std::string DurationTraits::print(Duration value) {
   if (value.count() == 0) return "0s";
   std::string text;
   auto rest = value.count();
-  for (const auto& unit : kLengths) {
+  for (const auto& unit : kDurationUnits) {
     if (rest / unit.factor != 0) text += fmt::format("{}{}", rest / unit.factor, unit.name);
     rest %= unit.factor;
   }
@@ -68,7 +67,7 @@ std::string LengthTraits::print(Duration value) {
 }
 
 Result<std::int64_t> SizeTraits::parse(std::string_view text) {
-  if (!is_short_and_plain(text)) return is_not(text, kWord);
+  if (!is_short_and_plain(text)) return invalid_value(text, kTypeName);
   return parse_size(text);
 }
 
@@ -79,17 +78,17 @@ std::string SizeTraits::print(std::int64_t value) {
   return fmt::format("{}", value);
 }
 
-Result<int> WholeTraits::parse(std::string_view text) {
+Result<int> IntegerTraits::parse(std::string_view text) {
   int value = 0;
-  if (!read_number(text, value)) return is_not(text, kWord);
+  if (!read_number(text, value)) return invalid_value(text, kTypeName);
   return value;
 }
 
-std::string WholeTraits::print(int value) { return fmt::format("{}", value); }
+std::string IntegerTraits::print(int value) { return fmt::format("{}", value); }
 
 Result<double> RealTraits::parse(std::string_view text) {
   double value = 0;
-  if (!read_number(text, value)) return is_not(text, kWord);
+  if (!read_number(text, value)) return invalid_value(text, kTypeName);
   return value;
 }
 
@@ -97,7 +96,7 @@ std::string RealTraits::print(double value) { return fmt::format("{}", value); }
 
 Error not_one_of(std::string_view text, const std::vector<std::string>& words) {
   auto line = fmt::format("{} is not one of: {}", in_quotes(text), fmt::join(words, ", "));
-  if (text.empty()) line = fmt::format("missing; one of: {}", fmt::join(words, ", "));
+  if (text.empty()) line = fmt::format("a value is required; use one of: {}", fmt::join(words, ", "));
   if (const auto near = nearest(text, words)) line += fmt::format("; did you mean '{}'?", *near);
   return {Errc::kConfig, line};
 }

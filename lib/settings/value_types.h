@@ -1,6 +1,6 @@
 #pragma once
-// The kinds of value a key can have. Each one reads what a person wrote, refuses what is out of its range, and writes a
-// value back as a person would; keys.cc picks one a row. A kind has: parse, check, print and, for the manual, describe.
+// The value types of configuration keys. Each has parse() to read text, check() to validate a value, print() to format
+// it and describe() to name the type in the reference page.
 
 #include <fmt/format.h>
 
@@ -15,7 +15,7 @@
 
 namespace tidemark::settings {
 
-// A text that must pass `test`, unless it is empty and not `required`.
+// A string validated by `test`. An empty string is accepted unless the key is required.
 struct Text {
   using Test = Result<void> (*)(std::string_view);
   Test test;
@@ -24,18 +24,18 @@ struct Text {
   Result<std::string> parse(std::string_view text) const;
   Result<void> check(const std::string& value) const;
   static std::string print(const std::string& value) { return value; }
-  static std::string describe() { return "text"; }
+  static std::string describe() { return "string"; }
 };
 
-// true or false, and no other spelling.
+// A boolean. Only "true" and "false" are accepted.
 struct Flag {
   static Result<bool> parse(std::string_view text);
   static Result<void> check(bool) { return {}; }
   static std::string print(bool value) { return value ? "true" : "false"; }
-  static std::string describe() { return "true or false"; }
+  static std::string describe() { return "boolean"; }
 };
 
-// The four kinds with an order, by their traits: how to parse one, how to print one. Both bounds are allowed values.
+// A value in an inclusive range. `Traits` supplies parsing and formatting.
 template <class Traits>
 struct Ranged {
   using Value = typename Traits::Value;
@@ -45,54 +45,55 @@ struct Ranged {
   Result<Value> parse(std::string_view text) const {
     auto value = Traits::parse(text);
     if (!value) return value.error();
-    if (auto good = check(*value); !good) return good.error();
+    if (auto valid = check(*value); !valid) return valid.error();
     return value;
   }
   Result<void> check(Value value) const {
     if (value >= low && value <= high) return {};
-    return Error{Errc::kConfig, fmt::format("{} is out of range ({} to {})", print(value), print(low), print(high))};
+    return Error{Errc::kConfig,
+                 fmt::format("must be between {} and {}, got {}", print(low), print(high), print(value))};
   }
   static std::string print(Value value) { return Traits::print(value); }
-  std::string describe() const { return fmt::format("{} from {} to {}", Traits::kWord, print(low), print(high)); }
+  std::string describe() const { return fmt::format("{} from {} to {}", Traits::kTypeName, print(low), print(high)); }
 };
 
-struct LengthTraits {
+struct DurationTraits {
   using Value = Duration;
-  static constexpr const char* kWord = "length of time";
+  static constexpr const char* kTypeName = "duration";
   static Result<Duration> parse(std::string_view text);
-  static std::string print(Duration value);  // exact, as parse_duration reads it: "1m30s"
+  static std::string print(Duration value);  // Formats without rounding, e.g. "1m30s".
 };
 
 struct SizeTraits {
   using Value = std::int64_t;
-  static constexpr const char* kWord = "size";
+  static constexpr const char* kTypeName = "size";
   static Result<std::int64_t> parse(std::string_view text);
-  static std::string print(std::int64_t value);  // exact, as parse_size reads it: "8MiB"
+  static std::string print(std::int64_t value);  // Formats without rounding, e.g. "8MiB".
 };
 
-struct WholeTraits {
+struct IntegerTraits {
   using Value = int;
-  static constexpr const char* kWord = "whole number";
+  static constexpr const char* kTypeName = "integer";
   static Result<int> parse(std::string_view text);
   static std::string print(int value);
 };
 
 struct RealTraits {
   using Value = double;
-  static constexpr const char* kWord = "number";
+  static constexpr const char* kTypeName = "number";
   static Result<double> parse(std::string_view text);
   static std::string print(double value);
 };
 
-using Length = Ranged<LengthTraits>;
+using DurationRange = Ranged<DurationTraits>;
 using Size = Ranged<SizeTraits>;
-using IntegerRange = Ranged<WholeTraits>;
+using IntegerRange = Ranged<IntegerTraits>;
 using Real = Ranged<RealTraits>;
 
-// "'clustr' is not one of: cluster, sidecar", with the nearest word when there is one.
+// Returns an error that lists the allowed values and suggests the closest one.
 Error not_one_of(std::string_view text, const std::vector<std::string>& words);
 
-// One of a few words, each for a value: an enum, or the word itself.
+// An enumeration that maps each allowed word to a value.
 template <class T>
 struct Choice {
   std::vector<std::pair<std::string, T>> options;
@@ -125,7 +126,7 @@ struct Choice {
   std::string describe() const { return fmt::format("one of {}", fmt::join(words(), ", ")); }
 };
 
-// A choice of words kept as words.
+// Returns a required Choice whose values are the words themselves.
 Choice<std::string> one_of(const std::vector<std::string>& words);
 
 }  // namespace tidemark::settings

@@ -1,5 +1,4 @@
-// Walks the YAML tree beside the table of keys. yaml-cpp alone would take unknown and repeated keys and nulls in
-// silence, so each node is asked for: is this a key, is it there once, is it of the kind that belongs here.
+// Checks the YAML tree against the key table. yaml-cpp itself accepts unknown keys, duplicate keys and null values.
 #include "settings/yaml_reader.h"
 
 #include <fmt/format.h>
@@ -17,16 +16,16 @@
 namespace tidemark::settings {
 namespace {
 
-// Where the walk is: `path` as in the table, `index` with the numbers of the lists passed, `depth` of them.
-struct Place {
+// A position in the configuration: a key table path, its list indexes and the number of indexes in use.
+struct Location {
   std::string path;
   Index index{};
   std::size_t depth = 0;
 
-  std::string text() const { return path.empty() ? "the file" : spelled(path, index); }
-  Place member(const std::string& name) const { return {path.empty() ? name : path + "." + name, index, depth}; }
-  Place entry(std::size_t number) const {
-    Place inner{path + "[]", index, depth + 1};
+  std::string text() const { return path.empty() ? "the file" : display_path(path, index); }
+  Location member(const std::string& name) const { return {path.empty() ? name : path + "." + name, index, depth}; }
+  Location entry(std::size_t number) const {
+    Location inner{path + "[]", index, depth + 1};
     inner.index.at(depth) = number;
     return inner;
   }
@@ -35,17 +34,17 @@ struct Place {
 const char* kind_of(const YAML::Node& node) {
   if (node.IsMap()) return "a mapping";
   if (node.IsSequence()) return "a list";
-  return node.IsScalar() ? "a single value" : "nothing";
+  return node.IsScalar() ? "a single value" : "an empty value";
 }
 
-// Goes on behind a mistake.
+// Fills Settings from a YAML tree. Continues after an error so that all errors are reported together.
 class Reader {
  public:
-  Reader(const std::string& name, ValidationErrors& mistakes) : name_(name), mistakes_(mistakes) {}
+  Reader(const std::string& name, ValidationErrors& errors) : name_(name), errors_(errors) {}
 
   Result<Settings> read_document(const YAML::Node& top) {
-    if (!top.IsMap()) return error(top.Mark(), no_mapping(top, Place{}));
-    read_group(top, Place{});
+    if (!top.IsMap()) return error(top.Mark(), no_mapping(top, Location{}));
+    read_group(top, Location{});
     return std::move(settings_);
   }
 
@@ -55,93 +54,94 @@ class Reader {
   }
 
  private:
-  // `key`: what has no value to rely on because of it; empty: nothing.
-  void complain(const YAML::Mark& mark, const std::string& key, const std::string& text) {
-    ++complaints_;
-    mistakes_.add(error(mark, text), key);
+  // Records an error at `mark`. If `key` is not empty, later errors that depend on that key are suppressed.
+  void add_error(const YAML::Mark& mark, const std::string& key, const std::string& text) {
+    ++error_count_;
+    errors_.add(error(mark, text), key);
   }
 
-  // `mark` is where the key stands: a null value has no place of its own.
-  void read(const YAML::Node& node, const Place& place, const YAML::Mark& mark) {
-    if (const auto* key = find_key(place.path); key != nullptr) return read_value(node, place, *key, mark);
-    if (node.IsNull()) return;  // everything in it is commented out
-    if (children(place.path).front() == "[]") return read_list(node, place);
-    read_group(node, place);
+  // `mark` is the position of the key, used for errors about null values, which have no position.
+  void read(const YAML::Node& node, const Location& location, const YAML::Mark& mark) {
+    if (const auto* key = find_key(location.path); key != nullptr) return read_value(node, location, *key, mark);
+    if (node.IsNull()) return;  // An empty section keeps its defaults.
+    if (children(location.path).front() == "[]") return read_list(node, location);
+    read_group(node, location);
   }
 
-  void read_value(const YAML::Node& node, const Place& place, const Key& key, const YAML::Mark& mark) {
+  void read_value(const YAML::Node& node, const Location& location, const Key& key, const YAML::Mark& mark) {
     ++values_;
     if (node.IsNull())
-      return complain(mark, place.text(), place.text() + " has no value; write one or leave the key out");
+      return add_error(mark, location.text(), location.text() + " has no value; set one or remove the key");
     if (!node.IsScalar()) {
-      return complain(node.Mark(), place.text(),
-                      fmt::format("{} must be a single value ({}), not {}", place.text(), key.kind, kind_of(node)));
+      return add_error(node.Mark(), location.text(),
+                       fmt::format("{} must be a single value ({}), not {}", location.text(), key.kind, kind_of(node)));
     }
-    if (auto good = key.set(settings_, place.index, node.Scalar()); !good) {
-      complain(node.Mark(), place.text(), good.error().at(place.text()).text());
+    if (auto valid = key.set(settings_, location.index, node.Scalar()); !valid) {
+      add_error(node.Mark(), location.text(), valid.error().at(location.text()).text());
     }
   }
 
-  void read_list(const YAML::Node& node, const Place& place) {
+  void read_list(const YAML::Node& node, const Location& location) {
     if (!node.IsSequence()) {
-      return complain(node.Mark(), place.text(),
-                      fmt::format("{} must be a list (entries behind '- '), not {}", place.text(), kind_of(node)));
+      return add_error(
+          node.Mark(), location.text(),
+          fmt::format("{} must be a list (start each entry with '- '), not {}", location.text(), kind_of(node)));
     }
     std::size_t number = 0;
     for (const auto& entry : node) {
-      const auto inner = place.entry(number++);
+      const auto inner = location.entry(number++);
       const auto values = values_;
-      const auto complaints = complaints_;
+      const auto error_count = error_count_;
       read(entry, inner, entry.Mark());
       if (values_ > values) continue;
-      if (complaints_ == complaints) {
-        complain(entry.Mark(), inner.text(), inner.text() + " is empty; write something or leave it out");
+      if (error_count_ == error_count) {
+        add_error(entry.Mark(), inner.text(), inner.text() + " is empty; complete or remove the entry");
       }
-      return;  // no entry was made of it, and later ones have no place without it
+      return;  // Reading later entries would leave a gap in the list.
     }
   }
 
-  static std::string no_mapping(const YAML::Node& node, const Place& place) {
-    return fmt::format("{} must be a mapping of keys (such as '{}: ...'), not {}", place.text(),
-                       children(place.path).front(), kind_of(node));
+  static std::string no_mapping(const YAML::Node& node, const Location& location) {
+    return fmt::format("{} must be a mapping of keys (such as '{}: ...'), not {}", location.text(),
+                       children(location.path).front(), kind_of(node));
   }
 
-  void read_group(const YAML::Node& node, const Place& place) {
-    if (!node.IsMap()) return complain(node.Mark(), place.text(), no_mapping(node, place));
-    const auto names = children(place.path);
-    std::map<std::string, int> lines;  // of the keys seen
-    for (const auto& member : node) read_member(member.first, member.second, place, names, lines);
+  void read_group(const YAML::Node& node, const Location& location) {
+    if (!node.IsMap()) return add_error(node.Mark(), location.text(), no_mapping(node, location));
+    const auto names = children(location.path);
+    std::map<std::string, int> lines;  // Line number of each key, for reporting duplicates.
+    for (const auto& member : node) read_member(member.first, member.second, location, names, lines);
   }
 
-  void read_member(const YAML::Node& key, const YAML::Node& value, const Place& place,
+  void read_member(const YAML::Node& key, const YAML::Node& value, const Location& location,
                    const std::vector<std::string>& names, std::map<std::string, int>& lines) {
     if (!key.IsScalar())
-      return complain(key.Mark(), place.path.empty() ? "" : place.text(),
-                      "a key must be a word, not " + std::string(kind_of(key)));
+      return add_error(key.Mark(), location.path.empty() ? "" : location.text(),
+                       "a key must be a string, not " + std::string(kind_of(key)));
     const auto& name = key.Scalar();
     const bool known = name != "[]" && std::find(names.begin(), names.end(), name) != names.end();
-    // It may stand for any other one that seems to be missing there.
+    // An unknown key may be a misspelled required key, so suppress further errors for this section.
     if (!known) {
-      return complain(key.Mark(), place.path.empty() ? "" : place.text(),
-                      unknown_key(place.path, place.index, name).text());
+      return add_error(key.Mark(), location.path.empty() ? "" : location.text(),
+                       unknown_key(location.path, location.index, name).text());
     }
-    const auto inner = place.member(name);
+    const auto inner = location.member(name);
     const auto [first, is_new] = lines.emplace(name, key.Mark().line + 1);
     if (!is_new) {
-      return complain(key.Mark(), inner.text(),
-                      fmt::format("{} is given twice; first in line {}", inner.text(), first->second));
+      return add_error(key.Mark(), inner.text(),
+                       fmt::format("duplicate key {}; first defined on line {}", inner.text(), first->second));
     }
     read(value, inner, key.Mark());
   }
 
   std::string name_;
   Settings settings_;
-  std::size_t values_ = 0;  // seen so far
-  std::size_t complaints_ = 0;
-  ValidationErrors& mistakes_;
+  std::size_t values_ = 0;  // Number of values read so far.
+  std::size_t error_count_ = 0;
+  ValidationErrors& errors_;
 };
 
-// Notes where documents start and nothing else.
+// Records the start position of each YAML document.
 class DocumentStarts : public YAML::EventHandler {
  public:
   std::vector<YAML::Mark> marks;
@@ -157,7 +157,7 @@ class DocumentStarts : public YAML::EventHandler {
   void OnMapEnd() override {}
 };
 
-// The first two documents' starts. Not YAML::LoadAll: on a text that begins with ',' it never ends (0.7).
+// Returns the start of the first two YAML documents. LoadAll in yaml-cpp 0.7 loops forever on input starting with ','.
 std::vector<YAML::Mark> find_documents(const std::string& text) {
   std::istringstream stream(text);
   YAML::Parser parser(stream);
@@ -167,10 +167,10 @@ std::vector<YAML::Mark> find_documents(const std::string& text) {
   return starts.marks;
 }
 
-// What yaml-cpp says in front of a colon is its own; behind it comes text of the file, which may be a secret.
+// Removes the part of a yaml-cpp error after the colon, which quotes the file and may contain a secret.
 std::string without_quote(const std::string& message) { return message.substr(0, message.find(':')); }
 
-// Indenting with a tab is the usual reason why a file is not YAML, and yaml-cpp complains about something else.
+// Finds the first tab used as indentation. This mistake is common, and yaml-cpp's error for it is misleading.
 YAML::Mark find_tab(const std::string& text) {
   YAML::Mark mark;
   bool indenting = true;
@@ -185,24 +185,26 @@ YAML::Mark find_tab(const std::string& text) {
 
 }  // namespace
 
-Result<Settings> read_yaml(const std::string& text, const std::string& name, ValidationErrors& mistakes) {
-  Reader reader(name, mistakes);
+Result<Settings> read_yaml(const std::string& text, const std::string& name, ValidationErrors& errors) {
+  Reader reader(name, errors);
   try {
     const auto starts = find_documents(text);
-    if (starts.size() > 1) return reader.error(starts[1], "a second document begins; only one is read");
+    if (starts.size() > 1)
+      return reader.error(starts[1], "multiple YAML documents are not supported; remove the '---' separator");
     const auto document = YAML::Load(text);
     if (document.IsNull()) {
-      return reader.error(YAML::Mark::null_mark(), "says nothing; the least is  clusters: [{url: http://HOST:8080}]");
+      return reader.error(YAML::Mark::null_mark(),
+                          "the configuration is empty; start with clusters: [{url: http://HOST:8080}]");
     }
     return reader.read_document(document);
   } catch (const YAML::Exception& failure) {
     const auto tab = find_tab(text);
-    if (!tab.is_null()) return reader.error(tab, "not YAML: a tab; indent with spaces");
-    return reader.error(failure.mark, "not YAML: " + without_quote(failure.msg));
+    if (!tab.is_null()) return reader.error(tab, "invalid YAML: indent with spaces, not tabs");
+    return reader.error(failure.mark, "invalid YAML: " + without_quote(failure.msg));
   }
 }
 
-std::string find_place(const std::string& text, const std::string& key) {
+std::string find_location(const std::string& text, const std::string& key) {
   try {
     auto node = YAML::Load(text);
     auto mark = YAML::Mark::null_mark();

@@ -1,5 +1,5 @@
 #pragma once
-// YAML text to Settings, by the table of keys. For load.cc; yaml-cpp stays in the .cc.
+// Converts YAML text to Settings. Internal to the settings module.
 
 #include <string>
 
@@ -9,12 +9,11 @@
 
 namespace tidemark::settings {
 
-// One document, a mapping at the top. What in it is wrong goes to `mistakes`, what is no such document is the Error:
-// "NAME:LINE:COLUMN: what", lines and columns from 1.
-Result<Settings> read_yaml(const std::string& text, const std::string& name, ValidationErrors& mistakes);
+// Parses `text`. Returns kConfig if it is not a single YAML mapping, and adds errors about individual keys to `errors`.
+// Messages start with "NAME:LINE:COLUMN".
+Result<Settings> read_yaml(const std::string& text, const std::string& name, ValidationErrors& errors);
 
-// ":LINE:COLUMN" of a key such as "silences.0.reason", or of the innermost thing around it that is there; empty where
-// there is none.
-std::string find_place(const std::string& text, const std::string& key);
+// Returns ":LINE:COLUMN" for a key such as "silences.0.reason" or its nearest existing parent, or "" if there is none.
+std::string find_location(const std::string& text, const std::string& key);
 
 }  // namespace tidemark::settings

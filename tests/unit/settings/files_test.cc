@@ -1,5 +1,4 @@
-// Each tests/data/settings/bad-X.yml holds one mistake, and bad-X.expect the line that must be said about it (without
-// the folder). To add a rule: the two files. And what ships in config/ must load.
+// Each tests/data/settings/bad-X.yml is an invalid configuration, and bad-X.expect holds its expected error message.
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
@@ -47,19 +46,19 @@ settings::Settings load_config(const char* name) {
 
 }  // namespace
 
-TEST_CASE("a mistake in a file gets the line that helps") {
+TEST_CASE("invalid files produce the expected error messages") {
   REQUIRE(bad_files().size() > 50);
   for (const auto& path : bad_files()) {
     auto expect = path;
     const auto wanted = read(expect.replace_extension(".expect"));
-    CHECK(path.filename().string() + " -> " + without_folder(testing::complaint(path.string()), path) + "\n" ==
+    CHECK(path.filename().string() + " -> " + without_folder(testing::error_text(path.string()), path) + "\n" ==
           path.filename().string() + " -> " + wanted);
   }
 }
 
-TEST_CASE("no complaint repeats a secret") {
+TEST_CASE("error messages never contain secrets") {
   for (const auto& path : bad_files()) {
-    const auto text = testing::complaint(path.string());
+    const auto text = testing::error_text(path.string());
     for (const auto* secret : {"eyJ", "c2VjcmV0", "hunter2"}) {
       INFO(text);
       CHECK(text.find(secret) == std::string::npos);
@@ -67,13 +66,13 @@ TEST_CASE("no complaint repeats a secret") {
   }
 }
 
-TEST_CASE("config/minimal.yml is enough") {
+TEST_CASE("config/minimal.yml is valid and uses the defaults") {
   const auto minimal = load_config("minimal.yml");
   CHECK(settings::validate(minimal).has_value());
   REQUIRE(minimal.clusters.size() == 1);
   CHECK(minimal.clusters[0].url == "http://localhost:8080");
   for (const auto& key : settings::keys()) {
-    if (key.path != "clusters[].url") CHECK(key.get(minimal, {}) == key.fallback);
+    if (key.path != "clusters[].url") CHECK(key.get(minimal, {}) == key.default_value);
   }
 }
 
@@ -86,7 +85,7 @@ TEST_CASE("config/example.yml names every key and keeps the defaults") {
     auto name = key.path.substr(key.path.rfind('.') + 1);
     if (name.size() > 2 && name.substr(name.size() - 2) == "[]") name.resize(name.size() - 2);
     CHECK(text.find(name + ":") != std::string::npos);
-    if (!key.fallback.empty()) CHECK(key.get(example, {}) == key.fallback);
+    if (!key.default_value.empty()) CHECK(key.get(example, {}) == key.default_value);
   }
 }
 

@@ -1,14 +1,12 @@
-// The table of keys against itself, the structs and the manual.
 #include "settings/keys.h"
 
 #include <fmt/format.h>
 
-#include <fstream>
 #include <set>
-#include <sstream>
 
 #include "settings/load.h"
 #include "support/catch.h"
+#include "support/generated_file.h"
 
 namespace keys_test {
 
@@ -17,20 +15,20 @@ using namespace tidemark::settings;
 
 namespace {
 
-// The line that docs/configuration.md must hold for `key`.
-std::string manual_line(const Key& key) {
+// Returns the table row for `key` in the configuration reference.
+std::string reference_row(const Key& key) {
   const bool is_entry = key.path.back() == ']';
-  std::string fallback = key.required && !is_entry ? "required" : "none";
-  if (!key.fallback.empty()) fallback = "`" + key.fallback + "`";
-  return fmt::format("| `{}` | {} | {} | {} |", key.path, fallback, key.kind, key.help);
+  std::string default_value = key.required && !is_entry ? "required" : "none";
+  if (!key.default_value.empty()) default_value = "`" + key.default_value + "`";
+  return fmt::format("| `{}` | {} | {} | {} |", key.path, default_value, key.kind, key.help);
 }
 
-// A value that the key takes and that is not its default.
+// Returns a valid value for `key` that differs from its default.
 std::string other_value(const Key& key) {
   for (const auto* text : {"17s", "3d", "17MiB", "17", "0.5", "true", "false", "gzip", "debug", "batch_job",
                            "http://x:1", "[::1]:1", "/x", "sidecar", "2026-12-31"}) {
     Settings settings;
-    if (text != key.fallback && key.set(settings, {}, text)) return text;
+    if (text != key.default_value && key.set(settings, {}, text)) return text;
   }
   return {};
 }
@@ -45,7 +43,7 @@ TEST_CASE("every key can be set, is read back and changes nothing else") {
     REQUIRE(key.set(changed, {}, value).has_value());
     CHECK(key.get(changed, {}) == value);
     for (const auto& other : keys()) {
-      if (other.path != key.path) CHECK(other.get(changed, {}) == other.fallback);
+      if (other.path != key.path) CHECK(other.get(changed, {}) == other.default_value);
     }
   }
 }
@@ -54,8 +52,8 @@ TEST_CASE("every default is within its own range and can be written in a file") 
   for (const auto& key : keys()) {
     INFO(key.path);
     Settings settings;
-    if (!key.fallback.empty()) CHECK(key.set(settings, {}, key.fallback).has_value());
-    CHECK(key.required == (key.fallback.empty() && !key.set(settings, {}, "")));
+    if (!key.default_value.empty()) CHECK(key.set(settings, {}, key.default_value).has_value());
+    CHECK(key.required == (key.default_value.empty() && !key.set(settings, {}, "")));
   }
 }
 
@@ -71,18 +69,24 @@ TEST_CASE("paths are unique and no key is also a group") {
   CHECK(children("poll.inter").empty());
 }
 
-TEST_CASE("docs/configuration.md has a line for every key, and none for others") {
-  std::ifstream in(TIDEMARK_SOURCE_DIR "/docs/configuration.md");
-  std::set<std::string> lines;
-  for (std::string line; std::getline(in, line);) {
-    if (line.rfind("| `", 0) == 0) lines.insert(line);
+TEST_CASE("docs/reference/configuration.md matches the key table") {
+  std::string page = R"(# Configuration reference
+
+<!-- Generated from lib/settings/keys.cc. Update with: TIDEMARK_UPDATE_DOCS=1 tests/run.sh unit -->
+
+See the [configuration guide](../configuration.md) for common setups.
+
+- `[]` marks a list. With `--set`, use an index instead: `--set clusters.0.name=prod`.
+- Durations need a unit: `500ms`, `90s`, `30m`, `6h`, `8d`, `2w`, or a combination such as `1d12h`.
+- Sizes are in bytes or powers of 1024: `512KiB`, `8MiB`, `1GiB`.
+)";
+  for (const auto& section : children("")) {
+    page += fmt::format("\n## {}\n\n| Key | Default | Type | Description |\n|---|---|---|---|\n", section);
+    for (const auto& key : keys()) {
+      if (key.path.substr(0, key.path.find_first_of(".[")) == section) page += reference_row(key) + "\n";
+    }
   }
-  for (const auto& key : keys()) {
-    const auto wanted = manual_line(key);
-    INFO("docs/configuration.md lacks:\n" << wanted);
-    CHECK(lines.erase(wanted) == 1);
-  }
-  for (const auto& line : lines) CHECK(line == "a key that exists");
+  testing::check_generated_file("docs/reference/configuration.md", page);
 }
 
 }  // namespace keys_test

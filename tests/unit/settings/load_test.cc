@@ -1,4 +1,3 @@
-// Loading: values reach their structs, and files that are no configuration at all are told apart.
 #include "settings/load.h"
 
 #include <sys/stat.h>
@@ -23,7 +22,7 @@ namespace fs = std::filesystem;
 
 namespace {
 
-// A folder that goes away with the test.
+// A temporary directory that is removed by the destructor.
 class Folder {
  public:
   Folder() : path_(fs::temp_directory_path() / ("tidemark-settings-" + std::to_string(::getpid()))) {
@@ -49,14 +48,14 @@ Error failure(const std::string& path) {
   return loaded.error();
 }
 
-std::string complaint(std::string_view text) {
+std::string error_text(std::string_view text) {
   const auto loaded = load_text(text, "x.yml");
   return loaded ? "nothing" : loaded.error().text();
 }
 
 }  // namespace
 
-TEST_CASE("values reach their structs") {
+TEST_CASE("YAML values are stored in Settings") {
   const auto loaded = load_text(R"(
 listen: "[::]:0"
 clusters:
@@ -119,65 +118,68 @@ TEST_CASE("anchors and aliases work") {
   CHECK(loaded->clusters.at(1).tls.ca_file == "x");
 }
 
-TEST_CASE("several clusters are told apart by their names, and none is listed twice") {
-  const auto said = [](std::string_view clusters) {
+TEST_CASE("multiple clusters need unique names and URLs") {
+  const auto message = [](std::string_view clusters) {
     const auto valid = validate(load_text("clusters: " + std::string(clusters), "x").value());
     return valid.has_value() ? "nothing" : valid.error().text();
   };
-  CHECK(said("[{url: http://a}]") == "nothing");
-  CHECK(said("[{url: http://a, name: a}, {url: http://b, name: b}]") == "nothing");
-  CHECK(said("[{url: http://a, name: a}, {url: http://b}]") ==
-        "clusters.1: has no 'name'; of several clusters each needs one, for two may call themselves the same");
-  CHECK(said("[{url: http://a, name: a}, {url: http://b, name: a}]") ==
-        "clusters.1.name: clusters.0 is called 'a' already");
-  CHECK(said("[{url: http://a, name: a}, {url: http://a/, name: b}]") == "clusters.1.url: clusters.0 has it already");
+  CHECK(message("[{url: http://a}]") == "nothing");
+  CHECK(message("[{url: http://a, name: a}, {url: http://b, name: b}]") == "nothing");
+  CHECK(message("[{url: http://a, name: a}, {url: http://b}]") ==
+        "clusters.1: 'name' is required when more than one cluster is configured");
+  CHECK(message("[{url: http://a, name: a}, {url: http://b, name: a}]") ==
+        "clusters.1.name: clusters.0 already uses the name 'a'");
+  CHECK(message("[{url: http://a, name: a}, {url: http://a/, name: b}]") ==
+        "clusters.1.url: duplicates the URL of clusters.0");
 }
 
-TEST_CASE("what is no configuration is said in one line") {
+TEST_CASE("unusable files produce a one-line error") {
   const Folder folder;
   const auto missing = folder.path() + "/none.yml";
-  CHECK(failure(missing).text() == missing + ": cannot be read: No such file or directory");
+  CHECK(failure(missing).text() == missing + ": cannot read the configuration file: No such file or directory");
   CHECK(failure(missing).code() == Errc::kIo);
   const auto incomplete = folder.path() + "/incomplete.yml";
-  std::ofstream(incomplete)
-      << "clusters: [{url: http://h:8080}]\nexceptions:\n- {pattern: a, reason: b}\n- pattern: c\n";
+  std::ofstream(incomplete) << "clusters: [{url: http://h:8080}]\nsilences:\n- {pattern: a, reason: b}\n- pattern: c\n";
   const auto valid = validate(*load_file(incomplete));
   REQUIRE_FALSE(valid.has_value());
-  CHECK(with_locations(valid.error(), incomplete).text() == incomplete + ":4:3: silences.1.reason: missing");
+  CHECK(with_locations(valid.error(), incomplete).text() ==
+        incomplete + ":4:3: silences.1.reason: a value is required");
   CHECK(with_locations({Errc::kConfig, "no key: at all"}, incomplete).text() == incomplete + ": no key: at all");
   CHECK(with_locations({Errc::kConfig, "a.0: b"}, missing).text() == missing + ": a.0: b");
-  CHECK(failure(folder.path()).text() == folder.path() + ": is a directory; give the file in it");
+  CHECK(failure(folder.path()).text() == folder.path() + ": is a directory; pass a YAML file to --config");
   const auto empty = folder.write("empty.yml", "");
-  CHECK(failure(empty).text() == empty + ": says nothing; the least is  clusters: [{url: http://HOST:8080}]");
+  CHECK(failure(empty).text() ==
+        empty + ": the configuration is empty; start with clusters: [{url: http://HOST:8080}]");
   CHECK(failure(empty).code() == Errc::kConfig);
   const auto binary = folder.write("binary", std::string("\x7f"
                                                          "ELF\x02\x01\x01\0\0",
                                                          9));
-  CHECK(failure(binary).text() == binary + ": not a text file; a configuration is YAML");
+  CHECK(failure(binary).text() == binary + ": contains binary data; pass a YAML file to --config");
   const auto large = folder.write("large.yml", std::string(10 << 20, '#'));
-  CHECK(failure(large).text() == large + ": larger than 1 MiB, which no configuration is; is it the right file?");
+  CHECK(failure(large).text() == large + ": configuration file exceeds 1 MiB; check the --config path");
   const auto secret = folder.write("secret.yml", "clusters: []");
   ::chmod(secret.c_str(), 0);
-  if (::geteuid() != 0) CHECK(failure(secret).text() == secret + ": cannot be read: Permission denied");
+  if (::geteuid() != 0)
+    CHECK(failure(secret).text() == secret + ": cannot read the configuration file: Permission denied");
 }
 
-TEST_CASE("hostile YAML ends in one line, soon") {
+TEST_CASE("pathological YAML produces a short one-line error") {
   for (const auto& text :
        {std::string(500000, '['), std::string(500000, '{'), "clusters: &a [*a]\n" + std::string(9, '#'),
         std::string(100000, '-'), "a: " + std::string(500000, '!'), std::string(100000, '\t'), std::string("? ? ? ? ?"),
         std::string(",a"), std::string(","), std::string("<<: {listen: a}"), std::string("\xff\xfe\xff"),
         "listen: '" + std::string(900000, 'x') + "'", "k: " + std::string(20000, '&')}) {
-    const auto said = complaint(text);
-    CHECK(said != "nothing");
-    CHECK(said.size() < 400);
-    CHECK(said.find('\n') == std::string::npos);
+    const auto message = error_text(text);
+    CHECK(message != "nothing");
+    CHECK(message.size() < 400);
+    CHECK(message.find('\n') == std::string::npos);
   }
 }
 
-TEST_CASE("YAML's own forms of a key and a value are accepted") {
-  CHECK(complaint("{\"listen\": !!str 'a:1', ? clusters : []}") == "nothing");
-  CHECK(complaint("%YAML 1.2\n---\nlisten: a:1\n...\n") == "nothing");
-  CHECK(complaint("\xef\xbb\xbflisten: a:1\r\npoll:\r\n  interval: 1m\r\n") == "nothing");
+TEST_CASE("YAML tags, directives, byte order marks and CRLF are accepted") {
+  CHECK(error_text("{\"listen\": !!str 'a:1', ? clusters : []}") == "nothing");
+  CHECK(error_text("%YAML 1.2\n---\nlisten: a:1\n...\n") == "nothing");
+  CHECK(error_text("\xef\xbb\xbflisten: a:1\r\npoll:\r\n  interval: 1m\r\n") == "nothing");
 }
 
 namespace {
@@ -191,7 +193,7 @@ std::vector<std::string> lines_of(const Error& error) {
 
 }  // namespace
 
-TEST_CASE("all mistakes of a file are told at once, each with its place") {
+TEST_CASE("all errors in a file are reported with their locations") {
   const auto loaded = load_text(
       "clusters:\n"
       "  - {url: 'ftp://a', nmae: a}\n"
@@ -208,10 +210,10 @@ TEST_CASE("all mistakes of a file are told at once, each with its place") {
   CHECK(lines[1].starts_with("t.yaml:2:22: unknown key 'clusters.0.nmae'"));
   CHECK(lines[2].starts_with("t.yaml:5:13: poll.interval: "));
   CHECK(lines[3].starts_with("t.yaml:6:9: detect must be a mapping"));
-  CHECK(lines[4].starts_with("t.yaml:7:1: poll is given twice; first in line 4"));
+  CHECK(lines[4].starts_with("t.yaml:7:1: duplicate key poll; first defined on line 4"));
 }
 
-TEST_CASE("what only the whole can get wrong is told at once, too") {
+TEST_CASE("all violated constraints between keys are reported together") {
   const Folder folder;
   const auto path = folder.write("whole.yaml",
                                  "clusters:\n"
@@ -225,28 +227,28 @@ TEST_CASE("what only the whole can get wrong is told at once, too") {
   REQUIRE(checked.has_error());
   const auto lines = lines_of(with_locations(checked.error(), path));
   REQUIRE(lines.size() == 5);
-  CHECK(lines[0].starts_with(path + ":4:25: restore.auth.basic: needs both"));
+  CHECK(lines[0].starts_with(path + ":4:25: restore.auth.basic: requires both"));
   CHECK(lines[1].starts_with(path + ":3:33: clusters.1.tls: a client certificate"));
-  CHECK(lines[2].starts_with(path + ":3:11: clusters.1.url: clusters.0 has it already"));
-  CHECK(lines[3].starts_with(path + ":3:5: clusters.1: has no 'name'"));
-  CHECK(lines[4].starts_with(path + ":5:28: detect.disk_min_history: is longer than"));
+  CHECK(lines[2].starts_with(path + ":3:11: clusters.1.url: duplicates the URL of clusters.0"));
+  CHECK(lines[3].starts_with(path + ":3:5: clusters.1: 'name' is required"));
+  CHECK(lines[4].starts_with(path + ":5:28: detect.disk_min_history: must not exceed"));
 }
 
-// With 30 days to look back on and the default of 3 days, a new leak was never forecast.
-TEST_CASE("a disk's history that is too short beside its window is refused") {
-  const auto complaint = [](const std::string& detect) {
+// If disk_min_history is too short for the window, it holds too few samples to produce a forecast.
+TEST_CASE("disk_min_history must be at least 1/20 of disk_window") {
+  const auto error_text = [](const std::string& detect) {
     const auto loaded = load_text("clusters: [{url: 'http://a:8080'}]\ndetect: {" + detect + "}\n", "t.yaml");
     REQUIRE(loaded.has_value());
     const auto checked = validate(*loaded);
     return checked.has_error() ? checked.error().text() : "";
   };
-  CHECK(complaint("disk_window: 60d").empty());
-  CHECK(complaint("disk_min_history: 17h").empty());
-  CHECK(complaint("disk_window: 90d").find("let it be 4d 12h at least") != std::string::npos);
-  CHECK(complaint("disk_min_history: 1h").find("let it be 16h 48m at least") != std::string::npos);
+  CHECK(error_text("disk_window: 60d").empty());
+  CHECK(error_text("disk_min_history: 17h").empty());
+  CHECK(error_text("disk_window: 90d").find("must be at least 4d 12h") != std::string::npos);
+  CHECK(error_text("disk_min_history: 1h").find("must be at least 16h 48m") != std::string::npos);
 }
 
-TEST_CASE("what a value alone and what the whole gets wrong are told at once, and nothing that only follows") {
+TEST_CASE("errors caused by an earlier error are suppressed") {
   const Folder folder;
   const auto path = folder.write("both.yaml",
                                  "clusters:\n"
@@ -254,18 +256,18 @@ TEST_CASE("what a value alone and what the whole gets wrong are told at once, an
                                  "  - {url: 'ftp://b', name: b, shards: many, shard: 7, auth: {basic: {user: me}}}\n"
                                  "  - {url: 'http://c:8080', nmae: c, mode: sidecar, shards: 2}\n"
                                  "detect: {disk_min_history: 20d, disk_window: soon}\n");
-  const auto lines = lines_of({Errc::kConfig, testing::complaint(path)});
+  const auto lines = lines_of({Errc::kConfig, testing::error_text(path)});
   REQUIRE(lines.size() == 7);
   CHECK(lines[0].starts_with(path + ":3:11: clusters.1.url: "));
   CHECK(lines[1].starts_with(path + ":3:39: clusters.1.shards: "));
   CHECK(lines[2].starts_with(path + ":4:28: unknown key 'clusters.2.nmae'"));
   CHECK(lines[3].starts_with(path + ":5:46: detect.disk_window: "));
-  CHECK(lines[4].starts_with("clusters.0.shard: 7 of 3 shards there is none"));
-  CHECK(lines[5].starts_with("clusters.0: has no 'name'"));
-  CHECK(lines[6].starts_with("clusters.1.auth.basic: needs both"));
+  CHECK(lines[4].starts_with("clusters.0.shard: must be between 0 and 2, got 7"));
+  CHECK(lines[5].starts_with("clusters.0: 'name' is required"));
+  CHECK(lines[6].starts_with("clusters.1.auth.basic: requires both"));
 }
 
-TEST_CASE("of a file that is something else the first mistakes do") {
+TEST_CASE("at most 20 errors are shown") {
   std::string text;
   for (int i = 0; i < 50; ++i) text += "key" + std::to_string(i) + ": 1\n";
   const auto loaded = load_text(text, "t.yaml");

@@ -1,4 +1,3 @@
-// --set: the same keys and checks as in a file, lists by number.
 #include "settings/load.h"
 #include "support/catch.h"
 
@@ -9,7 +8,7 @@ using namespace tidemark::settings;
 
 namespace {
 
-std::string complaint(std::string_view assignment) {
+std::string error_text(std::string_view assignment) {
   Settings settings;
   settings.clusters.emplace_back().url = "http://broker:8080";
   const auto set = apply_set(settings, assignment);
@@ -40,7 +39,7 @@ TEST_CASE("--set changes one value") {
   CHECK(validate(settings).has_value());
 }
 
-TEST_CASE("an empty value takes an optional text back") {
+TEST_CASE("an empty value clears an optional string") {
   Settings settings;
   REQUIRE(apply_set(settings, "clusters.0.auth.token_file=/run/token").has_value());
   REQUIRE(apply_set(settings, "clusters.0.auth.token_file=").has_value());
@@ -48,34 +47,33 @@ TEST_CASE("an empty value takes an optional text back") {
   CHECK(apply_set(settings, "clusters.0.url=").has_error());
 }
 
-TEST_CASE("--set refuses what a file may not say") {
-  CHECK(complaint("detect.abandoned_aftr=8d") ==
+TEST_CASE("--set rejects invalid keys and values") {
+  CHECK(error_text("detect.abandoned_aftr=8d") ==
         "--set: unknown key 'detect.abandoned_aftr'; did you mean 'abandoned_after'?");
-  CHECK(complaint("poll.interval=soon") ==
-        "--set: poll.interval: 'soon' is not a length of time; write e.g. 90s, 30m, 6h, 8d");
-  CHECK(complaint("clusters.url=http://a") == "--set: clusters is a list; write e.g. clusters.0 for its first entry");
-  CHECK(complaint("clusters.2.url=http://a") ==
-        "--set: clusters.2.url: entries of a list are numbered from 0 without gaps");
-  CHECK(complaint("clusters.1.url=a") ==
-        "--set: clusters.1.url: 'a' is not a URL; write e.g. http://HOST:8080 or https://HOST:8443");
-  CHECK(complaint("clusters.99999999999.url=http://a") ==
-        "--set: clusters is a list; write e.g. clusters.0 for its first entry");
-  CHECK(complaint("poll=1m") == "--set: poll is not a single value; set one of its keys, e.g. poll.interval=...");
-  CHECK(complaint("clusters=a") == "--set: clusters is not a single value; set one of its keys, e.g. clusters.0=...");
-  CHECK(complaint("listen.port=1") == "--set: listen is a single value, nothing is below it");
-  CHECK(complaint("clusters.[].url=a") == "--set: clusters is a list; write e.g. clusters.0 for its first entry");
-  CHECK(complaint("=1").find("--set: unknown key ''; known here: ") == 0);
-  CHECK(complaint("poll..interval=1m").find("--set: unknown key 'poll.'; known here: ") == 0);
+  CHECK(error_text("poll.interval=soon") ==
+        "--set: poll.interval: 'soon' is not a valid duration; use a number and a unit, e.g. 90s, 30m, 6h or 8d");
+  CHECK(error_text("clusters.url=http://a") == "--set: clusters is a list; add an index, e.g. clusters.0");
+  CHECK(error_text("clusters.2.url=http://a") ==
+        "--set: clusters.2.url: list indexes must start at 0 and have no gaps");
+  CHECK(error_text("clusters.1.url=a") ==
+        "--set: clusters.1.url: 'a' must start with http:// or https://, e.g. http://HOST:8080");
+  CHECK(error_text("clusters.99999999999.url=http://a") == "--set: clusters is a list; add an index, e.g. clusters.0");
+  CHECK(error_text("poll=1m") == "--set: poll is not a single value; set one of its keys, e.g. poll.interval=...");
+  CHECK(error_text("clusters=a") == "--set: clusters is not a single value; set one of its keys, e.g. clusters.0=...");
+  CHECK(error_text("listen.port=1") == "--set: listen has no nested keys");
+  CHECK(error_text("clusters.[].url=a") == "--set: clusters is a list; add an index, e.g. clusters.0");
+  CHECK(error_text("=1").find("--set: unknown key ''; valid keys: ") == 0);
+  CHECK(error_text("poll..interval=1m").find("--set: unknown key 'poll.'; valid keys: ") == 0);
 }
 
-TEST_CASE("--set does not repeat a secret") {
-  CHECK(complaint("clusters.0.auth.token=eyJsecret") ==
-        "--set: unknown key 'clusters.0.auth.token'; a secret must not stand here: put it into a file and name that in "
-        "'auth.token_file'");
-  CHECK(complaint("clusters.0.auth.token_file:eyJsecret") ==
-        "--set: 'clusters.0.auth.token_file' has no '='; write KEY=VALUE, e.g. poll.interval=30s");
-  CHECK(complaint("clusters.0.auth.token_file=eyJsecret").find("eyJ") == std::string::npos);
-  CHECK(complaint("clusters.0.auth.eyJsecret=1").find("eyJ") == std::string::npos);
+TEST_CASE("--set errors never contain secrets") {
+  CHECK(error_text("clusters.0.auth.token=eyJsecret") ==
+        "--set: unknown key 'clusters.0.auth.token'; store the secret in a file and set "
+        "'auth.token_file' to its path");
+  CHECK(error_text("clusters.0.auth.token_file:eyJsecret") ==
+        "--set: missing '=' after 'clusters.0.auth.token_file'; use KEY=VALUE, e.g. poll.interval=30s");
+  CHECK(error_text("clusters.0.auth.token_file=eyJsecret").find("eyJ") == std::string::npos);
+  CHECK(error_text("clusters.0.auth.eyJsecret=1").find("eyJ") == std::string::npos);
 }
 
 }  // namespace set_test

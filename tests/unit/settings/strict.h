@@ -1,5 +1,5 @@
 #pragma once
-// Loading as the daemon does it: any mistake is an Error, and all of them are in it.
+// Test helpers that load a configuration and combine all validation errors into one Error.
 
 #include <string>
 #include <string_view>
@@ -9,30 +9,30 @@
 namespace tidemark::testing {
 
 inline Result<settings::Settings> strict(const Result<settings::Settings>& loaded,
-                                         const settings::ValidationErrors& mistakes) {
-  if (loaded && !mistakes.empty()) return mistakes.all();
+                                         const settings::ValidationErrors& errors) {
+  if (loaded && !errors.empty()) return errors.all();
   return loaded;
 }
 
 inline Result<settings::Settings> load_text(std::string_view text, const std::string& name) {
-  settings::ValidationErrors mistakes;
-  const auto loaded = settings::load_text(text, name, mistakes);
-  return strict(loaded, mistakes);
+  settings::ValidationErrors errors;
+  const auto loaded = settings::load_text(text, name, errors);
+  return strict(loaded, errors);
 }
 
 inline Result<settings::Settings> load_file(const std::string& path) {
-  settings::ValidationErrors mistakes;
-  const auto loaded = settings::load_file(path, mistakes);
-  return strict(loaded, mistakes);
+  settings::ValidationErrors errors;
+  const auto loaded = settings::load_file(path, errors);
+  return strict(loaded, errors);
 }
 
-// What is said of a whole file; "nothing" of a good one.
-inline std::string complaint(const std::string& path) {
-  settings::ValidationErrors mistakes;
-  const auto loaded = settings::load_file(path, mistakes);
+// Loads and validates a file. Returns the error text, or "nothing" if the file is valid.
+inline std::string error_text(const std::string& path) {
+  settings::ValidationErrors errors;
+  const auto loaded = settings::load_file(path, errors);
   if (!loaded) return loaded.error().text();
-  if (auto valid = settings::validate(*loaded, mistakes); !valid) mistakes.add(valid.error());
-  return mistakes.empty() ? "nothing" : mistakes.all().text();
+  if (auto valid = settings::validate(*loaded, errors); !valid) errors.add(valid.error());
+  return errors.empty() ? "nothing" : errors.all().text();
 }
 
 }  // namespace tidemark::testing

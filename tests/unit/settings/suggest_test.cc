@@ -1,4 +1,3 @@
-// What counts as a slip of the hand, and what fits on one line.
 #include "settings/suggest.h"
 
 #include "support/catch.h"
@@ -7,7 +6,7 @@ namespace suggest_test {
 
 using namespace tidemark::settings;
 
-TEST_CASE("the nearest word is offered when it is near") {
+TEST_CASE("nearest suggests a word only for a likely typo or prefix") {
   const std::vector<std::string> words{"interval", "topology_interval", "url", "tls"};
   CHECK(nearest("intervall", words) == "interval");
   CHECK(nearest("intevral", words) == "interval");
