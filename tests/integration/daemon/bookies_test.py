@@ -79,7 +79,7 @@ class Bookies(unittest.TestCase):
             daemon.wait_total(3, "tidemark_decode_errors_total", endpoint="bookie_metrics", reason="too_large")
             said = self.warnings(daemon)
             self.assertEqual(len(said), 1, said)
-            for words in (f"GET {self.bookie.url}/metrics: the body is larger than the cap of 65536 bytes", "poll.max_response_bytes",
+            for words in (f"GET {self.bookie.url}/metrics: response body exceeds the limit of 65536 bytes", "poll.max_response_bytes",
                           "clusters[].bookies.metrics_port"):
                 self.assertIn(words, said[0])
 

@@ -17,7 +17,7 @@ class Scan(WithBroker):
         self.assertEqual(ran.code, 4, ran)
         self.assertEqual(len(ran.json()["cursors"]), 40)
         self.assertLess(len(self.broker.asked(".*/(stats|internalStats)")), 40)
-        self.assertIn("closed the connection without an answer", ran.err)
+        self.assertIn("closed the connection without responding", ran.err)
 
 
 class Serve(WithBroker):

@@ -207,9 +207,9 @@ class Shards(Parts):
     def test_missing_or_invalid_shard_index(self):
         ran = run("scan", "http://127.0.0.1:1", "--set", "clusters.0.shards=3", "--set", "clusters.0.shard=3")
         self.assertEqual(ran.code, 2, ran)
-        self.assertIn("clusters.0.shard: 3 of 3 shards there is none", ran.err)
+        self.assertIn("clusters.0.shard: must be between 0 and 2, got 3", ran.err)
         ran = run("scan", "http://127.0.0.1:1", "--set", "clusters.0.shards=3", "--set", "clusters.0.mode=sidecar")
-        self.assertIn("clusters.0.shards: only 'mode: cluster' is split", ran.err)
+        self.assertIn("clusters.0.shards: sharding requires 'mode: cluster'", ran.err)
         for host, why in (("laptop", "does not end in '-' and a number"), ("tidemark-3", "has the number of none")):
             with unittest.mock.patch.dict(os.environ, HOSTNAME=host):
                 ran = run("scan", "http://127.0.0.1:1", "--set", "clusters.0.shards=3")
@@ -223,13 +223,13 @@ class Shards(Parts):
             ran = run("serve", "--config", path, "--set", "detect.stuck_aftr=1h")
             self.assertEqual(ran.code, 2, ran)
             lines = ran.err.splitlines()
-            wanted = ["tidemark.yml:1:18: poll.interval: ", "--set: unknown key 'detect.stuck_aftr'", "tidemark.yml:4:49: clusters.1.shard: 3 of 3 shards",
-                      "tidemark.yml:4:3: clusters.1: has no 'name'", "tidemark.yml:3:3: clusters.0.shard: which of the 3 shards is this?"]
+            wanted = ["tidemark.yml:1:18: poll.interval: ", "--set: unknown key 'detect.stuck_aftr'", "tidemark.yml:4:49: clusters.1.shard: must be between 0 and 2, got 3",
+                      "tidemark.yml:4:3: clusters.1: 'name' is required", "tidemark.yml:3:3: clusters.0.shard: which of the 3 shards is this?"]
             self.assertEqual(len(lines), len(wanted), ran)
             for line, said in zip(lines, wanted):
                 self.assertIn(said, line)
             ran = run("scan", "--config", path, "--cluster", "http://127.0.0.1:2")
-            self.assertIn("clusters.1.shard: 3 of 3 shards", ran.err)
+            self.assertIn("clusters.1.shard: must be between 0 and 2, got 3", ran.err)
             self.assertNotIn("clusters.0.shard", ran.err)
 
 

@@ -440,7 +440,7 @@ class WhatIf(Case):
         self.assertIn(f"set-subscription-expiration-time -t {15 * 24 * 60} 'acme/shop'", script)
 
     def test_invalid_what_if_arguments(self):
-        for asked, said in (("7d", "expire=TIME"), ("expire=7", "length of time"), ("expire=5s", "minutes"), ("ttl=7d", "expire=TIME")):
+        for asked, said in (("7d", "expire=TIME"), ("expire=7", "not a valid duration"), ("expire=5s", "minutes"), ("ttl=7d", "expire=TIME")):
             ran = run("plan", "--from", RECORDING, "--what-if", asked)
             self.assertEqual((ran.code, ran.out), (2, ""), ran)
             self.assertIn(said, ran.err)

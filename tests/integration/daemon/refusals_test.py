@@ -89,7 +89,7 @@ class Scan(unittest.TestCase):
                 with self.subTest(endpoint, chunked=chunked):
                     self.broker.behave()
                     self.broker.override(path, cut=3, chunked=chunked)
-                    self.partial(endpoint, "ended early")
+                    self.partial(endpoint, "incomplete response")
 
     def test_one_endpoint_times_out(self):
         for endpoint in ("tenants", "topics", "policies", *OF_A_TOPIC):

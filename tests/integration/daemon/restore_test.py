@@ -242,7 +242,7 @@ class PrometheusErrors(unittest.TestCase):
         with Broker() as other:
             other.override(".*", body='{"status":"success",' + " " * (64 << 20))
             line = self.problem(other.url)
-        self.assertIn(f"GET {other.url}/api/v1/query: the body is larger than the cap of 67108864 bytes; a shorter restore.lookback", line)
+        self.assertIn(f"GET {other.url}/api/v1/query: response body exceeds the limit of 67108864 bytes; a shorter restore.lookback", line)
 
     def test_prometheus_and_cluster_tokens_are_kept_separate(self):
         with Folder() as folder, Broker(token="of-prometheus") as prometheus, broker_with() as broker:

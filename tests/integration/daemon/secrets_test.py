@@ -123,7 +123,7 @@ class Secrets(unittest.TestCase):
         self.broker.override("/admin/v2/.*", body=echo)
         ran = run("record", self.broker.url, "--out", str(recording), *token)
         self.assertEqual((ran.code, len(ran.err.splitlines())), (3, 1), ran)
-        self.assertIn("repeats the credentials", ran.err)
+        self.assertIn("contains the request's credentials", ran.err)
 
     def test_cluster_settings_are_not_applied_to_a_different_url(self):
         with Broker() as other:

@@ -56,7 +56,7 @@ class Tls(unittest.TestCase):
 
     def test_a_certificate_for_another_host(self):
         with Broker(tls=self.elsewhere) as broker:
-            self.refused(self.scan(broker.url, ca_file=self.path / "ca.pem"), broker.url, "127.0.0.1", "not for")
+            self.refused(self.scan(broker.url, ca_file=self.path / "ca.pem"), broker.url, "127.0.0.1", "not valid for")
             self.assertEqual(broker.requests, [])
 
     def test_verification_can_be_disabled(self):

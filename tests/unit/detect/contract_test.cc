@@ -190,7 +190,7 @@ TEST_CASE("the next matching silence applies when one expires") {
   limits.silences = {{"slow", {"first", kNow}}, {"slow", {"second", kNow + kDay}}, {"[", {"bad", {}}}};
   const auto bad = detect::Silences::compile(limits.silences);
   REQUIRE(bad.has_error());
-  CHECK(bad.error().text() == "silences: '[' is not a regular expression: a '[' is without its ']'");
+  CHECK(bad.error().text() == "silences: '[' is not a regular expression: missing ']'");
   limits.silences.pop_back();
   const auto silences = detect::Silences::compile(limits.silences).value();
   const auto reason = [&](TimeMs now) {

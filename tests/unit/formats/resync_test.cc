@@ -143,7 +143,7 @@ TEST_CASE("a non-JSON response is rejected") {
   const auto got = split_whole("<html><body>\"500\" {oops}</body></html>", 4, 1U << 20U, topic_resync());
   CHECK(got.items.empty());
   CHECK(got.code == Errc::kMalformed);
-  CHECK(got.error == "byte 0: not a JSON object, and nothing to go on with after it");
+  CHECK(got.error == "byte 0: not a JSON object; no valid item follows");
 }
 
 }  // namespace resync_test

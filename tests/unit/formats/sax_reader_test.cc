@@ -65,8 +65,8 @@ TEST_CASE("errors include the source name and byte offset") {
   CHECK(error_of("{\"a\":1 \"b\"}").code() == Errc::kMalformed);
   CHECK(error_of("<html>").text() == "stats: byte 0: Invalid value.");
   CHECK(error_of("{} x").code() == Errc::kMalformed);
-  CHECK(error_of("[\"stop\"]").text() == "stats: byte 7: not what was expected here");
-  CHECK(error_of("").text() == "stats: byte 0: empty");
+  CHECK(error_of("[\"stop\"]").text() == "stats: byte 7: unexpected value");
+  CHECK(error_of("").text() == "stats: byte 0: empty input");
   CHECK(error_of("").code() == Errc::kTruncated);
   for (const auto* cut : {"{", "{\"a\"", "{\"a", "{\"a\":", "{\"a\":1", "[1,", "\"x\\", "tru", "  "}) {
     INFO(cut);

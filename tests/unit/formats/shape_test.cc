@@ -182,15 +182,15 @@ TEST_CASE("the last duplicate member wins") {
 
 TEST_CASE("objects_only rejects other map values") {
   CHECK(read(R"({"strict":{"a":{},"b":null}})").strict.size() == 1);
-  CHECK(error_of(R"({"strict":{"a":{},"storageSize":5}})") == "test: byte 32: a value where objects belong");
-  CHECK(error_of(R"({"strict":{"a":{},"b":[]}})") == "test: byte 22: a list where objects belong");
+  CHECK(error_of(R"({"strict":{"a":{},"storageSize":5}})") == "test: byte 32: expected an object, got a scalar");
+  CHECK(error_of(R"({"strict":{"a":{},"b":[]}})") == "test: byte 22: expected an object, got an array");
 }
 
 TEST_CASE("the root value must be an object") {
-  CHECK(error_of("[]") == "test: byte 0: not an object");
-  CHECK(error_of("5").ends_with("not an object"));
-  CHECK(error_of("null").ends_with("not an object"));
-  CHECK(error_of("{").ends_with("the text ends early"));
+  CHECK(error_of("[]") == "test: byte 0: expected an object");
+  CHECK(error_of("5").ends_with("expected an object"));
+  CHECK(error_of("null").ends_with("expected an object"));
+  CHECK(error_of("{").ends_with("unexpected end of JSON"));
 }
 
 TEST_CASE("every key of a large table is found") {
@@ -227,8 +227,8 @@ TEST_CASE("reading a string in place gives the same result as copying it") {
   CHECK(of(R"(:{"inPlace":"a"})").empty());
   CHECK(of(R"(:"a","inPlace":"b")") == Texts{"a", "b"});
   CHECK(of(R"(:"a","?":{"inPlace":"b"},"named":{"inPlace":{"name":"c"}})") == Texts{"a"});
-  CHECK(error_of(R"({"inPlace":"a)").ends_with("the text ends early"));
-  CHECK(error_of(R"({"inPlace")").ends_with("the text ends early"));
+  CHECK(error_of(R"({"inPlace":"a)").ends_with("unexpected end of JSON"));
+  CHECK(error_of(R"({"inPlace")").ends_with("unexpected end of JSON"));
   CHECK(error_of(R"({"inPlace":"a" "b"})") == "test: byte 15: Missing a comma or '}' after an object member.");
   CHECK(error_of(R"({"inPlace" "a"})") == "test: byte 11: Missing a colon after a name of object member.");
 }

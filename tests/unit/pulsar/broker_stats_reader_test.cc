@@ -104,7 +104,7 @@ TEST_CASE("malformed and oversized topics are skipped and reported") {
 TEST_CASE("topics before the end of a truncated response are kept") {
   const auto got = read(kStart);
   CHECK(got.topics.size() == 1);
-  CHECK(got.error.ends_with("the document ends early"));
+  CHECK(got.error.ends_with("unexpected end of JSON"));
 }
 
 TEST_CASE("invalid UTF-8 names and duplicate keys are accepted") {

@@ -51,7 +51,7 @@ TEST_CASE("namespace policies are decoded") {
   const auto replicated = decode_policies(R"({"replication_clusters":["a","b",7,null]})").value();
   CHECK(replicated.replication_clusters == std::vector<std::string>{"a", "b"});
   CHECK(decode_policies("{}").value().replication_clusters.empty());
-  CHECK(decode_policies("[]").error().text() == "policies: byte 0: not an object");
+  CHECK(decode_policies("[]").error().text() == "policies: byte 0: expected an object");
 }
 
 TEST_CASE("the runtime configuration is decoded") {

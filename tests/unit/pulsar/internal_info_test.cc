@@ -114,9 +114,12 @@ TEST_CASE("internal-info: offloaded ledgers and terminated topics") {
 // Accepting such a response would make every cursor look deleted.
 TEST_CASE("internal-info: the ledgers and cursors fields are required") {
   for (const auto* text : {"{}", R"({"cursors":{}})", R"({"ledgers":null,"cursors":{}})"}) {
-    CHECK(decode_internal_info(text).error().text().ends_with("without 'ledgers'"));
+    CHECK(decode_internal_info(text).error().text().ends_with("missing required field 'ledgers'"));
   }
-  CHECK(decode_internal_info(R"({"ledgers":[],"cursors":null})").error().text().ends_with("without 'cursors'"));
+  CHECK(decode_internal_info(R"({"ledgers":[],"cursors":null})")
+            .error()
+            .text()
+            .ends_with("missing required field 'cursors'"));
   CHECK(decode_internal_info(R"({"ledgers":[],"cursors":{}})").value().cursors.empty());
 }
 

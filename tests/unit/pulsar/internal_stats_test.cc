@@ -185,9 +185,12 @@ TEST_CASE("internalStats: null and out-of-range positions") {
 // Accepting such a response would make every cursor look deleted.
 TEST_CASE("internalStats: the ledgers and cursors fields are required") {
   for (const auto* text : {"{}", R"({"cursors":{}})", R"({"ledgers":{},"cursors":{}})", R"({"reason":"not found"})"}) {
-    CHECK(decode_internal_stats(text).error().text().ends_with("without 'ledgers'"));
+    CHECK(decode_internal_stats(text).error().text().ends_with("missing required field 'ledgers'"));
   }
-  CHECK(decode_internal_stats(R"({"ledgers":[],"cursors":[]})").error().text().ends_with("without 'cursors'"));
+  CHECK(decode_internal_stats(R"({"ledgers":[],"cursors":[]})")
+            .error()
+            .text()
+            .ends_with("missing required field 'cursors'"));
 }
 
 TEST_CASE("internalStats: cursor names are URL-decoded") {

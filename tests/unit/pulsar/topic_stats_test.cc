@@ -230,7 +230,7 @@ TEST_CASE("stats: numeric fields with a wrong type or an overflowing value") {
 // Accepting such a response would make every subscription look deleted.
 TEST_CASE("stats: the subscriptions field is required") {
   for (const auto* text : {"{}", R"({"subscriptions":null})", R"({"msgRateIn":0})", R"({"reason":"not found"})"}) {
-    CHECK(decode_topic_stats(text).error().text().ends_with("without 'subscriptions'"));
+    CHECK(decode_topic_stats(text).error().text().ends_with("missing required field 'subscriptions'"));
   }
 }
 
