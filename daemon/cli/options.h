@@ -8,7 +8,7 @@
 
 #include "base/result.h"
 #include "inventory/options.h"
-#include "model/rule_catalog.h"
+#include "model/states.h"
 #include "settings/settings.h"
 
 namespace tidemark::daemon {

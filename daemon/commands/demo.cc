@@ -112,7 +112,7 @@ void print_troubles(const Found& found, const sim::World& world) {
   std::size_t seen = 0;
   std::string missed;
   for (const auto& trouble : world.troubles()) {
-    const std::string rule(model::name_of(trouble.rule));
+    const std::string rule(trouble.rule);
     const auto subject = sim::subject_of(world, trouble);
     real[rule][subject] = trouble.from_ms;
     if (trouble.due_ms == 0 || world.now() < trouble.due_ms) continue;

@@ -176,8 +176,7 @@ Plan make_plan(const model::Snapshot& snapshot, const model::Evaluation& evaluat
   }
   add_namespaces(plan, snapshot, evaluation, namespaces);
   for (const auto& finding : evaluation.findings) {
-    if (finding.rule == model::name_of(model::Rule::kStaleTopicMetadata))
-      plan.stale.push_back(finding.subject + ": " + finding.summary);
+    if (finding.rule == "stale_topic_metadata") plan.stale.push_back(finding.subject + ": " + finding.summary);
   }
   return plan;
 }

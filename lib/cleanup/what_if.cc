@@ -118,7 +118,7 @@ WhatIf what_if(const model::Snapshot& snapshot, const model::Evaluation& evaluat
     const auto absence = absence_of(verdict, evaluation.at_ms, pauses);
     if (absence.longest) ++result.with_known_pauses;
     auto outcome = detect::under_expiration(absence, expire);
-    const bool at_risk = outcome == detect::Expiry{} && detect::may_come_back_too_late(absence, expire);
+    const bool at_risk = outcome == detect::Expiry{} && detect::may_expire_before_return(absence, expire);
     if (outcome == detect::Expiry{} && !at_risk) continue;
     const auto* topic = model::find_topic(snapshot, verdict.topic);
     const auto* cursor = topic != nullptr ? model::find_cursor(*topic, verdict.cursor) : nullptr;

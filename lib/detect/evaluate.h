@@ -1,6 +1,4 @@
 #pragma once
-// (Snapshot, History, Limits) -> Verdicts. Pure but for the history, which learns the snapshot first and remembers the
-// state concluded for each cursor. Runs on the pool; whoever calls it owns the history meanwhile.
 
 #include "detect/naming/patterns.h"
 #include "detect/thresholds.h"
@@ -10,8 +8,17 @@
 
 namespace tidemark::detect {
 
-// Observes `snapshot` and judges every cursor in it. Snapshots must come in the order of their times.
+// Returns the verdicts and findings for one poll. Evaluation has three steps:
+//
+//   1. Update: add the snapshot to `history`.
+//   2. Run: classify the cursors and run the rules. This step only reads the history.
+//   3. Commit: store the results in `history` for the next poll.
+//
+// Only one topic's history is unpacked at a time, so each topic passes through all three steps before the next one.
+// Cluster rules run last because they read the results of all topics.
+//
+// Snapshots must be passed in time order. Performs no I/O. The caller must have exclusive access to `history`.
 model::Evaluation evaluate(const model::Snapshot& snapshot, history::History& history, const Patterns& patterns,
-                           const Thresholds& limits);
+                           const Thresholds& thresholds);
 
 }  // namespace tidemark::detect

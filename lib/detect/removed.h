@@ -1,5 +1,6 @@
 #pragma once
-// How a clean-up ends: who is gone, what its removal was to free, and what went free since.
+// Tracks cleanups: which cursors were deleted, how many bytes that should free, and how many were actually freed. The
+// caller must have exclusive access to the history.
 
 #include <cstddef>
 #include <span>
@@ -8,7 +9,7 @@
 
 #include "base/time.h"
 #include "detect/cursor/cursor_context.h"
-#include "detect/rules/rules.h"
+#include "detect/rules/rule.h"
 #include "history/encoding/topic_memory.h"
 #include "history/tombstone_evictor.h"
 #include "model/finding.h"
@@ -17,31 +18,30 @@ namespace tidemark::detect {
 
 using history::kShowRemoved;
 
-// What is known of a topic's leftovers once it was judged, silenced ones too; `leftovers` are indices into the trim's
-// durable cursors.
+// The abandoned and unused cursors of one topic, including silenced ones.
 struct Leftovers {
   const model::TopicView& topic;
-  const rules::TrimView& trim;
-  const std::vector<std::size_t>& leftovers;
-  std::span<const CursorContext> cases;
-  std::span<const model::CursorVerdict> evaluation;
+  const TrimView& trim;
+  const std::vector<std::size_t>& leftovers;  // ascending indices into `trim.cursor_of`
+  std::span<const CursorContext> cursors;
+  std::span<const model::CursorVerdict> verdicts;
 };
 
-// What those that went in this poll were to free falls due: what the slowest leftover that stayed, or else somebody
-// else, did not need. Before follow_leftovers().
-void settle(history::Topic& past, TimeMs now);
+// Records how many bytes the cursors deleted in this poll should free. Call before track_leftovers().
+void account_for_removals(history::Topic& topic_history, TimeMs now);
 
-// Remembers what their removal is to free, and counts from now on what does go. `cursors`: in the order of the topic's.
-void follow_leftovers(const Leftovers& c, std::span<history::CursorHistory* const> cursors,
-                      history::TopicHistory& past);
+// Stores the predicted reclaimable bytes and starts counting deleted ledgers. `cursors` follows the order of
+// `topic.cursors`.
+void track_leftovers(const Leftovers& c, std::span<history::CursorHistory* const> cursors,
+                     history::TopicHistory& topic_history);
 
-// Where there are no leftovers and none went lately.
-void end_receipt(history::Topic& past);
+// Discards a topic's reclaim tracking. Call when it has no abandoned, unused or recently deleted cursors.
+void stop_reclaim_tracking(history::Topic& topic_history);
 
-// Those that had a finding and went within kShowRemoved; false if there are none.
-bool add_removed(std::string_view topic, const history::Topic& past, TimeMs now, model::Evaluation& out);
+// Appends the recently deleted cursors that had a finding to `out.removed`. Returns false if there are none.
+bool add_removed(std::string_view topic, const history::Topic& topic_history, TimeMs now, model::Evaluation& out);
 
-// For a topic that is there no more: where nobody publishes, the broker deletes it with its last subscription.
-void mark_removed(std::string_view topic, history::Topic& past, TimeMs now, model::Evaluation& out);
+// Marks all cursors of a deleted topic as removed and all of its ledgers as freed.
+void mark_removed(history::Topic& topic_history, TimeMs now);
 
 }  // namespace tidemark::detect

@@ -1,20 +1,22 @@
 #pragma once
-// A rule that found something of a topic or cursor says so until it can tell again: what nobody can read clears
-// nothing, as with states. Pure but for the memory that it is handed.
+// Keeps the findings of topic rules active while a topic cannot be read, so that missing data resolves no alerts.
 
 #include <span>
+#include <vector>
 
-#include "detect/rules/rules.h"
-#include "history/cursor/cursor_history.h"
-#include "history/topic/topic_history.h"
+#include "detect/rules/rule.h"
+#include "history/history.h"
 
 namespace tidemark::detect {
 
-// Adds to `found`, which is what the rules find of `topic` now, what they found earlier and cannot tell now: of a
-// cursor whose state is unknown; of the topic, by rules that read its own documents, where all its cursors' are. Then
-// remembers all of it. `verdicts` and `histories` are in the order of topic.cursors.
-void keep_findings(const model::TopicView& topic, std::span<const model::CursorVerdict> evaluation,
-                   std::span<history::CursorHistory* const> histories, history::TopicHistory& past,
-                   rules::Findings& found);
+// Appends the previous poll's findings that cannot be checked now, marked as stale. A cursor finding is retained while
+// the cursor's state is unknown. A topic finding is retained if its rule reads internal stats and all cursors are
+// unknown.
+void add_retained_findings(const TopicContext& c, std::vector<model::Finding>& findings,
+                           model::Measurements& measurements);
+
+// Replaces the findings stored in the history of `topic` and its cursors.
+void store_findings(const model::TopicView& topic, std::span<const model::Finding> findings,
+                    const history::History::Seen& unpacked);
 
 }  // namespace tidemark::detect

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "model/rule_catalog.h"
+#include "detect/rules/registry.h"
 
 namespace tidemark::detect {
 namespace {
@@ -11,35 +11,33 @@ using model::Finding;
 using model::Level;
 using model::MonitoringScope;
 
-unsigned needs_of(const Finding& finding) {
-  const auto* word = std::find_if(model::kRules.begin(), model::kRules.end(),
-                                  [&](const auto& rule) { return rule.name == finding.rule; });
-  return word != model::kRules.end() ? word->needs : ~0U;
+unsigned inputs_of(const Finding& finding) {
+  const auto* rule = find_rule(finding.rule);
+  return rule != nullptr ? rule->inputs : ~0U;
 }
 
-// Rules that read no document of a topic: whoever has the policies, or lists, says all there is.
-bool rests_on_policies(const Finding& finding) {
-  constexpr unsigned kOfNamespaces = model::kNeedsPolicies | model::kNeedsBrokerConfiguration | model::kNeedsTopicList |
-                                     model::kNeedsPartitionedTopics;
-  return (needs_of(finding) & ~kOfNamespaces) == 0;
+// Returns true if the rule reads only namespace-level data, so every instance would report the same finding.
+bool reads_only_namespaces(const Finding& finding) {
+  constexpr unsigned kNamespaceInputs = kPolicies | kBrokerConfiguration | kTopicList | kPartitionedTopics;
+  return (inputs_of(finding) & ~kNamespaceInputs) == 0;
 }
 
-// Rules that hold what the bookies have against what topics do: against a part of them it would be wrong.
-bool weighs_topics(const Finding& finding) {
-  constexpr unsigned kOfTopics = model::kNeedsSweep | model::kNeedsStats | model::kNeedsInternalStats;
-  return (needs_of(finding) & kOfTopics) != 0;
+// Returns true if the rule reads topic statistics. Its cluster-level results are valid only if all topics are visible.
+bool reads_topics(const Finding& finding) {
+  constexpr unsigned kTopicInputs = kBrokerStats | kTopicStats | kInternalStats;
+  return (inputs_of(finding) & kTopicInputs) != 0;
 }
 
-bool is_ours(const MonitoringScope& share, const Finding& finding) {
+bool is_in_scope(const MonitoringScope& scope, const Finding& finding) {
   switch (finding.level) {
     case Level::kBookie:
     case Level::kCluster:
-      return share.reports_cluster() && (share == MonitoringScope{} || !weighs_topics(finding));
+      return scope.reports_cluster() && (scope == MonitoringScope{} || !reads_topics(finding));
     case Level::kBroker:
-      return share.reports_brokers();
+      return scope.reports_brokers();
     case Level::kNamespace:
-      if (finding.ns && !share.owns_namespace(*finding.ns)) return false;
-      return share.reports_policies() || !rests_on_policies(finding);
+      if (finding.ns && !scope.owns_namespace(*finding.ns)) return false;
+      return scope.reports_policies() || !reads_only_namespaces(finding);
     case Level::kCursor:
     case Level::kSubscription:
     case Level::kTopic:
@@ -49,18 +47,18 @@ bool is_ours(const MonitoringScope& share, const Finding& finding) {
   return true;
 }
 
-std::string part_of(const MonitoringScope& share, const Finding& finding) {
-  if (finding.level == Level::kTenant) return share.part_of_tenant();
-  const bool in_part = finding.level == Level::kNamespace && !rests_on_policies(finding);
-  return in_part ? share.part_of_namespace() : std::string{};
+std::string part_of(const MonitoringScope& scope, const Finding& finding) {
+  if (finding.level == Level::kTenant) return scope.part_of_tenant();
+  const bool in_part = finding.level == Level::kNamespace && !reads_only_namespaces(finding);
+  return in_part ? scope.part_of_namespace() : std::string{};
 }
 
 }  // namespace
 
-void keep_ours(const MonitoringScope& share, std::vector<Finding>& findings) {
-  std::erase_if(findings, [&](const auto& finding) { return !is_ours(share, finding); });
+void filter_by_scope(const MonitoringScope& scope, std::vector<Finding>& findings) {
+  std::erase_if(findings, [&](const auto& finding) { return !is_in_scope(scope, finding); });
   for (auto& finding : findings) {
-    auto part = part_of(share, finding);
+    auto part = part_of(scope, finding);
     if (part.empty()) continue;
     finding.subject += " (" + part + ")";
     finding.evidence.emplace_back("part", std::move(part));

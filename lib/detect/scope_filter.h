@@ -1,6 +1,4 @@
 #pragma once
-// Of what the rules about namespaces, bookies and the cluster found, what this process is to say where it has only a
-// part of the cluster: each finding is said by one of all processes, and one that rests on a part says of which.
 
 #include <vector>
 
@@ -9,6 +7,8 @@
 
 namespace tidemark::detect {
 
-void keep_ours(const model::MonitoringScope& share, std::vector<model::Finding>& findings);
+// Removes the cluster-rule findings that another shard or sidecar is responsible for, so that each is reported once. A
+// finding based on part of a tenant or namespace gets that part added to its subject.
+void filter_by_scope(const model::MonitoringScope& scope, std::vector<model::Finding>& findings);
 
 }  // namespace tidemark::detect

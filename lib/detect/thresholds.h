@@ -1,5 +1,4 @@
 #pragma once
-// The numbers behind the verdicts: the `detect` section of the configuration, in the rules' own units.
 
 #include <cstdint>
 #include <string>
@@ -7,44 +6,46 @@
 
 #include "base/time.h"
 #include "model/finding.h"
-#include "model/rule_catalog.h"
+#include "model/states.h"
 
 namespace tidemark::detect {
 
-// RE2 regex searched for in a subscription's name; tried in order before the built-in ones.
+// Assigns an origin to subscription names that match an RE2 pattern. Takes precedence over the built-in patterns.
 struct OriginPattern {
   std::string pattern;
   model::Origin origin = model::Origin::kNamed;
 };
 
-// The patterns of the next two: RE2 regex searched for in "persistent://tenant/namespace/topic [subscription]".
+// Assigns an owner. The RE2 pattern is searched for in "persistent://tenant/namespace/topic [subscription]".
 struct OwnerPattern {
   std::string pattern;
   std::string owner;
 };
 
-struct ExceptionPattern {
+// Silences findings. The pattern is matched in the same way as OwnerPattern.
+struct SilencePattern {
   std::string pattern;
   model::Silence exception;
 };
 
+// Detection settings. Most members correspond to the `detect.*` configuration key of the same name.
 struct Thresholds {
-  Duration abandoned_after{8LL * 86400000};  // a weekly job is not a leak
+  Duration abandoned_after{8LL * 86400000};  // longer than a week, so that weekly jobs are not reported
   Duration stuck_after{30LL * 60000};
-  Duration internal_stuck_after{24LL * 3600000};  // internal cursors that have no measure of their own
+  Duration internal_stuck_after{24LL * 3600000};  // for broker-internal cursors without a specific threshold
   Duration lag_window{30LL * 60000};
   Duration lag_floor{10LL * 60000};
   Duration growth_window{7LL * 86400000};
   Duration burst_after{24LL * 3600000};
   Duration thrash_after{10LL * 60000};
   Duration disk_window{14LL * 86400000};
-  Duration disk_min_history{3LL * 86400000};  // no word about a disk without it
+  Duration disk_min_history{3LL * 86400000};  // history required before a disk trend is reported
   std::int64_t held_min_bytes = 1LL << 30;
-  // A replay reports what a running daemon only counts (open ledgers that nobody pins).
+  // Also report findings for storage held by open ledgers and retention, which is otherwise only exported as a metric.
   bool report_gauges = false;
   std::vector<OriginPattern> origins;
   std::vector<OwnerPattern> owners;
-  std::vector<ExceptionPattern> silences;
+  std::vector<SilencePattern> silences;
 };
 
 }  // namespace tidemark::detect

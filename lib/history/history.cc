@@ -149,7 +149,7 @@ void History::Walk::apply_exported(const model::TopicView& topic, const model::C
   }
   auto& [queried_ms, cursors] = of_topic->second;
   const auto& exports = cursors.at(cursor.name);
-  history.handed_over = !exports.empty() && model::word_of(exports.front().state).is_finding;
+  history.handed_over = !exports.empty() && model::descriptor_of(exports.front().state).is_finding;
   // Restoring the age requires a current position. Until one is read, restore only the state.
   if (!history.mark_delete || !cursor.mark_delete) return restore_state(history, exports.front());
   restore_activity(history, topic, cursor, exports, queried_ms);

@@ -1,6 +1,4 @@
 #pragma once
-// The named facts behind a verdict, in the order in which they should be read. A copy shares them until one of the two
-// is added to: a cursor's verdict and its finding rest on the same.
 
 #include <cstddef>
 #include <cstdint>
@@ -16,9 +14,11 @@ namespace tidemark::model {
 
 using Fact = std::variant<std::nullptr_t, bool, std::int64_t, double, std::string, std::string_view>;
 
+// An ordered list of named values that support a verdict or finding. Copies share storage until one of them is
+// modified. Concurrent reads are safe; modification is not thread-safe.
 class Evidence {
  public:
-  using value_type = std::pair<std::string_view, Fact>;  // names, and views among the facts, are literals
+  using value_type = std::pair<std::string_view, Fact>;  // names and string_view values must be string literals
   using const_iterator = const value_type*;
 
   Evidence() = default;
@@ -29,12 +29,12 @@ class Evidence {
   std::size_t size() const { return facts_ ? facts_->size() : 0; }
   bool empty() const { return size() == 0; }
 
-  void push_back(value_type fact) { own().push_back(std::move(fact)); }
-  void emplace_back(std::string_view name, Fact fact) { own().emplace_back(name, std::move(fact)); }
-  void reserve(std::size_t count) { own().reserve(count); }
+  void push_back(value_type fact) { mutable_facts().push_back(std::move(fact)); }
+  void emplace_back(std::string_view name, Fact fact) { mutable_facts().emplace_back(name, std::move(fact)); }
+  void reserve(std::size_t count) { mutable_facts().reserve(count); }
 
  private:
-  std::vector<value_type>& own() {
+  std::vector<value_type>& mutable_facts() {
     if (!facts_) {
       facts_ = std::make_shared<std::vector<value_type>>();
     } else if (facts_.use_count() > 1) {

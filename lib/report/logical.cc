@@ -21,7 +21,7 @@ struct KeyHash {
 
 // Lower is worse.
 int rank_of(model::State state) {
-  const auto& word = model::word_of(state);
+  const auto& word = model::descriptor_of(state);
   constexpr int kStep = 100;
   if (!word.is_finding) return state == model::State::kOk ? 5 * kStep : 4 * kStep;
   return (static_cast<int>(model::Severity::kCritical) - static_cast<int>(word.severity)) * kStep +

@@ -59,7 +59,7 @@ void place_rows(Overview& overview, const std::vector<LogicalSubscription>& all,
     if (members.size() > 1) overview.groups.push_back(row_of(members, sums, now));
   }
   for (const auto& subscription : all) {
-    if (!model::word_of(subscription.state).is_finding) continue;
+    if (!model::descriptor_of(subscription.state).is_finding) continue;
     const bool grouped =
         is_groupable(subscription) && groups[{subscription.place.ns, subscription.worst->group}].size() > 1;
     if (!grouped) overview.rows.push_back({subscription, {}});
@@ -85,7 +85,7 @@ void count_states(Overview& overview, const std::vector<LogicalSubscription>& al
   std::map<State, std::size_t> counts;
   for (const auto& subscription : all) {
     if (subscription.worst->kind != model::CursorKind::kSubscription) {
-      if (model::word_of(subscription.state).is_finding) ++overview.internal[subscription.state];
+      if (model::descriptor_of(subscription.state).is_finding) ++overview.internal[subscription.state];
       continue;
     }
     ++counts[subscription.state];

@@ -107,7 +107,7 @@ std::string coverage_text(const model::Evaluation& evaluation) {
 
 std::string why_text(const LogicalSubscription& subscription, std::string_view summary) {
   const auto& worst = *subscription.worst;
-  std::string text{summary.empty() ? model::word_of(subscription.state).meaning : summary};
+  std::string text{summary.empty() ? model::descriptor_of(subscription.state).description : summary};
   if (worst.drain == model::Drain::kTtl) text += "; only its TTL moves it";
   if (worst.drain == model::Drain::kEviction) text += "; only quota eviction moves it";
   if (worst.tie) {

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <utility>
 
-#include "model/rule_catalog.h"
 #include "model/snapshot.h"
+#include "model/states.h"
 
 namespace tidemark::retention {
 

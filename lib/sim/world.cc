@@ -231,7 +231,7 @@ std::string World::sweep_of(std::size_t broker) {
 
 std::string subject_of(const World& world, const Trouble& trouble) {
   if (!trouble.node) return trouble.subject;
-  const bool broker = model::word_of(trouble.rule).level == model::Level::kBroker;
+  const bool broker = trouble.rule == "admin_api_stall";
   return broker ? world.brokers().at(*trouble.node).address() : world.bookies().list().at(*trouble.node).address();
 }
 

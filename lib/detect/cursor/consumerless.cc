@@ -9,14 +9,14 @@ bool candidate(const CursorContext& c) { return c.cursor.kind == model::CursorKi
 }  // namespace
 
 bool is_abandoned(const CursorContext& c) {
-  return candidate(c) && c.position_fresh && c.pins == true && c.inactive_for(c.limits.abandoned_after) &&
+  return candidate(c) && c.position_fresh && c.pins == true && c.inactive_for(c.thresholds.abandoned_after) &&
          !c.within_usual_gap();
 }
 
 bool is_idle(const CursorContext& c) { return candidate(c) && c.has_backlog() == true; }
 
 bool is_unused(const CursorContext& c) {
-  return candidate(c) && c.position_fresh && c.pins == false && c.inactive_for(c.limits.abandoned_after) &&
+  return candidate(c) && c.position_fresh && c.pins == false && c.inactive_for(c.thresholds.abandoned_after) &&
          !c.within_usual_gap();
 }
 

@@ -77,8 +77,8 @@ std::optional<bool> CursorContext::has_backlog() const {
 
 CursorContext make_cursor_context(const model::Snapshot& snapshot, const model::TopicView& topic,
                                   const model::CursorView& cursor, const history::CursorHistory& history,
-                                  const Thresholds& limits) {
-  CursorContext context{snapshot, topic, cursor, history, limits, snapshot.at_ms, {}, {}, {}, {}};
+                                  const Thresholds& thresholds) {
+  CursorContext context{snapshot, topic, cursor, history, thresholds, snapshot.at_ms, {}, {}, {}, {}};
   context.activity = history::last_activity(history, topic, cursor);
   if (cursor.mark_delete && !cursor.position_is_lower_bound) {
     context.pin = retention::pinned(topic.ledgers, *cursor.mark_delete);

@@ -19,7 +19,7 @@ struct CursorContext {
   const model::TopicView& topic;
   const model::CursorView& cursor;
   const history::CursorHistory& history;
-  const Thresholds& limits;
+  const Thresholds& thresholds;
 
   TimeMs now = 0;
   history::LastActivity activity;
@@ -52,6 +52,6 @@ bool consumers_are_fresh(const model::Snapshot& snapshot, const model::TopicView
 
 CursorContext make_cursor_context(const model::Snapshot& snapshot, const model::TopicView& topic,
                                   const model::CursorView& cursor, const history::CursorHistory& history,
-                                  const Thresholds& limits);
+                                  const Thresholds& thresholds);
 
 }  // namespace tidemark::detect

@@ -9,7 +9,7 @@ namespace tidemark::detect::states {
 bool is_delayed(const CursorContext& c) {
   const auto delayed = c.history.delayed_entries.value_or(0);
   const auto outstanding = c.cursor.backlog_entries.value_or(c.pin.entries.value_or(0));
-  const bool in_use = c.cursor.consumers.value_or(0) > 0 || !c.inactive_for(c.limits.abandoned_after);
+  const bool in_use = c.cursor.consumers.value_or(0) > 0 || !c.inactive_for(c.thresholds.abandoned_after);
   const bool unloaded = c.topic.loaded == model::Loaded::kNo;
   const bool compared = unloaded || (c.cursor.stats_at_ms != 0 && c.cursor.stats_at_ms >= c.cursor.backlog_at_ms);
   const bool was_delayed = c.history.state == model::State::kDelayed;

@@ -28,7 +28,7 @@ bool is_lagging(const CursorContext& c) {
   // Keep the previous result until the backlog and delayed counts come from the same response.
   if (!counts_are_comparable(c)) return can_lag(c) && was_lagging(c);
   // The window ends at the time of the last response, so evaluating old data again does not extend it.
-  const auto start = c.history.backlog.before(c.cursor.backlog_at_ms - c.limits.lag_window.count());
+  const auto start = c.history.backlog.before(c.cursor.backlog_at_ms - c.thresholds.lag_window.count());
   if (!can_lag(c) || !start || !c.cursor.backlog_entries) return false;
   const auto left = static_cast<double>(*c.cursor.backlog_entries - c.history.delayed_entries.value_or(0));
   const double factor = was_lagging(c) ? kLagHysteresis : 1;
@@ -38,7 +38,7 @@ bool is_lagging(const CursorContext& c) {
   const auto entries = static_cast<double>(published) * c.topic.entries_per_message.value_or(1);
   if (entries <= 0) return true;
   const auto window_ms = static_cast<double>(c.cursor.backlog_at_ms - start->at);
-  return left / entries * window_ms > factor * static_cast<double>(c.limits.lag_floor.count());
+  return left / entries * window_ms > factor * static_cast<double>(c.thresholds.lag_floor.count());
 }
 
 }  // namespace tidemark::detect::states

@@ -5,7 +5,7 @@
 namespace tidemark::detect::states {
 
 bool is_rewound(const CursorContext& c) {
-  return c.history.rewound_ms && c.now - *c.history.rewound_ms < c.limits.stuck_after.count();
+  return c.history.rewound_ms && c.now - *c.history.rewound_ms < c.thresholds.stuck_after.count();
 }
 
 }  // namespace tidemark::detect::states

@@ -27,20 +27,20 @@ bool replicator_stalled(const CursorContext& c) {
 }
 
 bool stuck_for_long(const CursorContext& c) {
-  return c.pins == true && c.frozen_for(c.limits.internal_stuck_after) && !c.within_usual_gap();
+  return c.pins == true && c.frozen_for(c.thresholds.internal_stuck_after) && !c.within_usual_gap();
 }
 
 // Without a compaction threshold, compaction is triggered manually, so only a time limit applies.
 bool compaction_stalled(const CursorContext& c) {
   const auto threshold = model::compaction_threshold_of(c.snapshot, c.topic).value.value_or(0);
   if (threshold <= 0) return stuck_for_long(c);
-  return c.pin.bytes.value_or(0) > kOverdueFactor * threshold && c.frozen_for(c.limits.stuck_after);
+  return c.pin.bytes.value_or(0) > kOverdueFactor * threshold && c.frozen_for(c.thresholds.stuck_after);
 }
 
 // Deduplication snapshots are triggered by entry count, so on a quiet topic the cursor may not move for months.
 bool dedup_stalled(const CursorContext& c) {
   const auto interval = c.snapshot.defaults.dedup_interval_entries.value_or(kDefaultDedupInterval);
-  return c.pin.entries.value_or(0) > kOverdueFactor * interval && c.frozen_for(c.limits.stuck_after);
+  return c.pin.entries.value_or(0) > kOverdueFactor * interval && c.frozen_for(c.thresholds.stuck_after);
 }
 
 bool has_permits(const model::Consumer& consumer) { return consumer.available_permits > 0; }
@@ -57,8 +57,8 @@ bool dispatch_stalled(const CursorContext& c) {
       c.cursor.rate_out > 0)
     return false;
   const auto since = c.history.dispatch_unchanged_since_ms;
-  return since != 0 && c.history.dispatch_ms - since >= c.limits.stuck_after.count() && has_undispatched_entries(c) &&
-         has_available_permits(c.cursor);
+  return since != 0 && c.history.dispatch_ms - since >= c.thresholds.stuck_after.count() &&
+         has_undispatched_entries(c) && has_available_permits(c.cursor);
 }
 
 }  // namespace

@@ -16,7 +16,7 @@ using model::State;
 constexpr std::size_t kTypicalEvidenceSize = 10;
 
 bool is_recent(const CursorContext& c, std::optional<TimeMs> at) {
-  return at && c.now - *at < c.limits.abandoned_after.count();
+  return at && c.now - *at < c.thresholds.abandoned_after.count();
 }
 
 bool expiry_is_draining(const CursorContext& c) {
@@ -35,7 +35,7 @@ model::Drain drain_of(const CursorContext& c) {
 
 // True if pinned bytes grew by more than 10% over detect.abandoned_after. The margin allows for traffic variation.
 bool pins_more_than_before(const CursorContext& c) {
-  const auto before = c.history.pinned_bytes.before(c.now - c.limits.abandoned_after.count());
+  const auto before = c.history.pinned_bytes.before(c.now - c.thresholds.abandoned_after.count());
   return before && c.pin.bytes && *c.pin.bytes > before->value + before->value / 10;
 }
 
@@ -122,7 +122,7 @@ void add_stall_facts(const CursorContext& c, model::Evidence& facts) {
 }
 
 void add_lag_facts(const CursorContext& c, model::Evidence& facts) {
-  const auto start = c.history.backlog.before(c.now - c.limits.lag_window.count());
+  const auto start = c.history.backlog.before(c.now - c.thresholds.lag_window.count());
   if (!start) return;
   facts.emplace_back("backlog_entries", c.cursor.backlog_entries.value_or(0));
   facts.emplace_back("backlog_entries_before", start->value);
@@ -203,7 +203,7 @@ std::string summary_of(const model::CursorVerdict& verdict) {
 void fill_verdict(const CursorContext& c, State state, model::CursorVerdict& verdict) {
   verdict.kind = c.cursor.kind;
   verdict.state = state;
-  verdict.severity = model::word_of(state).severity;
+  verdict.severity = model::descriptor_of(state).severity;
   verdict.evidence_kind = evidence_kind(c);
   verdict.handed_over = c.history.handed_over;
   verdict.created_ms = c.cursor.created_ms;

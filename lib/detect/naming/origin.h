@@ -10,7 +10,7 @@
 #include "base/pattern.h"
 #include "base/result.h"
 #include "detect/thresholds.h"
-#include "model/rule_catalog.h"
+#include "model/states.h"
 
 namespace tidemark::detect {
 

@@ -13,7 +13,7 @@ std::string day_text(TimeMs end) { return format_iso8601(end - 1).substr(0, 10);
 
 }  // namespace
 
-Result<Silences> Silences::compile(const std::vector<ExceptionPattern>& patterns) {
+Result<Silences> Silences::compile(const std::vector<SilencePattern>& patterns) {
   Silences silences;
   for (const auto& [text, exception] : patterns) {
     auto pattern = CursorPattern::compile(text);

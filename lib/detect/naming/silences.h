@@ -19,7 +19,7 @@ namespace tidemark::detect {
 class Silences {
  public:
   // Returns kConfig if a pattern is not a valid regular expression.
-  static Result<Silences> compile(const std::vector<ExceptionPattern>& patterns);
+  static Result<Silences> compile(const std::vector<SilencePattern>& patterns);
 
   // Returns the reason given by the `tidemark.keep` property, or an empty string if the property is absent or "false".
   static std::string keep_reason(const Properties& subscription);

@@ -1,5 +1,5 @@
 #pragma once
-// How much is published and sent out over time, for the rules that ask whether traffic explains what grows.
+// Records cluster throughput and recognizes outages, during which samples would distort trends.
 
 #include "detect/thresholds.h"
 #include "history/series/time_series_store.h"
@@ -7,19 +7,18 @@
 
 namespace tidemark::detect {
 
-// Some broker is away, and for less than a day: its topics and their clients are on their way to the others. After that
-// they have arrived, and it is missed by nobody.
-bool is_broker_away(const model::Snapshot& snapshot);
+// Returns true if a broker became unavailable within the last day. After a day it is considered decommissioned.
+bool is_broker_unavailable(const model::Snapshot& snapshot);
 
-// While brokers are away, or too few bookies take writes, consumers show as 0 and what is published is counted
-// again with each try: such a poll tells nothing about traffic or growth.
+// Returns true if a broker is unavailable or too few bookies are writable. Consumers then disconnect and producers
+// retry, so the reported rates are misleading.
 bool is_outage(const model::Snapshot& snapshot);
 
-// The figures, in bytes a second.
+// Names of the throughput time series, in bytes per second.
 inline constexpr const char* kPublished = "published";
 inline constexpr const char* kDispatched = "dispatched";
 
-// Takes the rates of this poll, unless it is of an outage.
-void observe_traffic(const model::Snapshot& snapshot, const Thresholds& limits, history::TimeSeriesStore& figures);
+// Records the publish and dispatch rates of this poll, except during an outage.
+void observe_traffic(const model::Snapshot& snapshot, const Thresholds& thresholds, history::TimeSeriesStore& store);
 
 }  // namespace tidemark::detect

@@ -1,5 +1,5 @@
-// The variance of Mann and Kendall's S with ties, its normal approximation and the ranks of the slopes' range are those
-// of R. O. Gilbert, Statistical Methods for Environmental Pollution Monitoring (1987), 16.4 and 16.5.
+// The Mann-Kendall variance and the confidence interval of the slope follow R. O. Gilbert, Statistical Methods for
+// Environmental Pollution Monitoring (1987), sections 16.4 and 16.5.
 #include "detect/trend/trend.h"
 
 #include <algorithm>
@@ -13,9 +13,9 @@ namespace {
 using Points = std::span<const history::Point>;
 
 constexpr double kDayMs = 86400000;
-constexpr double kNormal99 = 2.5758293035489004;  // 99 % of a normal distribution lie within so many deviations
+constexpr double kNormal99 = 2.5758293035489004;  // z-score for a two-sided 99% confidence interval
 
-// Pairs of equal points, group by group, as they lessen the variance.
+// Returns the variance of the Mann-Kendall statistic S, corrected for tied values.
 double variance_of(Points points) {
   const auto term = [](double n) { return n * (n - 1) * (2 * n + 5); };
   std::vector<std::int64_t> values;
@@ -32,8 +32,8 @@ double variance_of(Points points) {
 }
 
 struct Pairs {
-  std::vector<double> slopes;  // per day
-  std::int64_t s = 0;          // pairs that rise less those that fall
+  std::vector<double> slopes;  // change per day between each pair of samples
+  std::int64_t s = 0;          // Mann-Kendall S: rising pairs minus falling pairs
 };
 
 Pairs pairs_of(Points points) {
@@ -49,13 +49,13 @@ Pairs pairs_of(Points points) {
   return pairs;
 }
 
-double chance_of(std::int64_t s, double variance) {
+double p_value(std::int64_t s, double variance) {
   if (s == 0 || variance <= 0) return 1;
   const auto z = (std::abs(static_cast<double>(s)) - 1) / std::sqrt(variance);
   return std::erfc(z / std::sqrt(2.0));
 }
 
-// The `rank`th smallest, from 0; ranks outside of the list are its ends.
+// Returns the value at the zero-based `rank` in sorted order. The rank is clamped to the valid range.
 double ranked(std::vector<double>& values, double rank) {
   const auto last = static_cast<double>(values.size() - 1);
   const auto at = values.begin() + static_cast<std::ptrdiff_t>(std::clamp(rank, 0.0, last));
@@ -71,11 +71,11 @@ double median_of(std::vector<double>& values) {
 
 Slope slope_of(std::vector<double>& slopes, double variance) {
   const auto count = static_cast<double>(slopes.size());
-  const auto aside = kNormal99 * std::sqrt(variance);
+  const auto offset = kNormal99 * std::sqrt(variance);
   Slope slope;
-  slope.low = ranked(slopes, std::floor((count - aside) / 2) - 1);
+  slope.low = ranked(slopes, std::floor((count - offset) / 2) - 1);
   slope.middle = median_of(slopes);
-  slope.high = ranked(slopes, std::ceil((count + aside) / 2));
+  slope.high = ranked(slopes, std::ceil((count + offset) / 2));
   return slope;
 }
 
@@ -86,13 +86,13 @@ std::vector<double> values_of(Points points) {
   return values;
 }
 
-// A tenth of the values lie lower.
+// Returns the 10th percentile.
 double low_of(Points points) {
   auto values = values_of(points);
   return ranked(values, std::floor(static_cast<double>(values.size()) / 10));
 }
 
-// From the first half of the time to the second.
+// Returns how much the 10th percentile rose from the first half of the period to the second.
 double rise_of_lows(Points points) {
   const auto middle = points.front().at + (points.back().at - points.front().at) / 2;
   const auto later = std::find_if(points.begin(), points.end(), [&](const auto& point) { return point.at > middle; });
@@ -116,34 +116,34 @@ std::optional<Line> line_of(Points points) {
   double products = 0;
   double squares = 0;
   for (const auto& point : points) {
-    const auto aside = static_cast<double>(point.at - begin) - mean_at;
-    products += aside * (static_cast<double>(point.value) - mean);
-    squares += aside * aside;
+    const auto offset = static_cast<double>(point.at - begin) - mean_at;
+    products += offset * (static_cast<double>(point.value) - mean);
+    squares += offset * offset;
   }
   const auto slope = products / squares;
   const auto start = mean - slope * mean_at;
   return Line{start, start + slope * static_cast<double>(points.back().at - begin)};
 }
 
-std::optional<Trend> trend_of(Points points, const TrendNeeds& needs) {
-  if (points.size() < std::max<std::size_t>(needs.points, 2)) return std::nullopt;
+std::optional<Trend> trend_of(Points points, const TrendCriteria& criteria) {
+  if (points.size() < std::max<std::size_t>(criteria.points, 2)) return std::nullopt;
   const auto span_ms = points.back().at - points.front().at;
-  if (span_ms <= 0 || span_ms < needs.least_span.count()) return std::nullopt;
+  if (span_ms <= 0 || span_ms < criteria.min_span.count()) return std::nullopt;
   Trend trend;
   trend.from_ms = points.front().at;
   trend.to_ms = points.back().at;
   trend.points = points.size();
   auto pairs = pairs_of(points);
   const auto variance = variance_of(points);
-  trend.p = chance_of(pairs.s, variance);
+  trend.p = p_value(pairs.s, variance);
   trend.per_day = slope_of(pairs.slopes, variance);
   trend.rise = trend.per_day.middle * static_cast<double>(span_ms) / kDayMs;
   auto values = values_of(points);
   trend.start = median_of(values) - trend.rise / 2;
-  const auto asked = std::max(needs.least_rise, needs.least_share * trend.start);
-  const bool lows_rise = rise_of_lows(points) >= needs.lows * trend.rise;
+  const auto required = std::max(criteria.min_rise, criteria.min_relative_rise * trend.start);
+  const bool lows_rise = rise_of_lows(points) >= criteria.min_trough_rise * trend.rise;
   trend.grows =
-      trend.rise > 0 && trend.rise >= asked && trend.p < needs.significance && trend.per_day.low > 0 && lows_rise;
+      trend.rise > 0 && trend.rise >= required && trend.p < criteria.significance && trend.per_day.low > 0 && lows_rise;
   return trend;
 }
 

@@ -1,6 +1,6 @@
 #pragma once
-// Whether a figure grows, and how fast: the slope of Theil and Sen with the test of Mann and Kendall. Both go by order
-// and medians, so a glitch moves neither. One function for every rule that says "grows over its window".
+// Trend detection with the Theil-Sen slope estimator and the Mann-Kendall test, both of which tolerate outliers. All
+// functions are pure.
 
 #include <cstddef>
 #include <optional>
@@ -11,16 +11,18 @@
 
 namespace tidemark::detect {
 
-struct TrendNeeds {
-  Duration least_span{0};   // from the first point to the last
-  double least_rise = 0;    // over that span, in the figure's own unit
-  double least_share = 0;   // and of what it began with, 0.2 = a fifth
-  std::size_t points = 24;  // at least
+// The conditions under which a time series counts as growing.
+struct TrendCriteria {
+  Duration min_span{0};          // minimum time between the first and last sample
+  double min_rise = 0;           // minimum increase, in the unit of the series
+  double min_relative_rise = 0;  // minimum increase as a fraction of the starting value
+  std::size_t points = 24;       // minimum number of samples
   double significance = 0.01;
-  double lows = 0.25;  // of the rise, by which the low points of the later half lie higher; a straight line has 0.5
+  double min_trough_rise =
+      0.25;  // minimum rise of the 10th percentile relative to the total rise; a straight line has 0.5
 };
 
-// The slopes that the points agree with, at 99 %.
+// The median slope and its 99% confidence interval.
 struct Slope {
   double low = 0;
   double middle = 0;
@@ -32,27 +34,25 @@ struct Trend {
   TimeMs to_ms = 0;
   std::size_t points = 0;
   Slope per_day;
-  double rise = 0;   // of the middle slope, over the whole span
-  double start = 0;  // of that slope's line
-  double p = 1;      // of Mann and Kendall, two-sided: so likely is as much order by chance
+  double rise = 0;   // increase over the whole period at the median slope
+  double start = 0;  // fitted value at `from_ms`
+  double p = 1;      // two-sided p-value of the Mann-Kendall test
   bool grows = false;
 };
 
-// The line through points by least squares. Unlike medians these add up: the lines of the parts make the line of the
-// sum.
+// A least-squares line. Unlike median slopes, the lines of several series add up to the line of their sum.
 struct Line {
-  double start = 0;  // at the first and the last point
+  double start = 0;  // fitted value at the first sample
   double end = 0;
 
   double rise() const { return end - start; }
 };
 
-// Empty with less than two points.
+// Fits a line to the samples. Returns nullopt if there are fewer than two.
 std::optional<Line> line_of(std::span<const history::Point> points);
 
-// Empty without enough points over enough time. `points` in the order of their times. Grows what rises by at least as
-// much as is asked, is no chance, is no single step (then the range of slopes holds 0), and rises at its low points,
-// too (those of a saw-tooth that comes down each week stay where they are).
-std::optional<Trend> trend_of(std::span<const history::Point> points, const TrendNeeds& needs);
+// Returns the trend of `points`, which must be sorted by time, or nullopt if they are too few or span too little time.
+// A single step or a sawtooth pattern does not count as growth. Takes quadratic time in the number of samples.
+std::optional<Trend> trend_of(std::span<const history::Point> points, const TrendCriteria& criteria);
 
 }  // namespace tidemark::detect

@@ -15,8 +15,8 @@
 #include "history/series/sample_window.h"
 #include "history/topic/last_finding.h"
 #include "model/position.h"
-#include "model/rule_catalog.h"
 #include "model/snapshot.h"
+#include "model/states.h"
 
 namespace tidemark::history {
 

@@ -74,7 +74,7 @@ void restore_state(CursorHistory& history, const Exported& newest) {
   if (history.evaluated || !model::is_leftover(newest.state)) return;
   history.evaluated = true;
   history.state = newest.state;
-  history.severity = model::word_of(newest.state).severity;
+  history.severity = model::descriptor_of(newest.state).severity;
   history.state_since_ms = newest.state_since_ms;
 }
 

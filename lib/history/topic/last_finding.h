@@ -4,7 +4,7 @@
 #include <string>
 
 #include "base/time.h"
-#include "model/rule_catalog.h"
+#include "model/states.h"
 
 namespace tidemark::history {
 

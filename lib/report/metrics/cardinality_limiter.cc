@@ -17,7 +17,7 @@ std::string key_of(const Verdict& verdict) { return verdict.topic.str() + '\0' +
 
 // A verdict against it: `unknown` alone says nothing that a series could tell.
 bool is_candidate(const Verdict& verdict) {
-  return verdict.kind != model::CursorKind::kReader && model::word_of(counted_state(verdict)).is_finding;
+  return verdict.kind != model::CursorKind::kReader && model::descriptor_of(counted_state(verdict)).is_finding;
 }
 
 // Sorts `cursors` so that the `count` largest by `weight` come first, and cuts the rest off. Equal ones by address,

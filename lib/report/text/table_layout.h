@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "model/rule_catalog.h"
+#include "model/states.h"
 
 namespace tidemark::report {
 

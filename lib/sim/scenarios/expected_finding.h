@@ -5,16 +5,16 @@
 #include <cstddef>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "base/time.h"
-#include "model/rule_catalog.h"
 
 namespace tidemark::sim {
 
 class World;
 
 struct Trouble {
-  model::Rule rule;
+  std::string_view rule;
   std::string subject;              // as findings name it
   std::optional<std::size_t> node;  // instead of a subject: a bookie's or a broker's number
   TimeMs from_ms = 0;               // not before it

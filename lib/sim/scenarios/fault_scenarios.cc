@@ -14,7 +14,6 @@
 namespace tidemark::sim {
 namespace {
 
-using model::Rule;
 using std::chrono::hours;
 
 constexpr std::size_t kFirst = 0;
@@ -42,17 +41,19 @@ class TroubleStories : private Author {
   TimeMs on(double day) const { return world_.now() + static_cast<TimeMs>(day * static_cast<double>(kDay)); }
   void at(double day, std::function<void(World&)> happens) { add<Event>(on(day), std::move(happens)); }
 
-  void finds(Rule rule, std::string subject, double from, double due) {
+  void finds(std::string_view rule, std::string subject, double from, double due) {
     world_.add_trouble({rule, std::move(subject), std::nullopt, on(from), on(due)});
   }
-  void finds(Rule rule, std::size_t node, double from, double due) {
+  void finds(std::string_view rule, std::size_t node, double from, double due) {
     world_.add_trouble({rule, {}, node, on(from), on(due)});
   }
   // What the same story brings along, if anybody looks at the right time.
-  void may_find(Rule rule, std::string subject, double from) {
+  void may_find(std::string_view rule, std::string subject, double from) {
     world_.add_trouble({rule, std::move(subject), std::nullopt, on(from), 0});
   }
-  void may_find(Rule rule, std::size_t node, double from) { world_.add_trouble({rule, {}, node, on(from), 0}); }
+  void may_find(std::string_view rule, std::size_t node, double from) {
+    world_.add_trouble({rule, {}, node, on(from), 0});
+  }
 
   static PublishRate rate(double per_minute, std::int64_t bytes) {
     PublishRate made;
@@ -87,15 +88,15 @@ class TroubleStories : private Author {
     }
     at(34, [](World& world) { world.bookies().list()[kSmall].force_compaction(); });
     const auto& cluster = world_.settings().cluster;
-    finds(Rule::kDiskGrowthFlatTraffic, cluster, 1, 23);
-    finds(Rule::kDiskFullForecast, kSmall, 1, 23);
-    finds(Rule::kBookieReadOnly, kSmall, 15, 26);
-    finds(Rule::kWritableBookiesLow, cluster, 1, 27);
-    finds(Rule::kReclaimPending, cluster, 1, 29);
-    finds(Rule::kReclaimStuck, kSmall, 27, 33);
+    finds("disk_growth_flat_traffic", cluster, 1, 23);
+    finds("disk_full_forecast", kSmall, 1, 23);
+    finds("bookie_read_only", kSmall, 15, 26);
+    finds("writable_bookies_low", cluster, 1, 27);
+    finds("reclaim_pending", cluster, 1, 29);
+    finds("reclaim_stuck", kSmall, 27, 33);
     for (const auto bookie : {kFirst, kSecond, kSmall}) {
-      may_find(Rule::kDiskGrowthFlatTraffic, bookie, 1);
-      may_find(Rule::kReclaimPending, bookie, 1);
+      may_find("disk_growth_flat_traffic", bookie, 1);
+      may_find("reclaim_pending", bookie, 1);
     }
   }
 
@@ -107,7 +108,7 @@ class TroubleStories : private Author {
       world.bookies().list()[kFirst].restart(world.now());
     });
     at(12, [](World& world) { world.bookies().list()[kSecond].set_registered(true); });
-    finds(Rule::kBookieUnregistered, kSecond, 10, 12);
+    finds("bookie_unregistered", kSecond, 10, 12);
     at(14, [](World& world) {
       world.bookies().list()[kFirst].serve_catch_up(400, 0.8);
       world.bookies().list()[kSecond].serve_catch_up(400, 97);
@@ -115,14 +116,14 @@ class TroubleStories : private Author {
     at(17, [](World& world) {
       for (const auto bookie : {kFirst, kSecond}) world.bookies().list()[bookie].serve_catch_up(0, 0);
     });
-    finds(Rule::kReadCacheThrash, kFirst, 14, 17);
+    finds("read_cache_thrash", kFirst, 14, 17);
   }
 
   // Its admin API hangs; the other broker's does not.
   void broker() {
     at(0.5, [](World& world) { world.brokers()[kSecond].hang(true); });
     at(8.5, [](World& world) { world.brokers()[kSecond].hang(false); });
-    finds(Rule::kAdminApiStall, kSecond, 0.5, 8.5);
+    finds("admin_api_stall", kSecond, 0.5, 8.5);
   }
 
   void quota() {
@@ -132,7 +133,7 @@ class TroubleStories : private Author {
       passer_by(topic, "audit", "quota", clean);
       if (!clean) {
         unsubscribed(26, topic, "audit");
-        finds(Rule::kQuotaForecast, topic, 1, 25);
+        finds("quota_forecast", topic, 1, 25);
       }
     }
   }
@@ -147,8 +148,8 @@ class TroubleStories : private Author {
       if (clean) continue;
       world_.find(topic)->hold_expiry(true);
       at(30, [topic](World& world) { world.find(topic)->hold_expiry(false); });
-      finds(Rule::kTtlOverdue, topic + " [map]", 2, 11);
-      finds(Rule::kTtlRetention, ns, 2, 11);
+      finds("ttl_overdue", topic + " [map]", 2, 11);
+      finds("ttl_retention", ns, 2, 11);
     }
   }
 
@@ -161,7 +162,7 @@ class TroubleStories : private Author {
       const auto topic = busy_topic("shop/invitations", clean ? "sent-clean-0" : "sent-0", late, false);
       steady({topic, "sender", "invitations", SubscriptionType::kShared}, 1);
       add<EndingPublisher>(topic, on(12), std::nullopt);
-      if (!clean) finds(Rule::kDelayedOutlivesTtl, topic + " [sender]", 2, 16);
+      if (!clean) finds("delayed_outlives_ttl", topic + " [sender]", 2, 16);
     }
   }
 
@@ -175,7 +176,7 @@ class TroubleStories : private Author {
         steady({topic, "mirror", "live", SubscriptionType::kShared}, 2);
       } else {
         passer_by(topic, "mirror", "markers", false);
-        finds(Rule::kGrowthWithoutPublishers, topic, 1, 12);
+        finds("growth_without_publishers", topic, 1, 12);
       }
       add<MarkerWriter>(topic, "mirror", on(1), on(40));
     }
@@ -213,7 +214,7 @@ class TroubleStories : private Author {
     for (const auto& parent : {topic, topic_of(ns, "feed-clean")}) world_.create_partitioned(parent, 3);
     at(5, [topic](World& world) { world.delete_topic(topic + "-partition-2"); });
     at(18, [topic](World& world) { world.create_partitioned(topic, 3); });
-    finds(Rule::kStaleTopicMetadata, ns, 5, 16);
+    finds("stale_topic_metadata", ns, 5, 16);
   }
 
   // One of two clusters is taken out, and its cursor stays until somebody removes it.
@@ -229,7 +230,7 @@ class TroubleStories : private Author {
         world.find(topic)->disconnect(cursor, "remote", world.now());
       });
       unsubscribed(25, topic, cursor);
-      finds(Rule::kLeftoverReplicator, fmt::format("{} [{}]", topic, cursor), 8, 12);
+      finds("leftover_replicator", fmt::format("{} [{}]", topic, cursor), 8, 12);
     }
   }
 };

@@ -30,7 +30,7 @@ class LeaksByNumber : private Author {
     return name + (clean ? "-clean-" : "-") + std::to_string(i);
   }
 
-  void finds(model::Rule rule, const std::string& subject, TimeMs from, std::int64_t within_days) {
+  void finds(std::string_view rule, const std::string& subject, TimeMs from, std::int64_t within_days) {
     world_.add_trouble({rule, subject, std::nullopt, from, within_days == 0 ? 0 : from + within_days * kDay});
   }
 
@@ -40,7 +40,7 @@ class LeaksByNumber : private Author {
     OneShot::Plan plan;
     plan.at = day(12 + 10 * (i % 6));
     plan.unsubscribes = clean;
-    if (!clean) finds(model::Rule::kCreationBurst, name, plan.at, 4);
+    if (!clean) finds("creation_burst", name, plan.at, 4);
     for (int client = 0; client < kClients; ++client) {
       add<OneShot>(Part{name, run + random_.letters(5, kPodLetters), clean ? "burst_clean" : "burst",
                         SubscriptionType::kExclusive},
@@ -57,9 +57,9 @@ class LeaksByNumber : private Author {
     plan.unsubscribes = clean;
     plan.again_every = hours{24};
     if (!clean) {
-      finds(model::Rule::kSubscriptionCountGrowth, "analytics/reports", plan.at, 22);
+      finds("subscription_count_growth", "analytics/reports", plan.at, 22);
       for (const auto* more : {name.c_str(), "analytics"}) {
-        finds(model::Rule::kSubscriptionCountGrowth, more, plan.at, 0);
+        finds("subscription_count_growth", more, plan.at, 0);
       }
     }
     add<OneShot>(Part{name, "report", clean ? "per_run_clean" : "per_run", SubscriptionType::kExclusive}, plan,

@@ -98,7 +98,7 @@ class CommonStories : private Author {
     const auto name = busy_topic("shop/orders", std::string(app) + "-events-" + std::to_string(i), rate);
     // Ever more of them, in steps so far apart that a trend may not tell.
     for (const auto& subject : {name, std::string("shop/orders"), std::string("shop")}) {
-      world_.add_trouble({model::Rule::kSubscriptionCountGrowth, subject, std::nullopt, world_.now(), 0});
+      world_.add_trouble({"subscription_count_growth", subject, std::nullopt, world_.now(), 0});
     }
     world_.add_client(std::make_unique<PodDeployment>(name, app, 3, hours{24 * 9}, random_.next()));
   }

@@ -11,8 +11,8 @@ import sys
 import tempfile
 
 METRIC = re.compile(r'"((?:tidemark|process)_[a-z0-9_]+)"')
-WORD = re.compile(r'\{(?:State|Rule)::k\w+,\s*"([a-z_]+)"')
-FINDING = re.compile(r'\{(?:Rule::k\w+,\s*"([a-z_]+)"|State::k\w+,\s*"([a-z_]+)",\s*Severity::k\w+,\s*true)')
+WORD = re.compile(r"^(?:###|\|) `([a-z_]+)`", re.MULTILINE)
+FINDING = re.compile(r"^### `([a-z_]+)`|^\| `([a-z_]+)` \| (?!none)", re.MULTILINE)
 ALERTED = re.compile(r'(?:rule|state)="([a-z_]+)"')
 UNALERTED = re.compile(r"^Without an alert is .*?\n\n", re.MULTILINE | re.DOTALL)
 COMMAND = re.compile(r'add_subcommand\(\s*"([a-z]+)"')
@@ -56,7 +56,7 @@ def check_links(root):
 
 def check_alerts(root, readme):
     """Whatever is found has an alert, or the README says why not."""
-    words = {one or other for one, other in found(FINDING, root, "lib/model/rule_catalog.h")}
+    words = {one or other for one, other in found(FINDING, root, "docs/reference/rules.md")}
     alerted = words & found(ALERTED, root, "deploy/prometheus/*.rules.yml")
     paragraph = UNALERTED.search(readme)
     excused = words & set(LISTED.findall(paragraph[0])) if paragraph else set()
@@ -70,7 +70,7 @@ def check(root):
     metrics = found(METRIC, root, "lib/report/*.cc")
     wanted = {
         "metric": metrics,
-        "state or rule": found(WORD, root, "lib/model/rule_catalog.h"),
+        "state or rule": found(WORD, root, "docs/reference/rules.md"),
         "alert": found(ALERT, root, "deploy/prometheus/*.rules.yml"),
     }
     for kind, names in wanted.items():
@@ -93,14 +93,14 @@ def self_test():
         "README.md": "| `tidemark_a` | x |\n`ok` `some_rule` `Alert` `run` [a](docs/a.md#a-heading) `[no](link)`\n\nWithout an alert is `quiet`.\n\n",
         "docs/a.md": "# A heading\n[back](../README.md) [out](https://x.example/)\n",
         "lib/report/x.cc": '{"tidemark_a", "Help."}',
-        "lib/model/rule_catalog.h": '{State::kOk, "ok", Severity::kInfo, false}, {State::kQuiet, "quiet", Severity::kInfo, true}, {Rule::kSome, "some_rule", x}',
+        "docs/reference/rules.md": "| `ok` | none |\n| `quiet` | info |\n### `some_rule`\n",
         "deploy/prometheus/t.rules.yml": '      - alert: Alert\n        expr: tidemark_findings{rule="some_rule"}\n',
         "daemon/commands/run.cc": 'app.add_subcommand("run", "x")',
     }
     faults = {  # what is planted -> what must be said
         ("lib/report/y.cc", '{"tidemark_b", "Help."}'): "the metric `tidemark_b` is missing",
         ("README.md", good["README.md"] + "| `tidemark_c` | x |\n"): "the metric `tidemark_c` is not in the sources",
-        ("lib/model/rule_catalog.h", good["lib/model/rule_catalog.h"] + '{State::kNew,\n "new", x}'): "the state or rule `new` is missing",
+        ("docs/reference/rules.md", good["docs/reference/rules.md"] + "| `new` | none |\n"): "the state or rule `new` is missing",
         ("deploy/prometheus/t.rules.yml", "      - alert: Alert\n"): "`some_rule` has no alert",
         ("README.md", good["README.md"].replace("Without an alert is `quiet`", "`quiet`")): "`quiet` has no alert",
         ("deploy/prometheus/u.rules.yml", "- alert: Other\n"): "the alert `Other` is missing",

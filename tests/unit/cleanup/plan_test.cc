@@ -171,7 +171,7 @@ TEST_CASE("stale topic metadata is listed in script comments") {
   const auto script = [&] { return plan_script(cluster.plan(), {}); };
   CHECK(script().find("Stale topic metadata") == std::string::npos);
   model::Finding finding;
-  finding.rule = model::name_of(model::Rule::kStaleTopicMetadata);
+  finding.rule = "stale_topic_metadata";
   finding.subject = "acme/orders";
   finding.summary = "1 partition missing\nrm -rf /";
   cluster.evaluation.findings.push_back(finding);

@@ -1,1 +1,1 @@
-tidemark_unit_test(detect DEPS detect)
+tidemark_unit_test(detect DEPS detect storage)

@@ -1,5 +1,4 @@
 #pragma once
-// One topic with one cursor, polled and judged again and again: the start of every test of a state.
 
 #include <algorithm>
 #include <memory>
@@ -13,25 +12,25 @@ namespace tidemark::testing {
 
 using model::State;
 
-// Polls of one topic with one cursor, each judged.
+// Fixture that evaluates successive polls of one topic with one cursor.
 struct Bench {
   history::History history;
   detect::OriginPatterns origins = detect::OriginPatterns::compile({}).value();
-  detect::Thresholds limits;
+  detect::Thresholds thresholds;
   OneCursor seen;
   Duration interval{kMinute};
   TimeMs at = 0;
   TimeMs absent_at = 0;
-  bool listed = true;  // by its topic's documents
+  bool listed = true;  // whether the topic's stats list the cursor
   std::optional<model::Retention> retention = model::Retention{0, 0};
   std::optional<std::int64_t> compaction_threshold;
   std::optional<std::int64_t> dedup_interval;
   std::vector<model::BookieView> bookies;
 
-  // Documents of now, unless `documents` is false: then only the poll goes on.
-  model::Evaluation poll(TimeMs now, model::Position position, int consumers = 0, bool documents = true) {
+  // Evaluates a poll at `now`. If `fetched` is false, the topic keeps the data from the previous poll.
+  model::Evaluation poll(TimeMs now, model::Position position, int consumers = 0, bool fetched = true) {
     at = now;
-    if (documents) seen.at(now, position, consumers);
+    if (fetched) seen.at(now, position, consumers);
     model::Snapshot snapshot;
     snapshot.at_ms = now;
     snapshot.interval = interval;
@@ -49,7 +48,7 @@ struct Bench {
     if (listed) topic->cursors = {seen.cursor};
     snapshot.topics = {topic};
     snapshot.bookies = bookies;
-    return detect::evaluate(snapshot, history, origins, limits);
+    return detect::evaluate(snapshot, history, origins, thresholds);
   }
 
   State state(TimeMs now, model::Position position, int consumers = 0) {

@@ -7,10 +7,10 @@ namespace bookie_status_test {
 using namespace tidemark;
 using namespace tidemark::testing;
 
-TEST_CASE("the last status of the bookies that were there last is known after a restart") {
+TEST_CASE("known_bookies returns the statuses saved by the last poll") {
   history::History history;
   model::Snapshot snapshot;
-  const auto look = [&](TimeMs at, std::vector<std::pair<std::string, std::optional<int>>> bookies) {
+  const auto sample = [&](TimeMs at, std::vector<std::pair<std::string, std::optional<int>>> bookies) {
     snapshot.at_ms = at;
     snapshot.bookies.clear();
     for (auto& [name, status] : bookies) {
@@ -22,8 +22,8 @@ TEST_CASE("the last status of the bookies that were there last is known after a 
     detect::observe_bookie_status(snapshot, history.series());
   };
   CHECK(detect::known_bookies(history.series()).empty());
-  look(kStart, {{"bookie-0:8000", 1}, {"bookie-1:8000", 0}, {"bookie-2:8000", {}}});
-  look(kStart + kMinute, {{"bookie-1:8000", 0}, {"bookie-3:8000", -1}});
+  sample(kStart, {{"bookie-0:8000", 1}, {"bookie-1:8000", 0}, {"bookie-2:8000", {}}});
+  sample(kStart + kMinute, {{"bookie-1:8000", 0}, {"bookie-3:8000", -1}});
   const auto known = detect::known_bookies(history.series());
   REQUIRE(known.size() == 2);
   CHECK(known[0].name == "bookie-1:8000");

@@ -17,7 +17,7 @@ constexpr TimeMs kNow = kStart + 20 * kDay;
 
 // Fixture with subscriptions that have been inactive for twenty days.
 struct Leftovers {
-  detect::Thresholds limits;
+  detect::Thresholds thresholds;
   model::NamespaceView ns;
   OneCursor seen;
   std::vector<model::CursorView> cursors;
@@ -27,8 +27,8 @@ struct Leftovers {
     ns.policies_known = true;
     ns.retention = model::Retention{0, 0};
     ns.ttl_seconds = 0;
-    limits.report_gauges = true;
-    limits.held_min_bytes = 0;
+    thresholds.report_gauges = true;
+    thresholds.held_min_bytes = 0;
   }
 
   void add(const std::string& name, model::Position position, int consumers = 0) {
@@ -47,9 +47,9 @@ struct Leftovers {
     topic->broker_stats_at_ms = topic->internal_at_ms = kNow;
     topic->cursors = cursors;
     snapshot.topics = {topic};
-    const auto patterns = detect::Patterns::compile(limits);
+    const auto patterns = detect::Patterns::compile(thresholds);
     REQUIRE(patterns.has_value());
-    return detect::evaluate(snapshot, history, *patterns, limits);
+    return detect::evaluate(snapshot, history, *patterns, thresholds);
   }
 };
 
@@ -71,7 +71,8 @@ std::optional<std::string> text_in(const model::Evidence& evidence, const std::s
 
 TEST_CASE("the owner comes from the subscription, then the namespace, then a pattern") {
   Leftovers bench;
-  bench.limits.owners = {{" \\[audit-", "team-audit"}, {"^persistent://acme/shop/", "team-shop"}, {".", "platform"}};
+  bench.thresholds.owners = {
+      {" \\[audit-", "team-audit"}, {"^persistent://acme/shop/", "team-shop"}, {".", "platform"}};
   bench.add("mine", {101, 19});
   bench.add("audit-1", {101, 19});
   bench.add("other", {101, 19});
@@ -94,8 +95,8 @@ TEST_CASE("the owner comes from the subscription, then the namespace, then a pat
 
 TEST_CASE("healthy cursors get an owner from properties but not from patterns") {
   Leftovers bench;
-  bench.limits.owners = {{".", "platform"}};
-  bench.limits.silences = {{".", {"all is well", {}}}};
+  bench.thresholds.owners = {{".", "platform"}};
+  bench.thresholds.silences = {{".", {"all is well", {}}}};
   bench.add("alive", {103, 49}, 1);
   CHECK(bench.evaluate().cursors.at(0).state == State::kOk);
   CHECK_FALSE(bench.evaluate().cursors.at(0).owner);
@@ -106,8 +107,8 @@ TEST_CASE("healthy cursors get an owner from properties but not from patterns") 
 
 TEST_CASE("a cursor that has never been classified is not silenced") {
   Leftovers bench;
-  bench.limits.owners = {{".", "platform"}};
-  bench.limits.silences = {{".", {"all is well", {}}}};
+  bench.thresholds.owners = {{".", "platform"}};
+  bench.thresholds.silences = {{".", {"all is well", {}}}};
   bench.add("new", {101, 19});
   bench.cursors.at(0).consumers.reset();
   bench.cursors.at(0).consumers_at_ms = 0;
@@ -125,7 +126,7 @@ TEST_CASE("a silence lowers the severity but keeps the state and byte counts") {
   REQUIRE(finding_on(before, "slow").severity == Severity::kWarning);
   REQUIRE(before.cursors.at(0).topic_reclaimable_bytes > before.cursors.at(1).reclaimable_bytes);
 
-  bench.limits.silences = {{" \\[slow\\]$", {"read once a year", kNow + kDay}}};
+  bench.thresholds.silences = {{" \\[slow\\]$", {"read once a year", kNow + kDay}}};
   const auto evaluation = bench.evaluate();
   const auto& slow = evaluation.cursors.at(0);
   CHECK(slow.state == State::kAbandoned);
@@ -151,7 +152,7 @@ TEST_CASE("a silence lowers the severity but keeps the state and byte counts") {
 TEST_CASE("a finding retained during an outage stays silenced") {
   Leftovers bench;
   bench.add("slow", {101, 19});
-  bench.limits.silences = {{"slow", {"why", {}}}};
+  bench.thresholds.silences = {{"slow", {"why", {}}}};
   REQUIRE(bench.evaluate().cursors.at(0).state == State::kAbandoned);
   const auto later = bench.evaluate(kNow + 3 * kDay);  // no new responses for three days
   CHECK(later.cursors.at(0).state == State::kUnknown);
@@ -186,13 +187,13 @@ TEST_CASE("the tidemark.keep property silences a subscription unless it is false
 }
 
 TEST_CASE("the next matching silence applies when one expires") {
-  detect::Thresholds limits;
-  limits.silences = {{"slow", {"first", kNow}}, {"slow", {"second", kNow + kDay}}, {"[", {"bad", {}}}};
-  const auto bad = detect::Silences::compile(limits.silences);
+  detect::Thresholds thresholds;
+  thresholds.silences = {{"slow", {"first", kNow}}, {"slow", {"second", kNow + kDay}}, {"[", {"bad", {}}}};
+  const auto bad = detect::Silences::compile(thresholds.silences);
   REQUIRE(bad.has_error());
   CHECK(bad.error().text() == "silences: '[' is not a regular expression: missing ']'");
-  limits.silences.pop_back();
-  const auto silences = detect::Silences::compile(limits.silences).value();
+  thresholds.silences.pop_back();
+  const auto silences = detect::Silences::compile(thresholds.silences).value();
   const auto reason = [&](TimeMs now) {
     const auto found = silences.find(detect::Subject("persistent://acme/shop/orders", "slow"), now);
     return found ? found->reason : "none";
@@ -211,8 +212,8 @@ TEST_CASE("owners and silences also apply to topic findings") {
   Leftovers bench;
   bench.seen.topic.ledger_open = true;
   bench.add("alive", {103, 49}, 1);
-  bench.limits.owners = {{"/orders$", "team-shop"}};
-  bench.limits.silences = {{"/orders$", {"small", {}}}};
+  bench.thresholds.owners = {{"/orders$", "team-shop"}};
+  bench.thresholds.silences = {{"/orders$", {"small", {}}}};
   const auto evaluation = bench.evaluate();
   REQUIRE(evaluation.findings.size() == 1);
   CHECK(evaluation.findings[0].rule == "held_without_cursor");
@@ -234,7 +235,7 @@ TEST_CASE("a topic pattern also matches the topic's partitions") {
 
 TEST_CASE("patterns handle very long names") {
   Leftovers bench;
-  bench.limits.silences = {{R"(\[(a|b)*c)", {"why", {}}}};
+  bench.thresholds.silences = {{R"(\[(a|b)*c)", {"why", {}}}};
   bench.add(std::string(1 << 20, 'a'), {101, 19});
   CHECK_FALSE(bench.evaluate().cursors.at(0).exception);
 }

@@ -8,8 +8,8 @@ using namespace tidemark::testing;
 
 namespace {
 
-// A cursor that nobody moved for nine days, as it is found then.
-model::CursorVerdict left_behind(Bench& bench) {
+// Returns the verdict of a cursor that has not moved for nine days.
+model::CursorVerdict make_abandoned(Bench& bench) {
   bench.poll(kStart, {101, 19});
   auto found = bench.poll(kStart + 9 * kDay, {101, 19}).cursors.at(0);
   REQUIRE(found.state == State::kAbandoned);
@@ -19,7 +19,7 @@ model::CursorVerdict left_behind(Bench& bench) {
 
 }  // namespace
 
-TEST_CASE("abandoned only after the window, by our own observation") {
+TEST_CASE("a cursor becomes abandoned after it is observed idle for abandoned_after") {
   Bench bench;
   CHECK(bench.state(kStart, {101, 19}) == State::kIdle);
   CHECK(bench.state(kStart + 8 * kDay - kMinute, {101, 19}) == State::kIdle);
@@ -36,7 +36,7 @@ TEST_CASE("abandoned only after the window, by our own observation") {
   CHECK(evaluation.findings.at(0).severity == model::Severity::kWarning);
 }
 
-TEST_CASE("abandoned at the first look, by the broker's own clocks") {
+TEST_CASE("broker timestamps can prove abandonment in the first poll") {
   Bench bench;
   bench.seen.cursor.flow_ms = kStart - 40 * kDay;
   const auto cursor = bench.poll(kStart, {101, 19}).cursors.at(0);
@@ -45,7 +45,7 @@ TEST_CASE("abandoned at the first look, by the broker's own clocks") {
   CHECK(cursor.age_low_ms == 40 * kDay);
 }
 
-TEST_CASE("a consumer, an ack, an admin reset: each takes the verdict back") {
+TEST_CASE("activity ends the abandoned state") {
   Bench bench;
   bench.poll(kStart, {101, 19});
   REQUIRE(bench.state(kStart + 9 * kDay, {101, 19}) == State::kAbandoned);
@@ -57,18 +57,18 @@ TEST_CASE("a consumer, an ack, an admin reset: each takes the verdict back") {
   }
 }
 
-TEST_CASE("a rewind says nothing else until it moves on or stays too long") {
+TEST_CASE("a cursor stays rewound until it advances or stuck_after passes") {
   Bench bench;
   bench.poll(kStart, {102, 19}, 1);
   CHECK(bench.state(kStart + kMinute, {101, 4}) == State::kRewound);
   CHECK(bench.state(kStart + 20 * kMinute, {101, 4}) == State::kRewound);
-  SECTION("moves on") { CHECK(bench.state(kStart + 21 * kMinute, {101, 9}) == State::kIdle); }
-  SECTION("stays") { CHECK(bench.state(kStart + 31 * kMinute, {101, 4}) == State::kIdle); }
+  SECTION("it advances") { CHECK(bench.state(kStart + 21 * kMinute, {101, 9}) == State::kIdle); }
+  SECTION("it does not advance") { CHECK(bench.state(kStart + 31 * kMinute, {101, 4}) == State::kIdle); }
 }
 
-TEST_CASE("nothing pinned: ok, and unused once it is old enough") {
+TEST_CASE("an inactive cursor without backlog is ok, then unused") {
   Bench bench;
-  bench.interval = Duration{4 * kDay};  // it was watched all the time
+  bench.interval = Duration{4 * kDay};  // a long interval avoids a monitoring gap between the polls
   CHECK(bench.state(kStart, {103, 49}) == State::kOk);
   const auto evaluation = bench.poll(kStart + 8 * kDay, {103, 49});
   CHECK(evaluation.cursors.at(0).state == State::kUnused);
@@ -76,9 +76,9 @@ TEST_CASE("nothing pinned: ok, and unused once it is old enough") {
   CHECK(has_finding(evaluation, "unused"));
 }
 
-TEST_CASE("a weekly job within its own rhythm is idle, not abandoned") {
+TEST_CASE("a weekly job is idle, not abandoned, during its usual pause") {
   Bench bench;
-  bench.limits.abandoned_after = Duration{2 * kDay};
+  bench.thresholds.abandoned_after = Duration{2 * kDay};
   bench.interval = Duration{kDay};
   bench.seen.topic.ledgers = model::Ledgers{{{101, 100, 1000, {}, false}}};
   for (int week = 0; week < 4; ++week) bench.poll(kStart + 7 * week * kDay, {101, week * 10}, 1);
@@ -89,7 +89,7 @@ TEST_CASE("a weekly job within its own rhythm is idle, not abandoned") {
   CHECK(bench.state(last + 11 * kDay, {101, 30}) == State::kAbandoned);
 }
 
-TEST_CASE("stale documents neither escalate nor clear") {
+TEST_CASE("stale data neither creates nor resolves a finding") {
   Bench bench;
   bench.poll(kStart, {101, 19});
   REQUIRE(bench.state(kStart + 9 * kDay, {101, 19}) == State::kAbandoned);
@@ -108,9 +108,9 @@ TEST_CASE("stale documents neither escalate nor clear") {
   CHECK_FALSE(has_finding(later, "abandoned"));
 }
 
-TEST_CASE("a position that grew old while nobody came keeps its verdict, marked stale, and makes no new one") {
+TEST_CASE("an outdated position retains the last state but cannot prove a new one") {
   const auto later = [](Bench& bench, TimeMs now) {
-    // The sweep goes on to show nobody; the topic's own documents are from before.
+    // Broker stats still show no consumer, but the topic stats are not refreshed.
     const auto read_at = bench.seen.cursor.position_at_ms;
     bench.seen.at(now, {101, 19});
     bench.seen.cursor.position_at_ms = bench.seen.cursor.stats_at_ms = read_at;
@@ -125,7 +125,7 @@ TEST_CASE("a position that grew old while nobody came keeps its verdict, marked 
   CHECK(kept.cursors.at(0).last_state == State::kAbandoned);
   CHECK(has_finding(kept, "abandoned"));
 
-  // After a restart of the daemon no position has been read yet; its history has the last one.
+  // After a restart, the only known position is the one in the history.
   bench.seen.at(kStart + 9 * kDay + 2 * kHour, {101, 19});
   bench.seen.cursor.mark_delete.reset();
   bench.seen.cursor.position_at_ms = bench.seen.cursor.stats_at_ms = 0;
@@ -141,9 +141,9 @@ TEST_CASE("a position that grew old while nobody came keeps its verdict, marked 
   CHECK(later(young, kStart + 30 * kDay).cursors.at(0).state == State::kIdle);
 }
 
-TEST_CASE("after a restart, before any document of its topic came, a cursor is as it was") {
+TEST_CASE("after a restart, a cursor keeps its verdict until its topic is read") {
   Bench bench;
-  const auto before = left_behind(bench);
+  const auto before = make_abandoned(bench);
 
   const auto name = bench.seen.cursor.name;
   bench.seen.topic.loaded = model::Loaded::kUnknown;
@@ -164,8 +164,8 @@ TEST_CASE("after a restart, before any document of its topic came, a cursor is a
   CHECK(after.removed.empty());
 }
 
-// Before the statistics are read again, and with internal-info there already, which of a loaded topic tells no place.
-TEST_CASE("after a restart whoever is kept stays kept, and owners and places stay known") {
+// Only internal-info has been fetched, which gives no exact position for a loaded topic.
+TEST_CASE("silences, owners and positions survive a restart") {
   Bench bench;
   bench.seen.cursor.properties = {{"tidemark.keep", "audit of 2026"}, {"owner", "team-a"}};
   bench.poll(kStart, {101, 19});
@@ -189,14 +189,14 @@ TEST_CASE("after a restart whoever is kept stays kept, and owners and places sta
   CHECK(cursor.pinned_bytes == before.pinned_bytes);
   CHECK(cursor.stale);
 
-  // Statistics that say otherwise count at once.
+  // New topic stats without the properties take effect immediately.
   bench.seen.cursor.stats_at_ms = kStart + 9 * kDay + 2 * kMinute;
-  const auto told = bench.poll(kStart + 9 * kDay + 2 * kMinute, {}, 0, false).cursors.at(0);
-  CHECK_FALSE(told.exception);
-  CHECK_FALSE(told.owner);
+  const auto refreshed = bench.poll(kStart + 9 * kDay + 2 * kMinute, {}, 0, false).cursors.at(0);
+  CHECK_FALSE(refreshed.exception);
+  CHECK_FALSE(refreshed.owner);
 }
 
-TEST_CASE("a doubt does not clear what was concluded before it is settled") {
+TEST_CASE("a position flagged as outdated does not clear the last state") {
   Bench bench;
   bench.poll(kStart, {101, 19});
   REQUIRE(bench.state(kStart + 9 * kDay, {101, 19}) == State::kAbandoned);
@@ -207,7 +207,7 @@ TEST_CASE("a doubt does not clear what was concluded before it is settled") {
   CHECK(cursor.last_state == State::kAbandoned);
 }
 
-TEST_CASE("a position that a newer sweep speaks against is not enough for abandoned") {
+TEST_CASE("a position contradicted by newer broker stats cannot prove abandonment") {
   Bench bench;
   bench.poll(kStart, {101, 19});
   bench.seen.cursor.position_outdated = true;
@@ -215,7 +215,7 @@ TEST_CASE("a position that a newer sweep speaks against is not enough for abando
   CHECK(bench.state(kStart + 9 * kDay, {101, 19}) == State::kIdle);
 }
 
-TEST_CASE("an unloaded topic is judged by its stored position, or not at all") {
+TEST_CASE("an unloaded topic is evaluated from its stored position") {
   Bench bench;
   bench.seen.topic.loaded = model::Loaded::kNo;
   bench.seen.topic.ledgers = model::Ledgers{{{101, 100, 1000, {}, false}, {102, {}, {}, {}, false}}};
@@ -225,7 +225,7 @@ TEST_CASE("an unloaded topic is judged by its stored position, or not at all") {
   CHECK(cursor.consumers == 0);
   CHECK_FALSE(cursor.pinned_bytes);
 
-  SECTION("behind it lies only the last ledger, which nothing describes") {
+  SECTION("only the last ledger follows the position, and its size is unknown") {
     CHECK(bench.state(kStart + kMinute, {101, 99}) == State::kUnknown);
   }
   SECTION("the stored position is only a lower bound") {
@@ -236,24 +236,24 @@ TEST_CASE("an unloaded topic is judged by its stored position, or not at all") {
   }
 }
 
-TEST_CASE("what is known to be unloaded stands still, until that knowledge is old") {
+TEST_CASE("a stored position stays valid while the topic is known to be unloaded") {
   Bench bench;
   bench.seen.topic.loaded = model::Loaded::kNo;
   bench.seen.topic.ledgers = model::Ledgers{{{101, 100, 1000, {}, false}, {102, {}, {}, {}, false}}};
   bench.seen.topic.read_since_absent = true;
   bench.seen.cursor.modified_ms = kStart - 7 * kDay;
   CHECK(bench.state(kStart, {101, 19}) == State::kIdle);
-  // No sweep says so any more: nothing escalates.
+  // Without recent broker stats, the state does not escalate.
   auto cursor = bench.poll(kStart + 2 * kDay, {101, 19}, 0, false).cursors.at(0);
   CHECK(cursor.state == State::kUnknown);
   CHECK(cursor.last_state == State::kIdle);
-  // The sweeps still lack it though its metadata was read long ago: it is judged.
+  // New broker stats confirm that the topic is still unloaded, so the old position is usable.
   bench.seen.at(kStart + 3 * kDay, {101, 19});
   bench.seen.cursor.position_at_ms = kStart;
   bench.absent_at = kStart + 3 * kDay;
   cursor = bench.poll(kStart + 3 * kDay, {101, 19}, 0, false).cursors.at(0);
   CHECK(cursor.state == State::kAbandoned);
-  // And nothing clears it when they fail.
+  // The finding remains when broker stats become unavailable again.
   const auto later = bench.poll(kStart + 4 * kDay, {101, 19}, 0, false);
   CHECK(later.cursors.at(0).state == State::kUnknown);
   CHECK(has_finding(later, "abandoned"));
@@ -271,7 +271,7 @@ TEST_CASE("an unload changes neither verdict nor age") {
   CHECK(cursor.age_low_ms == 9 * kDay + 2 * kMinute);
 }
 
-TEST_CASE("TTL alone at work is a drain, and no more than information") {
+TEST_CASE("an abandoned cursor that only the TTL advances has info severity") {
   Bench bench;
   bench.poll(kStart, {101, 19});
   bench.seen.cursor.expired_total = 30;
@@ -282,14 +282,15 @@ TEST_CASE("TTL alone at work is a drain, and no more than information") {
   CHECK(evaluation.findings.at(0).severity == model::Severity::kInfo);
 }
 
-TEST_CASE("what came after the ledgers were read is no less a backlog for a place read since") {
+TEST_CASE("messages published after the ledger list was read count as backlog") {
   Bench bench;
   CHECK(bench.state(kStart, {103, 49}) == State::kOk);
   bench.seen.topic.refresh_interval = Duration{kHour};
   auto& cursor = bench.seen.cursor;
   cursor.consumers_at_ms = cursor.backlog_at_ms = kStart + kMinute;
   cursor.backlog_entries = 10;
-  CHECK(bench.poll(kStart + kMinute, {}, 0, false).cursors.at(0).state == State::kOk);  // counted before, perhaps
+  // The backlog count may predate the position.
+  CHECK(bench.poll(kStart + kMinute, {}, 0, false).cursors.at(0).state == State::kOk);
   cursor.consumers_at_ms = cursor.backlog_at_ms = kStart + 2 * kMinute;
   const auto idle = bench.poll(kStart + 2 * kMinute, {}, 0, false).cursors.at(0);
   CHECK(idle.state == State::kIdle);
@@ -309,7 +310,7 @@ TEST_CASE("a healthy cursor that was read long ago shows no position rather than
   CHECK_FALSE(cursor.stale);
 }
 
-TEST_CASE("delayed messages, with somebody there to receive them") {
+TEST_CASE("a backlog of only delayed messages gives the delayed state") {
   Bench bench;
   bench.seen.cursor.type = "Shared";
   bench.seen.cursor.backlog_entries = 230;
@@ -321,35 +322,35 @@ TEST_CASE("delayed messages, with somebody there to receive them") {
   CHECK(bench.state(kStart + kDay + 2 * kMinute, {101, 19}) == State::kIdle);
 }
 
-TEST_CASE("delayed messages, while more come than the last statistics told of") {
+TEST_CASE("the delayed state persists when the backlog grows between topic stats") {
   Bench bench;
   auto& cursor = bench.seen.cursor;
   cursor.type = "Shared";
   cursor.backlog_entries = cursor.delayed_entries = 230;
   REQUIRE(bench.state(kStart, {101, 19}, 1) == State::kDelayed);
-  // The next sweep counts more, and only statistics tell whether that is delayed, too.
-  const auto swept = [&](TimeMs now, std::int64_t backlog) {
+  // Broker stats report the backlog but not how much of it is delayed.
+  const auto poll_broker_stats = [&](TimeMs now, std::int64_t backlog) {
     cursor.consumers_at_ms = cursor.backlog_at_ms = now;
     cursor.backlog_entries = backlog;
     return bench.poll(now, {101, 19}, 1, false).cursors.at(0);
   };
   bench.seen.topic.refresh_interval = Duration{10 * kMinute};
-  CHECK(swept(kStart + kMinute, 240).state == State::kDelayed);
-  SECTION("the next statistics do") {
+  CHECK(poll_broker_stats(kStart + kMinute, 240).state == State::kDelayed);
+  SECTION("new topic stats show messages that are not delayed") {
     CHECK(bench.state(kStart + 10 * kMinute, {101, 19}, 1) == State::kOk);
-    CHECK(swept(kStart + 11 * kMinute, 250).state == State::kOk);
+    CHECK(poll_broker_stats(kStart + 11 * kMinute, 250).state == State::kOk);
   }
-  SECTION("none come: nothing new is said") {
-    const auto kept = swept(kStart + kHour, 250);
+  SECTION("no new topic stats arrive") {
+    const auto kept = poll_broker_stats(kStart + kHour, 250);
     CHECK(kept.state == State::kUnknown);
     CHECK(kept.last_state == State::kDelayed);
   }
-  SECTION("nothing waits any more") { CHECK(swept(kStart + kMinute * 2, 0).state == State::kOk); }
-  SECTION("after a restart the sweep comes first") {
+  SECTION("the backlog becomes empty") { CHECK(poll_broker_stats(kStart + kMinute * 2, 0).state == State::kOk); }
+  SECTION("only broker stats are available after a restart") {
     cursor.mark_delete.reset();
     cursor.delayed_entries.reset();
     cursor.position_at_ms = cursor.stats_at_ms = 0;
-    const auto kept = swept(kStart + 2 * kMinute, 240);
+    const auto kept = poll_broker_stats(kStart + 2 * kMinute, 240);
     CHECK(kept.state == State::kUnknown);
     CHECK(kept.last_state == State::kDelayed);
   }
@@ -366,22 +367,22 @@ TEST_CASE("internal cursors are never called abandoned, and readers pin nothing"
   CHECK(evaluation.findings.empty());
 }
 
-TEST_CASE("retention that nobody told leaves reclaimable empty, never zero") {
+TEST_CASE("reclaimable bytes are unknown if retention is unknown") {
   Bench bench;
   bench.retention.reset();
   CHECK_FALSE(bench.poll(kStart, {101, 19}).cursors.at(0).reclaimable_bytes);
 }
 
-TEST_CASE("the open ledger that nobody needs is reported in a replay, not by a daemon") {
+TEST_CASE("an unpinned open ledger is a finding only with report_gauges") {
   Bench bench;
-  bench.limits.held_min_bytes = 0;
+  bench.thresholds.held_min_bytes = 0;
   CHECK_FALSE(has_finding(bench.poll(kStart, {103, 49}, 1), "held_without_cursor"));
-  bench.limits.report_gauges = true;
+  bench.thresholds.report_gauges = true;
   CHECK(has_finding(bench.poll(kStart + kMinute, {103, 49}, 1), "held_without_cursor"));
   CHECK_FALSE(has_finding(bench.poll(kStart + 2 * kMinute, {103, 48}, 1), "held_without_cursor"));
 }
 
-TEST_CASE("a finding whose cursor goes ends as removed, and one of the same name has no past") {
+TEST_CASE("a deleted cursor with a finding is reported as removed") {
   Bench bench;
   bench.poll(kStart, {101, 19});
   REQUIRE(bench.state(kStart + 9 * kDay, {101, 19}) == State::kAbandoned);
@@ -395,22 +396,22 @@ TEST_CASE("a finding whose cursor goes ends as removed, and one of the same name
   CHECK(evaluation.removed.at(0).state == State::kAbandoned);
   CHECK(evaluation.removed.at(0).removed_ms == gone);
   CHECK(evaluation.removed.at(0).pinned_bytes == 2300);
-  SECTION("it is told for a day") {
+  SECTION("it is listed for one day") {
     CHECK(bench.poll(gone + kDay - kMinute, {101, 19}).removed.size() == 1);
     CHECK(bench.poll(gone + kDay, {101, 19}).removed.empty());
   }
-  SECTION("made anew at the same place") {
+  SECTION("a new cursor with the same name starts without history") {
     bench.listed = true;
     evaluation = bench.poll(gone + kMinute, {101, 19});
-    CHECK(evaluation.removed.size() == 1);  // the receipt stays
+    CHECK(evaluation.removed.size() == 1);
     CHECK(evaluation.cursors.at(0).state == State::kIdle);
     CHECK(evaluation.cursors.at(0).age_low_ms == 0);
   }
 }
 
-TEST_CASE("a clean-up ends with what it was to free and what went") {
+TEST_CASE("a removed cursor reports predicted and freed bytes") {
   Bench bench;
-  const auto found = left_behind(bench);
+  const auto found = make_abandoned(bench);
   bench.listed = false;
   const auto gone = kStart + 9 * kDay + kMinute;
   auto removed = bench.poll(gone, {101, 19}).removed.at(0);
@@ -425,13 +426,13 @@ TEST_CASE("a clean-up ends with what it was to free and what went") {
   topic.deleted_ledgers = {{102, 100, 1000, {}, false}};
   CHECK(bench.poll(gone + 2 * kMinute, {101, 19}).removed.at(0).freed_bytes == 2000);
   CHECK(bench.poll(gone + kHour, {101, 19}, 0, false).removed.at(0).freed_bytes == 2000);
-  SECTION("a document counts once, also when its topic is unloaded and its metadata are read again") {
+  SECTION("deleted ledgers are not counted again after an unload") {
     topic.loaded = model::Loaded::kNo;
     topic.info_at_ms = gone + 2 * kHour;
     CHECK(bench.poll(gone + 2 * kHour, {101, 19}, 0, false).removed.at(0).freed_bytes == 2000);
   }
   topic.deleted_ledgers.clear();
-  SECTION("one that comes later counts from its own time") {
+  SECTION("a later removal starts counting from zero") {
     bench.listed = true;
     bench.seen.cursor.flow_ms = kStart;
     bench.poll(gone + kDay, {103, 19});
@@ -443,7 +444,7 @@ TEST_CASE("a clean-up ends with what it was to free and what went") {
   }
 }
 
-TEST_CASE("a topic that went with its last subscription gave all") {
+TEST_CASE("deleting a topic frees all of its ledgers") {
   Bench bench;
   bench.poll(kStart, {101, 19});
   REQUIRE(bench.state(kStart + 9 * kDay, {101, 19}) == State::kAbandoned);
@@ -451,7 +452,7 @@ TEST_CASE("a topic that went with its last subscription gave all") {
   const auto gone = kStart + 9 * kDay + kMinute;
   for (const auto at : {gone, gone + kMinute}) {
     empty.at_ms = at;
-    const auto evaluation = detect::evaluate(empty, bench.history, bench.origins, bench.limits);
+    const auto evaluation = detect::evaluate(empty, bench.history, bench.origins, bench.thresholds);
     REQUIRE(evaluation.removed.size() == 1);
     CHECK(evaluation.removed.at(0).topic == "persistent://acme/shop/orders");
     CHECK(evaluation.removed.at(0).removed_ms == gone);
@@ -459,10 +460,10 @@ TEST_CASE("a topic that went with its last subscription gave all") {
     CHECK(evaluation.removed.at(0).freed_bytes == 2500);
   }
   empty.at_ms = gone + kDay;
-  CHECK(detect::evaluate(empty, bench.history, bench.origins, bench.limits).removed.empty());
+  CHECK(detect::evaluate(empty, bench.history, bench.origins, bench.thresholds).removed.empty());
 }
 
-TEST_CASE("what is kept while nothing is known keeps its weight too") {
+TEST_CASE("an unknown cursor retains its severity and drain") {
   Bench bench;
   bench.poll(kStart, {101, 19});
   bench.seen.cursor.expired_total = 30;
@@ -474,15 +475,15 @@ TEST_CASE("what is kept while nothing is known keeps its weight too") {
   CHECK(kept.drain == model::Drain::kTtl);
 }
 
-TEST_CASE("a cursor without a place in memory is judged as just seen: nothing that only watching proves") {
+TEST_CASE("a cursor that does not fit in the history is evaluated as newly seen") {
   Bench bench;
-  history::HistoryOptions tuning;
-  tuning.max_bytes = 0;
-  bench.history = history::History(tuning);
-  SECTION("no document tells how long") {
+  history::HistoryOptions options;
+  options.max_bytes = 0;
+  bench.history = history::History(options);
+  SECTION("without broker timestamps") {
     for (int day = 0; day < 20; ++day) CHECK(bench.state(kStart + day * kDay, {101, 19}) == State::kIdle);
   }
-  SECTION("the broker's clocks do") {
+  SECTION("with broker timestamps") {
     bench.seen.cursor.flow_ms = kStart - 40 * kDay;
     for (int day = 0; day < 3; ++day) {
       const auto cursor = bench.poll(kStart + day * kDay, {101, 19}).cursors.at(0);

@@ -14,7 +14,7 @@ constexpr Duration kDay{86'400'000};
 
 }  // namespace
 
-TEST_CASE("what an expiration does to an absence") {
+TEST_CASE("under_expiration compares the current and longest absence with the limit") {
   struct Row {
     Absence absence;
     Expiry expiry;
@@ -30,13 +30,13 @@ TEST_CASE("what an expiration does to an absence") {
   }
 }
 
-TEST_CASE("who may come back too late") {
-  CHECK(detect::may_come_back_too_late({2 * kDay, 8 * kDay}, 7 * kDay));
-  CHECK(detect::may_come_back_too_late({2 * kDay, 5 * kDay}, 7 * kDay));        // by 7.5 days
-  CHECK_FALSE(detect::may_come_back_too_late({2 * kDay, 4 * kDay}, 7 * kDay));  // by 6
-  CHECK_FALSE(detect::may_come_back_too_late({9 * kDay, 5 * kDay}, 7 * kDay));  // late already: gone
-  CHECK_FALSE(detect::may_come_back_too_late({std::nullopt, 8 * kDay}, 7 * kDay));
-  CHECK_FALSE(detect::may_come_back_too_late({2 * kDay, std::nullopt}, 7 * kDay));
+TEST_CASE("may_expire_before_return allows 1.5 times the longest pause") {
+  CHECK(detect::may_expire_before_return({2 * kDay, 8 * kDay}, 7 * kDay));
+  CHECK(detect::may_expire_before_return({2 * kDay, 5 * kDay}, 7 * kDay));
+  CHECK_FALSE(detect::may_expire_before_return({2 * kDay, 4 * kDay}, 7 * kDay));
+  CHECK_FALSE(detect::may_expire_before_return({9 * kDay, 5 * kDay}, 7 * kDay));  // already overdue
+  CHECK_FALSE(detect::may_expire_before_return({std::nullopt, 8 * kDay}, 7 * kDay));
+  CHECK_FALSE(detect::may_expire_before_return({2 * kDay, std::nullopt}, 7 * kDay));
 }
 
 }  // namespace expiration_test

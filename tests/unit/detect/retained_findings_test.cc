@@ -1,4 +1,3 @@
-// What rules other than the states found stands while nobody can tell, and only then.
 #include "unit/detect/rules/topic_bench.h"
 
 namespace retained_findings_test {
@@ -17,8 +16,8 @@ struct Dangling : TopicBench {
     REQUIRE(findings_of(poll(kStart + kMinute), kRule).size() == 1);
   }
 
-  // As after a restart: the names are known, and no document was read yet.
-  void forget_documents() {
+  // Simulates a restart: cursor names are known, but no stats have been fetched.
+  void clear_stats() {
     for (auto& cursor : topic.cursors) {
       const auto name = cursor.name;
       cursor = {};
@@ -39,10 +38,10 @@ std::vector<model::Finding> of_topic(const model::Evaluation& evaluation) {
 
 }  // namespace
 
-TEST_CASE("what was found of a cursor stands while its documents are too old to tell, marked stale") {
+TEST_CASE("a cursor finding is retained as stale while the stats are outdated") {
   Dangling bench;
   for (const auto at : {kStart + kDay, kStart + 2 * kDay}) {
-    const auto found = findings_of(bench.again(at), Dangling::kRule);
+    const auto found = findings_of(bench.poll_without_data(at), Dangling::kRule);
     REQUIRE(found.size() == 1);
     CHECK(found[0].severity == model::Severity::kWarning);
     CHECK(found[0].cursor == "sub");
@@ -50,31 +49,31 @@ TEST_CASE("what was found of a cursor stands while its documents are too old to 
     CHECK(found[0].ns == bench.topic.ns);
     CHECK(fact<bool>(found[0], "stale") == true);
   }
-  SECTION("read again, it is as found anew") {
+  SECTION("new stats confirm the finding") {
     const auto found = findings_of(bench.poll(kStart + 3 * kDay), Dangling::kRule);
     REQUIRE(found.size() == 1);
     CHECK_FALSE(fact<bool>(found[0], "stale").has_value());
   }
-  SECTION("or over, and does not come back") {
+  SECTION("new stats resolve the finding") {
     bench.topic.cursors[0].mark_delete = model::Position{102, 7};
     CHECK(findings_of(bench.poll(kStart + 3 * kDay), Dangling::kRule).empty());
-    CHECK(findings_of(bench.again(kStart + 4 * kDay), Dangling::kRule).empty());
+    CHECK(findings_of(bench.poll_without_data(kStart + 4 * kDay), Dangling::kRule).empty());
   }
-  SECTION("its cursor went") {
+  SECTION("the cursor is deleted") {
     bench.topic.cursors.erase(bench.topic.cursors.begin());
     CHECK(findings_of(bench.poll(kStart + 3 * kDay), Dangling::kRule).empty());
   }
 }
 
-TEST_CASE("what was found stands over a restart, before any document of its topic came") {
+TEST_CASE("a finding is retained after a restart until the topic is read") {
   Dangling bench;
-  bench.forget_documents();
-  const auto found = findings_of(bench.again(kStart + kHour), Dangling::kRule);
+  bench.clear_stats();
+  const auto found = findings_of(bench.poll_without_data(kStart + kHour), Dangling::kRule);
   REQUIRE(found.size() == 1);
   CHECK(fact<bool>(found[0], "stale") == true);
 }
 
-TEST_CASE("what was found ends with the load, whose cursors may be unknown for ever") {
+TEST_CASE("a finding is not retained after the topic is unloaded") {
   Dangling bench;
   bench.topic.loaded = model::Loaded::kNo;
   for (auto& cursor : bench.topic.cursors) cursor.position_is_lower_bound = true;
@@ -83,15 +82,15 @@ TEST_CASE("what was found ends with the load, whose cursors may be unknown for e
   CHECK(findings_of(evaluation, Dangling::kRule).empty());
 }
 
-TEST_CASE("an exception silences what is kept as it did before") {
+TEST_CASE("silences apply to retained findings") {
   Dangling bench;
-  bench.limits.silences = {{" \\[sub\\]$", {"known", {}}}};
-  const auto found = findings_of(bench.again(kStart + kDay), Dangling::kRule);
+  bench.thresholds.silences = {{" \\[sub\\]$", {"known", {}}}};
+  const auto found = findings_of(bench.poll_without_data(kStart + kDay), Dangling::kRule);
   REQUIRE(found.size() == 1);
   CHECK(found[0].severity == model::Severity::kInfo);
 }
 
-TEST_CASE("what was found of a topic stands while none of its cursors can be told") {
+TEST_CASE("a topic finding is retained while all cursors are unknown") {
   TopicBench bench;
   bench.add("sub", {103, 49});
   bench.topic.ledgers = model::Ledgers{{{103, 50, 500, {}, false}}};
@@ -100,20 +99,20 @@ TEST_CASE("what was found of a topic stands while none of its cursors can be tol
   auto found = of_topic(bench.poll(kStart));
   REQUIRE(found.size() == 1);
   const auto severity = found[0].severity;
-  SECTION("too old to tell") {
-    bench.limits.held_min_bytes = 501;  // whatever a rule would say of documents that are that old
-    found = of_topic(bench.again(kStart + kDay));
+  SECTION("the stats are outdated") {
+    bench.thresholds.held_min_bytes = 501;  // prevents the rule from reporting a new finding
+    found = of_topic(bench.poll_without_data(kStart + kDay));
     REQUIRE(found.size() == 1);
     CHECK(found[0].severity == severity);
     CHECK(fact<bool>(found[0], "stale") == true);
   }
-  SECTION("one of them can be") {
-    bench.limits.held_min_bytes = 501;
+  SECTION("a cursor's state is known") {
+    bench.thresholds.held_min_bytes = 501;
     CHECK(of_topic(bench.poll(kStart + kDay)).empty());
   }
 }
 
-TEST_CASE("what sweeps alone tell is not kept for the sake of documents") {
+TEST_CASE("findings based only on broker stats are not retained") {
   TopicBench bench;
   bench.add("sub", {102, 9});
   const auto topic = bench.poll(kStart);
@@ -123,7 +122,7 @@ TEST_CASE("what sweeps alone tell is not kept for the sake of documents") {
     history::History::Walk walk(bench.history, bench.snapshot);
     walk.observe(bench.topic).topic.whole.last_findings = {grew};
   }
-  CHECK(findings_of(bench.again(kStart + kDay), grew.rule).empty());
+  CHECK(findings_of(bench.poll_without_data(kStart + kDay), grew.rule).empty());
 }
 
 }  // namespace retained_findings_test

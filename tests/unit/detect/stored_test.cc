@@ -1,5 +1,3 @@
-// Which part a topic's backlog belongs to: that of its slowest cursor, also after a restart, when the sweep is all that
-// is new.
 #include "detect/rules/disk/stored.h"
 
 #include <memory>
@@ -12,7 +10,7 @@
 namespace stored_test {
 
 using namespace tidemark;
-using detect::Part;
+using detect::StorageCategory;
 using model::State;
 
 namespace {
@@ -20,17 +18,17 @@ namespace {
 constexpr const char* kNs = "acme/shop";
 
 struct StoredBench {
-  model::CursorVerdict& cursor(State state, std::int64_t backlog, std::optional<model::Position> place) {
+  model::CursorVerdict& cursor(State state, std::int64_t backlog, std::optional<model::Position> position) {
     auto& verdict = evaluation.emplace_back();
     verdict.state = state;
     verdict.backlog_entries = backlog;
-    verdict.mark_delete = place;
+    verdict.mark_delete = position;
     return verdict;
   }
 
-  // Nobody read it since the restart: its place is the one that is remembered.
-  void kept(State state, std::int64_t backlog, std::optional<model::Position> place) {
-    cursor(State::kUnknown, backlog, place).last_state = state;
+  // Adds a cursor whose state and position were restored from the history.
+  void kept(State state, std::int64_t backlog, std::optional<model::Position> position) {
+    cursor(State::kUnknown, backlog, position).last_state = state;
   }
 
   void observe() {
@@ -39,22 +37,22 @@ struct StoredBench {
     model::Snapshot snapshot;
     snapshot.at_ms = 1'790'000'100'000;
     snapshot.topics = {std::make_shared<model::TopicView>(topic)};
-    detect::observe_stored(snapshot, evaluation, {}, figures);
+    detect::observe_stored(snapshot, evaluation, {}, store);
   }
 
-  std::optional<std::int64_t> figure(const std::string& name) const {
-    const auto* series = figures.find(name);
+  std::optional<std::int64_t> last_value(const std::string& name) const {
+    const auto* series = store.find(name);
     return series != nullptr ? std::optional(series->last_value()) : std::nullopt;
   }
 
-  // Whose the topic's 100 bytes of backlog are.
-  std::optional<Part> holder() {
+  // Returns the category to which the topic's backlog is assigned.
+  std::optional<StorageCategory> holder() {
     topic.total_bytes = topic.backlog_bytes = 100;
     observe();
-    std::optional<Part> found;
-    for (std::size_t i = 0; i < detect::kParts; ++i) {
-      const auto part = static_cast<Part>(i);
-      const auto bytes = figure(detect::part_name(part, kNs));
+    std::optional<StorageCategory> found;
+    for (std::size_t i = 0; i < detect::kStorageCategories; ++i) {
+      const auto part = static_cast<StorageCategory>(i);
+      const auto bytes = last_value(detect::category_series(part, kNs));
       if (!bytes) continue;
       CHECK(bytes == 100);
       CHECK_FALSE(found.has_value());
@@ -65,7 +63,7 @@ struct StoredBench {
 
   model::TopicView topic;
   std::vector<model::CursorVerdict> evaluation;
-  history::TimeSeriesStore figures{10};
+  history::TimeSeriesStore store{10};
 };
 
 constexpr model::Position kFirst{7, 3};
@@ -73,44 +71,43 @@ constexpr model::Position kSecond{9, 1};
 
 }  // namespace
 
-TEST_CASE("a backlog belongs to the slowest cursor's part") {
+TEST_CASE("a backlog is assigned to the category of the slowest cursor") {
   StoredBench bench;
-  SECTION("by its place, whatever it acknowledged out of order") {
+  SECTION("positions take precedence over backlog sizes") {
     bench.cursor(State::kLagging, 50, kSecond);
     bench.cursor(State::kAckHole, 3, kFirst);
-    CHECK(bench.holder() == Part::kPinned);
+    CHECK(bench.holder() == StorageCategory::kPinned);
   }
-  SECTION("by the place that is remembered, as before the restart") {
+  SECTION("a restored position is used") {
     bench.cursor(State::kLagging, 50, kSecond);
     bench.kept(State::kAckHole, 3, kFirst);
-    CHECK(bench.holder() == Part::kPinned);
+    CHECK(bench.holder() == StorageCategory::kPinned);
   }
-  SECTION("who is well and was not read lately holds nothing behind one that is not") {
+  SECTION("a healthy cursor without a position does not outrank a stuck one") {
     bench.cursor(State::kOk, 70, {});
     bench.kept(State::kAckHole, 3, kFirst);
-    CHECK(bench.holder() == Part::kPinned);
+    CHECK(bench.holder() == StorageCategory::kPinned);
   }
-  SECTION("by what waits, where no place is known") {
+  SECTION("backlog sizes decide if no position is known") {
     bench.cursor(State::kOk, 3, {});
     bench.cursor(State::kUnknown, 50, {});
-    CHECK(bench.holder() == Part::kIdle);
+    CHECK(bench.holder() == StorageCategory::kIdle);
   }
-  SECTION("who was never read may be the slowest") {
+  SECTION("an unknown cursor can be the slowest") {
     bench.cursor(State::kLagging, 50, kSecond);
     bench.cursor(State::kUnknown, 90, {});
-    CHECK(bench.holder() == Part::kIdle);
+    CHECK(bench.holder() == StorageCategory::kIdle);
   }
-  SECTION("a reader is not asked") {
+  SECTION("readers are ignored") {
     bench.cursor(State::kLagging, 50, kSecond);
     bench.cursor(State::kOk, 90, kFirst).kind = model::CursorKind::kReader;
-    CHECK(bench.holder() == Part::kLagging);
+    CHECK(bench.holder() == StorageCategory::kLagging);
   }
 }
 
-// It counted as data on disks: a leak elsewhere was a small part of a growth that had not come to any bookie.
-TEST_CASE("what was offloaded to tiered storage is on no bookie") {
+TEST_CASE("offloaded ledgers do not count as stored on bookies") {
   struct Row {
-    std::optional<std::int64_t> total;  // empty: unloaded since before our start
+    std::optional<std::int64_t> total;  // empty for an unloaded topic without stats
     std::int64_t backlog;
     std::int64_t pinned;
     std::int64_t kept;
@@ -123,14 +120,13 @@ TEST_CASE("what was offloaded to tiered storage is on no bookie") {
     bench.topic.backlog_bytes = row.backlog;
     bench.topic.ledgers = model::Ledgers{{{7, 10, 70, {}, true}, {8, 10, 30, {}, false}}};
     bench.observe();
-    CHECK(bench.figure(detect::stored_name(kNs)) == 30);
-    CHECK(bench.figure(detect::part_name(Part::kPinned, kNs)) == row.pinned);
-    CHECK(bench.figure(detect::part_name(Part::kKept, kNs)).value_or(0) == row.kept);
+    CHECK(bench.last_value(detect::total_series(kNs)) == 30);
+    CHECK(bench.last_value(detect::category_series(StorageCategory::kPinned, kNs)) == row.pinned);
+    CHECK(bench.last_value(detect::category_series(StorageCategory::kAcknowledged, kNs)).value_or(0) == row.kept);
   }
 }
 
-TEST_CASE(
-    "what a topic stores that was unloaded before our start is told by its metadata, and what it pins is remembered") {
+TEST_CASE("the size of an unloaded topic without stats comes from its ledger metadata") {
   StoredBench bench;
   bench.kept(State::kAbandoned, 50, kFirst);
   bench.evaluation[0].pinned_bytes = 60;
@@ -138,20 +134,20 @@ TEST_CASE(
   SECTION("unloaded") {
     bench.topic.loaded = model::Loaded::kNo;
     bench.observe();
-    CHECK(bench.figure(detect::stored_name(kNs)) == 100);
-    CHECK(bench.figure(detect::part_name(Part::kPinned, kNs)) == 60);
-    CHECK(bench.figure(detect::part_name(Part::kKept, kNs)) == 40);
+    CHECK(bench.last_value(detect::total_series(kNs)) == 100);
+    CHECK(bench.last_value(detect::category_series(StorageCategory::kPinned, kNs)) == 60);
+    CHECK(bench.last_value(detect::category_series(StorageCategory::kAcknowledged, kNs)) == 40);
   }
-  SECTION("nobody knows whether it is") {
+  SECTION("the load state is unknown") {
     bench.topic.loaded = model::Loaded::kUnknown;
     bench.observe();
-    CHECK_FALSE(bench.figure(detect::stored_name(kNs)).has_value());
+    CHECK_FALSE(bench.last_value(detect::total_series(kNs)).has_value());
   }
   SECTION("the last ledger's size is not known") {
     bench.topic.loaded = model::Loaded::kNo;
     bench.topic.ledgers = model::Ledgers{{{7, 10, 30, {}, false}, {8, {}, {}, {}, false}}};
     bench.observe();
-    CHECK_FALSE(bench.figure(detect::stored_name(kNs)).has_value());
+    CHECK_FALSE(bench.last_value(detect::total_series(kNs)).has_value());
   }
 }
 

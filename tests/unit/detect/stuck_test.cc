@@ -297,7 +297,7 @@ TEST_CASE("a disconnected replicator is critical while a disk is filling") {
       model::Snapshot snapshot;
       snapshot.at_ms = kStart - (7 * 24 - hour) * 60 * kMinute;
       snapshot.bookies = {bookie};
-      detect::observe_disks(snapshot, bench.limits, bench.history.series());
+      detect::observe_disks(snapshot, bench.thresholds, bench.history.series());
     }
     bench.bookies = {bookie};
     (void)bench.poll(kStart, {101, 19});
@@ -366,7 +366,7 @@ TEST_CASE("evaluating the same response twice does not complete the lag window")
   cursor.consumers = 1;
   cursor.backlog_entries = 40;
   CHECK(bench.poll(kStart).cursors.at(0).state == State::kOk);
-  CHECK(bench.again(kStart + kHour).cursors.at(0).state == State::kOk);
+  CHECK(bench.poll_without_data(kStart + kHour).cursors.at(0).state == State::kOk);
   CHECK(bench.poll(kStart + 2 * kHour).cursors.at(0).state == State::kLagging);
 }
 
@@ -377,12 +377,12 @@ TEST_CASE("lag detection requires a current delayed count") {
   cursor.consumers = 1;
   cursor.backlog_entries = cursor.delayed_entries = 40;
   bench.poll(kStart);
-  bench.sweep_only = true;
+  bench.broker_stats_only = true;
   cursor.backlog_entries = 90;
   CHECK(bench.poll(kStart + kHour).cursors.at(0).state != State::kLagging);
   cursor.backlog_entries = 200;  // exceeds the backlog at the start of the window
   CHECK(bench.poll(kStart + 2 * kHour).cursors.at(0).state != State::kLagging);
-  bench.sweep_only = false;
+  bench.broker_stats_only = false;
   CHECK(bench.poll(kStart + 3 * kHour).cursors.at(0).state != State::kLagging);  // the lag window starts here
   CHECK(bench.poll(kStart + 4 * kHour).cursors.at(0).state == State::kLagging);
 }

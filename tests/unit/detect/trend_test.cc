@@ -18,7 +18,7 @@ namespace {
 
 using Points = std::vector<history::Point>;
 
-// `value(i)` every so many hours.
+// Returns `count` samples of `value(i)`, spaced `hours` apart.
 Points points_of(int count, int hours, const std::function<double(int)>& value) {
   Points points;
   for (int i = 0; i < count; ++i) points.push_back({kStart + i * hours * kHour, std::llround(value(i))});
@@ -27,17 +27,17 @@ Points points_of(int count, int hours, const std::function<double(int)>& value) 
 
 bool is_near(double value, double other, double within) { return std::abs(value - other) <= within; }
 
-detect::TrendNeeds needs(double rise, double share = 0) {
-  detect::TrendNeeds needs;
-  needs.least_rise = rise;
-  needs.least_share = share;
-  return needs;
+detect::TrendCriteria criteria(double rise, double share = 0) {
+  detect::TrendCriteria criteria;
+  criteria.min_rise = rise;
+  criteria.min_relative_rise = share;
+  return criteria;
 }
 
 }  // namespace
 
-// Worked out beforehand in exact fractions by another program: slopes a day and p of points six hours apart.
-TEST_CASE("slopes, their range and the chance of known series") {
+// The expected slopes and p-values were computed independently with exact fractions.
+TEST_CASE("trend_of matches reference slopes and p-values") {
   struct Row {
     const char* name;
     int count;
@@ -68,7 +68,7 @@ TEST_CASE("slopes, their range and the chance of known series") {
   }
 }
 
-TEST_CASE("what grows, and what only seems to") {
+TEST_CASE("trend_of distinguishes growth from steps and cycles") {
   const auto week = [](double hours) { return std::fmod(hours, 7 * 24) / (7 * 24); };
   const auto day = [](double hours) { return std::fmod(hours, 24) / 24; };
   struct Row {
@@ -82,12 +82,12 @@ TEST_CASE("what grows, and what only seems to") {
       {"a line with a glitch at each end", 96, 3, [](int i) { return i == 0    ? 500
                                                                      : i == 95 ? 0
                                                                                : i; }, true},
-      {"a line under waves of the day", 96, 3, [&](int i) { return i + 30 * day(i * 3); }, true},
+      {"a line with a daily cycle", 96, 3, [&](int i) { return i + 30 * day(i * 3); }, true},
       {"a leak of one a day", 96, 2, [](int i) { return 10 + (i + 5) / 12; }, true},
       {"each day more than the day before", 96, 3, [](int i) { return i * i / 90.0; }, true},
       {"flat", 96, 3, [](int) { return 40; }, false},
       {"falls", 96, 3, [](int i) { return 200 - i; }, false},
-      {"rises less than is asked", 96, 3, [](int i) { return i / 24; }, false},
+      {"rises less than the minimum", 96, 3, [](int i) { return i / 24; }, false},
       {"saw-teeth of a week", 112, 3, [&](int i) { return 200 * week(i * 3); }, false},
       {"saw-teeth of a week from within one", 112, 3, [&](int i) { return 200 * week(i * 3 + 50); }, false},
       {"saw-teeth of a day", 96, 2, [&](int i) { return 200 * day(i * 2); }, false},
@@ -100,41 +100,41 @@ TEST_CASE("what grows, and what only seems to") {
   };
   for (const auto& row : rows) {
     INFO(row.name);
-    const auto trend = detect::trend_of(points_of(row.count, row.hours, row.value), needs(5));
+    const auto trend = detect::trend_of(points_of(row.count, row.hours, row.value), criteria(5));
     REQUIRE(trend.has_value());
     CHECK(trend->grows == row.grows);
   }
 }
 
-TEST_CASE("noise without a trend does not grow, whatever the dice") {
-  std::mt19937_64 dice(7);
+TEST_CASE("random noise is rarely classified as growth") {
+  std::mt19937_64 random(7);
   int grow = 0;
   for (int run = 0; run < 200; ++run) {
-    const auto points = points_of(96, 3, [&](int) { return static_cast<double>(dice() % 1000); });
-    grow += detect::trend_of(points, needs(5))->grows ? 1 : 0;
+    const auto points = points_of(96, 3, [&](int) { return static_cast<double>(random() % 1000); });
+    grow += detect::trend_of(points, criteria(5))->grows ? 1 : 0;
   }
-  CHECK(grow <= 4);  // one in a hundred, half of them falling
+  CHECK(grow <= 4);  // about one false positive is expected in 200 runs
 }
 
-TEST_CASE("a trend is never vacuous") {
+TEST_CASE("trend_of requires enough samples and time") {
   const auto line = [](int count, int hours) { return points_of(count, hours, [](int i) { return i; }); };
-  auto half_a_week = needs(5);
-  half_a_week.least_span = Duration{84 * kHour};
-  CHECK_FALSE(detect::trend_of({}, needs(0)).has_value());
-  CHECK_FALSE(detect::trend_of(line(1, 6), needs(0)).has_value());
+  auto half_a_week = criteria(5);
+  half_a_week.min_span = Duration{84 * kHour};
+  CHECK_FALSE(detect::trend_of({}, criteria(0)).has_value());
+  CHECK_FALSE(detect::trend_of(line(1, 6), criteria(0)).has_value());
   CHECK_FALSE(detect::trend_of(line(23, 6), half_a_week).has_value());
   CHECK(detect::trend_of(line(24, 6), half_a_week).has_value());
   CHECK_FALSE(detect::trend_of(line(80, 1), half_a_week).has_value());
   CHECK(detect::trend_of(line(85, 1), half_a_week).has_value());
   const Points at_once(30, {kStart, 1});
-  CHECK_FALSE(detect::trend_of(at_once, needs(0)).has_value());
+  CHECK_FALSE(detect::trend_of(at_once, criteria(0)).has_value());
 }
 
-TEST_CASE("the floor is a share of what there was") {
+TEST_CASE("min_relative_rise is relative to the starting value") {
   const auto points = points_of(96, 1, [](int i) { return 100 + i / 4.0; });
-  CHECK(detect::trend_of(points, needs(5, 0.2))->grows);
-  CHECK(is_near(detect::trend_of(points, needs(5, 0.2))->start, 100, 1));
-  CHECK_FALSE(detect::trend_of(points, needs(5, 0.3))->grows);
+  CHECK(detect::trend_of(points, criteria(5, 0.2))->grows);
+  CHECK(is_near(detect::trend_of(points, criteria(5, 0.2))->start, 100, 1));
+  CHECK_FALSE(detect::trend_of(points, criteria(5, 0.3))->grows);
 }
 
 }  // namespace trend_test

@@ -55,7 +55,7 @@ class Oracle final : public prometheus::Collectable {
 
   void add_cursor(const model::CursorVerdict& verdict) {
     const auto state = verdict.last_state.value_or(verdict.state);
-    if (verdict.kind == model::CursorKind::kReader || !model::word_of(state).is_finding) return;
+    if (verdict.kind == model::CursorKind::kReader || !model::descriptor_of(state).is_finding) return;
     const auto topic = model::parse_topic(verdict.topic).value();
     const Labels labels{{"tenant", std::string(topic.tenant)},
                         {"pulsar_namespace", std::string(topic.ns)},

@@ -88,7 +88,7 @@ void add_odd_ones(model::Evaluation& out) {
 void add_findings(model::Evaluation& out) {
   for (const auto& verdict : out.cursors) {
     const auto state = verdict.state == State::kUnknown ? verdict.last_state.value_or(State::kOk) : verdict.state;
-    if (!model::word_of(state).is_finding) continue;
+    if (!model::descriptor_of(state).is_finding) continue;
     model::Finding finding;
     finding.rule = model::name_of(state);
     finding.severity = verdict.severity;
@@ -139,7 +139,7 @@ model::CursorVerdict cursor(const std::string& topic, const std::string& name, S
   verdict.topic = topic;
   verdict.cursor = name;
   verdict.state = state;
-  verdict.severity = model::word_of(state).severity;
+  verdict.severity = model::descriptor_of(state).severity;
   verdict.group = name;
   verdict.evidence_kind = model::EvidenceKind::kObserved;
   verdict.since_ms = kNow - 9 * kDay;

@@ -183,31 +183,30 @@ TEST_CASE("a leftover fills the smallest disk, and removing it brings nothing ba
 TEST_CASE("each rule about more than one cursor has its story, and names who it is about") {
   VirtualClock clock(kStart);
   SimulatedCluster cluster(coarse(), clock);
-  using model::Rule;
-  std::set<Rule> due;
+  std::set<std::string_view> due;
   for (const auto& trouble : cluster.world().troubles()) {
     CHECK_FALSE(subject_of(cluster.world(), trouble).empty());
     CHECK((trouble.due_ms == 0 || trouble.due_ms > trouble.from_ms));
     if (trouble.due_ms != 0) due.insert(trouble.rule);
   }
-  const std::set<Rule> wanted{Rule::kSubscriptionCountGrowth,
-                              Rule::kCreationBurst,
-                              Rule::kDiskGrowthFlatTraffic,
-                              Rule::kDiskFullForecast,
-                              Rule::kBookieReadOnly,
-                              Rule::kBookieUnregistered,
-                              Rule::kWritableBookiesLow,
-                              Rule::kReclaimPending,
-                              Rule::kReclaimStuck,
-                              Rule::kTtlRetention,
-                              Rule::kTtlOverdue,
-                              Rule::kDelayedOutlivesTtl,
-                              Rule::kQuotaForecast,
-                              Rule::kGrowthWithoutPublishers,
-                              Rule::kLeftoverReplicator,
-                              Rule::kReadCacheThrash,
-                              Rule::kAdminApiStall,
-                              Rule::kStaleTopicMetadata};
+  const std::set<std::string_view> wanted{"subscription_count_growth",
+                                          "creation_burst",
+                                          "disk_growth_flat_traffic",
+                                          "disk_full_forecast",
+                                          "bookie_read_only",
+                                          "bookie_unregistered",
+                                          "writable_bookies_low",
+                                          "reclaim_pending",
+                                          "reclaim_stuck",
+                                          "ttl_retention",
+                                          "ttl_overdue",
+                                          "delayed_outlives_ttl",
+                                          "quota_forecast",
+                                          "growth_without_publishers",
+                                          "leftover_replicator",
+                                          "read_cache_thrash",
+                                          "admin_api_stall",
+                                          "stale_topic_metadata"};
   CHECK((due == wanted));
 }
 

@@ -1,16 +1,14 @@
-// A bookie that takes no writes, as it says itself, until it says otherwise: one that answers nothing has not
-// recovered.
+// An unreachable bookie keeps its last status, so the finding stays until the bookie reports that it is writable.
 #include <fmt/format.h>
 
 #include "detect/rules/constants.h"
 #include "detect/rules/disk/disks.h"
-#include "detect/rules/facts.h"
-#include "detect/rules/rules.h"
+#include "detect/rules/rule.h"
 
-namespace tidemark::detect::rules {
+namespace tidemark::detect::rules::bookie_read_only {
 namespace {
 
-// Its disks are no reason any more.
+// Returns true if the read-only bookie has enough disk space to accept writes again.
 bool is_stuck(const model::BookieView& bookie) {
   const auto usage = usage_of(bookie);
   return usage && *usage < usage_limit_of(bookie) && bookie.writable_dirs.value_or(0) > 0;
@@ -18,19 +16,17 @@ bool is_stuck(const model::BookieView& bookie) {
 
 std::string summary_of(const model::BookieView& bookie) {
   const auto usage = usage_of(bookie);
-  if (!usage) return "takes no writes; how full its disks are is not known";
+  if (!usage) return "Bookie is read-only. Its disk usage is unknown.";
   const auto percent = *usage * kPercent;
-  if (!is_stuck(bookie)) return fmt::format("takes no writes, its fullest ledger disk is used to {:.1f} %", percent);
-  return fmt::format("takes no writes although a ledger disk is writable and {:.1f} % is below its limit of {:.0f} %",
-                     percent, usage_limit_of(bookie) * kPercent);
+  if (!is_stuck(bookie)) return fmt::format("Bookie is read-only. Its fullest ledger disk is {:.1f}% full.", percent);
+  return fmt::format("Bookie is still read-only although disk usage ({:.1f}%) is below its limit of {:.0f}%.", percent,
+                     usage_limit_of(bookie) * kPercent);
 }
 
-}  // namespace
-
-void bookie_read_only(const ClusterCase& c, Findings& out) {
+void check(const ClusterContext& c, RuleOutput& out) {
   for (const auto& bookie : c.snapshot.bookies) {
     if (bookie.status != kReadOnly) continue;
-    auto finding = bookie_finding(model::Rule::kBookieReadOnly, bookie);
+    auto& finding = out.add_bookie_status(bookie);
     finding.summary = summary_of(bookie);
     auto percent = usage_of(bookie);
     if (percent) *percent *= kPercent;
@@ -41,8 +37,20 @@ void bookie_read_only(const ClusterCase& c, Findings& out) {
                         {"writable_dirs", fact_of(writable)},
                         {"threshold_percent", usage_limit_of(bookie) * kPercent},
                         {"answers", bookie.reachable}};
-    out.push_back(std::move(finding));
   }
 }
 
-}  // namespace tidemark::detect::rules
+}  // namespace
+
+extern constexpr Rule kRule{
+    .name = "bookie_read_only",
+    .level = model::Level::kBookie,
+    .severity = model::Severity::kCritical,
+    .inputs = kBookieMetrics,
+    .description = "A bookie is read-only.",
+    .remedy =
+        "Free or add disk space. If `stuck` is true in the evidence, make the bookie writable again or restart it.",
+    .check_cluster = check,
+};
+
+}  // namespace tidemark::detect::rules::bookie_read_only

@@ -3,40 +3,38 @@
 #include <algorithm>
 #include <string_view>
 
-#include "history/series/series_handle.h"
+#include "detect/rules/rule_state.h"
 
 namespace tidemark::detect {
 namespace {
 
-constexpr std::string_view kStatus = "bookie status";
-constexpr std::string_view kSince = "bookie stands for";
-constexpr Duration kWindow{24LL * 3600000};  // of which the last one counts
+struct StatusState : RuleState {
+  std::int64_t status = 0;
+  Timestamp since;
+
+  auto fields() { return std::tie(status, since); }
+};
+constexpr StateTable<StatusState> kStatus{"bookie_status"};
 
 }  // namespace
 
-void observe_bookie_status(const model::Snapshot& snapshot, history::TimeSeriesStore& figures) {
+void observe_bookie_status(const model::Snapshot& snapshot, history::TimeSeriesStore& store) {
   for (const auto& bookie : snapshot.bookies) {
     if (!bookie.status) continue;
-    SeriesHandle(figures, kStatus, bookie.name, snapshot.at_ms, kWindow).put(*bookie.status);
-    TimestampHandle(figures, kSince, bookie.name, snapshot.at_ms, kWindow).put(bookie.status_since_ms);
+    kStatus.save(store, bookie.name, snapshot.at_ms, {{}, *bookie.status, {bookie.status_since_ms}});
   }
 }
 
-std::vector<KnownBookie> known_bookies(const history::TimeSeriesStore& figures) {
+std::vector<KnownBookie> known_bookies(const history::TimeSeriesStore& store) {
   std::vector<KnownBookie> known;
-  TimeMs newest = 0;
-  std::vector<TimeMs> seen;
-  figures.each([&](std::string_view figure, const history::Series& series) {
-    const auto front = std::string(kStatus) + " ";
-    const auto name = figure.starts_with(front) ? figure.substr(front.size()) : std::string_view();
-    const auto* since = figures.find(std::string(kSince) + " " + std::string(name));
-    if (name.empty() || since == nullptr) return;
-    known.push_back({std::string(name), static_cast<int>(series.last_value()), TimestampHandle::newest(*since)});
-    seen.push_back(series.last_ms());
-    newest = std::max(newest, series.last_ms());
-  });
-  std::size_t i = 0;
-  std::erase_if(known, [&](const auto&) { return seen[i++] != newest; });
+  TimeMs newest = 1;
+  for (const auto name : kStatus.keys(store)) {
+    const auto state = kStatus.load(store, name);
+    if (state.updated_ms < newest) continue;
+    if (state.updated_ms > newest) known.clear();
+    newest = state.updated_ms;
+    known.push_back({std::string(name), static_cast<int>(state.status), state.since.ms});
+  }
   return known;
 }
 

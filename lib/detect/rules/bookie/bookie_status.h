@@ -1,6 +1,6 @@
 #pragma once
-// The last status of each bookie in the history, so that a restart of ours clears nothing: a bookie that takes no
-// writes is a page, and nobody may be there to tell of it when we start.
+// Persists the last status of each bookie. Without it, restarting Tidemark while a read-only bookie is unreachable
+// would resolve the alert.
 
 #include <string>
 #include <vector>
@@ -10,15 +10,16 @@
 
 namespace tidemark::detect {
 
-void observe_bookie_status(const model::Snapshot& snapshot, history::TimeSeriesStore& figures);
+// Saves the status of every bookie whose status is known.
+void observe_bookie_status(const model::Snapshot& snapshot, history::TimeSeriesStore& store);
 
 struct KnownBookie {
   std::string name;
-  int status = 0;       // bookie_SERVER_STATUS
-  TimeMs since_ms = 0;  // since when
+  int status = 0;       // value of the bookie_SERVER_STATUS metric
+  TimeMs since_ms = 0;  // when the bookie entered this status
 };
 
-// Those of the last poll.
-std::vector<KnownBookie> known_bookies(const history::TimeSeriesStore& figures);
+// Returns the bookies saved by the most recent poll, sorted by name.
+std::vector<KnownBookie> known_bookies(const history::TimeSeriesStore& store);
 
 }  // namespace tidemark::detect

@@ -1,19 +1,29 @@
-// A bookie that is in no list of bookies, as it says itself or, where it answers nothing, another one.
 #include "detect/rules/constants.h"
-#include "detect/rules/rules.h"
+#include "detect/rules/rule.h"
 
-namespace tidemark::detect::rules {
-namespace {}  // namespace
+namespace tidemark::detect::rules::bookie_unregistered {
+namespace {
 
-void bookie_unregistered(const ClusterCase& c, Findings& out) {
+void check(const ClusterContext& c, RuleOutput& out) {
   for (const auto& bookie : c.snapshot.bookies) {
     if (bookie.status != kUnregistered) continue;
-    auto finding = bookie_finding(model::Rule::kBookieUnregistered, bookie);
-    finding.summary = bookie.reachable ? "runs, and is not registered: clients do not know it"
-                                       : "answers nothing, and is not registered any more: it is gone, or cut off";
+    auto& finding = out.add_bookie_status(bookie);
+    finding.summary = bookie.reachable ? "Bookie is running but not registered, so clients cannot use it."
+                                       : "Bookie is unreachable and no longer registered.";
     finding.evidence = {{"answers", bookie.reachable}};
-    out.push_back(std::move(finding));
   }
 }
 
-}  // namespace tidemark::detect::rules
+}  // namespace
+
+extern constexpr Rule kRule{
+    .name = "bookie_unregistered",
+    .level = model::Level::kBookie,
+    .severity = model::Severity::kCritical,
+    .inputs = kBookieMetrics,
+    .description = "A bookie is not registered in the metadata store, so clients cannot use it.",
+    .remedy = "Check that the bookie is running and can reach the metadata store.",
+    .check_cluster = check,
+};
+
+}  // namespace tidemark::detect::rules::bookie_unregistered

@@ -1,137 +1,147 @@
 #include "detect/rules/bookie/garbage.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <optional>
 #include <string>
 #include <string_view>
 
 #include "base/rounded.h"
+#include "base/units.h"
 #include "detect/rules/constants.h"
-#include "history/series/series_handle.h"
+#include "detect/rules/disk/disks.h"
 
 namespace tidemark::detect {
 namespace {
 
-constexpr std::string_view kStored = "logs stored";
+constexpr double kDefaultSuspendsAt = 0.90;         // default of BookKeeper's diskUsageWarnThreshold
+constexpr Duration kTwoGcRuns{30LL * 60000};        // Pulsar runs bookie garbage collection every 15 minutes by default
+constexpr Duration kMinorCompaction{90LL * 60000};  // default minor compaction interval plus garbage collection
+constexpr Duration kMaxWait{2LL * 3600000};         // report even if garbage collection never runs
 
-// Over all of its ledger directories; empty while none is known.
-std::optional<std::int64_t> usage_of_all(const model::BookieView& bookie) {
-  if (bookie.dir_usage_ratio.empty()) return std::nullopt;
-  double sum = 0;
-  for (const auto& [dir, ratio] : bookie.dir_usage_ratio) sum += ratio;
-  return rounded(sum / static_cast<double>(bookie.dir_usage_ratio.size()) * kMillion);
+double suspends_at(const model::BookieView& bookie) {
+  return std::min(bookie.compaction.suspends_at.value_or(kDefaultSuspendsAt), usage_limit_of(bookie));
 }
 
-// When it said what is known of it.
-TimeMs told_ms(const model::BookieView& bookie, TimeMs now, Duration window, history::TimeSeriesStore& figures) {
-  return bookie.reachable ? now : SeriesHandle(figures, kStored, bookie.name, now, window).before_ms();
+bool is_nearly_full(const model::BookieView& bookie) {
+  return bookie.status == kReadOnly || usage_of(bookie).value_or(0) >= suspends_at(bookie);
 }
 
-class Sample {
- public:
-  // A second one at the same time finds the same and keeps nothing.
-  Sample(const model::BookieView& bookie, TimeMs now, Duration window, history::TimeSeriesStore& figures)
-      : bookie_(bookie),
-        now_(now),
-        stored_(figures, kStored, bookie.name, now, window),
-        reclaimed_(figures, "logs reclaimed", bookie.name, now, window),
-        usage_(figures, "logs usage", bookie.name, now, window),
-        dirs_(figures, "logs dirs", bookie.name, now, window),
-        since_(figures, "garbage for", bookie.name, now, window),
-        reclaimed_then_(figures, "garbage reclaimed", bookie.name, now, window),
-        runs_(figures, "garbage runs", bookie.name, now, window) {}
+struct GarbageState : RuleState {
+  std::int64_t stored_bytes = 0;                // lower bound for the size of the entry logs
+  std::optional<std::int64_t> reclaimed_bytes;  // the bookie's counter at the last poll
+  std::optional<std::int64_t> usage;            // mean usage of the ledger directories, in millionths
+  std::int64_t dirs = 0;                        // number of directories in that mean
+  Timestamp since;                              // start of the period with mostly garbage and no significant reclaim
+  std::optional<std::int64_t> reclaimed_at_start;
+  std::optional<std::int64_t> collections_at_start;
 
-  std::optional<model::Garbage> take() {
-    const auto& logs = bookie_.logs;
-    if (!logs.reclaimed_bytes) return std::nullopt;
-    const auto gone = reclaimed_.rise_to(*logs.reclaimed_bytes);
-    const auto stored = stored_bytes(gone);
-    stored_.put(stored);
-    reclaimed_.put(*logs.reclaimed_bytes);
-    if (const auto usage = usage_of_all(bookie_)) {
-      usage_.put(*usage);
-      dirs_.put(dirs());
-    }
-    const bool much = bookie_.live_bytes && is_much(stored - *bookie_.live_bytes, stored);
-    begin_anew(much, stored - bookie_.live_bytes.value_or(0));
-    if (!much) return std::nullopt;
-    return garbage(stored);
+  auto fields() {
+    return std::tie(stored_bytes, reclaimed_bytes, usage, dirs, since, reclaimed_at_start, collections_at_start);
   }
-
- private:
-  std::int64_t dirs() const { return static_cast<std::int64_t>(bookie_.dir_usage_ratio.size()); }
-
-  std::int64_t stored_bytes(std::int64_t gone) const {
-    const auto live = bookie_.live_bytes.value_or(0);
-    if (bookie_.logs.total_bytes) return std::max(live, *bookie_.logs.total_bytes);
-    const auto before = stored_.before().value_or(0);
-    auto stored = before - gone;
-    const auto usage = usage_of_all(bookie_);
-    // Some releases do not count all that they delete; the disk does. With a directory more or less it is another mean.
-    const bool same_dirs = dirs_.before().value_or(dirs()) == dirs();
-    if (usage && same_dirs && usage_.before() && *usage < *usage_.before()) {
-      const auto share = static_cast<double>(*usage) / static_cast<double>(*usage_.before());
-      stored = std::min<std::int64_t>(stored, rounded(static_cast<double>(before) * share));
-    }
-    return std::max({live, stored, std::int64_t{0}});
-  }
-
-  bool is_much(std::int64_t dead, std::int64_t stored) const {
-    constexpr std::int64_t kLeast = 1LL << 30;
-    const auto least = bookie_.capacity_bytes ? *bookie_.capacity_bytes / 20 : kLeast;
-    return 2 * dead >= stored && dead >= least;
-  }
-
-  // The clock runs while much is dead and next to nothing of it goes: where others write, some log dies as a whole all
-  // the time. A restart of the bookie sets it back.
-  void begin_anew(bool much, std::int64_t dead) {
-    constexpr std::int64_t kLittle = 10;  // one in so many
-    const auto runs = bookie_.logs.collections.value_or(-1);
-    const auto before = since_.before();
-    const bool restarted = runs < runs_.before().value_or(-1);
-    const bool moved = kLittle * reclaimed_then_.rise_to(*bookie_.logs.reclaimed_bytes) >= dead;
-    since_ms_ = !much ? 0 : before == 0 || moved || restarted ? now_ : before;
-    const bool goes_on = since_ms_ != 0 && since_ms_ == before;
-    runs_at_ = goes_on ? runs_.before().value_or(runs) : runs;
-    since_.put(since_ms_);
-    runs_.put(runs_at_);
-    reclaimed_then_.put(goes_on ? reclaimed_then_.before().value_or(*bookie_.logs.reclaimed_bytes)
-                                : *bookie_.logs.reclaimed_bytes);
-  }
-
-  model::Garbage garbage(std::int64_t stored) const {
-    model::Garbage made{bookie_.name, *bookie_.live_bytes, stored, since_ms_, {}};
-    if (bookie_.logs.collections && runs_at_ >= 0) made.collections = *bookie_.logs.collections - runs_at_;
-    return made;
-  }
-
-  const model::BookieView& bookie_;
-  TimeMs now_;
-  SeriesHandle stored_;
-  SeriesHandle reclaimed_;
-  SeriesHandle usage_;
-  SeriesHandle dirs_;
-  TimestampHandle since_;
-  SeriesHandle reclaimed_then_;
-  SeriesHandle runs_;
-  TimeMs since_ms_ = 0;
-  std::int64_t runs_at_ = -1;
 };
+constexpr StateTable<GarbageState> kGarbage{"garbage"};
+
+void update_stored_bytes(const model::BookieView& bookie, GarbageState& state) {
+  auto stored = state.stored_bytes - counter_increase(state.reclaimed_bytes, *bookie.logs.reclaimed_bytes);
+  if (const auto mean = mean_usage(bookie)) {
+    const auto usage = rounded(*mean * kMillion);
+    // Some BookKeeper releases undercount reclaimed bytes, so a drop in disk usage also lowers the estimate.
+    if (state.dirs == std::ssize(bookie.dir_usage_ratio) && usage < state.usage) {
+      const auto ratio = static_cast<double>(usage) / static_cast<double>(*state.usage);
+      stored = std::min<std::int64_t>(stored, rounded(static_cast<double>(state.stored_bytes) * ratio));
+    }
+    state.usage = usage;
+    state.dirs = std::ssize(bookie.dir_usage_ratio);
+  }
+  state.stored_bytes = std::max(bookie.live_bytes.value_or(0), bookie.logs.total_bytes.value_or(stored));
+  state.reclaimed_bytes = bookie.logs.reclaimed_bytes;
+}
+
+// The timer restarts when the bookie restarts or reclaims 10% of its garbage. Smaller amounts do not count, because a
+// busy bookie deletes a few entry logs even while compaction is suspended.
+void update_timer(const model::BookieView& bookie, TimeMs now, GarbageState& state) {
+  constexpr std::int64_t kDefaultMinBytes = 1LL << 30;
+  const auto min_bytes = bookie.capacity_bytes ? *bookie.capacity_bytes / 20 : kDefaultMinBytes;
+  const auto garbage = state.stored_bytes - bookie.live_bytes.value_or(0);
+  const bool restarted = bookie.logs.collections < state.collections_at_start;
+  const bool progressed = 10 * counter_increase(state.reclaimed_at_start, *bookie.logs.reclaimed_bytes) >= garbage;
+  if (!bookie.live_bytes || 2 * garbage < state.stored_bytes || garbage < min_bytes) {
+    state.since = {};
+  } else if (state.since.ms == 0 || restarted || progressed) {
+    state.since = {now};
+    state.reclaimed_at_start = bookie.logs.reclaimed_bytes;
+    state.collections_at_start = bookie.logs.collections;
+  }
+}
 
 }  // namespace
 
-std::vector<model::Garbage> observe_garbage(const model::Snapshot& snapshot, const Thresholds& limits,
-                                            history::TimeSeriesStore& figures) {
-  std::vector<model::Garbage> found;
+void observe_garbage(const model::Snapshot& snapshot, history::TimeSeriesStore& store) {
   for (const auto& bookie : snapshot.bookies) {
-    const auto told = told_ms(bookie, snapshot.at_ms, limits.disk_window, figures);
-    auto garbage = Sample(bookie, told, limits.disk_window, figures).take();
-    if (!garbage) continue;
-    // The clock stands while nobody can tell whether something comes back.
-    garbage->since_ms += snapshot.at_ms - told;
-    found.push_back(std::move(*garbage));
+    if (!bookie.reachable || !bookie.logs.reclaimed_bytes) continue;
+    auto state = kGarbage.load(store, bookie.name);
+    update_stored_bytes(bookie, state);
+    update_timer(bookie, snapshot.at_ms, state);
+    kGarbage.save(store, bookie.name, snapshot.at_ms, state);
+  }
+}
+
+std::vector<Garbage> find_garbage(const ClusterContext& c) {
+  std::vector<Garbage> found;
+  for (const auto& bookie : c.snapshot.bookies) {
+    const auto state = kGarbage.load(c.store, bookie.name);
+    if (state.since.ms == 0 || !bookie.live_bytes || !bookie.logs.reclaimed_bytes) continue;
+    // The timer pauses while the bookie is unreachable, because it may be reclaiming space in the meantime.
+    const auto since_ms = state.since.ms + c.snapshot.at_ms - state.updated_ms;
+    found.push_back({bookie, *bookie.live_bytes, state.stored_bytes, since_ms, {}});
+    if (bookie.logs.collections && state.collections_at_start)
+      found.back().collections = *bookie.logs.collections - *state.collections_at_start;
   }
   return found;
+}
+
+std::optional<bool> is_suspended(const model::BookieView& bookie) {
+  const auto& compaction = bookie.compaction;
+  if (compaction.major_suspended || compaction.minor_suspended)
+    return compaction.major_suspended.value_or(false) || compaction.minor_suspended.value_or(false);
+  return compaction.forced_when_full == true ? std::optional(false) : std::nullopt;
+}
+
+bool had_two_gc_runs(const Garbage& garbage, TimeMs now) {
+  const auto dirs = std::max<std::size_t>(1, garbage.bookie.dir_usage_ratio.size());
+  if (garbage.collections) return *garbage.collections >= static_cast<std::int64_t>(2 * dirs);
+  return now - garbage.since_ms >= kTwoGcRuns.count();
+}
+
+bool is_reclaim_stuck(const Garbage& garbage, TimeMs now) {
+  const auto& bookie = garbage.bookie;
+  const auto suspended = is_suspended(bookie);
+  if (!is_nearly_full(bookie) || suspended == false) return false;
+  const Duration elapsed{now - garbage.since_ms};
+  if (elapsed >= kMaxWait) return true;
+  return had_two_gc_runs(garbage, now) && (suspended || elapsed >= kMinorCompaction);
+}
+
+model::Finding& add_garbage_finding(const Garbage& garbage, std::string_view explanation, RuleOutput& out) {
+  const auto& bookie = garbage.bookie;
+  auto& finding = out.add(bookie.name);
+  finding.summary = fmt::format("Entry logs hold {} of deleted data out of at least {}. {}",
+                                format_bytes(garbage.stored_bytes - garbage.live_bytes),
+                                format_bytes(garbage.stored_bytes), explanation);
+  finding.since_ms = garbage.since_ms;
+  auto percent = usage_of(bookie);
+  if (percent) *percent *= kPercent;
+  finding.evidence = {{"usage_percent", fact_of(percent)},
+                      {"live_bytes", garbage.live_bytes},
+                      {"stored_bytes", garbage.stored_bytes},
+                      {"garbage_bytes", garbage.stored_bytes - garbage.live_bytes},
+                      {"garbage_collections", fact_of(garbage.collections)},
+                      {"major_compaction_suspended", fact_of(bookie.compaction.major_suspended)},
+                      {"minor_compaction_suspended", fact_of(bookie.compaction.minor_suspended)},
+                      {"isForceGCAllowWhenNoSpace", fact_of(bookie.compaction.forced_when_full)}};
+  return finding;
 }
 
 }  // namespace tidemark::detect

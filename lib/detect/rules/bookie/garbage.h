@@ -1,19 +1,41 @@
 #pragma once
-// What is dead on a bookie's disks and not reclaimed. No metric tells the size of entry logs before BookKeeper 4.18, so
-// it is kept as a lower bound: what was alive once is stored until the counters of what was reclaimed, or the disk's
-// usage, say that it went.
+// Estimates the garbage (deleted ledger data) in bookie entry logs for `reclaim_pending` and `reclaim_stuck`.
+// BookKeeper before 4.18 does not export the entry log size, so live bytes are assumed to stay on disk until the
+// reclaim counter rises or disk usage drops.
 
+#include <optional>
+#include <string_view>
 #include <vector>
 
-#include "detect/thresholds.h"
-#include "history/series/time_series_store.h"
-#include "model/finding.h"
-#include "model/snapshot.h"
+#include "detect/rules/rule.h"
 
 namespace tidemark::detect {
 
-// Takes what the bookies say of their entry logs, or said last. Those of which at least half is dead, by name.
-std::vector<model::Garbage> observe_garbage(const model::Snapshot& snapshot, const Thresholds& limits,
-                                            history::TimeSeriesStore& figures);
+// A bookie whose entry logs are at least half garbage.
+struct Garbage {
+  const model::BookieView& bookie;  // points into the snapshot
+  std::int64_t live_bytes = 0;
+  std::int64_t stored_bytes = 0;            // lower bound for live bytes plus garbage
+  TimeMs since_ms = 0;                      // no significant space has been reclaimed since this time
+  std::optional<std::int64_t> collections;  // garbage collection runs after `since_ms`
+};
+
+// Updates the garbage estimate of every reachable bookie.
+void observe_garbage(const model::Snapshot& snapshot, history::TimeSeriesStore& store);
+
+// Returns the bookies whose entry logs are at least half garbage, in snapshot order.
+std::vector<Garbage> find_garbage(const ClusterContext& c);
+
+// Returns whether entry log compaction is suspended, or nullopt if the bookie does not report it.
+std::optional<bool> is_suspended(const model::BookieView& bookie);
+
+// Returns true if garbage collection has run twice per directory. Uses elapsed time if the bookie has no run counter.
+bool had_two_gc_runs(const Garbage& garbage, TimeMs now);
+
+// Returns true if a full disk has suspended compaction, so that the space will not be reclaimed automatically.
+bool is_reclaim_stuck(const Garbage& garbage, TimeMs now);
+
+// Adds a finding with the garbage statistics. `explanation` is the last sentence of its summary.
+model::Finding& add_garbage_finding(const Garbage& garbage, std::string_view explanation, RuleOutput& out);
 
 }  // namespace tidemark::detect

@@ -1,6 +1,5 @@
-// Ledgers that nobody refers to any more: an update of a list went before the deletion, and the deletion never came.
-// Nothing heals that. Only what two looks through all ledgers prove is said, since a ledger is there before it is in a
-// document and after it was taken out of one.
+// A ledger is orphaned when its reference is removed but its deletion fails. Two scans are required because every
+// ledger is briefly unreferenced while it is created or deleted.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -10,35 +9,37 @@
 #include <vector>
 
 #include "base/units.h"
-#include "detect/rules/rules.h"
+#include "detect/rules/rule.h"
 
-namespace tidemark::detect::rules {
+namespace tidemark::detect::rules::orphan_ledgers {
 namespace {
 
 using model::LedgerUse;
 using model::Unreferenced;
 using model::UnreferencedLedger;
 
-constexpr Duration kApart{3600000};  // two looks that are nearer may show the same deletion under way
-constexpr std::size_t kNamed = 100;  // in the evidence, the largest first
+constexpr Duration kMinScanGap{3600000};  // two scans closer together could both see a deletion in progress
+constexpr std::size_t kMaxListed = 100;   // maximum number of ledger IDs in the evidence
 
-bool is_proven(const UnreferencedLedger& loose, TimeMs at_ms) {
-  return loose.why != Unreferenced::kUnproven && model::is_settled(loose.ledger, at_ms);
+bool is_proven(const UnreferencedLedger& unreferenced, TimeMs at_ms) {
+  return unreferenced.why != Unreferenced::kUnproven && model::is_settled(unreferenced.ledger, at_ms);
 }
 
 const UnreferencedLedger* find(const model::LedgerPass& pass, std::int64_t id) {
-  const auto at = std::lower_bound(pass.unreferenced.begin(), pass.unreferenced.end(), id,
-                                   [](const auto& loose, auto wanted) { return loose.ledger.id < wanted; });
+  const auto at =
+      std::lower_bound(pass.unreferenced.begin(), pass.unreferenced.end(), id,
+                       [](const auto& unreferenced, auto wanted) { return unreferenced.ledger.id < wanted; });
   return at != pass.unreferenced.end() && at->ledger.id == id ? &*at : nullptr;
 }
 
-// Of both looks, the largest first; those whose size is not told come last.
+// Returns the ledgers that are unreferenced in both scans, largest first. Ledgers of unknown size come last.
 std::vector<const UnreferencedLedger*> orphans_of(const model::LedgerPass& now, const model::LedgerPass& before) {
   std::vector<const UnreferencedLedger*> orphans;
-  if (now.at_ms - before.at_ms < kApart.count()) return orphans;
-  for (const auto& loose : now.unreferenced) {
-    const auto* then = find(before, loose.ledger.id);
-    if (then != nullptr && is_proven(loose, now.at_ms) && is_proven(*then, before.at_ms)) orphans.push_back(&loose);
+  if (now.at_ms - before.at_ms < kMinScanGap.count()) return orphans;
+  for (const auto& unreferenced : now.unreferenced) {
+    const auto* then = find(before, unreferenced.ledger.id);
+    if (then != nullptr && is_proven(unreferenced, now.at_ms) && is_proven(*then, before.at_ms))
+      orphans.push_back(&unreferenced);
   }
   std::stable_sort(orphans.begin(), orphans.end(),
                    [](const auto* a, const auto* b) { return b->ledger.bytes < a->ledger.bytes; });
@@ -72,48 +73,17 @@ Sums sum(const std::vector<const UnreferencedLedger*>& orphans) {
   return sums;
 }
 
-std::string numbers_of(const std::vector<const UnreferencedLedger*>& orphans) {
+std::string format_ids(const std::vector<const UnreferencedLedger*>& orphans) {
   std::string text;
-  for (std::size_t i = 0; i < std::min(orphans.size(), kNamed); ++i)
+  for (std::size_t i = 0; i < std::min(orphans.size(), kMaxListed); ++i)
     text += fmt::format("{}{}", i == 0 ? "" : ", ", orphans[i]->ledger.id);
   return text;
 }
 
 std::string summary_of(std::size_t count, const Sums& sums) {
-  const auto open =
-      sums.unsized > 0 ? fmt::format(", and {} no size", counted(sums.unsized, "that tells", "that tell")) : "";
-  return fmt::format("nothing refers to {} any more: {} with all copies{}", counted(count, "ledger"),
+  const auto open = sums.unsized > 0 ? fmt::format(" The size of {} is unknown.", counted(sums.unsized, "ledger")) : "";
+  return fmt::format("Found {} using {} including replicas.{}", counted(count, "orphan ledger"),
                      format_bytes(sums.physical_bytes), open);
-}
-
-}  // namespace
-
-void orphan_ledgers(const ClusterCase& c, Findings& out) {
-  const auto& now = c.snapshot.ledgers;
-  const auto& before = c.snapshot.ledgers_before;
-  if (!now || !before) return;
-  const auto orphans = orphans_of(*now, *before);
-  if (orphans.empty()) return;
-  const auto sums = sum(orphans);
-  auto finding = finding_of(model::Rule::kOrphanLedgers, c.snapshot.cluster);
-  finding.summary = summary_of(orphans.size(), sums);
-  finding.evidence = {{"ledgers", static_cast<std::int64_t>(orphans.size())},
-                      {"bytes", sums.bytes},
-                      {"physical_bytes", sums.physical_bytes},
-                      {"ledgers_without_size", sums.unsized},
-                      {"data", sums.of(LedgerUse::kData)},
-                      {"cursor", sums.of(LedgerUse::kCursor)},
-                      {"schema", sums.of(LedgerUse::kSchema)},
-                      {"compacted", sums.of(LedgerUse::kCompacted)},
-                      {"delayed_index", sums.of(LedgerUse::kDelayedIndex)},
-                      {"topic_gone", sums.topic_gone},
-                      {"cursor_gone", sums.cursor_gone},
-                      {"oldest_ms", sums.oldest_ms},
-                      {"ledger_ids", numbers_of(orphans)},
-                      {"largest_of", orphans.front()->ledger.topic},
-                      {"looked_ms", now->at_ms},
-                      {"looked_before_ms", before->at_ms}};
-  out.push_back(std::move(finding));
 }
 
 std::optional<model::UnattributedLedgers> unattributed_ledgers(const model::Snapshot& snapshot) {
@@ -129,4 +99,44 @@ std::optional<model::UnattributedLedgers> unattributed_ledgers(const model::Snap
   return sums;
 }
 
-}  // namespace tidemark::detect::rules
+void check(const ClusterContext& c, RuleOutput& out) {
+  out.measurements.unattributed_ledgers = unattributed_ledgers(c.snapshot);
+  const auto& now = c.snapshot.ledgers;
+  const auto& before = c.snapshot.ledgers_before;
+  if (!now || !before) return;
+  const auto orphans = orphans_of(*now, *before);
+  if (orphans.empty()) return;
+  const auto sums = sum(orphans);
+  auto& finding = out.add(c.snapshot.cluster);
+  finding.summary = summary_of(orphans.size(), sums);
+  finding.evidence = {{"ledgers", static_cast<std::int64_t>(orphans.size())},
+                      {"bytes", sums.bytes},
+                      {"physical_bytes", sums.physical_bytes},
+                      {"ledgers_without_size", sums.unsized},
+                      {"data", sums.of(LedgerUse::kData)},
+                      {"cursor", sums.of(LedgerUse::kCursor)},
+                      {"schema", sums.of(LedgerUse::kSchema)},
+                      {"compacted", sums.of(LedgerUse::kCompacted)},
+                      {"delayed_index", sums.of(LedgerUse::kDelayedIndex)},
+                      {"topic_gone", sums.topic_gone},
+                      {"cursor_gone", sums.cursor_gone},
+                      {"oldest_ms", sums.oldest_ms},
+                      {"ledger_ids", format_ids(orphans)},
+                      {"largest_of", orphans.front()->ledger.topic},
+                      {"looked_ms", now->at_ms},
+                      {"looked_before_ms", before->at_ms}};
+}
+
+}  // namespace
+
+extern constexpr Rule kRule{
+    .name = "orphan_ledgers",
+    .level = model::Level::kCluster,
+    .severity = model::Severity::kWarning,
+    .inputs = kLedgerList | kInternalStats | kInternalInfo | kTopicList,
+    .description = "BookKeeper holds ledgers that no topic, cursor or schema referred to in two consecutive scans.",
+    .remedy = "Verify that each listed ledger is unreferenced before deleting it with the BookKeeper shell.",
+    .check_cluster = check,
+};
+
+}  // namespace tidemark::detect::rules::orphan_ledgers

@@ -1,38 +1,99 @@
-// A bookie that reads a batch ahead for every read, and has lost it again when the next read comes: the disk does many
-// times what is asked of it, and consumers that catch up wait for it.
 #include <fmt/format.h>
 
 #include "detect/rules/constants.h"
-#include "detect/rules/rules.h"
+#include "detect/rules/rule.h"
 
-namespace tidemark::detect::rules {
+namespace tidemark::detect::rules::read_cache_thrash {
 namespace {
 
-double per(std::int64_t count, std::int64_t of) {
-  return of == 0 ? 0 : static_cast<double>(count) / static_cast<double>(of);
+constexpr double kMinMissesPerSecond = 200;  // fewer cache misses do not put significant load on the disk
+constexpr double kMaxHitRatio = 0.5;
+constexpr double kMaxUsedRatio = 0.1;  // fraction of prefetched entries that are read; near 1 in a healthy catch-up
+
+struct Counter {
+  std::optional<std::int64_t> total;
+  std::int64_t increase = 0;  // since the previous poll
+
+  void update(std::int64_t value) {
+    increase = counter_increase(total, value);
+    total = value;
+  }
+};
+
+struct State : RuleState {
+  Counter hits, misses, fills, entries;
+  std::int64_t interval_ms = 0;  // time since the previous poll
+  Timestamp thrashing_since;
+
+  auto fields() {
+    return std::tie(hits.total, hits.increase, misses.total, misses.increase, fills.total, fills.increase,
+                    entries.total, entries.increase, interval_ms, thrashing_since);
+  }
+};
+constexpr StateTable<State> kState{"read_cache_thrash"};
+
+double ratio(std::int64_t count, std::int64_t total) {
+  return total == 0 ? 0 : static_cast<double>(count) / static_cast<double>(total);
+}
+
+bool is_thrashing(const State& state) {
+  const auto hits = state.hits.increase;
+  return state.entries.increase > state.fills.increase &&
+         ratio(state.misses.increase, state.interval_ms) >= kMinMissesPerSecond / 1000 &&
+         ratio(hits, hits + state.misses.increase) <= kMaxHitRatio &&
+         ratio(hits, state.entries.increase) <= kMaxUsedRatio;
+}
+
+void update(const UpdateContext& c) {
+  for (const auto& bookie : c.snapshot.bookies) {
+    const auto& cache = bookie.read_cache;
+    if (!bookie.reachable || !cache.hits || !cache.misses || !cache.fills || !cache.entries) continue;
+    auto state = kState.load(c.store, bookie.name);
+    state.hits.update(*cache.hits);
+    state.misses.update(*cache.misses);
+    state.fills.update(*cache.fills);
+    state.entries.update(*cache.entries);
+    state.interval_ms = state.updated_ms != 0 ? c.snapshot.at_ms - state.updated_ms : 0;
+    state.thrashing_since.track(is_thrashing(state), state.updated_ms);
+    kState.save(c.store, bookie.name, c.snapshot.at_ms, state);
+  }
+}
+
+void check(const ClusterContext& c, RuleOutput& out) {
+  for (const auto& bookie : c.snapshot.bookies) {
+    const auto state = kState.load(c.store, bookie.name);
+    const auto since = state.thrashing_since.ms;
+    if (state.updated_ms != c.snapshot.at_ms || since == 0 ||
+        c.snapshot.at_ms - since < c.thresholds.thrash_after.count())
+      continue;
+    const auto hits = state.hits.increase;
+    const auto misses_per_second = static_cast<double>(state.misses.increase) / ratio(state.interval_ms, 1000);
+    const auto batch = ratio(state.entries.increase, state.fills.increase);
+    const auto used = ratio(hits, state.fills.increase);
+    auto& finding = out.add(bookie.name);
+    finding.since_ms = since;
+    finding.summary = fmt::format(
+        "Read cache has {:.0f} misses per second. Each prefetches {:.0f} entries, of which {:.1f} are read.",
+        misses_per_second, batch, used);
+    finding.evidence = {{"hit_percent", kPercent * ratio(hits, hits + state.misses.increase)},
+                        {"misses_per_second", misses_per_second},
+                        {"entries_per_fill", batch},
+                        {"reads_per_fill", used},
+                        {"used_percent", kPercent * ratio(hits, state.entries.increase)}};
+  }
 }
 
 }  // namespace
 
-void read_cache_thrash(const ClusterCase& c, Findings& out) {
-  for (const auto& use : c.evaluation.thrashing) {
-    if (c.snapshot.at_ms - use.since_ms < c.limits.thrash_after.count()) continue;
-    const auto misses_per_second = static_cast<double>(use.misses) / use.seconds;
-    const auto batch = per(use.entries, use.fills);
-    const auto used = per(use.hits, use.fills);
-    auto finding = finding_of(model::Rule::kReadCacheThrash, use.bookie);
-    finding.since_ms = use.since_ms;
-    finding.summary = fmt::format(
-        "{:.0f} reads a second miss its cache; each brings {:.0f} entries, of which {:.1f} are read before they are "
-        "gone",
-        misses_per_second, batch, used);
-    finding.evidence = {{"hit_percent", kPercent * per(use.hits, use.hits + use.misses)},
-                        {"misses_per_second", misses_per_second},
-                        {"entries_per_fill", batch},
-                        {"reads_per_fill", used},
-                        {"used_percent", kPercent * per(use.hits, use.entries)}};
-    out.push_back(std::move(finding));
-  }
-}
+extern constexpr Rule kRule{
+    .name = "read_cache_thrash",
+    .level = model::Level::kBookie,
+    .severity = model::Severity::kWarning,
+    .inputs = kBookieMetrics,
+    .description = "A bookie evicts prefetched entries from its read cache before they are read.",
+    .remedy = "Raise dbStorage_readAheadCacheMaxSizeMb or lower dbStorage_readAheadCacheBatchSize.",
+    .update = update,
+    .check_cluster = check,
+};
 
-}  // namespace tidemark::detect::rules
+}  // namespace tidemark::detect::rules::read_cache_thrash

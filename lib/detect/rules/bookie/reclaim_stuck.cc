@@ -1,33 +1,31 @@
-// A disk that is full of what nobody needs: it suspends compaction, and run after run of the garbage collection nothing
-// comes back.
-#include <fmt/format.h>
-
 #include <string_view>
 
-#include "detect/rules/bookie/dead_space.h"
-#include "detect/rules/rules.h"
+#include "detect/rules/bookie/garbage.h"
+#include "detect/rules/rule.h"
 
-namespace tidemark::detect::rules {
+namespace tidemark::detect::rules::reclaim_stuck {
 namespace {
 
-constexpr std::string_view kRemedy =
-    R"(PUT /api/v1/bookie/gc with {"forceMajor":true,"forceMinor":true}; an empty body compacts nothing)";
-
-}  // namespace
-
-void reclaim_stuck(const ClusterCase& c, Findings& out) {
-  for (const auto& garbage : c.evaluation.garbage) {
-    const auto* bookie = bookie_named(c.snapshot, garbage.bookie);
-    if (bookie == nullptr || !is_reclaim_stuck(*bookie, garbage, c.snapshot.at_ms)) continue;
-    auto finding = garbage_finding(model::Rule::kReclaimStuck, *bookie, garbage);
-    const auto suspended = is_suspended(*bookie);
-    finding.summary =
-        fmt::format("{} and nothing comes back: {}", dead_of(garbage),
-                    suspended ? "its compaction is suspended"
-                              : "a disk as full suspends compaction, and it does not tell whether it did");
-    finding.evidence.emplace_back("remedy", kRemedy);
-    out.push_back(std::move(finding));
+void check(const ClusterContext& c, RuleOutput& out) {
+  for (const auto& garbage : find_garbage(c)) {
+    if (!is_reclaim_stuck(garbage, c.snapshot.at_ms)) continue;
+    const auto* explanation = is_suspended(garbage.bookie)
+                                  ? "No space is being reclaimed because compaction is suspended."
+                                  : "No space is being reclaimed. The full disk has probably suspended compaction.";
+    add_garbage_finding(garbage, explanation, out).evidence.emplace_back("remedy", out.rule.remedy);
   }
 }
 
-}  // namespace tidemark::detect::rules
+}  // namespace
+
+extern constexpr Rule kRule{
+    .name = "reclaim_stuck",
+    .level = model::Level::kBookie,
+    .severity = model::Severity::kWarning,
+    .inputs = kBookieMetrics | kBookieAdmin,
+    .description = "A bookie's disk is full of deleted data that is not being compacted.",
+    .remedy = "Force compaction: send PUT /api/v1/bookie/gc with the body {\"forceMajor\":true,\"forceMinor\":true}.",
+    .check_cluster = check,
+};
+
+}  // namespace tidemark::detect::rules::reclaim_stuck

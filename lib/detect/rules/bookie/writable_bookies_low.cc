@@ -1,5 +1,3 @@
-// Writes fail, or will with the next bookie: a ledger needs as many bookies that take writes as it is spread over. Only
-// what bookies or topics say themselves counts; one whose metrics cannot be read may well take writes.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -9,39 +7,39 @@
 #include "base/units.h"
 #include "detect/rules/constants.h"
 #include "detect/rules/disk/disks.h"
-#include "detect/rules/rules.h"
+#include "detect/rules/rule.h"
 
-namespace tidemark::detect::rules {
+namespace tidemark::detect::rules::writable_bookies_low {
 namespace {
 
-constexpr Duration kStarting{5LL * 60000};  // a bookie that starts is unregistered for some seconds
+constexpr Duration kStartupGrace{5LL * 60000};  // a starting bookie is briefly unregistered
 
 struct Bookies {
   std::int64_t all = 0;
   std::int64_t read_only = 0;
   std::int64_t unregistered = 0;
-  std::int64_t silent = 0;   // of those that take writes, as far as is known
-  std::int64_t filling = 0;  // likewise: their disks fill
+  std::int64_t unreachable = 0;  // unreachable bookies, which are assumed to be writable
+  std::int64_t filling = 0;      // writable bookies whose disks are forecast to fill
 
   std::int64_t lost() const { return read_only + unregistered; }
   std::int64_t writable() const { return all - lost(); }
 };
 
-bool fills(const ClusterCase& c, const model::BookieView& bookie) {
-  const auto* outlook = outlook_of(bookie, c.evaluation.disks);
-  return outlook != nullptr && outlook->fills;
+bool fills(const ClusterContext& c, const model::BookieView& bookie) {
+  const auto* forecast = forecast_of(bookie, c.evaluation.disks);
+  return forecast != nullptr && forecast->fills;
 }
 
-Bookies count(const ClusterCase& c) {
+Bookies count(const ClusterContext& c) {
   Bookies bookies;
   for (const auto& bookie : c.snapshot.bookies) {
     ++bookies.all;
     if (bookie.status == kReadOnly) {
       ++bookies.read_only;
-    } else if (bookie.status == kUnregistered && c.snapshot.at_ms - bookie.status_since_ms >= kStarting.count()) {
+    } else if (bookie.status == kUnregistered && c.snapshot.at_ms - bookie.status_since_ms >= kStartupGrace.count()) {
       ++bookies.unregistered;
     } else {
-      bookies.silent += bookie.reachable ? 0 : 1;
+      bookies.unreachable += bookie.reachable ? 0 : 1;
       bookies.filling += fills(c, bookie) ? 1 : 0;
     }
   }
@@ -49,11 +47,11 @@ Bookies count(const ClusterCase& c) {
 }
 
 struct Ensemble {
-  std::optional<std::int64_t> size;  // empty where none is known
-  std::string too_large;             // a namespace that wants more bookies than there are: no ledger begins there
+  std::optional<std::int64_t> size;
+  std::string too_large;  // a namespace whose ensemble size exceeds the number of bookies
 };
 
-// The largest in use that the bookies can hold.
+// Returns the largest configured ensemble size, ignoring namespaces that need more bookies than exist.
 Ensemble largest_ensemble(const model::Snapshot& snapshot, std::int64_t bookies) {
   Ensemble largest{snapshot.defaults.ensemble, {}};
   for (const auto& [name, ns] : snapshot.namespaces) {
@@ -84,45 +82,55 @@ Failing failing_topics(const model::Snapshot& snapshot) {
 
 std::string summary_of(const Bookies& bookies, std::optional<std::int64_t> ensemble, const Failing& failing) {
   if (failing.topics > 0)
-    return fmt::format("{} cannot begin a ledger, {} for one", counted(failing.topics, "topic"), failing.first);
+    return fmt::format("{} cannot create a ledger, including {}.", counted(failing.topics, "topic"), failing.first);
   const auto all = counted(bookies.all, "bookie");
   if (bookies.writable() < *ensemble) {
-    return fmt::format("{} of {} take writes, a ledger needs {}", bookies.writable(), all, *ensemble);
+    return fmt::format("Only {} of {} can accept writes, but the ensemble size is {}.", bookies.writable(), all,
+                       *ensemble);
   }
   if (bookies.writable() - bookies.filling < *ensemble && bookies.filling > 0) {
-    return fmt::format("{} of {} take writes, the disks of {} will be full, a ledger needs {}", bookies.writable(), all,
-                       bookies.filling, *ensemble);
+    return fmt::format("{} of {} can accept writes, but {} will run out of disk space. The ensemble size is {}.",
+                       bookies.writable(), all, bookies.filling, *ensemble);
   }
-  return fmt::format("{} of {} take writes, as many as a ledger needs: with one less writes fail", bookies.writable(),
-                     all);
+  return fmt::format("Only {} of {} can accept writes. Writes will fail if one more bookie is lost.",
+                     bookies.writable(), all);
 }
 
-}  // namespace
-
-void writable_bookies_low(const ClusterCase& c, Findings& out) {
+void check(const ClusterContext& c, RuleOutput& out) {
   const auto bookies = count(c);
   const auto failing = failing_topics(c.snapshot);
   const auto [ensemble, too_large] = largest_ensemble(c.snapshot, bookies.all);
-  // Fewer than a ledger needs by default: the list is not the cluster's.
+  // If fewer bookies are known than the default ensemble size, the bookie list must be incomplete.
   const bool countable = ensemble && bookies.all >= *ensemble;
   const bool low = failing.topics > 0 || (countable && bookies.writable() < *ensemble);
-  // All of a small cluster are needed always; that is no news until one is lost.
-  const bool last = countable && bookies.lost() > 0 && bookies.writable() == *ensemble;
-  const bool next = countable && bookies.filling > 0 && bookies.writable() - bookies.filling < *ensemble;
-  if (!low && !last && !next) return;
-  auto finding = finding_of(model::Rule::kWritableBookiesLow, c.snapshot.cluster);
+  // A small cluster may have no spare bookie by design, so warn only after one has been lost.
+  const bool no_spare = countable && bookies.lost() > 0 && bookies.writable() == *ensemble;
+  const bool soon_low = countable && bookies.filling > 0 && bookies.writable() - bookies.filling < *ensemble;
+  if (!low && !no_spare && !soon_low) return;
+  auto& finding = out.add(c.snapshot.cluster);
   if (!low) finding.severity = model::Severity::kWarning;
   finding.summary = summary_of(bookies, ensemble, failing);
   finding.evidence = {{"bookies", bookies.all},
                       {"writable", bookies.writable()},
                       {"read_only", bookies.read_only},
                       {"unregistered", bookies.unregistered},
-                      {"silent", bookies.silent},
+                      {"silent", bookies.unreachable},
                       {"disks_will_be_full", bookies.filling},
                       {"ensemble_size", ensemble ? model::Fact(*ensemble) : model::Fact(nullptr)},
                       {"topics_without_ledger", failing.topics}};
   if (!too_large.empty()) finding.evidence.emplace_back("ensemble_too_large", too_large);
-  out.push_back(std::move(finding));
 }
 
-}  // namespace tidemark::detect::rules
+}  // namespace
+
+extern constexpr Rule kRule{
+    .name = "writable_bookies_low",
+    .level = model::Level::kCluster,
+    .severity = model::Severity::kCritical,
+    .inputs = kBookieMetrics | kPolicies | kBrokerConfiguration,
+    .description = "Fewer bookies are writable than the ensemble size requires, or this is about to happen.",
+    .remedy = "Restore the read-only or unregistered bookies, or add bookies.",
+    .check_cluster = check,
+};
+
+}  // namespace tidemark::detect::rules::writable_bookies_low

@@ -1,39 +1,100 @@
-// A broker that answers late or not at all. Its topics keep their verdicts; this says why they grow old, and that
-// something is wrong with the broker itself, which clients may not notice yet.
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "base/units.h"
-#include "detect/rules/facts.h"
-#include "detect/rules/rules.h"
+#include "detect/rules/rule.h"
 
-namespace tidemark::detect::rules {
+namespace tidemark::detect::rules::admin_api_stall {
 namespace {
 
-constexpr std::int64_t kPolls = 3;  // in a row: one may be a pause of the broker's garbage collection, or of ours
+constexpr std::int64_t kMinSlowPolls = 3;  // a single slow poll may be a JVM garbage collection pause
+constexpr std::int64_t kMinLatencyMs = 1000;
+constexpr std::int64_t kSlowdownFactor = 3;
+constexpr Duration kDay{86400000};
 
-std::string summary_of(const model::SlowCalls& calls) {
-  if (calls.timeouts > 0) return counted(calls.timeouts, "call") + " got no answer in time in this poll";
-  if (!calls.p90_ms || !calls.usual_ms) return "its calls were slow when they were made last";
-  return fmt::format("nine in ten calls take up to {}, usually {}", format_duration(Duration{*calls.p90_ms}),
-                     format_duration(Duration{*calls.usual_ms}));
+struct State : RuleState {
+  std::optional<std::int64_t> baseline_ms;  // normal p90 latency, kept across monitoring gaps
+  std::int64_t timeouts = 0;                // in the last poll that measured the broker
+  std::int64_t slow_polls = 0;              // number of consecutive slow polls
+  Timestamp slow_since;
+
+  auto fields() { return std::tie(baseline_ms, timeouts, slow_polls, slow_since); }
+};
+constexpr StateTable<State> kState{"admin_api_stall"};
+constexpr SeriesTable kLatency{"calls p90"};
+
+// Returns the median latency of the last day, or nullopt if the samples cover less than half of the day.
+std::optional<std::int64_t> daily_median(std::vector<history::Point> points, const model::Snapshot& snapshot) {
+  const auto max_gap = std::max<Duration>(2 * snapshot.interval, kDay / history::Series::kSlots);
+  Duration covered{0};
+  for (std::size_t i = 0; i < points.size(); ++i) {
+    const auto next = i + 1 < points.size() ? points[i + 1].at : snapshot.at_ms;
+    covered += std::min(Duration{next - points[i].at}, max_gap);
+  }
+  if (covered < kDay / 2) return std::nullopt;
+  const auto median = points.begin() + std::ssize(points) / 2;
+  std::nth_element(points.begin(), median, points.end(),
+                   [](const auto& a, const auto& b) { return a.value < b.value; });
+  return median->value;
+}
+
+void update(const UpdateContext& c) {
+  const auto now = c.snapshot.at_ms;
+  for (const auto& broker : c.snapshot.brokers) {
+    auto state = kState.load(c.store, broker.name);
+    const auto& p90 = broker.calls_p90_ms;
+    if (const auto median = daily_median(points_in(c.store, kLatency.name(broker.name)), c.snapshot))
+      state.baseline_ms = median;
+    if (p90) c.store.add(kLatency.name(broker.name), now, *p90, kDay);
+    // A poll without latency samples changes nothing, unless a broker that had timed out is reachable again.
+    if (p90 || broker.calls_timed_out > 0 || (state.timeouts > 0 && broker.reachable)) {
+      state.timeouts = broker.calls_timed_out;
+      const bool slow = state.timeouts > 0 || (p90 && state.baseline_ms &&
+                                               *p90 >= std::max(kMinLatencyMs, kSlowdownFactor * *state.baseline_ms));
+      state.slow_polls = slow ? state.slow_polls + 1 : 0;
+      state.slow_since.track(slow, now);
+    }
+    kState.save(c.store, broker.name, now, state);
+  }
+}
+
+std::string summary_of(const model::BrokerView& broker, const State& state) {
+  if (broker.calls_timed_out > 0)
+    return counted(broker.calls_timed_out, "admin API request") + " timed out in the last poll.";
+  if (!broker.calls_p90_ms || !state.baseline_ms) return "The most recent admin API requests were slow.";
+  return fmt::format("Admin API p90 latency is {}; it is normally {}.", format_duration(Duration{*broker.calls_p90_ms}),
+                     format_duration(Duration{*state.baseline_ms}));
+}
+
+void check(const ClusterContext& c, RuleOutput& out) {
+  for (const auto& broker : c.snapshot.brokers) {
+    const auto state = kState.load(c.store, broker.name);
+    if (state.slow_polls < kMinSlowPolls) continue;
+    auto& finding = out.add(broker.name);
+    finding.since_ms = state.slow_since.ms;
+    finding.summary = summary_of(broker, state);
+    finding.evidence = {{"p90_ms", fact_of(broker.calls_p90_ms)},
+                        {"usual_p90_ms", fact_of(state.baseline_ms)},
+                        {"timed_out", broker.calls_timed_out},
+                        {"polls", state.slow_polls}};
+  }
 }
 
 }  // namespace
 
-void admin_api_stall(const ClusterCase& c, Findings& out) {
-  for (const auto& calls : c.evaluation.slow_calls) {
-    if (calls.polls < kPolls) continue;
-    auto finding = finding_of(model::Rule::kAdminApiStall, calls.broker);
-    finding.since_ms = calls.since_ms;
-    finding.summary = summary_of(calls);
-    finding.evidence = {{"p90_ms", fact_of(calls.p90_ms)},
-                        {"usual_p90_ms", fact_of(calls.usual_ms)},
-                        {"timed_out", calls.timeouts},
-                        {"polls", calls.polls}};
-    out.push_back(std::move(finding));
-  }
-}
+extern constexpr Rule kRule{
+    .name = "admin_api_stall",
+    .level = model::Level::kBroker,
+    .severity = model::Severity::kWarning,
+    .inputs = kBrokerStats,
+    .description = "A broker's admin API timed out or was much slower than usual in three consecutive polls.",
+    .remedy = "Check the broker's CPU, JVM garbage collection and metadata store latency.",
+    .update = update,
+    .check_cluster = check,
+};
 
-}  // namespace tidemark::detect::rules
+}  // namespace tidemark::detect::rules::admin_api_stall

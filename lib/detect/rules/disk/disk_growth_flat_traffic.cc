@@ -1,26 +1,318 @@
-// Ledger disks that grow while no more is published than before, all of them together and each bookie's: what of the
-// growth is whose. A cause that goes by itself, or that somebody works at, is only told.
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <iterator>
+#include <numeric>
+#include <optional>
+#include <span>
 #include <string>
+#include <string_view>
 
 #include "base/rounded.h"
 #include "base/units.h"
 #include "detect/rules/constants.h"
-#include "detect/rules/rules.h"
+#include "detect/rules/disk/disks.h"
+#include "detect/rules/disk/stored.h"
+#include "detect/rules/disk/temporary_growth.h"
+#include "detect/rules/rule.h"
+#include "detect/trend/slopes.h"
+#include "detect/trend/traffic.h"
+#include "detect/trend/trend.h"
+#include "model/policies.h"
 
-namespace tidemark::detect::rules {
+namespace tidemark::detect::rules::disk_growth_flat_traffic {
 namespace {
 
 using model::DiskGrowth;
 using model::GrowthCause;
+using Points = std::vector<history::Point>;
+using ByCause = std::array<std::int64_t, model::kGrowthCauses>;
 
-constexpr std::size_t kMostNamespaces = 10;
+constexpr double kMinRise = 0.02;        // minimum growth over detect.disk_window, as a fraction of the disk size
+constexpr double kExplainedRatio = 0.8;  // traffic explains the growth if it rose at least 80% as fast as disk usage
 
-// The names of the evidence, in the order of the causes.
+std::int64_t& bytes_for(ByCause& causes, GrowthCause cause) { return causes.at(static_cast<std::size_t>(cause)); }
+std::int64_t sum_of(const ByCause& causes) { return std::accumulate(causes.begin(), causes.end(), std::int64_t{0}); }
+GrowthCause main_cause(const ByCause& causes) {
+  return static_cast<GrowthCause>(std::max_element(causes.begin(), causes.end()) - causes.begin());
+}
+
+// Finds the growing disks in one poll and attributes their growth to causes.
+class GrowthAnalyzer {
+ public:
+  GrowthAnalyzer(const model::Snapshot& snapshot, const history::TimeSeriesStore& store, const Thresholds& thresholds)
+      : snapshot_(snapshot), store_(store), thresholds_(thresholds) {}
+
+  std::vector<DiskGrowth> find(const std::vector<model::DiskForecast>& disks) {
+    std::vector<DiskGrowth> found;
+    if (const auto all = growing(points_in(store_, kAllDisks))) {
+      auto growth = cluster_growth(*all);
+      if (!growth) return {};
+      found.push_back(std::move(*growth));
+    }
+    const auto* cluster = found.empty() ? nullptr : &found.front();
+    std::vector<DiskGrowth> bookie_growths;
+    for (const auto& bookie : snapshot_.bookies) {
+      if (!bookie.reachable) continue;
+      for (const auto& disk : disks) {
+        if (disk.bookie != bookie.name) continue;
+        auto growth = bookie_growth(bookie, disk, cluster);
+        if (!growth) continue;
+        bookie_growths.push_back(std::move(*growth));
+        break;  // report each bookie once, even if several directories grow
+      }
+    }
+    found.insert(found.end(), std::make_move_iterator(bookie_growths.begin()),
+                 std::make_move_iterator(bookie_growths.end()));
+    return found;
+  }
+
+ private:
+  // Returns the usage trend if its current slope adds at least kMinRise over detect.disk_window.
+  std::optional<Trend> growing(const Points& points) const {
+    // A least-squares fit is much cheaper than the trend test and rules out most series.
+    const auto fit = line_of(points);
+    if (!fit || fit->rise() < kMinRise / 2 * kMillion) return std::nullopt;
+    auto trend = usage_trend(points, thresholds_);
+    if (!trend) return std::nullopt;
+    const auto window_rise = trend->per_day.middle * static_cast<double>(thresholds_.disk_window.count()) / kDayMs;
+    return window_rise >= kMinRise * kMillion ? trend : std::nullopt;
+  }
+
+  // Returns the samples of a series that fall within the growth period.
+  Points points_of(const std::string& name, const DiskGrowth& growth) const {
+    auto points = points_in(store_, name);
+    std::erase_if(points, [&](const auto& point) { return point.at < growth.from_ms || point.at > growth.to_ms; });
+    return points;
+  }
+
+  std::optional<Line> line(const std::string& name, const DiskGrowth& growth) const {
+    return line_of(points_of(name, growth));
+  }
+
+  // Fits a line after extending the first sample back to the start of the period. Data that a namespace held before it
+  // was first measured therefore does not count as growth.
+  std::optional<Line> line_since_start(Points points, const DiskGrowth& growth) const {
+    const auto first = points.front();
+    if (first.at > growth.from_ms) {
+      auto before = points_of(kAllDisks, growth);
+      std::erase_if(before, [&](const auto& point) { return point.at >= first.at; });
+      for (auto& point : before) point.value = first.value;
+      points.insert(points.begin(), before.begin(), before.end());
+    }
+    return line_of(points);
+  }
+
+  // Returns the growth of one storage category in logical bytes. The category counts as zero before its first sample.
+  std::int64_t category_growth(StorageCategory part, const Points& stored, const DiskGrowth& growth,
+                               const std::string& ns) const {
+    const auto points = points_of(category_series(part, ns), growth);
+    if (points.empty()) return 0;
+    Points padded;
+    for (const auto& point : stored) {
+      if (point.at < points.front().at) padded.push_back({point.at, 0});
+    }
+    padded.insert(padded.end(), points.begin(), points.end());
+    const auto fit = line_since_start(std::move(padded), growth);
+    return fit ? rounded(fit->rise()) : 0;
+  }
+
+  // Fills in the publish and dispatch rates. Returns false if there are too few traffic samples.
+  bool add_traffic(DiskGrowth& growth, double usage_start) const {
+    const auto published = points_of(kPublished, growth);
+    const auto fit = line_of(published);
+    const auto trend = trend_of(published, criteria_over(thresholds_.disk_min_history, thresholds_));
+    if (!fit || !trend) return false;
+    growth.published_start = std::max(0.0, fit->start);
+    growth.published_end = std::max(0.0, fit->end);
+    if (const auto sent = line(kDispatched, growth)) {
+      growth.dispatched_start = std::max(0.0, sent->start);
+      growth.dispatched_end = std::max(0.0, sent->end);
+    }
+    const auto share = trend->start > 0 ? trend->rise / trend->start : 0;
+    growth.flat_traffic = !trend->grows || share < kExplainedRatio * growth.rise / std::max(usage_start, 0.01);
+    return true;
+  }
+
+  // Returns a namespace's growth in physical bytes by cause, or nullopt if its policies are unknown.
+  std::optional<ByCause> namespace_growth(const std::string& name, const model::NamespaceView& ns, const Points& stored,
+                                          DiskGrowth& growth, bool fills) const {
+    const auto copies = ns.write_quorum ? ns.write_quorum : snapshot_.defaults.write_quorum;
+    const auto retention = model::retention_of(ns, snapshot_.defaults).value;
+    if (!copies || *copies < 1 || !retention) return std::nullopt;
+    const auto rise = [&](StorageCategory part) { return *copies * category_growth(part, stored, growth, name); };
+    ByCause causes{};
+    const auto idle = rise(StorageCategory::kIdle);
+    growth.idle_share += static_cast<double>(idle);  // add_namespaces() converts this byte count to a fraction
+    bytes_for(causes, GrowthCause::kPinned) = rise(StorageCategory::kPinned) + idle;
+    bytes_for(causes, GrowthCause::kLagging) = rise(StorageCategory::kLagging);
+    bytes_for(causes, GrowthCause::kReplication) = rise(StorageCategory::kReplication);
+    const bool keeps = fills || retention->minutes < 0 || retention->megabytes < 0;
+    bytes_for(causes, keeps ? GrowthCause::kRetentionFilling : GrowthCause::kUnexplained) =
+        rise(StorageCategory::kAcknowledged);
+    return causes;
+  }
+
+  // Adds the growth of all namespaces. Returns false if none has samples or a growing one has unknown policies.
+  bool add_namespaces(DiskGrowth& growth) const {
+    const auto filling = temporary_growths(snapshot_, store_, growth.from_ms);
+    bool any = false;
+    for (const auto& [name, ns] : snapshot_.namespaces) {
+      const auto stored = points_of(total_series(name), growth);
+      const auto fit = line_of(stored);
+      if (!fit) continue;
+      any = true;
+      const bool fills = std::any_of(filling.begin(), filling.end(), [&](const auto& item) {
+        return item.acknowledged && item.ns == std::string_view(name);
+      });
+      const auto causes = namespace_growth(name, ns, stored, growth, fills);
+      if (!causes && fit->rise() > 0) return false;
+      if (!causes) continue;
+      for (std::size_t i = 0; i < causes->size(); ++i) growth.by_cause.at(i) += causes->at(i);
+      const auto bytes = sum_of(*causes);
+      if (bytes > 0) growth.namespaces.push_back({name, bytes, main_cause(*causes)});
+    }
+    std::sort(growth.namespaces.begin(), growth.namespaces.end(),
+              [](const auto& a, const auto& b) { return a.bytes > b.bytes; });
+    const auto pinned = bytes_for(growth.by_cause, GrowthCause::kPinned);
+    growth.idle_share = pinned > 0 ? std::clamp(growth.idle_share / static_cast<double>(pinned), 0.0, 1.0) : 0;
+    return any;
+  }
+
+  // Returns the physical size of all topics. Used to estimate the disk size when bookies do not report it.
+  double stored_bytes() const {
+    double sum = 0;
+    for (const auto& [name, ns] : snapshot_.namespaces) {
+      const auto* series = store_.find(total_series(name));
+      const auto copies = ns.write_quorum ? ns.write_quorum : snapshot_.defaults.write_quorum;
+      if (series != nullptr) sum += static_cast<double>(series->last_value()) * static_cast<double>(copies.value_or(1));
+    }
+    return sum;
+  }
+
+  void add_bytes(DiskGrowth& growth, std::int64_t capacity) const {
+    growth.estimated = capacity <= 0;
+    double size = static_cast<double>(capacity);
+    if (growth.estimated) {
+      const auto usage = cluster_usage(snapshot_).value_or(0);
+      size = usage * kMillion >= 1 ? stored_bytes() / usage : 0;
+      if (!growth.bookie.empty()) size /= static_cast<double>(std::max<std::size_t>(1, snapshot_.bookies.size()));
+    }
+    growth.bytes = rounded(growth.rise * size);
+  }
+
+  // Returns the increase in live bytes on the bookies, or nullopt if any bookie's samples cover under 75% of the
+  // period.
+  std::optional<std::int64_t> live_rise(const DiskGrowth& growth) const {
+    std::int64_t sum = 0;
+    for (const auto& bookie : snapshot_.bookies) {
+      if (!bookie.reachable || (!growth.bookie.empty() && bookie.name != growth.bookie)) continue;
+      const auto points = points_of(kLiveBytes.name(bookie.name), growth);
+      const auto fit = line_of(points);
+      const auto span = growth.to_ms - growth.from_ms;
+      if (!fit || points.back().at - points.front().at < span * 3 / 4) return std::nullopt;
+      sum +=
+          rounded(fit->rise() * static_cast<double>(span) / static_cast<double>(points.back().at - points.front().at));
+    }
+    return sum;
+  }
+
+  std::int64_t recovered(const DiskGrowth& growth) const {
+    std::int64_t sum = 0;
+    for (const auto& bookie : snapshot_.bookies) {
+      if (growth.bookie.empty() || bookie.name == growth.bookie)
+        sum += copied_bytes(points_of(kRecoveredBytes.name(bookie.name), growth));
+    }
+    return sum;
+  }
+
+  std::optional<DiskGrowth> cluster_growth(const Trend& trend) {
+    DiskGrowth growth;
+    growth.from_ms = trend.from_ms;
+    growth.to_ms = trend.to_ms;
+    const auto fit = line(kAllDisks, growth);
+    if (!fit) return std::nullopt;
+    growth.usage = cluster_usage(snapshot_).value_or(fit->end / kMillion);
+    growth.rise = fit->rise() / kMillion;
+    growth.per_day = trend.per_day.middle / kMillion;
+    if (!add_traffic(growth, fit->start / kMillion) || !add_namespaces(growth)) return std::nullopt;
+    add_bytes(growth, capacity_of(snapshot_));
+    // The estimated disk size ignores data that belongs to no topic, so it can be too low.
+    if (growth.estimated) growth.bytes = std::max(growth.bytes, sum_of(growth.by_cause));
+    add_remainder(growth);
+    growth.cause = main_cause(growth.by_cause);
+    return growth;
+  }
+
+  // Attributes the growth that no namespace accounts for. This remainder is negative if other data was deleted.
+  void add_remainder(DiskGrowth& growth) const {
+    const auto copies = std::clamp<std::int64_t>(growth.bytes - sum_of(growth.by_cause), 0, recovered(growth));
+    bytes_for(growth.by_cause, GrowthCause::kReReplication) += copies;
+    const auto rest = growth.bytes - sum_of(growth.by_cause);
+    const auto live = live_rise(growth);
+    const auto [min, max] = std::minmax<std::int64_t>({0, rest});
+    const auto garbage = live ? std::clamp<std::int64_t>(growth.bytes - *live, min, max) : 0;
+    bytes_for(growth.by_cause, GrowthCause::kGarbage) += garbage;
+    bytes_for(growth.by_cause, GrowthCause::kUnexplained) += rest - garbage;
+  }
+
+  // Attributes one bookie's growth. Garbage and re-replication are measured per bookie; the rest follows the cluster's
+  // causes. If the cluster is not growing, the rest counts as rebalancing and must exceed the normal fluctuation.
+  std::optional<DiskGrowth> bookie_growth(const model::BookieView& bookie, const model::DiskForecast& forecast,
+                                          const DiskGrowth* cluster) const {
+    const auto points = disk_points(store_, forecast.bookie, forecast.dir);
+    const auto fit = line_of(points);
+    const auto trend = growing(points);
+    if (!fit || !trend) return std::nullopt;
+    DiskGrowth growth;
+    growth.bookie = bookie.name;
+    growth.from_ms = trend->from_ms;
+    growth.to_ms = trend->to_ms;
+    growth.usage = forecast.usage;
+    growth.rise = fit->rise() / kMillion;
+    growth.per_day = trend->per_day.middle / kMillion;
+    if (!add_traffic(growth, fit->start / kMillion)) return std::nullopt;
+    add_bytes(growth, bookie.capacity_bytes.value_or(0));
+    const auto live = live_rise(growth);
+    const auto garbage = live ? std::clamp<std::int64_t>(growth.bytes - *live, 0, growth.bytes) : 0;
+    bytes_for(growth.by_cause, GrowthCause::kGarbage) = garbage;
+    const auto copies = std::clamp<std::int64_t>(recovered(growth), 0, growth.bytes - garbage);
+    bytes_for(growth.by_cause, GrowthCause::kReReplication) = copies;
+    const bool rebalancing = cluster == nullptr && 2 * (garbage + copies) < growth.bytes;
+    if (rebalancing && trend->rise < static_cast<double>(max_fluctuation(points, thresholds_.disk_min_history)))
+      return std::nullopt;
+    distribute(growth, growth.bytes - garbage - copies, cluster);
+    growth.idle_share = cluster != nullptr ? cluster->idle_share : 0;
+    growth.cause = main_cause(growth.by_cause);
+    return growth;
+  }
+
+  // Distributes `bytes` in proportion to the cluster's growth causes, excluding garbage and re-replication.
+  static void distribute(DiskGrowth& growth, std::int64_t bytes, const DiskGrowth* cluster) {
+    auto causes = cluster != nullptr ? cluster->by_cause : ByCause{};
+    bytes_for(causes, GrowthCause::kGarbage) = bytes_for(causes, GrowthCause::kReReplication) = 0;
+    for (auto& item : causes) item = std::max<std::int64_t>(0, item);
+    const auto all = sum_of(causes);
+    if (all <= 0) {
+      bytes_for(growth.by_cause, GrowthCause::kReReplication) += bytes;
+      return;
+    }
+    for (std::size_t i = 0; i < causes.size(); ++i) {
+      growth.by_cause.at(i) +=
+          rounded(static_cast<double>(bytes) * static_cast<double>(causes.at(i)) / static_cast<double>(all));
+    }
+  }
+
+  const model::Snapshot& snapshot_;
+  const history::TimeSeriesStore& store_;
+  const Thresholds& thresholds_;
+};
+
+constexpr std::size_t kMaxNamespaces = 10;
+
+// Evidence keys, indexed by GrowthCause.
 constexpr std::array<std::string_view, model::kGrowthCauses> kShares{
     "pinned_percent",      "garbage_percent",           "unexplained_percent",   "lagging_percent",
     "replication_percent", "retention_filling_percent", "re_replication_percent"};
@@ -30,29 +322,30 @@ double share(const DiskGrowth& growth, std::int64_t bytes) {
 }
 
 model::Severity severity_of(const DiskGrowth& growth) {
-  // Who may come back is given the time that detect.abandoned_after is.
+  // Idle subscriptions may still resume, so their backlog is not a warning until they become abandoned.
   if (growth.cause == GrowthCause::kPinned && growth.idle_share > 0.5) return model::Severity::kInfo;
   const bool leak = growth.cause == GrowthCause::kPinned || growth.cause == GrowthCause::kGarbage ||
                     growth.cause == GrowthCause::kUnexplained;
   return leak ? model::Severity::kWarning : model::Severity::kInfo;
 }
 
-std::string text_of(const DiskGrowth& growth) {
+std::string format_namespaces(const DiskGrowth& growth) {
   std::string text;
-  for (std::size_t i = 0; i < std::min(growth.namespaces.size(), kMostNamespaces); ++i) {
-    const auto& one = growth.namespaces[i];
-    text += fmt::format("{}{} {:.1f} % {}", i > 0 ? ", " : "", one.ns, share(growth, one.bytes), name_of(one.cause));
+  for (std::size_t i = 0; i < std::min(growth.namespaces.size(), kMaxNamespaces); ++i) {
+    const auto& item = growth.namespaces[i];
+    text += fmt::format("{}{} {:.1f} % {}", i > 0 ? ", " : "", item.ns, share(growth, item.bytes), name_of(item.cause));
   }
   return text;
 }
 
-// Whose most of it is. The shares of what shrank are negative, so that one alone may be more than all of it.
-std::string most_of(const DiskGrowth& growth) {
+// Describes the largest cause. Its share can exceed 100% if other data shrank during the period.
+std::string describe_cause(const DiskGrowth& growth) {
   constexpr double kRounding = 5;
   const auto part = share(growth, growth.by_cause.at(static_cast<std::size_t>(growth.cause)));
   const auto cause = name_of(growth.cause);
-  if (part <= kPercent + kRounding) return fmt::format("{:.0f} % of it {}", std::min(part, kPercent), cause);
-  return fmt::format("{:.1f} times as much {}, and other data went", part / kPercent, cause);
+  if (part <= kPercent + kRounding)
+    return fmt::format("Main cause: {1} ({0:.0f}% of the growth).", std::min(part, kPercent), cause);
+  return fmt::format("Main cause: {1} ({0:.1f} times the net growth, offset by deleted data).", part / kPercent, cause);
 }
 
 model::Fact rate_of(const std::optional<double>& rate) {
@@ -65,13 +358,13 @@ model::Evidence evidence_of(const DiskGrowth& growth) {
       {"growth_percent_points", growth.rise * kPercent}, {"percent_per_day", growth.per_day * kPercent},
       {"watched_ms", growth.to_ms - growth.from_ms},     {"growth_physical_bytes", growth.bytes},
       {"growth_is_estimated", growth.estimated}};
-  std::int64_t attributed = 0;  // `unexplained` is what is left, so with it there would be nothing to tell
+  std::int64_t attributed = 0;
   for (std::size_t i = 0; i < kShares.size(); ++i) {
     if (static_cast<GrowthCause>(i) != GrowthCause::kUnexplained) attributed += growth.by_cause.at(i);
     facts.emplace_back(kShares.at(i), share(growth, growth.by_cause.at(i)));
   }
   facts.emplace_back("attributed_percent", share(growth, attributed));
-  if (!growth.namespaces.empty()) facts.emplace_back("namespaces", text_of(growth));
+  if (!growth.namespaces.empty()) facts.emplace_back("namespaces", format_namespaces(growth));
   facts.emplace_back("published_bytes_per_second_start", rate_of(growth.published_start));
   facts.emplace_back("published_bytes_per_second", rate_of(growth.published_end));
   facts.emplace_back("dispatched_bytes_per_second_start", rate_of(growth.dispatched_start));
@@ -79,22 +372,38 @@ model::Evidence evidence_of(const DiskGrowth& growth) {
   return facts;
 }
 
-}  // namespace
+void update(const UpdateContext& c) { observe_traffic(c.snapshot, c.thresholds, c.store); }
 
-void disk_growth_flat_traffic(const ClusterCase& c, Findings& out) {
-  for (const auto& growth : c.evaluation.growths) {
+void check(const ClusterContext& c, RuleOutput& out) {
+  // A shard or sidecar would report the topics of other instances as unexplained growth.
+  if (c.snapshot.scope != model::MonitoringScope{}) return;
+  out.measurements.growths = GrowthAnalyzer(c.snapshot, c.store, c.thresholds).find(c.evaluation.disks);
+  for (const auto& growth : out.measurements.growths) {
     if (!growth.flat_traffic || growth.bytes <= 0) continue;
     const bool cluster = growth.bookie.empty();
-    auto finding = finding_of(model::Rule::kDiskGrowthFlatTraffic, cluster ? c.snapshot.cluster : growth.bookie);
+    auto& finding = out.add(cluster ? c.snapshot.cluster : growth.bookie);
     finding.level = cluster ? model::Level::kCluster : model::Level::kBookie;
     finding.severity = severity_of(growth);
     finding.since_ms = growth.from_ms;
     finding.evidence = evidence_of(growth);
     finding.summary =
-        fmt::format("{:.1f} % full, {:+.1f} points in {} while no more is published: {}", growth.usage * kPercent,
-                    growth.rise * kPercent, format_duration(Duration{growth.to_ms - growth.from_ms}), most_of(growth));
-    out.push_back(std::move(finding));
+        fmt::format("Disk usage is {:.1f}%, up {:.1f} percentage points in {} without a matching rise in traffic. {}",
+                    growth.usage * kPercent, growth.rise * kPercent,
+                    format_duration(Duration{growth.to_ms - growth.from_ms}), describe_cause(growth));
   }
 }
 
-}  // namespace tidemark::detect::rules
+}  // namespace
+
+extern constexpr Rule kRule{
+    .name = "disk_growth_flat_traffic",
+    .level = model::Level::kCluster,
+    .severity = model::Severity::kWarning,
+    .inputs = kBookieMetrics | kBrokerStats | kPolicies | kBrokerConfiguration,
+    .description = "Bookie disk usage grows without a matching increase in the publish rate.",
+    .remedy = "Start with the largest entries of `namespaces` and the `cause` in the evidence.",
+    .update = update,
+    .check_cluster = check,
+};
+
+}  // namespace tidemark::detect::rules::disk_growth_flat_traffic

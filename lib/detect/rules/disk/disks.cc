@@ -9,125 +9,177 @@
 
 #include "base/rounded.h"
 #include "detect/rules/constants.h"
-#include "detect/rules/disk/filling.h"
+#include "detect/rules/disk/temporary_growth.h"
 #include "detect/trend/slopes.h"
-#include "history/series/series_handle.h"
 
 namespace tidemark::detect {
 namespace {
 
-constexpr double kDefaultLimit = 0.95;  // BookKeeper's diskUsageThreshold
+constexpr double kDefaultLimit = 0.95;  // default of BookKeeper's diskUsageThreshold
+
+// Saved whenever a directory is forecast to fill.
+struct FillingState : RuleState {
+  std::int64_t usage = 0;  // in millionths of the disk size
+
+  auto fields() { return std::tie(usage); }
+};
+constexpr StateTable<FillingState> kFilling{"disk_filling"};
 
 using PointSpan = std::span<const history::Point>;
 
-std::string figure_name(std::string_view bookie, std::string_view dir) {
+std::string series_name(std::string_view bookie, std::string_view dir) {
   return "disk " + std::string(bookie) + " " + std::string(dir);
 }
 
-// When the usage at `from` reaches `limit` at `per_day`, of which each filling takes its share along when it ends.
-std::optional<TimeMs> full_at(double usage, double limit, double per_day, std::span<const Filling> fillings,
-                              TimeMs from) {
-  constexpr double kFarMs = 3650 * kDayMs;
+// Returns when `usage`, measured at `from`, reaches `limit`. The slope drops each time a temporary growth ends. Returns
+// nullopt if the limit is more than ten years away.
+std::optional<TimeMs> full_at(double usage, double limit, double per_day,
+                              std::span<const TemporaryGrowth> temporary_growths, TimeMs from) {
+  constexpr double kMaxForecastMs = 3650 * kDayMs;
   auto at = static_cast<double>(from);
   auto rate = per_day / kDayMs;
-  for (const auto& filling : fillings) {
-    const auto until = std::max(static_cast<double>(filling.ends_ms), at);
+  for (const auto& temporary : temporary_growths) {
+    const auto until = std::max(static_cast<double>(temporary.ends_ms), at);
     if (usage + rate * (until - at) >= limit) break;
     usage += rate * (until - at);
     at = until;
-    rate -= per_day / kDayMs * filling.share;
+    rate -= per_day / kDayMs * temporary.share;
   }
   if (usage >= limit) return rounded(at);
   if (rate <= 0) return std::nullopt;
   at += (limit - usage) / rate;
-  if (at - static_cast<double>(from) > kFarMs) return std::nullopt;
+  if (at - static_cast<double>(from) > kMaxForecastMs) return std::nullopt;
   return rounded(at);
 }
 
-struct Known {
+struct ForecastInput {
   const model::Snapshot& snapshot;
-  const history::TimeSeriesStore& figures;
-  const Thresholds& limits;
+  const history::TimeSeriesStore& store;
+  const Thresholds& thresholds;
   const model::BookieView& bookie;
-  TimeMs read_ms;  // when the usage was; a bookie that is silent fills on
+  TimeMs read_ms;  // time of the last usage sample, from which the forecast is extrapolated
 };
 
-// What a disk that is emptier than all together grows by beyond them, as that of a new bookie does: it ends once it is
-// as full as they are.
-std::optional<Filling> levelling(const model::DiskForecast& outlook, const Known& known) {
-  const auto* series = known.figures.find(kAllDisks);
+// A disk that is emptier than the cluster average, such as a new bookie's, grows faster until it catches up. Returns
+// that extra growth.
+std::optional<TemporaryGrowth> catch_up_growth(const model::DiskForecast& forecast, const ForecastInput& input) {
+  const auto* series = input.store.find(kAllDisks);
   if (series == nullptr) return std::nullopt;
-  TrendNeeds needs;
-  needs.points = 8;
-  const auto all = trend_of(from(series->points(), outlook.from_ms), needs);
+  TrendCriteria criteria;
+  criteria.points = 8;
+  const auto all = trend_of(from(series->points(), forecast.from_ms), criteria);
   if (!all) return std::nullopt;
-  const auto missing = all->start + all->rise - outlook.usage * kMillion;
-  const auto beyond = outlook.per_day * kMillion - std::max(0.0, all->per_day.middle);
-  if (missing < -kLeastUsageRise || beyond <= 0) return std::nullopt;
-  const auto lasts = std::max(0.0, missing) / beyond * kDayMs;
-  return Filling{outlook.to_ms + rounded(lasts), beyond / (outlook.per_day * kMillion), {}, false};
+  const auto missing = all->start + all->rise - forecast.usage * kMillion;
+  const auto excess = forecast.per_day * kMillion - std::max(0.0, all->per_day.middle);
+  if (missing < -kMinUsageRise || excess <= 0) return std::nullopt;
+  const auto lasts = std::max(0.0, missing) / excess * kDayMs;
+  return TemporaryGrowth{forecast.to_ms + rounded(lasts), excess / (forecast.per_day * kMillion), {}, false};
 }
 
-void add_forecast(model::DiskForecast& outlook, const Known& known) {
-  auto filling = fillings(known.snapshot, known.figures, outlook.from_ms);
-  const auto level = levelling(outlook, known);
-  for (auto& one : filling) {
-    if (level) one.share *= 1 - level->share;  // they have a share of what it grows by as all do
-    outlook.filling_share = std::min(1.0, outlook.filling_share + one.share);
+void add_forecast(model::DiskForecast& forecast, const ForecastInput& input) {
+  auto temporary = temporary_growths(input.snapshot, input.store, forecast.from_ms);
+  const auto catch_up = catch_up_growth(forecast, input);
+  for (auto& item : temporary) {
+    if (catch_up) item.share *= 1 - catch_up->share;  // namespace shares apply only to the cluster-wide growth
+    forecast.filling_share = std::min(1.0, forecast.filling_share + item.share);
   }
-  if (level) {
-    const auto later = [&](const auto& one) { return one.ends_ms > level->ends_ms; };
-    filling.insert(std::find_if(filling.begin(), filling.end(), later), *level);
+  if (catch_up) {
+    const auto later = [&](const auto& item) { return item.ends_ms > catch_up->ends_ms; };
+    temporary.insert(std::find_if(temporary.begin(), temporary.end(), later), *catch_up);
   }
   const auto full = [&](double per_day) {
-    return full_at(outlook.usage, outlook.limit, per_day, filling, known.read_ms);
+    return full_at(forecast.usage, forecast.limit, per_day, temporary, input.read_ms);
   };
-  outlook.full_earliest_ms = full(outlook.per_day_high);
-  outlook.full_ms = full(outlook.per_day);
-  outlook.full_latest_ms = full(outlook.per_day_low);
+  forecast.full_earliest_ms = full(forecast.per_day_high);
+  forecast.full_ms = full(forecast.per_day);
+  forecast.full_latest_ms = full(forecast.per_day_low);
 }
 
-void take(model::DiskForecast& outlook, const Trend& trend, const Known& known) {
-  outlook.from_ms = trend.from_ms;
-  outlook.to_ms = trend.to_ms;
-  outlook.grows = trend.grows && trend.per_day.middle > 0;
-  outlook.per_day_low = trend.per_day.low / kMillion;
-  outlook.per_day = trend.per_day.middle / kMillion;
-  outlook.per_day_high = trend.per_day.high / kMillion;
-  if (outlook.grows) add_forecast(outlook, known);
+void apply_trend(model::DiskForecast& forecast, const Trend& trend, const ForecastInput& input) {
+  forecast.from_ms = trend.from_ms;
+  forecast.to_ms = trend.to_ms;
+  forecast.grows = trend.grows && trend.per_day.middle > 0;
+  forecast.per_day_low = trend.per_day.low / kMillion;
+  forecast.per_day = trend.per_day.middle / kMillion;
+  forecast.per_day_high = trend.per_day.high / kMillion;
+  if (forecast.grows) add_forecast(forecast, input);
 }
 
-// Most of what it rose by are a lost bookie's ledgers, which end within hours. Where no admin API tells the size of the
-// disks, they are taken to hold what is alive and no more.
-bool was_copied(PointSpan points, const Known& known) {
-  const auto* copies = known.figures.find(recovered_name(known.bookie.name));
+// Returns true if most of the increase came from re-replicating a lost bookie's ledgers, which ends within hours. If
+// the disk size is unknown, live bytes approximate the used space.
+bool is_re_replication(PointSpan points, const ForecastInput& input) {
+  const auto* copies = input.store.find(kRecoveredBytes.name(input.bookie.name));
   if (copies == nullptr) return false;
   const auto usage = static_cast<double>(points.back().value);
-  const auto used = known.bookie.capacity_bytes ? static_cast<double>(*known.bookie.capacity_bytes) * usage / kMillion
-                                                : static_cast<double>(known.bookie.live_bytes.value_or(0));
+  const auto used = input.bookie.capacity_bytes ? static_cast<double>(*input.bookie.capacity_bytes) * usage / kMillion
+                                                : static_cast<double>(input.bookie.live_bytes.value_or(0));
   const auto risen = used * (1 - static_cast<double>(lowest(points)) / usage);
   return risen > 0 && 2 * static_cast<double>(copied_bytes(from(copies->points(), points.front().at))) > risen;
 }
 
-// False: too little history.
-bool look_ahead(model::DiskForecast& outlook, PointSpan points, const Known& known) {
-  const auto whole = whole_slope(points, known.limits);
-  if (!whole) return false;
-  const auto blank = outlook;
-  take(outlook, *whole, known);
-  for (const auto& recent : recent_slopes(points, outlook.limit * kMillion, is_within_horizon(outlook), known.limits)) {
-    if (was_copied(from(points, recent.from_ms), known)) continue;
-    auto present = blank;
-    take(present, recent, known);
-    if (is_within_horizon(present) && (!is_within_horizon(outlook) || present.full_ms < outlook.full_ms))
-      outlook = std::move(present);
+// Fills in the forecast from the trend that reaches the limit first. Returns false if the history is too short.
+bool choose_trend(model::DiskForecast& forecast, PointSpan points, const ForecastInput& input) {
+  const auto long_term = long_term_trend(points, input.thresholds);
+  if (!long_term) return false;
+  const auto blank = forecast;
+  apply_trend(forecast, *long_term, input);
+  for (const auto& recent :
+       recent_trends(points, forecast.limit * kMillion, is_within_horizon(forecast), input.thresholds)) {
+    if (is_re_replication(from(points, recent.from_ms), input)) continue;
+    auto candidate = blank;
+    apply_trend(candidate, recent, input);
+    if (is_within_horizon(candidate) && (!is_within_horizon(forecast) || candidate.full_ms < forecast.full_ms))
+      forecast = std::move(candidate);
   }
   return true;
 }
 
 }  // namespace
 
-std::string recovered_name(std::string_view bookie) { return "recovered " + std::string(bookie); }
+std::int64_t capacity_of(const model::Snapshot& snapshot) {
+  std::int64_t sum = 0;
+  for (const auto& bookie : snapshot.bookies) {
+    if (!bookie.reachable) continue;
+    if (bookie.capacity_bytes.value_or(0) <= 0) return 0;
+    sum += *bookie.capacity_bytes;
+  }
+  return sum;
+}
+
+std::optional<double> mean_usage(const model::BookieView& bookie) {
+  if (!bookie.reachable || bookie.dir_usage_ratio.empty()) return std::nullopt;
+  double sum = 0;
+  for (const auto& [dir, ratio] : bookie.dir_usage_ratio) sum += ratio;
+  return sum / static_cast<double>(bookie.dir_usage_ratio.size());
+}
+
+std::optional<double> cluster_usage(const model::Snapshot& snapshot) {
+  const bool sized = capacity_of(snapshot) > 0;
+  double used = 0;
+  double all = 0;
+  for (const auto& bookie : snapshot.bookies) {
+    const auto usage = mean_usage(bookie);
+    if (!usage) continue;
+    const auto size = sized ? static_cast<double>(*bookie.capacity_bytes) : 1;
+    used += *usage * size;
+    all += size;
+  }
+  return all > 0 ? std::optional(used / all) : std::nullopt;
+}
+
+void observe_bookies(const model::Snapshot& snapshot, const Thresholds& thresholds, history::TimeSeriesStore& store) {
+  for (const auto& bookie : snapshot.bookies) {
+    if (!bookie.reachable) continue;
+    if (bookie.live_bytes)
+      store.add(kLiveBytes.name(bookie.name), snapshot.at_ms, *bookie.live_bytes, thresholds.disk_window);
+    if (bookie.recovered_bytes) {
+      store.add(kRecoveredBytes.name(bookie.name), snapshot.at_ms, *bookie.recovered_bytes, thresholds.disk_window);
+    }
+  }
+  if (const auto usage = cluster_usage(snapshot)) {
+    store.add(kAllDisks, snapshot.at_ms, rounded(*usage * kMillion), thresholds.disk_window);
+  }
+}
 
 std::int64_t copied_bytes(PointSpan points) {
   std::int64_t sum = 0;
@@ -136,49 +188,53 @@ std::int64_t copied_bytes(PointSpan points) {
   return sum;
 }
 
-bool is_within_horizon(const model::DiskForecast& outlook) {
-  return outlook.full_ms && *outlook.full_ms - outlook.to_ms <= outlook.to_ms - outlook.from_ms;
+bool is_within_horizon(const model::DiskForecast& forecast) {
+  return forecast.full_ms && *forecast.full_ms - forecast.to_ms <= forecast.to_ms - forecast.from_ms;
 }
 
-void keep_in_sight(std::vector<model::DiskForecast>& outlooks, const model::Snapshot& snapshot,
-                   const Thresholds& limits, history::TimeSeriesStore& figures) {
+void update_filling_state(std::vector<model::DiskForecast>& forecasts, const model::Snapshot& snapshot,
+                          const Thresholds& thresholds, history::TimeSeriesStore& store) {
   constexpr Duration kDay{86400000};
-  const auto weekend = limits.disk_min_history + kDay;
-  for (auto& outlook : outlooks) {
-    SeriesHandle seen(figures, "in sight", outlook.bookie + " " + outlook.dir, snapshot.at_ms, limits.disk_window);
-    const auto usage = rounded(outlook.usage * kMillion);
-    if (is_within_horizon(outlook)) {
-      // Copies or an import of some hours are over when their slope is.
-      if (outlook.to_ms - outlook.from_ms > limits.disk_min_history.count() / 2) seen.put(usage);
-      outlook.fills = true;
-    } else if (seen.before() && snapshot.at_ms - seen.before_ms() <= weekend.count()) {
-      const auto points = disk_points(figures, outlook.bookie, outlook.dir);
-      outlook.fills = usage >= *seen.before() - highest_wave(until(points, seen.before_ms()), limits.disk_min_history);
+  const auto hold_time = thresholds.disk_min_history + kDay;
+  for (auto& forecast : forecasts) {
+    const auto key = forecast.bookie + " " + forecast.dir;
+    const auto last = kFilling.load(store, key);
+    const auto usage = rounded(forecast.usage * kMillion);
+    if (is_within_horizon(forecast)) {
+      // A trend of only a few hours may be a one-time import, so it is not remembered.
+      if (forecast.to_ms - forecast.from_ms > thresholds.disk_min_history.count() / 2)
+        kFilling.save(store, key, snapshot.at_ms, {{}, usage});
+      forecast.fills = true;
+    } else if (last.updated_ms != 0 && snapshot.at_ms - last.updated_ms <= hold_time.count()) {
+      const auto points = disk_points(store, forecast.bookie, forecast.dir);
+      forecast.fills =
+          usage >= last.usage - max_fluctuation(until(points, last.updated_ms), thresholds.disk_min_history);
     }
   }
 }
 
-const model::DiskForecast* outlook_of(const model::BookieView& bookie, std::span<const model::DiskForecast> outlooks) {
+const model::DiskForecast* forecast_of(const model::BookieView& bookie,
+                                       std::span<const model::DiskForecast> forecasts) {
   constexpr auto kNever = std::numeric_limits<TimeMs>::max();
   const auto limit = usage_limit_of(bookie);
   const auto& dirs = bookie.dir_usage_ratio;
   const auto open = std::count_if(dirs.begin(), dirs.end(), [&](const auto& dir) { return dir.second < limit; });
   const model::DiskForecast* last = nullptr;
-  std::ptrdiff_t watched = 0;
-  for (const auto& one : outlooks) {
-    if (one.bookie != bookie.name || (open > 0 && one.usage >= limit)) continue;
-    ++watched;
-    if (last == nullptr || one.full_ms.value_or(kNever) > last->full_ms.value_or(kNever)) last = &one;
+  std::ptrdiff_t observed = 0;
+  for (const auto& item : forecasts) {
+    if (item.bookie != bookie.name || (open > 0 && item.usage >= limit)) continue;
+    ++observed;
+    if (last == nullptr || item.full_ms.value_or(kNever) > last->full_ms.value_or(kNever)) last = &item;
   }
-  return watched >= open ? last : nullptr;
+  return observed >= open ? last : nullptr;
 }
 
 std::optional<TimeMs> first_full_ms(std::span<const model::BookieView> bookies,
-                                    std::span<const model::DiskForecast> outlooks) {
+                                    std::span<const model::DiskForecast> forecasts) {
   std::optional<TimeMs> first;
   for (const auto& bookie : bookies) {
-    const auto* one = outlook_of(bookie, outlooks);
-    if (one != nullptr && is_within_horizon(*one) && (!first || *one->full_ms < *first)) first = one->full_ms;
+    const auto* item = forecast_of(bookie, forecasts);
+    if (item != nullptr && is_within_horizon(*item) && (!first || *item->full_ms < *first)) first = item->full_ms;
   }
   return first;
 }
@@ -186,44 +242,43 @@ std::optional<TimeMs> first_full_ms(std::span<const model::BookieView> bookies,
 double usage_limit_of(const model::BookieView& bookie) { return bookie.usage_threshold.value_or(kDefaultLimit); }
 
 std::optional<double> usage_of(const model::BookieView& bookie) {
-  std::optional<double> most;
-  for (const auto& [dir, ratio] : bookie.dir_usage_ratio) most = std::max(most.value_or(0), ratio);
-  return most;
+  std::optional<double> max;
+  for (const auto& [dir, ratio] : bookie.dir_usage_ratio) max = std::max(max.value_or(0), ratio);
+  return max;
 }
 
-std::vector<history::Point> disk_points(const history::TimeSeriesStore& figures, std::string_view bookie,
+std::vector<history::Point> disk_points(const history::TimeSeriesStore& store, std::string_view bookie,
                                         std::string_view dir) {
-  const auto* series = figures.find(figure_name(bookie, dir));
-  return series != nullptr ? series->points() : std::vector<history::Point>{};
+  return points_in(store, series_name(bookie, dir));
 }
 
-void observe_disks(const model::Snapshot& snapshot, const Thresholds& limits, history::TimeSeriesStore& figures) {
+void observe_disks(const model::Snapshot& snapshot, const Thresholds& thresholds, history::TimeSeriesStore& store) {
   for (const auto& bookie : snapshot.bookies) {
     if (!bookie.reachable) continue;
     for (const auto& [dir, ratio] : bookie.dir_usage_ratio) {
-      figures.add(figure_name(bookie.name, dir), snapshot.at_ms, rounded(ratio * kMillion), limits.disk_window);
+      store.add(series_name(bookie.name, dir), snapshot.at_ms, rounded(ratio * kMillion), thresholds.disk_window);
     }
   }
 }
 
-std::vector<model::DiskForecast> disk_outlooks(const model::Snapshot& snapshot, const history::TimeSeriesStore& figures,
-                                               const Thresholds& limits) {
-  std::vector<model::DiskForecast> outlooks;
+std::vector<model::DiskForecast> forecast_disks(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
+                                                const Thresholds& thresholds) {
+  std::vector<model::DiskForecast> forecasts;
   for (const auto& bookie : snapshot.bookies) {
-    if (bookie.status == kUnregistered) continue;  // nobody writes there
+    if (bookie.status == kUnregistered) continue;  // an unregistered bookie receives no writes
     for (const auto& [dir, ratio] : bookie.dir_usage_ratio) {
-      const auto* series = figures.find(figure_name(bookie.name, dir));
+      const auto* series = store.find(series_name(bookie.name, dir));
       if (series == nullptr) continue;
-      model::DiskForecast outlook;
-      outlook.bookie = bookie.name;
-      outlook.dir = dir;
-      outlook.usage = ratio;
-      outlook.limit = usage_limit_of(bookie);
-      if (look_ahead(outlook, series->points(), {snapshot, figures, limits, bookie, series->last_ms()}))
-        outlooks.push_back(std::move(outlook));
+      model::DiskForecast forecast;
+      forecast.bookie = bookie.name;
+      forecast.dir = dir;
+      forecast.usage = ratio;
+      forecast.limit = usage_limit_of(bookie);
+      if (choose_trend(forecast, series->points(), {snapshot, store, thresholds, bookie, series->last_ms()}))
+        forecasts.push_back(std::move(forecast));
     }
   }
-  return outlooks;
+  return forecasts;
 }
 
 }  // namespace tidemark::detect

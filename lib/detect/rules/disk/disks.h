@@ -1,5 +1,6 @@
 #pragma once
-// The disks of the bookies over time: how they fill, and when they are full.
+// Records bookie disk usage and forecasts when the disks will be full. Usage is a fraction of the disk size (0 to 1);
+// time series store it in millionths. Functions that take a mutable store need exclusive access to it.
 
 #include <optional>
 #include <span>
@@ -7,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "detect/rules/rule_state.h"
 #include "detect/thresholds.h"
 #include "history/series/time_series_store.h"
 #include "model/finding.h"
@@ -14,47 +16,56 @@
 
 namespace tidemark::detect {
 
-// The figure of how full all disks together are, in millionths: see observe_bookies().
+// Name of the time series that holds the combined usage of all disks.
 inline constexpr const char* kAllDisks = "disks";
 
-// The figure of the bytes that were copied to a bookie from others since its start, and how many it was over these
-// points of it, whatever starts lie between.
-std::string recovered_name(std::string_view bookie);
+// Time series per bookie: the size of its live ledgers, and its counter of bytes re-replicated from other bookies.
+inline constexpr SeriesTable kLiveBytes{"live"};
+inline constexpr SeriesTable kRecoveredBytes{"recovered"};
+
+// Returns the total increase of a kRecoveredBytes series, ignoring counter resets.
 std::int64_t copied_bytes(std::span<const history::Point> points);
 
-// Above it a ledger directory takes no writes; BookKeeper's default where the bookie does not tell.
+// Returns the usage above which a ledger directory rejects writes, or BookKeeper's default if it is not reported.
 double usage_limit_of(const model::BookieView& bookie);
-// Of its fullest ledger directory; empty while none is known.
+// Returns the usage of the bookie's fullest ledger directory, or nullopt if it is unknown.
 std::optional<double> usage_of(const model::BookieView& bookie);
+// Returns the mean usage of the bookie's ledger directories, or nullopt if it is unknown or the bookie is unreachable.
+std::optional<double> mean_usage(const model::BookieView& bookie);
+// Returns the mean usage of all reachable bookies, weighted by disk size if all sizes are known.
+std::optional<double> cluster_usage(const model::Snapshot& snapshot);
+// Returns the total disk size of all reachable bookies in bytes, or 0 if any size is unknown.
+std::int64_t capacity_of(const model::Snapshot& snapshot);
 
-// Takes what bookies that answered say of their disks.
-void observe_disks(const model::Snapshot& snapshot, const Thresholds& limits, history::TimeSeriesStore& figures);
+// Records the kAllDisks, kLiveBytes and kRecoveredBytes time series.
+void observe_bookies(const model::Snapshot& snapshot, const Thresholds& thresholds, history::TimeSeriesStore& store);
 
-// The usage of a ledger directory over time, in millionths.
-std::vector<history::Point> disk_points(const history::TimeSeriesStore& figures, std::string_view bookie,
+// Records the usage of each ledger directory of every reachable bookie.
+void observe_disks(const model::Snapshot& snapshot, const Thresholds& thresholds, history::TimeSeriesStore& store);
+
+// Returns the usage samples of one ledger directory.
+std::vector<history::Point> disk_points(const history::TimeSeriesStore& store, std::string_view bookie,
                                         std::string_view dir);
 
-// Full within as long a time as its slope was watched: no forecast goes further.
-bool is_within_horizon(const model::DiskForecast& outlook);
+// Returns true if the disk will be full within the forecast horizon, which equals the length of the observed trend.
+bool is_within_horizon(const model::DiskForecast& forecast);
 
-// Fills in `fills`, and remembers who is full in sight: one that was stays so for `limits.disk_min_history` and a day,
-// until its usage is lower than it was then by more than it rises and loses within as long, as it did until then: a
-// clean-up is no wave. With less traffic at a weekend the slope is gone for as long. A slope of half disk_min_history
-// or less is not remembered: copies and imports of some hours are over by then.
-void keep_in_sight(std::vector<model::DiskForecast>& outlooks, const model::Snapshot& snapshot,
-                   const Thresholds& limits, history::TimeSeriesStore& figures);
+// Sets DiskForecast::fills. The flag stays set for detect.disk_min_history plus one day after a forecast ends, so a
+// quiet weekend does not clear it. It clears earlier if usage drops by more than its normal fluctuation.
+void update_filling_state(std::vector<model::DiskForecast>& forecasts, const model::Snapshot& snapshot,
+                          const Thresholds& thresholds, history::TimeSeriesStore& store);
 
-// The outlook of a bookie: of its ledger directory that is full last, since it takes writes until then. What is full
-// already has left its share to the others. Null where one that takes writes was not watched for long enough.
-const model::DiskForecast* outlook_of(const model::BookieView& bookie, std::span<const model::DiskForecast> outlooks);
+// Returns the forecast of the directory that fills last, because the bookie accepts writes until then. Returns nullptr
+// if a writable directory has no forecast yet.
+const model::DiskForecast* forecast_of(const model::BookieView& bookie, std::span<const model::DiskForecast> forecasts);
 
-// When the first bookie is full of those that are in sight; empty where none is.
+// Returns the earliest time at which any bookie will be full, or nullopt if none fills within its forecast horizon.
 std::optional<TimeMs> first_full_ms(std::span<const model::BookieView> bookies,
-                                    std::span<const model::DiskForecast> outlooks);
+                                    std::span<const model::DiskForecast> forecasts);
 
-// Those that were watched for `limits.disk_min_history`. The present slope is that of the whole window, or a recent one
-// (detect/trend/slopes.h) that is in sight sooner and not made by copies from other bookies.
-std::vector<model::DiskForecast> disk_outlooks(const model::Snapshot& snapshot, const history::TimeSeriesStore& figures,
-                                               const Thresholds& limits);
+// Returns a forecast for each directory with at least detect.disk_min_history of samples. It uses the long-term trend,
+// unless a recent trend that is not caused by re-replication fills the disk sooner.
+std::vector<model::DiskForecast> forecast_disks(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
+                                                const Thresholds& thresholds);
 
 }  // namespace tidemark::detect

@@ -1,6 +1,6 @@
 #pragma once
-// What each namespace stores over time, and what keeps it there: the parts that the growth of disks is explained by.
-// Logical bytes on the bookies: what was offloaded fills no disk of theirs.
+// Records how many bytes each namespace stores on bookies, and why. Sizes are logical (one replica) and exclude tiered
+// storage.
 
 #include <array>
 #include <cstddef>
@@ -17,26 +17,25 @@
 
 namespace tidemark::detect {
 
-// Parts that add up to what is stored. A topic's backlog is whole of the part that its slowest cursor belongs to.
-enum class Part : std::uint8_t {
-  kKept,         // acknowledged
-  kPinned,       // behind cursors that nobody uses or that are stuck
-  kIdle,         // behind those that somebody may come back to
-  kLagging,      // behind consumers at work
-  kReplication,  // behind replicators
+// The categories add up to the stored size. A topic's whole backlog is assigned to the category of its slowest cursor.
+enum class StorageCategory : std::uint8_t {
+  kAcknowledged,  // acknowledged data
+  kPinned,        // backlog of abandoned or stuck cursors
+  kIdle,          // backlog of subscriptions that may resume
+  kLagging,       // backlog of active consumers
+  kReplication,   // backlog of geo-replication
 };
-inline constexpr std::size_t kParts = 5;
+inline constexpr std::size_t kStorageCategories = 5;
 
-// What of a topic lies in tiered storage instead, by the newest list of its ledgers. The oldest go there first, as they
-// are deleted first.
+// Returns the total size of the topic's ledgers in tiered storage.
 std::int64_t offloaded_bytes(const model::TopicView& topic);
 
-// The names of the figures.
-std::string stored_name(std::string_view ns);
-std::string part_name(Part part, std::string_view ns);
+// Return the time series names for a namespace's total size and for one of its categories.
+std::string total_series(std::string_view ns);
+std::string category_series(StorageCategory category, std::string_view ns);
 
-// Takes what each namespace stores, and its parts. Namespaces of which many topics do not tell are left out.
-void observe_stored(const model::Snapshot& snapshot, const std::vector<model::CursorVerdict>& evaluation,
-                    const Thresholds& limits, history::TimeSeriesStore& figures);
+// Adds one sample per namespace and category. `verdicts` must have one entry per cursor, in snapshot order.
+void observe_stored(const model::Snapshot& snapshot, const std::vector<model::CursorVerdict>& verdicts,
+                    const Thresholds& thresholds, history::TimeSeriesStore& store);
 
 }  // namespace tidemark::detect

@@ -1,6 +1,6 @@
 #pragma once
-// What `subscriptionExpirationTimeMinutes` does to one subscription: the broker deletes it, with all that it has not
-// read, once nobody was connected for so long. Pure arithmetic, for the rules and for `plan --what-if`.
+// Predicts the effect of subscriptionExpirationTimeMinutes: the broker deletes a subscription and its backlog after
+// that long without a consumer. All functions are pure.
 
 #include <optional>
 
@@ -8,25 +8,26 @@
 
 namespace tidemark::detect {
 
+// How long a subscription has been without a consumer.
 struct Absence {
-  std::optional<Duration> present;  // nobody is there, for at least so long
-  std::optional<Duration> longest;  // after which somebody came back, of the last ones
+  std::optional<Duration> present;  // lower bound for the current inactive period
+  std::optional<Duration> longest;  // longest recent inactive period after which a consumer returned
 };
 
-// What a limit would have done; neither excludes the other.
+// The effect that an expiration time would have had on a subscription. Both flags can be set.
 struct Expiry {
   bool operator==(const Expiry&) const = default;
 
-  bool missed = false;  // it came back after a longer pause, and would have found nothing
-  bool gone = false;    // nobody came back yet
+  bool missed = false;  // it would have been deleted before its consumer returned
+  bool gone = false;    // it would have been deleted during the current inactive period
 };
 
 Expiry under_expiration(const Absence& absence, Duration limit);
 
-// As everywhere, who is away is late only beyond one and a half times the longest pause.
+// Returns how long a periodic consumer may stay away: 1.5 times its longest previous pause.
 Duration latest_return(Duration longest);
 
-// Whether it may still come back without being late, and the limit does not wait for that.
-bool may_come_back_too_late(const Absence& absence, Duration limit);
+// Returns true if the consumer is still expected to return, but possibly after the subscription has expired.
+bool may_expire_before_return(const Absence& absence, Duration limit);
 
 }  // namespace tidemark::detect

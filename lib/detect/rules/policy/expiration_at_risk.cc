@@ -1,53 +1,59 @@
-// Expiration is about to delete a subscription that is in use, only not all the time: it waits for less than the
-// longest pause after which somebody came back, and half of that again. What it has not read goes with it.
 #include <fmt/format.h>
 
 #include "base/units.h"
 #include "detect/rules/policy/expiration.h"
-#include "detect/rules/rules.h"
+#include "detect/rules/rule.h"
 #include "model/policies.h"
 
-namespace tidemark::detect::rules {
+namespace tidemark::detect::rules::expiration_at_risk {
 namespace {
 
-// The broker looks at loaded topics only, and never at replicated subscriptions.
-bool can_expire(const TopicContext& c, const CursorContext& one) {
-  return c.topic.loaded == model::Loaded::kYes && one.cursor.kind == model::CursorKind::kSubscription &&
-         !one.cursor.replicated;
+// Brokers expire subscriptions only on loaded topics, and never expire replicated subscriptions.
+bool can_expire(const TopicContext& c, const CursorContext& context) {
+  return c.topic.loaded == model::Loaded::kYes && context.cursor.kind == model::CursorKind::kSubscription &&
+         !context.cursor.replicated;
 }
 
-Absence absence_of(const CursorContext& one) {
+Absence absence_of(const CursorContext& context) {
   Absence absence;
-  if (one.activity.latest) absence.present = Duration{one.now - *one.activity.latest};
-  absence.longest = one.history.activity_gaps.longest_gap();
+  if (context.activity.latest) absence.present = Duration{context.now - *context.activity.latest};
+  absence.longest = context.history.activity_gaps.longest_gap();
   return absence;
 }
 
-}  // namespace
-
-void expiration_at_risk(const TopicContext& c, Findings& out) {
+void check(const TopicContext& c, RuleOutput& out) {
   const auto ns = c.snapshot.namespaces.find(c.topic.ns);
   if (ns == c.snapshot.namespaces.end()) return;
   const auto expiration = model::expiration_minutes_of(c.snapshot, ns->second);
   if (expiration.value.value_or(0) <= 0) return;
   const std::chrono::minutes limit{*expiration.value};
-  for (const auto& one : c.cases) {
-    if (!can_expire(c, one) || !one.consumerless() || one.has_backlog() != true) continue;
-    const auto absence = absence_of(one);
-    if (!may_come_back_too_late(absence, limit)) continue;
-    auto finding = cursor_finding(model::Rule::kExpirationAtRisk, c.topic, one.cursor);
-    finding.since_ms = one.activity.latest;
+  for (const auto& context : c.cursors) {
+    if (!can_expire(c, context) || !context.consumerless() || context.has_backlog() != true) continue;
+    const auto absence = absence_of(context);
+    if (!may_expire_before_return(absence, limit)) continue;
+    auto& finding = out.add_cursor(c.topic, context.cursor);
+    finding.since_ms = context.activity.latest;
     const auto latest = latest_return(*absence.longest);
-    finding.summary =
-        fmt::format("came back after pauses of up to {}, may take half as long again ({}), and expires after {}",
-                    format_duration(*absence.longest), format_duration(latest), format_duration(limit));
+    finding.summary = fmt::format("Subscription has paused for up to {} and may pause for {}, but it expires after {}.",
+                                  format_duration(*absence.longest), format_duration(latest), format_duration(limit));
     finding.evidence = {{"longest_pause_seconds", absence.longest->count() / 1000},
                         {"latest_return_seconds", latest.count() / 1000},
                         {"expiration_minutes", *expiration.value},
                         {"expiration_source", std::string(model::name_of(expiration.source))},
-                        {"expires_ms", *one.activity.latest + Duration{limit}.count()}};
-    out.push_back(std::move(finding));
+                        {"expires_ms", *context.activity.latest + Duration{limit}.count()}};
   }
 }
 
-}  // namespace tidemark::detect::rules
+}  // namespace
+
+extern constexpr Rule kRule{
+    .name = "expiration_at_risk",
+    .level = model::Level::kSubscription,
+    .severity = model::Severity::kWarning,
+    .inputs = kTopicStats | kInternalStats | kPolicies | kBrokerConfiguration,
+    .description = "A periodically used subscription may expire, with its backlog, before its consumer returns.",
+    .remedy = "Raise the subscription expiration time above 1.5 times the consumer's longest pause.",
+    .check_topic = check,
+};
+
+}  // namespace tidemark::detect::rules::expiration_at_risk

@@ -1,5 +1,4 @@
-// Subscriptions that their expiration should have deleted. Brokers look at loaded topics only, leave replicated
-// subscriptions alone, and some versions begin to count anew with each load.
+// Brokers skip unloaded topics and replicated subscriptions. Some versions also restart the timer on every topic load.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -10,45 +9,47 @@
 #include <utility>
 
 #include "base/units.h"
-#include "detect/rules/rules.h"
+#include "detect/rules/rule.h"
 #include "model/policies.h"
 #include "retention/protection.h"
 
-namespace tidemark::detect::rules {
+namespace tidemark::detect::rules::expiration_ineffective {
 namespace {
 
-constexpr std::int64_t kCheckMinutes = 5;  // subscriptionExpiryCheckIntervalInMinutes, unless set
+constexpr std::int64_t kCheckMinutes = 5;  // default of subscriptionExpiryCheckIntervalInMinutes
 
-// A cursor that outlived its expiration, in its topic.
+// A subscription that still exists although it should have expired.
 struct Survivor {
   const model::TopicView& topic;
   const model::CursorView& cursor;
-  TimeMs silent_since = 0;
-  Duration allowed{0};  // the time until it expires, and one check
+  TimeMs inactive_since = 0;
+  Duration allowed{0};  // the expiration time plus one check interval
 };
 
 struct Cause {
   std::string_view name;
-  std::int64_t loads = 0;  // seen since its last activity
+  std::int64_t loads = 0;  // topic loads since the subscription's last activity
 };
 
-// By our own count, and at least one where the present load began after the last activity.
-std::int64_t loads_since(const Survivor& one, const history::Topic& past) {
-  const auto* known = past.find(one.cursor.name);
-  const auto counted = known != nullptr ? static_cast<std::int64_t>(one.topic.epoch - known->active_epoch) : 0;
-  const bool by_documents = one.topic.epoch_started_ms && *one.topic.epoch_started_ms > one.silent_since;
-  return std::max<std::int64_t>(counted, by_documents ? 1 : 0);
+// Counts the topic loads since the subscription's last activity. Broker timestamps can prove one unobserved load.
+std::int64_t loads_since(const Survivor& survivor, const history::Topic& topic_history) {
+  const auto* known = topic_history.find(survivor.cursor.name);
+  const auto counted = known != nullptr ? static_cast<std::int64_t>(survivor.topic.epoch - known->active_epoch) : 0;
+  const bool by_timestamp =
+      survivor.topic.epoch_started_ms && *survivor.topic.epoch_started_ms > survivor.inactive_since;
+  return std::max<std::int64_t>(counted, by_timestamp ? 1 : 0);
 }
 
-// Empty where no document proves what kept it.
-std::optional<Cause> cause_of(const model::Snapshot& snapshot, const Survivor& one, const history::Topic& past) {
-  if (one.cursor.replicated) return Cause{"replicated"};
-  if (one.topic.loaded == model::Loaded::kNo) return Cause{"unloaded"};
+// Returns why the subscription did not expire, or nullopt if the cause cannot be determined.
+std::optional<Cause> cause_of(const model::Snapshot& snapshot, const Survivor& survivor,
+                              const history::Topic& topic_history) {
+  if (survivor.cursor.replicated) return Cause{"replicated"};
+  if (survivor.topic.loaded == model::Loaded::kNo) return Cause{"unloaded"};
   if (!model::load_restarts_expiration(snapshot.version)) return std::nullopt;
-  // Counted from the present load it is not due.
-  const auto& started = one.topic.epoch_started_ms;
-  if (started && snapshot.at_ms - *started > one.allowed.count()) return std::nullopt;
-  const auto loads = loads_since(one, past);
+  // A reload explains nothing if the expiration time has also passed since that reload.
+  const auto& started = survivor.topic.epoch_started_ms;
+  if (started && snapshot.at_ms - *started > survivor.allowed.count()) return std::nullopt;
+  const auto loads = loads_since(survivor, topic_history);
   return loads > 0 ? std::optional(Cause{"reloaded", loads}) : std::nullopt;
 }
 
@@ -56,71 +57,75 @@ Duration check_interval(const model::Snapshot& snapshot) {
   return std::chrono::minutes{snapshot.defaults.expiration_check_minutes.value_or(kCheckMinutes)};
 }
 
-// It was still there. A sweep may be old; what is unloaded stands still.
+// Returns the last time the cursor was known to exist. The cursors of an unloaded topic cannot change.
 TimeMs seen_ms(const model::Snapshot& snapshot, const model::TopicView& topic, const model::CursorView& cursor) {
   return topic.loaded == model::Loaded::kNo ? snapshot.at_ms : std::max(cursor.position_at_ms, cursor.stats_at_ms);
 }
 
-bool is_unattended(const model::CursorVerdict& verdict) {
+bool is_inactive(const model::CursorVerdict& verdict) {
   const auto state = verdict.state;
-  const bool nobody =
+  const bool inactive =
       state == model::State::kAbandoned || state == model::State::kIdle || state == model::State::kUnused;
-  return nobody && verdict.kind == model::CursorKind::kSubscription && verdict.since_ms &&
+  return inactive && verdict.kind == model::CursorKind::kSubscription && verdict.since_ms &&
          (!verdict.exception || verdict.exception->reason == retention::kReplicatedReason);
 }
 
 struct Group {
   std::int64_t subscriptions = 0;
-  std::int64_t loads = 0;  // most
-  TimeMs silent_since = 0;
+  std::int64_t loads = 0;  // the highest topic load count in the group
+  TimeMs inactive_since = 0;
   std::string worst_topic;
   std::string worst_cursor;
 };
 
-void take(Group& group, const Survivor& one, const Cause& cause) {
+void add_to_group(Group& group, const Survivor& survivor, const Cause& cause) {
   ++group.subscriptions;
   group.loads = std::max(group.loads, cause.loads);
-  if (group.subscriptions > 1 && group.silent_since <= one.silent_since) return;
-  group.silent_since = one.silent_since;
-  group.worst_topic = one.topic.name;
-  group.worst_cursor = one.cursor.name;
+  if (group.subscriptions > 1 && group.inactive_since <= survivor.inactive_since) return;
+  group.inactive_since = survivor.inactive_since;
+  group.worst_topic = survivor.topic.name;
+  group.worst_cursor = survivor.cursor.name;
 }
 
-using Groups = std::map<std::pair<std::string, std::string_view>, Group>;  // by namespace and cause
+using Groups = std::map<std::pair<std::string, std::string_view>, Group>;  // keyed by namespace and cause
 
-void look_at_topic(const ClusterCase& c, const model::TopicView& topic,
-                   std::span<const model::CursorVerdict> evaluation, Groups& groups) {
+void collect_survivors(const ClusterContext& c, const model::TopicView& topic,
+                       std::span<const model::CursorVerdict> evaluation, Groups& groups) {
   const auto ns = c.snapshot.namespaces.find(topic.ns);
   if (ns == c.snapshot.namespaces.end()) return;
   const auto minutes = model::expiration_minutes_of(c.snapshot, ns->second).value.value_or(0);
   if (minutes <= 0) return;
   const Duration allowed = std::chrono::minutes{minutes} + check_interval(c.snapshot);
-  std::optional<history::Topic> past;  // opened for the few topics that need it
+  std::optional<history::Topic> topic_history;  // unpacked on demand, because few topics need it
   for (std::size_t i = 0; i < evaluation.size(); ++i) {
     const auto& cursor = topic.cursors[i];
-    if (!is_unattended(evaluation[i])) continue;
+    if (!is_inactive(evaluation[i])) continue;
     const auto since = *evaluation[i].since_ms;
     if (seen_ms(c.snapshot, topic, cursor) - since <= allowed.count()) continue;
-    if (!past) past = c.history.all_of(topic.name).value_or(history::Topic{});
-    const Survivor one{topic, cursor, since, allowed};
-    if (const auto cause = cause_of(c.snapshot, one, *past)) take(groups[{topic.ns, cause->name}], one, *cause);
+    if (!topic_history) topic_history = c.history.all_of(topic.name).value_or(history::Topic{});
+    const Survivor survivor{topic, cursor, since, allowed};
+    if (const auto cause = cause_of(c.snapshot, survivor, *topic_history))
+      add_to_group(groups[{topic.ns, cause->name}], survivor, *cause);
   }
 }
 
 std::string summary_of(std::string_view cause, const Group& group, std::int64_t minutes) {
   const auto count = counted(group.subscriptions, "subscription");
   const auto limit = format_duration(std::chrono::minutes{minutes});
-  if (cause == "replicated") return fmt::format("{} outlived {}: replicated ones never expire", count, limit);
+  if (cause == "{} did not expire after {} because replicated subscriptions never expire.")
+    return fmt::format("{} outlived {}: replicated ones never expire", count, limit);
   if (cause == "unloaded")
-    return fmt::format("{} outlived {}: on topics that are not loaded nothing expires", count, limit);
-  return fmt::format("{} outlived {}: this version counts anew from each load, {} seen since anybody came", count,
-                     limit, group.loads);
+    return fmt::format("{} did not expire after {} because brokers do not check unloaded topics.", count, limit);
+  return fmt::format(
+      "{} did not expire after {} because this Pulsar version restarts the timer on every topic load ({} observed).",
+      count, limit, group.loads);
 }
 
-void report(const ClusterCase& c, const std::string& ns, std::string_view cause, const Group& group, Findings& out) {
+void report(const ClusterContext& c, const std::string& ns, std::string_view cause, const Group& group,
+            RuleOutput& out) {
   const auto expiration = model::expiration_minutes_of(c.snapshot, c.snapshot.namespaces.at(ns));
-  auto finding = namespace_finding(model::Rule::kExpirationIneffective, ns);
-  finding.since_ms = group.silent_since + *expiration.value * 60000;
+  auto& finding = out.add_namespace(ns);
+  finding.since_ms = group.inactive_since + *expiration.value * 60000;
   finding.summary = summary_of(cause, group, *expiration.value);
   finding.evidence = {{"cause", std::string(cause)},
                       {"reloads", group.loads},
@@ -129,20 +134,29 @@ void report(const ClusterCase& c, const std::string& ns, std::string_view cause,
                       {"source", std::string(model::name_of(expiration.source))},
                       {"worst_topic", group.worst_topic},
                       {"worst_cursor", group.worst_cursor}};
-  out.push_back(std::move(finding));
 }
 
-}  // namespace
-
-void expiration_ineffective(const ClusterCase& c, Findings& out) {
+void check(const ClusterContext& c, RuleOutput& out) {
   Groups groups;
-  std::size_t first = 0;  // verdict of the topic
+  std::size_t first = 0;
   for (const auto& topic : c.snapshot.topics) {
     const auto evaluation = std::span(c.evaluation.cursors).subspan(first, topic->cursors.size());
     first += evaluation.size();
-    look_at_topic(c, *topic, evaluation, groups);
+    collect_survivors(c, *topic, evaluation, groups);
   }
   for (const auto& [key, group] : groups) report(c, key.first, key.second, group, out);
 }
 
-}  // namespace tidemark::detect::rules
+}  // namespace
+
+extern constexpr Rule kRule{
+    .name = "expiration_ineffective",
+    .level = model::Level::kNamespace,
+    .severity = model::Severity::kWarning,
+    .inputs = kTopicStats | kInternalStats | kPolicies | kBrokerConfiguration,
+    .description = "Inactive subscriptions still exist after their expiration time.",
+    .remedy = "Delete the subscriptions explicitly. The evidence field `cause` says why the broker does not.",
+    .check_cluster = check,
+};
+
+}  // namespace tidemark::detect::rules::expiration_ineffective

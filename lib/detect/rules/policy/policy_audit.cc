@@ -1,5 +1,4 @@
-// Policies that keep more than their owner may think, or bound nothing. One finding a cause, for namespaces that have
-// topics.
+// Reports one finding per cause. Namespaces without topics are skipped.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -10,10 +9,10 @@
 #include <utility>
 
 #include "base/units.h"
-#include "detect/rules/rules.h"
+#include "detect/rules/rule.h"
 #include "model/policies.h"
 
-namespace tidemark::detect::rules {
+namespace tidemark::detect::rules::policy_audit {
 namespace {
 
 using model::NamespaceView;
@@ -23,15 +22,14 @@ struct Audit {
   const NamespaceView& ns;
   const model::Snapshot& snapshot;
   const model::BrokerDefaults& broker;
-  Findings& out;
+  RuleOutput& out;
 };
 
 void report(const Audit& audit, std::string_view cause, std::string summary, const model::Evidence& facts) {
-  auto finding = namespace_finding(model::Rule::kPolicyAudit, audit.name);
+  auto& finding = audit.out.add_namespace(audit.name);
   finding.summary = std::move(summary);
   finding.evidence = {{"cause", std::string(cause)}};
   std::copy(facts.begin(), facts.end(), std::back_inserter(finding.evidence));
-  audit.out.push_back(std::move(finding));
 }
 
 void audit_retention(const Audit& audit) {
@@ -42,16 +40,17 @@ void audit_retention(const Audit& audit) {
                         {"retention_megabytes", megabytes},
                         {"source", std::string(model::name_of(retention.source))}};
   if (minutes < 0 && megabytes < 0) {
-    report(audit, "infinite_retention", "retention without end: nothing is ever deleted, acknowledged or not", facts);
+    report(audit, "infinite_retention", "Retention is unlimited, so even acknowledged messages are never deleted.",
+           facts);
   } else if ((minutes == 0) != (megabytes == 0)) {
     report(audit, "invalid_retention_pair",
-           fmt::format("retention of {} and {} MB: zero in one takes all effect from the other",
+           fmt::format("Retention of {} and {} MB has no effect because one of the limits is zero.",
                        counted(minutes, "minute"), megabytes),
            facts);
   }
 }
 
-// TTL, a quota and expiration bound a backlog; expiration is off unless it is told otherwise.
+// Reports a namespace without TTL, backlog quota or subscription expiration. Unknown expiration counts as disabled.
 void audit_bounds(const Audit& audit) {
   const auto ttl = model::ttl_seconds_of(audit.ns, audit.broker);
   const auto quota = model::quota_of(audit.ns, audit.broker);
@@ -60,7 +59,7 @@ void audit_bounds(const Audit& audit) {
       quota.limits.size_configured && quota.limits.age_configured && !quota.limits.bytes && !quota.limits.seconds;
   if (ttl.value == 0 && no_quota && expiration.value.value_or(0) == 0) {
     report(audit, "unbounded_backlog",
-           "neither TTL nor a backlog quota nor expiration bounds what a subscription piles up",
+           "Backlogs can grow without limit: no TTL, backlog quota or subscription expiration is set.",
            {{"ttl_source", std::string(model::name_of(ttl.source))},
             {"quota_source", std::string(model::name_of(quota.size_source))}});
   }
@@ -70,7 +69,7 @@ void audit_age_quota(const Audit& audit) {
   const auto quota = model::quota_of(audit.ns, audit.broker);
   if (!quota.limits.seconds || audit.broker.precise_age_quota == true) return;
   report(audit, "approximate_age_quota",
-         fmt::format("the backlog quota of {} goes by the close times of ledgers: it acts up to a rollover late",
+         fmt::format("The backlog quota of {} uses ledger close times, so it can be enforced up to one rollover late.",
                      format_duration(Duration{*quota.limits.seconds * 1000})),
          {{"limit_seconds", *quota.limits.seconds}, {"source", std::string(model::name_of(quota.age_source))}});
 }
@@ -83,13 +82,11 @@ void audit_defaults(const Audit& audit) {
   note(!model::retention_of(audit.ns, audit.broker).value, "retention");
   note(!model::ttl_seconds_of(audit.ns, audit.broker).value, "TTL");
   if (unknown.empty()) return;
-  report(audit, "broker_default_unknown", "left to the brokers, whose configuration could not be read: " + unknown,
-         {{"policies", unknown}});
+  report(audit, "broker_default_unknown",
+         fmt::format("Namespace uses broker defaults that could not be read: {}.", unknown), {{"policies", unknown}});
 }
 
-}  // namespace
-
-void policy_audit(const ClusterCase& c, Findings& out) {
+void check(const ClusterContext& c, RuleOutput& out) {
   std::set<std::string_view> used;
   for (const auto& topic : c.snapshot.topics) used.insert(topic->ns);
   for (const auto& [name, ns] : c.snapshot.namespaces) {
@@ -102,4 +99,16 @@ void policy_audit(const ClusterCase& c, Findings& out) {
   }
 }
 
-}  // namespace tidemark::detect::rules
+}  // namespace
+
+extern constexpr Rule kRule{
+    .name = "policy_audit",
+    .level = model::Level::kNamespace,
+    .severity = model::Severity::kInfo,
+    .inputs = kPolicies | kBrokerConfiguration,
+    .description = "A namespace policy is ineffective, unknown or allows unlimited storage growth.",
+    .remedy = "Review the policy named by `cause` in the evidence.",
+    .check_cluster = check,
+};
+
+}  // namespace tidemark::detect::rules::policy_audit

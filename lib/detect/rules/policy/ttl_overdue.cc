@@ -1,6 +1,5 @@
-// Messages that are beyond their TTL and still there, while the broker expires nothing. It looks at loaded topics every
-// few minutes, and leaves a subscription alone whose consumers are connected and have little to do until half the TTL
-// more has gone by.
+// Brokers check loaded topics every few minutes. They skip a subscription with connected consumers and a small backlog
+// until its messages reach 1.5 times the TTL.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -8,15 +7,14 @@
 
 #include "base/units.h"
 #include "detect/cursor/message_age.h"
-#include "detect/rules/rules.h"
+#include "detect/rules/rule.h"
 #include "model/policies.h"
 
-namespace tidemark::detect::rules {
+namespace tidemark::detect::rules::ttl_overdue {
 namespace {
 
-// Until when the counter of expired messages is known to stand while the broker looks: the last look, where it stood
-// over a whole check; as long as a new load has not shown that yet, the end of the one before. Empty where it does not
-// stand. Never now: what was not overdue when we looked may have expired in time since.
+// Returns the last time at which the expired-message counter had been unchanged for a full broker check interval, or
+// nullopt if there is none. This is a sample time, not the current time, because messages may have expired since.
 std::optional<TimeMs> nothing_expired_until(const CursorContext& c) {
   const auto& expiry = c.history.expiry;
   if (c.topic.loaded == model::Loaded::kNo || !expiry || expiry->at_ms() == 0) return std::nullopt;
@@ -26,17 +24,18 @@ std::optional<TimeMs> nothing_expired_until(const CursorContext& c) {
   return until;
 }
 
-void evaluate(const CursorContext& c, const history::TopicHistory& past, std::chrono::seconds ttl, Findings& out) {
+void check_cursor(const CursorContext& c, const history::TopicHistory& topic_history, std::chrono::seconds ttl,
+                  RuleOutput& out) {
   if (c.cursor.kind != model::CursorKind::kSubscription) return;
-  const auto stands_until = nothing_expired_until(c);
-  const auto oldest = stands_until ? oldest_unacknowledged(c, past) : std::nullopt;
+  const auto unchanged_until = nothing_expired_until(c);
+  const auto oldest = unchanged_until ? oldest_unacknowledged(c, topic_history) : std::nullopt;
   if (!oldest) return;
-  const auto until = std::min(*stands_until, oldest->seen_ms);
+  const auto until = std::min(*unchanged_until, oldest->seen_ms);
   const Duration allowed = ttl + expiry_grace(c, ttl, until) + model::expiry_check(c.snapshot.defaults);
   if (until - oldest->at <= allowed.count()) return;
-  auto finding = cursor_finding(model::Rule::kTtlOverdue, c.topic, c.cursor);
+  auto& finding = out.add_cursor(c.topic, c.cursor);
   finding.since_ms = oldest->at + allowed.count();
-  finding.summary = fmt::format("messages are older than {}, the TTL is {}, and nothing expires",
+  finding.summary = fmt::format("Messages are at least {} old with a TTL of {}, but the broker is not expiring them.",
                                 format_duration(Duration{oldest->seen_ms - oldest->at}), format_duration(ttl));
   finding.evidence = {{"oldest_ms", oldest->at},
                       {"oldest_source", std::string(oldest->source)},
@@ -44,15 +43,24 @@ void evaluate(const CursorContext& c, const history::TopicHistory& past, std::ch
                       {"expired", c.history.expiry->expired()},
                       {"expired_stands_since_ms", c.history.expiry->unchanged_since_ms()},
                       {"connected", !c.consumerless()}};
-  out.push_back(std::move(finding));
+}
+
+void check(const TopicContext& c, RuleOutput& out) {
+  const auto ttl = model::ttl_seconds_of(c.snapshot, c.topic).value.value_or(0);
+  if (c.topic.system || ttl == 0) return;
+  for (const auto& cursor : c.cursors) check_cursor(cursor, c.history.whole, std::chrono::seconds{ttl}, out);
 }
 
 }  // namespace
 
-void ttl_overdue(const TopicContext& c, Findings& out) {
-  const auto ttl = model::ttl_seconds_of(c.snapshot, c.topic).value.value_or(0);
-  if (c.topic.system || ttl == 0) return;
-  for (const auto& cursor : c.cases) evaluate(cursor, c.past.whole, std::chrono::seconds{ttl}, out);
-}
+extern constexpr Rule kRule{
+    .name = "ttl_overdue",
+    .level = model::Level::kSubscription,
+    .severity = model::Severity::kWarning,
+    .inputs = kTopicStats | kInternalStats | kInternalInfo | kPolicies | kBrokerConfiguration,
+    .description = "Messages are older than their TTL, but the broker is not expiring them.",
+    .remedy = "Check the broker log for expiry errors and check the producers' clocks.",
+    .check_topic = check,
+};
 
-}  // namespace tidemark::detect::rules
+}  // namespace tidemark::detect::rules::ttl_overdue

@@ -1,5 +1,3 @@
-// Many subscriptions of one group made within minutes, and nobody uses them: a deployment or a test that made one for
-// each of its instances and went away. Told after a day, a week before they are abandoned.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -8,28 +6,30 @@
 #include <vector>
 
 #include "base/time.h"
-#include "detect/rules/rules.h"
+#include "detect/rules/rule.h"
 
-namespace tidemark::detect::rules {
+namespace tidemark::detect::rules::creation_burst {
 namespace {
 
-constexpr std::size_t kLeast = 5;
-constexpr Duration kTogether{10LL * 60000};
+constexpr std::size_t kMinSubscriptions = 5;
+constexpr Duration kBurstWindow{10LL * 60000};
 constexpr Duration kFirstDay{24LL * 3600000};
 
-// Nobody came back after the day on which it was made, and nobody was there for `burst_after`.
-bool is_still_unused(const CursorContext& one) {
-  if (one.cursor.kind != model::CursorKind::kSubscription) return false;
-  if (!one.cursor.created_ms || !one.consumerless() || !one.activity.latest) return false;
-  return *one.activity.latest - *one.cursor.created_ms <= kFirstDay.count() && one.inactive_for(one.limits.burst_after);
+// Returns true if the subscription was active only on its first day and has been inactive for detect.burst_after.
+bool is_still_unused(const CursorContext& context) {
+  if (context.cursor.kind != model::CursorKind::kSubscription) return false;
+  if (!context.cursor.created_ms || !context.consumerless() || !context.activity.latest) return false;
+  return *context.activity.latest - *context.cursor.created_ms <= kFirstDay.count() &&
+         context.inactive_for(context.thresholds.burst_after);
 }
 
-// Empty for one that is kept by contract. Where nothing waits it is still `ok`, and its verdict tells neither.
-std::string group_of(const CursorContext& one, const model::CursorVerdict& verdict, const Patterns& patterns) {
+// Returns the subscription's name group, or an empty string if it is silenced. An `ok` verdict has neither a group nor
+// a silence, so both are looked up here.
+std::string group_of(const CursorContext& context, const model::CursorVerdict& verdict, const Patterns& patterns) {
   if (verdict.state != model::State::kOk) return verdict.exception ? std::string() : verdict.group;
-  const auto keep_reason = one.history.annotations ? one.history.annotations->keep_reason : std::string();
-  if (patterns.silences.find(keep_reason, Subject(one.topic.name, one.cursor.name), one.now)) return {};
-  return patterns.origins.of(one.cursor.name).group;
+  const auto keep_reason = context.history.annotations ? context.history.annotations->keep_reason : std::string();
+  if (patterns.silences.find(keep_reason, Subject(context.topic.name, context.cursor.name), context.now)) return {};
+  return patterns.origins.of(context.cursor.name).group;
 }
 
 struct Burst {
@@ -38,42 +38,52 @@ struct Burst {
   std::size_t count = 0;
 };
 
-// The largest. `times` in their order.
+// Returns the largest set of creation times within kBurstWindow. `times` must be sorted.
 Burst largest_burst(const std::vector<TimeMs>& times) {
   Burst largest;
   std::size_t first = 0;
   for (std::size_t last = 0; last < times.size(); ++last) {
-    while (times[last] - times[first] > kTogether.count()) ++first;
+    while (times[last] - times[first] > kBurstWindow.count()) ++first;
     if (last - first + 1 > largest.count) largest = {times[first], times[last], last - first + 1};
   }
   return largest;
 }
 
-}  // namespace
-
-void creation_burst(const TopicContext& c, Findings& out) {
-  if (c.cases.size() < kLeast) return;
+void check(const TopicContext& c, RuleOutput& out) {
+  if (c.cursors.size() < kMinSubscriptions) return;
   std::map<std::string, std::vector<TimeMs>> groups;
-  for (std::size_t i = 0; i < c.cases.size(); ++i) {
-    const auto& one = c.cases[i];
-    if (!is_still_unused(one)) continue;
-    const auto group = group_of(one, c.evaluation[i], c.patterns);
-    if (!group.empty()) groups[group].push_back(*one.cursor.created_ms);
+  for (std::size_t i = 0; i < c.cursors.size(); ++i) {
+    const auto& context = c.cursors[i];
+    if (!is_still_unused(context)) continue;
+    const auto group = group_of(context, c.verdicts[i], c.patterns);
+    if (!group.empty()) groups[group].push_back(*context.cursor.created_ms);
   }
   for (auto& [group, times] : groups) {
     std::sort(times.begin(), times.end());
     const auto burst = largest_burst(times);
-    if (burst.count < kLeast) continue;
-    auto finding = topic_finding(model::Rule::kCreationBurst, c.topic);
+    if (burst.count < kMinSubscriptions) continue;
+    auto& finding = out.add_topic(c.topic);
     finding.since_ms = burst.begin;
-    finding.summary = fmt::format("{} subscriptions of {} were made at {} and are not used", burst.count, group,
-                                  format_iso8601(burst.begin));
+    finding.summary = fmt::format("{} subscriptions in group {} were created around {} and are not in use.",
+                                  burst.count, group, format_iso8601(burst.begin));
     finding.evidence = {{"group", group},
                         {"subscriptions", static_cast<std::int64_t>(burst.count)},
                         {"first_created_ms", burst.begin},
                         {"last_created_ms", burst.end}};
-    out.push_back(std::move(finding));
   }
 }
 
-}  // namespace tidemark::detect::rules
+}  // namespace
+
+extern constexpr Rule kRule{
+    .name = "creation_burst",
+    .level = model::Level::kTopic,
+    .severity = model::Severity::kWarning,
+    .inputs = kTopicStats | kInternalInfo,
+    .description =
+        "At least five similarly named subscriptions were created within ten minutes and are no longer used.",
+    .remedy = "Delete the subscriptions, and change the client to use a stable subscription name or a reader.",
+    .check_topic = check,
+};
+
+}  // namespace tidemark::detect::rules::creation_burst

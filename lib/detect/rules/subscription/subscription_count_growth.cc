@@ -1,31 +1,252 @@
-// Ever more subscriptions that nobody is connected to: each start of a client leaves one behind. The widest place that
-// grows is named and what it consists of, too, since who must act may be either's owner.
+// Counts are tracked per topic, namespace and tenant. A subscription to a partitioned topic counts once in its
+// namespace and tenant, so adding partitions is not growth.
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
+#include <iterator>
+#include <map>
+#include <optional>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "base/units.h"
-#include "detect/rules/rules.h"
+#include "detect/cursor/cursor_context.h"
+#include "detect/rules/constants.h"
+#include "detect/rules/rule.h"
+#include "detect/trend/traffic.h"
+#include "detect/trend/trend.h"
+#include "model/names.h"
 
-namespace tidemark::detect::rules {
+namespace tidemark::detect::rules::subscription_count_growth {
 namespace {
 
-model::Finding finding_about(const model::CountGrowth& growth) {
-  auto finding = finding_of(model::Rule::kSubscriptionCountGrowth, growth.name);
-  finding.level = growth.level;
-  if (growth.level == model::Level::kTopic) finding.topic = growth.name;
-  if (growth.level == model::Level::kNamespace) finding.ns = growth.name;
-  return finding;
+constexpr double kMinRise = 5;
+constexpr double kMinRelativeRise = 0.2;
+constexpr std::int64_t kMinIdlePerTopic = 3;  // topics with fewer idle subscriptions get no time series, to save memory
+constexpr SeriesTable kIdle{"idle"};
+constexpr SeriesTable kConnected{"connected"};
+constexpr std::string_view kAllConnected = "connected";
+
+struct Counts {
+  std::int64_t idle = 0;
+  std::int64_t connected = 0;
+  std::int64_t unknown = 0;
+
+  void add(std::optional<bool> is_connected) {
+    if (!is_connected) {
+      ++unknown;
+    } else {
+      ++(*is_connected ? connected : idle);
+    }
+  }
+  void add(const Counts& other) {
+    idle += other.idle;
+    connected += other.connected;
+    unknown += other.unknown;
+  }
+};
+
+std::optional<bool> is_connected(const model::Snapshot& snapshot, const model::TopicView& topic,
+                                 const model::CursorView& cursor) {
+  if (!consumers_are_fresh(snapshot, topic, cursor)) return std::nullopt;
+  return topic.loaded != model::Loaded::kNo && cursor.consumers.value_or(0) > 0;
 }
 
-}  // namespace
+Counts counts_of(const model::Snapshot& snapshot, const model::TopicView& topic) {
+  Counts counts;
+  for (const auto& cursor : topic.cursors) {
+    if (cursor.kind == model::CursorKind::kSubscription) counts.add(is_connected(snapshot, topic, cursor));
+  }
+  return counts;
+}
 
-void subscription_count_growth(const ClusterCase& c, Findings& out) {
-  for (const auto& growth : c.evaluation.counts) {
+// Merges the subscriptions of a partitioned topic. A subscription is connected if any partition has a consumer.
+class Partitions {
+ public:
+  explicit Partitions(const model::Snapshot& snapshot) : snapshot_(snapshot) {}
+
+  void add(const model::TopicView& topic) {
+    for (const auto& cursor : topic.cursors) {
+      if (cursor.kind != model::CursorKind::kSubscription) continue;
+      const auto now = is_connected(snapshot_, topic, cursor);
+      const auto [known, first] = all_.try_emplace(cursor.name, now);
+      if (!first && known->second != true) known->second = now ? (*now ? now : known->second) : now;
+    }
+  }
+  Counts counts() const {
+    Counts counts;
+    for (const auto& [name, connected] : all_) counts.add(connected);
+    return counts;
+  }
+
+ private:
+  const model::Snapshot& snapshot_;
+  std::map<std::string_view, std::optional<bool>> all_;
+};
+
+struct ClusterCounts {
+  std::map<std::string, Counts, std::less<>> topics;  // only topics that get their own time series
+  std::map<std::string_view, Counts> namespaces;
+  std::map<std::string_view, Counts> tenants;
+  Counts cluster;
+};
+
+std::string series_name(const SeriesTable& table, model::Level level, std::string_view name) {
+  return table.name(fmt::format("{} {}", model::name_of(level), name));
+}
+
+void add_to_totals(ClusterCounts& all, const model::TopicView& topic, const Counts& counts) {
+  all.namespaces[topic.ns].add(counts);
+  all.tenants[topic.tenant.empty() ? std::string_view(topic.ns).substr(0, topic.ns.find('/')) : topic.tenant].add(
+      counts);
+  all.cluster.add(counts);
+}
+
+ClusterCounts count_all(const model::Snapshot& snapshot, const history::TimeSeriesStore& store) {
+  ClusterCounts all;
+  const auto known = SeriesTable{kIdle.name("topic")}.keys(store);
+  struct Partitioned {
+    const model::TopicView* topic;
+    Partitions cursors;
+  };
+  std::map<std::string_view, Partitioned> partitioned;
+  for (const auto& topic : snapshot.topics) {
+    if (topic->system) continue;
+    const auto counts = counts_of(snapshot, *topic);
+    const bool tracked = counts.idle >= kMinIdlePerTopic || known.contains(topic->name);
+    if (tracked && counts.unknown == 0) all.topics.emplace(topic->name, counts);
+    const auto name = model::parse_topic(topic->name);
+    if (!name || !name->partition) {
+      add_to_totals(all, *topic, counts);
+      continue;
+    }
+    partitioned.try_emplace(name->parent, Partitioned{topic.get(), Partitions(snapshot)})
+        .first->second.cursors.add(*topic);
+  }
+  for (const auto& [parent, entry] : partitioned) add_to_totals(all, *entry.topic, entry.cursors.counts());
+  return all;
+}
+
+// Returns true if an outage is disconnecting consumers. A bookie that has been unregistered for a day is considered
+// decommissioned.
+bool is_outage(const model::Snapshot& snapshot, const ClusterCounts& all, const history::TimeSeriesStore& store) {
+  constexpr Duration kDay{86400000};
+  const auto missing = [&](const model::BookieView& bookie) {
+    if (bookie.status == kUnregistered) return snapshot.at_ms - bookie.status_since_ms < kDay.count();
+    return bookie.status && !bookie.reachable;
+  };
+  if (is_broker_unavailable(snapshot)) return true;
+  if (std::none_of(snapshot.bookies.begin(), snapshot.bookies.end(), missing)) return false;
+  const auto* before = store.find(kAllConnected);  // last recorded before the outage
+  return before != nullptr && 2 * all.cluster.connected < before->last_value();
+}
+
+void record(const UpdateContext& c, model::Level level, std::string_view name, const Counts& counts) {
+  // Skip the sample if the consumer count is unknown for more than about 5% of the subscriptions.
+  if (counts.unknown * 20 > counts.idle + counts.connected) return;
+  const auto priority = level == model::Level::kTopic ? history::TimeSeriesStore::Priority::kLow
+                                                      : history::TimeSeriesStore::Priority::kHigh;
+  const auto add = [&](const SeriesTable& table, std::int64_t value) {
+    return c.store.add(series_name(table, level, name), c.snapshot.at_ms, value, c.thresholds.growth_window, priority);
+  };
+  if (add(kIdle, counts.idle)) add(kConnected, counts.connected);
+}
+
+// Keeps every second sample, which makes the quadratic trend test four times faster. Selecting by timestamp keeps the
+// same samples in every poll, so the result does not flap.
+std::vector<history::Point> downsample(const std::vector<history::Point>& points, std::int64_t slot_ms) {
+  std::vector<history::Point> half;
+  half.reserve(points.size() / 2 + 1);
+  std::copy_if(points.begin(), points.end(), std::back_inserter(half),
+               [&](const auto& point) { return point.at / slot_ms % 2 == 0; });
+  return half;
+}
+
+// Returns nullopt if the series covers less than half of detect.growth_window or has barely changed.
+std::optional<Trend> count_trend(const history::Series& series, const Thresholds& thresholds) {
+  const auto slot_ms = std::max<std::int64_t>(thresholds.growth_window.count() / history::Series::kSlots, 1);
+  const auto all = series.points();
+  // A sample's timestamp is the middle of its time slot, so half a slot is added.
+  const bool observed =
+      !all.empty() && series.last_ms() - all.front().at + slot_ms / 2 >= thresholds.growth_window.count() / 2;
+  if (!observed) return std::nullopt;
+  const auto points = downsample(all, slot_ms);
+  const auto [min, max] =
+      std::minmax_element(points.begin(), points.end(), [](const auto& a, const auto& b) { return a.value < b.value; });
+  if (points.empty() || static_cast<double>(max->value - min->value) < kMinRise * 0.9) return std::nullopt;
+  TrendCriteria criteria;
+  criteria.min_rise = kMinRise;
+  criteria.min_relative_rise = kMinRelativeRise;
+  criteria.min_trough_rise = 0.125;  // relaxed, because deployments add subscriptions in steps
+  return trend_of(points, criteria);
+}
+
+// Returns true if connected subscriptions grew by at least the same percentage as idle ones.
+bool explains(const Trend& connected, const Trend& idle) {
+  const auto share = [](const Trend& trend) { return trend.rise / std::max(trend.start, 1.0); };
+  return connected.grows && share(connected) >= share(idle);
+}
+
+std::optional<model::CountGrowth> growth_of(model::Level level, std::string_view name, const history::Series& series,
+                                            const history::TimeSeriesStore& store, const Thresholds& thresholds) {
+  const auto trend = count_trend(series, thresholds);
+  if (!trend) return std::nullopt;
+  model::CountGrowth growth;
+  growth.level = level;
+  growth.name = name;
+  growth.from_ms = trend->from_ms;
+  growth.count = series.last_value();
+  growth.start = trend->start;
+  growth.rise = trend->rise;
+  growth.per_day_low = trend->per_day.low;
+  growth.per_day = trend->per_day.middle;
+  growth.per_day_high = trend->per_day.high;
+  growth.grows = trend->grows;
+  const auto* connected = trend->grows ? store.find(series_name(kConnected, level, name)) : nullptr;
+  const auto connected_trend = connected != nullptr ? count_trend(*connected, thresholds) : std::nullopt;
+  if (!connected_trend) return growth;
+  growth.connected_rise = connected_trend->rise;
+  growth.grows = !explains(*connected_trend, *trend);
+  return growth;
+}
+
+void update(const UpdateContext& c) {
+  const auto all = count_all(c.snapshot, c.store);
+  if (is_outage(c.snapshot, all, c.store)) return;
+  c.store.add(kAllConnected, c.snapshot.at_ms, all.cluster.connected, c.thresholds.growth_window);
+  for (const auto& [name, counts] : all.tenants) record(c, model::Level::kTenant, name, counts);
+  for (const auto& [name, counts] : all.namespaces) record(c, model::Level::kNamespace, name, counts);
+  for (const auto& [name, counts] : all.topics) record(c, model::Level::kTopic, name, counts);
+}
+
+std::vector<model::CountGrowth> count_growths(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
+                                              const Thresholds& thresholds) {
+  constexpr std::array kLevels{model::Level::kTenant, model::Level::kNamespace, model::Level::kTopic};
+  std::vector<model::CountGrowth> growths;
+  store.each([&](std::string_view key, const history::Series& series) {
+    if (!key.starts_with(kIdle.prefix) || snapshot.at_ms - series.last_ms() > 2 * snapshot.interval.count()) return;
+    for (const auto level : kLevels) {
+      const auto front = series_name(kIdle, level, "");
+      if (!key.starts_with(front) || series.is_flat()) continue;
+      auto growth = growth_of(level, key.substr(front.size()), series, store, thresholds);
+      if (growth) growths.push_back(std::move(*growth));
+    }
+  });
+  return growths;
+}
+
+void check(const ClusterContext& c, RuleOutput& out) {
+  out.measurements.counts = count_growths(c.snapshot, c.store, c.thresholds);
+  for (const auto& growth : out.measurements.counts) {
     if (!growth.grows) continue;
-    auto finding = finding_about(growth);
+    auto& finding = out.add(growth.name);
+    finding.level = growth.level;
+    if (growth.level == model::Level::kTopic) finding.topic = growth.name;
+    if (growth.level == model::Level::kNamespace) finding.ns = growth.name;
     finding.since_ms = growth.from_ms;
-    finding.summary = fmt::format("{} without a consumer, about {:.1f} more each day",
+    finding.summary = fmt::format("Found {} without a consumer, increasing by about {:.1f} per day.",
                                   counted(growth.count, "subscription"), growth.per_day);
     finding.evidence = {{"count", growth.count},
                         {"count_at_start", growth.start},
@@ -34,8 +255,21 @@ void subscription_count_growth(const ClusterCase& c, Findings& out) {
                         {"per_day", growth.per_day},
                         {"per_day_high", growth.per_day_high},
                         {"connected_rise", growth.connected_rise}};
-    out.push_back(std::move(finding));
   }
 }
 
-}  // namespace tidemark::detect::rules
+}  // namespace
+
+extern constexpr Rule kRule{
+    .name = "subscription_count_growth",
+    .level = model::Level::kTopic,
+    .severity = model::Severity::kWarning,
+    .inputs = kBrokerStats,
+    .description = "The number of subscriptions without a consumer grows over detect.growth_window.",
+    .remedy =
+        "Find the client that creates a new subscription on each start, and give it a stable name or use a reader.",
+    .update = update,
+    .check_cluster = check,
+};
+
+}  // namespace tidemark::detect::rules::subscription_count_growth

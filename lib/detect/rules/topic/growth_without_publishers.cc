@@ -1,13 +1,11 @@
-// Storage that grows by more than anybody published: brokers write markers of their own, for replicated subscriptions
-// for one, and what nobody reads they pile up.
 #include <fmt/format.h>
 
 #include <algorithm>
 
 #include "base/units.h"
-#include "detect/rules/rules.h"
+#include "detect/rules/rule.h"
 
-namespace tidemark::detect::rules {
+namespace tidemark::detect::rules::growth_without_publishers {
 namespace {
 
 std::string replicated_subscriptions(const model::TopicView& topic) {
@@ -18,21 +16,30 @@ std::string replicated_subscriptions(const model::TopicView& topic) {
   return names;
 }
 
-}  // namespace
-
-void growth_without_publishers(const TopicContext& c, Findings& out) {
-  const auto told_ms = std::max(c.topic.broker_stats_at_ms, c.topic.stats_at_ms);
-  if (c.topic.system || c.snapshot.at_ms - told_ms > 2 * c.snapshot.interval.count()) return;
-  const auto growth = c.past.whole.growth.unexplained(c.limits.lag_window);
+void check(const TopicContext& c, RuleOutput& out) {
+  const auto updated_ms = std::max(c.topic.broker_stats_at_ms, c.topic.stats_at_ms);
+  if (c.topic.system || c.snapshot.at_ms - updated_ms > 2 * c.snapshot.interval.count()) return;
+  const auto growth = c.history.whole.growth.unexplained(c.thresholds.lag_window);
   if (!growth) return;
-  auto finding = topic_finding(model::Rule::kGrowthWithoutPublishers, c.topic);
+  auto& finding = out.add_topic(c.topic);
   finding.since_ms = growth->since_ms;
-  finding.summary = fmt::format("storage grew by {} while {} were published", format_bytes(growth->grown_bytes),
-                                format_bytes(growth->published_bytes));
+  finding.summary = fmt::format("Storage grew by {}, but producers published only {}.",
+                                format_bytes(growth->grown_bytes), format_bytes(growth->published_bytes));
   finding.evidence = {{"grown_bytes", growth->grown_bytes}, {"published_bytes", growth->published_bytes}};
   auto replicated = replicated_subscriptions(c.topic);
   if (!replicated.empty()) finding.evidence.emplace_back("replicated_subscriptions", std::move(replicated));
-  out.push_back(std::move(finding));
 }
 
-}  // namespace tidemark::detect::rules
+}  // namespace
+
+extern constexpr Rule kRule{
+    .name = "growth_without_publishers",
+    .level = model::Level::kTopic,
+    .severity = model::Severity::kInfo,
+    .inputs = kBrokerStats,
+    .description = "A topic's storage grows by more than its producers publish.",
+    .remedy = "Check for replicated subscriptions without a consumer, because their snapshot markers accumulate.",
+    .check_topic = check,
+};
+
+}  // namespace tidemark::detect::rules::growth_without_publishers

@@ -1,5 +1,4 @@
-// Bytes that stay although no durable cursor pins them, one finding a cause. The acknowledged start of a ledger that a
-// cursor stands in is that cursor's and not counted. A running daemon reports the ordinary causes as gauges only.
+// Reports one finding per cause. Acknowledged entries in a ledger that a cursor is still reading are not counted.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -7,10 +6,10 @@
 #include <utility>
 
 #include "base/units.h"
-#include "detect/rules/rules.h"
+#include "detect/rules/rule.h"
 #include "model/policies.h"
 
-namespace tidemark::detect::rules {
+namespace tidemark::detect::rules::held_without_cursor {
 namespace {
 
 using model::Severity;
@@ -20,46 +19,45 @@ constexpr std::int64_t kMebibyte = 1048576;
 struct Cause {
   std::string_view name;
   Severity severity;
-  bool ordinary;  // in a running daemon a gauge only
+  bool expected;  // expected in a healthy cluster, so normally exported only as a metric
   std::string_view text;
 };
 
 constexpr Cause kOpenLedger{"open_ledger", Severity::kInfo, true,
-                            "stay in the open ledger, which no cursor needs; it goes after its next rollover"};
+                            "of acknowledged data remains in the open ledger until the next rollover."};
 constexpr Cause kRolloverOverdue{
     "rollover_overdue", Severity::kWarning, false,
-    "stay in an open ledger that no cursor needs and whose rollover is overdue: unload the topic to close it"};
-constexpr Cause kRetention{"retention", Severity::kInfo, true, "are acknowledged by all and kept by retention"};
-constexpr Cause kBoundary{
-    "boundary", Severity::kInfo, false,
-    "stay because a position on the last entry of a closed ledger keeps it until something is published"};
+    "of acknowledged data remains in an open ledger whose rollover is overdue. Unload the topic to close it."};
+constexpr Cause kRetention{"retention", Severity::kInfo, true, "of acknowledged data is kept by the retention policy."};
+constexpr Cause kBoundary{"boundary", Severity::kInfo, false,
+                          "remains until the next publish because a cursor is on the last entry of a closed ledger."};
 constexpr Cause kReader{"reader", Severity::kWarning, false,
-                        "stay although no durable cursor needs them: a reader behind holds them on this version"};
+                        "is pinned by a slow reader. On this Pulsar version, readers prevent ledger deletion."};
 constexpr Cause kUnloaded{"unloaded", Severity::kWarning, false,
-                          "are needed by no cursor and stay because the topic is unloaded: nobody trims it"};
-constexpr Cause kPendingTrim{"pending_trim", Severity::kInfo, false, "were freed just now and go at the next trim"};
+                          "of acknowledged data remains because brokers do not trim unloaded topics."};
+constexpr Cause kPendingTrim{"pending_trim", Severity::kInfo, false,
+                             "was released recently and will be deleted at the next retention check."};
 
-// `facts` are made for those who have something to report only.
+// Adds `bytes` to the namespace metric and reports a finding if required. `facts` is called to add its evidence.
 template <class Facts>
-void report(const TopicContext& c, const Cause& cause, std::int64_t bytes, Facts facts, Findings& out) {
+void report(const TopicContext& c, const Cause& cause, std::int64_t bytes, Facts facts, RuleOutput& out) {
   if (bytes <= 0) return;
-  c.held[cause.name] += bytes;
-  if (bytes < c.limits.held_min_bytes) return;
-  if (cause.ordinary && !c.limits.report_gauges) return;
-  auto finding = topic_finding(model::Rule::kHeldWithoutCursor, c.topic);
+  out.measurements.held_by_namespace[c.topic.ns][cause.name] += bytes;
+  if (bytes < c.thresholds.held_min_bytes) return;
+  if (cause.expected && !c.thresholds.report_gauges) return;
+  auto& finding = out.add_topic(c.topic);
   finding.severity = cause.severity;
   finding.summary = fmt::format("{} {}", format_bytes(bytes), cause.text);
   finding.evidence = {{"cause", std::string(cause.name)}, {"bytes", bytes}};
   facts(finding.evidence);
-  out.push_back(std::move(finding));
 }
 
-// What the trim rests on is as new as it should be.
+// Returns true if the cursor positions and the ledger list are recent enough to use.
 bool is_fresh(const TopicContext& c) {
   bool durable = false;
-  for (const auto& one : c.cases) {
-    if (one.cursor.kind == model::CursorKind::kReader) continue;
-    if (!one.position_fresh) return false;
+  for (const auto& context : c.cursors) {
+    if (context.cursor.kind == model::CursorKind::kReader) continue;
+    if (!context.position_fresh) return false;
     durable = true;
   }
   const auto read_ms = std::max(c.topic.internal_at_ms, c.topic.info_at_ms);
@@ -75,8 +73,8 @@ bool is_full(const TopicContext& c, const model::Ledger& last) {
 
 std::int64_t minutes_ms(std::int64_t minutes) { return std::min<std::int64_t>(minutes, 1 << 30) * 60000; }
 
-// By age the broker's own timer rolls it over, up to a twentieth late; a full one goes with the next publish, once it
-// has the least age.
+// The broker rolls a ledger over at its maximum age plus up to 5% jitter. It rolls a full ledger over at the next
+// publish after the minimum age.
 bool rollover_is_overdue(const TopicContext& c) {
   if (!c.topic.ledger_open || !c.topic.last_ledger_created_ms) return false;
   const auto& broker = c.snapshot.defaults;
@@ -88,7 +86,7 @@ bool rollover_is_overdue(const TopicContext& c) {
   return may_roll && c.topic.rate_in > 0 && is_full(c, c.trim->topic.ledgers->list().back());
 }
 
-void last_ledger(const TopicContext& c, const retention::Unpinned& held, Findings& out) {
+void last_ledger(const TopicContext& c, const retention::Unpinned& held, RuleOutput& out) {
   const auto facts = [&](model::Evidence& evidence) {
     evidence.emplace_back("ledger_id", c.trim->topic.ledgers->list().back().id);
     if (c.topic.last_ledger_created_ms) evidence.emplace_back("ledger_created_ms", *c.topic.last_ledger_created_ms);
@@ -98,7 +96,7 @@ void last_ledger(const TopicContext& c, const retention::Unpinned& held, Finding
   report(c, rollover_is_overdue(c) ? kRolloverOverdue : kOpenLedger, held.last, facts, out);
 }
 
-void retained(const TopicContext& c, const retention::Unpinned& held, Findings& out) {
+void retained(const TopicContext& c, const retention::Unpinned& held, RuleOutput& out) {
   const auto retention = model::retention_of(c.snapshot, c.topic);
   if (!retention.value) return;
   const auto facts = [&](model::Evidence& evidence) {
@@ -109,7 +107,7 @@ void retained(const TopicContext& c, const retention::Unpinned& held, Findings& 
   report(c, kRetention, held.retained, facts, out);
 }
 
-// A reader that has not passed `ledger`.
+// Returns a reader that has not yet passed `ledger`, or nullptr.
 const model::CursorView* reader_behind(const TopicContext& c, std::int64_t ledger) {
   const auto& topic = c.trim->topic;
   for (const auto& cursor : c.topic.cursors) {
@@ -119,17 +117,18 @@ const model::CursorView* reader_behind(const TopicContext& c, std::int64_t ledge
   return nullptr;
 }
 
-// `ledger` became free within the last two checks, or since the last look: by our own looks, else by a clock of the
-// broker's or a removed cursor.
-bool freed_lately(const TopicContext& c, std::int64_t ledger) {
+// Returns true if the last cursor released `ledger` within the last two retention checks. Uses the recorded history if
+// available, otherwise cursor removal times and broker timestamps.
+bool released_recently(const TopicContext& c, std::int64_t ledger) {
   const auto since = c.snapshot.at_ms - 2000 * retention_check_seconds(c.snapshot);
-  const auto& bound = c.past.whole.bound;
+  const auto& bound = c.history.whole.bound;
   const auto before = bound.before(since);
   if (before && before->value > ledger) return false;
   const auto oldest = bound.oldest();
   if (oldest && oldest->value <= ledger) return true;
-  const auto& removed = c.past.cursors;
-  if (std::any_of(removed.begin(), removed.end(), [&](const auto& one) { return one.second.removed_ms >= since; }))
+  const auto& removed = c.history.cursors;
+  if (std::any_of(removed.begin(), removed.end(),
+                  [&](const auto& context) { return context.second.removed_ms >= since; }))
     return true;
   const auto slowest = retention::slowest_bound(c.trim->topic);
   return std::any_of(c.topic.cursors.begin(), c.topic.cursors.end(), [&](const auto& cursor) {
@@ -138,9 +137,9 @@ bool freed_lately(const TopicContext& c, std::int64_t ledger) {
   });
 }
 
-void let_go(const TopicContext& c, const retention::Unpinned& held, Findings& out) {
+void released(const TopicContext& c, const retention::Unpinned& held, RuleOutput& out) {
   std::int64_t by_reader = 0;
-  std::int64_t lately = 0;
+  std::int64_t recent = 0;
   std::string reader;
   for (const auto id : held.deletable_ids) {
     const auto bytes = c.trim->topic.ledgers->find(id)->bytes.value_or(0);
@@ -148,42 +147,49 @@ void let_go(const TopicContext& c, const retention::Unpinned& held, Findings& ou
     if (behind != nullptr) {
       by_reader += bytes;
       reader = behind->name;
-    } else if (c.topic.loaded == model::Loaded::kYes && freed_lately(c, id)) {
-      lately += bytes;
+    } else if (c.topic.loaded == model::Loaded::kYes && released_recently(c, id)) {
+      recent += bytes;
     }
   }
   report(c, kReader, by_reader, [&](model::Evidence& evidence) { evidence.emplace_back("reader", reader); }, out);
   const auto seconds = retention_check_seconds(c.snapshot);
   const auto when = [&](model::Evidence& evidence) { evidence.emplace_back("retention_check_seconds", seconds); };
-  report(c, kPendingTrim, lately, when, out);
+  report(c, kPendingTrim, recent, when, out);
 }
 
-void unloaded(const TopicContext& c, const retention::Unpinned& held, Findings& out) {
+void unloaded(const TopicContext& c, const retention::Unpinned& held, RuleOutput& out) {
   const auto facts = [&](model::Evidence& evidence) {
     if (c.topic.absent_at_ms != 0) evidence.emplace_back("not_loaded_at_ms", c.topic.absent_at_ms);
   };
   report(c, kUnloaded, held.deletable, facts, out);
 }
 
-}  // namespace
-
-std::int64_t retention_check_seconds(const model::Snapshot& snapshot) {
-  constexpr std::int64_t kDefault = 120;
-  return std::clamp<std::int64_t>(snapshot.defaults.retention_check_seconds.value_or(kDefault), 1, 86400);
-}
-
-void held_without_cursor(const TopicContext& c, Findings& out) {
+void check(const TopicContext& c, RuleOutput& out) {
   if (!c.trim || !is_fresh(c)) return;
   auto held = retention::unpinned(c.trim->topic);
   retained(c, held, out);
   if (c.topic.loaded == model::Loaded::kNo) return unloaded(c, held, out);
   if (c.trim->topic.behavior.boundary_pins && !c.topic.ledger_open) {
-    // A full last ledger that was closed, and no publish came that would make the next one.
+    // The last ledger is full and closed. The broker creates the next one only when a message is published.
     held.boundary += std::exchange(held.last, 0);
   }
   report(c, kBoundary, held.boundary, [](model::Evidence&) {}, out);
   last_ledger(c, held, out);
-  let_go(c, held, out);
+  released(c, held, out);
 }
 
-}  // namespace tidemark::detect::rules
+}  // namespace
+
+extern constexpr Rule kRule{
+    .name = "held_without_cursor",
+    .level = model::Level::kTopic,
+    .severity = model::Severity::kInfo,
+    .inputs = kTopicStats | kInternalStats,
+    .description = "A topic stores data that no durable cursor pins.",
+    .remedy =
+        "Check `cause` in the evidence. Unload the topic if its rollover is overdue, load it if it is unloaded, or "
+        "close the slow reader.",
+    .check_topic = check,
+};
+
+}  // namespace tidemark::detect::rules::held_without_cursor

@@ -1,6 +1,4 @@
-// A topic whose backlog reaches the quota at which the broker holds its producers or fails them: when, or that it is
-// reached. By size at the present slope; by age as the oldest message grows older while its subscription stands. A
-// quota that evicts stops nobody and is no forecast's business.
+// Quotas with the eviction policy do not affect producers and are ignored.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -10,27 +8,67 @@
 #include "base/units.h"
 #include "detect/cursor/message_age.h"
 #include "detect/rules/constants.h"
-#include "detect/rules/facts.h"
-#include "detect/rules/rules.h"
-#include "detect/rules/topic/quotas.h"
+#include "detect/rules/rule.h"
 #include "detect/trend/slopes.h"
 #include "model/policies.h"
 
-namespace tidemark::detect::rules {
+namespace tidemark::detect::rules::quota_forecast {
 namespace {
 
-constexpr double kFarMs = 3650 * kDayMs;
+constexpr double kMaxForecastMs = 3650 * kDayMs;
+constexpr SeriesTable kUsage{"quota"};  // backlog size per topic, in millionths of the quota
 
-std::optional<TimeMs> reached_at(double left, double per_day, TimeMs now) {
-  if (per_day <= 0 || left / per_day * kDayMs > kFarMs) return std::nullopt;
-  return now + rounded(std::max(0.0, left) / per_day * kDayMs);
+struct ProducerQuota {
+  std::int64_t bytes = 0;
+  model::PolicySource source = model::PolicySource::kUnknown;
+};
+
+struct AgeQuota {
+  std::chrono::seconds age{0};
+  model::PolicySource source = model::PolicySource::kUnknown;
+};
+
+// Returns the size quota that blocks or rejects producers, or nullopt if there is none.
+std::optional<ProducerQuota> producer_quota_of(const model::Snapshot& snapshot, const model::TopicView& topic) {
+  const auto quota = model::quota_of(snapshot, topic);
+  if (!quota.limits.bytes || *quota.limits.bytes <= 0 || quota.limits.evicts_by_size) return std::nullopt;
+  return ProducerQuota{*quota.limits.bytes, quota.size_source};
+}
+
+// Returns the message age quota that blocks or rejects producers, or nullopt if there is none.
+std::optional<AgeQuota> age_quota_of(const model::Snapshot& snapshot, const model::TopicView& topic) {
+  const auto quota = model::quota_of(snapshot, topic);
+  if (!quota.limits.seconds || *quota.limits.seconds <= 0 || quota.limits.evicts_by_age) return std::nullopt;
+  return AgeQuota{std::chrono::seconds{*quota.limits.seconds}, quota.age_source};
+}
+
+// Starts a time series for a topic once its backlog reaches 5% of the quota.
+void update(const UpdateContext& c) {
+  const auto& snapshot = c.snapshot;
+  constexpr double kMinUsage = 0.05 * kMillion;
+  const auto known = kUsage.keys(c.store);
+  for (const auto& topic : snapshot.topics) {
+    // Repeating an unreachable broker's last value would turn steady growth into a step and hide the trend.
+    const bool is_new = std::max(topic->broker_stats_at_ms, topic->stats_at_ms) == snapshot.at_ms;
+    if (topic->loaded != model::Loaded::kYes || !is_new || topic->backlog_bytes.value_or(-1) < 0) continue;
+    const auto quota = producer_quota_of(snapshot, *topic);
+    if (!quota) continue;
+    const auto used = kMillion * static_cast<double>(*topic->backlog_bytes) / static_cast<double>(quota->bytes);
+    if (used < kMinUsage && !known.contains(topic->name)) continue;
+    c.store.add(kUsage.name(topic->name), snapshot.at_ms, rounded(std::min(used, 1e12)), c.thresholds.disk_window);
+  }
+}
+
+std::optional<TimeMs> reached_at(double remaining, double per_day, TimeMs now) {
+  if (per_day <= 0 || remaining / per_day * kDayMs > kMaxForecastMs) return std::nullopt;
+  return now + rounded(std::max(0.0, remaining) / per_day * kDayMs);
 }
 
 std::int64_t bytes_of(double millionths, std::int64_t limit) {
   return rounded(millionths / kMillion * static_cast<double>(limit));
 }
 
-// Who holds the oldest message of all.
+// The cursor with the topic's oldest unacknowledged message.
 struct Holder {
   const CursorContext* cursor = nullptr;
   Oldest oldest;
@@ -38,56 +76,58 @@ struct Holder {
 
 Holder oldest_of(const TopicContext& c) {
   Holder holder;
-  for (const auto& one : c.cases) {
-    if (one.cursor.kind == model::CursorKind::kReader) continue;
-    const auto oldest = oldest_unacknowledged(one, c.past.whole);
-    if (oldest && (holder.cursor == nullptr || oldest->at < holder.oldest.at)) holder = {&one, *oldest};
+  for (const auto& candidate : c.cursors) {
+    if (candidate.cursor.kind == model::CursorKind::kReader) continue;
+    const auto oldest = oldest_unacknowledged(candidate, c.history.whole);
+    if (oldest && (holder.cursor == nullptr || oldest->at < holder.oldest.at)) holder = {&candidate, *oldest};
   }
   return holder;
 }
 
-// After which what waits is taken away. Empty without a TTL, and under one that does not act: a broker may let messages
-// be for half as long again.
-std::optional<Duration> acting_ttl(const TopicContext& c, const Oldest& oldest) {
+// Returns the TTL, or nullopt if none is set or it is not being enforced. Brokers may take 1.5 times the TTL to expire
+// a message.
+std::optional<Duration> enforced_ttl(const TopicContext& c, const Oldest& oldest) {
   const Duration ttl = std::chrono::seconds{model::ttl_seconds_of(c.snapshot, c.topic).value.value_or(0)};
   if (ttl <= Duration{0} || c.snapshot.at_ms - oldest.at > (3 * ttl / 2).count()) return std::nullopt;
   return ttl;
 }
 
-// Whether no more can wait than the quota allows, since no more than that comes within a TTL.
+// Returns true if the TTL keeps the backlog below the quota at the current publish rate.
 bool ttl_bounds(const TopicContext& c, double used) {
   const auto [holder, oldest] = oldest_of(c);
   if (holder == nullptr) return false;
-  const auto ttl = acting_ttl(c, oldest);
+  const auto ttl = enforced_ttl(c, oldest);
   const auto age = static_cast<double>(c.snapshot.at_ms - oldest.at);
   return ttl && used * static_cast<double>(ttl->count()) < kMillion * age;
 }
 
-// The steepest that takes what is `left`. No forecast goes further ahead than its slope was watched.
-std::optional<Trend> slope_in_sight(std::span<const history::Point> points, double left, const Thresholds& limits) {
-  auto slopes = recent_slopes(points, kMillion, false, limits);
-  if (const auto whole = usage_trend(points, limits)) slopes.push_back(*whole);
-  std::erase_if(slopes, [&](const Trend& one) {
-    return one.per_day.middle * static_cast<double>(one.to_ms - one.from_ms) < left * kDayMs;
+// Returns the steepest trend that uses up the remaining quota within a period as long as the trend itself.
+std::optional<Trend> trend_reaching_quota(std::span<const history::Point> points, double remaining,
+                                          const Thresholds& thresholds) {
+  auto slopes = recent_trends(points, kMillion, false, thresholds);
+  if (const auto long_term = usage_trend(points, thresholds)) slopes.push_back(*long_term);
+  std::erase_if(slopes, [&](const Trend& candidate) {
+    return candidate.per_day.middle * static_cast<double>(candidate.to_ms - candidate.from_ms) < remaining * kDayMs;
   });
   if (slopes.empty()) return std::nullopt;
-  return std::ranges::max(slopes, {}, [](const Trend& one) { return one.per_day.middle; });
+  return std::ranges::max(slopes, {}, [](const Trend& candidate) { return candidate.per_day.middle; });
 }
 
-void by_size(const TopicContext& c, Findings& out) {
+void check_size_quota(const TopicContext& c, RuleOutput& out) {
   const auto now = c.snapshot.at_ms;
   if (c.topic.backlog_bytes.value_or(0) <= 0) return;
-  const auto* series = c.figures.find(quota_name(c.topic));
+  const auto* series = c.store.find(kUsage.name(c.topic.name));
   if (series == nullptr) return;
-  const bool told = c.topic.loaded == model::Loaded::kYes;  // a poll that does not tell clears nothing
-  if (told && now - series->last_ms() > 2 * c.snapshot.interval.count()) return;
+  const bool loaded = c.topic.loaded == model::Loaded::kYes;  // if the load state is unknown, keep using older samples
+  if (loaded && now - series->last_ms() > 2 * c.snapshot.interval.count()) return;
   const auto quota = producer_quota_of(c.snapshot, c.topic);
   if (!quota) return;
   const auto used = static_cast<double>(series->last_value());
-  const auto trend = slope_in_sight(series->points(), kMillion - used, c.limits);
+  const auto trend = trend_reaching_quota(series->points(), kMillion - used, c.thresholds);
   const bool reached = used >= kMillion;
-  if (!trend && !reached) return;
-  auto finding = topic_finding(model::Rule::kQuotaForecast, c.topic);
+  const auto at = trend ? reached_at(kMillion - used, trend->per_day.middle, now) : std::nullopt;
+  if (!reached && (!at || ttl_bounds(c, used))) return;
+  auto& finding = out.add_topic(c.topic);
   finding.evidence = {{"quota", std::string_view("size")},
                       {"limit_bytes", quota->bytes},
                       {"limit_source", std::string(model::name_of(quota->source))},
@@ -95,14 +135,11 @@ void by_size(const TopicContext& c, Findings& out) {
                       {"used_percent", used / kMillion * 100},
                       {"reached", reached}};
   if (reached) {
-    finding.summary =
-        fmt::format("its backlog has reached the quota of {}: producers are held or fail", format_bytes(quota->bytes));
-    out.push_back(std::move(finding));
+    finding.summary = fmt::format("Backlog has reached the quota of {}. Producers are blocked or rejected.",
+                                  format_bytes(quota->bytes));
     return;
   }
-  const auto at = reached_at(kMillion - used, trend->per_day.middle, now);
-  const auto watched = trend->to_ms - trend->from_ms;
-  if (!at || ttl_bounds(c, used)) return;
+  const auto observed = trend->to_ms - trend->from_ms;
   finding.since_ms = trend->from_ms;
   finding.evidence.emplace_back("bytes_per_day_low", bytes_of(trend->per_day.low, quota->bytes));
   finding.evidence.emplace_back("bytes_per_day", bytes_of(trend->per_day.middle, quota->bytes));
@@ -110,27 +147,26 @@ void by_size(const TopicContext& c, Findings& out) {
   finding.evidence.emplace_back("reached_earliest_ms", fact_of(reached_at(kMillion - used, trend->per_day.high, now)));
   finding.evidence.emplace_back("reached_ms", *at);
   finding.evidence.emplace_back("reached_latest_ms", fact_of(reached_at(kMillion - used, trend->per_day.low, now)));
-  finding.evidence.emplace_back("watched_ms", watched);
+  finding.evidence.emplace_back("watched_ms", observed);
   finding.summary =
-      fmt::format("its backlog is {:.0f} % of the quota of {} and reaches it in {}: then producers are held or fail",
+      fmt::format("Backlog is at {:.0f}% of the {} quota. Producers will be blocked or rejected in about {}.",
                   used / kMillion * 100, format_bytes(quota->bytes), format_duration(Duration{*at - now}));
-  out.push_back(std::move(finding));
 }
 
-// While its place stands the oldest message is one day older each day, which needs no slope. It is no forecast that
-// goes further ahead than it stood, nor of whom its own rhythm says that it comes back.
-void by_age(const TopicContext& c, Findings& out) {
+// Reports an age quota that is reached, or will be within as much time as the cursor has already been stationary. No
+// forecast is made for a periodic consumer that is expected to return.
+void check_age_quota(const TopicContext& c, RuleOutput& out) {
   const auto quota = age_quota_of(c.snapshot, c.topic);
   if (!quota) return;
   const auto [holder, oldest] = oldest_of(c);
   if (holder == nullptr) return;
   const auto reached_ms = oldest.at + Duration{quota->age}.count();
-  const auto left = reached_ms - c.snapshot.at_ms;
+  const auto remaining = reached_ms - c.snapshot.at_ms;
   const auto since = holder->history.frozen_since_ms;
-  const bool stands = since != 0 && left <= c.snapshot.at_ms - since && !holder->within_usual_gap();
-  const auto ttl = acting_ttl(c, oldest);
-  if (left > 0 && (!stands || (ttl && *ttl <= quota->age))) return;
-  auto finding = topic_finding(model::Rule::kQuotaForecast, c.topic);
+  const bool stationary = since != 0 && remaining <= c.snapshot.at_ms - since && !holder->within_usual_gap();
+  const auto ttl = enforced_ttl(c, oldest);
+  if (remaining > 0 && (!stationary || (ttl && *ttl <= quota->age))) return;
+  auto& finding = out.add_topic(c.topic);
   if (since != 0) finding.since_ms = since;
   finding.evidence = {{"quota", std::string_view("age")},
                       {"limit_seconds", quota->age.count()},
@@ -138,26 +174,37 @@ void by_age(const TopicContext& c, Findings& out) {
                       {"oldest_ms", oldest.at},
                       {"oldest_source", std::string(oldest.source)},
                       {"subscription", holder->cursor.name},
-                      {"reached", left <= 0},
+                      {"reached", remaining <= 0},
                       {"reached_ms", reached_ms}};
   const auto limit = format_duration(quota->age);
   finding.summary =
-      left <= 0 ? fmt::format("{} has not acknowledged what is older than the quota of {}: producers are held or fail",
-                              holder->cursor.name, limit)
-                : fmt::format(
-                      "what {} has not acknowledged is {} old, the quota is {}, and it stands: in {} producers "
-                      "are held or fail",
-                      holder->cursor.name, format_duration(Duration{c.snapshot.at_ms - oldest.at}), limit,
-                      format_duration(Duration{left}));
-  out.push_back(std::move(finding));
+      remaining <= 0
+          ? fmt::format("The backlog of {} is older than the quota of {}. Producers are blocked or rejected.",
+                        holder->cursor.name, limit)
+          : fmt::format(
+                "Subscription {} is not advancing. Its backlog is {} old and the quota is {}, so producers will be "
+                "blocked or rejected in {}.",
+                holder->cursor.name, format_duration(Duration{c.snapshot.at_ms - oldest.at}), limit,
+                format_duration(Duration{remaining}));
+}
+
+void check(const TopicContext& c, RuleOutput& out) {
+  if (c.topic.loaded == model::Loaded::kNo) return;  // brokers do not enforce quotas on unloaded topics
+  check_size_quota(c, out);
+  check_age_quota(c, out);
 }
 
 }  // namespace
 
-void quota_forecast(const TopicContext& c, Findings& out) {
-  if (c.topic.loaded == model::Loaded::kNo) return;  // a poll that does not tell clears nothing
-  by_size(c, out);
-  by_age(c, out);
-}
+extern constexpr Rule kRule{
+    .name = "quota_forecast",
+    .level = model::Level::kTopic,
+    .severity = model::Severity::kWarning,
+    .inputs = kBrokerStats | kPolicies | kBrokerConfiguration,
+    .description = "A backlog has reached, or will reach, a quota that blocks or rejects producers.",
+    .remedy = "Consume or remove the oldest backlog, or raise the quota.",
+    .update = update,
+    .check_topic = check,
+};
 
-}  // namespace tidemark::detect::rules
+}  // namespace tidemark::detect::rules::quota_forecast

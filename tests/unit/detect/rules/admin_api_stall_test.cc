@@ -11,7 +11,7 @@ struct BrokerBench {
   TopicBench bench;
   TimeMs now = kStart;
 
-  // A poll in which nine in ten calls took so long, and so many got no answer.
+  // Evaluates one poll with the given p90 latency in milliseconds and number of timeouts.
   std::vector<model::Finding> poll(std::optional<std::int64_t> p90, std::int64_t timeouts = 0) {
     model::BrokerView broker;
     broker.name = "broker-0:8080";
@@ -33,7 +33,7 @@ struct BrokerBench {
 
 }  // namespace
 
-TEST_CASE("calls that take three times as long as in the last day, and a second, at three polls") {
+TEST_CASE("admin_api_stall fires after three polls at triple the normal latency") {
   BrokerBench bench;
   CHECK(bench.polls(24 * 60, 400).empty());
   CHECK(bench.polls(2, 1200).empty());
@@ -44,17 +44,17 @@ TEST_CASE("calls that take three times as long as in the last day, and a second,
   CHECK(finding.severity == model::Severity::kWarning);
   CHECK(finding.subject == "broker-0:8080");
   CHECK(finding.since_ms == bench.now - 3 * kMinute);
-  CHECK(finding.summary == "nine in ten calls take up to 1s, usually 400ms");
+  CHECK(finding.summary == "Admin API p90 latency is 1s; it is normally 400ms.");
   CHECK(fact<std::int64_t>(finding, "p90_ms") == 1200);
   CHECK(fact<std::int64_t>(finding, "usual_p90_ms") == 400);
   CHECK(fact<std::int64_t>(finding, "polls") == 3);
-  CHECK(bench.poll({}).size() == 1);  // no call tells nothing
+  CHECK(bench.poll({}).size() == 1);  // a poll without requests keeps the finding
   CHECK(bench.poll(400).empty());
   CHECK(bench.polls(2, 5000).empty());
   CHECK(bench.poll(5000).size() == 1);
 }
 
-TEST_CASE("brokers that are as they always were, or of which too little is known") {
+TEST_CASE("admin_api_stall ignores normal latency and missing baselines") {
   struct Row {
     const char* why;
     int usual_polls;
@@ -65,9 +65,9 @@ TEST_CASE("brokers that are as they always were, or of which too little is known
       {"not three times as long", 1440, 400, 1199},
       {"ten times as long, and still fast", 1440, 50, 999},
       {"always slow", 1440, 4000, 4500},
-      {"watched for too short a time", 700, 100, 5000},
-      {"nobody measured what the calls took", 1440, {}, {}},
-      {"nobody measured them before", 1440, {}, 5000},
+      {"history too short", 700, 100, 5000},
+      {"no latency samples", 1440, {}, {}},
+      {"no baseline samples", 1440, {}, 5000},
   };
   for (const auto& row : rows) {
     INFO(row.why);
@@ -77,18 +77,18 @@ TEST_CASE("brokers that are as they always were, or of which too little is known
   }
 }
 
-TEST_CASE("calls without an answer need no day to compare with") {
+TEST_CASE("admin_api_stall reports timeouts without a baseline") {
   BrokerBench bench;
   CHECK(bench.polls(2, {}, 2).empty());
   const auto found = bench.poll({}, 2);
   REQUIRE(found.size() == 1);
-  CHECK(found.front().summary == "2 calls got no answer in time in this poll");
+  CHECK(found.front().summary == "2 admin API requests timed out in the last poll.");
   CHECK(bench.poll(30).empty());
-  CHECK(bench.poll(30, 1).empty());  // once is none
+  CHECK(bench.poll(30, 1).empty());
   CHECK(bench.poll(30).empty());
 }
 
-TEST_CASE("who gave no answer in time and answers again stalls no more, however few calls there are") {
+TEST_CASE("admin_api_stall resolves when a timed-out broker responds again") {
   BrokerBench bench;
   CHECK(bench.polls(3, {}, 1).size() == 1);
   CHECK(bench.poll({}).empty());
@@ -96,13 +96,13 @@ TEST_CASE("who gave no answer in time and answers again stalls no more, however 
   CHECK(bench.poll({}, 1).size() == 1);
 }
 
-TEST_CASE("half a day of a stall does not become the usual") {
+TEST_CASE("an 11-hour stall does not become the latency baseline") {
   BrokerBench bench;
   CHECK(bench.polls(24 * 60, 200).empty());
   CHECK(bench.polls(11 * 60, 3000).size() == 1);
 }
 
-TEST_CASE("what was usual outlives a time in which nobody looked, however long it was") {
+TEST_CASE("the latency baseline survives monitoring gaps") {
   struct Row {
     const char* why;
     Duration away;
@@ -126,7 +126,7 @@ TEST_CASE("what was usual outlives a time in which nobody looked, however long i
   }
 }
 
-TEST_CASE("a broker that stays slow is not stalled for ever, also where nobody looked when it began") {
+TEST_CASE("permanently high latency becomes the new baseline") {
   for (const auto away : {Duration{0}, Duration{37 * 60LL * kMinute}}) {
     BrokerBench bench;
     CHECK(bench.polls(24 * 60, 200).empty());

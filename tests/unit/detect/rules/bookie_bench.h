@@ -1,5 +1,4 @@
 #pragma once
-// One bookie, polled and judged.
 
 #include <optional>
 #include <string>
@@ -9,13 +8,13 @@
 
 namespace tidemark::testing {
 
-inline model::Evaluation judge_bookie(const model::BookieView& bookie) {
+inline model::Evaluation evaluate_bookie(const model::BookieView& bookie) {
   TopicBench bench;
   bench.snapshot.bookies = {bookie};
   return bench.poll(kStart);
 }
 
-// `status`: as its metrics say it; since an hour.
+// Returns a bookie whose bookie_SERVER_STATUS has been `status` for an hour.
 inline model::BookieView bookie(std::optional<int> status) {
   model::BookieView view;
   view.name = "bookie-1:8000";
@@ -26,9 +25,9 @@ inline model::BookieView bookie(std::optional<int> status) {
 }
 
 inline constexpr std::int64_t kGb = 1'000'000'000;
-inline constexpr TimeMs kRun = 15 * kMinute;  // between two runs of the garbage collection
+inline constexpr TimeMs kRun = 15 * kMinute;  // garbage collection interval
 
-// A disk that is full of what nobody needs, run after run of a bookie's garbage collection.
+// Fixture with one bookie whose disk is 92% full and whose compaction is suspended.
 struct BookieBench {
   TopicBench bench;
   TimeMs now = kStart;
@@ -50,7 +49,7 @@ struct BookieBench {
 
   model::BookieView& bookie() { return bench.snapshot.bookies.at(0); }
 
-  // One run later.
+  // Evaluates a poll, then advances time by one garbage collection run.
   model::Evaluation run() {
     const auto evaluation = bench.poll(now);
     now += kRun;
@@ -58,10 +57,10 @@ struct BookieBench {
     return evaluation;
   }
 
-  // The leftover was removed, and nearly nothing of what is stored is alive.
+  // Turns almost all stored data into garbage.
   void free() { bookie().live_bytes = kGb / 10; }
 
-  // So it is after one run, but for what `change` says of the bookie.
+  // Polls once, calls free() and applies `change` to the bookie.
   template <class Change>
   void free_but(const Change& change) {
     (void)run();

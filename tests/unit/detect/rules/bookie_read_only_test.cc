@@ -16,7 +16,7 @@ const model::Fact* fact_named(const model::Finding& finding, std::string_view ke
 
 }  // namespace
 
-TEST_CASE("a bookie without writes is stuck when its disks are no reason any more") {
+TEST_CASE("a read-only bookie is stuck if its disks have space again") {
   struct Row {
     const char* why;
     std::map<std::string, double> usage;
@@ -26,12 +26,12 @@ TEST_CASE("a bookie without writes is stuck when its disks are no reason any mor
     model::Fact percent;
   };
   const std::vector<Row> rows{
-      {"usage 0 is not known", {}, 0, {}, false, nullptr},
+      {"usage is unknown", {}, 0, {}, false, nullptr},
       {"nothing is known", {}, {}, {}, false, nullptr},
       {"full", {{"_a", 0.96}}, 0, {}, false, 96.0},
       {"emptied, and none of its directories is writable", {{"_a", 0.5}}, 0, {}, false, 50.0},
       {"emptied and writable", {{"_a", 0.5}}, 1, {}, true, 50.0},
-      {"one of two is full, which may be reason enough", {{"_a", 0.5}, {"_b", 0.96}}, 1, {}, false, 96.0},
+      {"one of two directories is full", {{"_a", 0.5}, {"_b", 0.96}}, 1, {}, false, 96.0},
       {"above its own threshold", {{"_a", 0.875}}, 1, 0.75, false, 87.5},
       {"below its own threshold", {{"_a", 0.625}}, 1, 0.75, true, 62.5},
   };
@@ -41,7 +41,7 @@ TEST_CASE("a bookie without writes is stuck when its disks are no reason any mor
     view.dir_usage_ratio = row.usage;
     view.writable_dirs = row.writable;
     view.usage_threshold = row.threshold;
-    const auto evaluation = judge_bookie(view);
+    const auto evaluation = evaluate_bookie(view);
     const auto found = findings_of(evaluation, "bookie_read_only");
     REQUIRE(found.size() == 1);
     CHECK(found[0].severity == model::Severity::kCritical);
@@ -55,17 +55,17 @@ TEST_CASE("a bookie without writes is stuck when its disks are no reason any mor
   }
 }
 
-TEST_CASE("a bookie that answers nothing has not recovered") {
+TEST_CASE("an unreachable bookie stays read-only") {
   auto view = bookie(0);
   view.reachable = false;
-  const auto found = findings_of(judge_bookie(view), "bookie_read_only");
+  const auto found = findings_of(evaluate_bookie(view), "bookie_read_only");
   REQUIRE(found.size() == 1);
   CHECK(fact<bool>(found[0], "answers") == false);
 }
 
-TEST_CASE("of what a bookie says of itself only 0 is read-only") {
+TEST_CASE("only bookie status 0 means read-only") {
   for (const auto status : {std::optional(1), std::optional(-1), std::optional<int>()}) {
-    CHECK(findings_of(judge_bookie(bookie(status)), "bookie_read_only").empty());
+    CHECK(findings_of(evaluate_bookie(bookie(status)), "bookie_read_only").empty());
   }
 }
 

@@ -5,27 +5,26 @@ namespace bookie_unregistered_test {
 using namespace tidemark;
 using namespace tidemark::testing;
 
-TEST_CASE("a bookie that clients do not know") {
+TEST_CASE("bookie_unregistered fires for status -1") {
   struct Row {
     const char* why;
     std::optional<int> status;
-    bool answers;
-    std::string summary;  // empty: no finding
+    bool reachable;
+    std::string summary;  // empty if no finding is expected
   };
   const std::vector<Row> rows{
-      {"says so itself", -1, true, "runs, and is not registered: clients do not know it"},
-      {"silent, and another one does not list it", -1, false,
-       "answers nothing, and is not registered any more: it is gone, or cut off"},
+      {"reachable", -1, true, "Bookie is running but not registered, so clients cannot use it."},
+      {"unreachable and unregistered", -1, false, "Bookie is unreachable and no longer registered."},
       {"writable", 1, true, ""},
       {"read-only", 0, true, ""},
-      {"never told", std::nullopt, true, ""},
-      {"silent, and nobody says that it is gone", 1, false, ""},
+      {"status unknown", std::nullopt, true, ""},
+      {"unreachable but registered", 1, false, ""},
   };
   for (const auto& row : rows) {
     INFO(row.why);
     auto view = bookie(row.status);
-    view.reachable = row.answers;
-    const auto found = findings_of(judge_bookie(view), "bookie_unregistered");
+    view.reachable = row.reachable;
+    const auto found = findings_of(evaluate_bookie(view), "bookie_unregistered");
     REQUIRE(found.size() == (row.summary.empty() ? 0U : 1U));
     if (found.empty()) continue;
     CHECK(found[0].severity == model::Severity::kCritical);
@@ -33,14 +32,14 @@ TEST_CASE("a bookie that clients do not know") {
     CHECK(found[0].subject == "bookie-1:8000");
     CHECK(found[0].since_ms == kStart - kHour);
     CHECK(found[0].summary == row.summary);
-    CHECK(fact<bool>(found[0], "answers") == row.answers);
+    CHECK(fact<bool>(found[0], "answers") == row.reachable);
   }
 }
 
-TEST_CASE("of one without a time it is not said since when") {
+TEST_CASE("a bookie finding has no start time if the status time is unknown") {
   auto view = bookie(-1);
   view.status_since_ms = 0;
-  const auto found = findings_of(judge_bookie(view), "bookie_unregistered");
+  const auto found = findings_of(evaluate_bookie(view), "bookie_unregistered");
   REQUIRE(found.size() == 1);
   CHECK_FALSE(found[0].since_ms);
 }

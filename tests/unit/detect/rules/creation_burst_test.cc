@@ -9,7 +9,7 @@ using namespace tidemark::testing;
 
 namespace {
 
-// Made `apart` from each other, by a group whose instances have generated names.
+// Creates `count` subscriptions with generated names, `apart` milliseconds from each other.
 TopicBench burst_of(int count, TimeMs apart) {
   TopicBench bench;
   for (int i = 0; i < count; ++i) {
@@ -18,7 +18,7 @@ TopicBench burst_of(int count, TimeMs apart) {
   return bench;
 }
 
-// Polled each hour from the burst on; `connected(hour)` while clients are there.
+// Polls hourly. `connected(hour)` decides whether the subscriptions have consumers.
 std::vector<model::Finding> after(TopicBench& bench, int hours, const std::function<bool(int)>& connected) {
   model::Evaluation evaluation;
   for (int hour = 1; hour <= hours; ++hour) {
@@ -32,7 +32,7 @@ bool never(int) { return false; }
 
 }  // namespace
 
-TEST_CASE("a burst of subscriptions that nobody uses is told after a day") {
+TEST_CASE("creation_burst fires after a day of inactivity") {
   auto bench = burst_of(6, kMinute);
   CHECK(after(bench, 20, never).empty());
   const auto found = after(bench, 27, never);
@@ -43,16 +43,16 @@ TEST_CASE("a burst of subscriptions that nobody uses is told after a day") {
   CHECK(fact<std::int64_t>(found[0], "last_created_ms") == kStart + 5 * kMinute);
 }
 
-TEST_CASE("what is no burst of leftovers") {
+TEST_CASE("creation_burst ignores small, slow, active, unrelated and silenced groups") {
   auto few = burst_of(4, kMinute);
   CHECK(after(few, 40, never).empty());
-  auto slow = burst_of(8, 3 * kMinute);  // never five within ten minutes
+  auto slow = burst_of(8, 3 * kMinute);
   CHECK(after(slow, 40, never).empty());
   auto used = burst_of(6, kMinute);
   CHECK(after(used, 40, [](int) { return true; }).empty());
   auto just_gone = burst_of(6, kMinute);
   CHECK(after(just_gone, 40, [](int hour) { return hour < 30; }).empty());
-  auto came_back = burst_of(6, kMinute);  // each second day: a job, and its rhythm
+  auto came_back = burst_of(6, kMinute);  // a job that runs every second day
   CHECK(after(came_back, 80, [](int hour) { return hour % 48 == 1; }).empty());
   auto different = burst_of(0, 0);
   for (const auto* name : {"billing", "audit", "search", "mail", "stock", "fraud"}) {
@@ -64,16 +64,15 @@ TEST_CASE("what is no burst of leftovers") {
   CHECK(after(kept, 40, never).empty());
 }
 
-TEST_CASE("those who were there for some hours of their first day and left are a burst, too") {
+TEST_CASE("creation_burst includes subscriptions used only on their first day") {
   auto bench = burst_of(6, kMinute);
   CHECK(after(bench, 40, [](int hour) { return hour < 5; }).size() == 1);
 }
 
-// On a real broker: they were `ok`, and so of no group.
-TEST_CASE("a burst on a topic where nothing waits") {
+TEST_CASE("creation_burst fires for subscriptions without backlog") {
   const bool kept = GENERATE(false, true);
   auto bench = burst_of(6, kMinute);
-  bench.snapshot.interval = Duration{kHour};  // it is watched all the time
+  bench.snapshot.interval = Duration{kHour};  // avoids monitoring gaps between the polls
   for (auto& cursor : bench.topic.cursors) {
     cursor.mark_delete = model::Position{103, 49};
     cursor.backlog_entries = 0;

@@ -9,10 +9,10 @@ namespace {
 
 bool blocked(const model::Evaluation& evaluation) { return !findings_of(evaluation, "deletion_blocked").empty(); }
 
-// Nobody produces; one caught-up subscription, which nobody uses.
+// Returns a topic with no producer and one inactive subscription without backlog.
 TopicBench silent() {
   TopicBench bench;
-  bench.snapshot.interval = Duration{4 * kDay};  // it was watched all the time
+  bench.snapshot.interval = Duration{4 * kDay};  // avoids monitoring gaps between the polls
   bench.topic.publishers = 0;
   bench.add("sub", {103, 49});
   return bench;
@@ -20,7 +20,7 @@ TopicBench silent() {
 
 }  // namespace
 
-TEST_CASE("only unused cursors keep a topic that nobody uses") {
+TEST_CASE("deletion_blocked fires if an inactive topic has only unused subscriptions") {
   auto bench = silent();
   CHECK_FALSE(blocked(bench.poll(kStart)));
   CHECK_FALSE(blocked(bench.poll(kStart + 8 * kDay - kMinute)));
@@ -37,26 +37,26 @@ TEST_CASE("only unused cursors keep a topic that nobody uses") {
     bench.topic.ledgers = model::Ledgers{{{103, 51, 510, {}, false}}};
     CHECK_FALSE(blocked(bench.poll(kStart + 9 * kDay + kMinute)));
   }
-  SECTION("somebody published between two looks") {
+  SECTION("messages were published between two polls") {
     bench.topic.messages_in = 260;
     bench.topic.ledgers = model::Ledgers{{{103, 60, 600, {}, false}}};
     CHECK_FALSE(blocked(bench.poll(kStart + 9 * kDay)));
   }
-  SECTION("a consumer is there") {
+  SECTION("a consumer is connected") {
     bench.topic.cursors.at(0).consumers = 1;
     CHECK_FALSE(blocked(bench.poll(kStart + 9 * kDay)));
   }
-  SECTION("a reader is there") {
+  SECTION("a reader is connected") {
     auto& reader = bench.add("reader-1", {103, 49});
     reader.kind = model::CursorKind::kReader;
     reader.consumers = 1;
     CHECK_FALSE(blocked(bench.poll(kStart + 9 * kDay)));
   }
-  SECTION("a replicator keeps it too") {
+  SECTION("the topic has a replicator") {
     bench.add("pulsar.repl.b", {103, 49}).kind = model::CursorKind::kReplicator;
     CHECK_FALSE(blocked(bench.poll(kStart + 9 * kDay)));
   }
-  SECTION("somebody asked to keep it") {
+  SECTION("the subscription is silenced") {
     bench.topic.cursors.at(0).properties["tidemark.keep"] = "yes";
     CHECK_FALSE(blocked(bench.poll(kStart + 9 * kDay)));
   }
@@ -66,18 +66,18 @@ TEST_CASE("only unused cursors keep a topic that nobody uses") {
   }
 }
 
-TEST_CASE("by documents: caught up and standing for long, so nothing was published since") {
+TEST_CASE("an old caught-up cursor proves that nothing was published") {
   auto bench = silent();
   auto& sub = bench.topic.cursors.at(0);
   sub.flow_ms = sub.mark_delete_advanced_ms = kStart - 9 * kDay;
   CHECK(blocked(bench.poll(kStart)));
-  SECTION("not without a count of producers") {
+  SECTION("the producer count is unknown") {
     bench.topic.publishers.reset();
     CHECK_FALSE(blocked(bench.poll(kStart + kMinute)));
   }
 }
 
-TEST_CASE("by documents: an abandoned cursor says nothing of producers, a load without a message does") {
+TEST_CASE("a zero message counter proves that nothing was published since the topic load") {
   auto bench = silent();
   auto& sub = bench.topic.cursors.at(0);
   sub.mark_delete = model::Position{103, 10};

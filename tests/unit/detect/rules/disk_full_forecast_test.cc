@@ -2,7 +2,6 @@
 #include <cmath>
 #include <functional>
 
-#include "detect/rules/disk/disk_growth.h"
 #include "detect/rules/disk/disks.h"
 #include "detect/rules/disk/stored.h"
 #include "unit/detect/rules/topic_bench.h"
@@ -14,18 +13,18 @@ using namespace tidemark::testing;
 
 namespace {
 
-using Usage = std::function<double(double day)>;  // percent
+using Usage = std::function<double(double day)>;  // disk usage in percent
 
 constexpr std::int64_t kGiB = 1LL << 30;
 
-// One bookie with one disk and one topic, looked at twice an hour and judged at the end.
+// Fixture with one bookie and one topic. It records a sample every 30 minutes and evaluates only the last poll.
 struct DiskBench {
   TopicBench bench;
   model::BookieView bookie;
-  std::function<double(double day)> stored = [](double) { return 100; };  // GiB, all of it acknowledged
-  bool waits = false;                                                     // or none of it
-  Usage other;                                                            // of a second directory, where there is one
-  Usage copied;                                                           // GiB from other bookies, where that is told
+  std::function<double(double day)> stored = [](double) { return 100; };  // topic size in GiB
+  bool is_backlog = false;                                                // whether the stored data is backlog
+  Usage other;                                                            // usage of an optional second directory
+  Usage copied;                                                           // GiB re-replicated from other bookies
 
   DiskBench() {
     bookie.name = "bookie-1:8000";
@@ -33,27 +32,27 @@ struct DiskBench {
     bookie.status = 1;
   }
 
-  void look(double day, double percent) {
+  void sample(double day, double percent) {
     bookie.dir_usage_ratio["_data"] = percent / 100;
     if (other && other(day) > 0) bookie.dir_usage_ratio["_other"] = other(day) / 100;
     bench.topic.total_bytes = static_cast<std::int64_t>(stored(day) * kGiB);
-    bench.topic.backlog_bytes = waits ? *bench.topic.total_bytes : 0;
+    bench.topic.backlog_bytes = is_backlog ? *bench.topic.total_bytes : 0;
     bookie.live_bytes = static_cast<std::int64_t>(percent * kGiB);
     if (copied) bookie.recovered_bytes = static_cast<std::int64_t>(copied(day) * kGiB);
     bench.snapshot.bookies = {bookie};
     bench.snapshot.at_ms = kStart + static_cast<TimeMs>(day * kDay);
     bench.snapshot.topics = {std::make_shared<model::TopicView>(bench.topic)};
     bench.snapshot.namespaces[bench.topic.ns] = bench.ns;
-    detect::observe_disks(bench.snapshot, bench.limits, bench.history.series());
-    if (copied) detect::observe_bookies(bench.snapshot, bench.limits, bench.history.series());
+    detect::observe_disks(bench.snapshot, bench.thresholds, bench.history.series());
+    if (copied) detect::observe_bookies(bench.snapshot, bench.thresholds, bench.history.series());
     const std::vector<model::CursorVerdict> cursors(bench.topic.cursors.size());
-    detect::observe_stored(bench.snapshot, cursors, bench.limits, bench.history.series());
+    detect::observe_stored(bench.snapshot, cursors, bench.thresholds, bench.history.series());
   }
 
   std::vector<model::Finding> after(double days, const Usage& usage) {
     constexpr double kStep = 1.0 / 48;
     double day = 0;
-    for (; day < days; day += kStep) look(day, usage(day));
+    for (; day < days; day += kStep) sample(day, usage(day));
     evaluation = bench.poll(bench.snapshot.at_ms + 1);
     return findings_of(evaluation, "disk_full_forecast");
   }
@@ -69,7 +68,7 @@ bool is_near(double value, double other, double within) { return std::abs(value 
 
 }  // namespace
 
-TEST_CASE("a forecast for the disks that fill, and none for those that do not") {
+TEST_CASE("disk_full_forecast fires only for disks that are filling") {
   const auto week = [](double day) { return std::fmod(day, 7) / 7; };
   struct Row {
     const char* name;
@@ -85,23 +84,21 @@ TEST_CASE("a forecast for the disks that fill, and none for those that do not") 
       {"full in less than a day", 14, [](double day) { return 24.5 + 5 * day; }, critical},
       {"full in two days after two weeks of quiet", 17,
        [](double day) { return day < 13.5 ? 40 : 40 + 10 * (day - 13.5); }, warning},
-      // A slope of three days comes when they are full.
       {"full within 33 hours after two weeks of quiet", 15,
        [](double day) { return 40 + 40 * std::max(0.0, day - 14); }, critical},
       {"full within 22 hours", 14.7, [](double day) { return 40 + 60 * std::max(0.0, day - 14); }, critical},
-      {"under waves of the day", 14, [](double day) { return 50 + 2.5 * day + 3 * std::sin(day * 6.28); }, warning},
-      {"three days of it are enough", 3.2, [](double day) { return 80 + 3 * day; }, warning},
-      {"less are not, however steep", 2.9, [](double day) { return 60 + 11 * day; }, none},
-      {"no forecast goes further than was watched", 4, [](double day) { return 50 + 2 * day; }, none},
+      {"growth with a daily cycle", 14, [](double day) { return 50 + 2.5 * day + 3 * std::sin(day * 6.28); }, warning},
+      {"three days of history", 3.2, [](double day) { return 80 + 3 * day; }, warning},
+      {"less than three days of history", 2.9, [](double day) { return 60 + 11 * day; }, none},
+      {"full only beyond the forecast horizon", 4, [](double day) { return 50 + 2 * day; }, none},
       {"flat", 14, [](double) { return 90; }, none},
       {"less than two points", 14, [](double day) { return 93 + day / 10; }, none},
       {"empties", 14, [](double day) { return 90 - day; }, none},
       {"fills on workdays, empties on Sundays", 20, [&](double day) { return 60 + 30 * week(day); }, none},
-      {"the same, looked at after four days of a week", 18, [&](double day) { return 60 + 30 * week(day); }, none},
-      // As a disk with three days of retention does: less comes at weekends, and a week is not quite like another.
-      {"the wave of a busy week is higher than the one before", 18.4,
+      {"weekly cycle, four days into the week", 18, [&](double day) { return 60 + 30 * week(day); }, none},
+      {"weekly cycle with one busier week", 18.4,
        [&](double day) { return 50 + (day < 14 ? 22 : 28) * std::sin((day - 14) / 7 * 6.28); }, none},
-      {"a leak in the middle of such waves", 20.7,
+      {"leak on top of a weekly cycle", 20.7,
        [&](double day) { return 45 + 11 * std::sin((day - 14) / 7 * 6.28) + std::max(0.0, 7 * (day - 15)); }, warning},
       {"a leak that began in the trough of the week before", 19.5,
        [](double day) {
@@ -112,18 +109,16 @@ TEST_CASE("a forecast for the disks that fill, and none for those that do not") 
        [](double day) { return 40 + 3 * (5 * std::floor(day / 7) + std::min(5.0, std::fmod(day, 7))); }, warning},
       {"it fills again after a clean-up at the last moment", 21.3,
        [](double day) { return day < 14 ? 24 + 5 * day : 55 + 5 * (day - 14); }, critical},
-      {"what filled it is removed", 13.5, [](double day) { return day < 12 ? 50 + 2.5 * day : 80 - 10 * (day - 12); },
-       none},
-      {"what filled it was removed days ago", 15, [](double day) { return day < 12 ? 50 + 2.5 * day : 68; }, none},
-      {"a little of it was removed days ago", 17, [](double day) { return day < 12 ? 50 + 2.5 * day : 77; }, none},
-      // It was critical until half a day after they were copied.
+      {"cleanup in progress", 13.5, [](double day) { return day < 12 ? 50 + 2.5 * day : 80 - 10 * (day - 12); }, none},
+      {"cleanup three days ago", 15, [](double day) { return day < 12 ? 50 + 2.5 * day : 68; }, none},
+      {"small cleanup five days ago", 17, [](double day) { return day < 12 ? 50 + 2.5 * day : 77; }, none},
       {"a lost bookie's ledgers were copied within ten hours, hours ago", 14.75,
        [](double day) { return 65 + 16.25 * std::clamp((day - 14) * 2.4, 0.0, 1.0); }, none},
       {"an import of eight hours, half a day ago", 14.85,
        [](double day) { return 50 + 20 * std::clamp((day - 14) * 3, 0.0, 1.0); }, none},
       {"a step: another bookie was lost", 14, [](double day) { return day < 9 ? 55 : 80; }, none},
       {"a new bookie takes its share and no more", 6, [](double day) { return 60 * (1 - std::exp(-day)); }, none},
-      {"a growth that came to rest", 14, [](double day) { return std::min(70.0, 40 + 5 * day); }, none},
+      {"growth has stopped", 14, [](double day) { return std::min(70.0, 40 + 5 * day); }, none},
   };
   for (const auto& row : rows) {
     INFO(row.name);
@@ -137,34 +132,32 @@ TEST_CASE("a forecast for the disks that fill, and none for those that do not") 
   }
 }
 
-// By its usage alone a disk that has just taken them is one that fills within a day.
-TEST_CASE("a lost bookie's ledgers page nobody, and hide no leak") {
+TEST_CASE("re-replication neither triggers a disk forecast nor hides a leak") {
   const auto rise = [](double day) { return 20 * std::clamp((day - 14) * 2, 0.0, 1.0); };
-  const double share = GENERATE(1.0, 0.2, 0.0);  // of the rise that is copies
+  const double share = GENERATE(1.0, 0.2, 0.0);  // fraction of the growth caused by re-replication
   DiskBench bench;
   if (GENERATE(true, false)) bench.bookie.capacity_bytes = 100 * kGiB;
   bench.copied = [&](double day) { return share * rise(day); };
   CHECK(bench.after(14.55, [&](double day) { return 65 + rise(day); }).size() == (share < 0.5 ? 1 : 0));
 }
 
-// There were too few points for a slope of disk_min_history, and a new leak was never told.
-TEST_CASE("a new leak is told with each pair of settings that is allowed") {
+TEST_CASE("a new leak is detected with various disk_window and disk_min_history values") {
   struct Row {
-    double window;  // days
+    double window;  // in days
     double history;
-    double per_day;  // percent, from day 30 on
+    double per_day;  // growth in percent, starting on day 30
   };
   for (const auto& row : {Row{14, 3, 5}, Row{30, 3, 5}, Row{60, 3, 5}, Row{14, 1, 12}, Row{14, 0.7, 16}}) {
     INFO(row.window << " " << row.history);
     DiskBench bench;
-    bench.bench.limits.disk_window = Duration{std::llround(row.window * kDay)};
-    bench.bench.limits.disk_min_history = Duration{std::llround(row.history * kDay)};
+    bench.bench.thresholds.disk_window = Duration{std::llround(row.window * kDay)};
+    bench.bench.thresholds.disk_min_history = Duration{std::llround(row.history * kDay)};
     const auto leak = [&](double day) { return 40 + std::max(0.0, row.per_day * (day - 30)); };
-    CHECK(bench.after(30 + 46 / row.per_day, leak).size() == 1);  // 86 %
+    CHECK(bench.after(30 + 46 / row.per_day, leak).size() == 1);
   }
 }
 
-TEST_CASE("the range of a forecast holds the day on which it is full") {
+TEST_CASE("a disk forecast lies between its earliest and latest estimate") {
   DiskBench bench;
   const auto found =
       bench.after(14, [](double day) { return 50 + 2.5 * day + 2 * std::sin(day * 6.28) + std::sin(day * 40); });
@@ -178,15 +171,14 @@ TEST_CASE("the range of a forecast holds the day on which it is full") {
   CHECK(bench.evaluation.disks[0].grows);
 }
 
-// It was told as full in ten days, by a slope of which most was the quiet before.
-TEST_CASE("the slope of a leak is that since it began") {
+TEST_CASE("a disk forecast uses the slope since the leak began") {
   DiskBench bench;
   const auto found = bench.after(19.5, [](double day) { return 50 + 5 * std::max(0.0, day - 14); });
   REQUIRE(found.size() == 1);
   CHECK(is_near(days_left(found[0], "full_ms", bench.evaluation.at_ms), 3.5, 0.2));
 }
 
-TEST_CASE("a bookie's own limit counts, and a read-only bookie is no forecast") {
+TEST_CASE("a disk forecast uses the bookie's own limit and skips read-only bookies") {
   const auto usage = [](double day) { return 50 + 2.5 * day; };
   DiskBench lower;
   lower.bookie.usage_threshold = 0.86;
@@ -198,17 +190,16 @@ TEST_CASE("a bookie's own limit counts, and a read-only bookie is no forecast") 
   CHECK(full.after(14, usage).empty());
 }
 
-// A small directory that was full paged for days, beside a large one to which the bookie wrote on.
-TEST_CASE("a bookie takes writes until its last directory is full") {
+TEST_CASE("a disk forecast uses the directory that fills last") {
   struct Row {
     const char* name;
     double days;
     Usage usage;
     Usage other;
-    std::optional<double> left;  // empty: no forecast
+    std::optional<double> left;  // expected days until full; empty for no forecast
   };
   const std::vector<Row> rows{
-      {"one is full, the other has room", 14, [](double day) { return std::min(95.2, 70 + 2 * day); },
+      {"one is full, the other has space", 14, [](double day) { return std::min(95.2, 70 + 2 * day); },
        [](double day) { return 20 + day / 5; }, std::nullopt},
       {"both fill", 14, [](double day) { return 50 + 2.5 * day; }, [](double day) { return 40 + 2.5 * day; }, 8},
       {"one is full, the other fills", 14, [](double day) { return std::min(95.2, 92 + day); },
@@ -230,20 +221,19 @@ TEST_CASE("a bookie takes writes until its last directory is full") {
   }
 }
 
-TEST_CASE("a bookie that does not answer fills no window") {
+TEST_CASE("no disk samples are recorded for an unreachable bookie") {
   DiskBench bench;
   bench.bookie.reachable = false;
   CHECK(bench.after(14, [](double day) { return 50 + 2.5 * day; }).empty());
   CHECK(bench.evaluation.disks.empty());
 }
 
-// It was full "in 14h" for as long as the bookie was dead, and one whose metrics alone were gone never became critical.
-TEST_CASE("the disk of a bookie that falls silent fills on") {
+TEST_CASE("a disk forecast is extrapolated while the bookie is unreachable") {
   DiskBench bench;
   REQUIRE(bench.after(14, [](double day) { return 50 + 2.5 * day; }).size() == 1);
   bench.bookie.reachable = false;
-  const auto judged = [&](double day) {
-    bench.look(day, 85);
+  const auto evaluated = [&](double day) {
+    bench.sample(day, 85);
     return findings_of(bench.bench.poll(bench.bench.snapshot.at_ms + 1), "disk_full_forecast");
   };
   struct Row {
@@ -255,20 +245,20 @@ TEST_CASE("the disk of a bookie that falls silent fills on") {
   for (const auto& row :
        {Row{15, Severity::kWarning, 3}, Row{17.5, Severity::kCritical, 0.5}, Row{19, Severity::kWarning, -1}}) {
     INFO(row.day);
-    const auto found = judged(row.day);
+    const auto found = evaluated(row.day);
     REQUIRE(found.size() == 1);
     CHECK(found[0].severity == row.severity);
     CHECK(is_near(days_left(found[0], "full_ms", bench.bench.snapshot.at_ms), row.left, 0.1));
     CHECK(fact<bool>(found[0], "answers") == false);
   }
-  bench.bookie.status = -1;  // another one says that it is gone
-  CHECK(judged(19.1).empty());
+  bench.bookie.status = -1;
+  CHECK(evaluated(19.1).empty());
 }
 
-// 10 days of retention, filled from the first day on at 5 % a day: 45 + 50 = 95 would be full, 40 + 50 is not.
-TEST_CASE("a namespace that fills its retention stops by itself") {
+// Usage grows by 5% per day until the 10-day retention is reached.
+TEST_CASE("a disk forecast accounts for growth that retention will stop") {
   const auto fills = [](double from) { return [from](double day) { return from + 5 * std::min(day, 10.0); }; };
-  const auto judged = [&](double from, std::int64_t minutes, double days) {
+  const auto evaluated = [&](double from, std::int64_t minutes, double days) {
     DiskBench bench;
     bench.bench.ns.retention = model::Retention{minutes, -1};
     bench.bench.snapshot.defaults.max_rollover_minutes = 60;
@@ -276,34 +266,33 @@ TEST_CASE("a namespace that fills its retention stops by itself") {
     return bench.after(days, fills(from));
   };
   constexpr std::int64_t kTenDays = 10 * 24 * 60;
-  CHECK(judged(35, kTenDays, 7).empty());
-  CHECK(judged(35, kTenDays, 9).empty());
-  CHECK(judged(35, kTenDays, 13).empty());
-  CHECK(judged(35, -1, 9).size() == 1);        // without end
-  CHECK(judged(35, 0, 9).size() == 1);         // no retention: somebody holds it
-  CHECK(judged(55, kTenDays, 7).size() == 1);  // full before retention is
+  CHECK(evaluated(35, kTenDays, 7).empty());
+  CHECK(evaluated(35, kTenDays, 9).empty());
+  CHECK(evaluated(35, kTenDays, 13).empty());
+  CHECK(evaluated(35, -1, 9).size() == 1);        // unlimited retention
+  CHECK(evaluated(35, 0, 9).size() == 1);         // no retention
+  CHECK(evaluated(55, kTenDays, 7).size() == 1);  // the disk fills before the retention time is reached
 }
 
-// The same of what nobody reads: its TTL ends it, or the retention that comes after.
-TEST_CASE("a backlog under a TTL stops by itself") {
+TEST_CASE("a disk forecast accounts for growth that the TTL will stop") {
   constexpr std::int64_t kDayMinutes = 24 * 60;
   struct Row {
     const char* name;
-    std::int64_t ttl;        // days
-    std::int64_t retention;  // minutes
-    double from;             // percent
+    std::int64_t ttl;        // in days
+    std::int64_t retention;  // in minutes
+    double from;             // initial usage in percent
     double days;
     bool full;
   };
   const std::vector<Row> rows{
       {"its TTL is ten days", 10, 0, 35, 7, false},      {"the retention is longer", 3, 10 * kDayMinutes, 35, 7, false},
-      {"full before it is over", 10, 0, 55, 7, true},    {"it is over, and nothing expired", 5, 0, 35, 7, true},
-      {"the retention has no end", 10, -1, 35, 7, true}, {"there is no TTL", 0, 0, 35, 7, true},
+      {"disk fills before the TTL", 10, 0, 55, 7, true}, {"TTL is not enforced", 5, 0, 35, 7, true},
+      {"unlimited retention", 10, -1, 35, 7, true},      {"there is no TTL", 0, 0, 35, 7, true},
   };
   for (const auto& row : rows) {
     INFO(row.name);
     DiskBench bench;
-    bench.waits = true;
+    bench.is_backlog = true;
     bench.bench.ns.ttl_seconds = row.ttl * kDayMinutes * 60;
     bench.bench.ns.retention = model::Retention{row.retention, row.retention == 0 ? 0 : -1};
     bench.bench.snapshot.defaults.max_rollover_minutes = 60;
@@ -312,16 +301,15 @@ TEST_CASE("a backlog under a TTL stops by itself") {
   }
 }
 
-// Adding one is what the runbook advises: it was said to be full, and with it the cluster short of bookies.
-TEST_CASE("a new bookie fills up to the others, and from there on as they do") {
+TEST_CASE("a new bookie is forecast to catch up with the others and then grow like them") {
   struct Row {
     const char* name;
     double days;
     Usage others;
     Usage joins;
-    std::optional<double> left;  // of the one that joined; empty: no forecast
+    std::optional<double> left;  // expected days until the new bookie is full; empty for no forecast
   };
-  const auto week = [](double day) { return std::min(1.0, day / 7); };  // of retention
+  const auto week = [](double day) { return std::min(1.0, day / 7); };
   const auto gives = [&](double day) { return 75 - 18.75 * week(day); };
   const auto takes = [&](double day) { return 56.25 * week(day); };
   const std::vector<Row> rows{
@@ -346,12 +334,12 @@ TEST_CASE("a new bookie fills up to the others, and from there on as they do") {
         bookie.dir_usage_ratio["_data"] = (joined ? row.joins : row.others)(day) / 100;
         bench.snapshot.bookies.push_back(bookie);
       }
-      detect::observe_disks(bench.snapshot, bench.limits, bench.history.series());
-      detect::observe_bookies(bench.snapshot, bench.limits, bench.history.series());
+      detect::observe_disks(bench.snapshot, bench.thresholds, bench.history.series());
+      detect::observe_bookies(bench.snapshot, bench.thresholds, bench.history.series());
     }
     const auto now = bench.snapshot.at_ms + 1;
     auto found = findings_of(bench.poll(now), "disk_full_forecast");
-    std::erase_if(found, [](const auto& one) { return one.subject != "bookie-4:8000"; });
+    std::erase_if(found, [](const auto& item) { return item.subject != "bookie-4:8000"; });
     REQUIRE(found.size() == (row.left ? 1 : 0));
     if (!row.left) continue;
     CHECK(is_near(days_left(found[0], "full_ms", now), *row.left, 0.3));
@@ -359,8 +347,8 @@ TEST_CASE("a new bookie fills up to the others, and from there on as they do") {
   }
 }
 
-TEST_CASE("what the worst group's removal would change") {
-  const bool offloaded = GENERATE(false, true);  // the older half of it
+TEST_CASE("a disk forecast shows the effect of removing the largest subscription group") {
+  const bool offloaded = GENERATE(false, true);  // whether the oldest ledger is in tiered storage
   const double freed = offloaded ? 10 : 20;
   DiskBench bench;
   bench.bookie.capacity_bytes = 100 * kGiB;
@@ -369,9 +357,9 @@ TEST_CASE("what the worst group's removal would change") {
       {{101, 100, 5 * kGiB, kStart, offloaded}, {102, 100, 5 * kGiB, kStart, false}, {103, 0, 0, {}, false}}};
   bench.bench.topic.last_confirmed = model::Position{102, 99};
   bench.bench.add("orders-7f9c4d5b6-x2x4z", {101, -1}).created_ms = kStart;
-  bench.bench.limits.abandoned_after = Duration{kMinute};
+  bench.bench.thresholds.abandoned_after = Duration{kMinute};
   bench.stored = [](double) { return 10; };
-  // Judged twice, since an abandoned one is known by its own history.
+  // The subscription needs an earlier evaluation to become abandoned.
   bench.after(1, [](double) { return 50; });
   const auto found = bench.after(14, [](double day) { return 50 + 2.5 * day; });
   REQUIRE(found.size() == 1);
@@ -379,7 +367,7 @@ TEST_CASE("what the worst group's removal would change") {
   CHECK(fact<std::int64_t>(found[0], "worst_group_physical_bytes") == static_cast<std::int64_t>(freed) * kGiB);
   const auto now = bench.evaluation.at_ms;
   const auto gained = days_left(found[0], "full_without_worst_group_ms", now) - days_left(found[0], "full_ms", now);
-  CHECK(is_near(gained, freed / 2.5, 0.3));  // in percent of the only disk
+  CHECK(is_near(gained, freed / 2.5, 0.3));
 }
 
 }  // namespace disk_full_forecast_test

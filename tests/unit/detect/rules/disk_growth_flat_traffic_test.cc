@@ -1,10 +1,9 @@
 #include <cmath>
 #include <functional>
 
-#include "detect/rules/disk/disk_growth.h"
 #include "detect/rules/disk/disks.h"
 #include "detect/rules/disk/stored.h"
-#include "detect/rules/rules.h"
+#include "detect/rules/registry.h"
 #include "detect/trend/traffic.h"
 #include "unit/detect/rules/topic_bench.h"
 
@@ -18,37 +17,37 @@ using model::State;
 
 namespace {
 
-using OfDay = std::function<double(double day)>;
+using DailyValue = std::function<double(double day)>;
 
 constexpr double kGiB = 1LL << 30;
 
-OfDay always(double value) {
+DailyValue always(double value) {
   return [value](double) { return value; };
 }
-OfDay rising(double from, double per_day) {
+DailyValue rising(double from, double per_day) {
   return [=](double day) { return from + per_day * day; };
 }
 
-// Three bookies of 100 GiB, two copies, and one topic in a namespace of its own beside one that stays as it is.
+// Fixture with three 100 GiB bookies, a write quorum of 2, one changing namespace and one constant namespace.
 struct GrowthBench {
-  OfDay kept = always(0);     // GiB, acknowledged
-  OfDay backlog = always(0);  // GiB, behind the one cursor
+  DailyValue kept = always(0);     // acknowledged data in GiB
+  DailyValue backlog = always(0);  // in GiB
   State state = State::kAbandoned;
   model::CursorKind kind = model::CursorKind::kSubscription;
-  OfDay garbage = always(0);    // GiB, all copies
-  OfDay orphans = always(0);    // likewise: live, and no topic's
-  OfDay published = always(1);  // MB/s
-  OfDay of_first = always(0);   // points that only the first bookie has more
-  OfDay copied = always(0);     // GiB, that the first bookie copied from others, since its start
+  DailyValue garbage = always(0);    // in GiB, including replicas
+  DailyValue orphans = always(0);    // live ledgers without a topic, in GiB including replicas
+  DailyValue published = always(1);  // in MB per second
+  DailyValue of_first = always(0);   // extra usage of the first bookie, in percentage points
+  DailyValue copied = always(0);     // GiB re-replicated to the first bookie
   model::Retention retention{0, 0};
-  double told_from = 0;  // the day on which the topic is seen first
-  bool sized = true;     // the admin API tells how large the disks are
-  bool tells_live = true;
+  double first_seen_day = 0;
+  bool sized = true;  // whether bookies report their disk size
+  bool reports_live = true;
   std::function<bool(double day)> outage = [](double) { return false; };
   std::optional<std::int64_t> quorum = 2;
 
   history::History history;
-  detect::Thresholds limits;
+  detect::Thresholds thresholds;
   model::Snapshot snapshot;
   model::Evaluation evaluation;
 
@@ -61,7 +60,7 @@ struct GrowthBench {
     const auto live = (2 * stored + orphans(day)) / 3;
     view.dir_usage_ratio["_data"] = 0.1 + (live + garbage(day) / 3) / 100 + (number == 0 ? of_first(day) / 100 : 0);
     if (sized) view.capacity_bytes = std::llround(100 * kGiB);
-    if (tells_live) view.live_bytes = std::llround((live + (number == 0 ? of_first(day) : 0)) * kGiB);
+    if (reports_live) view.live_bytes = std::llround((live + (number == 0 ? of_first(day) : 0)) * kGiB);
     view.recovered_bytes = number == 0 ? std::llround(copied(day) * kGiB) : 0;
     return view;
   }
@@ -84,7 +83,7 @@ struct GrowthBench {
     return view;
   }
 
-  void look(double day) {
+  void sample(double day) {
     snapshot.at_ms = kStart + static_cast<TimeMs>(day * kDay);
     snapshot.cluster = "c1";
     snapshot.version = "4.0.7";
@@ -93,7 +92,8 @@ struct GrowthBench {
     snapshot.bookies = {bookie(0, day), bookie(1, day), bookie(2, day)};
     const auto pub = outage(day) ? 0 : published(day) / 2;
     snapshot.topics = {topic("acme/other", kOther, 0, pub)};
-    if (day >= told_from) snapshot.topics.push_back(topic("acme/shop", kept(day) + backlog(day), backlog(day), pub));
+    if (day >= first_seen_day)
+      snapshot.topics.push_back(topic("acme/shop", kept(day) + backlog(day), backlog(day), pub));
     snapshot.defaults.write_quorum = quorum;
     snapshot.defaults.ensemble = 2;
     for (const auto& [name, keeps] :
@@ -107,29 +107,29 @@ struct GrowthBench {
     cursors[0].state = State::kOk;
     cursors[1].state = state;
     cursors[1].kind = kind;
-    auto& figures = history.series();
-    detect::observe_disks(snapshot, limits, figures);
-    detect::observe_bookies(snapshot, limits, figures);
-    detect::observe_stored(snapshot, cursors, limits, figures);
-    detect::observe_traffic(snapshot, limits, figures);
+    auto& store = history.series();
+    detect::observe_disks(snapshot, thresholds, store);
+    detect::observe_bookies(snapshot, thresholds, store);
+    detect::observe_stored(snapshot, cursors, thresholds, store);
+    detect::observe_traffic(snapshot, thresholds, store);
   }
 
   std::vector<model::Finding> after(double days) {
-    for (double day = 0; day < days; day += 1.0 / 48) look(day);
+    for (double day = 0; day < days; day += 1.0 / 48) sample(day);
     evaluation = {};
-    evaluation.disks = detect::disk_outlooks(snapshot, history.series(), limits);
-    evaluation.growths = detect::disk_growths(snapshot, evaluation.disks, history.series(), limits);
+    evaluation.disks = detect::forecast_disks(snapshot, history.series(), thresholds);
     std::vector<model::Finding> found;
-    detect::rules::disk_growth_flat_traffic({snapshot, evaluation, history, limits}, found);
+    detect::RuleOutput out{*detect::find_rule("disk_growth_flat_traffic"), found, evaluation};
+    out.rule.check_cluster({snapshot, evaluation, history, history.series(), thresholds}, out);
     return found;
   }
 
-  // Of all bookies together; null when there is none.
+  // Returns the cluster-level finding, or nullptr.
   static const model::Finding* cluster(const std::vector<model::Finding>& found) {
     return !found.empty() && found[0].level == model::Level::kCluster ? found.data() : nullptr;
   }
 
-  static constexpr double kOther = 20;  // GiB, acknowledged
+  static constexpr double kOther = 20;  // size of the constant namespace in GiB
 };
 
 double percent(const model::Finding& finding, const char* key) { return fact<double>(finding, key).value_or(-1000); }
@@ -137,55 +137,54 @@ bool is_near(double value, double other, double within) { return std::abs(value 
 
 }  // namespace
 
-TEST_CASE("what makes disks grow while traffic is flat, and who needs to act") {
+TEST_CASE("disk_growth_flat_traffic reports the main cause with its severity", "[slow]") {
   struct Row {
     const char* name;
     std::function<void(GrowthBench&)> make;
     double days;
-    const char* cause;  // null: no finding
+    const char* cause;  // null if no finding is expected
     Severity severity = Severity::kWarning;
   };
   const std::vector<Row> rows{
       {"an abandoned subscription", [](auto& b) { b.backlog = rising(1, 1); }, 14, "pinned"},
       {"an ack hole", [](auto& b) { b.backlog = rising(1, 1), b.state = State::kAckHole; }, 14, "pinned"},
-      {"four days of it", [](auto& b) { b.backlog = rising(1, 1.5); }, 4, "pinned"},
-      {"somebody who may come back", [](auto& b) { b.backlog = rising(1, 1), b.state = State::kIdle; }, 14, "pinned",
+      {"four days of growth", [](auto& b) { b.backlog = rising(1, 1.5); }, 4, "pinned"},
+      {"an idle subscription", [](auto& b) { b.backlog = rising(1, 1), b.state = State::kIdle; }, 14, "pinned",
        Severity::kInfo},
       {"garbage", [](auto& b) { b.garbage = rising(1, 2); }, 14, "garbage"},
-      {"ledgers that no topic has", [](auto& b) { b.orphans = rising(1, 2); }, 14, "unexplained"},
-      {"garbage, where bookies do not tell", [](auto& b) { b.garbage = rising(1, 2), b.tells_live = false; }, 14,
+      {"orphan ledgers", [](auto& b) { b.orphans = rising(1, 2); }, 14, "unexplained"},
+      {"garbage without a live bytes metric", [](auto& b) { b.garbage = rising(1, 2), b.reports_live = false; }, 14,
        "unexplained"},
       {"acknowledged, and no retention", [](auto& b) { b.kept = rising(1, 1); }, 14, "unexplained"},
-      {"consumers who lag", [](auto& b) { b.backlog = rising(1, 1), b.state = State::kLagging; }, 14, "lagging",
+      {"lagging consumers", [](auto& b) { b.backlog = rising(1, 1), b.state = State::kLagging; }, 14, "lagging",
        Severity::kInfo},
       {"a replicator", [](auto& b) { b.backlog = rising(1, 1), b.kind = model::CursorKind::kReplicator; }, 14,
        "replication", Severity::kInfo},
       {"retention that fills", [](auto& b) { b.kept = rising(1, 1), b.retention = {30 * 24 * 60, -1}; }, 10,
        "retention_filling", Severity::kInfo},
-      {"retention without end", [](auto& b) { b.kept = rising(1, 1), b.retention = {-1, -1}; }, 14, "retention_filling",
+      {"unlimited retention", [](auto& b) { b.kept = rising(1, 1), b.retention = {-1, -1}; }, 14, "retention_filling",
        Severity::kInfo},
       {"mostly lagging", [](auto& b) { b.backlog = rising(1, 2), b.state = State::kLagging, b.garbage = rising(0, 1); },
        14, "lagging", Severity::kInfo},
-      // Healthy twins.
       {"nothing grows", [](auto& b) { b.backlog = always(10); }, 14, nullptr},
       {"less than two points", [](auto& b) { b.backlog = rising(1, 0.1); }, 14, nullptr},
       {"too short", [](auto& b) { b.backlog = rising(1, 2); }, 2.5, nullptr},
-      {"as much more is published", [](auto& b) { b.kept = rising(20, 2), b.published = rising(1, 0.05); }, 14,
+      {"traffic grows at the same rate", [](auto& b) { b.kept = rising(20, 2), b.published = rising(1, 0.05); }, 14,
        nullptr},
       {"a saw-tooth of a week", [](auto& b) { b.backlog = [](double day) { return std::fmod(day, 7); }; }, 21, nullptr},
       {"a step", [](auto& b) { b.backlog = [](double day) { return day < 8 ? 1 : 12; }; }, 14, nullptr},
       {"a clean-up", [](auto& b) { b.backlog = rising(20, -1); }, 14, nullptr},
-      {"it came to rest", [](auto& b) { b.backlog = [](double day) { return std::min(day, 5.0) * 2; }; }, 16, nullptr},
-      {"how many copies there are is not known", [](auto& b) { b.backlog = rising(1, 1), b.quorum.reset(); }, 14,
+      {"growth has stopped", [](auto& b) { b.backlog = [](double day) { return std::min(day, 5.0) * 2; }; }, 16,
        nullptr},
+      {"unknown write quorum", [](auto& b) { b.backlog = rising(1, 1), b.quorum.reset(); }, 14, nullptr},
       {"one daemon of several sees a part of the topics",
        [](auto& b) {
          b.backlog = rising(1, 1);
          b.snapshot.scope.shard.count = 2;
        },
        14, nullptr},
-      {"what is published is not known",
-       [](auto& b) { b.backlog = rising(1, 1), b.outage = [](double) { return true; }; }, 14, nullptr},
+      {"unknown publish rate", [](auto& b) { b.backlog = rising(1, 1), b.outage = [](double) { return true; }; }, 14,
+       nullptr},
   };
   for (const auto& row : rows) {
     INFO(row.name);
@@ -198,7 +197,6 @@ TEST_CASE("what makes disks grow while traffic is flat, and who needs to act") {
     CHECK(fact<std::string>(*finding, "cause") == row.cause);
     CHECK(finding->severity == row.severity);
     CHECK(finding->subject == "c1");
-    // Each bookie has its share of it.
     REQUIRE(found.size() == 4);
     for (std::size_t i = 1; i < 4; ++i) {
       CHECK(found[i].level == model::Level::kBookie);
@@ -234,17 +232,17 @@ TEST_CASE("the shares add up to the growth") {
   }
 }
 
-TEST_CASE("a namespace that is seen only since some days has its share of the growth") {
+TEST_CASE("disk growth is attributed to a namespace that appeared during the window") {
   GrowthBench bench;
-  bench.told_from = 8;
+  bench.first_seen_day = 8;
   bench.retention = {-1, -1};
-  SECTION("it is new: an eighth of its leak was unexplained") {
+  SECTION("the namespace is new") {
     bench.backlog = [](double day) { return std::max(0.0, day - 8); };
     const auto found = bench.after(20);
     REQUIRE(GrowthBench::cluster(found) != nullptr);
     CHECK(is_near(percent(*GrowthBench::cluster(found), "pinned_percent"), 100, 1));
   }
-  SECTION("it could not be read before: what it had is no growth") {
+  SECTION("the namespace already held data, which is not growth") {
     bench.kept = always(15);
     bench.backlog = rising(1, 1);
     const auto found = bench.after(20);
@@ -254,21 +252,20 @@ TEST_CASE("a namespace that is seen only since some days has its share of the gr
   }
 }
 
-TEST_CASE("a cause may be worth more than the growth") {
+TEST_CASE("one cause can exceed the net disk growth") {
   GrowthBench bench;
   bench.garbage = rising(30, -1);
   bench.backlog = rising(1, 1);
   const auto found = bench.after(14);
   const auto* finding = GrowthBench::cluster(found);
   REQUIRE(finding != nullptr);
-  CHECK(finding->summary.ends_with(": 2.0 times as much pinned, and other data went"));
+  CHECK(finding->summary.ends_with("Main cause: pinned (2.0 times the net growth, offset by deleted data)."));
   CHECK(is_near(percent(*finding, "pinned_percent"), 200, 5));
   CHECK(is_near(percent(*finding, "garbage_percent"), -100, 5));
   CHECK(is_near(percent(*finding, "attributed_percent"), 100, 0.5));
 }
 
-// It was 100 whatever was found, since what is left over was counted, too.
-TEST_CASE("more may be attributed than the disks grew by, where something went that nobody knows") {
+TEST_CASE("attributed growth exceeds 100% if unexplained data was deleted") {
   GrowthBench bench;
   bench.orphans = rising(30, -1);
   bench.backlog = rising(1, 1);
@@ -277,7 +274,7 @@ TEST_CASE("more may be attributed than the disks grew by, where something went t
   CHECK(is_near(percent(*GrowthBench::cluster(found), "attributed_percent"), 200, 5));
 }
 
-TEST_CASE("a bookie that grows alone has garbage, copies, or takes what the others lose") {
+TEST_CASE("growth of a single bookie is attributed to re-replication") {
   struct Row {
     const char* name;
     std::function<void(GrowthBench&)> make;
@@ -295,8 +292,8 @@ TEST_CASE("a bookie that grows alone has garbage, copies, or takes what the othe
     row.make(bench);
     const auto found = bench.after(9);
     std::vector<model::Finding> of_bookies;
-    for (const auto& one : found) {
-      if (one.level == model::Level::kBookie) of_bookies.push_back(one);
+    for (const auto& item : found) {
+      if (item.level == model::Level::kBookie) of_bookies.push_back(item);
     }
     REQUIRE(of_bookies.size() == 1);
     CHECK(of_bookies[0].subject == "bookie-0:8000");
@@ -305,7 +302,7 @@ TEST_CASE("a bookie that grows alone has garbage, copies, or takes what the othe
   }
 }
 
-TEST_CASE("a bookie that goes up and down by the week moves nothing, until it is more than that") {
+TEST_CASE("a single bookie's growth must exceed its weekly fluctuation") {
   const auto week = [](double day) { return 1 - std::cos(day / 7 * 6.28); };
   GrowthBench bench;
   bench.of_first = [&](double day) { return 0.25 * day + 2.5 * week(day); };
@@ -319,26 +316,25 @@ TEST_CASE("a bookie that goes up and down by the week moves nothing, until it is
   CHECK(more.after(14).size() == 1);
 }
 
-TEST_CASE("an outage tells nothing about traffic") {
+TEST_CASE("traffic samples are skipped during an outage") {
   GrowthBench bench;
   bench.backlog = rising(1, 1);
   bench.published = rising(1, 0.1);
-  // Without its polls, which show no traffic at all, more and more is published.
   bench.outage = [](double day) { return day > 6; };
   const auto found = bench.after(7.5);
   for (const auto& growth : bench.evaluation.growths) CHECK(growth.published_end > 1e6);
 }
 
-TEST_CASE("a rate of messages that cannot be one is none") {
+TEST_CASE("implausible message rates are ignored") {
   for (const auto rate : {1e300, -1e300, -5.0}) {
     INFO(rate);
     GrowthBench bench;
-    bench.look(0);
+    bench.sample(0);
     auto odd = std::make_shared<model::TopicView>(*bench.snapshot.topics.front());
     odd->rate_in = odd->cursors.front().rate_out = rate;
     bench.snapshot.topics.push_back(odd);
     bench.snapshot.at_ms += kHour;
-    detect::observe_traffic(bench.snapshot, bench.limits, bench.history.series());
+    detect::observe_traffic(bench.snapshot, bench.thresholds, bench.history.series());
     CHECK(bench.history.series().find(detect::kPublished)->last_value() == 1'000'000);
     CHECK(bench.history.series().find(detect::kDispatched)->last_value() == 500'000);
   }

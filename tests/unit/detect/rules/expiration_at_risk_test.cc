@@ -9,7 +9,7 @@ namespace {
 
 constexpr const char* kRule = "expiration_at_risk";
 
-// Every third day somebody comes for an hour; the last time on the ninth.
+// A consumer that connects for one hour every third day, until day 9.
 struct Visitor {
   TopicBench bench;
   model::CursorView* cursor;
@@ -33,44 +33,44 @@ struct Visitor {
 
 }  // namespace
 
-TEST_CASE("expiration that does not wait for who comes now and then") {
+TEST_CASE("expiration_at_risk protects periodic consumers") {
   Visitor visitor;
-  SECTION("it expires before one comes late") {
+  SECTION("expiration is shorter than 1.5 times the longest pause") {
     const auto found = visitor.on(11);
     REQUIRE(found.size() == 1);
     CHECK(found[0].cursor == "sub");
     CHECK(fact<std::int64_t>(found[0], "longest_pause_seconds") == 3 * kDay / 1000);
     CHECK(fact<std::int64_t>(found[0], "latest_return_seconds") == 4.5 * kDay / 1000);
     CHECK(found[0].summary ==
-          "came back after pauses of up to 3d, may take half as long again (4d 12h), and expires after 4d");
+          "Subscription has paused for up to 3d and may pause for 4d 12h, but it expires after 4d.");
     CHECK(fact<std::int64_t>(found[0], "expiration_minutes") == 4 * 1440);
     CHECK(fact<std::int64_t>(found[0], "expires_ms") == kStart + 13 * kDay + kHour);
   }
-  SECTION("who does not come any more is not at risk") { CHECK(visitor.on(14).empty()); }
-  SECTION("it waits long enough") {
+  SECTION("the consumer is no longer expected") { CHECK(visitor.on(14).empty()); }
+  SECTION("expiration is long enough") {
     visitor.bench.ns.expiration_minutes = 5 * 1440;
     CHECK(visitor.on(11).empty());
   }
-  SECTION("the broker's, where the namespace has none") {
+  SECTION("the broker default applies") {
     visitor.bench.ns.expiration_minutes.reset();
     visitor.bench.snapshot.defaults.expiration_minutes = 1440;
     CHECK(visitor.on(11).size() == 1);
     visitor.bench.snapshot.defaults.expiration_minutes = 0;
     CHECK(visitor.on(11).empty());
   }
-  SECTION("somebody is there") {
+  SECTION("a consumer is connected") {
     visitor.cursor->consumers = 1;
     CHECK(visitor.on(11).empty());
   }
-  SECTION("nothing waits") {
+  SECTION("there is no backlog") {
     visitor.cursor->mark_delete = model::Position{103, 49};
     CHECK(visitor.on(11).empty());
   }
-  SECTION("a replicated one never expires") {
+  SECTION("the subscription is replicated") {
     visitor.cursor->replicated = true;
     CHECK(visitor.on(11).empty());
   }
-  SECTION("nor does anything on an unloaded topic") {
+  SECTION("the topic is unloaded") {
     visitor.bench.topic.loaded = model::Loaded::kNo;
     CHECK(visitor.on(11).empty());
   }

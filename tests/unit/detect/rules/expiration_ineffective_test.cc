@@ -7,7 +7,7 @@ using namespace tidemark::testing;
 
 namespace {
 
-// A day of expiration, looks every hour. Nobody ever comes.
+// Fixture with an inactive subscription and an expiration time of one day.
 struct ExpirationBench : TopicBench {
   model::CursorView& cursor;
 
@@ -24,7 +24,7 @@ struct ExpirationBench : TopicBench {
     topic.epoch_started_ms = at;
   }
 
-  // The findings of `hours` later; loaded anew every `reload_every` hours, 0 = never.
+  // Polls hourly and returns the last findings. Reloads the topic every `reload_every` hours, or never if it is 0.
   std::vector<model::Finding> watch(int hours, int reload_every = 0) {
     model::Evaluation evaluation;
     for (int hour = 0; hour <= hours; ++hour) {
@@ -59,25 +59,25 @@ TEST_CASE("a topic that is loaded more often than its subscriptions expire") {
   }
 }
 
-TEST_CASE("what expiration did not have the time for, or what nothing explains, is no finding") {
-  CHECK(ExpirationBench("4.0.7").watch(24, 5).empty());  // and a check
-  CHECK(ExpirationBench("4.0.7").watch(30).empty());     // never loaded anew: the broker will have its reasons
-  ExpirationBench somebody("4.0.7");
-  somebody.cursor.consumers = 1;
-  CHECK(somebody.watch(30, 5).empty());
+TEST_CASE("expiration_ineffective requires an overdue subscription and a known cause") {
+  CHECK(ExpirationBench("4.0.7").watch(24, 5).empty());
+  CHECK(ExpirationBench("4.0.7").watch(30).empty());
+  ExpirationBench connected("4.0.7");
+  connected.cursor.consumers = 1;
+  CHECK(connected.watch(30, 5).empty());
   ExpirationBench off("4.0.7");
   off.ns.expiration_minutes = 0;
   CHECK(off.watch(30, 5).empty());
   ExpirationBench kept("4.0.7");
   kept.cursor.properties["tidemark.keep"] = "yearly";
   CHECK(kept.watch(30, 5).empty());
-  // The last load is longer ago than the expiration takes.
+  // The last topic load is older than the expiration time, so it is not the cause.
   ExpirationBench settled("4.0.7");
   settled.load(kStart - kHour);
   CHECK(settled.watch(30).empty());
 }
 
-TEST_CASE("the loads are counted from when somebody was there last") {
+TEST_CASE("topic loads are counted from the subscription's last activity") {
   ExpirationBench bench("4.0.7");
   bench.cursor.consumers = 1;
   CHECK(bench.watch(10, 2).empty());

@@ -12,7 +12,7 @@ struct Policies {
   const char* why;
   const char* version;
   std::optional<std::int64_t> ns, broker;
-  const char* unset_by;  // the source that a finding names; null = none is made
+  const char* unset_by;  // expected policy source; null if no finding is expected
   bool legacy;
 };
 
@@ -23,14 +23,14 @@ const std::vector<Policies> kPolicies{
     {"the namespace expires", "4.0.7", 1440, 0, nullptr, false},
     {"a 0 that turns it off", "2.10.5", 0, 1440, "namespace", true},
     {"a 0, since 2.8.1", "2.8.1", 0, 1440, "namespace", true},
-    {"a 0 that means the broker's", "2.8.0", 0, 1440, nullptr, false},
-    {"a 0 that means the broker's, which is off", "2.8.0", 0, 0, "broker", false},
-    {"a version that nobody told is recent", "", 0, {}, "namespace", true},
+    {"0 selects the broker default", "2.8.0", 0, 1440, nullptr, false},
+    {"0 selects the broker default, which is off", "2.8.0", 0, 0, "broker", false},
+    {"an unknown version is treated as recent", "", 0, {}, "namespace", true},
 };
 
 }  // namespace
 
-TEST_CASE("expiration that is missing where subscriptions are left behind") {
+TEST_CASE("expiration_unset and expiration_legacy_zero depend on policies and version") {
   for (const auto& row : kPolicies) {
     INFO(row.why);
     TopicBench bench;
@@ -54,7 +54,7 @@ TEST_CASE("expiration that is missing where subscriptions are left behind") {
   }
 }
 
-TEST_CASE("what is kept on purpose misses no expiration") {
+TEST_CASE("expiration_unset ignores silenced subscriptions") {
   TopicBench bench;
   bench.snapshot.interval = Duration{kDay};
   bench.snapshot.defaults.expiration_minutes = 0;

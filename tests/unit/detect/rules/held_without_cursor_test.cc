@@ -1,4 +1,4 @@
-// Ledgers 101, 102 (1000 bytes each) and the open 103 (500).
+// The default topic has closed ledgers 101 and 102 (1000 bytes each) and open ledger 103 (500 bytes).
 #include <map>
 
 #include "unit/detect/rules/topic_bench.h"
@@ -13,7 +13,6 @@ namespace {
 
 constexpr const char* kRule = "held_without_cursor";
 
-// Bytes by cause.
 std::map<std::string, std::int64_t> held(const model::Evaluation& evaluation) {
   std::map<std::string, std::int64_t> causes;
   for (const auto& finding : findings_of(evaluation, kRule)) {
@@ -39,18 +38,18 @@ TEST_CASE("the open ledger waits for its rollover, and may be overdue") {
   const auto evaluation = bench.poll(kStart + 15 * kMinute);
   CHECK(held(evaluation) == Held{{"rollover_overdue", 500}});
   CHECK(severity(evaluation) == Severity::kWarning);
-  SECTION("a cursor that stands in it has it") {
+  SECTION("a cursor pins the open ledger") {
     bench.topic.cursors.at(0).mark_delete = model::Position{103, 48};
     CHECK(held(bench.poll(kStart + 16 * kMinute)).empty());
   }
-  SECTION("a running daemon counts the open one and reports the overdue one") {
-    bench.limits.report_gauges = false;
+  SECTION("without report_gauges only an overdue ledger is a finding") {
+    bench.thresholds.report_gauges = false;
     CHECK(held(bench.poll(kStart + 16 * kMinute)) == Held{{"rollover_overdue", 500}});
     bench.snapshot.defaults.max_rollover_minutes = 1440;
     CHECK(held(bench.poll(kStart + 17 * kMinute)).empty());
   }
-  SECTION("from a size on") {
-    bench.limits.held_min_bytes = 501;
+  SECTION("the size is below held_min_bytes") {
+    bench.thresholds.held_min_bytes = 501;
     CHECK(held(bench.poll(kStart + 16 * kMinute)).empty());
   }
 }
@@ -70,7 +69,7 @@ TEST_CASE("a full ledger rolls with the next publish only") {
   CHECK(held(bench.poll(kStart + 2 * kMinute)) == Held{{"open_ledger", 500}});
 }
 
-TEST_CASE("what retention keeps is named with the policy's source") {
+TEST_CASE("retained bytes are reported with the policy source") {
   TopicBench bench;
   bench.add("sub", {103, 10});
   bench.ns.retention = model::Retention{-1, -1};
@@ -84,17 +83,17 @@ TEST_CASE("what retention keeps is named with the policy's source") {
   CHECK(fact<std::string>(findings_of(bench.poll(kStart + 2 * kMinute), kRule).at(0), "retention_source") == "broker");
   bench.snapshot.topic_policies[bench.topic.name].retention = model::Retention{-1, -1};
   CHECK(fact<std::string>(findings_of(bench.poll(kStart + 3 * kMinute), kRule).at(0), "retention_source") == "topic");
-  bench.limits.report_gauges = false;
+  bench.thresholds.report_gauges = false;
   CHECK(held(bench.poll(kStart + 4 * kMinute)).empty());
 }
 
-TEST_CASE("a topic without any cursor: retention keeps what is closed") {
+TEST_CASE("retention keeps the closed ledgers of a topic without cursors") {
   TopicBench bench;
   bench.ns.retention = model::Retention{-1, -1};
   CHECK(held(bench.poll(kStart)) == Held{{"retention", 2000}, {"open_ledger", 500}});
 }
 
-TEST_CASE("what was freed just now goes at the next trim") {
+TEST_CASE("recently released ledgers are reported as pending_trim") {
   TopicBench bench;
   auto& sub = bench.add("sub", {101, 10});
   CHECK(held(bench.poll(kStart)).empty());
@@ -106,7 +105,7 @@ TEST_CASE("what was freed just now goes at the next trim") {
   CHECK(held(bench.poll(kStart + 8 * kMinute)).empty());
 }
 
-TEST_CASE("at the first look only a clock tells that it was just now") {
+TEST_CASE("without history, pending_trim requires a broker timestamp") {
   TopicBench bench;
   auto& sub = bench.add("sub", {102, 10});
   CHECK(held(bench.poll(kStart)).empty());
@@ -116,7 +115,7 @@ TEST_CASE("at the first look only a clock tells that it was just now") {
   CHECK(held(bench.poll(kStart + 2 * kMinute)).empty());
 }
 
-TEST_CASE("a removed cursor freed what it held") {
+TEST_CASE("ledgers released by a removed cursor are pending_trim") {
   TopicBench bench;
   bench.add("live", {103, 10});
   bench.add("gone", {101, 10});
@@ -125,7 +124,7 @@ TEST_CASE("a removed cursor freed what it held") {
   CHECK(held(bench.poll(kStart + kMinute)) == Held{{"pending_trim", 2000}});
 }
 
-TEST_CASE("before 2.8.2 a reader behind holds what no durable cursor needs") {
+TEST_CASE("before Pulsar 2.8.2 a slow reader pins ledgers") {
   TopicBench bench;
   bench.add("sub", {103, 10});
   bench.add("reader-1", {102, 5}).kind = model::CursorKind::kReader;
@@ -144,7 +143,7 @@ TEST_CASE("2.x: a position on the last entry of a closed ledger") {
   bench.add("sub", {102, 99});
   bench.snapshot.version = "2.10.5";
   CHECK(held(bench.poll(kStart)) == Held{{"boundary", 1000}});
-  SECTION("3.0 passes on by itself") {
+  SECTION("Pulsar 3.0 releases the ledger") {
     bench.history = history::History{};
     bench.snapshot.version = "3.0.7";
     CHECK(held(bench.poll(kStart + kMinute)).empty());
@@ -156,16 +155,16 @@ TEST_CASE("2.x: a position on the last entry of a closed ledger") {
   }
 }
 
-TEST_CASE("what is no finding in a running daemon is in the sums of its namespace") {
+TEST_CASE("held bytes are summed per namespace even without a finding") {
   TopicBench bench;
-  bench.limits.report_gauges = false;
+  bench.thresholds.report_gauges = false;
   bench.add("sub", {103, 49});
   const auto evaluation = bench.poll(kStart);
   CHECK(held(evaluation).empty());
   CHECK(evaluation.held_by_namespace.at("acme/shop") == model::HeldBytes{{"open_ledger", 500}});
 }
 
-TEST_CASE("nobody trims an unloaded topic") {
+TEST_CASE("an unloaded topic keeps its acknowledged ledgers") {
   TopicBench bench;
   bench.topic.loaded = model::Loaded::kNo;
   auto& sub = bench.add("sub", {103, 10});
@@ -173,27 +172,27 @@ TEST_CASE("nobody trims an unloaded topic") {
   const auto evaluation = bench.poll(kStart);
   CHECK(held(evaluation) == Held{{"unloaded", 2000}});
   CHECK(severity(evaluation) == Severity::kWarning);
-  SECTION("the last ledger goes at the load too, when nobody needs it and its size is known") {
+  SECTION("the last ledger counts if it is acknowledged and its size is known") {
     sub.mark_delete = model::Position{103, 49};
     CHECK(held(bench.poll(kStart + kMinute)) == Held{{"unloaded", 2500}});
     bench.topic.ledgers = model::Ledgers{{{101, 100, 1000, {}, false}, {103, {}, {}, {}, false}}};
     CHECK(held(bench.poll(kStart + 2 * kMinute)) == Held{{"unloaded", 1000}});
   }
-  SECTION("what retention keeps would stay in a loaded one as well") {
+  SECTION("retention takes precedence as the cause") {
     bench.ns.retention = model::Retention{-1, -1};
     sub.mark_delete = model::Position{103, 49};
     CHECK(held(bench.poll(kStart + kMinute)) == Held{{"retention", 2500}});
   }
 }
 
-TEST_CASE("old positions prove nothing") {
+TEST_CASE("held_without_cursor ignores outdated positions") {
   TopicBench bench;
   auto& sub = bench.add("sub", {103, 49});
   sub.position_outdated = true;
   CHECK(held(bench.poll(kStart)).empty());
 }
 
-TEST_CASE("2.x tell no close times: a ledger whose closing was watched is dated") {
+TEST_CASE("observed close times are used on Pulsar 2.x, which reports none") {
   TopicBench bench;
   bench.snapshot.version = "2.10.5";
   bench.ns.retention = model::Retention{30, -1};
@@ -205,7 +204,7 @@ TEST_CASE("2.x tell no close times: a ledger whose closing was watched is dated"
   CHECK(first(kStart + kMinute) == 0);
   CHECK(first(kStart + 31 * kMinute) == 0);
   CHECK(first(kStart + 32 * kMinute) == 1000);
-  SECTION("not watched: no figure") {
+  SECTION("the close time was not observed") {
     bench.history = history::History{};
     CHECK_FALSE(first(kStart + 33 * kMinute));
   }

@@ -5,7 +5,7 @@ namespace leftover_replicator_test {
 using namespace tidemark;
 using namespace tidemark::testing;
 
-TEST_CASE("a replicator to a cluster that is replicated to no more") {
+TEST_CASE("leftover_replicator fires for a cluster missing from the replication policy") {
   struct Row {
     const char* why;
     const char* cursor;
@@ -16,13 +16,13 @@ TEST_CASE("a replicator to a cluster that is replicated to no more") {
   };
   const std::vector<Row> rows{
       {"left over", "pulsar.repl.b", {"a"}, {}, true},
-      {"its cluster may just be restarted", "pulsar.repl.b", {"a", "c"}, false, false},
-      {"it is replicated to", "pulsar.repl.b", {"a", "b"}, false, false},
+      {"recently disconnected", "pulsar.repl.b", {"a", "c"}, false, false},
+      {"the cluster is in the policy", "pulsar.repl.b", {"a", "b"}, false, false},
       {"connected: the topic has a list of its own", "pulsar.repl.b", {"a"}, true, false},
-      {"nobody told the clusters", "pulsar.repl.b", {}, {}, false},
+      {"the replication clusters are unknown", "pulsar.repl.b", {}, {}, false},
       {"the list is older than the replicator", "pulsar.repl.b", {"a"}, {}, false, kStart - kMinute},
-      {"a shadow topic is no cluster", "pulsar.repl-persistent://acme/shop/copy", {"a"}, {}, false},
-      {"a name that only begins like one", "pulsar.repl.b2", {"a", "b"}, {}, true},
+      {"a shadow topic replicator", "pulsar.repl-persistent://acme/shop/copy", {"a"}, {}, false},
+      {"a listed cluster is only a prefix of the name", "pulsar.repl.b2", {"a", "b"}, {}, true},
   };
   for (const auto& row : rows) {
     INFO(row.why);
@@ -41,7 +41,7 @@ TEST_CASE("a replicator to a cluster that is replicated to no more") {
   }
 }
 
-TEST_CASE("a replicator of a topic's own list waits a day for its cluster") {
+TEST_CASE("leftover_replicator waits a day after a replicator disconnects") {
   TopicBench bench;
   auto& cursor = bench.add("pulsar.repl.b", {102, 9});
   cursor.kind = model::CursorKind::kReplicator;

@@ -12,32 +12,32 @@ namespace {
 constexpr auto kUnlisted = Unreferenced::kUnlisted;
 constexpr auto kUnproven = Unreferenced::kUnproven;
 
-model::UnreferencedLedger loose(std::int64_t id, TimeMs created, Unreferenced why = kUnlisted,
-                                std::optional<std::int64_t> bytes = 1000) {
-  model::UnreferencedLedger made;
-  made.ledger.id = id;
-  made.ledger.use = LedgerUse::kData;
-  made.ledger.topic = "persistent://acme/shop/orders";
-  made.ledger.bytes = bytes;
-  made.ledger.copies = 2;
-  made.ledger.created_ms = created;
-  made.why = why;
-  return made;
+model::UnreferencedLedger unreferenced(std::int64_t id, TimeMs created, Unreferenced why = kUnlisted,
+                                       std::optional<std::int64_t> bytes = 1000) {
+  model::UnreferencedLedger result;
+  result.ledger.id = id;
+  result.ledger.use = LedgerUse::kData;
+  result.ledger.topic = "persistent://acme/shop/orders";
+  result.ledger.bytes = bytes;
+  result.ledger.copies = 2;
+  result.ledger.created_ms = created;
+  result.why = why;
+  return result;
 }
 
 std::shared_ptr<const model::LedgerPass> pass(TimeMs at, std::vector<model::UnreferencedLedger> ledgers) {
-  auto made = std::make_shared<model::LedgerPass>();
-  made->at_ms = at;
-  made->ledgers = 500;
-  made->unreferenced = std::move(ledgers);
-  return made;
+  auto result = std::make_shared<model::LedgerPass>();
+  result->at_ms = at;
+  result->ledgers = 500;
+  result->unreferenced = std::move(ledgers);
+  return result;
 }
 
 constexpr TimeMs kFirst = kStart;
 constexpr TimeMs kSecond = kStart + kDay;
 
-model::Evaluation judged(std::shared_ptr<const model::LedgerPass> before,
-                         std::shared_ptr<const model::LedgerPass> now) {
+model::Evaluation evaluated(std::shared_ptr<const model::LedgerPass> before,
+                            std::shared_ptr<const model::LedgerPass> now) {
   TopicBench bench;
   bench.snapshot.cluster = "west";
   bench.snapshot.ledgers_before = std::move(before);
@@ -47,7 +47,7 @@ model::Evaluation judged(std::shared_ptr<const model::LedgerPass> before,
 
 }  // namespace
 
-TEST_CASE("a ledger is an orphan when two looks prove it and it is a day old at both") {
+TEST_CASE("a ledger is an orphan if it is unreferenced and a day old in two scans") {
   struct Row {
     const char* why;
     std::optional<model::UnreferencedLedger> before;
@@ -56,51 +56,53 @@ TEST_CASE("a ledger is an orphan when two looks prove it and it is a day old at 
   };
   const auto old = kFirst - 2 * kDay;
   const std::vector<Row> rows{
-      {"at both", loose(7, old), loose(7, old), true},
-      {"a day old to the millisecond", loose(7, kFirst - kDay), loose(7, kFirst - kDay), true},
-      {"its topic is gone", loose(7, old, Unreferenced::kTopicDeleted), loose(7, old, Unreferenced::kTopicDeleted),
-       true},
-      {"its cursor went between the two", loose(7, old), loose(7, old, Unreferenced::kCursorDeleted), true},
-      {"of an open one the size is not known", loose(7, old, kUnlisted, {}), loose(7, old, kUnlisted, {}), true},
-      {"too young at the first look", loose(7, kFirst - kDay + 1), loose(7, kFirst - kDay + 1), false},
-      {"no proof at the first look", loose(7, old, kUnproven), loose(7, old), false},
-      {"no proof at the second", loose(7, old), loose(7, old, kUnproven), false},
-      {"deleted between the two", loose(7, old), {}, false},
-      {"referred to at the first look", {}, loose(7, old), false},
-      {"another one", loose(6, old), loose(7, old), false},
+      {"unreferenced in both scans", unreferenced(7, old), unreferenced(7, old), true},
+      {"a day old to the millisecond", unreferenced(7, kFirst - kDay), unreferenced(7, kFirst - kDay), true},
+      {"its topic is gone", unreferenced(7, old, Unreferenced::kTopicDeleted),
+       unreferenced(7, old, Unreferenced::kTopicDeleted), true},
+      {"its cursor was deleted between the scans", unreferenced(7, old),
+       unreferenced(7, old, Unreferenced::kCursorDeleted), true},
+      {"unknown size", unreferenced(7, old, kUnlisted, {}), unreferenced(7, old, kUnlisted, {}), true},
+      {"too young in the first scan", unreferenced(7, kFirst - kDay + 1), unreferenced(7, kFirst - kDay + 1), false},
+      {"unproven in the first scan", unreferenced(7, old, kUnproven), unreferenced(7, old), false},
+      {"unproven in the second scan", unreferenced(7, old), unreferenced(7, old, kUnproven), false},
+      {"deleted between the two", unreferenced(7, old), {}, false},
+      {"referenced in the first scan", {}, unreferenced(7, old), false},
+      {"different ledgers", unreferenced(6, old), unreferenced(7, old), false},
   };
   for (const auto& row : rows) {
     INFO(row.why);
-    const auto list = [](const auto& one) {
-      return one ? std::vector<model::UnreferencedLedger>{*one} : std::vector<model::UnreferencedLedger>{};
+    const auto list = [](const auto& item) {
+      return item ? std::vector<model::UnreferencedLedger>{*item} : std::vector<model::UnreferencedLedger>{};
     };
-    const auto evaluation = judged(pass(kFirst, list(row.before)), pass(kSecond, list(row.now)));
+    const auto evaluation = evaluated(pass(kFirst, list(row.before)), pass(kSecond, list(row.now)));
     CHECK(findings_of(evaluation, "orphan_ledgers").size() == (row.fires ? 1 : 0));
   }
 }
 
-TEST_CASE("one look proves nothing, nor do two that are too near") {
-  const auto one = loose(7, kFirst - 2 * kDay);
-  CHECK(findings_of(judged(nullptr, nullptr), "orphan_ledgers").empty());
-  CHECK(findings_of(judged(nullptr, pass(kSecond, {one})), "orphan_ledgers").empty());
-  CHECK(findings_of(judged(pass(kSecond - kHour + 1, {one}), pass(kSecond, {one})), "orphan_ledgers").empty());
-  CHECK(findings_of(judged(pass(kSecond - kHour, {one}), pass(kSecond, {one})), "orphan_ledgers").size() == 1);
+TEST_CASE("orphan_ledgers requires two scans at least an hour apart") {
+  const auto item = unreferenced(7, kFirst - 2 * kDay);
+  CHECK(findings_of(evaluated(nullptr, nullptr), "orphan_ledgers").empty());
+  CHECK(findings_of(evaluated(nullptr, pass(kSecond, {item})), "orphan_ledgers").empty());
+  CHECK(findings_of(evaluated(pass(kSecond - kHour + 1, {item}), pass(kSecond, {item})), "orphan_ledgers").empty());
+  CHECK(findings_of(evaluated(pass(kSecond - kHour, {item}), pass(kSecond, {item})), "orphan_ledgers").size() == 1);
 }
 
-TEST_CASE("all orphans of a cluster are one finding, by their bytes") {
+TEST_CASE("orphan ledgers are reported in one finding, largest first") {
   const auto old = kFirst - 2 * kDay;
-  auto schema = loose(31, old - kDay, kUnlisted, 856);
+  auto schema = unreferenced(31, old - kDay, kUnlisted, 856);
   schema.ledger.use = LedgerUse::kSchema;
-  const std::vector<model::UnreferencedLedger> all{schema, loose(42, old, Unreferenced::kTopicDeleted, 5000),
-                                                   loose(50, old, kUnlisted, {}), loose(60, old, kUnproven, 70000)};
-  const auto evaluation = judged(pass(kFirst, all), pass(kSecond, all));
+  const std::vector<model::UnreferencedLedger> all{schema, unreferenced(42, old, Unreferenced::kTopicDeleted, 5000),
+                                                   unreferenced(50, old, kUnlisted, {}),
+                                                   unreferenced(60, old, kUnproven, 70000)};
+  const auto evaluation = evaluated(pass(kFirst, all), pass(kSecond, all));
   const auto found = findings_of(evaluation, "orphan_ledgers");
   REQUIRE(found.size() == 1);
   const auto& finding = found.front();
   CHECK(finding.level == model::Level::kCluster);
   CHECK(finding.severity == model::Severity::kWarning);
   CHECK(finding.subject == "west");
-  CHECK(finding.summary == "nothing refers to 3 ledgers any more: 11.7 kB with all copies, and 1 that tells no size");
+  CHECK(finding.summary == "Found 3 orphan ledgers using 11.7 kB including replicas. The size of 1 ledger is unknown.");
   CHECK(fact<std::int64_t>(finding, "ledgers") == 3);
   CHECK(fact<std::int64_t>(finding, "bytes") == 5856);
   CHECK(fact<std::int64_t>(finding, "physical_bytes") == 11712);
@@ -112,14 +114,14 @@ TEST_CASE("all orphans of a cluster are one finding, by their bytes") {
   CHECK(fact<std::string>(finding, "ledger_ids") == "42, 31, 50");
 }
 
-TEST_CASE("what cannot be proven is counted and is no finding") {
-  CHECK_FALSE(judged(nullptr, nullptr).unattributed_ledgers);
+TEST_CASE("unproven ledgers are counted as unattributed without a finding") {
+  CHECK_FALSE(evaluated(nullptr, nullptr).unattributed_ledgers);
   const auto old = kFirst - 2 * kDay;
-  auto untold = loose(9, 0, kUnproven, {});  // of no metadata
-  untold.ledger.created_ms.reset();
-  const std::vector<model::UnreferencedLedger> all{loose(7, old), loose(8, old, kUnproven, 300), untold,
-                                                   loose(10, kSecond - kHour, kUnproven)};
-  const auto evaluation = judged(nullptr, pass(kSecond, all));
+  auto undated = unreferenced(9, 0, kUnproven, {});
+  undated.ledger.created_ms.reset();
+  const std::vector<model::UnreferencedLedger> all{unreferenced(7, old), unreferenced(8, old, kUnproven, 300), undated,
+                                                   unreferenced(10, kSecond - kHour, kUnproven)};
+  const auto evaluation = evaluated(nullptr, pass(kSecond, all));
   CHECK(findings_of(evaluation, "orphan_ledgers").empty());
   CHECK(evaluation.unattributed_ledgers == model::UnattributedLedgers{2, 300, old});
 }

@@ -25,14 +25,14 @@ Causes causes(TopicBench& bench) {
 }
 
 model::BacklogQuota quota(std::optional<std::int64_t> bytes, std::optional<std::int64_t> seconds) {
-  model::BacklogQuota made;
-  made.size_configured = made.age_configured = true;
-  made.bytes = bytes;
-  made.seconds = seconds;
-  return made;
+  model::BacklogQuota result;
+  result.size_configured = result.age_configured = true;
+  result.bytes = bytes;
+  result.seconds = seconds;
+  return result;
 }
 
-// Everything is told, and a quota bounds what piles up.
+// Returns a fixture with known broker defaults and a backlog quota.
 TopicBench sound() {
   TopicBench bench;
   bench.snapshot.defaults.retention = Retention{0, 0};
@@ -44,7 +44,7 @@ TopicBench sound() {
 
 }  // namespace
 
-TEST_CASE("sound policies are no finding") {
+TEST_CASE("policy_audit accepts valid policies") {
   auto bench = sound();
   CHECK(causes(bench).empty());
   bench.ns.retention = Retention{60, -1};
@@ -53,7 +53,7 @@ TEST_CASE("sound policies are no finding") {
   CHECK(causes(bench).empty());
 }
 
-TEST_CASE("retention without end, and pairs with a zero") {
+TEST_CASE("policy_audit reports unlimited retention and a single zero limit") {
   auto bench = sound();
   bench.ns.retention = Retention{-1, -1};
   CHECK(causes(bench) == Causes{"infinite_retention"});
@@ -67,32 +67,32 @@ TEST_CASE("retention without end, and pairs with a zero") {
   CHECK(causes(bench) == Causes{"infinite_retention"});
 }
 
-TEST_CASE("nothing bounds a backlog") {
+TEST_CASE("policy_audit reports an unbounded backlog") {
   auto bench = sound();
   bench.snapshot.defaults.quota = quota(std::nullopt, std::nullopt);
   CHECK(causes(bench) == Causes{"unbounded_backlog"});
-  SECTION("a TTL does") {
+  SECTION("a TTL is set") {
     bench.ns.ttl_seconds = 3600;
     CHECK(causes(bench).empty());
     bench.ns.ttl_seconds = 0;
     bench.snapshot.defaults.ttl_seconds = 3600;
     CHECK(causes(bench) == Causes{"unbounded_backlog"});
   }
-  SECTION("expiration does") {
+  SECTION("expiration is set") {
     bench.ns.expiration_minutes = 1440;
     CHECK(causes(bench).empty());
   }
-  SECTION("the namespace's quota does") {
+  SECTION("a namespace quota is set") {
     bench.ns.quota = quota(1000, std::nullopt);
     CHECK(causes(bench).empty());
   }
-  SECTION("what is unknown may") {
+  SECTION("the quota is unknown") {
     bench.snapshot.defaults.quota.reset();
     CHECK(causes(bench).empty());
   }
 }
 
-TEST_CASE("an age quota goes by close times unless it is precise") {
+TEST_CASE("policy_audit reports an age quota that is not precise") {
   auto bench = sound();
   bench.ns.quota = quota(std::nullopt, 3600);
   CHECK(causes(bench) == Causes{"approximate_age_quota"});
@@ -100,14 +100,14 @@ TEST_CASE("an age quota goes by close times unless it is precise") {
   CHECK(causes(bench).empty());
 }
 
-TEST_CASE("left to a broker that does not tell") {
+TEST_CASE("policy_audit reports unknown broker defaults") {
   TopicBench bench;
   CHECK(causes(bench) == Causes{"broker_default_unknown"});
   bench.ns.ttl_seconds = 0;
   CHECK(causes(bench).empty());
   bench.ns.retention.reset();
   CHECK(causes(bench) == Causes{"broker_default_unknown"});
-  SECTION("not where the policies themselves were not read, nor of a namespace that is going") {
+  SECTION("deleted namespaces and unread policies are skipped") {
     bench.ns.deleted = true;
     CHECK(causes(bench).empty());
     bench.ns.deleted = false;

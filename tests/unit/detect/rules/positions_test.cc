@@ -13,10 +13,10 @@ std::size_t count(const model::Evaluation& evaluation, const std::string& rule) 
 
 }  // namespace
 
-TEST_CASE("dangling: only what went back to before the first ledger") {
+TEST_CASE("dangling_position fires only after a move back to before the first ledger") {
   TopicBench bench;
   auto& sub = bench.add("sub", {99, 5});
-  // Used up and deleted: the normal picture.
+  // A position in a consumed and deleted ledger is normal.
   CHECK(count(bench.poll(kStart), "dangling_position") == 0);
   sub.mark_delete = model::Position{102, 5};
   CHECK(count(bench.poll(kStart + kMinute), "dangling_position") == 0);
@@ -25,20 +25,22 @@ TEST_CASE("dangling: only what went back to before the first ledger") {
   REQUIRE(found.size() == 1);
   CHECK(found[0].severity == model::Severity::kWarning);
   CHECK(fact<std::string>(found[0], "mark_delete") == "99:5");
-  SECTION("outlives the rewind") { CHECK(count(bench.poll(kStart + 3 * kHour), "dangling_position") == 1); }
-  SECTION("and ends with a move forward") {
+  SECTION("the finding outlasts the rewound state") {
+    CHECK(count(bench.poll(kStart + 3 * kHour), "dangling_position") == 1);
+  }
+  SECTION("the finding resolves when the cursor advances") {
     sub.mark_delete = model::Position{101, 5};
     CHECK(count(bench.poll(kStart + 3 * kMinute), "dangling_position") == 0);
     sub.mark_delete = model::Position{99, 5};
-    bench.topic.epoch = 1;  // lost across a load
+    bench.topic.epoch = 1;
     CHECK(count(bench.poll(kStart + 4 * kMinute), "dangling_position") == 1);
   }
-  SECTION("back to a ledger that is there is an ordinary rewind") {
+  SECTION("the cursor moves to an existing ledger") {
     sub.mark_delete = model::Position{101, -1};
     bench.topic.ledgers = model::Ledgers{{{101, 100, 1000, {}, false}, {103, 50, 500, {}, false}}};
     CHECK(count(bench.poll(kStart + 3 * kMinute), "dangling_position") == 0);
   }
-  SECTION("left behind by deletion after the rewind's place was used up") {
+  SECTION("the cursor's ledger is consumed and then deleted") {
     sub.mark_delete = model::Position{101, 99};
     bench.poll(kStart + 3 * kMinute);
     bench.topic.ledgers = model::Ledgers{{{102, 100, 1000, {}, false}, {103, 50, 500, {}, false}}};
@@ -46,7 +48,7 @@ TEST_CASE("dangling: only what went back to before the first ledger") {
   }
 }
 
-TEST_CASE("not persisted: it moves, its ledger does not, and it is not open at two polls") {
+TEST_CASE("position_not_persisted fires if a cursor advances without writing its ledger") {
   TopicBench bench;
   auto& sub = bench.add("sub", {101, 9});
   sub.cursor_state = "NoLedger";
@@ -58,7 +60,7 @@ TEST_CASE("not persisted: it moves, its ledger does not, and it is not open at t
   CHECK(fact<std::int64_t>(found[0], "entries") == 20);
   CHECK(fact<std::int64_t>(found[0], "bytes") == 200);
   CHECK(fact<std::string>(found[0], "stored_position") == "101:9");
-  SECTION("from where it was stored, however often it moves") {
+  SECTION("entries are counted from the stored position") {
     sub.mark_delete = model::Position{102, 9};
     found = findings_of(bench.poll(kStart + 2 * kMinute), "position_not_persisted");
     REQUIRE(found.size() == 1);
@@ -72,13 +74,13 @@ TEST_CASE("not persisted: it moves, its ledger does not, and it is not open at t
     sub.cursor_ledger_last_entry = 4;
     CHECK(count(bench.poll(kStart + 2 * kMinute), "position_not_persisted") == 0);
   }
-  SECTION("a load begins anew") {
+  SECTION("the topic is reloaded") {
     bench.topic.epoch = 1;
     CHECK(count(bench.poll(kStart + 2 * kMinute), "position_not_persisted") == 0);
   }
 }
 
-TEST_CASE("persisted: an open cursor, one that stands, and one that steps over a border") {
+TEST_CASE("position_not_persisted ignores open cursors and ledger boundaries") {
   TopicBench bench;
   auto& sub = bench.add("sub", {101, 99});
   sub.cursor_state = "NoLedger";
@@ -88,12 +90,12 @@ TEST_CASE("persisted: an open cursor, one that stands, and one that steps over a
   sub.cursor_state = "Open";
   sub.mark_delete = model::Position{102, 9};
   CHECK(count(bench.poll(kStart + 2 * kMinute), "position_not_persisted") == 0);
-  sub.cursor_state = "SwitchingLedger";  // for a moment
+  sub.cursor_state = "SwitchingLedger";
   sub.mark_delete = model::Position{102, 19};
   CHECK(count(bench.poll(kStart + 3 * kMinute), "position_not_persisted") == 0);
 }
 
-TEST_CASE("counter: negative at once, contradicting at two polls") {
+TEST_CASE("counter_mismatch fires for a negative backlog or a repeated difference") {
   TopicBench bench;
   auto& sub = bench.add("sub", {103, 9});
   sub.backlog_entries = 40;
@@ -115,21 +117,21 @@ TEST_CASE("counter: negative at once, contradicting at two polls") {
     sub.backlog_entries = 40;
     CHECK(count(bench.poll(kStart + 4 * kMinute), "counter_mismatch") == 0);
   }
-  SECTION("as much as was published meanwhile") {
+  SECTION("messages are published between the polls") {
     sub.backlog_entries = 45;
     bench.poll(kStart + 2 * kMinute);
     sub.backlog_entries = 55;
     bench.topic.ledgers = model::Ledgers{{{101, 100, 1000, {}, false}, {103, 60, 600, {}, false}}};
     CHECK(count(bench.poll(kStart + 3 * kMinute), "counter_mismatch") == 0);
   }
-  SECTION("acknowledged runs do not wait") {
+  SECTION("acknowledged ranges are not backlog") {
     sub.acked = {{{103, 19}, {103, 29}}};
     sub.acked_ranges = 1;
     sub.backlog_entries = 30;
     bench.poll(kStart + 2 * kMinute);
     CHECK(count(bench.poll(kStart + 3 * kMinute), "counter_mismatch") == 0);
   }
-  SECTION("somebody acknowledges between the documents") {
+  SECTION("messages are acknowledged between the requests") {
     sub.acked = {{{103, 19}, {103, 29}}};
     sub.acked_ranges = 1;
     sub.backlog_entries = 25;
@@ -138,7 +140,7 @@ TEST_CASE("counter: negative at once, contradicting at two polls") {
     sub.backlog_entries = 20;
     CHECK(count(bench.poll(kStart + 3 * kMinute), "counter_mismatch") == 0);
   }
-  SECTION("it moved between the two") {
+  SECTION("the cursor advances between the polls") {
     sub.backlog_entries = 45;
     bench.poll(kStart + 2 * kMinute);
     sub.mark_delete = model::Position{103, 10};
@@ -146,7 +148,7 @@ TEST_CASE("counter: negative at once, contradicting at two polls") {
   }
 }
 
-TEST_CASE("a rule's finding about a cursor is silenced with it") {
+TEST_CASE("a cursor's owner and silence apply to its rule findings") {
   TopicBench bench;
   auto& sub = bench.add("sub", {103, 9});
   sub.backlog_entries = -3;

@@ -1,7 +1,7 @@
 #include <cmath>
 #include <functional>
 
-#include "detect/rules/topic/quotas.h"
+#include "detect/rules/registry.h"
 #include "unit/detect/rules/topic_bench.h"
 
 namespace quota_forecast_test {
@@ -11,14 +11,14 @@ using namespace tidemark::testing;
 
 namespace {
 
-using OfDay = std::function<double(double day)>;
+using DailyValue = std::function<double(double day)>;
 
 constexpr std::int64_t kGiB = 1LL << 30;
 
 struct QuotaBench {
   TopicBench bench;
   TimeMs now = 0;
-  bool answers = true;  // its broker
+  bool reachable = true;
 
   QuotaBench() {
     bench.ns.quota = model::BacklogQuota{100 * kGiB, false, std::nullopt, false, true, false};
@@ -26,19 +26,19 @@ struct QuotaBench {
     bench.add("orders", {101, 19});
   }
 
-  void look(double day, double gib) {
+  void sample(double day, double gib) {
     bench.topic.total_bytes = 200 * kGiB;
     bench.topic.backlog_bytes = std::llround(gib * static_cast<double>(kGiB));
     now = kStart + static_cast<TimeMs>(day * kDay);
     bench.snapshot.at_ms = now;
-    if (answers) bench.topic.broker_stats_at_ms = now;
+    if (reachable) bench.topic.broker_stats_at_ms = now;
     bench.snapshot.topics = {std::make_shared<model::TopicView>(bench.topic)};
     bench.snapshot.namespaces[bench.topic.ns] = bench.ns;
-    detect::observe_quotas(bench.snapshot, bench.limits, bench.history.series());
+    detect::find_rule("quota_forecast")->update({bench.snapshot, bench.thresholds, bench.history.series()});
   }
 
-  std::vector<model::Finding> after(double days, const OfDay& backlog) {
-    for (double day = 0; day < days; day += 1.0 / 24) look(day, backlog(day));
+  std::vector<model::Finding> after(double days, const DailyValue& backlog) {
+    for (double day = 0; day < days; day += 1.0 / 24) sample(day, backlog(day));
     return findings_of(bench.poll(now + 1), "quota_forecast");
   }
 };
@@ -49,33 +49,35 @@ double days_until(const model::Finding& finding, const char* key, TimeMs now) {
 
 }  // namespace
 
-TEST_CASE("a quota that will hold or fail producers, and those that will not") {
+TEST_CASE("quota_forecast fires for size quotas that will block producers") {
   struct Row {
     const char* name;
     double days;
-    OfDay backlog;  // GiB of 100
+    DailyValue backlog;  // in GiB; the quota is 100 GiB
     bool found;
     std::function<void(QuotaBench&)> make = [](auto&) {};
   };
   const std::vector<Row> rows{
       {"full in six days", 8, [](double day) { return 20 + 7 * day; }, true},
-      {"under waves of the day", 8, [](double day) { return 20 + 7 * day + 5 * std::sin(day * 6.28); }, true},
-      {"four days of it after two quiet weeks", 18, [](double day) { return 6 + 16 * std::max(0.0, day - 14); }, true},
-      {"a day of it after two quiet weeks", 15, [](double day) { return 6 + 60 * std::max(0.0, day - 14); }, true},
+      {"growth with a daily cycle", 8, [](double day) { return 20 + 7 * day + 5 * std::sin(day * 6.28); }, true},
+      {"four days of growth after two quiet weeks", 18, [](double day) { return 6 + 16 * std::max(0.0, day - 14); },
+       true},
+      {"one day of growth after two quiet weeks", 15, [](double day) { return 6 + 60 * std::max(0.0, day - 14); },
+       true},
       {"reached", 0.2, [](double) { return 101; }, true},
-      {"further away than was watched", 8, [](double day) { return 20 + 4 * day; }, false},
-      {"two days of it", 2, [](double day) { return 40 + 20 * day; }, false},
-      {"a queue as it should be", 8, [](double day) { return 60 + 20 * std::sin(day * 6.28); }, false},
-      {"a job of each week", 15, [](double day) { return 80 * std::fmod(day, 7) / 7; }, false},
+      {"beyond the forecast horizon", 8, [](double day) { return 20 + 4 * day; }, false},
+      {"only two days of history", 2, [](double day) { return 40 + 20 * day; }, false},
+      {"daily cycle without growth", 8, [](double day) { return 60 + 20 * std::sin(day * 6.28); }, false},
+      {"a weekly job", 15, [](double day) { return 80 * std::fmod(day, 7) / 7; }, false},
       {"a burst that is worked off", 8, [](double day) { return day < 4 ? 10 : 90 - 15 * (day - 4); }, false},
-      {"came to rest", 12, [](double day) { return std::min(70.0, 20 + 12 * day); }, false},
-      {"next to nothing", 8, [](double day) { return day / 4; }, false},
+      {"growth has stopped", 12, [](double day) { return std::min(70.0, 20 + 12 * day); }, false},
+      {"negligible backlog", 8, [](double day) { return day / 4; }, false},
       {"it evicts", 8, [](double day) { return 20 + 7 * day; }, false,
        [](auto& b) { b.bench.ns.quota->evicts_by_size = true; }},
       {"no quota", 8, [](double day) { return 20 + 7 * day; }, false, [](auto& b) { b.bench.ns.quota->bytes.reset(); }},
       {"policies were not read", 8, [](double day) { return 20 + 7 * day; }, false,
        [](auto& b) { b.bench.ns.policies_known = false; }},
-      {"left to brokers that do not tell", 8, [](double day) { return 20 + 7 * day; }, false,
+      {"unknown broker default", 8, [](double day) { return 20 + 7 * day; }, false,
        [](auto& b) { b.bench.ns.quota.reset(); }},
       {"not loaded", 8, [](double day) { return 20 + 7 * day; }, false,
        [](auto& b) { b.bench.topic.loaded = model::Loaded::kNo; }},
@@ -93,7 +95,7 @@ TEST_CASE("a quota that will hold or fail producers, and those that will not") {
   }
 }
 
-TEST_CASE("the range of a forecast, and where the quota is from") {
+TEST_CASE("quota_forecast reports a time range and the policy source") {
   QuotaBench bench;
   bench.bench.snapshot.defaults.quota = bench.bench.ns.quota;
   bench.bench.ns.quota.reset();
@@ -106,46 +108,45 @@ TEST_CASE("the range of a forecast, and where the quota is from") {
   CHECK(days_until(found[0], "reached_ms", bench.now) < days_until(found[0], "reached_latest_ms", bench.now));
 }
 
-TEST_CASE("while nobody tells of the topic nothing is forgotten") {
+TEST_CASE("quota_forecast persists while the topic's load state is unknown") {
   QuotaBench bench;
-  for (double day = 0; day < 8; day += 1.0 / 24) bench.look(day, 20 + 7 * day);
+  for (double day = 0; day < 8; day += 1.0 / 24) bench.sample(day, 20 + 7 * day);
   bench.bench.topic.loaded = model::Loaded::kUnknown;
-  for (double day = 8; day < 8.5; day += 1.0 / 24) bench.look(day, 1);
+  for (double day = 8; day < 8.5; day += 1.0 / 24) bench.sample(day, 1);
   CHECK(findings_of(bench.bench.poll(bench.now + 1), "quota_forecast").size() == 1);
 }
 
-// One broker that was away, or a topic too large to be read, had ended all forecasts.
-TEST_CASE("a broker that is away is no matter of another one's topics") {
+TEST_CASE("an unavailable broker does not affect quota forecasts for other topics") {
   QuotaBench bench;
   bench.bench.snapshot.brokers = {
       {.name = "broker-9:8080", .partial = true, .problem = {}, .degraded_since_ms = kStart}};
   CHECK(bench.after(0.5, [](double) { return 130; }).size() == 1);
 }
 
-TEST_CASE("a broker that was away for a week hides no slope") {
+TEST_CASE("a week-long broker outage does not hide backlog growth") {
   QuotaBench quota;
   const auto grown = [](double day) { return 20 + 3.5 * day; };
-  quota.answers = false;
-  for (double day = 0; day < 8; day += 1.0 / 24) quota.look(day, 20);
-  quota.answers = true;
-  for (double day = 8; day < 16; day += 1.0 / 24) quota.look(day, grown(day));
+  quota.reachable = false;
+  for (double day = 0; day < 8; day += 1.0 / 24) quota.sample(day, 20);
+  quota.reachable = true;
+  for (double day = 8; day < 16; day += 1.0 / 24) quota.sample(day, grown(day));
   CHECK(findings_of(quota.bench.poll(quota.now + 1), "quota_forecast").size() == 1);
 }
 
-TEST_CASE("under a TTL a backlog grows until it is as old") {
+TEST_CASE("quota_forecast accounts for the TTL") {
   struct Row {
     const char* name;
     std::int64_t ttl_days;
-    double age_days;  // of the oldest message that waits, at the end of eight days of growth to 76 %
+    double age_days;  // age of the oldest unacknowledged message on day 8
     bool found;
   };
   const std::vector<Row> rows{
       {"no TTL", 0, 8, true},
       {"it reaches the quota before the first message expires", 14, 8, true},
-      {"as much as comes within the TTL fits in", 10, 8, false},
+      {"the TTL keeps the backlog below the quota", 10, 8, false},
       {"it expires", 8, 8, false},
-      {"whoever lags has but a day behind him", 10, 1, true},
-      {"the TTL does not act", 5, 8, true},
+      {"the backlog is only one day old", 10, 1, true},
+      {"the TTL is not enforced", 5, 8, true},
   };
   for (const auto& row : rows) {
     INFO(row.name);
@@ -160,9 +161,9 @@ TEST_CASE("under a TTL a backlog grows until it is as old") {
   }
 }
 
-TEST_CASE("an exception silences it") {
+TEST_CASE("a silence applies to quota_forecast") {
   QuotaBench bench;
-  bench.bench.limits.silences = {{bench.bench.topic.name, {"a queue that is let fill", {}}}};
+  bench.bench.thresholds.silences = {{bench.bench.topic.name, {"expected to fill", {}}}};
   const auto found = bench.after(8, [](double day) { return 20 + 7 * day; });
   REQUIRE(found.size() == 1);
   CHECK(found[0].severity == model::Severity::kInfo);
@@ -172,7 +173,7 @@ namespace {
 
 constexpr std::int64_t kQuotaDays = 7;
 
-// One whose oldest message was written on day 0, in a ledger that was closed then, and who stands from day 1 on.
+// Fixture with a subscription that is stationary from day 1 and whose oldest message is from day 0.
 struct AgeBench {
   TopicBench bench;
   AgeBench() {
@@ -193,38 +194,37 @@ struct AgeBench {
 
 }  // namespace
 
-TEST_CASE("a quota by age is reached while a subscription stands") {
+TEST_CASE("quota_forecast fires for an age quota while a subscription is stationary") {
   struct Row {
     const char* name;
     double day;
-    int left;  // days until it is reached, rounded; -1: no finding
+    int left;  // expected days until the quota is reached; -1 for no finding
     std::function<void(AgeBench&)> make = [](auto&) {};
   };
   const std::vector<Row> rows{
-      {"it stood for three days, and four are left", 3.9, -1},
-      {"it stood for as long as is left", 4.1, 3},
+      {"stationary for less than the remaining time", 3.9, -1},
+      {"stationary for longer than the remaining time", 4.1, 3},
       {"reached", 7.1, 0},
-      {"the broker told of an older message", 3.8, 3,
+      {"the broker reports an older message", 3.8, 3,
        [](auto& b) {
-         b.bench.ns.ttl_seconds = 30 * 86400;  // else nobody asks
+         b.bench.ns.ttl_seconds = 30 * 86400;  // publish times are tracked only if a TTL is set
          b.bench.topic.cursors[0].earliest_publish_ms = kStart - kDay / 2;
        }},
-      {"a TTL takes it before", 5.1, -1, [](auto& b) { b.bench.ns.ttl_seconds = 5 * 86400; }},
-      {"a TTL takes it after", 5.1, 2, [](auto& b) { b.bench.ns.ttl_seconds = 10 * 86400; }},
-      {"a TTL that does not act", 5.1, 2, [](auto& b) { b.bench.ns.ttl_seconds = 3 * 86400; }},
+      {"the TTL is shorter than the quota", 5.1, -1, [](auto& b) { b.bench.ns.ttl_seconds = 5 * 86400; }},
+      {"the TTL is longer than the quota", 5.1, 2, [](auto& b) { b.bench.ns.ttl_seconds = 10 * 86400; }},
+      {"the TTL is not enforced", 5.1, 2, [](auto& b) { b.bench.ns.ttl_seconds = 3 * 86400; }},
       {"reached under a TTL", 7.1, 0, [](auto& b) { b.bench.ns.ttl_seconds = 5 * 86400; }},
       {"it evicts", 7.1, -1, [](auto& b) { b.bench.ns.quota->evicts_by_age = true; }},
       {"no quota by age", 7.1, -1, [](auto& b) { b.bench.ns.quota->seconds.reset(); }},
-      {"what waits is in the open ledger, and nothing tells how old it is", 7.1, -1,
+      {"the backlog is in the open ledger and its age is unknown", 7.1, -1,
        [](auto& b) { b.bench.topic.cursors[0].mark_delete = model::Position{103, 0}; }},
-      {"nothing waits", 7.1, -1,
+      {"no backlog", 7.1, -1,
        [](auto& b) {
          b.bench.topic.cursors[0].mark_delete = model::Position{103, 9};
          b.bench.topic.cursors[0].backlog_entries = 0;
        }},
-      {"a poll that does not tell whether it is loaded", 7.1, 0,
-       [](auto& b) { b.bench.topic.loaded = model::Loaded::kUnknown; }},
-      {"not loaded: nobody checks", 7.1, -1, [](auto& b) { b.bench.topic.loaded = model::Loaded::kNo; }},
+      {"the load state is unknown", 7.1, 0, [](auto& b) { b.bench.topic.loaded = model::Loaded::kUnknown; }},
+      {"the topic is unloaded", 7.1, -1, [](auto& b) { b.bench.topic.loaded = model::Loaded::kNo; }},
   };
   for (const auto& row : rows) {
     INFO(row.name);
@@ -242,14 +242,14 @@ TEST_CASE("a quota by age is reached while a subscription stands") {
   }
 }
 
-TEST_CASE("who moves is no forecast") {
+TEST_CASE("an advancing cursor gets no age quota forecast") {
   AgeBench moving;
   moving.bench.poll(kStart + 4 * kDay);
   moving.bench.topic.cursors[0].mark_delete = model::Position{101, 20};
   CHECK(findings_of(moving.bench.poll(kStart + 5 * kDay), "quota_forecast").empty());
 }
 
-TEST_CASE("who comes each week is waited for") {
+TEST_CASE("a weekly consumer gets no age quota forecast during its usual pause") {
   for (const bool comes : {true, false}) {
     AgeBench weekly;
     auto& bench = weekly.bench;

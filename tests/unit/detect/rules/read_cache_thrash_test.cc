@@ -9,7 +9,7 @@ using namespace tidemark::testing;
 
 namespace {
 
-// What a bookie's read-ahead cache does in a minute.
+// The increase of the read cache counters in one minute.
 struct Minute {
   std::int64_t hits = 0;
   std::int64_t misses = 0;
@@ -17,7 +17,7 @@ struct Minute {
   std::int64_t entries = 0;
 };
 
-constexpr Minute kThrash{3'000, 60'000, 60'000, 6'000'000};  // a batch of 100 for each read, and nearly all for nothing
+constexpr Minute kThrash{3'000, 60'000, 60'000, 6'000'000};  // each miss prefetches 100 entries, and few are read
 constexpr Minute kIdle{};
 
 struct CacheBench {
@@ -58,7 +58,7 @@ struct CacheBench {
 
 }  // namespace
 
-TEST_CASE("a cache that loses what was read ahead for ten minutes thrashes") {
+TEST_CASE("read_cache_thrash fires after ten minutes of wasted prefetching") {
   CacheBench bench;
   CHECK(bench.pass(kThrash, 9).empty());
   const auto found = bench.pass(kThrash, 1);
@@ -69,14 +69,14 @@ TEST_CASE("a cache that loses what was read ahead for ten minutes thrashes") {
   CHECK(finding.subject == "bookie-1:8000");
   CHECK(finding.since_ms == kStart);
   CHECK(finding.summary ==
-        "1000 reads a second miss its cache; each brings 100 entries, of which 0.1 are read before they are gone");
+        "Read cache has 1000 misses per second. Each prefetches 100 entries, of which 0.1 are read.");
   CHECK(std::abs(fact<double>(finding, "reads_per_fill").value_or(0) - 0.05) < 1e-9);
   CHECK(std::abs(fact<double>(finding, "hit_percent").value_or(0) - 100.0 / 21) < 1e-9);
   CHECK(bench.pass(kIdle, 1).empty());
-  CHECK(bench.pass(kThrash, 9).empty());  // the ten minutes begin anew
+  CHECK(bench.pass(kThrash, 9).empty());
 }
 
-TEST_CASE("caches at work, and such as nobody needs") {
+TEST_CASE("read_cache_thrash ignores effective and idle caches") {
   struct Row {
     const char* why;
     Minute minute;
@@ -84,10 +84,10 @@ TEST_CASE("caches at work, and such as nobody needs") {
   const std::vector<Row> rows{
       {"consumers that catch up read nearly all of each batch", {5'940'000, 60'000, 60'000, 6'000'000}},
       {"half of each batch is enough", {3'000'000, 60'000, 60'000, 6'000'000}},
-      {"everybody reads the newest: nothing comes from the disk", {0, 0, 0, 0}},
-      {"a few reads a second, here and there", {0, 6'000, 6'000, 600'000}},
-      {"most reads are hits, of few batches", {200'000, 60'000, 60'000, 6'000'000}},
-      {"nothing is read ahead: each read brings what was asked for", {0, 60'000, 60'000, 60'000}},
+      {"only tailing reads", {0, 0, 0, 0}},
+      {"low miss rate", {0, 6'000, 6'000, 600'000}},
+      {"high hit ratio", {200'000, 60'000, 60'000, 6'000'000}},
+      {"prefetching is disabled", {0, 60'000, 60'000, 60'000}},
   };
   for (const auto& row : rows) {
     INFO(row.why);
@@ -96,7 +96,7 @@ TEST_CASE("caches at work, and such as nobody needs") {
   }
 }
 
-TEST_CASE("a bookie that starts anew, answers nothing, or keeps no such cache") {
+TEST_CASE("read_cache_thrash handles bookie restarts, outages and missing metrics") {
   CacheBench restarted;
   CHECK(restarted.pass(kThrash, 9).empty());
   restarted.bookie().read_cache = {0, 0, 0, 0};
@@ -109,7 +109,7 @@ TEST_CASE("a bookie that starts anew, answers nothing, or keeps no such cache") 
   silent.bookie().reachable = false;
   CHECK(silent.pass(kIdle, 1).empty());
   silent.bookie().reachable = true;
-  CHECK(silent.pass({6'000, 120'000, 120'000, 12'000'000}, 1).size() == 1);  // of two minutes
+  CHECK(silent.pass({6'000, 120'000, 120'000, 12'000'000}, 1).size() == 1);
 
   CacheBench other;
   other.bookie().read_cache = {};

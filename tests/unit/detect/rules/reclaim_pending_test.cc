@@ -5,14 +5,14 @@ namespace reclaim_pending_test {
 using namespace tidemark;
 using namespace tidemark::testing;
 
-TEST_CASE("what is dead on a disk that is not stuck waits for something") {
+TEST_CASE("reclaim_pending reports why garbage has not been reclaimed") {
   struct Row {
     const char* why;
     void (*change)(model::BookieView&);
-    const char* pending;  // the cause, after three runs; empty: no finding
+    const char* pending;  // expected cause; empty for no finding
   };
   const std::vector<Row> rows{
-      {"most of it is alive", [](auto& b) { b.live_bytes = 41 * kGb; }, ""},
+      {"most data is live", [](auto& b) { b.live_bytes = 41 * kGb; }, ""},
       {"the disk is not full: its logs wait for compaction",
        [](auto& b) {
          b.dir_usage_ratio["_a"] = 0.8;
@@ -21,7 +21,7 @@ TEST_CASE("what is dead on a disk that is not stuck waits for something") {
        "garbage"},
       {"compaction is not suspended",
        [](auto& b) { b.compaction.major_suspended = b.compaction.minor_suspended = false; }, "garbage"},
-      {"a full disk compacts there, as it was told to",
+      {"isForceGCAllowWhenNoSpace is set",
        [](auto& b) {
          b.compaction = {};
          b.compaction.forced_when_full = true;
@@ -29,10 +29,10 @@ TEST_CASE("what is dead on a disk that is not stuck waits for something") {
        "garbage"},
       {"its compaction is suspended, and its disk is not full any more", [](auto& b) { b.dir_usage_ratio["_a"] = 0.8; },
        "suspended"},
-      {"it begins to suspend at more than that", [](auto& b) { b.compaction.suspends_at = 0.93; }, "suspended"},
-      {"next to nothing of its disk", [](auto& b) { b.capacity_bytes = 2000 * kGb; }, ""},
-      {"it does not tell what is alive", [](auto& b) { b.live_bytes.reset(); }, ""},
-      {"it tells no counters", [](auto& b) { b.logs.reclaimed_bytes.reset(); }, ""},
+      {"usage is below a custom suspension threshold", [](auto& b) { b.compaction.suspends_at = 0.93; }, "suspended"},
+      {"garbage is a small part of the disk", [](auto& b) { b.capacity_bytes = 2000 * kGb; }, ""},
+      {"live bytes are unknown", [](auto& b) { b.live_bytes.reset(); }, ""},
+      {"reclaimed bytes are unknown", [](auto& b) { b.logs.reclaimed_bytes.reset(); }, ""},
   };
   for (const auto& row : rows) {
     INFO(row.why);
@@ -43,7 +43,7 @@ TEST_CASE("what is dead on a disk that is not stuck waits for something") {
   }
 }
 
-TEST_CASE("a disk that empties without being counted is believed") {
+TEST_CASE("a drop in disk usage lowers the garbage estimate") {
   BookieBench bench;
   (void)bench.run();
   bench.free();
@@ -52,7 +52,7 @@ TEST_CASE("a disk that empties without being counted is believed") {
   CHECK(findings_of(evaluation, "reclaim_pending").empty());
 }
 
-TEST_CASE("a disk that is told no more empties nothing") {
+TEST_CASE("a directory that disappears does not lower the garbage estimate") {
   BookieBench bench;
   bench.bookie().dir_usage_ratio["_b"] = 0.1;
   (void)bench.run();

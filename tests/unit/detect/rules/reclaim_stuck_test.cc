@@ -5,13 +5,13 @@ namespace reclaim_stuck_test {
 using namespace tidemark;
 using namespace tidemark::testing;
 
-TEST_CASE("a full disk of which nothing is alive and nothing comes back is stuck") {
+TEST_CASE("reclaim_stuck fires if a full disk of garbage is not reclaimed") {
   BookieBench full;
-  CHECK(full.after(3, "reclaim_stuck").empty());  // all of it is alive
+  CHECK(full.after(3, "reclaim_stuck").empty());
   full.free();
   CHECK(cause(full.after(1, "reclaim_pending")) == "suspended");
   CHECK(full.after(1, "reclaim_stuck").empty());
-  const auto found = full.after(1, "reclaim_stuck");  // two runs later
+  const auto found = full.after(1, "reclaim_stuck");
   REQUIRE(found.size() == 1);
   const auto& finding = found.front();
   CHECK(finding.level == model::Level::kBookie);
@@ -19,14 +19,15 @@ TEST_CASE("a full disk of which nothing is alive and nothing comes back is stuck
   CHECK(finding.subject == "bookie-1:8000");
   CHECK(finding.since_ms == kStart + 3 * kRun);
   CHECK(finding.summary ==
-        "79.9 GB of at least 80.0 GB in its entry logs are dead and nothing comes back: its compaction is suspended");
+        "Entry logs hold 79.9 GB of deleted data out of at least 80.0 GB. No space is being reclaimed because "
+        "compaction is suspended.");
   CHECK(fact<std::int64_t>(finding, "live_bytes") == kGb / 10);
   CHECK(fact<std::int64_t>(finding, "stored_bytes") == 80 * kGb);
   CHECK(fact<std::int64_t>(finding, "garbage_collections") == 2);
   CHECK(fact<bool>(finding, "major_compaction_suspended") == true);
   CHECK(fact<std::string_view>(finding, "remedy").value_or("").find(R"({"forceMajor":true,"forceMinor":true})") !=
         std::string::npos);
-  CHECK(findings_of(full.run(), "reclaim_pending").empty());  // it is the one or the other
+  CHECK(findings_of(full.run(), "reclaim_pending").empty());
 
   full.bookie().logs.reclaimed_bytes = 79 * kGb;
   full.bookie().dir_usage_ratio["_a"] = 0.13;
@@ -35,7 +36,7 @@ TEST_CASE("a full disk of which nothing is alive and nothing comes back is stuck
   CHECK(findings_of(freed, "reclaim_pending").empty());
 }
 
-TEST_CASE("stuck is a disk that is full and suspends compaction") {
+TEST_CASE("reclaim_stuck requires a full disk and suspended compaction") {
   struct Row {
     const char* why;
     void (*change)(model::BookieView&);
@@ -43,14 +44,15 @@ TEST_CASE("stuck is a disk that is full and suspends compaction") {
   };
   const std::vector<Row> rows{
       {"both compactions are suspended", [](auto&) {}, true},
-      {"one of them is", [](auto& b) { b.compaction.major_suspended = false; }, true},
-      {"neither is", [](auto& b) { b.compaction.major_suspended = b.compaction.minor_suspended = false; }, false},
-      {"not as full", [](auto& b) { b.dir_usage_ratio["_a"] = 0.8; }, false},
-      {"not as full, and read-only", [](auto& b) { b.dir_usage_ratio["_a"] = 0.8, b.status = 0; }, true},
-      {"it begins to suspend at more than that", [](auto& b) { b.compaction.suspends_at = 0.93; }, false},
-      {"it may compact there, and does not tell whether it does",
-       [](auto& b) { b.compaction = {}, b.compaction.forced_when_full = true; }, false},
-      {"half of it is alive", [](auto& b) { b.live_bytes = 41 * kGb; }, false},
+      {"only minor compaction is suspended", [](auto& b) { b.compaction.major_suspended = false; }, true},
+      {"no compaction is suspended",
+       [](auto& b) { b.compaction.major_suspended = b.compaction.minor_suspended = false; }, false},
+      {"disk is 80% full", [](auto& b) { b.dir_usage_ratio["_a"] = 0.8; }, false},
+      {"disk is 80% full and read-only", [](auto& b) { b.dir_usage_ratio["_a"] = 0.8, b.status = 0; }, true},
+      {"usage is below a custom suspension threshold", [](auto& b) { b.compaction.suspends_at = 0.93; }, false},
+      {"isForceGCAllowWhenNoSpace is set", [](auto& b) { b.compaction = {}, b.compaction.forced_when_full = true; },
+       false},
+      {"half of the data is live", [](auto& b) { b.live_bytes = 41 * kGb; }, false},
   };
   for (const auto& row : rows) {
     INFO(row.why);
@@ -60,7 +62,7 @@ TEST_CASE("stuck is a disk that is full and suspends compaction") {
   }
 }
 
-TEST_CASE("what is reclaimed run by run is not stuck") {
+TEST_CASE("reclaim_stuck does not fire while space is steadily reclaimed") {
   BookieBench bench;
   (void)bench.run();
   bench.free();
@@ -72,7 +74,7 @@ TEST_CASE("what is reclaimed run by run is not stuck") {
   }
 }
 
-TEST_CASE("a log that dies as a whole now and then is no recovery") {
+TEST_CASE("reclaiming small amounts does not resolve reclaim_stuck") {
   BookieBench bench;
   (void)bench.run();
   bench.free();
@@ -81,22 +83,22 @@ TEST_CASE("a log that dies as a whole now and then is no recovery") {
     stuck += findings_of(bench.run(), "reclaim_stuck").empty() ? 0 : 1;
     *bench.bookie().logs.reclaimed_bytes += kGb / 100;
   }
-  CHECK(stuck == 18);  // from the third run on, without a break
+  CHECK(stuck == 18);
 }
 
-TEST_CASE("a bookie that does not tell whether it suspends is given the time of a compaction") {
+TEST_CASE("reclaim_stuck waits one compaction interval if suspension is unknown") {
   BookieBench bench;
   bench.bookie().compaction = {};
   (void)bench.run();
   bench.free();
-  CHECK(bench.after(6, "reclaim_stuck").empty());  // 75 minutes
+  CHECK(bench.after(6, "reclaim_stuck").empty());
   const auto found = bench.after(1, "reclaim_stuck");
   REQUIRE(found.size() == 1);
   CHECK_FALSE(fact<bool>(found.front(), "major_compaction_suspended"));
-  CHECK(found.front().summary.find("does not tell") != std::string::npos);
+  CHECK(found.front().summary.find("probably suspended") != std::string::npos);
 }
 
-TEST_CASE("one that does not count its runs is given their time, one that makes none two hours") {
+TEST_CASE("reclaim_stuck uses elapsed time if the GC counter is missing or constant") {
   BookieBench uncounted;
   uncounted.bookie().logs.collections.reset();
   (void)uncounted.run();
@@ -108,32 +110,32 @@ TEST_CASE("one that does not count its runs is given their time, one that makes 
   (void)still.run();
   still.free();
   const auto evaluation = [&] {
-    const auto made = still.run();
+    const auto result = still.run();
     --*still.bookie().logs.collections;
-    return made;
+    return result;
   };
   for (int i = 0; i < 8; ++i) CHECK(findings_of(evaluation(), "reclaim_stuck").empty());
   CHECK(findings_of(evaluation(), "reclaim_stuck").size() == 1);
 }
 
-TEST_CASE("a restart of the bookie sets the clock back, one of ours does not") {
+TEST_CASE("a bookie restart resets the reclaim_stuck timer") {
   BookieBench bench;
   (void)bench.run();
   bench.free();
   CHECK(bench.after(2, "reclaim_stuck").empty());
   bench.bookie().live_bytes.reset();
-  bench.bookie().logs = {};  // it begins to count anew, and knows nothing of its logs yet
+  bench.bookie().logs = {};
   bench.bookie().logs.reclaimed_bytes = 0;
   bench.bookie().logs.collections = 0;
   CHECK(bench.after(2, "reclaim_stuck").empty());
   bench.free();
   CHECK(bench.after(2, "reclaim_stuck").empty());
   CHECK(bench.after(1, "reclaim_stuck").size() == 1);
-  bench.bookie().reachable = false;  // not an answer, not a recovery
+  bench.bookie().reachable = false;
   CHECK(findings_of(bench.bench.poll(bench.now), "reclaim_stuck").size() == 1);
 }
 
-TEST_CASE("what may have come back while a bookie did not answer is told by its next answer") {
+TEST_CASE("the reclaim_stuck timer pauses while a bookie is unreachable") {
   for (const auto reclaimed : {std::int64_t{0}, 79 * kGb}) {
     INFO(reclaimed);
     BookieBench bench;
@@ -149,7 +151,7 @@ TEST_CASE("what may have come back while a bookie did not answer is told by its 
   }
 }
 
-TEST_CASE("where the size of the logs is told, nothing need be remembered") {
+TEST_CASE("a reported entry log size replaces the estimate") {
   BookieBench bench;
   bench.free();
   bench.bookie().logs.total_bytes = 90 * kGb;

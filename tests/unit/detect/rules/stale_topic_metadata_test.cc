@@ -10,10 +10,10 @@ using model::ListPass;
 namespace {
 
 std::shared_ptr<const ListPass> pass(TimeMs at, ListFault fault, std::vector<std::string> names) {
-  auto made = std::make_shared<ListPass>();
-  made->at_ms = at;
-  made->of(fault) = std::move(names);
-  return made;
+  auto result = std::make_shared<ListPass>();
+  result->at_ms = at;
+  result->of(fault) = std::move(names);
+  return result;
 }
 
 std::vector<model::Finding> evaluate(std::shared_ptr<const ListPass> before, std::shared_ptr<const ListPass> now,
@@ -27,22 +27,20 @@ std::vector<model::Finding> evaluate(std::shared_ptr<const ListPass> before, std
 
 }  // namespace
 
-TEST_CASE("what two comparisons of the lists show is told by its cause") {
+TEST_CASE("stale_topic_metadata reports mismatches found in two comparisons") {
   struct Row {
     ListFault fault;
     const char* cause;
     const char* summary;
   };
   const std::vector<Row> rows{
-      {ListFault::kNoPartitions, "no_partitions",
-       "2 partitioned topics without any partition: nobody used them yet, or they are lost"},
-      {ListFault::kMissingPartition, "missing_partition",
-       "2 partitions missing, while others of the same topic are there"},
+      {ListFault::kNoPartitions, "no_partitions", "2 partitioned topics have no partitions (never used, or lost)."},
+      {ListFault::kMissingPartition, "missing_partition", "2 partitions are missing from the topic list."},
       {ListFault::kNoPartitionedTopic, "no_partitioned_topic",
-       "2 partitions of no partitioned topic: clients do not find them"},
-      {ListFault::kNoMetadata, "no_metadata", "2 topics listed whose stored metadata is unknown"},
+       "2 partitions have no partitioned topic metadata and cannot be discovered by clients."},
+      {ListFault::kNoMetadata, "no_metadata", "2 listed topics have no stored metadata."},
       {ListFault::kNotListed, "not_listed",
-       "2 topics loaded by a broker that no list has: the next load will not find them"},
+       "2 loaded topics are missing from the topic list and will not be found after an unload."},
   };
   for (const auto& row : rows) {
     INFO(row.cause);
@@ -60,19 +58,19 @@ TEST_CASE("what two comparisons of the lists show is told by its cause") {
   }
 }
 
-TEST_CASE("one comparison proves nothing, nor do two that say something else") {
+TEST_CASE("stale_topic_metadata requires two matching comparisons a minute apart") {
   const auto fault = ListFault::kMissingPartition;
   const auto now = pass(kStart, fault, {"a"});
   CHECK(evaluate(nullptr, now).empty());
   CHECK(evaluate(now, nullptr).empty());
-  CHECK(evaluate(pass(kStart - 30'000, fault, {"a"}), now).empty());  // too near: it may be under way
+  CHECK(evaluate(pass(kStart - 30'000, fault, {"a"}), now).empty());
   CHECK(evaluate(pass(kStart - kHour, fault, {"b"}), now).empty());
   CHECK(evaluate(pass(kStart - kHour, ListFault::kNoPartitions, {"a"}), now).empty());
   CHECK(evaluate(pass(kStart - kHour, fault, {"a"}), now, true).empty());  // the namespace is being deleted
   CHECK(evaluate(pass(kStart - kHour, fault, {"a"}), now).size() == 1);
 }
 
-TEST_CASE("of many the first ones are named, and one is one") {
+TEST_CASE("stale_topic_metadata lists at most ten topic names") {
   std::vector<std::string> names;
   for (int i = 10; i < 40; ++i) names.push_back("t" + std::to_string(i));
   const auto fault = ListFault::kNotListed;
@@ -80,9 +78,9 @@ TEST_CASE("of many the first ones are named, and one is one") {
   REQUIRE(many.size() == 1);
   CHECK(fact<std::int64_t>(many[0], "topics") == 30);
   CHECK(fact<std::string>(many[0], "names") == "t10, t11, t12, t13, t14, t15, t16, t17, t18, t19");
-  const auto one = evaluate(pass(kStart - kHour, fault, {"x"}), pass(kStart, fault, {"x"}));
-  REQUIRE(one.size() == 1);
-  CHECK(one[0].summary == "1 topic loaded by a broker that no list has: the next load will not find it");
+  const auto item = evaluate(pass(kStart - kHour, fault, {"x"}), pass(kStart, fault, {"x"}));
+  REQUIRE(item.size() == 1);
+  CHECK(item[0].summary == "1 loaded topic is missing from the topic list and will not be found after an unload.");
 }
 
 }  // namespace stale_topic_metadata_test

@@ -2,8 +2,7 @@
 #include <cmath>
 #include <functional>
 
-#include "detect/rules/rules.h"
-#include "detect/rules/subscription/counts.h"
+#include "detect/rules/registry.h"
 #include "unit/detect/rules/topic_bench.h"
 
 namespace subscription_count_growth_test {
@@ -26,14 +25,15 @@ model::CursorView cursor(const std::string& name, int consumers, TimeMs now) {
   return cursor;
 }
 
-// A namespace with one topic, or its partitions, looked at each hour.
+// Fixture with one optionally partitioned topic, sampled hourly.
 struct CountBench {
-  history::TimeSeriesStore figures{20000};
-  detect::Thresholds limits;
+  history::TimeSeriesStore store{20000};
+  detect::Thresholds thresholds;
   model::Snapshot snapshot;
   int partitions = 0;
+  const detect::Rule& rule = *detect::find_rule("subscription_count_growth");
 
-  void look(TimeMs now, const Counts& counts) {
+  void sample(TimeMs now, const Counts& counts) {
     snapshot.at_ms = now;
     snapshot.topics.clear();
     const std::string name = "persistent://acme/shop/orders";
@@ -41,22 +41,22 @@ struct CountBench {
     for (int i = 0; i < partitions; ++i) {
       snapshot.topics.push_back(topic(name + "-partition-" + std::to_string(i), counts));
     }
-    detect::observe_counts(snapshot, limits, figures);
+    rule.update({snapshot, thresholds, store});
   }
 
   std::vector<model::Finding> found() const {
     model::Evaluation evaluation;
-    evaluation.counts = detect::count_growths(snapshot, figures, limits);
-    detect::rules::Findings found;
+    std::vector<model::Finding> found;
     const history::History history;
-    detect::rules::subscription_count_growth({snapshot, evaluation, history, limits}, found);
+    detect::RuleOutput out{rule, found, evaluation};
+    rule.check_cluster({snapshot, evaluation, history, store, thresholds}, out);
     return found;
   }
 
-  // The levels that grow after `days`.
+  // Returns the levels at which the rule fires after `days`.
   std::vector<model::Level> after(double days, const std::function<Counts(double day)>& counts) {
     for (double hour = 0; hour < 24 * days; ++hour) {
-      look(kStart + static_cast<TimeMs>(hour) * kHour, counts(hour / 24));
+      sample(kStart + static_cast<TimeMs>(hour) * kHour, counts(hour / 24));
     }
     std::vector<model::Level> levels;
     for (const auto& finding : found()) levels.push_back(finding.level);
@@ -86,7 +86,7 @@ const std::vector<Level> kNone;
 
 }  // namespace
 
-TEST_CASE("subscriptions that are left behind, and healthy clusters") {
+TEST_CASE("subscription_count_growth distinguishes leaks from normal changes") {
   struct Row {
     const char* name;
     double days;
@@ -96,16 +96,16 @@ TEST_CASE("subscriptions that are left behind, and healthy clusters") {
   const auto weekend = [](double day) { return std::fmod(day, 7) >= 5; };
   const std::vector<Row> rows{
       {"two a day are left behind", 7, [](double day) { return Counts{10 + 2 * std::floor(day), 10}; }, true},
-      {"each night's start of ten leaves ten", 8, [](double day) { return Counts{3 + 10 * std::floor(day), 10}; },
-       true},
+      {"a nightly restart leaks ten", 8, [](double day) { return Counts{3 + 10 * std::floor(day), 10}; }, true},
       {"one every few hours, among many", 7, [](double day) { return Counts{40 + 4 * day, 900}; }, true},
       {"less history than half the window", 3.4, [](double day) { return Counts{10 + 9 * day, 10}; }, false},
       {"a deploy replaces ten by ten, each day", 14,
        [](double day) { return Counts{3.0 + (std::fmod(day, 1) < 0.05 ? 10 : 0), 10}; }, false},
       {"one deploy left ten", 7, [](double day) { return Counts{day < 3 ? 5.0 : 15.0, 10}; }, false},
-      {"they go home on weekends", 14, [&](double day) { return Counts{weekend(day) ? 60.0 : 10.0, 60}; }, false},
+      {"consumers disconnect on weekends", 14, [&](double day) { return Counts{weekend(day) ? 60.0 : 10.0, 60}; },
+       false},
       {"the first days of a week", 9, [&](double day) { return Counts{weekend(day) ? 60.0 : 10.0, 60}; }, false},
-      {"a growing fleet, a tenth of it away", 10, [](double day) { return Counts{10 + 2 * day, 90 + 18 * day}; },
+      {"a growing fleet with 10% disconnected", 10, [](double day) { return Counts{10 + 2 * day, 90 + 18 * day}; },
        false},
       {"a leak beside a fleet that grows less", 10, [](double day) { return Counts{10 + 4 * day, 100 + 9 * day}; },
        true},
@@ -119,72 +119,72 @@ TEST_CASE("subscriptions that are left behind, and healthy clusters") {
   }
 }
 
-TEST_CASE("it is said once half of the window was watched, not later") {
-  // Of a topic that has a figure from 12 hours on.
+TEST_CASE("subscription_count_growth fires once half of the window is covered") {
+  // The topic's time series starts after 12 hours, when it first has three idle subscriptions.
   const auto three_each_deploy = [](double day) { return Counts{3 * std::floor(2 * day), 10}; };
   CHECK(CountBench{}.after(3.9, three_each_deploy) != kAll);
   const auto levels = CountBench{}.after(4.05, three_each_deploy);
   CHECK(std::find(levels.begin(), levels.end(), Level::kTopic) != levels.end());
 }
 
-TEST_CASE("what is near the edge speaks once, not in turns") {
+TEST_CASE("subscription_count_growth does not flap near its threshold", "[slow]") {
   CountBench bench;
-  int spells = 0;
-  bool spoke = false;
+  int activations = 0;
+  bool was_firing = false;
   for (int quarter = 0; quarter < 18 * 96; ++quarter) {
     const auto day = quarter / 96.0;
-    bench.look(kStart + quarter * 15 * kMinute,
-               {4 + 6 * std::floor(day / 9) + std::min(6.0, 6 * std::fmod(day, 9)), 10});
-    if (quarter < 9 * 96) continue;  // what came before the first day is not known
-    const bool speaks = !bench.found().empty();
-    spells += speaks && !spoke ? 1 : 0;
-    spoke = speaks;
+    bench.sample(kStart + quarter * 15 * kMinute,
+                 {4 + 6 * std::floor(day / 9) + std::min(6.0, 6 * std::fmod(day, 9)), 10});
+    if (quarter < 9 * 96) continue;
+    const bool firing = !bench.found().empty();
+    activations += firing && !was_firing ? 1 : 0;
+    was_firing = firing;
   }
-  CHECK(spells == 1);
+  CHECK(activations == 1);
 }
 
-TEST_CASE("a leak that began while nobody looked is said once, not in turns") {
+TEST_CASE("subscription_count_growth does not flap after a monitoring gap") {
   CountBench bench;
-  int spells = 0;
-  bool spoke = false;
+  int activations = 0;
+  bool was_firing = false;
   for (int hour = 0; hour < 16 * 24; ++hour) {
-    if (hour >= 7 * 24 && hour < 204) continue;  // until half a day after its beginning
-    bench.look(kStart + hour * kHour, {3 * std::floor(std::max(0, hour - 8 * 24) / 12.0), 10});
-    const bool speaks = !bench.found().empty();
-    spells += speaks && !spoke ? 1 : 0;
-    spoke = speaks;
+    if (hour >= 7 * 24 && hour < 204) continue;
+    bench.sample(kStart + hour * kHour, {3 * std::floor(std::max(0, hour - 8 * 24) / 12.0), 10});
+    const bool firing = !bench.found().empty();
+    activations += firing && !was_firing ? 1 : 0;
+    was_firing = firing;
   }
-  CHECK(spells == 1);
+  CHECK(activations == 1);
 }
 
-TEST_CASE("partitions that are added are no growth of their namespace") {
+TEST_CASE("adding partitions is not subscription growth") {
   CountBench bench;
   for (int hour = 0; hour < 7 * 24; ++hour) {
     bench.partitions = 1 + hour / 12;
-    bench.look(kStart + hour * kHour, {6, 6});
+    bench.sample(kStart + hour * kHour, {6, 6});
   }
   CHECK(bench.found().empty());
 }
 
-TEST_CASE("partitions count once, connected where one of them is") {
+TEST_CASE("a subscription to a partitioned topic counts once per namespace") {
   CountBench bench;
   bench.partitions = 3;
-  bench.look(kStart, {4, 2});
-  REQUIRE(bench.figures.find("idle namespace acme/shop") != nullptr);
-  CHECK(bench.figures.find("idle namespace acme/shop")->last_value() == 4);
-  CHECK(bench.figures.find("connected tenant acme")->last_value() == 2);
-  CHECK(bench.figures.find("idle topic persistent://acme/shop/orders-partition-1")->last_value() == 4);
+  bench.sample(kStart, {4, 2});
+  REQUIRE(bench.store.find("idle namespace acme/shop") != nullptr);
+  CHECK(bench.store.find("idle namespace acme/shop")->last_value() == 4);
+  CHECK(bench.store.find("connected tenant acme")->last_value() == 2);
+  CHECK(bench.store.find("idle topic persistent://acme/shop/orders-partition-1")->last_value() == 4);
 }
 
-TEST_CASE("an outage fills no window, though every consumer is gone") {
-  const auto judged = [](const std::function<void(model::Snapshot&, bool)>& outage) {
+TEST_CASE("subscription counts are not recorded during an outage") {
+  const auto evaluated = [](const std::function<void(model::Snapshot&, bool)>& outage) {
     CountBench bench;
     for (int hour = 0; hour < 7 * 24; ++hour) {
-      const bool out = hour % 12 >= 11 - hour / 20;  // ever longer
+      const bool out = hour % 12 >= 11 - hour / 20;
       outage(bench.snapshot, out);
-      bench.look(kStart + hour * kHour, out ? Counts{110, 0} : Counts{10, 100});
+      bench.sample(kStart + hour * kHour, out ? Counts{110, 0} : Counts{10, 100});
     }
-    return bench.figures.find("idle namespace acme/shop")->last_value();
+    return bench.store.find("idle namespace acme/shop")->last_value();
   };
   const auto of_bookies = [](model::Snapshot& snapshot, bool out) {
     model::BookieView bookie;
@@ -208,33 +208,33 @@ TEST_CASE("an outage fills no window, though every consumer is gone") {
     bookie.status_since_ms = kStart - 24 * kHour;
     snapshot.bookies = {bookie};
   };
-  CHECK(judged(of_bookies) == 10);
-  CHECK(judged(of_brokers) == 10);
-  CHECK(judged(of_one_long_gone) == 110);
-  CHECK(judged(of_a_broker_long_gone) == 110);
-  CHECK(judged([](model::Snapshot&, bool) {}) == 110);  // they left
+  CHECK(evaluated(of_bookies) == 10);
+  CHECK(evaluated(of_brokers) == 10);
+  CHECK(evaluated(of_one_long_gone) == 110);
+  CHECK(evaluated(of_a_broker_long_gone) == 110);
+  CHECK(evaluated([](model::Snapshot&, bool) {}) == 110);
 }
 
-TEST_CASE("what is not known is not counted") {
+TEST_CASE("outdated consumer counts are not recorded") {
   CountBench bench;
-  bench.look(kStart, {8, 2});
+  bench.sample(kStart, {8, 2});
   auto stale = std::make_shared<model::TopicView>(*bench.snapshot.topics[0]);
   bench.snapshot.at_ms = kStart + kHour;
-  bench.snapshot.topics = {stale};  // consumers of an hour ago
-  detect::observe_counts(bench.snapshot, bench.limits, bench.figures);
-  CHECK(bench.figures.find("idle namespace acme/shop")->last_ms() == kStart);
-  CHECK(bench.figures.find("idle topic persistent://acme/shop/orders")->last_ms() == kStart);
+  bench.snapshot.topics = {stale};
+  bench.rule.update({bench.snapshot, bench.thresholds, bench.store});
+  CHECK(bench.store.find("idle namespace acme/shop")->last_ms() == kStart);
+  CHECK(bench.store.find("idle topic persistent://acme/shop/orders")->last_ms() == kStart);
 }
 
-TEST_CASE("topics with few leftovers take no room") {
+TEST_CASE("topics with few idle subscriptions get no time series") {
   CountBench bench;
-  bench.look(kStart, {2, 50});
-  CHECK(bench.figures.find("idle topic persistent://acme/shop/orders") == nullptr);
-  CHECK(bench.figures.find("idle namespace acme/shop") != nullptr);
-  CHECK(bench.figures.size() == 5);
+  bench.sample(kStart, {2, 50});
+  CHECK(bench.store.find("idle topic persistent://acme/shop/orders") == nullptr);
+  CHECK(bench.store.find("idle namespace acme/shop") != nullptr);
+  CHECK(bench.store.size() == 5);
 }
 
-TEST_CASE("how fast is a range") {
+TEST_CASE("subscription_count_growth reports a confidence interval") {
   CountBench bench;
   bench.after(7, [](double day) { return Counts{10 + 4 * day, 10}; });
   const auto found = bench.found();

@@ -1,5 +1,4 @@
 #pragma once
-// One topic with as many cursors as a rule's test needs, polled and judged: all documents are of the poll's time.
 
 #include <memory>
 #include <optional>
@@ -12,17 +11,18 @@
 
 namespace tidemark::testing {
 
+// Fixture for rule tests. Set up `topic`, `ns` and `snapshot`, then call poll().
 struct TopicBench {
   history::History history;
-  detect::Thresholds limits;
+  detect::Thresholds thresholds;
   model::Snapshot snapshot;
   model::NamespaceView ns;
   model::TopicView topic = OneCursor{}.topic;
-  bool sweep_only = false;
+  bool broker_stats_only = false;
 
   TopicBench() {
-    limits.report_gauges = true;
-    limits.held_min_bytes = 0;
+    thresholds.report_gauges = true;
+    thresholds.held_min_bytes = 0;
     snapshot.version = "4.0.7";
     snapshot.interval = Duration{kMinute};
     ns.name = topic.ns;
@@ -33,7 +33,7 @@ struct TopicBench {
     topic.messages_in = 250;
   }
 
-  // Valid until the next add().
+  // Adds a subscription without consumers. The reference is valid until the next add().
   model::CursorView& add(const std::string& name, model::Position position) {
     model::CursorView cursor;
     cursor.name = name;
@@ -44,6 +44,7 @@ struct TopicBench {
     return topic.cursors.back();
   }
 
+  // Evaluates a poll in which all data was fetched at `now`.
   model::Evaluation poll(TimeMs now) {
     auto view = std::make_shared<model::TopicView>(topic);
     if (view->loaded == model::Loaded::kNo) {
@@ -51,27 +52,27 @@ struct TopicBench {
       view->read_since_absent = true;
     } else {
       view->broker_stats_at_ms = now;
-      if (!sweep_only) topic.stats_at_ms = topic.internal_at_ms = view->stats_at_ms = view->internal_at_ms = now;
+      if (!broker_stats_only) topic.stats_at_ms = topic.internal_at_ms = view->stats_at_ms = view->internal_at_ms = now;
     }
     for (std::size_t i = 0; i < view->cursors.size(); ++i) {
       auto& cursor = view->cursors[i];
       cursor.consumers_at_ms = now;
       if (cursor.backlog_entries) cursor.backlog_at_ms = now;
-      if (sweep_only) continue;
+      if (broker_stats_only) continue;
       topic.cursors[i].position_at_ms = cursor.position_at_ms = now;
       if (view->loaded != model::Loaded::kNo) topic.cursors[i].stats_at_ms = cursor.stats_at_ms = now;
     }
     snapshot.topics = {view};
     snapshot.namespaces[topic.ns] = ns;
-    return again(now);
+    return poll_without_data(now);
   }
 
-  // Nobody answers: what was seen last is judged once more.
-  model::Evaluation again(TimeMs now) {
+  // Evaluates a poll in which every request failed, so the data is unchanged.
+  model::Evaluation poll_without_data(TimeMs now) {
     snapshot.at_ms = now;
-    const auto patterns = detect::Patterns::compile(limits);
+    const auto patterns = detect::Patterns::compile(thresholds);
     REQUIRE(patterns.has_value());
-    return detect::evaluate(snapshot, history, *patterns, limits);
+    return detect::evaluate(snapshot, history, *patterns, thresholds);
   }
 };
 
@@ -83,7 +84,7 @@ inline std::vector<model::Finding> findings_of(const model::Evaluation& evaluati
   return found;
 }
 
-// The named fact; empty when there is none or it is of another type.
+// Returns an evidence value, or nullopt if it is missing or not of type T.
 template <class T>
 std::optional<T> fact(const model::Finding& finding, const std::string& key) {
   for (const auto& [name, value] : finding.evidence) {

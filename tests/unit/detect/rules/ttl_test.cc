@@ -1,4 +1,4 @@
-// Messages beyond their TTL, data beyond its policies, and delayed messages that the TTL takes.
+// Tests for ttl_overdue, ttl_retention and delayed_outlives_ttl.
 #include "unit/detect/rules/topic_bench.h"
 
 namespace ttl_test {
@@ -11,10 +11,10 @@ using model::Retention;
 namespace {
 
 constexpr TimeMs kTtl = 24 * kHour;
-constexpr TimeMs kOverdue = kTtl + 6 * kMinute;  // and one check of the broker
+constexpr TimeMs kOverdue = kTtl + 6 * kMinute;  // just over the TTL plus one expiry check
 constexpr TimeMs kOverdueConnected = kTtl * 3 / 2 + 6 * kMinute;
 
-// A day of TTL, looks every hour.
+// Fixture with one subscription, a TTL of one day and hourly polls.
 struct TtlBench : TopicBench {
   model::CursorView& cursor;
 
@@ -41,7 +41,7 @@ struct TtlBench : TopicBench {
 
 }  // namespace
 
-TEST_CASE("overdue: older than the TTL and one check, and nothing expires") {
+TEST_CASE("ttl_overdue fires one expiry check after the TTL") {
   struct Row {
     const char* why;
     TimeMs age;
@@ -50,11 +50,11 @@ TEST_CASE("overdue: older than the TTL and one check, and nothing expires") {
     bool fires;
   };
   const std::vector<Row> rows{
-      {"nobody connected", kOverdue, 0, 40, true},
+      {"no consumer", kOverdue, 0, 40, true},
       {"within a check of the TTL", kTtl + 4 * kMinute, 0, 40, false},
-      {"somebody connected with little to do", kOverdue, 1, 999, false},
-      {"somebody connected with much to do", kOverdue, 1, 1000, true},
-      {"half the TTL more has gone by", kOverdueConnected, 1, 40, true},
+      {"a consumer and a small backlog", kOverdue, 1, 999, false},
+      {"a consumer and a large backlog", kOverdue, 1, 1000, true},
+      {"a consumer and 1.5 times the TTL", kOverdueConnected, 1, 40, true},
   };
   for (const auto& row : rows) {
     INFO(row.why);
@@ -69,7 +69,7 @@ TEST_CASE("overdue: older than the TTL and one check, and nothing expires") {
       }
       bench.cursor.backlog_entries = row.backlog;
       bench.cursor.consumers = row.consumers;
-      CHECK_FALSE(bench.fires(kStart, "ttl_overdue"));  // one look is no window
+      CHECK_FALSE(bench.fires(kStart, "ttl_overdue"));
       const auto found = findings_of(bench.poll(now), "ttl_overdue");
       REQUIRE(found.empty() != row.fires);
       if (found.empty()) continue;
@@ -79,7 +79,7 @@ TEST_CASE("overdue: older than the TTL and one check, and nothing expires") {
   }
 }
 
-TEST_CASE("on 2.x the age is that of a ledger which we saw closed") {
+TEST_CASE("ttl_overdue uses observed ledger close times on Pulsar 2.x") {
   TtlBench bench;
   bench.snapshot.version = "2.8.2";
   bench.topic.ledgers = model::Ledgers{{{101, 100, 1000, {}, false}}};
@@ -93,16 +93,16 @@ TEST_CASE("on 2.x the age is that of a ledger which we saw closed") {
   CHECK(fact<std::string>(found[0], "oldest_source") == "observed");
 }
 
-TEST_CASE("not overdue: what expires, moves, is not bound or not known") {
+TEST_CASE("ttl_overdue requires a known TTL and a stationary subscription") {
   struct Row {
     const char* why;
     void (*change)(TtlBench& bench);
     bool fires = false;
   };
   const std::vector<Row> rows{
-      {"the twin that is overdue", [](TtlBench&) {}, true},
+      {"control case", [](TtlBench&) {}, true},
       {"something expired", [](TtlBench& b) { b.cursor.expired_total = 1; }},
-      {"loaded anew", [](TtlBench& b) { ++b.topic.epoch; }},
+      {"topic reloaded", [](TtlBench& b) { ++b.topic.epoch; }},
       {"not loaded", [](TtlBench& b) { b.topic.loaded = model::Loaded::kNo; }},
       {"no TTL here", [](TtlBench& b) { b.ns.ttl_seconds = 0; }},
       {"no TTL anywhere", [](TtlBench& b) { b.ns.ttl_seconds.reset(); }},
@@ -114,14 +114,15 @@ TEST_CASE("not overdue: what expires, moves, is not bound or not known") {
        true},
       {"the topic's own, longer TTL",
        [](TtlBench& b) { b.snapshot.topic_policies[b.topic.name].ttl_seconds = 2 * kTtl / 1000; }},
-      {"nobody knows the TTL",
+      {"unknown TTL",
        [](TtlBench& b) {
          b.ns.ttl_seconds.reset();
          b.snapshot.defaults.ttl_seconds.reset();
        }},
       {"a system topic", [](TtlBench& b) { b.topic.system = true; }},
       {"a replicator", [](TtlBench& b) { b.cursor.kind = model::CursorKind::kReplicator; }},
-      {"the place moved since the time was told", [](TtlBench& b) { b.cursor.mark_delete = Position{101, 20}; }},
+      {"the cursor advanced after the publish time was fetched",
+       [](TtlBench& b) { b.cursor.mark_delete = Position{101, 20}; }},
       {"caught up",
        [](TtlBench& b) {
          b.cursor.backlog_entries = 0;
@@ -133,26 +134,26 @@ TEST_CASE("not overdue: what expires, moves, is not bound or not known") {
     TtlBench bench;
     bench.cursor.earliest_publish_ms = kStart - kOverdue;
     (void)bench.poll(kStart);
-    bench.cursor.earliest_publish_ms.reset();  // it is asked for once a day
+    bench.cursor.earliest_publish_ms.reset();  // the publish time is fetched only once a day
     row.change(bench);
     CHECK(bench.fires(kStart + kHour, "ttl_overdue") == row.fires);
   }
 }
 
-TEST_CASE("what is overdue stays so over a load, until something expires") {
+TEST_CASE("ttl_overdue persists across a topic reload until a message expires") {
   struct Row {
     const char* why;
-    TimeMs age;  // at the last look before the load
+    TimeMs age;  // message age at the last poll before the reload
     std::int64_t expired_before, expired;
     bool fires, fires_later;
     void (*change)(TtlBench& bench);
   };
   const auto nothing = [](TtlBench&) {};
   const std::vector<Row> rows{
-      {"it stands", kOverdue, 0, 0, true, true, nothing},
+      {"nothing expires", kOverdue, 0, 0, true, true, nothing},
       {"some expired long before the load", kOverdue, 7, 0, true, true, nothing},
       {"something expired since the load, and then no more", kOverdue, 0, 1, false, true, nothing},
-      {"overdue only since: no check may have been due", kOverdue - 2 * kMinute, 0, 0, false, true, nothing},
+      {"not yet overdue before the reload", kOverdue - 2 * kMinute, 0, 0, false, true, nothing},
       {"not loaded for a while", kOverdue, 0, 0, true, true,
        [](TtlBench& b) {
          b.topic.loaded = model::Loaded::kNo;
@@ -164,7 +165,7 @@ TEST_CASE("what is overdue stays so over a load, until something expires") {
          ++b.topic.epoch;
          CHECK(b.fires(kStart + kHour + 2 * kMinute, "ttl_overdue"));
        }},
-      {"what waits now is younger", kOverdue, 0, 0, false, false,
+      {"the remaining backlog is newer", kOverdue, 0, 0, false, false,
        [](TtlBench& b) {
          b.cursor.mark_delete = Position{101, 20};
          b.cursor.earliest_publish_ms = kStart;
@@ -186,57 +187,57 @@ TEST_CASE("what is overdue stays so over a load, until something expires") {
   }
 }
 
-TEST_CASE("overdue is what was seen to wait too long: what became so since may have expired") {
+TEST_CASE("ttl_overdue uses the message age at the time of the last topic stats") {
   struct Row {
     const char* why;
     int consumers;
-    TimeMs age;  // at the last look
+    TimeMs age;
     bool fires;
   };
   const std::vector<Row> rows{
-      {"nobody connected, a minute short of it", 0, kOverdue - 2 * kMinute, false},
-      {"nobody connected, seen overdue", 0, kOverdue, true},
-      {"delayed messages beyond half the TTL more, a minute short of it", 1, kOverdueConnected - 2 * kMinute, false},
-      {"delayed messages beyond half the TTL more, seen overdue", 1, kOverdueConnected, true},
+      {"no consumer, almost overdue", 0, kOverdue - 2 * kMinute, false},
+      {"no consumer, overdue", 0, kOverdue, true},
+      {"with a consumer, almost overdue", 1, kOverdueConnected - 2 * kMinute, false},
+      {"with a consumer, overdue", 1, kOverdueConnected, true},
   };
   for (const auto& row : rows) {
     INFO(row.why);
-    for (const bool sweeps : {false, true}) {
-      INFO(sweeps);
+    for (const bool broker_stats : {false, true}) {
+      INFO(broker_stats);
       TtlBench bench;
       bench.cursor.consumers = row.consumers;
       bench.cursor.delayed_entries = 40;
       bench.cursor.earliest_publish_ms = kStart + kHour - row.age;
       (void)bench.poll(kStart);
       CHECK(bench.fires(kStart + kHour, "ttl_overdue") == row.fires);
-      // Nothing but sweeps, or not even these, for the two hours in which the look counts as fresh.
-      bench.sweep_only = true;
+      // The topic stats stay valid for two hours without being refreshed.
+      bench.broker_stats_only = true;
       for (const auto later : {kHour, 2 * kHour}) {
         const auto now = kStart + kHour + later;
-        const auto found = findings_of(sweeps ? bench.poll(now) : bench.again(now), "ttl_overdue");
+        const auto found = findings_of(broker_stats ? bench.poll(now) : bench.poll_without_data(now), "ttl_overdue");
         CHECK(found.empty() != row.fires);
       }
-      bench.sweep_only = false;
-      CHECK(bench.fires(kStart + 4 * kHour, "ttl_overdue"));  // seen, and still nothing expired
+      bench.broker_stats_only = false;
+      CHECK(bench.fires(kStart + 4 * kHour, "ttl_overdue"));
     }
   }
 }
 
-TEST_CASE("who left within a check was still being waited for") {
+TEST_CASE("ttl_overdue keeps the grace period for one check after a consumer disconnects") {
   TtlBench bench;
   bench.cursor.consumers = 1;
   bench.cursor.earliest_publish_ms = kStart - kTtl - 2 * kHour;
   (void)bench.poll(kStart);
   CHECK_FALSE(bench.fires(kStart + kHour, "ttl_overdue"));
   bench.cursor.consumers = 0;
-  CHECK_FALSE(bench.fires(kStart + 2 * kHour, "ttl_overdue"));  // it may have left a moment ago
-  bench.sweep_only = true;
-  CHECK_FALSE(bench.fires(kStart + 3 * kHour, "ttl_overdue"));  // and nobody looked what expired since
-  bench.sweep_only = false;
+  CHECK_FALSE(bench.fires(kStart + 2 * kHour, "ttl_overdue"));
+  bench.broker_stats_only = true;
+  CHECK_FALSE(bench.fires(kStart + 3 * kHour, "ttl_overdue"));
+  bench.broker_stats_only = false;
   CHECK(bench.fires(kStart + 4 * kHour, "ttl_overdue"));
 }
 
-TEST_CASE("data that outlived its policies: not acknowledged") {
+TEST_CASE("ttl_retention reports old unacknowledged data") {
   struct Row {
     const char* why;
     std::optional<Retention> retention;
@@ -247,15 +248,15 @@ TEST_CASE("data that outlived its policies: not acknowledged") {
   constexpr std::int64_t kDaySeconds = kTtl / 1000;
   const std::vector<Row> rows{
       {"beyond the TTL, a rollover and a check", Retention{0, 0}, kDaySeconds, 29 * kHour, true},
-      {"a rollover later it may still be there", Retention{0, 0}, kDaySeconds, 28 * kHour, false},
+      {"within the rollover allowance", Retention{0, 0}, kDaySeconds, 28 * kHour, false},
       {"retention is the shorter one", Retention{60, -1}, kDaySeconds, 29 * kHour, true},
       {"retention adds to a shorter TTL", Retention{48 * 60, -1}, kDaySeconds, 75 * kHour, false},
-      {"both are over", Retention{48 * 60, -1}, kDaySeconds, 77 * kHour, true},
-      {"kept for good", Retention{-1, -1}, kDaySeconds, 500 * kHour, false},
+      {"beyond TTL plus retention", Retention{48 * 60, -1}, kDaySeconds, 77 * kHour, true},
+      {"unlimited retention", Retention{-1, -1}, kDaySeconds, 500 * kHour, false},
       {"a size of 0 keeps nothing", Retention{48 * 60, 0}, kDaySeconds, 29 * kHour, true},
       {"no TTL", Retention{0, 0}, 0, 500 * kHour, false},
-      {"nobody knows the TTL", Retention{0, 0}, {}, 500 * kHour, false},
-      {"nobody knows the retention", {}, kDaySeconds, 500 * kHour, false},
+      {"unknown TTL", Retention{0, 0}, {}, 500 * kHour, false},
+      {"unknown retention", {}, kDaySeconds, 500 * kHour, false},
   };
   for (const auto& row : rows) {
     INFO(row.why);
@@ -275,12 +276,12 @@ TEST_CASE("data that outlived its policies: not acknowledged") {
   }
 }
 
-TEST_CASE("data is as old as it was when it was seen, and who is connected has half the TTL more") {
+TEST_CASE("ttl_retention uses the observed age and a grace period for connected consumers") {
   TtlBench bench;
   bench.cursor.earliest_publish_ms = kStart - 28 * kHour;
   CHECK_FALSE(bench.fires(kStart, "ttl_retention"));
-  // Nobody answers since: what is an hour older may have expired.
-  CHECK(findings_of(bench.again(kStart + kHour), "ttl_retention").empty());
+  // Without new stats, the messages may have expired in the meantime.
+  CHECK(findings_of(bench.poll_without_data(kStart + kHour), "ttl_retention").empty());
   CHECK(bench.fires(kStart + 2 * kHour, "ttl_retention"));
   bench.cursor.consumers = 1;
   CHECK_FALSE(bench.fires(kStart + 3 * kHour, "ttl_retention"));
@@ -288,7 +289,7 @@ TEST_CASE("data is as old as it was when it was seen, and who is connected has h
   CHECK(bench.fires(kStart + 4 * kHour, "ttl_retention"));
 }
 
-TEST_CASE("what went missing since it was seen may have expired before it was unloaded") {
+TEST_CASE("ttl_retention requires metadata that was read after the unload") {
   for (const bool read : {false, true}) {
     INFO(read);
     TtlBench bench;
@@ -299,11 +300,11 @@ TEST_CASE("what went missing since it was seen may have expired before it was un
     view->absent_at_ms = kStart + kHour;
     view->read_since_absent = read;
     bench.snapshot.topics = {view};
-    CHECK(findings_of(bench.again(kStart + kHour), "ttl_retention").empty() != read);
+    CHECK(findings_of(bench.poll_without_data(kStart + kHour), "ttl_retention").empty() != read);
   }
 }
 
-TEST_CASE("data that outlived its policies: acknowledged") {
+TEST_CASE("ttl_retention reports old acknowledged data") {
   struct Row {
     const char* why;
     std::optional<Retention> retention;
@@ -313,12 +314,12 @@ TEST_CASE("data that outlived its policies: acknowledged") {
   };
   const std::vector<Row> rows{
       {"nothing is retained", Retention{0, 0}, 5 * kHour, {103, 9}, true},
-      {"it may still have been open", Retention{0, 0}, 4 * kHour, {103, 9}, false},
+      {"within the rollover allowance", Retention{0, 0}, 4 * kHour, {103, 9}, false},
       {"retained", Retention{120, -1}, 5 * kHour, {103, 9}, false},
       {"retained long enough", Retention{120, -1}, 7 * kHour, {103, 9}, true},
-      {"retained for good", Retention{-1, -1}, 500 * kHour, {103, 9}, false},
+      {"unlimited retention", Retention{-1, -1}, 500 * kHour, {103, 9}, false},
       {"by size alone", Retention{-1, 100}, 500 * kHour, {103, 9}, false},
-      {"nobody knows", {}, 500 * kHour, {103, 9}, false},
+      {"unknown retention", {}, 500 * kHour, {103, 9}, false},
       {"acknowledged a moment ago", Retention{0, 0}, 5 * kHour, {101, 9}, false},
   };
   for (const auto& row : rows) {
@@ -336,7 +337,7 @@ TEST_CASE("data that outlived its policies: acknowledged") {
   }
 }
 
-TEST_CASE("a cursor whose place is not known may need all, a reader nothing") {
+TEST_CASE("ttl_retention ignores readers and requires all durable positions") {
   TtlBench bench({103, 9});
   bench.ns.ttl_seconds = 0;
   bench.close_ledgers(kStart - 5 * kHour);
@@ -347,7 +348,7 @@ TEST_CASE("a cursor whose place is not known may need all, a reader nothing") {
   CHECK_FALSE(bench.fires(kStart + 2 * kHour, "ttl_retention"));
 }
 
-TEST_CASE("delayed messages near the end of the TTL are a risk, by our own looks only") {
+TEST_CASE("delayed_outlives_ttl warns after a cursor is observed stationary for 75% of the TTL") {
   struct Row {
     const char* why;
     int hours;
@@ -377,7 +378,7 @@ TEST_CASE("delayed messages near the end of the TTL are a risk, by our own looks
   }
 }
 
-TEST_CASE("delayed messages that expired before anybody got them are a loss, for a day") {
+TEST_CASE("delayed_outlives_ttl is critical for a day after messages expire undelivered") {
   TtlBench bench;
   auto& cursor = bench.cursor;
   cursor.consumers = 1;

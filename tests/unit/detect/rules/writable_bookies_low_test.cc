@@ -12,23 +12,23 @@ using namespace tidemark::testing;
 
 namespace {
 
-constexpr int kSilent = 100;
+constexpr int kUnreachable = 100;
 constexpr int kNeverSeen = 101;
 constexpr int kStarts = 102;
 
 model::BookieView bookie(int number, int state) {
   model::BookieView view;
   view.name = "bookie-" + std::to_string(number) + ":8000";
-  view.reachable = state != kSilent && state != kNeverSeen;
+  view.reachable = state != kUnreachable && state != kNeverSeen;
   view.status_since_ms = kStart - (state == kStarts ? kMinute : kHour);
-  if (state == kSilent) view.status = 1;
+  if (state == kUnreachable) view.status = 1;
   if (state == kStarts) view.status = -1;
   if (state <= 1) view.status = state;
   return view;
 }
 
-std::vector<model::Finding> judged(TopicBench& bench, const std::vector<int>& states,
-                                   std::optional<std::int64_t> ensemble) {
+std::vector<model::Finding> evaluated(TopicBench& bench, const std::vector<int>& states,
+                                      std::optional<std::int64_t> ensemble) {
   bench.snapshot.bookies.clear();
   for (const auto state : states) {
     bench.snapshot.bookies.push_back(bookie(static_cast<int>(bench.snapshot.bookies.size()), state));
@@ -40,7 +40,7 @@ std::vector<model::Finding> judged(TopicBench& bench, const std::vector<int>& st
 
 }  // namespace
 
-TEST_CASE("bookies that take writes against what a ledger needs") {
+TEST_CASE("writable_bookies_low compares writable bookies with the ensemble size") {
   const auto none = std::optional<model::Severity>();
   const auto warning = std::optional(model::Severity::kWarning);
   const auto critical = std::optional(model::Severity::kCritical);
@@ -51,26 +51,26 @@ TEST_CASE("bookies that take writes against what a ledger needs") {
     std::optional<model::Severity> severity;
   };
   const std::vector<Row> rows{
-      {"all of a small cluster are needed always", {1, 1, 1}, 3, none},
+      {"healthy cluster without a spare bookie", {1, 1, 1}, 3, none},
       {"one read-only of three", {1, 1, 0}, 3, critical},
-      {"one read-only of four: one more would", {1, 1, 1, 0}, 3, warning},
-      {"one unregistered of four: likewise", {1, 1, 1, -1}, 3, warning},
+      {"one read-only of four", {1, 1, 1, 0}, 3, warning},
+      {"one unregistered of four", {1, 1, 1, -1}, 3, warning},
       {"one that starts, of four", {1, 1, 1, kStarts}, 3, none},
       {"one read-only of five", {1, 1, 1, 1, 0}, 3, none},
       {"one unregistered of three", {1, 1, -1}, 3, critical},
       {"one that starts, of three", {1, 1, kStarts}, 3, none},
-      {"one is replaced, of four", {1, 1, 1, kSilent}, 3, none},
+      {"one is replaced, of four", {1, 1, 1, kUnreachable}, 3, none},
       {"metrics of no bookie can be read", {kNeverSeen, kNeverSeen, kNeverSeen}, 3, none},
       {"the configuration names one bookie of many", {1}, 3, none},
       {"the configuration names one bookie of many, and that is full", {0}, 3, none},
-      {"how many a ledger needs is not known", {0, 0, 1}, {}, none},
+      {"unknown ensemble size", {0, 0, 1}, {}, none},
       {"all are full, one is enough", {0, 0, 0}, 1, critical},
       {"no bookies are known", {}, 2, none},
   };
   for (const auto& row : rows) {
     INFO(row.why);
     TopicBench bench;
-    const auto found = judged(bench, row.states, row.ensemble);
+    const auto found = evaluated(bench, row.states, row.ensemble);
     REQUIRE(found.size() == (row.severity ? 1 : 0));
     if (!row.severity) continue;
     CHECK(found[0].severity == *row.severity);
@@ -79,43 +79,43 @@ TEST_CASE("bookies that take writes against what a ledger needs") {
   }
 }
 
-TEST_CASE("the largest ensemble is some namespace's own") {
+TEST_CASE("writable_bookies_low uses the largest namespace ensemble") {
   TopicBench bench;
   bench.ns.ensemble = 4;
-  const auto found = judged(bench, {1, 1, 1, 0}, 2);
+  const auto found = evaluated(bench, {1, 1, 1, 0}, 2);
   REQUIRE(found.size() == 1);
   CHECK(fact<std::int64_t>(found[0], "ensemble_size") == 4);
   CHECK(fact<std::int64_t>(found[0], "writable") == 3);
 }
 
-TEST_CASE("a namespace that wants more bookies than there are hides nobody else's trouble") {
+TEST_CASE("an impossible ensemble size does not hide a bookie shortage") {
   TopicBench bench;
   bench.ns.ensemble = 5;
-  const auto found = judged(bench, {1, 0, 0}, 2);
+  const auto found = evaluated(bench, {1, 0, 0}, 2);
   REQUIRE(found.size() == 1);
   CHECK(found[0].severity == model::Severity::kCritical);
   CHECK(fact<std::int64_t>(found[0], "ensemble_size") == 2);
   CHECK(fact<std::string>(found[0], "ensemble_too_large") == bench.topic.ns);
 }
 
-TEST_CASE("a topic that cannot begin a ledger says that writes fail, whatever the bookies say") {
+TEST_CASE("a ledger creation failure is critical regardless of bookie status") {
   TopicBench bench;
   bench.topic.last_ledger_failed = true;
-  const auto found = judged(bench, {}, {});
+  const auto found = evaluated(bench, {}, {});
   REQUIRE(found.size() == 1);
   CHECK(found[0].severity == model::Severity::kCritical);
   CHECK(fact<std::int64_t>(found[0], "topics_without_ledger") == 1);
   bench.topic.loaded = model::Loaded::kNo;
-  CHECK(judged(bench, {}, {}).empty());
+  CHECK(evaluated(bench, {}, {}).empty());
 }
 
 namespace {
 
-using Usage = std::function<double(double day)>;  // percent
+using Usage = std::function<double(double day)>;  // disk usage in percent
 
 double fills_slowly(double day) { return 50 + 2.5 * day; }
 
-// A disk as it was for `days` until kStart, as one of three bookies that are all needed.
+// Fixture with three bookies and an ensemble size of 3. The first bookie has `days` of disk history before kStart.
 struct FillingBench : TopicBench {
   explicit FillingBench(double days = 14, const Usage& usage = fills_slowly) {
     const auto hours = static_cast<int>(days * 24);
@@ -125,7 +125,7 @@ struct FillingBench : TopicBench {
       model::Snapshot seen;
       seen.at_ms = kStart - (hours - hour) * kHour;
       seen.bookies = {view};
-      detect::observe_disks(seen, limits, history.series());
+      detect::observe_disks(seen, thresholds, history.series());
     }
     snapshot.defaults.ensemble = 3;
   }
@@ -141,42 +141,42 @@ struct FillingBench : TopicBench {
 
 }  // namespace
 
-TEST_CASE("a disk that was full in sight counts over a weekend, until it is clearly not") {
+TEST_CASE("a filling disk still counts as filling during a quiet weekend", "[slow]") {
   const auto rose = [](double day) { return 15 + std::clamp(day - 11, 0.0, 3.0) * 70 / 3; };
   const auto steps = [&](double day) { return std::max(15.0, 85 - 35 * std::ceil(4 * (day - 14))); };
   const auto wave = [](double day) { return 45 + 11 * std::sin((day - 14) / 7 * 6.28); };
   const auto copied = [](double day) { return 55 + 25 * std::clamp((day - 14) * 24 / 14, 0.0, 1.0); };
   struct Row {
     const char* why;
-    double from, until;  // the days, hour by hour, on which it is looked at
+    double from, until;  // first and last day of the hourly polls
     Usage usage;
     bool warns;
   };
   const std::vector<Row> rows{
-      {"it rests over a weekend", 14, 17, [](double day) { return fills_slowly(std::min(day, 14.0)); }, true},
-      {"it rests for longer", 14, 23, [](double day) { return fills_slowly(std::min(day, 14.0)); }, false},
+      {"growth pauses for a weekend", 14, 17, [](double day) { return fills_slowly(std::min(day, 14.0)); }, true},
+      {"growth pauses for nine days", 14, 23, [](double day) { return fills_slowly(std::min(day, 14.0)); }, false},
       {"space was made", 14, 17, [](double day) { return day < 14 ? fills_slowly(day) : 85 - 10 * (day - 14); }, false},
       {"it rose in three days and was cleaned", 13.5, 14.2, [&](double day) { return day < 14 ? rose(day) : 15; },
        false},
-      {"the same in steps", 13.5, 14.6, [&](double day) { return day <= 14 ? rose(day) : steps(day); }, false},
+      {"cleanup in steps", 13.5, 14.6, [&](double day) { return day <= 14 ? rose(day) : steps(day); }, false},
       {"a lost bookie's ledgers were copied within 14 hours", 14.5, 15, copied, false},
-      {"as it falls each week", 22.5, 26, [&](double day) { return wave(day) + 3 * std::max(0.0, day - 15); }, true},
+      {"normal weekly decline", 22.5, 26, [&](double day) { return wave(day) + 3 * std::max(0.0, day - 15); }, true},
   };
   for (const auto& row : rows) {
     INFO(row.why);
     FillingBench bench(row.from, row.usage);
-    const auto look = [&](double day) {
+    const auto sample = [&](double day) {
       return bench.with(row.usage(day) / 100, kStart + std::llround((day - row.from) * kDay));
     };
-    CHECK(findings_of(look(row.from), "writable_bookies_low").size() == 1);
+    CHECK(findings_of(sample(row.from), "writable_bookies_low").size() == 1);
     model::Evaluation evaluation;
-    for (double day = row.from + 1.0 / 24; day <= row.until; day += 1.0 / 24) evaluation = look(day);
+    for (double day = row.from + 1.0 / 24; day <= row.until; day += 1.0 / 24) evaluation = sample(day);
     CHECK(findings_of(evaluation, "disk_full_forecast").empty());
     CHECK(findings_of(evaluation, "writable_bookies_low").empty() != row.warns);
   }
 }
 
-TEST_CASE("with the next disk that is full writes fail") {
+TEST_CASE("writable_bookies_low warns if a required bookie is forecast to fill") {
   FillingBench bench;
   const auto evaluation = bench.with(0.85, kStart);
   REQUIRE(findings_of(evaluation, "disk_full_forecast").size() == 1);

@@ -1,5 +1,3 @@
-// The receipt of a clean-up, whole or in part, at once or one after the other: what the removal of exactly those that
-// went was to free, beside what did go.
 #include <optional>
 #include <vector>
 
@@ -7,7 +5,7 @@
 #include "support/catch.h"
 #include "unit/history/topics.h"
 
-namespace receipt_test {
+namespace removed_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
@@ -17,9 +15,9 @@ namespace {
 
 constexpr TimeMs kBegin = kStart + 20 * kDay;
 
-// Three leftovers, `slow` in ledger 101, `middle` in 102 and `ahead` in 103, each of 1000 bytes; 104 is open.
+// Three abandoned cursors: `slow` in ledger 101, `middle` in 102 and `ahead` in 103. Ledger 104 is open.
 struct CleanUp {
-  detect::Thresholds limits;
+  detect::Thresholds thresholds;
   OneCursor seen;
   std::vector<model::CursorView> cursors;
   history::History history;
@@ -49,13 +47,13 @@ struct CleanUp {
     std::erase_if(cursors, [&](const auto& cursor) { return cursor.name == name; });
   }
 
-  // In the documents of the next poll; only once each.
+  // Deletes all ledgers up to and including `ledger` before the next poll.
   void trim(std::int64_t ledger) {
     auto list = seen.topic.ledgers.list();
     seen.topic.deleted_ledgers.clear();
-    std::erase_if(list, [&](const auto& one) {
-      if (one.id > ledger) return false;
-      seen.topic.deleted_ledgers.push_back(one);
+    std::erase_if(list, [&](const auto& item) {
+      if (item.id > ledger) return false;
+      seen.topic.deleted_ledgers.push_back(item);
       return true;
     });
     seen.topic.ledgers = model::Ledgers(list);
@@ -78,48 +76,48 @@ struct CleanUp {
     if (listed) snapshot.topics = {topic};
     seen.topic.deleted_ledgers.clear();
     now += kMinute;
-    const auto patterns = detect::Patterns::compile(limits);
+    const auto patterns = detect::Patterns::compile(thresholds);
     REQUIRE(patterns.has_value());
-    return detect::evaluate(snapshot, history, *patterns, limits);
+    return detect::evaluate(snapshot, history, *patterns, thresholds);
   }
 };
 
-const model::RemovedCursor& receipt_of(const model::Evaluation& evaluation, const std::string& cursor) {
+const model::RemovedCursor& removal_of(const model::Evaluation& evaluation, const std::string& cursor) {
   for (const auto& removed : evaluation.removed) {
     if (removed.cursor == cursor) return removed;
   }
-  throw std::runtime_error("no receipt of " + cursor);
+  throw std::runtime_error("cursor is not listed as removed: " + cursor);
 }
 
 void check(const model::Evaluation& evaluation, const std::string& cursor, std::int64_t due, std::int64_t freed) {
   INFO(cursor);
-  const auto& receipt = receipt_of(evaluation, cursor);
-  CHECK(receipt.removed_reclaimable_bytes == due);
-  CHECK(receipt.freed_bytes == freed);
-  CHECK(receipt.freed_open_bytes == 0);
+  const auto& removal = removal_of(evaluation, cursor);
+  CHECK(removal.removed_reclaimable_bytes == due);
+  CHECK(removal.freed_bytes == freed);
+  CHECK(removal.freed_open_bytes == 0);
 }
 
 }  // namespace
 
-TEST_CASE("a part of the leftovers was to free what the slowest that stays does not need") {
+TEST_CASE("a partial cleanup frees the ledgers before the slowest remaining cursor") {
   CleanUp bench;
-  SECTION("the slowest") {
+  SECTION("remove the slowest cursor") {
     bench.remove("slow");
     const auto evaluation = bench.evaluate();
     check(evaluation, "slow", 1000, 0);
-    CHECK(receipt_of(evaluation, "slow").topic_reclaimable_bytes == 3000);
+    CHECK(removal_of(evaluation, "slow").topic_reclaimable_bytes == 3000);
     bench.trim(101);
     check(bench.evaluate(), "slow", 1000, 1000);
   }
-  SECTION("two") {
+  SECTION("remove the two slowest cursors") {
     bench.remove("slow");
     bench.remove("middle");
-    bench.trim(102);  // before we looked again
+    bench.trim(102);
     const auto evaluation = bench.evaluate();
     check(evaluation, "slow", 2000, 2000);
     check(evaluation, "middle", 2000, 2000);
   }
-  SECTION("those ahead of one that stays") {
+  SECTION("remove cursors that are ahead of a remaining one") {
     bench.remove("middle");
     bench.remove("ahead");
     const auto evaluation = bench.evaluate();
@@ -134,7 +132,7 @@ TEST_CASE("a part of the leftovers was to free what the slowest that stays does 
   }
 }
 
-TEST_CASE("removed one after the other, each receipt begins with its own") {
+TEST_CASE("successive removals each count from their own removal time") {
   CleanUp bench;
   bench.remove("slow");
   const bool trimmed_at_once = GENERATE(true, false);
@@ -144,7 +142,7 @@ TEST_CASE("removed one after the other, each receipt begins with its own") {
   auto evaluation = bench.evaluate();
   check(evaluation, "slow", 2000, trimmed_at_once ? 1000 : 0);
   check(evaluation, "middle", 1000, 0);
-  bench.trim(101);  // what the first one still was to free
+  bench.trim(101);  // this ledger is credited to the first removal
   check(bench.evaluate(), "middle", 1000, 0);
   bench.trim(102);
   evaluation = bench.evaluate();
@@ -152,7 +150,7 @@ TEST_CASE("removed one after the other, each receipt begins with its own") {
   check(evaluation, "middle", 1000, 1000);
 }
 
-TEST_CASE("one that is used again is no leftover any more") {
+TEST_CASE("a cursor that becomes active again is no longer tracked for cleanup") {
   CleanUp bench;
   bench.cursors.at(1).consumers = 1;
   CHECK(bench.evaluate().cursors.at(0).topic_reclaimable_bytes == 1000);
@@ -164,20 +162,20 @@ TEST_CASE("one that is used again is no leftover any more") {
   CHECK(evaluation.removed.size() == 2);
 }
 
-TEST_CASE("what a removal frees stays empty where it cannot be told") {
+TEST_CASE("predicted bytes are unknown if ledger sizes are unknown") {
   CleanUp bench;
   auto list = bench.seen.topic.ledgers.list();
   for (auto& ledger : list) ledger.bytes.reset();
   bench.seen.topic.ledgers = model::Ledgers(list);
   bench.evaluate();
   bench.remove("slow");
-  CHECK_FALSE(receipt_of(bench.evaluate(), "slow").removed_reclaimable_bytes);
+  CHECK_FALSE(removal_of(bench.evaluate(), "slow").removed_reclaimable_bytes);
 }
 
-TEST_CASE("a topic that goes as a whole gives its open ledger too, which is told apart") {
+TEST_CASE("a deleted topic reports its open ledger separately") {
   CleanUp bench;
   SECTION("with its last subscription") { bench.cursors.clear(); }
-  SECTION("after it") {
+  SECTION("after its last subscription") {
     bench.cursors.clear();
     check(bench.evaluate(), "slow", 3000, 0);
     bench.trim(101);
@@ -190,32 +188,32 @@ TEST_CASE("a topic that goes as a whole gives its open ledger too, which is told
     bench.seen.topic.deleted_ledgers = {{101, 100, 1000, {}, false}, {102, 100, 1000, {}, false}};
     bench.evaluate();
     const auto evaluation = bench.evaluate(false);
-    const auto& receipt = receipt_of(evaluation, "slow");
-    CHECK(receipt.freed_bytes == 3510);
-    CHECK(receipt.freed_open_bytes == 10);
+    const auto& removal = removal_of(evaluation, "slow");
+    CHECK(removal.freed_bytes == 3510);
+    CHECK(removal.freed_open_bytes == 10);
     return;
   }
   for (int poll = 0; poll < 2; ++poll) {
     const auto evaluation = bench.evaluate(false);
     CHECK(evaluation.removed.size() == 3);
     for (const auto* name : {"slow", "middle", "ahead"}) {
-      const auto& receipt = receipt_of(evaluation, name);
-      CHECK(receipt.removed_reclaimable_bytes == 3000);
-      CHECK(receipt.freed_bytes == 3500);
-      CHECK(receipt.freed_open_bytes == 500);
+      const auto& removal = removal_of(evaluation, name);
+      CHECK(removal.removed_reclaimable_bytes == 3000);
+      CHECK(removal.freed_bytes == 3500);
+      CHECK(removal.freed_open_bytes == 500);
     }
   }
 }
 
-TEST_CASE("an unloaded topic has no open ledger: the removal loads it, which closes the last one") {
+TEST_CASE("a deleted unloaded topic has no open ledger") {
   CleanUp bench;
   bench.seen.topic.loaded = model::Loaded::kNo;
   bench.evaluate();
   const auto evaluation = bench.evaluate(false);
-  CHECK(receipt_of(evaluation, "slow").freed_open_bytes == 0);
+  CHECK(removal_of(evaluation, "slow").freed_open_bytes == 0);
 }
 
-TEST_CASE("a name that is made anew keeps the receipt of the one before") {
+TEST_CASE("reusing a cursor name keeps the removal record") {
   CleanUp bench;
   bench.remove("slow");
   bench.evaluate();
@@ -232,19 +230,19 @@ TEST_CASE("a name that is made anew keeps the receipt of the one before") {
   }
 }
 
-TEST_CASE("a leftover that an exception silenced has a receipt too") {
+TEST_CASE("the removal of a silenced cursor is tracked") {
   CleanUp bench;
-  bench.limits.silences = {{" \\[slow\\]$", {"read once a year", {}}}};
+  bench.thresholds.silences = {{" \\[slow\\]$", {"read once a year", {}}}};
   bench.evaluate();
-  SECTION("alone") {
+  SECTION("remove only the silenced cursor") {
     bench.remove("slow");
     bench.trim(101);
     check(bench.evaluate(), "slow", 1000, 1000);
   }
-  SECTION("that stays, the others free nothing") {
+  SECTION("keep the silenced cursor") {
     bench.remove("middle");
     check(bench.evaluate(), "middle", 0, 0);
   }
 }
 
-}  // namespace receipt_test
+}  // namespace removed_test

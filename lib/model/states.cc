@@ -1,4 +1,4 @@
-#include "model/rule_catalog.h"
+#include "model/states.h"
 
 #include <cstddef>
 
@@ -36,13 +36,12 @@ std::optional<Severity> severity_named(std::string_view name) { return named<Sev
 std::optional<Origin> origin_named(std::string_view name) { return named<Origin>(kOrigins, name); }
 
 std::optional<State> state_named(std::string_view name) {
-  for (const auto& word : kStates) {
-    if (word.name == name) return word.state;
+  for (const auto& descriptor : kStates) {
+    if (descriptor.name == name) return descriptor.state;
   }
   return std::nullopt;
 }
 
-const StateDescriptor& word_of(State state) { return kStates[static_cast<std::size_t>(state)]; }
-const RuleDescriptor& word_of(Rule rule) { return kRules[static_cast<std::size_t>(rule)]; }
+const StateDescriptor& descriptor_of(State state) { return kStates[static_cast<std::size_t>(state)]; }
 
 }  // namespace tidemark::model

@@ -1,0 +1,25 @@
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "base/time.h"
+#include "history/series/time_series_store.h"
+#include "model/snapshot.h"
+
+namespace tidemark::detect {
+
+// Storage growth that will stop, for example when a namespace's oldest data reaches its retention time or TTL.
+// Forecasts must not extrapolate it beyond `ends_ms`.
+struct TemporaryGrowth {
+  TimeMs ends_ms = 0;
+  double share = 0;          // fraction of the total growth of all namespaces
+  std::string_view ns;       // points into the snapshot
+  bool acknowledged = true;  // true if retention ends the growth, false if the TTL does
+};
+
+// Returns the temporary parts of the storage growth since `from`, sorted by end time.
+std::vector<TemporaryGrowth> temporary_growths(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
+                                               TimeMs from);
+
+}  // namespace tidemark::detect

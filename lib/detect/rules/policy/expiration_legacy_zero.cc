@@ -1,0 +1,38 @@
+// Before Pulsar 2.8.1, an expiration time of 0 selected the broker default. Older namespaces may still store that
+// value.
+#include "detect/rules/rule.h"
+#include "model/policies.h"
+#include "retention/protection.h"
+
+namespace tidemark::detect::rules::expiration_legacy_zero {
+namespace {
+
+void check(const ClusterContext& c, RuleOutput& out) {
+  const retention::Protections protections(c.snapshot);
+  if (!model::zero_expiration_is_off(c.snapshot.version)) return;
+  for (const auto& [name, ns] : c.snapshot.namespaces) {
+    if (!ns.policies_known || ns.deleted || ns.expiration_minutes != 0 || protections.expiration_is_unsafe(name))
+      continue;
+    auto& finding = out.add_namespace(name);
+    finding.summary =
+        "Namespace sets the subscription expiration time to 0, which disables expiration regardless of the broker "
+        "default.";
+    if (const auto broker = c.snapshot.defaults.expiration_minutes) {
+      finding.evidence.emplace_back("broker_default_minutes", *broker);
+    }
+  }
+}
+
+}  // namespace
+
+extern constexpr Rule kRule{
+    .name = "expiration_legacy_zero",
+    .level = model::Level::kNamespace,
+    .severity = model::Severity::kInfo,
+    .inputs = kPolicies,
+    .description = "A namespace stores an expiration time of 0, which disables subscription expiration.",
+    .remedy = "Remove the namespace's subscription expiration time if the broker default should apply.",
+    .check_cluster = check,
+};
+
+}  // namespace tidemark::detect::rules::expiration_legacy_zero

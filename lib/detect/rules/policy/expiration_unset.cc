@@ -1,0 +1,49 @@
+#include <fmt/format.h>
+
+#include <map>
+#include <string>
+
+#include "base/units.h"
+#include "detect/rules/rule.h"
+#include "model/policies.h"
+#include "retention/protection.h"
+
+namespace tidemark::detect::rules::expiration_unset {
+namespace {
+
+std::map<std::string, std::int64_t> count_abandoned(const model::Evaluation& evaluation) {
+  std::map<std::string, std::int64_t> counts;
+  for (const auto& verdict : evaluation.cursors) {
+    if (counted_state(verdict) != model::State::kAbandoned || verdict.exception) continue;
+    if (const auto name = model::parse_topic(verdict.topic)) ++counts[std::string(name->ns)];
+  }
+  return counts;
+}
+
+void check(const ClusterContext& c, RuleOutput& out) {
+  const retention::Protections protections(c.snapshot);
+  for (const auto& [name, count] : count_abandoned(c.evaluation)) {
+    const auto ns = c.snapshot.namespaces.find(name);
+    if (ns == c.snapshot.namespaces.end()) continue;
+    const auto expiration = model::expiration_minutes_of(c.snapshot, ns->second);
+    if (expiration.value != 0 || protections.expiration_is_unsafe(name)) continue;
+    auto& finding = out.add_namespace(name);
+    finding.summary = fmt::format("Namespace has {}, and subscription expiration is disabled.",
+                                  counted(count, "abandoned subscription"));
+    finding.evidence = {{"abandoned", count}, {"source", std::string(model::name_of(expiration.source))}};
+  }
+}
+
+}  // namespace
+
+extern constexpr Rule kRule{
+    .name = "expiration_unset",
+    .level = model::Level::kNamespace,
+    .severity = model::Severity::kInfo,
+    .inputs = kTopicStats | kInternalStats | kPolicies | kBrokerConfiguration,
+    .description = "A namespace has abandoned subscriptions, and subscription expiration is disabled.",
+    .remedy = "Set a subscription expiration time that exceeds the longest pause of any consumer.",
+    .check_cluster = check,
+};
+
+}  // namespace tidemark::detect::rules::expiration_unset

@@ -1,0 +1,120 @@
+#pragma once
+// The interface between the evaluator and the detection rules. See "Add a rule" in CONTRIBUTING.md.
+// The references in a context are valid only during the call that receives it. Rules must not use mutable globals,
+// because the same functions evaluate every cluster.
+
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "detect/cursor/cursor_context.h"
+#include "detect/naming/patterns.h"
+#include "detect/rules/rule_state.h"
+#include "detect/thresholds.h"
+#include "history/history.h"
+#include "model/finding.h"
+#include "model/snapshot.h"
+#include "retention/reclaim.h"
+
+namespace tidemark::detect {
+
+// The data that a rule reads. It decides which shard or sidecar reports the rule's findings (scope_filter.h) and
+// whether they are retained while a topic cannot be read (retained_findings.h).
+enum RuleInput : unsigned {
+  kBrokerStats = 1U << 0,
+  kTopicStats = 1U << 1,
+  kInternalStats = 1U << 2,
+  kInternalInfo = 1U << 3,
+  kPolicies = 1U << 4,
+  kBrokerConfiguration = 1U << 5,
+  kTopicList = 1U << 6,
+  kBookieMetrics = 1U << 7,
+  kLedgerList = 1U << 8,
+  kBookieAdmin = 1U << 9,
+  kPartitionedTopics = 1U << 10,
+};
+
+// A topic's ledgers and durable cursor positions, as input for the retention arithmetic.
+struct TrimView {
+  std::unique_ptr<model::Ledgers> dated;  // owns `topic.ledgers` if observed close times were added
+  retention::Topic topic;
+  std::vector<std::size_t> cursor_of;  // for each durable position, its index in TopicView::cursors
+};
+
+// Input of Rule::update.
+struct UpdateContext {
+  const model::Snapshot& snapshot;
+  const Thresholds& thresholds;
+  history::TimeSeriesStore& store;
+};
+
+// Input of Rule::check_topic. `cursors` and `verdicts` follow the order of `topic.cursors`.
+struct TopicContext {
+  const model::Snapshot& snapshot;
+  const model::TopicView& topic;
+  const Thresholds& thresholds;
+  const Patterns& patterns;
+  std::span<const CursorContext> cursors;
+  std::span<const model::CursorVerdict> verdicts;
+  const TrimView* trim;  // null unless the position of every durable cursor is known
+  const history::Topic& history;
+  const history::TimeSeriesStore& store;
+};
+
+// Input of Rule::check_cluster. `evaluation` holds the disk forecasts and the results of all topics.
+struct ClusterContext {
+  const model::Snapshot& snapshot;
+  const model::Evaluation& evaluation;
+  const history::History& history;
+  const history::TimeSeriesStore& store;
+  const Thresholds& thresholds;
+};
+
+struct RuleOutput;
+
+// A rule's descriptor and entry points. Exactly one of the two check functions must be set.
+struct Rule {
+  std::string_view name;
+  model::Level level;            // default level of the rule's findings
+  model::Severity severity;      // default severity of the rule's findings
+  unsigned inputs;               // RuleInput flags
+  std::string_view description;  // one sentence that says what the rule detects
+  std::string_view remedy;       // what the operator should do
+  // Optional. Updates the rule's state once per poll, before any check runs.
+  void (*update)(const UpdateContext&) = nullptr;
+  // Called for each topic after its cursors are classified. Owners and silences are applied to its findings.
+  void (*check_topic)(const TopicContext&, RuleOutput&) = nullptr;
+  // Called once per poll, after all topics.
+  void (*check_cluster)(const ClusterContext&, RuleOutput&) = nullptr;
+};
+
+// Collects the results of one rule.
+struct RuleOutput {
+  const Rule& rule;
+  std::vector<model::Finding>& findings;
+  model::Measurements& measurements;
+
+  // Each function appends a finding with the rule's name, level and severity. The caller fills in the summary and
+  // evidence. The returned reference is valid until the next finding is added.
+  model::Finding& add(std::string subject);
+  model::Finding& add_namespace(const std::string& ns);
+  model::Finding& add_topic(const model::TopicView& topic);
+  model::Finding& add_cursor(const model::TopicView& topic, const model::CursorView& cursor);
+  // Also sets `since_ms` to the time of the bookie's last status change.
+  model::Finding& add_bookie_status(const model::BookieView& bookie);
+};
+
+// Converts an optional to an evidence value. An unknown value becomes null.
+template <class T>
+model::Fact fact_of(const std::optional<T>& value) {
+  return value ? model::Fact(*value) : model::Fact(nullptr);
+}
+
+// Returns the interval at which brokers check for ledgers to delete (retentionCheckIntervalInSeconds).
+std::int64_t retention_check_seconds(const model::Snapshot& snapshot);
+
+}  // namespace tidemark::detect

@@ -1,0 +1,126 @@
+#pragma once
+// State that rules keep between polls. It lives in the time series store, so it is saved in the state file, follows
+// clock corrections, counts toward history.max_series and expires when it is no longer updated.
+// The tables hold no data themselves. Writing requires exclusive access to the store.
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <vector>
+
+#include "base/time.h"
+#include "history/series/time_series_store.h"
+
+namespace tidemark::detect {
+
+// Names a family of time series with one series per key, such as a topic or bookie name.
+struct SeriesTable {
+  std::string_view prefix;  // must be unique among all tables
+
+  std::string name(std::string_view key) const { return std::string(prefix).append(" ").append(key); }
+
+  // Returns the keys that have a series. The views are valid until their series is removed from the store.
+  std::set<std::string_view> keys(const history::TimeSeriesStore& store) const {
+    const auto start = name("");
+    std::set<std::string_view> found;
+    store.each([&](std::string_view series, const history::Series&) {
+      if (series.starts_with(start)) found.insert(found.end(), series.substr(start.size()));
+    });
+    return found;
+  }
+};
+
+// Returns the samples of the named series, or an empty vector if it does not exist.
+inline std::vector<history::Point> points_in(const history::TimeSeriesStore& store, std::string_view name) {
+  const auto* series = store.find(name);
+  return series != nullptr ? series->points() : std::vector<history::Point>{};
+}
+
+// Returns the increase of a counter, treating a decrease as a restart from zero. Returns 0 for the first sample.
+inline std::int64_t counter_increase(std::optional<std::int64_t> previous, std::int64_t current) {
+  if (!previous) return 0;
+  return current >= *previous ? current - *previous : current;
+}
+
+// A point in time in a rule's state. Unlike a plain integer, it is adjusted when the system clock is corrected.
+struct Timestamp {
+  TimeMs ms = 0;  // epoch milliseconds; 0 means not set
+
+  // Tracks when a condition began: set to `now` when it becomes true, and cleared when it is false.
+  void track(bool condition, TimeMs now) {
+    if (ms == 0) ms = now;
+    if (!condition) ms = 0;
+  }
+};
+
+// Base of all state structs. A derived struct lists its members in `auto fields() { return std::tie(...); }`.
+// Members can be std::int64_t, std::optional<std::int64_t> or Timestamp. They are stored by position, so add new
+// members at the end of the list.
+struct RuleState {
+  TimeMs updated_ms = 0;  // time of the last save; 0 if no state was saved
+};
+
+// Stores one `T`, a struct derived from RuleState, per key. Each key uses one series per field, plus one.
+template <class T>
+class StateTable {
+ public:
+  // `name` must be a string literal that is unique among all tables. Use the rule's name.
+  explicit constexpr StateTable(std::string_view name) : table_{name} {}
+
+  std::set<std::string_view> keys(const history::TimeSeriesStore& store) const { return table_.keys(store); }
+
+  // Returns the saved state, or a default-constructed one if it is missing or incomplete.
+  T load(const history::TimeSeriesStore& store, std::string_view key) const {
+    const auto* header = store.find(table_.name(key));
+    if (header == nullptr) return {};
+    T state;
+    const auto at = state.updated_ms = header->last_ms();
+    std::int64_t count = 0;
+    for_each_field(state, key, [&](const std::string& name, auto& field) {
+      const auto* series = store.find(name);
+      const bool present = series != nullptr && series->last_ms() == at;
+      decode(present ? Value(series->last_value()) : std::nullopt, at, field);
+      count += present ? 1 : 0;
+    });
+    return count == header->last_value() ? state : T{};
+  }
+
+  // Saves the state, unless it was already saved at or after `now`. The state is lost if the store is full.
+  void save(history::TimeSeriesStore& store, std::string_view key, TimeMs now, T state) const {
+    const auto* header = store.find(table_.name(key));
+    if (header != nullptr && header->last_ms() >= now) return;
+    // The header series holds the number of non-empty fields, so that load() can detect an incomplete state.
+    std::int64_t count = 0;
+    for_each_field(state, key, [&](const std::string& name, const auto& field) {
+      const auto value = encode(field, now);
+      if (value) store.add(name, now, *value, kWindow);
+      count += value ? 1 : 0;
+    });
+    store.add(table_.name(key), now, count, kWindow);
+  }
+
+ private:
+  using Value = std::optional<std::int64_t>;
+  static constexpr Duration kWindow{1};  // only the latest sample is needed
+
+  // A Timestamp is stored as an age, because clock corrections shift sample times but not sample values.
+  static Value encode(Timestamp field, TimeMs at) { return field.ms != 0 ? Value(at - field.ms) : std::nullopt; }
+  static Value encode(Value field, TimeMs) { return field; }
+  static void decode(Value value, TimeMs at, Timestamp& field) { field.ms = value ? at - *value : 0; }
+  static void decode(Value value, TimeMs, Value& field) { field = value; }
+  static void decode(Value value, TimeMs, std::int64_t& field) { field = value.value_or(field); }
+
+  template <class Visitor>
+  void for_each_field(T& state, std::string_view key, Visitor visit) const {
+    int index = 0;
+    const auto next_name = [&] { return std::to_string(index++).append(":").append(table_.name(key)); };
+    std::apply([&](auto&... fields) { (visit(next_name(), fields), ...); }, state.fields());
+  }
+
+  SeriesTable table_;
+};
+
+}  // namespace tidemark::detect

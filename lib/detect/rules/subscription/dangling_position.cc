@@ -1,0 +1,43 @@
+// Since Pulsar 3.0, a mark-delete position in a fully consumed and deleted ledger is normal. Only a cursor that moved
+// backward to such a position is reported.
+#include <fmt/format.h>
+
+#include "detect/rules/rule.h"
+
+namespace tidemark::detect::rules::dangling_position {
+namespace {
+
+void check(const TopicContext& c, RuleOutput& out) {
+  const auto& ledgers = c.topic.ledgers;
+  if (ledgers.empty()) return;
+  for (const auto& context : c.cursors) {
+    if (context.cursor.kind == model::CursorKind::kReader || !context.history.back_ms || !context.position_fresh ||
+        context.pins != true)
+      continue;
+    const auto& position = *context.cursor.mark_delete;
+    if (position.ledger_id >= ledgers.list().front().id) continue;
+    auto& finding = out.add_cursor(c.topic, context.cursor);
+    finding.since_ms = context.history.back_ms;
+    finding.summary =
+        fmt::format("Cursor moved back to {}, before the oldest remaining ledger {}, and pins the whole topic.",
+                    model::to_string(position), ledgers.list().front().id);
+    finding.evidence = {{"mark_delete", model::to_string(position)},
+                        {"first_ledger_id", ledgers.list().front().id},
+                        {"went_back_ms", *context.history.back_ms}};
+    if (context.pin.bytes) finding.evidence.emplace_back("pinned_bytes", *context.pin.bytes);
+  }
+}
+
+}  // namespace
+
+extern constexpr Rule kRule{
+    .name = "dangling_position",
+    .level = model::Level::kCursor,
+    .severity = model::Severity::kWarning,
+    .inputs = kInternalStats,
+    .description = "A cursor moved back to before the oldest remaining ledger and pins the whole topic.",
+    .remedy = "Reset the cursor to a valid position, or delete the subscription if it is not needed.",
+    .check_topic = check,
+};
+
+}  // namespace tidemark::detect::rules::dangling_position

@@ -1,0 +1,294 @@
+#include "detect/topic_evaluator.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "detect/cursor/states.h"
+#include "detect/cursor/verdict.h"
+#include "detect/removed.h"
+#include "detect/retained_findings.h"
+#include "detect/rules/disk/disks.h"
+#include "detect/rules/registry.h"
+#include "model/lookup.h"
+#include "model/policies.h"
+#include "retention/reclaim.h"
+#include "retention/view.h"
+
+namespace tidemark::detect {
+namespace {
+
+using model::State;
+
+const history::CursorHistory kNoHistory;  // used for readers, which have no history
+
+constexpr std::array<std::pair<State, bool (*)(const CursorContext&)>, 10> kStateConditions{{
+    {State::kUnknown, states::is_unknown},
+    {State::kRewound, states::is_rewound},
+    {State::kDelayed, states::is_delayed},
+    {State::kAbandoned, states::is_abandoned},
+    {State::kIdle, states::is_idle},
+    {State::kUnused, states::is_unused},
+    {State::kUnackedBlocked, states::is_unacked_blocked},
+    {State::kAckHole, states::is_ack_hole},
+    {State::kStalled, states::is_stalled},
+    {State::kLagging, states::is_lagging},
+}};
+
+State state_of(const CursorContext& c) {
+  for (const auto& [state, holds] : kStateConditions) {
+    if (holds(c)) return state;
+  }
+  return State::kOk;
+}
+
+// Returns the ledger list with missing close times filled in from the history, or nullptr if none could be added.
+std::unique_ptr<model::Ledgers> dated_ledgers(const model::TopicView& topic,
+                                              const history::TopicHistory& topic_history) {
+  if (!topic_history.saw_closings()) return nullptr;
+  auto list = topic.ledgers.list();
+  bool dated = false;
+  for (auto& ledger : list) {
+    if (ledger.closed_ms) continue;
+    ledger.closed_ms = topic_history.closed_ms(ledger.id);
+    dated = dated || ledger.closed_ms;
+  }
+  return dated ? std::make_unique<model::Ledgers>(std::move(list)) : nullptr;
+}
+
+bool build_trim_view(const model::Snapshot& snapshot, const model::TopicView& topic,
+                     const history::TopicHistory& topic_history, TrimView& view) {
+  if (!retention::fill_topic(snapshot, topic, view.topic, view.cursor_of)) return false;
+  view.dated = dated_ledgers(topic, topic_history);
+  if (view.dated) view.topic.ledgers = view.dated.get();
+  return true;
+}
+
+// Records the difference between the broker's backlog counter and the backlog computed from positions.
+void record_backlog_counter(const CursorContext& c, history::CursorHistory& history) {
+  const auto& cursor = c.cursor;
+  const auto at = cursor.position_at_ms;
+  const bool same_poll = at != 0 && cursor.stats_at_ms == at && cursor.backlog_at_ms == at;
+  const bool all_ranges = cursor.acked_ranges <= static_cast<std::int64_t>(cursor.acked.size());
+  if (!same_poll || !all_ranges || !c.position_fresh) return;
+  if (!c.pin.entries || !cursor.backlog_entries) return;
+  const auto acked = c.hole ? c.hole->acked_entries_behind : 0;
+  history.compare_counter({at, *cursor.backlog_entries - (*c.pin.entries - acked), *c.pin.entries, acked});
+}
+
+std::shared_ptr<const model::Tie> tie_of(const TrimView& trim, const std::vector<std::size_t>& tied,
+                                         std::span<const model::CursorVerdict> verdicts) {
+  constexpr std::size_t kMaxNames = 100;
+  if (tied.size() < 2) return nullptr;
+  auto tie = std::make_shared<model::Tie>();
+  tie->count = tied.size();
+  for (const auto i : tied) {
+    if (tie->cursors.size() < kMaxNames) tie->cursors.push_back(verdicts[trim.cursor_of[i]].cursor);
+  }
+  return tie;
+}
+
+// Copies the last known state into the verdict of a cursor whose current state is unknown.
+void retain_last_verdict(const CursorContext& c, model::CursorVerdict& verdict) {
+  const auto& history = c.history;
+  verdict.last_state = history.state;
+  verdict.severity = history.severity;
+  verdict.drain = history.drain;
+  verdict.state_since_ms = history.state_since_ms;
+  // After a restart, report the saved position until a new one is read, unless the topic was unloaded in between.
+  const bool may_have_moved = c.topic.loaded == model::Loaded::kNo && c.cursor.position_at_ms != 0;
+  if (verdict.mark_delete || !history.mark_delete || may_have_moved) return;
+  verdict.mark_delete = history.mark_delete;
+  verdict.pinned_bytes = history.pin_bytes;
+  verdict.stale = true;
+  if (!history.leftover) return;
+  verdict.reclaimable_bytes = history.leftover->reclaimable_bytes;
+  verdict.topic_reclaimable_bytes = history.leftover->topic_reclaimable_bytes;
+}
+
+void store_annotations(const history::SubscriptionAnnotations& annotations, history::CursorHistory& history) {
+  history.annotations = annotations == history::SubscriptionAnnotations{} ? std::nullopt : std::optional(annotations);
+}
+
+void store_verdict(const CursorContext& c, const model::CursorVerdict& verdict, model::Severity severity,
+                   history::CursorHistory& history) {
+  if (c.position_fresh && c.pin.bytes) {
+    history.pin_bytes = c.pin.bytes;
+    history.pinned_bytes.add({c.snapshot.at_ms, *c.pin.bytes}, c.thresholds.abandoned_after);
+  }
+  if (verdict.state == State::kUnknown) return;
+  history.evaluated = true;
+  history.state = verdict.state;
+  history.state_since_ms = *verdict.state_since_ms;
+  history.severity = severity;
+  history.drain = verdict.drain;
+}
+
+}  // namespace
+
+TopicEvaluator::TopicEvaluator(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
+                               const Patterns& patterns, const Thresholds& thresholds, model::Evaluation& out)
+    : snapshot_(snapshot),
+      store_(store),
+      patterns_(patterns),
+      thresholds_(thresholds),
+      out_(out),
+      protections_(snapshot) {
+  disk_full_ms_ = first_full_ms(snapshot.bookies, out.disks);
+  trim_.topic.behavior = retention::trim_behavior_of(snapshot.version);
+}
+
+void TopicEvaluator::update_history(std::shared_ptr<const model::TopicView> topic,
+                                    const history::History::Seen& unpacked) {
+  topic_ = std::move(topic);
+  const auto ns = snapshot_.namespaces.find(topic_->ns);
+  ns_properties_ = ns != snapshot_.namespaces.end() ? &ns->second.properties : nullptr;
+  cursors_.clear();
+  for (std::size_t i = 0; i < topic_->cursors.size(); ++i) {
+    auto* history = unpacked.cursors[i];
+    cursors_.push_back(make_cursor_context(snapshot_, *topic_, topic_->cursors[i],
+                                           history != nullptr ? *history : kNoHistory, thresholds_));
+    if (history == nullptr) continue;
+    record_backlog_counter(cursors_.back(), *history);
+    store_annotations(annotations_of(topic_->cursors[i], history), *history);
+  }
+  account_for_removals(unpacked.topic, snapshot_.at_ms);
+  slowest_.reset();
+  if (protections_.is_shadow(*topic_) || !build_trim_view(snapshot_, *topic_, unpacked.topic.whole, trim_)) return;
+  slowest_ = retention::slowest(trim_.topic);
+  const Duration two_checks{2000 * retention_check_seconds(snapshot_)};
+  unpacked.topic.whole.bound.add({snapshot_.at_ms, slowest_->bound}, two_checks);
+}
+
+void TopicEvaluator::run_rules(const history::Topic& topic_history) {
+  pending_.clear();
+  leftovers_.clear();
+  findings_.clear();
+  for (const auto& cursor : cursors_) classify(cursor, out_.cursors.emplace_back());
+  if (slowest_) fill_reclaimable();
+  for (auto& verdict : verdicts()) {
+    const auto state = counted_state(verdict);
+    if (!model::descriptor_of(state).is_finding) continue;
+    add_storage_evidence(verdict);
+    out_.findings.push_back(finding_of(verdict, *topic_, state));
+    if (verdict.exception) silence(out_.findings.back(), *verdict.exception);
+  }
+  const auto* trim = slowest_ ? &trim_ : nullptr;
+  const TopicContext context{snapshot_,  *topic_, thresholds_,   patterns_, cursors_,
+                             verdicts(), trim,    topic_history, store_};
+  for (const auto* rule : all_rules()) {
+    RuleOutput output{*rule, findings_, out_};
+    if (rule->check_topic != nullptr) rule->check_topic(context, output);
+  }
+  add_retained_findings(context, findings_, out_);
+}
+
+void TopicEvaluator::commit(const history::History::Seen& unpacked) {
+  for (std::size_t i = 0; i < cursors_.size(); ++i) {
+    auto* history = unpacked.cursors[i];
+    if (history == nullptr) continue;
+    store_verdict(cursors_[i], verdicts()[i], pending_[i].severity, *history);
+    store_annotations(pending_[i].annotations, *history);
+  }
+  if (slowest_)
+    track_leftovers({*topic_, trim_, leftovers_, cursors_, verdicts()}, unpacked.cursors, unpacked.topic.whole);
+  const bool removed = add_removed(topic_->name, unpacked.topic, snapshot_.at_ms, out_);
+  if (slowest_ && !removed && leftovers_.empty()) stop_reclaim_tracking(unpacked.topic);
+  // Findings are stored before silences are applied, so a retained finding regains its severity when a silence ends.
+  store_findings(*topic_, findings_, unpacked);
+  for (auto& finding : findings_) {
+    annotate(unpacked.topic, finding);
+    out_.findings.push_back(std::move(finding));
+  }
+}
+
+bool TopicEvaluator::is_fully_known() const {
+  const bool read = topic_->broker_stats_at_ms != 0 || topic_->stats_at_ms != 0 || topic_->internal_at_ms != 0 ||
+                    topic_->info_at_ms != 0;
+  return read && std::ranges::count(verdicts(), State::kUnknown, &model::CursorVerdict::state) == 0;
+}
+
+// After a restart, the saved annotations apply until the subscription's properties have been fetched again.
+history::SubscriptionAnnotations TopicEvaluator::annotations_of(const model::CursorView& cursor,
+                                                                const history::CursorHistory* history) const {
+  if (cursor.stats_at_ms == 0 && history != nullptr && history->annotations) return *history->annotations;
+  return {Silences::keep_reason(cursor.properties),
+          Owners::by_property(&cursor.properties, ns_properties_).value_or("")};
+}
+
+void TopicEvaluator::classify(const CursorContext& c, model::CursorVerdict& verdict) {
+  const auto state = c.cursor.kind == model::CursorKind::kReader ? State::kOk : state_of(c);
+  verdict.topic = {topic_, topic_->name};
+  verdict.cursor = {topic_, c.cursor.name};
+  fill_verdict(c, state, verdict);
+  escalate_replicator_stall(c, disk_full_ms_, verdict);
+  if (state == State::kUnknown) {
+    if (c.history.evaluated) retain_last_verdict(c, verdict);
+  } else if (&c.history != &kNoHistory) {
+    verdict.state_since_ms =
+        c.history.evaluated && c.history.state == state ? c.history.state_since_ms : snapshot_.at_ms;
+  }
+  auto annotations = annotations_of(c.cursor, &c.history);
+  protections_.annotate(*topic_, c.cursor, counted_state(verdict), annotations.keep_reason);
+  pending_.push_back({verdict.severity, std::move(annotations)});
+  annotate(c.cursor, pending_.back().annotations, verdict);
+  if (const auto pause = c.history.activity_gaps.longest_gap())
+    out_.pauses.push_back({verdict.topic, verdict.cursor, *pause});
+}
+
+// Sets the verdict's owner, origin and silence. Pattern matching is skipped for healthy cursors to save time.
+void TopicEvaluator::annotate(const model::CursorView& cursor, const history::SubscriptionAnnotations& annotations,
+                              model::CursorVerdict& verdict) const {
+  if (!annotations.owner.empty()) verdict.owner = annotations.owner;
+  if (verdict.state == State::kOk) return;
+  auto origin = patterns_.origins.of(cursor.name);
+  verdict.origin = origin.origin;
+  verdict.group = std::move(origin.group);
+  if (!model::descriptor_of(counted_state(verdict)).is_finding) return;
+  const Subject subject(topic_->name, cursor.name);
+  if (!verdict.owner) verdict.owner = patterns_.owners.by_pattern(subject);
+  verdict.exception = patterns_.silences.find(annotations.keep_reason, subject, snapshot_.at_ms);
+  if (verdict.exception) verdict.severity = model::Severity::kInfo;
+}
+
+// Applies the owner and silence of the topic or cursor to a rule's finding.
+void TopicEvaluator::annotate(const history::Topic& topic_history, model::Finding& finding) const {
+  const Subject subject(topic_->name, finding.cursor.value_or(""));
+  static const model::CursorView kNoCursor;
+  const auto* cursor = finding.cursor ? model::find_cursor(*topic_, *finding.cursor) : nullptr;
+  const auto annotations = cursor != nullptr ? annotations_of(*cursor, topic_history.find(cursor->name))
+                                             : annotations_of(kNoCursor, nullptr);
+  auto owner = annotations.owner.empty() ? patterns_.owners.by_pattern(subject) : annotations.owner;
+  if (owner) finding.evidence.emplace_back("owner", std::move(*owner));
+  if (const auto exception = patterns_.silences.find(annotations.keep_reason, subject, snapshot_.at_ms)) {
+    silence(finding, *exception);
+  }
+}
+
+void TopicEvaluator::fill_reclaimable() {
+  const auto verdict_at = [&](std::size_t i) -> model::CursorVerdict& { return verdicts()[trim_.cursor_of[i]]; };
+  std::vector<std::size_t> removable;
+  for (std::size_t i = 0; i < trim_.cursor_of.size(); ++i) {
+    auto& verdict = verdict_at(i);
+    if (verdict.mark_delete) verdict.reclaimable_bytes = 0;
+    if (!is_leftover(counted_state(verdict))) continue;
+    leftovers_.push_back(i);
+    if (!verdict.exception) removable.push_back(i);
+  }
+  const auto tie = tie_of(trim_, slowest_->cursors, verdicts());
+  for (const auto i : slowest_->cursors) {
+    auto& verdict = verdict_at(i);
+    if (verdict.mark_delete) verdict.reclaimable_bytes = slowest_->bytes;
+    verdict.tie = tie;
+  }
+  const auto together = retention::reclaimable_together(trim_.topic, removable);
+  for (auto& verdict : verdicts()) verdict.topic_reclaimable_bytes = together;
+  if (removable.empty()) return;
+  const auto copies = model::write_quorum_of(snapshot_, *topic_).value;
+  if (!copies || *copies < 1) return;
+  const auto physical = retention::reclaimable_together(trim_.topic, removable, *copies);
+  if (!physical) return;
+  for (const auto i : removable) verdict_at(i).evidence.emplace_back("topic_reclaimable_physical_bytes", *physical);
+}
+
+}  // namespace tidemark::detect

@@ -1,0 +1,65 @@
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "detect/rules/rule.h"
+#include "retention/protection.h"
+
+namespace tidemark::detect {
+
+// Evaluates the topics of one poll and appends the results to `out`. For each topic, call update_history(),
+// run_rules() and commit() in that order. The constructor arguments must outlive the evaluator. Not thread-safe.
+class TopicEvaluator {
+ public:
+  TopicEvaluator(const model::Snapshot& snapshot, const history::TimeSeriesStore& store, const Patterns& patterns,
+                 const Thresholds& thresholds, model::Evaluation& out);
+
+  // Step 1: starts a topic and records the values derived from its statistics.
+  void update_history(std::shared_ptr<const model::TopicView> topic, const history::History::Seen& unpacked);
+  // Step 2: classifies the cursors and runs the topic rules without changing the history.
+  void run_rules(const history::Topic& topic_history);
+  // Step 3: stores the states and findings for the next poll, then publishes the rule findings.
+  void commit(const history::History::Seen& unpacked);
+
+  // Returns true if the current topic has been read and none of its cursors is in the unknown state.
+  bool is_fully_known() const;
+
+ private:
+  // The values that commit() stores for a cursor in addition to its verdict.
+  struct Pending {
+    model::Severity severity;  // before silences are applied
+    history::SubscriptionAnnotations annotations;
+  };
+
+  std::span<model::CursorVerdict> verdicts() const { return std::span(out_.cursors).last(cursors_.size()); }
+  history::SubscriptionAnnotations annotations_of(const model::CursorView& cursor,
+                                                  const history::CursorHistory* history) const;
+  void classify(const CursorContext& c, model::CursorVerdict& verdict);
+  void annotate(const model::CursorView& cursor, const history::SubscriptionAnnotations& annotations,
+                model::CursorVerdict& verdict) const;
+  void annotate(const history::Topic& topic_history, model::Finding& finding) const;
+  void fill_reclaimable();
+
+  const model::Snapshot& snapshot_;
+  const history::TimeSeriesStore& store_;
+  const Patterns& patterns_;
+  const Thresholds& thresholds_;
+  model::Evaluation& out_;
+  retention::Protections protections_;
+  std::optional<TimeMs> disk_full_ms_;
+
+  // Data of the current topic. The buffers are reused to avoid allocations.
+  std::shared_ptr<const model::TopicView> topic_;
+  const Properties* ns_properties_ = nullptr;
+  std::vector<CursorContext> cursors_;
+  std::vector<Pending> pending_;
+  TrimView trim_;
+  std::optional<retention::Slowest> slowest_;  // empty if a cursor position is unknown; `trim_` is then invalid
+  std::vector<std::size_t> leftovers_;         // abandoned and unused cursors, as indices into `trim_.cursor_of`
+  std::vector<model::Finding> findings_;
+};
+
+}  // namespace tidemark::detect

@@ -1,0 +1,100 @@
+#pragma once
+// Cursor states and the other enumerations used in verdicts and findings. name_of() returns the name used in JSON and
+// metric labels. The *_named() functions parse such a name and return nullopt if it is unknown.
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+namespace tidemark::model {
+
+enum class Severity : std::uint8_t { kInfo, kWarning, kCritical };
+// The kind of object that a finding describes.
+enum class Level : std::uint8_t { kCursor, kSubscription, kTopic, kNamespace, kTenant, kBookie, kBroker, kCluster };
+
+const char* name_of(Severity severity);
+const char* name_of(Level level);
+std::optional<Severity> severity_named(std::string_view name);
+
+// Cursor states in order of precedence: a cursor gets the first state whose condition holds.
+enum class State : std::uint8_t {
+  kUnknown,
+  kRewound,
+  kDelayed,
+  kAbandoned,
+  kIdle,
+  kUnused,
+  kUnackedBlocked,
+  kAckHole,
+  kStalled,
+  kLagging,
+  kOk
+};
+
+struct StateDescriptor {
+  State state;
+  std::string_view name;
+  Severity severity;
+  bool is_finding;  // whether a cursor in this state produces a finding
+  std::string_view description;
+};
+
+inline constexpr std::array<StateDescriptor, 11> kStates{{
+    {State::kUnknown, "unknown", Severity::kInfo, false,
+     "No recent data is available, so the last known state is retained."},
+    {State::kRewound, "rewound", Severity::kInfo, true, "A seek or reset moved the mark-delete position backward."},
+    {State::kDelayed, "delayed", Severity::kInfo, true,
+     "The backlog consists of delayed messages that are not yet due."},
+    {State::kAbandoned, "abandoned", Severity::kWarning, true,
+     "The subscription pins storage and has had no consumer or activity for detect.abandoned_after."},
+    {State::kIdle, "idle", Severity::kInfo, true,
+     "The subscription has a backlog and no consumer, but has not been inactive long enough to be abandoned."},
+    {State::kUnused, "unused", Severity::kInfo, true,
+     "The subscription has had no consumer or activity for detect.abandoned_after, but pins no storage yet."},
+    {State::kUnackedBlocked, "unacked_blocked", Severity::kWarning, true,
+     "Unacknowledged messages block delivery, and the cursor has not advanced for detect.stuck_after."},
+    {State::kAckHole, "ack_hole", Severity::kWarning, true,
+     "Later messages are acknowledged, but an unacknowledged one has held the cursor for detect.stuck_after."},
+    {State::kStalled, "stalled", Severity::kWarning, true,
+     "Dispatch, replication, compaction or snapshotting has a backlog but is not advancing the cursor."},
+    {State::kLagging, "lagging", Severity::kWarning, true,
+     "Consumers or a replicator have not kept up with producers over detect.lag_window."},
+    {State::kOk, "ok", Severity::kInfo, false, "No problem was detected."},
+}};
+
+const StateDescriptor& descriptor_of(State state);
+inline std::string_view name_of(State state) { return descriptor_of(state).name; }
+std::optional<State> state_named(std::string_view name);
+
+// A leftover is an abandoned or unused cursor, which makes it a candidate for cleanup.
+constexpr bool is_leftover(State state) { return state == State::kAbandoned || state == State::kUnused; }
+
+// Why bookie disks grow at a constant publish rate. The first three causes need operator action.
+enum class GrowthCause : std::uint8_t {
+  kPinned,            // backlog of inactive or stuck cursors
+  kGarbage,           // deleted ledgers in entry logs that have not been compacted
+  kUnexplained,       // live ledgers that no backlog or retention policy accounts for
+  kLagging,           // backlog of slow consumers
+  kReplication,       // backlog of geo-replication
+  kRetentionFilling,  // acknowledged data kept by a retention policy
+  kReReplication,     // ledgers copied from other bookies
+};
+inline constexpr std::size_t kGrowthCauses = 7;
+const char* name_of(GrowthCause cause);
+
+// The broker mechanism, if any, that discards a subscription's backlog without a consumer.
+enum class Drain : std::uint8_t { kNone, kTtl, kEviction };
+const char* name_of(Drain drain);
+
+// Whether Tidemark observed an age itself or derived bounds for it from broker timestamps.
+enum class EvidenceKind : std::uint8_t { kObserved, kBounded };
+const char* name_of(EvidenceKind kind);
+
+// The kind of client that probably created a subscription, inferred from the subscription name.
+enum class Origin : std::uint8_t { kPerInstance, kBatchJob, kTestOrDev, kFunctionOrSink, kReaderLike, kNamed };
+const char* name_of(Origin origin);
+std::optional<Origin> origin_named(std::string_view name);
+
+}  // namespace tidemark::model
