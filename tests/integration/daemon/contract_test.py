@@ -99,7 +99,7 @@ class Annotations(unittest.TestCase):
             daemon.wait_polls(3)
             told = daemon.log_lines("ended with")
             self.assertEqual(len(told), 1, told)
-            self.assertIn(f"ended with {LAST_YEAR}: what it silenced speaks again (it was: read once a year)", told[0])
+            self.assertIn(f"until={LAST_YEAR} reason='read once a year'", told[0])
             abandoned = {"pulsar_namespace": NAMESPACE, "state": "abandoned"}
             self.assertEqual(daemon.total("tidemark_subscriptions", **abandoned), 2)
             self.assertEqual(daemon.total("tidemark_subscriptions_silenced", **abandoned), 1)

@@ -108,4 +108,4 @@ class StateIsNotModified(Written):
     def test_a_newer_format(self):
         def newer(good):
             return good[:16] + bytes([good[16] ^ 8]) + good[17:26] + bytes([good[26] ^ 8]) + good[27:]
-        self.spoiled(self.write(newer), "is of format", TOLD)
+        self.spoiled(self.write(newer), "has format version", TOLD)

@@ -215,13 +215,13 @@ class PrometheusErrors(unittest.TestCase):
     def test_query_limit_exceeded(self):
         with Broker() as other:
             other.override(".*", status=422, body="{}")
-            self.assertIn("status 422; it is starting, or its query.max-samples or query.timeout allow less", self.problem(other.url))
+            self.assertIn("status 422; Prometheus is starting or the query exceeded its limits", self.problem(other.url))
 
     def test_only_the_query_for_older_samples_fails(self):
         with Broker() as other:
             other.override(".*", status=503, body="{}")
             other.override(".*", body='{"status":"success","data":{"resultType":"vector","result":[]}}', times=4)
-            self.assertIn("status 503; it is starting", self.problem(other.url))
+            self.assertIn("status 503; Prometheus is starting", self.problem(other.url))
 
     def test_not_prometheus(self):
         with Broker() as other:
@@ -242,7 +242,7 @@ class PrometheusErrors(unittest.TestCase):
         with Broker() as other:
             other.override(".*", body='{"status":"success",' + " " * (64 << 20))
             line = self.problem(other.url)
-        self.assertIn(f"GET {other.url}/api/v1/query: response body exceeds the limit of 67108864 bytes; a shorter restore.lookback", line)
+        self.assertIn(f"GET {other.url}/api/v1/query: response body exceeds the limit of 67108864 bytes; reduce restore.lookback", line)
 
     def test_prometheus_and_cluster_tokens_are_kept_separate(self):
         with Folder() as folder, Broker(token="of-prometheus") as prometheus, broker_with() as broker:

@@ -185,7 +185,7 @@ class StorageErrors(State):
             ran = run("serve", self.broker.url, "--set", "listen=127.0.0.1:0", "--set", f"state.path={self.path}")
             self.assertEqual((ran.code, ran.out), (2, ""), ran)
             self.assertEqual(len(ran.err.splitlines()), 1, ran)
-            self.assertIn(f"{self.path}: another tidemark keeps its state there", ran.err)
+            self.assertIn(f"{self.path}: locked by another Tidemark process", ran.err)
             self.written(daemon)
 
     def test_read_only_disk_does_not_stop_the_daemon(self):
@@ -224,11 +224,11 @@ class StorageErrors(State):
         self.assertTrue(name.startswith(FILE + ".damaged-2"), name)
 
     def test_an_empty_file(self):
-        self.damaged(lambda good: b"", "ends too early")
+        self.damaged(lambda good: b"", "is truncated")
 
     def test_a_newer_version(self):
         name = self.damaged(lambda good: good[:16] + bytes([good[16] ^ 8]) + good[17:24] + bytes([good[24], good[25], good[26] ^ 8, good[27]]) + good[28:],
-                            "is of format", "and older")
+                            "has format version", "and older")
         self.assertTrue(name.startswith(FILE + ".newer-2"), name)
 
     def test_temporary_write_failure(self):
