@@ -36,7 +36,7 @@ class Player {
     options_.cluster = head.cluster;
     inventory_ = std::make_unique<inventory::Inventory>(options_);
     model::Exchange version{0, model::Target::kBroker, "recording", "/admin/v2/brokers/version", 200, head.version};
-    (void)inventory_->take(version);
+    (void)inventory_->ingest(version);
     return {};
   }
 
@@ -51,7 +51,7 @@ class Player {
       inventory_->begin_poll(*at_);
     }
     // A damaged document is part of what happened: it is said and the rest goes on.
-    if (auto taken = inventory_->take(exchange); !taken) {
+    if (auto taken = inventory_->ingest(exchange); !taken) {
       std::cerr << "tidemark: "
                 << report::escape_unprintable(exchange.name + exchange.path + ": " + taken.error().text()) << "\n";
       played_.damaged = true;

@@ -14,7 +14,7 @@ namespace {
 
 storage::Wanted wanted_by(const inventory::Filter& filter) {
   if (filter.tenant.empty() && filter.ns.empty() && filter.topic.empty()) return {};
-  return [&filter](std::string_view topic) { return filter.lets_topic(std::string(topic)); };
+  return [&filter](std::string_view topic) { return filter.matches_topic(std::string(topic)); };
 }
 
 std::string without_it(const settings::Settings& settings) {

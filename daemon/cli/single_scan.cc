@@ -25,15 +25,15 @@ class Progress final : public collect::Observer {
  public:
   explicit Progress(double calls_per_second) : rate_(calls_per_second), shown_(isatty(STDERR_FILENO) != 0) {}
 
-  void begins(pulsar::Endpoint endpoint, const std::string& name) override {
+  void on_request_start(pulsar::Endpoint endpoint, const std::string& name) override {
     underway_.emplace_back(endpoint, name);
     show();
   }
-  void ends(pulsar::Endpoint endpoint, const std::string& name) override {
+  void on_request_end(pulsar::Endpoint endpoint, const std::string& name) override {
     underway_.erase(std::find(underway_.begin(), underway_.end(), std::pair(endpoint, name)));
     show();
   }
-  void progress(std::size_t asked, std::size_t waiting) override {
+  void on_progress(std::size_t asked, std::size_t waiting) override {
     const auto left = Duration{static_cast<std::int64_t>(2000.0 * static_cast<double>(waiting) / rate_)};
     done_ = fmt::format("asked for {}, {} to go, about {}; ", counted(asked, "topic"), waiting, format_duration(left));
     show();

@@ -61,15 +61,17 @@ class Witness final : public collect::Observer {
     std::string error;
   };
 
-  void answered(Endpoint endpoint, int status, Duration) override {
+  void on_response(Endpoint endpoint, int status, Duration) override {
     auto& seen = seen_[endpoint];
     if (!seen.status || status == 200) seen.status = status;
     if (status != 401 && status != 403) return;
     ++seen.refusals;
     seen.refusal = status;
   }
-  void failed(Endpoint endpoint, const Error& error, Duration) override { seen_[endpoint].error = error.text(); }
-  void rejected(Endpoint endpoint, const Error& error, std::int64_t) override { seen_[endpoint].error = error.text(); }
+  void on_failure(Endpoint endpoint, const Error& error, Duration) override { seen_[endpoint].error = error.text(); }
+  void on_decode_error(Endpoint endpoint, const Error& error, std::int64_t) override {
+    seen_[endpoint].error = error.text();
+  }
 
   const Seen* of(Endpoint endpoint) const {
     const auto at = seen_.find(endpoint);
@@ -149,7 +151,7 @@ int check_cluster(const settings::Cluster& cluster, Trial& trial) {
   std::cout << cluster.url << " is cluster " << outcome.snapshot->cluster << ", Pulsar "
             << (outcome.snapshot->version.empty() ? "of unknown version" : outcome.snapshot->version) << "\n";
   Tally tally;
-  const bool sweeps = running->inventory().options().share.sees_loaded_topics();
+  const bool sweeps = running->inventory().options().scope.sees_loaded_topics();
   const auto instead = sweeps ? Endpoint::kLoadedTopics : Endpoint::kBrokerStats;  // is not asked for
   for (const auto& kind : kKinds) {
     if (kind.endpoint != instead) print_kind(kind, trial.witness, tally);

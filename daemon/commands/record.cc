@@ -36,13 +36,13 @@ class Tee final : public collect::Observer {
 
   recording::RecordingWriter& writer() { return writer_; }
 
-  void exchange(const model::Exchange& exchange) override { writer_.write(exchange); }
-  void sweep_begins(const model::Exchange& exchange) override { writer_.begin_broker_stats(exchange); }
-  void sweep_topic(std::span<const std::string> path, std::string_view object) override {
+  void on_exchange(const model::Exchange& exchange) override { writer_.write(exchange); }
+  void on_broker_stats_start(const model::Exchange& exchange) override { writer_.begin_broker_stats(exchange); }
+  void on_broker_stats_topic(std::span<const std::string> path, std::string_view object) override {
     writer_.write_topic(path, object);
   }
-  void sweep_ends() override { writer_.end_broker_stats(); }
-  bool records() const override { return true; }
+  void on_broker_stats_end() override { writer_.end_broker_stats(); }
+  bool is_recording() const override { return true; }
 
  private:
   recording::RecordingWriter writer_;
@@ -88,16 +88,16 @@ asio::awaitable<Introduction> introduce(ClusterMonitor* watch) {
   inventory::Inventory& inventory = watch->inventory();
   Introduction made;
   inventory.begin_poll(0);
-  for (const auto& ask : inventory.topology()) {
+  for (const auto& ask : inventory.scheduler().topology_requests()) {
     auto response = co_await watch->fetcher().get(ask);
     if (!response && made.problem.empty()) made.problem = response.error().text();
     if (!response) continue;
     made.reached = true;
     model::Exchange exchange{0, ask.target, ask.name, ask.path, response->head.status, std::move(response->body)};
-    (void)inventory.take(exchange);
+    (void)inventory.ingest(exchange);
   }
-  made.name = inventory.known().cluster();
-  made.version = inventory.known().version();
+  made.name = inventory.state().topology.cluster();
+  made.version = inventory.state().topology.version();
   co_return made;
 }
 

@@ -51,7 +51,7 @@ asio::awaitable<std::vector<inventory::RestoredTopic>> former_topics(history::Hi
     former.last_ledger = open.whole.last_ledger();
     for (auto& [name, cursor] : open.cursors) {
       if (cursor.removed_ms) continue;
-      former.delays = former.delays || cursor.delayed_entries.value_or(0) > 0;
+      former.has_delayed_messages = former.has_delayed_messages || cursor.delayed_entries.value_or(0) > 0;
       former.cursors.push_back(std::move(name));
     }
   });
@@ -81,7 +81,6 @@ inventory::Options stretched(inventory::Options options, const WatchOptions& wat
 }
 
 collect::PollOptions hurried(collect::PollOptions options, const WatchOptions& watch) {
-  options.until_done = watch.one_pass;
   options.time_scale = watch.time_scale;
   if (watch.time_scale > 1) options.topic_requests_per_second = options.metadata_requests_per_second = 0;
   return options;
@@ -156,7 +155,7 @@ ClusterMonitor::ClusterMonitor(asio::any_io_executor io, asio::thread_pool& pool
 }
 
 void ClusterMonitor::add_bookies_problem(std::map<std::string, std::string>& problems) const {
-  const auto& host = inventory_.known().crowded_host();
+  const auto& host = inventory_.state().topology.shared_bookie_host();
   if (host.empty()) return;
   problems[kBookiesProblem] = fmt::format(
       "several bookies run at {}, and only the one with its metrics at port {} is watched: name all bookies in "
@@ -188,9 +187,9 @@ asio::awaitable<void> ClusterMonitor::restore(const model::Snapshot& snapshot,
 asio::awaitable<void> ClusterMonitor::recall() {
   auto job = former_topics(&history_, 2 * inventory_.options().interval);
   auto topics = co_await asio::co_spawn(pool_, std::move(job), asio::use_awaitable);
-  for (auto& topic : topics) inventory_.remember(std::move(topic));
+  for (auto& topic : topics) inventory_.restore_topic(std::move(topic));
   for (const auto& one : detect::known_bookies(history_.series())) {
-    inventory_.remember_bookie(one.name, one.status, one.since_ms);
+    inventory_.restore_bookie(one.name, one.status, one.since_ms);
   }
 }
 
@@ -201,7 +200,7 @@ asio::awaitable<PollResult> ClusterMonitor::poll(TimeMs at) {
   observer_.name_cluster(outcome.snapshot->cluster);
   outcome.problems = poller_.problems();
   add_bookies_problem(outcome.problems);
-  if (inventory_.take_newcomers() > 0) strangers_ = true;
+  if (inventory_.release_new_topic_count() > 0) strangers_ = true;
   co_await restore(*outcome.snapshot, outcome.problems);
   EvaluationInput input(outcome.snapshot, history_, patterns_, limits_);
   outcome.evaluation = co_await asio::co_spawn(pool_, evaluate(std::move(input)), asio::use_awaitable);

@@ -143,7 +143,7 @@ Result<Connection> connection_of(const settings::Settings& settings, const setti
   made.fetch.broker_stats_idle_timeout = settings.poll.broker_stats_idle_timeout;
   made.fetch.broker_stats_timeout = settings.poll.broker_stats_timeout;
   made.fetch.max_response_bytes = static_cast<std::size_t>(settings.poll.max_response_bytes);
-  made.fetch.gzip_sweeps = settings.poll.compression == settings::Compression::kGzip;
+  made.fetch.accept_gzip = settings.poll.compression == settings::Compression::kGzip;
   return made;
 }
 
@@ -175,7 +175,7 @@ inventory::Options survey_options_of(const settings::Settings& settings, const s
   options.healthy_sample_ratio = settings.poll.healthy_sample_ratio;
   options.max_tracked_objects = static_cast<std::size_t>(settings.poll.max_tracked_objects);
   options.load_topics = settings.poll.load_topics;
-  options.share = connection.share;
+  options.scope = connection.share;
   for (const auto& [authority, origin] : connection.bookies) options.bookies.push_back(authority);
   options.ledger_list_interval = settings.poll.ledger_list_interval;
   options.bookie_metrics_port = cluster.bookies.metrics_port;
@@ -189,7 +189,7 @@ collect::PollOptions poll_options_of(const settings::Settings& settings, const s
   options.metadata_requests_per_second = settings.poll.metadata_requests_per_second / cluster.shards;
   options.requests_in_flight = settings.poll.requests_in_flight;
   options.max_topic_bytes = static_cast<std::size_t>(settings.poll.max_topic_bytes);
-  options.suspects_until = settings.poll.interval * 9 / 10;
+  options.time_budget = settings.poll.interval * 9 / 10;
   return options;
 }
 

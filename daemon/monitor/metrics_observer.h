@@ -21,17 +21,17 @@ class MetricsObserver final : public collect::Observer {
   void name_cluster(std::string cluster);
   const std::string& cluster() const { return cluster_; }  // empty before it has a name
 
-  void begins(pulsar::Endpoint endpoint, const std::string& name) override;
-  void ends(pulsar::Endpoint endpoint, const std::string& name) override;
-  void answered(pulsar::Endpoint endpoint, int status, Duration took) override;
-  void failed(pulsar::Endpoint endpoint, const Error& error, Duration took) override;
-  void rejected(pulsar::Endpoint endpoint, const Error& error, std::int64_t count_of_them) override;
-  void exchange(const model::Exchange& exchange) override;
-  void sweep_begins(const model::Exchange& exchange) override;
-  void sweep_topic(std::span<const std::string> path, std::string_view object) override;
-  void sweep_ends() override;
-  bool records() const override { return next_ != nullptr && next_->records(); }
-  void progress(std::size_t asked, std::size_t waiting) override;
+  void on_request_start(pulsar::Endpoint endpoint, const std::string& name) override;
+  void on_request_end(pulsar::Endpoint endpoint, const std::string& name) override;
+  void on_response(pulsar::Endpoint endpoint, int status, Duration took) override;
+  void on_failure(pulsar::Endpoint endpoint, const Error& error, Duration took) override;
+  void on_decode_error(pulsar::Endpoint endpoint, const Error& error, std::int64_t count_of_them) override;
+  void on_exchange(const model::Exchange& exchange) override;
+  void on_broker_stats_start(const model::Exchange& exchange) override;
+  void on_broker_stats_topic(std::span<const std::string> path, std::string_view object) override;
+  void on_broker_stats_end() override;
+  bool is_recording() const override { return next_ != nullptr && next_->is_recording(); }
+  void on_progress(std::size_t asked, std::size_t waiting) override;
 
  private:
   void count(std::function<void()> what);

@@ -1,6 +1,6 @@
 #pragma once
-// How fast one broker is asked: at most `rate` calls a second, slower as soon as it shows trouble or takes longer than
-// it used to, and back to the rate in steps. Time is the caller's steady clock, in milliseconds.
+// Limits the request rate to one broker. Each error or unusually slow response halves the rate, and normal responses
+// gradually restore it. Times are milliseconds on the caller's steady clock. Not thread-safe.
 
 #include <cstdint>
 #include <random>
@@ -11,24 +11,23 @@ namespace tidemark::collect {
 
 class AdaptiveRateLimiter {
  public:
-  explicit AdaptiveRateLimiter(double calls_per_second, std::uint64_t seed);
+  // A rate of 0 means unlimited. `seed` initializes the random jitter between requests.
+  explicit AdaptiveRateLimiter(double requests_per_second, std::uint64_t seed);
 
-  // Takes the next slot: when, at or after `now`, the next call may start.
+  // Reserves a slot for one request and returns its start time, which is `now` or later.
   std::int64_t next_slot(std::int64_t now);
 
-  // Status of an answer, 0 for none: 429, 412 and 5xx slow down, others recover.
-  void answered(int status, Duration took);
+  // Adjusts the rate. HTTP 412, 429, 5xx and status 0 (no response) count as errors.
+  void on_response(int status, Duration took);
 
-  double slowdown() const { return slowdown_; }
-
-  // So many calls in a row had no answer at all that one more is in vain.
-  bool is_dead() const;
+  // Whether the last five requests all failed without a response.
+  bool is_unresponsive() const;
 
  private:
   double spacing_ms_;
   double slowdown_ = 1;
-  int unanswered_ = 0;   // in a row
-  double usual_ms_ = 0;  // moving average of good answers
+  int failures_ = 0;     // consecutive requests without a response
+  double usual_ms_ = 0;  // moving average of the latency of normal responses
   double next_ms_ = 0;
   std::minstd_rand random_;
 };

@@ -11,17 +11,12 @@ constexpr std::size_t kMaxStreamedBytes = std::size_t{1} << 40;  // effectively 
 
 bool is_redirect(int status) { return status == 301 || status == 302 || status == 307 || status == 308; }
 
-bool is_streamed(pulsar::Endpoint endpoint) {
-  return endpoint == pulsar::Endpoint::kBrokerStats || endpoint == pulsar::Endpoint::kLoadedTopics ||
-         endpoint == pulsar::Endpoint::kTopics;
-}
-
 std::string url_without_query(const http::Origin& origin, const inventory::Request& request) {
   return origin.url() + request.path.substr(0, request.path.find('?'));
 }
 
 Error with_size_advice(const inventory::Request& request, const Error& error) {
-  if (error.code() != Errc::kTooLarge) return error;
+  if (error.code() != Errc::kTooLarge || inventory::is_streamed(request.endpoint)) return error;
   auto text = error.text() + "; raise poll.max_response_bytes if this size is expected";
   if (request.target == model::Target::kBookie) {
     text += ". This may not be a bookie: check clusters[].bookies.metrics_port or clusters[].bookies.urls";
@@ -32,6 +27,13 @@ Error with_size_advice(const inventory::Request& request, const Error& error) {
 }  // namespace
 
 namespace asio = boost::asio;
+
+http::BodySink append_to(std::string& body) {
+  return [&body](std::string_view chunk) -> Result<void> {
+    body.append(chunk);
+    return {};
+  };
+}
 
 Fetcher::Fetcher(http::Client& client, http::Credentials credentials, http::Origin seed,
                  std::map<std::string, http::Origin> bookies, FetchOptions options)
@@ -79,11 +81,11 @@ Result<http::GetOptions> Fetcher::options_for(const inventory::Request& request)
   options.total = options.idle = options_.request_timeout;
   options.connect = std::min(options.connect, options_.request_timeout);
   options.max_body = options_.max_response_bytes;
-  if (is_streamed(request.endpoint)) {
+  if (inventory::is_streamed(request.endpoint)) {
     options.idle = options_.broker_stats_idle_timeout;
     options.total = options_.broker_stats_timeout;
     options.max_body = kMaxStreamedBytes;
-    options.accept_gzip = options_.gzip_sweeps;
+    options.accept_gzip = options_.accept_gzip;
   }
   if (request.target == model::Target::kBroker) {
     auto authorization = credentials_.authorization();
@@ -95,12 +97,9 @@ Result<http::GetOptions> Fetcher::options_for(const inventory::Request& request)
 
 asio::awaitable<Result<http::Response>> Fetcher::get(inventory::Request request) {
   http::Response response;
-  http::BodySink sink = [&response](std::string_view chunk) -> Result<void> {
-    response.body.append(chunk);
-    return {};
-  };
+  auto sink = append_to(response.body);
   auto head = co_await stream(request, std::move(sink));
-  if (!head) co_return with_size_advice(request, head.error());
+  if (!head) co_return head.error();
   response.head = std::move(*head);
   co_return response;
 }
@@ -111,8 +110,11 @@ asio::awaitable<Result<http::Head>> Fetcher::stream(inventory::Request request, 
   http::Url url(origin_of(request), request.path);
   for (int hop = 0; hop <= kMaxRedirects; ++hop) {
     auto head = co_await client_.stream(url.origin, url.path, *options, sink);
-    if (!head) brokers_.invalidate(request.name);
-    if (!head || !is_redirect(head->status)) co_return head;
+    if (!head) {
+      brokers_.invalidate(request.name);
+      co_return with_size_advice(request, head.error());
+    }
+    if (!is_redirect(head->status)) co_return head;
     auto target = redirect_target(request, url.origin, head->location);
     if (!target) co_return target.error().at("GET " + url_without_query(url.origin, request));
     url = std::move(*target);

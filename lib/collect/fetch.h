@@ -20,8 +20,11 @@ struct FetchOptions {
   Duration broker_stats_idle_timeout{30000};
   Duration broker_stats_timeout{300000};
   std::size_t max_response_bytes = std::size_t{64} << 20;
-  bool gzip_sweeps = false;
+  bool accept_gzip = false;
 };
+
+// Returns a sink that appends to `body`, which must outlive the request.
+http::BodySink append_to(std::string& body);
 
 // Sends requests to brokers and bookies. Only brokers receive credentials. Redirects are followed only to brokers of
 // the cluster, and never from HTTPS to HTTP. I/O thread only.

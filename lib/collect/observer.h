@@ -1,6 +1,6 @@
 #pragma once
-// Who wants to know what collecting does: self metrics, the recording, the progress line. All calls come on the io
-// thread.
+// Receives request events from the poller, for self metrics, recordings and progress output. All methods are called on
+// the I/O thread.
 
 #include <cstdint>
 #include <optional>
@@ -19,27 +19,26 @@ class Observer {
  public:
   virtual ~Observer() = default;
 
-  // A request is under way to a broker, or to whoever `name` is, and is no more, however it ended.
-  virtual void begins(pulsar::Endpoint, const std::string& /*name*/) {}
-  virtual void ends(pulsar::Endpoint, const std::string& /*name*/) {}
+  // Called before and after every request. `name` is the "host:port" of the broker or bookie.
+  virtual void on_request_start(pulsar::Endpoint, const std::string& /*name*/) {}
+  virtual void on_request_end(pulsar::Endpoint, const std::string& /*name*/) {}
 
-  // One request ended: with an HTTP status, or with an Error before there was one.
-  virtual void answered(pulsar::Endpoint, int /*status*/, Duration /*took*/) {}
-  virtual void failed(pulsar::Endpoint, const Error&, Duration /*took*/) {}
-  // A document, or `count` parts of one, that were no good.
-  virtual void rejected(pulsar::Endpoint, const Error&, std::int64_t /*count*/) {}
+  // Each request ends with either an HTTP response or a transport error.
+  virtual void on_response(pulsar::Endpoint, int /*status*/, Duration /*took*/) {}
+  virtual void on_failure(pulsar::Endpoint, const Error&, Duration /*took*/) {}
+  // A response, or `count` topics within it, could not be decoded.
+  virtual void on_decode_error(pulsar::Endpoint, const Error&, std::int64_t /*count*/) {}
 
-  // The tee. A sweep comes in pieces between its begin and end.
-  virtual void exchange(const model::Exchange&) {}
-  virtual void sweep_begins(const model::Exchange&) {}
-  virtual void sweep_topic(std::span<const std::string> /*path*/, std::string_view /*object*/) {}
-  virtual void sweep_ends() {}
-  // True: whole bodies are kept for exchange(), and brokers are swept one after the other, because a tee follows one
-  // stream.
-  virtual bool records() const { return false; }
+  // Raw responses for recording. Broker stats arrive topic by topic, all other responses through on_exchange().
+  virtual void on_exchange(const model::Exchange&) {}
+  virtual void on_broker_stats_start(const model::Exchange&) {}
+  virtual void on_broker_stats_topic(std::span<const std::string> /*path*/, std::string_view /*object*/) {}
+  virtual void on_broker_stats_end() {}
+  // If true, the poller keeps topic lists for on_exchange(), and reads broker stats from one broker at a time.
+  virtual bool is_recording() const { return false; }
 
-  // Topics asked for so far and still waiting; while a poll runs.
-  virtual void progress(std::size_t /*asked*/, std::size_t /*waiting*/) {}
+  // Reports how many topics this poll has read and how many are still queued.
+  virtual void on_progress(std::size_t /*completed*/, std::size_t /*queued*/) {}
 };
 
 }  // namespace tidemark::collect

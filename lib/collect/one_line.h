@@ -1,6 +1,5 @@
 #pragma once
-// What is wrong, for a log or a terminal: a stranger's words may be in it, so whatever they hold makes one line that
-// looks like what it is, and no endless one.
+// Makes text from a remote server safe to log: truncates it to 1,000 bytes and escapes unprintable characters.
 
 #include <string>
 #include <string_view>

@@ -13,46 +13,59 @@
 namespace tidemark::collect {
 namespace {
 
-namespace asio = boost::asio;
+using pulsar::Endpoint;
 
-constexpr const char* kInfoPace = "internal-info";  // any broker answers these: one pace for the cluster
+// Each broker has a request queue, named by its ID. Metadata requests share this cluster-wide queue.
+constexpr const char* kMetadataQueue = "metadata";
 constexpr Duration kForever = std::chrono::hours{24 * 365};
 
 std::int64_t steady_ms() {
   return std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now().time_since_epoch()).count();
 }
 
-// What a status means for the person who gave us the token.
-Error refusal(const std::string& url, int status) {
-  const auto where = fmt::format("GET {}: {}", url, status);
-  if (status == 401) return {Errc::kUnauthorized, where + ", not authenticated or not allowed; see `tidemark check`"};
-  if (status == 403) return {Errc::kForbidden, where + ", the role may not read this; see `tidemark check`"};
-  return {Errc::kHttpStatus, where};
+Error status_error(const std::string& url, int status) {
+  const auto text = fmt::format("GET {}: {}", url, status);
+  if (status == 401)
+    return {Errc::kUnauthorized, text + ", authentication failed or permission denied; run `tidemark check`"};
+  if (status == 403) return {Errc::kForbidden, text + ", permission denied; run `tidemark check`"};
+  return {Errc::kHttpStatus, text};
 }
 
-bool is_damage(const Error& error) {
+bool is_decode_error(const Error& error) {
   return error.code() == Errc::kMalformed || error.code() == Errc::kTruncated || error.code() == Errc::kTooLarge;
 }
 
-bool is_metadata(pulsar::Endpoint endpoint) {
-  return endpoint == pulsar::Endpoint::kInternalInfo || endpoint == pulsar::Endpoint::kSchemaMetadata ||
-         endpoint == pulsar::Endpoint::kPartitions;
+bool is_metadata(Endpoint endpoint) {
+  return endpoint == Endpoint::kInternalInfo || endpoint == Endpoint::kSchemaMetadata ||
+         endpoint == Endpoint::kPartitions;
 }
 
-// Of whom which kind of question was asked.
-std::string kind_of(const inventory::Request& ask) {
-  return fmt::format("{} {}", one_line(ask.name), pulsar::name_of(ask.endpoint));
+// Brokers return HTTP 500 instead of 404 for the internal-info of a deleted topic.
+int normalized_status(Endpoint endpoint, int status) {
+  return endpoint == Endpoint::kInternalInfo && status == 500 ? 404 : status;
 }
 
-// Who cannot be reached at all says so once, not once for each kind of question.
-std::string reaching(const inventory::Request& ask) { return one_line(ask.name) + " connection"; }
+// HTTP 404 is normal for a topic that was just deleted, and for a bookie whose admin API is disabled.
+bool is_expected(const inventory::Request& request, int status) {
+  const auto endpoint = request.endpoint;
+  if (normalized_status(endpoint, status) != 404) return status == 200;
+  if (request.target == model::Target::kBookie) return endpoint != Endpoint::kBookieMetrics;
+  return endpoint == Endpoint::kStats || endpoint == Endpoint::kInternalStats || is_metadata(endpoint);
+}
 
-std::string kind_of(const inventory::Request& ask, const Error& error) {
-  const bool unreached = error.code() == Errc::kNetwork || error.code() == Errc::kTls;
-  return unreached ? reaching(ask) : kind_of(ask);
+std::string problem_key(const inventory::Request& request, bool unreachable) {
+  return one_line(request.name) + ' ' + (unreachable ? "connection" : pulsar::name_of(request.endpoint));
+}
+
+std::vector<inventory::Request> next_requests(inventory::RequestScheduler& scheduler, const std::string& queue) {
+  if (queue != kMetadataQueue) return scheduler.next_inspection(queue);
+  if (auto request = scheduler.next_metadata_request()) return {std::move(*request)};
+  return {};
 }
 
 }  // namespace
+
+namespace asio = boost::asio;
 
 Poller::Poller(asio::any_io_executor executor, Fetcher& fetcher, inventory::Inventory& inventory, Observer& observer,
                PollOptions options)
@@ -63,8 +76,6 @@ Poller::Poller(asio::any_io_executor executor, Fetcher& fetcher, inventory::Inve
       options_(options),
       timers_(executor) {}
 
-Poller::~Poller() = default;
-
 void Poller::stop() {
   stopped_ = true;
   timers_.close();
@@ -73,288 +84,207 @@ void Poller::stop() {
 asio::awaitable<std::shared_ptr<const model::Snapshot>> Poller::poll(TimeMs at) {
   at_ = at;
   started_ms_ = steady_ms();
-  ends_ms_ = started_ms_ + options_.suspects_until.count();
-  asked_ = 0;
-  problems_now_.clear();
-  asked_kinds_.clear();
+  deadline_ms_ = started_ms_ + options_.time_budget.count();
+  completed_ = 0;
+  new_problems_.clear();
+  attempted_.clear();
   inventory_.begin_poll(at);
-  co_await fetcher_.update_brokers(inventory_.known().pulsar_name(), inventory_.known().brokers());
-  co_await topology();
-  co_await sweeps();
-  inventory_.end_sweeps();
-  co_await topology();  // what the sweeps brought up: namespaces of a broker that is watched alone
-  for (auto asks = inventory_.bookies(); !asks.empty() && !stopped_; asks = inventory_.bookies()) co_await all(asks);
-  co_await ledger_list();
-  co_await suspects();
-  conclude_problems();
+  co_await poll_topology();
+  auto requests = inventory_.scheduler().broker_stats_requests();
+  const auto concurrency = observer_.is_recording() ? 1 : std::ssize(requests);
+  co_await send_all(std::move(requests), concurrency);
+  inventory_.reconcile();
+  // A sidecar learns its namespaces from the broker stats, and can only now request their policies.
+  if (!inventory_.options().scope.discovers()) co_await poll_topology();
+  co_await poll_bookies();
+  co_await poll_topics();
+  update_problems();
   co_return inventory_.end_poll();
 }
 
-asio::awaitable<void> Poller::topology() {
-  for (auto asks = inventory_.topology(); !asks.empty() && !stopped_; asks = inventory_.topology()) {
-    co_await all(std::move(asks));
-    co_await fetcher_.update_brokers(inventory_.known().pulsar_name(), inventory_.known().brokers());
+asio::awaitable<void> Poller::poll_topology() {
+  const auto& topology = inventory_.state().topology;
+  while (!stopped_) {
+    // Update the broker list first, because the next requests may be redirected to these brokers.
+    co_await fetcher_.update_brokers(topology.pulsar_name(), topology.brokers());
+    auto requests = inventory_.scheduler().topology_requests();
+    if (requests.empty()) break;
+    co_await send_all(std::move(requests), options_.requests_in_flight);
   }
 }
 
-asio::awaitable<void> Poller::all(std::vector<inventory::Request> asks) {
+asio::awaitable<void> Poller::poll_bookies() {
+  while (!stopped_) {
+    auto requests = inventory_.scheduler().bookie_requests();
+    if (requests.empty()) break;
+    co_await send_all(std::move(requests), options_.requests_in_flight);
+  }
+  // Read one ledger page at a time, because the same bookie port also serves health probes.
+  while (!should_stop()) {
+    auto page = inventory_.scheduler().next_ledger_page();
+    if (!page) break;
+    co_await send_buffered(std::move(*page));
+  }
+}
+
+asio::awaitable<void> Poller::poll_topics() {
+  // Topic requests get at least a quarter of the time budget, even if an unresponsive server has used all of it.
+  deadline_ms_ = std::max(deadline_ms_, steady_ms() + options_.time_budget.count() / 4);
   async::Tasks tasks(executor_);
-  auto shared = std::make_shared<std::vector<inventory::Request>>(std::move(asks));
-  auto next = std::make_shared<std::size_t>(0);
-  for (int i = 0; i < options_.requests_in_flight; ++i) tasks.spawn("ask", ask_from(shared, next));
+  for (const auto& broker : inventory_.state().topology.brokers()) {
+    for (int i = 0; i < options_.requests_in_flight; ++i) tasks.spawn("topic requests", drain_queue(broker));
+  }
+  tasks.spawn("metadata requests", drain_queue(kMetadataQueue));
   co_await tasks.idle(kForever);
 }
 
-asio::awaitable<void> Poller::ask_from(std::shared_ptr<std::vector<inventory::Request>> asks,
-                                       std::shared_ptr<std::size_t> next) {
-  while (*next < asks->size() && !stopped_) {
-    auto mine = (*asks)[(*next)++];
-    if (mine.endpoint == pulsar::Endpoint::kTopics) {
-      co_await list(std::move(mine));
+asio::awaitable<void> Poller::drain_queue(std::string queue) {
+  auto& scheduler = inventory_.scheduler();
+  auto& limiter = limiter_of(queue);
+  // A single scan has no time budget, so it must give up on a broker that stopped responding.
+  while (!should_stop() && !(inventory_.options().one_pass && limiter.is_unresponsive())) {
+    auto requests = next_requests(scheduler, queue);
+    if (requests.empty()) co_return;
+    for (auto& request : requests) {
+      const auto now = steady_ms();
+      const Duration delay{limiter.next_slot(now) - now};
+      if (delay.count() > 0) co_await timers_.sleep_for(delay);
+      if (stopped_) co_return;
+      co_await send_buffered(std::move(request));
+    }
+    observer_.on_progress(++completed_, scheduler.inspection_queue_length() + scheduler.metadata_queue_length());
+  }
+}
+
+asio::awaitable<void> Poller::send_all(std::vector<Request> requests, std::int64_t concurrency) {
+  async::Tasks tasks(executor_);
+  const auto queue = std::make_shared<std::deque<Request>>(requests.begin(), requests.end());
+  for (std::int64_t i = 0; i < concurrency; ++i) tasks.spawn("requests", send_from(queue));
+  co_await tasks.idle(kForever);
+}
+
+asio::awaitable<void> Poller::send_from(std::shared_ptr<std::deque<Request>> requests) {
+  while (!requests->empty() && !stopped_) {
+    auto request = std::move(requests->front());
+    requests->pop_front();
+    if (request.endpoint == Endpoint::kTopics) {
+      co_await stream_topic_list(std::move(request));
+    } else if (inventory::is_streamed(request.endpoint)) {
+      co_await stream_broker_stats(std::move(request));
     } else {
-      co_await ask(std::move(mine));
+      co_await send_buffered(std::move(request));
     }
   }
 }
 
-asio::awaitable<void> Poller::ask(inventory::Request ask) {
-  const auto underway = begin(ask);
-  const auto before = steady_ms();
-  inventory_.asks(ask, at_ + static_cast<TimeMs>(static_cast<double>(before - started_ms_) * options_.time_scale));
-  auto response = co_await fetcher_.get(ask);
-  const Duration took{steady_ms() - before};
-  model::Exchange exchange{at_, ask.target, ask.name, ask.path, 0, {}};
-  exchange.took = took;
-  if (!response) {
-    failed(ask, response.error(), took);
-    exchange.timed_out = response.error().code() == Errc::kTimeout;
-  } else {
-    observer_.answered(ask.endpoint, response->head.status, took);
-    note_clock(ask, response->head, before, took);
-    exchange.status = response->head.status;
-    exchange.body = std::move(response->body);
-    note_status(ask, exchange.status);
-  }
-  // For a topic that is gone internal-info answers 500 on every version: no trouble of the broker's.
-  const bool gone = ask.endpoint == pulsar::Endpoint::kInternalInfo && exchange.status == 500;
-  auto& pace = is_metadata(ask.endpoint) ? pace_of(kInfoPace, options_.metadata_requests_per_second)
-                                         : pace_of(ask.name, options_.topic_requests_per_second);
-  pace.answered(gone ? 404 : exchange.status, took);
-  observer_.exchange(exchange);
-  if (auto taken = inventory_.take(exchange); !taken) {
-    const auto error = taken.error().at("GET " + fetcher_.url_of(ask));
-    observer_.rejected(ask.endpoint, error, 1);
-    note(ask, error);
-  }
-}
-
-// Our own clock at `at_`, and how far it went since by the one that nobody sets.
-void Poller::note_clock(const inventory::Request& ask, const http::Head& head, TimeMs before, Duration took) {
-  if (ask.target != model::Target::kBroker || !head.date) return;
-  const auto sent = at_ + before - started_ms_;
-  inventory_.saw_clock(ask.name, *head.date, sent, sent + took.count());
-}
-
-asio::awaitable<void> Poller::list(inventory::Request ask) {
-  const auto underway = begin(ask);
-  const auto before = steady_ms();
-  const auto ns = pulsar::parse_path(ask.path).ns;
-  auto* inventory = &inventory_;
-  auto reader =
-      std::make_shared<pulsar::StringListReader>([inventory](std::string topic) { inventory->list_topic(topic); });
-  std::string recorded;
-  auto* tee = observer_.records() ? &recorded : nullptr;
-  http::BodySink sink = [reader, tee](std::string_view chunk) {
-    if (tee != nullptr) tee->append(chunk);
-    return reader->feed(chunk);
-  };
-  auto head = co_await fetcher_.stream(ask, std::move(sink));
-  const Duration took{steady_ms() - before};
+asio::awaitable<Poller::Outcome> Poller::fetch(Request request, http::BodySink sink) {
+  attempted_.insert(problem_key(request, /*unreachable=*/false));
+  attempted_.insert(problem_key(request, /*unreachable=*/true));
+  const auto start = steady_ms();
+  const auto elapsed = start - started_ms_;
+  inventory_.on_request_sent(request, at_ + static_cast<TimeMs>(static_cast<double>(elapsed) * options_.time_scale));
+  observer_.on_request_start(request.endpoint, request.name);
+  const auto head = co_await fetcher_.stream(request, std::move(sink));
+  observer_.on_request_end(request.endpoint, request.name);
+  const Duration took{steady_ms() - start};
+  Outcome outcome{{at_, request.target, request.name, request.path, head ? head->status : 0, {}}, {}};
+  if (!inventory::is_streamed(request.endpoint)) outcome.exchange.took = took;
   if (!head) {
-    failed(ask, head.error(), took);
-    inventory_.topology_answered(ask.path, 0, false);
-    if (head.error().code() == Errc::kTimeout) inventory_.saw_timeout(ask.name);
-    co_return;
+    outcome.error = head.error();
+    outcome.exchange.timed_out = head.error().code() == Errc::kTimeout;
+    observer_.on_failure(request.endpoint, head.error(), took);
+    co_return outcome;
   }
-  observer_.answered(ask.endpoint, head->status, took);
-  note_clock(ask, *head, before, took);
-  note_status(ask, head->status);
-  Result<void> whole;
-  if (head->status == 200) whole = reader->finish();
-  if (!whole) {
-    const auto error = whole.error().at("GET " + fetcher_.url_of(ask));
-    observer_.rejected(ask.endpoint, error, 1);
-    note(ask, error);
-  }
-  inventory_.end_list(ns, head->status == 200 && whole.has_value());
-  inventory_.topology_answered(ask.path, head->status, whole.has_value());
-  const model::Exchange exchange{at_, ask.target, ask.name, ask.path, head->status, std::move(recorded)};
-  observer_.exchange(exchange);
+  observer_.on_response(request.endpoint, head->status, took);
+  if (request.target == model::Target::kBroker && head->date)
+    inventory_.on_server_time(request.name, *head->date, at_ + elapsed, at_ + elapsed + took.count());
+  if (!is_expected(request, head->status)) outcome.error = status_error(fetcher_.url_of(request), head->status);
+  co_return outcome;
 }
 
-asio::awaitable<void> Poller::sweeps() {
-  auto asks = inventory_.sweeps();
-  if (observer_.records()) {
-    for (auto& one : asks) co_await sweep(std::move(one));
-    co_return;
-  }
-  async::Tasks tasks(executor_);
-  for (auto& one : asks) tasks.spawn("sweep", sweep(std::move(one)));
-  co_await tasks.idle(kForever);
+asio::awaitable<void> Poller::send_buffered(Request request) {
+  std::string body;
+  auto sink = append_to(body);
+  auto outcome = co_await fetch(request, std::move(sink));
+  auto& exchange = outcome.exchange;
+  if (exchange.status != 0) exchange.body = std::move(body);
+  report(request, outcome.error);
+  auto& limiter = limiter_of(is_metadata(request.endpoint) ? kMetadataQueue : request.name);
+  limiter.on_response(normalized_status(request.endpoint, exchange.status), *exchange.took);
+  observer_.on_exchange(exchange);
+  report(request, with_url(request, inventory_.ingest(exchange)));
 }
 
-asio::awaitable<void> Poller::sweep(inventory::Request ask) {
-  const auto underway = begin(ask);
-  const auto before = steady_ms();
-  const model::Exchange line{at_, ask.target, ask.name, ask.path, 200, {}};
-  inventory_.begin_sweep(ask.name);
-  auto* inventory = &inventory_;
-  auto* observer = &observer_;
-  const auto* filter = &inventory_.options().filter;
-  const auto broker = ask.name;
-  const bool tees = ask.endpoint == pulsar::Endpoint::kBrokerStats;
-  bool teed = false;
-  pulsar::BrokerStatsReader reader(
-      options_.max_topic_bytes,
-      [inventory, broker](pulsar::BrokerStatsTopic topic) { inventory->sweep_topic(broker, std::move(topic)); },
-      [observer, filter](std::span<const std::string> path, std::string_view object, const std::string& topic) {
-        if (filter->lets_topic(topic)) observer->sweep_topic(path, object);
-      },
-      ask.endpoint == pulsar::Endpoint::kLoadedTopics ? pulsar::BrokerStatsContent::kNames
-                                                      : pulsar::BrokerStatsContent::kStatistics);
+asio::awaitable<void> Poller::stream_topic_list(Request request) {
+  pulsar::StringListReader reader([this](const std::string& topic) { inventory_.ingest_listed_topic(topic); });
+  std::string body;
   http::BodySink sink = [&](std::string_view chunk) {
-    if (tees && !std::exchange(teed, true)) observer->sweep_begins(line);
+    if (observer_.is_recording()) body.append(chunk);
     return reader.feed(chunk);
   };
-  auto head = co_await fetcher_.stream(ask, std::move(sink));
-  const Duration took{steady_ms() - before};
-  std::optional<Error> problem;
-  if (!head) {
-    problem = head.error();
-    observer_.failed(ask.endpoint, *problem, took);
-    if (problem->code() == Errc::kTimeout) inventory_.saw_timeout(ask.name);
-  } else {
-    observer_.answered(ask.endpoint, head->status, took);
-    note_clock(ask, *head, before, took);
-    if (head->status != 200) {
-      problem = refusal(fetcher_.url_of(ask), head->status);
-    } else if (auto done = reader.finish(); !done) {
-      problem = done.error().at("GET " + fetcher_.url_of(ask));
-    }
-  }
-  if (teed) observer_.sweep_ends();
-  if (problem) {
-    note(ask, *problem);
-    if (is_damage(*problem)) observer_.rejected(ask.endpoint, *problem, std::max<std::int64_t>(1, reader.rejected()));
-  }
-  inventory_.end_sweep(ask.name, std::move(problem), reader.skipped());
+  auto outcome = co_await fetch(request, std::move(sink));
+  if (!outcome.error) outcome.error = with_url(request, reader.finish());
+  report(request, outcome.error);
+  inventory_.end_topic_list(outcome.exchange, !outcome.error);
+  outcome.exchange.body = std::move(body);
+  if (outcome.exchange.status != 0) observer_.on_exchange(outcome.exchange);
 }
 
-// One page after the other: a bookie's admin port answers its probes, too.
-asio::awaitable<void> Poller::ledger_list() {
-  while (!time_is_up()) {
-    auto next = inventory_.next_ledger_page();
-    if (!next) co_return;
-    co_await ask(std::move(*next));
-  }
+asio::awaitable<void> Poller::stream_broker_stats(Request request) {
+  const bool names_only = request.endpoint == Endpoint::kLoadedTopics;
+  inventory_.begin_broker_stats(request.name);
+  pulsar::BrokerStatsReader reader(
+      options_.max_topic_bytes,
+      [&](pulsar::BrokerStatsTopic topic) { inventory_.ingest_loaded_topic(request.name, std::move(topic)); },
+      [this](std::span<const std::string> path, std::string_view object, const std::string& topic) {
+        if (inventory_.options().filter.matches_topic(topic)) observer_.on_broker_stats_topic(path, object);
+      },
+      names_only ? pulsar::BrokerStatsContent::kNames : pulsar::BrokerStatsContent::kStatistics);
+  bool started = false;
+  http::BodySink sink = [&](std::string_view chunk) {
+    if (!names_only && !std::exchange(started, true))
+      observer_.on_broker_stats_start({at_, request.target, request.name, request.path, 200, {}});
+    return reader.feed(chunk);
+  };
+  auto outcome = co_await fetch(request, std::move(sink));
+  if (!outcome.error) outcome.error = with_url(request, reader.finish());
+  if (started) observer_.on_broker_stats_end();
+  report(request, outcome.error, std::max<std::int64_t>(1, reader.rejected()));
+  inventory_.end_broker_stats(outcome.exchange, outcome.error, reader.skipped());
 }
 
-asio::awaitable<void> Poller::suspects() {
-  // A broker or bookie that hangs may have taken all the time, poll after poll: the others' topics would go stale.
-  ends_ms_ = std::max(ends_ms_, steady_ms() + options_.suspects_until.count() / 4);
-  async::Tasks tasks(executor_);
-  for (const auto& broker : inventory_.known().brokers()) {
-    for (int i = 0; i < options_.requests_in_flight; ++i) tasks.spawn("suspects", suspects_of(broker));
-  }
-  tasks.spawn("internal-info", infos());
-  co_await tasks.idle(kForever);
+bool Poller::should_stop() const { return stopped_ || (!inventory_.options().one_pass && steady_ms() >= deadline_ms_); }
+
+AdaptiveRateLimiter& Poller::limiter_of(const std::string& queue) {
+  auto rate = queue == kMetadataQueue ? options_.metadata_requests_per_second : options_.topic_requests_per_second;
+  return limiters_.try_emplace(queue, rate, std::hash<std::string>{}(queue)).first->second;
 }
 
-asio::awaitable<void> Poller::suspects_of(std::string broker) {
-  auto& pace = pace_of(broker, options_.topic_requests_per_second);
-  while (!time_is_up() && !is_in_vain(pace)) {
-    auto asks = inventory_.next_suspect(broker);
-    if (asks.empty()) co_return;
-    for (auto& one : asks) {
-      const bool mine = co_await wait_turn(pace);
-      if (!mine) co_return;
-      co_await ask(std::move(one));
-    }
-    observer_.progress(++asked_, inventory_.inspection_queue_length() + inventory_.infos_waiting());
-  }
+std::optional<Error> Poller::with_url(const Request& request, const Result<void>& result) const {
+  return result ? std::nullopt : std::optional(result.error().at("GET " + fetcher_.url_of(request)));
 }
 
-asio::awaitable<void> Poller::infos() {
-  auto& pace = pace_of(kInfoPace, options_.metadata_requests_per_second);
-  while (!time_is_up() && !is_in_vain(pace)) {
-    auto next = inventory_.next_info();
-    if (!next) co_return;
-    const bool mine = co_await wait_turn(pace);
-    if (!mine) co_return;
-    co_await ask(std::move(*next));
-    observer_.progress(++asked_, inventory_.inspection_queue_length() + inventory_.infos_waiting());
-  }
+void Poller::report(const Request& request, const std::optional<Error>& error, std::int64_t invalid_parts) {
+  if (!error) return;
+  if (is_decode_error(*error)) observer_.on_decode_error(request.endpoint, *error, invalid_parts);
+  // The HTTP port of a discovered bookie is only a guess, so a failed request is not worth a warning. An invalid
+  // response is, and so is a failure of the ledger list, which the operator enabled explicitly.
+  const bool guessed_port = request.target == model::Target::kBookie && inventory_.options().bookies.empty();
+  if (guessed_port && request.endpoint != Endpoint::kLedgerList && !is_decode_error(*error)) return;
+  const bool unreachable = error->code() == Errc::kNetwork || error->code() == Errc::kTls;
+  new_problems_.try_emplace(problem_key(request, unreachable), one_line(error->text()));
 }
 
-asio::awaitable<bool> Poller::wait_turn(AdaptiveRateLimiter& pace) {
-  const auto now = steady_ms();
-  const auto slot = pace.next_slot(now);
-  if (slot > now) co_return co_await timers_.sleep_for(Duration{slot - now});
-  co_return !stopped_;
-}
-
-bool Poller::time_is_up() const { return stopped_ || (!options_.until_done && steady_ms() >= ends_ms_); }
-
-// A daemon's poll ends in time, and the next one tries again; a single pass would wait for ever.
-bool Poller::is_in_vain(const AdaptiveRateLimiter& pace) const { return options_.until_done && pace.is_dead(); }
-
-AdaptiveRateLimiter& Poller::pace_of(const std::string& name, double rate) {
-  return paces_.try_emplace(name, rate, std::hash<std::string>{}(name)).first->second;
-}
-
-Poller::Underway Poller::begin(const inventory::Request& ask) {
-  asked_kinds_.insert({kind_of(ask), reaching(ask)});
-  return Underway(observer_, ask);
-}
-
-void Poller::failed(const inventory::Request& ask, const Error& error, Duration took) {
-  observer_.failed(ask.endpoint, error, took);
-  if (is_damage(error)) observer_.rejected(ask.endpoint, error, 1);
-  note(ask, error);
-}
-
-// What was asked in this poll counts anew, what was not asked stays as it was, unless nobody asks that one any more.
-void Poller::conclude_problems() {
-  std::set<std::string> present{inventory_.options().seed};
-  for (const auto* names : {&inventory_.known().brokers(), &inventory_.known().bookies()}) {
-    present.insert(names->begin(), names->end());
-  }
-  std::set<std::string> lines;
-  for (const auto& name : present) lines.insert(one_line(name));
+// Replaces the errors of requests that this poll repeated, and drops the state of servers that left the cluster.
+void Poller::update_problems() {
+  std::set<std::string> current{one_line(inventory_.options().seed), kMetadataQueue};
+  for (const auto& name : inventory_.state().topology.brokers()) current.insert(one_line(name));
+  for (const auto& name : inventory_.state().topology.bookies()) current.insert(one_line(name));
   std::erase_if(problems_, [&](const auto& item) {
-    return asked_kinds_.contains(item.first) || !lines.contains(item.first.substr(0, item.first.rfind(' ')));
+    return attempted_.contains(item.first) || !current.contains(item.first.substr(0, item.first.rfind(' ')));
   });
-  problems_.insert(problems_now_.begin(), problems_now_.end());
-  std::erase_if(paces_, [&](const auto& item) { return item.first != kInfoPace && !present.contains(item.first); });
-}
-
-void Poller::note(const inventory::Request& ask, const Error& error) {
-  // Bookies that nobody configured are tried at the usual port; that they do not answer there is no news, but that
-  // somebody else does is. Their list of ledgers was asked for.
-  const bool unasked = inventory_.options().bookies.empty() && ask.endpoint != pulsar::Endpoint::kLedgerList;
-  if (ask.target == model::Target::kBookie && unasked && !is_damage(error)) return;
-  problems_now_.try_emplace(kind_of(ask, error), one_line(error.text()));
-}
-
-void Poller::note_status(const inventory::Request& ask, int status) {
-  // A topic may be gone between two questions; everything else that is refused is worth a line.
-  const bool of_topic = ask.endpoint == pulsar::Endpoint::kStats || ask.endpoint == pulsar::Endpoint::kInternalStats ||
-                        is_metadata(ask.endpoint);
-  const bool gone = of_topic && (status == 404 || (status == 500 && ask.endpoint == pulsar::Endpoint::kInternalInfo));
-  // Most bookies have no admin API.
-  const bool optional =
-      ask.target == model::Target::kBookie && ask.endpoint != pulsar::Endpoint::kBookieMetrics && status == 404;
-  if (status != 200 && !gone && !optional) note(ask, refusal(fetcher_.url_of(ask), status));
+  problems_.insert(new_problems_.begin(), new_problems_.end());
+  std::erase_if(limiters_, [&](const auto& item) { return !current.contains(one_line(item.first)); });
 }
 
 }  // namespace tidemark::collect

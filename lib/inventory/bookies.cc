@@ -17,14 +17,14 @@ namespace {
 
 using pulsar::Endpoint;
 
-constexpr Duration kSlow{3600000};
-// By then a bookie has looked at its disks, every 10 s by default, also where somebody made it slower.
+constexpr Duration kAdminApiInterval{3600000};
+// Time allowed for a bookie's first disk check after it starts. The default diskCheckInterval is 10 seconds.
 constexpr Duration kFirstDiskCheck{60000};
 constexpr int kWritable = 1;
 constexpr int kUnregistered = -1;
 constexpr double kNearlyFull = 0.8;
 
-// It suspends by how full a disk is, or did; it answered before, and now that answer ages.
+// Whether compaction is suspended, or could be because a disk is nearly full. False if the bookie does not report it.
 bool may_be_suspended(const model::BookieView& view) {
   const auto& major = view.compaction.major_suspended;
   const auto& minor = view.compaction.minor_suspended;
@@ -35,38 +35,37 @@ bool may_be_suspended(const model::BookieView& view) {
          std::any_of(dirs.begin(), dirs.end(), [](const auto& dir) { return dir.second >= kNearlyFull; });
 }
 
-// Why there are no metrics.
+// Describes a failed request for bookie metrics.
 std::string problem_of(const model::Exchange& exchange) {
-  if (exchange.status == 0) return exchange.path + " does not answer";
-  const bool refused = exchange.status == 401 || exchange.status == 403;
-  return fmt::format("{} answered {}{}", exchange.path, exchange.status,
-                     refused ? ", it refuses: bookies are sent no credentials, so let it be read without any" : "");
+  const bool denied = exchange.status == 401 || exchange.status == 403;
+  return describe_failure(exchange) +
+         (denied ? "; Tidemark sends no credentials to bookies, so allow anonymous access" : "");
 }
 
-// What is wrong with metrics that were taken all the same.
-Result<void> complaint_of(const bookie::Metrics& metrics) {
+// Returns an error if some of the bookie's metrics had to be ignored.
+Result<void> check_metrics(const bookie::Metrics& metrics) {
   if (metrics.invalid_values > 0) {
     const auto others = metrics.invalid_values > 1 ? fmt::format(" ({} more)", metrics.invalid_values - 1) : "";
     return Error{Errc::kMalformed,
-                 fmt::format("{}, which no such figure can be{}: counted as not told; see the bookie's log and disks",
+                 fmt::format("{}, which is invalid and was ignored{}; check the bookie's log and disks",
                              metrics.first_bad, others)};
   }
   if (metrics.ignored_dirs == 0) return {};
   return Error{Errc::kTooLarge,
-               fmt::format("{} more than {}: the first ones are watched",
+               fmt::format("ignoring {} above the limit of {}",
                            counted(metrics.ignored_dirs, "ledger directory", "ledger directories"), bookie::kMaxDirs)};
 }
 
-struct Document {
+struct BookieEndpoint {
   Endpoint endpoint;
   std::string (*path)();
 };
-// The first one tells whether it is a bookie that answers there, and so whether the others are asked for.
-constexpr std::array kDocuments{
-    Document{Endpoint::kBookieMetrics, pulsar::bookie_metrics_path},
-    Document{Endpoint::kBookieConfiguration, pulsar::bookie_configuration_path},
-    Document{Endpoint::kBookieInfo, pulsar::bookie_info_path},
-    Document{Endpoint::kBookieSuspension, pulsar::bookie_suspension_path},
+// Metrics come first. The admin API is used only after valid metrics show that the server is a bookie.
+constexpr std::array kBookieEndpoints{
+    BookieEndpoint{Endpoint::kBookieMetrics, pulsar::bookie_metrics_path},
+    BookieEndpoint{Endpoint::kBookieConfiguration, pulsar::bookie_configuration_path},
+    BookieEndpoint{Endpoint::kBookieInfo, pulsar::bookie_info_path},
+    BookieEndpoint{Endpoint::kBookieSuspension, pulsar::bookie_suspension_path},
 };
 
 }  // namespace
@@ -79,7 +78,7 @@ void Bookies::begin_poll(TimeMs now) {
   }
 }
 
-void Bookies::remember(const std::string& name, int status, TimeMs since_ms) {
+void Bookies::restore(const std::string& name, int status, TimeMs since_ms) {
   auto& view = bookies_[name].view;
   view.name = name;
   view.status = status;
@@ -87,69 +86,70 @@ void Bookies::remember(const std::string& name, int status, TimeMs since_ms) {
 }
 
 bool Bookies::is_due(const Bookie& bookie, Endpoint endpoint) const {
-  const auto asked = bookie.asked_ms.find(endpoint);
-  if (asked == bookie.asked_ms.end()) return true;
-  if (asked->second == now_) return false;
-  // It was started a moment ago and answers there: how full its disks are is known all the same.
+  const auto requested = bookie.requested_ms.find(endpoint);
+  if (requested == bookie.requested_ms.end()) return true;
+  if (requested->second == now_) return false;
+  // A bookie that just started has no disk usage metrics yet, but its admin API already reports free space.
   if (endpoint == Endpoint::kBookieInfo && bookie.info && !bookie.blank_dirs.empty()) return true;
   if (endpoint == Endpoint::kBookieSuspension && may_be_suspended(bookie.view)) return true;
-  return endpoint == Endpoint::kBookieMetrics || now_ - asked->second >= kSlow.count();
+  return endpoint == Endpoint::kBookieMetrics || now_ - requested->second >= kAdminApiInterval.count();
 }
 
 std::vector<Request> Bookies::due(const std::vector<std::string>& names) {
-  std::vector<Request> asks;
+  std::vector<Request> requests;
   for (const auto& name : names) {
     auto& bookie = bookies_[name];
     bookie.view.name = name;
-    for (const auto& [endpoint, path] : kDocuments) {
+    for (const auto& [endpoint, path] : kBookieEndpoints) {
       if (endpoint != Endpoint::kBookieMetrics && !bookie.view.reachable) break;
       if (!is_due(bookie, endpoint)) continue;
-      bookie.asked_ms[endpoint] = now_;
-      asks.push_back({endpoint, model::Target::kBookie, name, path()});
+      bookie.requested_ms[endpoint] = now_;
+      requests.push_back({endpoint, model::Target::kBookie, name, path()});
     }
   }
-  if (asks.empty()) add_registrations(asks, names);
-  return asks;
+  if (requests.empty()) add_registrations(requests, names);
+  return requests;
 }
 
-// Once all others have answered or not: hourly, and in each poll in which one is silent. The first with an admin API.
-void Bookies::add_registrations(std::vector<Request>& asks, const std::vector<std::string>& names) {
-  if (registrations_asked_ms_ == now_) return;
-  const auto is_silent = [&](const std::string& name) { return !bookies_.at(name).view.reachable; };
-  const bool due = registrations_asked_ms_ == 0 || now_ - registrations_asked_ms_ >= kSlow.count();
-  if (!due && std::none_of(names.begin(), names.end(), is_silent)) return;
+// Requests the registered bookies from the first bookie with an admin API. This happens hourly, and in every poll while
+// a bookie is unreachable.
+void Bookies::add_registrations(std::vector<Request>& requests, const std::vector<std::string>& names) {
+  if (registrations_requested_ms_ == now_) return;
+  const auto is_unreachable = [&](const std::string& name) { return !bookies_.at(name).view.reachable; };
+  const bool due = registrations_requested_ms_ == 0 || now_ - registrations_requested_ms_ >= kAdminApiInterval.count();
+  if (!due && std::none_of(names.begin(), names.end(), is_unreachable)) return;
   for (const auto& name : names) {
-    if (is_silent(name) || !bookies_.at(name).info || names.size() < 2) continue;
-    registrations_asked_ms_ = now_;
+    if (is_unreachable(name) || !bookies_.at(name).info || names.size() < 2) continue;
+    registrations_requested_ms_ = now_;
     for (const bool read_only : {false, true}) {
-      asks.push_back(
+      requests.push_back(
           {Endpoint::kBookiesRegistered, model::Target::kBookie, name, pulsar::bookies_registered_path(read_only)});
     }
     return;
   }
 }
 
-Result<void> Bookies::take_registered(const model::Exchange& exchange) {
+Result<void> Bookies::ingest_registered(const model::Exchange& exchange) {
   if (exchange.status != 200) return {};
   const auto decoded = bookie::decode_registered(exchange.body);
   if (!decoded) return decoded.error();
-  registrations_.take(now_, exchange.name, pulsar::requests_read_only(exchange.path), *decoded);
+  registrations_.ingest(now_, exchange.name, pulsar::requests_read_only(exchange.path), *decoded);
   return {};
 }
 
-Result<void> Bookies::take(const model::Exchange& exchange, Endpoint endpoint) {
-  if (endpoint == Endpoint::kBookiesRegistered) return take_registered(exchange);
-  const auto is_this = [&](const Document& document) { return document.endpoint == endpoint; };
-  if (std::none_of(kDocuments.begin(), kDocuments.end(), is_this)) return {};
+Result<void> Bookies::ingest(const model::Exchange& exchange, Endpoint endpoint) {
+  if (endpoint == Endpoint::kBookiesRegistered) return ingest_registered(exchange);
+  const auto is_this = [&](const BookieEndpoint& candidate) { return candidate.endpoint == endpoint; };
+  if (std::none_of(kBookieEndpoints.begin(), kBookieEndpoints.end(), is_this)) return {};
   auto& bookie = bookies_[exchange.name];
   bookie.view.name = exchange.name;
-  if (endpoint == Endpoint::kBookieMetrics) return take_metrics(bookie, exchange);
-  if (endpoint == Endpoint::kBookieInfo) return take_info(bookie, exchange);
-  if (endpoint == Endpoint::kBookieSuspension) return take_suspension(bookie, exchange);
-  return take_configuration(bookie, exchange);
+  if (endpoint == Endpoint::kBookieMetrics) return ingest_metrics(bookie, exchange);
+  if (endpoint == Endpoint::kBookieInfo) return ingest_info(bookie, exchange);
+  if (endpoint == Endpoint::kBookieSuspension) return ingest_suspension(bookie, exchange);
+  return ingest_configuration(bookie, exchange);
 }
 
-Result<void> Bookies::take_metrics(Bookie& bookie, const model::Exchange& exchange) {
+Result<void> Bookies::ingest_metrics(Bookie& bookie, const model::Exchange& exchange) {
   auto& before = bookie.view;
   if (exchange.status != 200) {
     before.reachable = false;
@@ -162,12 +162,13 @@ Result<void> Bookies::take_metrics(Bookie& bookie, const model::Exchange& exchan
     return decoded.error();
   }
   auto& view = decoded->view;
-  if (view.status.value_or(kUnregistered) != kUnregistered) registrations_.came_back(exchange.name);
-  // A bookie that was started on a full disk says that it is writable until it has looked: that clears nothing.
-  const bool blind = decoded->unchecked() && view.status == kWritable && before.status.value_or(kWritable) != kWritable;
-  if (!blind) bookie.unchecked_since_ms = 0;
-  if (blind && bookie.unchecked_since_ms == 0) bookie.unchecked_since_ms = now_;
-  if (blind && now_ - bookie.unchecked_since_ms < kFirstDiskCheck.count()) {
+  if (view.status.value_or(kUnregistered) != kUnregistered) registrations_.mark_registered(exchange.name);
+  // A restarted bookie claims to be writable until its first disk check, even on a full disk. Keep its old status.
+  const bool before_disk_check =
+      decoded->unchecked() && view.status == kWritable && before.status.value_or(kWritable) != kWritable;
+  if (!before_disk_check) bookie.unchecked_since_ms = 0;
+  if (before_disk_check && bookie.unchecked_since_ms == 0) bookie.unchecked_since_ms = now_;
+  if (before_disk_check && now_ - bookie.unchecked_since_ms < kFirstDiskCheck.count()) {
     view.status = before.status;
     view.writable_dirs = before.writable_dirs;
   }
@@ -177,13 +178,13 @@ Result<void> Bookies::take_metrics(Bookie& bookie, const model::Exchange& exchan
   view.reachable = true;
   view.usage_threshold = before.usage_threshold;
   view.compaction = before.compaction;
-  // Beside one that tells nonsense nobody knows which is on which disk.
+  // Invalid metrics may hide other ledger directories, so the directory list is used only if all values are valid.
   if (decoded->unchecked() && decoded->invalid_values == 0) bookie.blank_dirs = std::move(decoded->blank_dirs);
   before = std::move(view);
-  return complaint_of(*decoded);
+  return check_metrics(*decoded);
 }
 
-Result<void> Bookies::take_configuration(Bookie& bookie, const model::Exchange& exchange) {
+Result<void> Bookies::ingest_configuration(Bookie& bookie, const model::Exchange& exchange) {
   if (exchange.status != 200) return {};
   const auto decoded = bookie::decode_configuration(exchange.body);
   if (!decoded) return decoded.error();
@@ -193,7 +194,7 @@ Result<void> Bookies::take_configuration(Bookie& bookie, const model::Exchange& 
   return {};
 }
 
-Result<void> Bookies::take_suspension(Bookie& bookie, const model::Exchange& exchange) {
+Result<void> Bookies::ingest_suspension(Bookie& bookie, const model::Exchange& exchange) {
   auto& compaction = bookie.view.compaction;
   if (exchange.status == 404) compaction.major_suspended = compaction.minor_suspended = std::nullopt;
   if (exchange.status != 200) return {};
@@ -204,8 +205,8 @@ Result<void> Bookies::take_suspension(Bookie& bookie, const model::Exchange& exc
   return {};
 }
 
-Result<void> Bookies::take_info(Bookie& bookie, const model::Exchange& exchange) {
-  // It keeps the size of its disks while it does not answer, or answers that it is busy.
+Result<void> Bookies::ingest_info(Bookie& bookie, const model::Exchange& exchange) {
+  // Keep the last known disk size on transient failures. HTTP 404 means that the admin API is disabled.
   if (exchange.status == 404) bookie.info.reset();
   if (exchange.status != 200) return {};
   const auto decoded = bookie::decode_info(exchange.body);
@@ -215,12 +216,12 @@ Result<void> Bookies::take_info(Bookie& bookie, const model::Exchange& exchange)
   return {};
 }
 
-void Bookies::keep_only(const std::vector<std::string>& names) {
+void Bookies::retain(const std::vector<std::string>& names) {
   std::erase_if(bookies_,
                 [&](const auto& item) { return std::find(names.begin(), names.end(), item.first) == names.end(); });
 }
 
-bool Bookies::is_alone_at_its_host(std::string_view name) const {
+bool Bookies::is_only_bookie_on_host(std::string_view name) const {
   const auto same = [&](const auto& item) { return host_of(item.first) == host_of(name); };
   return std::count_if(bookies_.begin(), bookies_.end(), same) == 1;
 }
@@ -228,13 +229,13 @@ bool Bookies::is_alone_at_its_host(std::string_view name) const {
 model::BookieView Bookies::view_of(const Bookie& bookie) const {
   auto view = bookie.view;
   const auto missing_since = registrations_.missing_since_ms(view.name);
-  if (!view.reachable && missing_since != 0 && is_alone_at_its_host(view.name)) {
+  if (!view.reachable && missing_since != 0 && is_only_bookie_on_host(view.name)) {
     view.status = kUnregistered;
     view.status_since_ms = missing_since;
   }
   if (!bookie.info) return view;
   view.capacity_bytes = bookie.info->total_bytes;
-  // Of several directories nobody knows which is on which disk.
+  // The admin API reports total disk usage, which can only be attributed if there is one ledger directory.
   const auto usage = bookie.info->usage_ratio();
   if (bookie.blank_dirs.size() == 1 && bookie.info_ms == now_ && usage > 0) {
     view.dir_usage_ratio.emplace(bookie.blank_dirs.front(), usage);

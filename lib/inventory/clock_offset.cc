@@ -8,7 +8,7 @@
 namespace tidemark::inventory {
 namespace {
 
-constexpr std::int64_t kHalfSecondMs = 500;  // Date is cut to the second
+constexpr std::int64_t kHalfSecondMs = 500;  // the Date header is truncated to whole seconds
 constexpr std::int64_t kToleratedMs = 1500;
 
 void shift(std::optional<TimeMs>& at, Duration offset) {
@@ -17,14 +17,14 @@ void shift(std::optional<TimeMs>& at, Duration offset) {
 
 }  // namespace
 
-void ClockOffset::saw(const std::string& broker, TimeMs date, TimeMs sent, TimeMs received) {
+void ClockOffset::add_sample(const std::string& broker, TimeMs date, TimeMs sent, TimeMs received) {
   const auto measured = date + kHalfSecondMs - (sent + received) / 2;
-  const auto sure = (received - sent) / 2 + kHalfSecondMs + kToleratedMs;
+  const auto tolerance = (received - sent) / 2 + kHalfSecondMs + kToleratedMs;
   const auto [item, first] = by_broker_.try_emplace(broker, 0);
   auto& kept = item->second;
   changed_ = changed_ || first;
-  if (std::llabs(measured - kept.count()) <= sure) return;
-  kept = Duration{std::llabs(measured) <= sure ? 0 : measured};
+  if (std::llabs(measured - kept.count()) <= tolerance) return;
+  kept = Duration{std::llabs(measured) <= tolerance ? 0 : measured};
   changed_ = true;
 }
 
@@ -42,7 +42,7 @@ Duration ClockOffset::value() const {
   return *middle;
 }
 
-void onto_our_clock(model::TopicView& view, Duration offset) {
+void to_local_time(model::TopicView& view, Duration offset) {
   for (auto* at : {&view.epoch_started_ms, &view.last_ledger_created_ms, &view.modified_ms}) shift(*at, offset);
   auto ledgers = view.ledgers.list();
   for (auto& ledger : ledgers) shift(ledger.closed_ms, offset);

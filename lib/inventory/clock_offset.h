@@ -1,7 +1,6 @@
 #pragma once
-// How far the cluster's clocks are ahead of ours, by the Date of its answers. Brokers' timestamps are compared with our
-// own times everywhere, so they are put onto our clock once, where a topic is assembled. The offset must not jitter: a
-// change within what can be measured is none.
+// Measures how far each broker's clock is ahead of the local clock, from HTTP Date headers. Changes within the
+// measurement error are ignored, so that corrected timestamps stay stable.
 
 #include <functional>
 #include <map>
@@ -16,20 +15,20 @@ namespace tidemark::inventory {
 
 class ClockOffset {
  public:
-  // `date`: the server's clock in whole seconds, read at some time between `sent` and `received` of ours.
-  void saw(const std::string& broker, TimeMs date, TimeMs sent, TimeMs received);
+  // Adds a Date header. The broker generated it between the local times `sent` and `received`.
+  void add_sample(const std::string& broker, TimeMs date, TimeMs sent, TimeMs received);
   bool measured() const { return !by_broker_.empty(); }
-  // Whether any broker's changed since the last call.
-  bool take_changed() { return std::exchange(changed_, false); }
+  // Whether any clock offset changed since the last call.
+  bool release_changed() { return std::exchange(changed_, false); }
 
-  // Of those for whom `stays` is false nothing counts any more.
-  void keep_only(const std::function<bool(const std::string& broker)>& stays) {
-    if (std::erase_if(by_broker_, [&](const auto& item) { return !stays(item.first); }) > 0) changed_ = true;
+  // Drops the brokers for which `keep` returns false.
+  void retain(const std::function<bool(const std::string& broker)>& keep) {
+    if (std::erase_if(by_broker_, [&](const auto& item) { return !keep(item.first); }) > 0) changed_ = true;
   }
 
-  // The middle one of all brokers; 0 while they agree with us within what is tolerated.
+  // The median clock offset of all brokers.
   Duration value() const;
-  // Of one broker; of all while it told nothing.
+  // The clock offset of one broker, or the median if that broker has not been measured.
   Duration of(const std::string& broker) const;
 
  private:
@@ -37,7 +36,7 @@ class ClockOffset {
   bool changed_ = false;
 };
 
-// Takes `offset` from every time in `view` that a broker's clock told.
-void onto_our_clock(model::TopicView& view, Duration offset);
+// Converts the broker timestamps in `view` to local time by subtracting `offset`.
+void to_local_time(model::TopicView& view, Duration offset);
 
 }  // namespace tidemark::inventory

@@ -1,5 +1,4 @@
 #pragma once
-// How the survey asks: the parts of the configuration that planning needs, already resolved.
 
 #include <cstddef>
 #include <string>
@@ -10,34 +9,36 @@
 
 namespace tidemark::inventory {
 
-// Empty fields let everything through. The narrowest given one counts.
+// Restricts monitoring to one tenant, namespace or topic. The most specific non-empty field applies.
 struct Filter {
   std::string tenant;
-  std::string ns;     // "tenant/namespace"
-  std::string topic;  // "persistent://t/n/x"; its partitions too
+  std::string ns;     // in the form "tenant/namespace"
+  std::string topic;  // full topic name; also matches the topic's partitions
 
-  bool lets_tenant(const std::string& name) const;
-  bool lets_namespace(const std::string& name) const;
-  bool lets_topic(const std::string& name) const;
+  bool matches_tenant(const std::string& name) const;
+  bool matches_namespace(const std::string& name) const;
+  bool matches_topic(const std::string& name) const;
 };
 
+// The resolved settings for one cluster. Most fields correspond to the poll.* key of the same name.
 struct Options {
-  std::string seed;     // authority of the configured URL, "host:port"
-  std::string cluster;  // configured name; empty = as the cluster says
+  std::string seed;     // "host:port" of the configured URL
+  std::string cluster;  // configured cluster label; if empty, the name that Pulsar reports is used
   Duration interval{60000};
   Duration topology_interval{600000};
-  Duration abandoned_after{8LL * 86400000};  // the windows of the verdicts: how fresh their documents must be
+  // This threshold and stuck_after determine how often topics are inspected.
+  Duration abandoned_after{8LL * 86400000};
   Duration stuck_after{30LL * 60000};
-  double topic_requests_per_second = 5;      // calls a second to one broker
-  double metadata_requests_per_second = 20;  // calls a second to the cluster
+  double topic_requests_per_second = 5;      // limit per broker
+  double metadata_requests_per_second = 20;  // limit per cluster
   double healthy_sample_ratio = 0.02;
-  std::size_t max_tracked_objects = 5000000;  // topics and subscriptions; who comes beyond it is counted only
+  std::size_t max_tracked_objects = 5000000;  // limit on topics plus subscriptions
   bool load_topics = false;
-  model::MonitoringScope share;      // what is ours to judge
-  bool one_pass = false;             // scan: everything suspicious at once, however long it takes
-  bool replay = false;               // documents come from a recording; nothing is asked
-  Duration ledger_list_interval{0};  // between two lists of all ledgers; 0 = never
-  std::vector<std::string> bookies;  // authorities; empty = ask the brokers
+  model::MonitoringScope scope;      // the part of the cluster that this instance monitors
+  bool one_pass = false;             // inspect every candidate topic in one poll, without a time limit
+  bool replay = false;               // responses come from a recording, so no requests are scheduled
+  Duration ledger_list_interval{0};  // time between ledger scans; 0 disables them
+  std::vector<std::string> bookies;  // "host:port" of each bookie; if empty, bookies are discovered
   int bookie_metrics_port = 8000;
   Filter filter;
 };

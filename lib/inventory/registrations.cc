@@ -8,21 +8,21 @@ void Registrations::expect(const std::vector<std::string>& names) {
   for (const auto& name : names) known_.emplace(host_of(name));
 }
 
-void Registrations::take(TimeMs now, std::string_view witness, bool read_only,
-                         const std::vector<std::string>& registered) {
-  if (witness != witness_ || now != at_ms_) hosts_.clear();
-  witness_ = witness;
+void Registrations::ingest(TimeMs now, std::string_view reporter, bool read_only,
+                           const std::vector<std::string>& registered) {
+  if (reporter != reporter_ || now != at_ms_) hosts_.clear();
+  reporter_ = reporter;
   at_ms_ = now;
   auto& hosts = hosts_[read_only];
   hosts.clear();
   for (const auto& name : registered) hosts.emplace(host_of(name));
-  if (hosts_.size() == 2) conclude(now);
+  if (hosts_.size() == 2) update_missing(now);
 }
 
-void Registrations::conclude(TimeMs now) {
+void Registrations::update_missing(TimeMs now) {
   std::set<std::string> all = hosts_[false];
   all.insert(hosts_[true].begin(), hosts_[true].end());
-  if (!all.contains(std::string(host_of(witness_)))) return;
+  if (!all.contains(std::string(host_of(reporter_)))) return;
   for (const auto& host : all) missing_.erase(host);
   for (const auto& host : known_) {
     if (!all.contains(host)) missing_.emplace(host, now);
@@ -30,7 +30,7 @@ void Registrations::conclude(TimeMs now) {
   known_.merge(all);
 }
 
-void Registrations::came_back(std::string_view name) { missing_.erase(std::string(host_of(name))); }
+void Registrations::mark_registered(std::string_view name) { missing_.erase(std::string(host_of(name))); }
 
 TimeMs Registrations::missing_since_ms(std::string_view name) const {
   const auto found = missing_.find(host_of(name));

@@ -1,6 +1,6 @@
 #pragma once
-// Which bookies belong to the cluster and are not registered, by the lists that one bookie gives of all. They are told
-// apart by host: lists and metrics have different ports.
+// Detects bookies that are no longer registered in the metadata store, using the bookie lists of the BookKeeper admin
+// API. Bookies are matched by host, because bookie IDs and metrics URLs have different ports.
 
 #include <map>
 #include <set>
@@ -14,30 +14,30 @@ namespace tidemark::inventory {
 
 class Registrations {
  public:
-  // The cluster's own, registered or not, by the names that the two lists have: as the brokers know them.
+  // Adds the bookie IDs that the brokers list, whether or not they are registered.
   void expect(const std::vector<std::string>& names);
 
-  // One of the two lists that `witness` ("host:port") gave at `now`. They count once both are there, and only if the
-  // witness is in them itself: one that lost the metadata store knows of nobody.
-  void take(TimeMs now, std::string_view witness, bool read_only, const std::vector<std::string>& registered);
+  // Ingests the list of writable or read-only bookies from the bookie `reporter`. Both lists are needed. They are
+  // ignored if they omit `reporter` itself, which then has probably lost its metadata store connection.
+  void ingest(TimeMs now, std::string_view reporter, bool read_only, const std::vector<std::string>& registered);
 
-  // It says itself that it is registered: the next list may be an hour away.
-  void came_back(std::string_view name);
+  // Records that a bookie's own metrics show it as registered. The next bookie list may be an hour away.
+  void mark_registered(std::string_view name);
 
-  // Since when `name` is in no list, after it was in one or was expected; 0 = it is, or never was, or nobody knows.
+  // When a known bookie disappeared from the bookie lists, or 0 if it is not known to be missing.
   TimeMs missing_since_ms(std::string_view name) const;
 
  private:
-  void conclude(TimeMs now);
+  void update_missing(TimeMs now);
 
-  std::string witness_;
+  std::string reporter_;
   TimeMs at_ms_ = 0;
-  std::map<bool, std::set<std::string>> hosts_;  // of the two lists
-  std::set<std::string> known_;                  // hosts that ever were in one, or are expected to
+  std::map<bool, std::set<std::string>> hosts_;  // hosts of the read-only (true) and writable (false) bookies
+  std::set<std::string> known_;                  // every bookie host seen so far
   std::map<std::string, TimeMs, std::less<>> missing_;
 };
 
-// Of "host:port".
+// Returns the host part of "host:port".
 std::string_view host_of(std::string_view name);
 
 }  // namespace tidemark::inventory

@@ -1,14 +1,15 @@
 #pragma once
-// One look after another through all ledgers of the cluster: the list of a bookie, page by page, then the documents of
-// whoever its ledgers name. Off unless Options::ledger_list_interval is set; a replay takes what was recorded. Says
-// what to ask and remembers what came; who owns what is ledger_owners.
+// Tracks the progress of a scan of all ledgers in the cluster. The scan reads the ledger list from a bookie page by
+// page, then waits for the responses that ledger_audit.h needs. It runs every Options::ledger_list_interval.
 
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/result.h"
@@ -24,50 +25,55 @@ class LedgerScan {
  public:
   explicit LedgerScan(const Options& options) : options_(options) {}
 
-  // Starts a pass when one is due.
+  // Starts a ledger scan if one is due.
   void begin_poll(TimeMs now);
 
-  // The next page; empty when the list is whole, none is wanted, or enough were read in this poll.
+  // The request for the next page. Empty if no list is being read or this poll's page budget is used up.
   std::optional<Request> next_page(const std::vector<std::string>& bookies);
-  // A page. True when the list became whole by it.
-  Result<bool> take_page(const model::Exchange& exchange);
+  // Ingests one page of the ledger list. Returns true if the list is now complete, or an error for an invalid body.
+  Result<bool> ingest_page(const model::Exchange& exchange);
 
-  // From here on only while is_whole().
-  bool is_whole() const { return open_ && whole_; }
+  // Whether a running scan has read the complete ledger list.
+  bool has_list() const { return running_ && list_complete_; }
   TimeMs began_ms() const { return pass_.at_ms; }
-  // By the topic that they name; those that name none under "".
+  // The listed ledgers by topic. Ledgers whose metadata names no topic have the key "".
   const std::map<std::string, std::vector<model::StoredLedger>>& ledgers() const { return pass_.by_topic; }
 
-  // Documents that are needed to prove anything about a topic. An answer, whatever it is, ends the waiting.
-  void want_info(const std::string& topic) { pass_.infos.insert(topic); }
-  void want_schema(const std::string& topic) { pass_.schemas.insert(topic); }
-  void want_stats(const std::string& topic) { pass_.stats.insert(topic); }
-  const std::set<std::string>& infos() const { return pass_.infos; }
-  const std::set<std::string>& schemas() const { return pass_.schemas; }
-  std::set<std::string>& stats() { return pass_.stats; }
+  // The topics for which the scan still needs an internal-info, schema or internalStats response.
+  struct Pending {
+    std::set<std::string> infos;
+    std::set<std::string> schemas;
+    std::set<std::string> stats;
+  };
+  Pending& pending() { return pass_.pending; }
 
-  void saw_info(const std::string& topic, int status);
-  void saw_stats(const std::string& topic);
-  Result<void> take_schema(const std::string& topic, const model::Exchange& exchange);
+  // Remove a topic from pending() when its response arrives.
+  void on_topic_response(const pulsar::Route& route, int status);
+  Result<void> ingest_schema(const std::string& topic, const model::Exchange& exchange);
 
-  // The metadata store does not know it.
-  bool was_refused(const std::string& topic) const { return refused_.contains(topic); }
-  // Null: was not read.
+  // Whether internal-info reported the topic as not found during this scan.
+  bool was_not_found(const std::string& topic) const { return not_found_.contains(topic); }
+  // The IDs of the topic's schema ledgers, or nullptr if they were not read.
   const std::vector<std::int64_t>* schema_ledgers(const std::string& topic) const;
 
-  // All that is wanted came, or was waited for long enough.
+  // Whether all pending responses have arrived or timed out.
   bool is_complete() const;
-  void close() { open_ = false; }
+  void finish(std::shared_ptr<const model::LedgerPass> pass) {
+    previous_result_ = std::exchange(result_, std::move(pass));
+    running_ = false;
+  }
+
+  // The results of the last two finished scans, or nullptr.
+  std::shared_ptr<const model::LedgerPass> result() const { return result_; }
+  std::shared_ptr<const model::LedgerPass> previous_result() const { return previous_result_; }
 
  private:
   struct Pass {
     TimeMs at_ms = 0;
     std::map<std::string, std::vector<model::StoredLedger>> by_topic;
-    std::set<std::string> infos;
-    std::set<std::string> schemas;
-    std::set<std::string> stats;
+    Pending pending;
   };
-  struct Refs {
+  struct SchemaLedgers {
     TimeMs at_ms = 0;
     std::vector<std::int64_t> ledgers;
   };
@@ -78,26 +84,28 @@ class LedgerScan {
   };
 
   void begin();
-  void forget_before(TimeMs at);
+  void drop_before(TimeMs at);
   void add(Page page);
-  void failed();
+  void on_page_failure();
 
   const Options& options_;
   TimeMs now_ = 0;
-  TimeMs started_ms_ = 0;      // newest pass; 0 = none yet
-  std::size_t allowance_ = 0;  // pages left in this poll
-  bool open_ = false;
-  bool whole_ = false;
-  TimeMs whole_ms_ = 0;
-  TimeMs answered_ms_ = 0;  // newest poll that brought something that was wanted
+  TimeMs started_ms_ = 0;   // start of the latest scan, or 0
+  std::size_t budget_ = 0;  // pages that may still be requested in this poll
+  bool running_ = false;
+  bool list_complete_ = false;
+  TimeMs list_complete_ms_ = 0;
+  TimeMs progress_ms_ = 0;  // last poll in which a pending response arrived
   int next_page_ = 1;
-  int failures_ = 0;        // in a row
-  std::size_t bookie_ = 0;  // who is asked
+  int failures_ = 0;        // consecutive failed page requests
+  std::size_t bookie_ = 0;  // index of the bookie that serves the ledger list
   Pass pass_;
-  // Of this poll and of the pass: in a recording a poll's documents may stand in any order.
-  std::map<std::string, TimeMs> refused_;
-  std::map<std::string, Refs> schema_ledgers_;
-  std::map<int, Page> early_;  // by their numbers; in a replay only
+  std::shared_ptr<const model::LedgerPass> result_;
+  std::shared_ptr<const model::LedgerPass> previous_result_;
+  // Stored outside `pass_`, because in a recording these responses can precede the first page of the ledger list.
+  std::map<std::string, TimeMs> not_found_;
+  std::map<std::string, SchemaLedgers> schema_ledgers_;
+  std::map<int, Page> early_pages_;  // pages that a recording holds out of order, by page number
 };
 
 }  // namespace tidemark::inventory

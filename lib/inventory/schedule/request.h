@@ -1,5 +1,4 @@
 #pragma once
-// One thing to ask next. The survey names it, collect carries it out, the answer comes back as an Exchange.
 
 #include <string>
 
@@ -8,11 +7,24 @@
 
 namespace tidemark::inventory {
 
+// An HTTP GET request. The collect module sends it and returns the result as a model::Exchange.
 struct Request {
   pulsar::Endpoint endpoint = pulsar::Endpoint::kOther;
   model::Target target = model::Target::kBroker;
-  std::string name;  // broker or bookie, "host:port"
+  std::string name;  // "host:port" of the broker or bookie
   std::string path;
 };
+
+// Whether the response grows with the number of topics, and is therefore decoded as it arrives.
+inline bool is_streamed(pulsar::Endpoint endpoint) {
+  using pulsar::Endpoint;
+  return endpoint == Endpoint::kBrokerStats || endpoint == Endpoint::kLoadedTopics || endpoint == Endpoint::kTopics;
+}
+
+// Describes a request that did not return HTTP 200.
+inline std::string describe_failure(const model::Exchange& exchange) {
+  if (exchange.status == 0) return exchange.path + " did not respond";
+  return exchange.path + " returned HTTP " + std::to_string(exchange.status);
+}
 
 }  // namespace tidemark::inventory

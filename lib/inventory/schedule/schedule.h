@@ -1,35 +1,34 @@
 #pragma once
-// Which topics deserve documents of their own, and when. Asking costs the broker, so a topic that nothing changes on is
-// asked ever more rarely: 1, 2, 4 and then every 6 hours (docs/design.md section 3), or sooner where verdicts are drawn
-// from shorter windows than the default ones.
+// Decides when to inspect a topic, that is, when to request its stats and internalStats. Inspections cost broker CPU,
+// so the interval for an unchanged backlog without consumers grows from 1 to 6 hours by default.
 
 #include "base/time.h"
 #include "inventory/topics/topic_cache_entry.h"
 
 namespace tidemark::inventory {
 
-Suspicion suspicion_of(const pulsar::BrokerStatsTopic& topic);
+// Classifies a topic by its current broker stats alone.
+InspectionReason inspection_reason(const pulsar::BrokerStatsTopic& topic);
 
-// How long an answer is good for. A place that must stand for `abandoned_after` is never older than a 32nd of that, one
-// that must stand for `stuck_after` than a third.
+// Times between inspections. They shrink with the detection thresholds, so that a cursor position is never older than
+// 1/32 of `abandoned_after` or, for a possibly stuck cursor, 1/3 of `stuck_after`.
 struct RefreshIntervals {
   RefreshIntervals(Duration abandoned_after, Duration stuck_after);
 
-  Duration once;
-  Duration frozen;          // doubled while nothing changes
-  Duration frozen_longest;  // as far as this
-  Duration deviating;
-  Duration info;  // of what is not loaded
+  Duration no_consumer;
+  Duration backlog_min;  // this interval doubles while no cursor moves
+  Duration backlog_max;
+  Duration anomaly;
+  Duration info;  // between internal-info requests for an unloaded topic
 };
 
-// After a sweep: makes the topic due when it is more suspicious than it was, when something moved (`ask_now`), or when
-// its time has come.
-void plan_after_sweep(TopicCacheEntry& facts, bool ask_now, TimeMs now, const RefreshIntervals& times);
+// Makes an inspection due if `force` is set, the topic's condition got worse, or its refresh interval has elapsed.
+void schedule_after_broker_stats(TopicCacheEntry& entry, bool force, TimeMs now, const RefreshIntervals& intervals);
 
-// After its documents came: when to ask again. `changed`: they were not what they had been.
-void plan_after_documents(TopicCacheEntry& facts, bool changed, TimeMs now, const RefreshIntervals& times);
+// Sets the time until the topic's next inspection.
+void schedule_after_inspection(TopicCacheEntry& entry, TimeMs now, const RefreshIntervals& intervals);
 
-// After an internal-info came.
-void plan_after_info(TopicCacheEntry& facts, TimeMs now, const RefreshIntervals& times);
+// Sets the time until the topic's next internal-info request.
+void schedule_after_info(TopicCacheEntry& entry, TimeMs now, const RefreshIntervals& intervals);
 
 }  // namespace tidemark::inventory

@@ -14,38 +14,32 @@ namespace {
 using model::Loaded;
 using model::TopicView;
 
-// Only a graceful unload leaves every cursor's place in the metadata (or nothing was acknowledged since the load).
+// A clean unload writes every cursor position to the metadata store and leaves no cursor ledgers. A loaded topic looks
+// the same until its first acknowledgement.
 bool closed_gracefully(const pulsar::InternalInfo& info) {
   return std::all_of(info.cursors.begin(), info.cursors.end(),
                      [](const auto& cursor) { return cursor.cursor_ledger == -1; });
 }
 
-Loaded loaded_without_sweeps(const TopicCacheEntry& facts, TimeMs now) {
-  const auto own = std::max(facts.stats.at_ms, facts.internal.at_ms);
+Loaded loaded_without_broker_stats(const TopicCacheEntry& entry, TimeMs now) {
+  const auto own = std::max(entry.stats.at_ms, entry.internal.at_ms);
   if (own == now) return Loaded::kYes;
-  if (facts.info.document && facts.info.at_ms > own && closed_gracefully(*facts.info.document)) return Loaded::kNo;
+  if (entry.info.response && entry.info.at_ms > own && closed_gracefully(*entry.info.response)) return Loaded::kNo;
   return Loaded::kUnknown;
 }
 
-// The last ledger as the newest internalStats confirms it: the document prints the open one with zeros, and its
-void fill_counters(const TopicCacheEntry& facts, TopicView& view) {
-  if (const auto* sweep = facts.sweep.document.get()) {
-    view.total_bytes = sweep->storage_bytes;
-    view.backlog_bytes = sweep->backlog_bytes;
-    view.messages_in = sweep->messages_in;
-    view.bytes_in = sweep->bytes_in;
-    view.publishers = sweep->publishers;
-    view.rate_in = sweep->rate_in;
-  }
-  const auto* stats = facts.stats.document.get();
-  if (stats != nullptr && facts.stats.at_ms >= facts.sweep.at_ms) {
-    view.total_bytes = stats->storage_bytes;
-    view.backlog_bytes = stats->backlog_bytes;
-    view.messages_in = stats->messages_in;
-    view.bytes_in = stats->bytes_in;
-    view.publishers = stats->publishers;
-    view.rate_in = stats->rate_in;
-  }
+void fill_counters(const TopicCacheEntry& entry, TopicView& view) {
+  const auto copy_counters = [&](const auto& source) {
+    view.total_bytes = source.storage_bytes;
+    view.backlog_bytes = source.backlog_bytes;
+    view.messages_in = source.messages_in;
+    view.bytes_in = source.bytes_in;
+    view.publishers = source.publishers;
+    view.rate_in = source.rate_in;
+  };
+  if (entry.broker_stats.response) copy_counters(*entry.broker_stats.response);
+  const auto* stats = entry.stats.response.get();
+  if (stats != nullptr && entry.stats.at_ms >= entry.broker_stats.at_ms) copy_counters(*stats);
   if (stats != nullptr) {
     view.open_transactions = stats->open_transactions;
     view.quota_bytes = stats->quota_bytes;
@@ -53,15 +47,15 @@ void fill_counters(const TopicCacheEntry& facts, TopicView& view) {
     view.dead_letter_producer = stats->dead_letter_producer;
     if (view.shadow_source.empty()) view.shadow_source = stats->shadow_source;
   }
-  // Both count since the load, so documents of one poll give the average batch.
-  const auto* internal = facts.internal.document.get();
-  if (stats != nullptr && internal != nullptr && facts.stats.at_ms == facts.internal.at_ms && stats->messages_in > 0) {
+  // Both counters start at the topic load, so values from the same poll give the average number of entries per message.
+  const auto* internal = entry.internal.response.get();
+  if (stats != nullptr && internal != nullptr && entry.stats.at_ms == entry.internal.at_ms && stats->messages_in > 0) {
     view.entries_per_message = static_cast<double>(internal->entries_added) / static_cast<double>(stats->messages_in);
   }
 }
 
-void fill_internal(const TopicCacheEntry& facts, TopicView& view) {
-  const auto* internal = facts.internal.document.get();
+void fill_internal(const TopicCacheEntry& entry, TopicView& view) {
+  const auto* internal = entry.internal.response.get();
   if (internal == nullptr || view.loaded == Loaded::kNo) return;
   view.last_confirmed = internal->last_confirmed;
   view.ledger_open = internal->state == "LedgerOpened";
@@ -76,48 +70,48 @@ void fill_internal(const TopicCacheEntry& facts, TopicView& view) {
 
 }  // namespace
 
-Loaded loaded_state(const TopicCacheEntry& facts, const AssembleContext& context) {
-  if (!context.sweeps_exist) return loaded_without_sweeps(facts, context.now);
-  if (std::max({facts.sweep.at_ms, facts.stats.at_ms, facts.internal.at_ms}) == context.now) return Loaded::kYes;
-  if (!facts.missing_since_ms) return Loaded::kUnknown;
-  if (facts.info.document && facts.info.at_ms >= *facts.missing_since_ms && closed_gracefully(*facts.info.document)) {
+Loaded loaded_state(const TopicCacheEntry& entry, const AssembleContext& context) {
+  if (!context.has_broker_stats) return loaded_without_broker_stats(entry, context.now);
+  if (std::max({entry.broker_stats.at_ms, entry.stats.at_ms, entry.internal.at_ms}) == context.now) return Loaded::kYes;
+  if (!entry.missing_since_ms) return Loaded::kUnknown;
+  if (entry.info.response && entry.info.at_ms >= *entry.missing_since_ms && closed_gracefully(*entry.info.response)) {
     return Loaded::kNo;
   }
-  // A topic on its way between brokers is in no sweep for up to one statistics period.
-  const bool long_missing = context.now - *facts.missing_since_ms >= context.stats_period.count();
-  return context.sweeps_conclusive && long_missing ? Loaded::kNo : Loaded::kUnknown;
+  // A topic that moves between brokers can be missing from all broker stats for one stats period.
+  const bool long_missing = context.now - *entry.missing_since_ms >= context.stats_period.count();
+  return context.broker_stats_complete && long_missing ? Loaded::kNo : Loaded::kUnknown;
 }
 
-std::shared_ptr<const TopicView> assemble(const TopicCacheEntry& facts, const AssembleContext& context) {
+std::shared_ptr<const TopicView> assemble(const TopicCacheEntry& entry, const AssembleContext& context) {
   auto view = std::make_shared<TopicView>();
-  view->name = facts.name;
-  view->ns = facts.ns;
-  view->tenant = facts.tenant;
-  view->owner = facts.owner;
-  view->system = facts.system;
-  view->listed = facts.listed_ms != 0;
-  view->loaded = loaded_state(facts, context);
-  view->broker_stats_at_ms = facts.sweep.at_ms;
-  view->stats_at_ms = facts.stats.at_ms;
-  view->internal_at_ms = facts.internal.at_ms;
-  view->info_at_ms = facts.info.at_ms;
-  view->refresh_interval = view->loaded == Loaded::kNo ? facts.info_schedule.reask : facts.schedule.reask;
-  // Without sweeps only the topic's own metadata speaks of its absence.
-  view->absent_at_ms = context.sweeps_exist ? facts.missing_ms : facts.info.at_ms;
+  view->name = entry.name;
+  view->ns = entry.ns;
+  view->tenant = entry.tenant;
+  view->owner = entry.owner;
+  view->system = entry.system;
+  view->listed = entry.listed_ms != 0;
+  view->loaded = loaded_state(entry, context);
+  view->broker_stats_at_ms = entry.broker_stats.at_ms;
+  view->stats_at_ms = entry.stats.at_ms;
+  view->internal_at_ms = entry.internal.at_ms;
+  view->info_at_ms = entry.info.at_ms;
+  view->refresh_interval = view->loaded == Loaded::kNo ? entry.info_schedule.interval : entry.schedule.interval;
+  // Without broker stats, only internal-info can show that the topic is unloaded.
+  view->absent_at_ms = context.has_broker_stats ? entry.missing_ms : entry.info.at_ms;
   view->read_since_absent =
-      !context.sweeps_exist || (facts.missing_since_ms && facts.info.at_ms >= *facts.missing_since_ms);
-  view->epoch = facts.epoch;
-  if (facts.info.document) view->modified_ms = facts.info.document->modified_ms;
-  if (facts.info.document) view->shadow_source = facts.info.document->shadow_source;
-  if (facts.internal.document)
-    view->shadow_topics = pulsar::shadow_topics(*facts.internal.document, context.cursor_names.replicator_prefix);
-  view->ledgers = known_ledgers(facts, view->loaded);
-  view->deleted_ledgers = facts.gone;
-  fill_counters(facts, *view);
-  fill_internal(facts, *view);
-  view->cursors = merge_cursors(facts, view->loaded, context);
-  const auto offset = context.clocks != nullptr ? context.clocks->of(facts.owner) : Duration{0};
-  if (offset != Duration{0}) onto_our_clock(*view, offset);
+      !context.has_broker_stats || (entry.missing_since_ms && entry.info.at_ms >= *entry.missing_since_ms);
+  view->epoch = entry.epoch;
+  if (entry.info.response) view->modified_ms = entry.info.response->modified_ms;
+  if (entry.info.response) view->shadow_source = entry.info.response->shadow_source;
+  if (entry.internal.response)
+    view->shadow_topics = pulsar::shadow_topics(*entry.internal.response, context.cursor_names.replicator_prefix);
+  view->ledgers = known_ledgers(entry, view->loaded);
+  view->deleted_ledgers = entry.deleted_ledgers;
+  fill_counters(entry, *view);
+  fill_internal(entry, *view);
+  view->cursors = merge_cursors(entry, view->loaded, context);
+  const auto offset = context.clocks != nullptr ? context.clocks->of(entry.owner) : Duration{0};
+  if (offset != Duration{0}) to_local_time(*view, offset);
   return view;
 }
 

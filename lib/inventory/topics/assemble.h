@@ -1,6 +1,6 @@
 #pragma once
-// TopicCacheEntry -> TopicView: documents of different kinds and times merged into what is true of the topic now.
-// Per-topic documents win over a sweep of the same poll, because the sweep is up to one statistics period older.
+// Merges the cached responses of a topic into a model::TopicView. Per-topic responses take precedence over broker stats
+// from the same poll, because brokers refresh those stats only once per stats period.
 
 #include <memory>
 
@@ -13,15 +13,17 @@ namespace tidemark::inventory {
 
 struct AssembleContext {
   TimeMs now = 0;
-  Duration stats_period{60000};         // how old a sweep may be
-  const ClockOffset* clocks = nullptr;  // of the brokers, each taken from what it tells; null: they are ours
-  bool sweeps_conclusive = false;       // every broker's sweep of this poll is whole and plausible
-  bool sweeps_exist = false;  // false: a recording without sweeps, then a topic's own documents show that it is loaded
+  Duration stats_period{60000};         // maximum age of broker stats when they are read
+  const ClockOffset* clocks = nullptr;  // broker clock offsets; nullptr disables the correction
+  bool broker_stats_complete = false;   // every broker reported all its topics in this poll
+  bool has_broker_stats = false;        // if false, only per-topic responses show whether a topic is loaded
   model::CursorNames cursor_names = {};
 };
 
-model::Loaded loaded_state(const TopicCacheEntry& facts, const AssembleContext& context);
+// Whether a broker has the topic loaded. Returns kUnknown unless the responses prove one or the other.
+model::Loaded loaded_state(const TopicCacheEntry& entry, const AssembleContext& context);
 
-std::shared_ptr<const model::TopicView> assemble(const TopicCacheEntry& facts, const AssembleContext& context);
+// Builds an immutable view of the topic, with all timestamps on the local clock.
+std::shared_ptr<const model::TopicView> assemble(const TopicCacheEntry& entry, const AssembleContext& context);
 
 }  // namespace tidemark::inventory

@@ -1,5 +1,4 @@
 #pragma once
-// The cursors of one topic out of every document that shows them: which exist, where they stand, who consumes.
 
 #include <vector>
 
@@ -9,9 +8,9 @@
 
 namespace tidemark::inventory {
 
-// By name, ascending. A cursor is there when the newest document able to show it does; a sweep counts as one
-// `context.stats_period` older than its poll when it lacks a cursor.
-std::vector<model::CursorView> merge_cursors(const TopicCacheEntry& facts, model::Loaded loaded,
+// Merges the cursors from all cached responses of a topic, sorted by name. A cursor exists if it appears in the newest
+// response that could list it. Broker stats that lack a cursor are treated as one stats period old.
+std::vector<model::CursorView> merge_cursors(const TopicCacheEntry& topic, model::Loaded loaded,
                                              const AssembleContext& context);
 
 }  // namespace tidemark::inventory

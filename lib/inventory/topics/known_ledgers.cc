@@ -7,9 +7,10 @@
 namespace tidemark::inventory {
 namespace {
 
-// currentLedger figures count unconfirmed writes. While one ledger is followed by the next, the list may lack the one
-// that was written last; then the last one listed is a closed one and stays as printed.
-void confirm_last(std::vector<model::Ledger>& ledgers, const pulsar::InternalStats& internal) {
+// internalStats lists the open ledger with size 0, and its currentLedger fields include unconfirmed writes. Derive the
+// size from the last confirmed entry and the total size instead. During a rollover the open ledger may not be listed
+// yet.
+void fill_open_ledger(std::vector<model::Ledger>& ledgers, const pulsar::InternalStats& internal) {
   if (ledgers.empty()) return;
   auto& last = ledgers.back();
   const auto& confirmed = internal.last_confirmed;
@@ -23,40 +24,34 @@ void confirm_last(std::vector<model::Ledger>& ledgers, const pulsar::InternalSta
   last.bytes = total - closed;
 }
 
-model::Ledger* find(std::vector<model::Ledger>& ledgers, std::int64_t id) {
-  for (auto& ledger : ledgers) {
-    if (ledger.id == id) return &ledger;
-  }
-  return nullptr;
-}
-
 }  // namespace
 
-model::Ledgers known_ledgers(const TopicCacheEntry& facts, model::Loaded loaded) {
-  const auto* info = facts.info.document.get();
-  const auto* internal = facts.internal.document.get();
-  // Metadata that was read before the newest load's documents lacks the ledgers made since.
+model::Ledgers known_ledgers(const TopicCacheEntry& entry, model::Loaded loaded) {
+  const auto* info = entry.info.response.get();
+  const auto* internal = entry.internal.response.get();
+  // An internal-info response older than internalStats may lack recently created ledgers.
   const bool unloaded_since =
-      loaded == model::Loaded::kNo && info != nullptr && facts.info.at_ms >= facts.internal.at_ms;
+      loaded == model::Loaded::kNo && info != nullptr && entry.info.at_ms >= entry.internal.at_ms;
   if (internal == nullptr || unloaded_since) {
     auto ledgers = info != nullptr ? info->ledgers : std::vector<model::Ledger>{};
-    // The last ledger's size is in no metadata; its last load told it, us or an earlier run.
+    // The metadata store has no size for the last ledger. Use the size seen when the topic was last loaded.
     if (ledgers.empty() || ledgers.back().entries) return model::Ledgers(std::move(ledgers));
     const auto id = ledgers.back().id;
     if (internal != nullptr && !internal->ledgers.empty() && internal->ledgers.back().id == id) {
       auto known = internal->ledgers;
-      confirm_last(known, *internal);
+      fill_open_ledger(known, *internal);
       ledgers.back() = known.back();
-    } else if (internal == nullptr && facts.former_ledger && facts.former_ledger->id == id) {
-      ledgers.back() = *facts.former_ledger;
+    } else if (internal == nullptr && entry.restored.last_ledger && entry.restored.last_ledger->id == id) {
+      ledgers.back() = *entry.restored.last_ledger;
     }
     return model::Ledgers(std::move(ledgers));
   }
   auto ledgers = internal->ledgers;
-  confirm_last(ledgers, *internal);
+  fill_open_ledger(ledgers, *internal);
   if (info != nullptr) {
     for (const auto& stored : info->ledgers) {
-      if (auto* ledger = find(ledgers, stored.id)) ledger->closed_ms = stored.closed_ms;
+      const auto ledger = std::ranges::find(ledgers, stored.id, &model::Ledger::id);
+      if (ledger != ledgers.end()) ledger->closed_ms = stored.closed_ms;
     }
   }
   return model::Ledgers(std::move(ledgers));

@@ -1,5 +1,5 @@
 #pragma once
-// A topic's ledgers from the newest of its documents that list them, with the size of the last one where any told it.
+// Determines a topic's ledgers from its newest cached responses, including the size of the last ledger if known.
 
 #include "inventory/topics/topic_cache_entry.h"
 #include "model/ledgers.h"
@@ -7,6 +7,6 @@
 
 namespace tidemark::inventory {
 
-model::Ledgers known_ledgers(const TopicCacheEntry& facts, model::Loaded loaded);
+model::Ledgers known_ledgers(const TopicCacheEntry& entry, model::Loaded loaded);
 
 }  // namespace tidemark::inventory

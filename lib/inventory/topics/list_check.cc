@@ -15,7 +15,7 @@ namespace {
 using model::ListFault;
 using model::ListPass;
 
-constexpr Duration kCountAge{24LL * 3600000};
+constexpr Duration kPartitionCountInterval{24LL * 3600000};
 
 void add(ListPass& pass, ListFault fault, std::string name) {
   auto& names = pass.of(fault);
@@ -27,7 +27,7 @@ bool is_system(const std::string& topic) {
   return !name || model::is_system_topic(*name);
 }
 
-// `count`: as the cluster says, 0 = not known; then up to the last one that is listed.
+// Reports partitions that are not listed. If `count` is unknown (0), only gaps below the highest partition are found.
 void add_missing(ListPass& pass, const std::string& topic, const std::set<int>& listed, int count) {
   if (listed.empty()) return add(pass, ListFault::kNoPartitions, topic);
   const auto last = std::max(count - 1, *listed.rbegin());
@@ -38,13 +38,13 @@ void add_missing(ListPass& pass, const std::string& topic, const std::set<int>& 
 
 }  // namespace
 
-void ListCheck::take_partitioned(const std::string& ns, const std::vector<std::string>& topics, TimeMs at) {
+void ListCheck::ingest_partitioned(const std::string& ns, const std::vector<std::string>& topics, TimeMs at) {
   auto& known = namespaces_[ns];
   known.partitioned.clear();
   std::remove_copy_if(topics.begin(), topics.end(), std::inserter(known.partitioned, known.partitioned.end()),
                       is_system);
   std::erase_if(known.counts, [&](const auto& count) {
-    return count.second.asked_ms < at && !known.partitioned.contains(count.first);
+    return count.second.requested_ms < at && !known.partitioned.contains(count.first);
   });
   known.partitioned_ms = at;
 }
@@ -54,15 +54,17 @@ std::vector<std::string> ListCheck::uncounted(TimeMs now) const {
   for (const auto& [ns, known] : namespaces_) {
     for (const auto& topic : known.partitioned) {
       const auto count = known.counts.find(topic);
-      if (count == known.counts.end() || now - count->second.asked_ms >= kCountAge.count()) topics.push_back(topic);
+      if (count == known.counts.end() || now - count->second.requested_ms >= kPartitionCountInterval.count())
+        topics.push_back(topic);
     }
   }
   return topics;
 }
 
-void ListCheck::take_count(const std::string& ns, const std::string& topic, std::optional<int> partitions, TimeMs at) {
+void ListCheck::ingest_count(const std::string& ns, const std::string& topic, std::optional<int> partitions,
+                             TimeMs at) {
   auto& count = namespaces_[ns].counts[topic];
-  count.asked_ms = at;
+  count.requested_ms = at;
   if (partitions) count.partitions = *partitions;
 }
 
@@ -75,28 +77,25 @@ std::vector<std::string> ListCheck::due() const {
   return names;
 }
 
-TimeMs ListCheck::listed_ms(const std::string& ns) const {
-  const auto known = namespaces_.find(ns);
-  return known == namespaces_.end() ? 0 : known->second.topics_ms;
-}
-
-void ListCheck::compare(const std::string& ns, const std::vector<ComparedTopic>& topics, TimeMs at) {
+void ListCheck::compare(const std::string& ns, const std::vector<TopicCacheEntry*>& topics, TimeMs at,
+                        TimeMs metadata_read_ms) {
   auto& known = namespaces_[ns];
   auto pass = std::make_shared<ListPass>();
   pass->at_ms = at;
   std::map<std::string_view, std::set<int>> listed;
-  for (const auto& topic : topics) {
-    if (!topic.listed) {
-      if (topic.loaded) add(*pass, ListFault::kNotListed, std::string(topic.name));
+  for (const auto* topic : topics) {
+    if (topic->system) continue;
+    if (topic->listed_ms < known.topics_ms) {
+      if (topic->broker_stats.at_ms == at) add(*pass, ListFault::kNotListed, topic->name);
       continue;
     }
-    if (topic.unknown) add(*pass, ListFault::kNoMetadata, std::string(topic.name));
-    const auto name = model::parse_topic(topic.name);
+    if (topic->lacks_metadata(metadata_read_ms)) add(*pass, ListFault::kNoMetadata, topic->name);
+    const auto name = model::parse_topic(topic->name);
     if (!name || !name->partition) continue;
     if (known.partitioned.contains(name->parent)) {
       listed[name->parent].insert(*name->partition);
     } else {
-      add(*pass, ListFault::kNoPartitionedTopic, std::string(topic.name));
+      add(*pass, ListFault::kNoPartitionedTopic, topic->name);
     }
   }
   for (const auto& topic : known.partitioned) {
@@ -107,11 +106,11 @@ void ListCheck::compare(const std::string& ns, const std::vector<ComparedTopic>&
   known.before = std::exchange(known.now, std::move(pass));
 }
 
-void ListCheck::keep_only(const std::function<bool(const std::string& ns)>& there) {
-  std::erase_if(namespaces_, [&](const auto& item) { return !there(item.first); });
+void ListCheck::retain(const std::function<bool(const std::string& ns)>& keep) {
+  std::erase_if(namespaces_, [&](const auto& item) { return !keep(item.first); });
 }
 
-void ListCheck::tell(std::map<std::string, model::NamespaceView>& namespaces) const {
+void ListCheck::add_results(std::map<std::string, model::NamespaceView>& namespaces) const {
   for (const auto& [ns, known] : namespaces_) {
     const auto view = namespaces.find(ns);
     if (view == namespaces.end()) continue;

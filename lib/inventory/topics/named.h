@@ -1,6 +1,5 @@
 #pragma once
-// A document's list of subscriptions or cursors, kept by name: a topic may have many thousands, and each document is
-// compared with the one before and with those of other kinds.
+// Binary search by name in lists of subscriptions or cursors. A topic can have thousands of them.
 
 #include <algorithm>
 #include <string_view>
@@ -12,7 +11,7 @@ void sort_by_name(List& list) {
   std::stable_sort(list.begin(), list.end(), [](const auto& a, const auto& b) { return a.name < b.name; });
 }
 
-// Of a sorted list; null where there is none.
+// Returns the item with this name, or nullptr. The list must be sorted by name.
 template <class List>
 const typename List::value_type* find_named(const List& list, std::string_view name) {
   const auto at = std::lower_bound(list.begin(), list.end(), name,

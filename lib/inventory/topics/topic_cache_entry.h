@@ -1,7 +1,6 @@
 #pragma once
-// The newest documents of one topic and what they reveal about its loads. Documents of one kind are compared with the
-// last one of the same kind only: a sweep is up to one statistics period older than it looks, so across kinds a counter
-// may seem to fall.
+// The latest responses for one topic, and the changes detected between them. Counters are compared only between
+// responses from the same endpoint, because broker stats lag by up to one stats period. A timestamp of 0 means "never".
 
 #include <cstdint>
 #include <map>
@@ -20,46 +19,45 @@
 
 namespace tidemark::inventory {
 
-// A document and the poll it came in; at_ms 0 = none yet.
+// A decoded response and the start of the poll that read it.
 template <class T>
-struct Dated {
-  std::shared_ptr<const T> document;
+struct Cached {
+  std::shared_ptr<const T> response;
   TimeMs at_ms = 0;
 };
 
-// Whether the newest sweep gives a reason to look closer; the worse, the larger.
-enum class Suspicion {
-  kNone,      // healthy
-  kOnce,      // consumerless without backlog: look once, then daily
-  kFrozen,    // consumerless with backlog: look ever more rarely
-  kDeviating  // holes, negative or unexplained backlog, replication behind, storage nobody explains
+// Why a topic is an inspection candidate, in increasing order of urgency.
+enum class InspectionReason {
+  kNone,               // the topic looks healthy
+  kNoConsumer,         // a subscription has no consumers and no backlog
+  kUnconsumedBacklog,  // a subscription has a backlog but no consumers
+  kAnomaly             // acknowledgement holes, a stuck or inconsistent backlog, replication lag or unexplained storage
 };
 
-// When to ask for a topic's own documents.
+// When to send the next per-topic request.
 struct Schedule {
-  TimeMs due_ms = 0;  // 0 = never
-  TimeMs waiting_since_ms = 0;
-  TimeMs asked_ms = 0;
-  Duration reask{0};  // current interval, doubling while nothing changes
-  Suspicion suspicion = Suspicion::kNone;
-  int failures = 0;   // answers in a row that were no good
-  bool owed = false;  // something happened that is worth a question, and it was not put yet
+  TimeMs due_ms = 0;  // when the request became due, or 0 if it is not due
+  TimeMs requested_ms = 0;
+  Duration interval{0};  // current time between requests
+  InspectionReason reason = InspectionReason::kNone;
+  int failures = 0;     // consecutive failed or invalid responses
+  bool forced = false;  // the topic changed, and the resulting request has not been sent yet
 };
 
-struct Standing {
+struct BacklogFloor {
   TimeMs since_ms = 0;
   std::int64_t backlog = 0;
 };
 
-// What an earlier run of this daemon knew of a topic when it was seen last; then the loads are counted on.
+// The state of a topic as saved by a previous run of Tidemark.
 struct RestoredTopic {
   std::string name;
-  TimeMs seen_ms = 0;  // 0 = it did not know it
+  TimeMs seen_ms = 0;  // when the topic was last seen, or 0 if it was not restored
   std::uint64_t epoch = 0;
-  std::int64_t messages_in = 0;                   // of that load
-  std::vector<std::string> cursors = {};          // those that were there
-  std::optional<model::Ledger> last_ledger = {};  // with the size that its last load told
-  bool delays = false;                            // some messages waited for their time
+  std::int64_t messages_in = 0;                   // messages published since the topic was loaded
+  std::vector<std::string> cursors = {};          // names of cursors that no response has confirmed or ruled out yet
+  std::optional<model::Ledger> last_ledger = {};  // includes the ledger size, which the metadata store lacks
+  bool has_delayed_messages = false;
 };
 
 struct TopicCacheEntry {
@@ -67,69 +65,74 @@ struct TopicCacheEntry {
   std::string ns;
   std::string tenant;
   bool system = false;
-  std::size_t names = 0;  // its own and its subscriptions', by the newest document that there was place for; 0 = none
-  bool outgrown = false;  // there was none for the newest one
+  std::size_t tracked_objects = 0;  // cache capacity reserved for the topic and its subscriptions
+  bool oversized = false;           // the topic's latest subscriptions did not fit in the cache
 
-  TimeMs listed_ms = 0;  // newest topic list that has it
-  std::string owner;     // broker whose sweep listed it last
-  std::string former;    // the one before it
-  Dated<pulsar::BrokerStatsTopic> sweep;
-  Dated<pulsar::TopicStats> stats;
-  Dated<pulsar::InternalStats> internal;
-  Dated<pulsar::InternalInfo> info;
-  std::vector<model::Ledger> gone;         // listed before the newest internalStats and not by them
-  std::vector<model::Ledger> trimmed;      // listed before newer metadata and not by it: the next internalStats tell
-  TimeMs lost_ms = 0;                      // a subscription without consumer went: newest sweep without it
-  TimeMs missing_ms = 0;                   // the newest such poll
-  std::optional<TimeMs> missing_since_ms;  // first conclusive poll in which no sweep had it
-  TimeMs unknown_since_ms = 0;             // no metadata has it, by internal-info asked since then and ...
-  TimeMs unknown_ms = 0;                   // ... by the newest one; 0 = some has it, or a sweep
-  bool ours = true;                        // to judge. Beside sidecars only what no broker has loaded is, at two polls
-  TimeMs elsewhere_ms = 0;                 // newest poll in which a broker had it loaded that a sidecar watches
-  TimeMs elsewhere_since_ms = 0;           // and since when all of them; 0 = since before we looked
-  std::set<std::string> doubted;           // cursors whose backlog fell since the positions were read
-  bool rewound = false;  // a mark-delete stepped back when they were read last: how it goes on is worth a question
+  TimeMs listed_ms = 0;  // last poll in which a topic list contained the topic
+  std::string owner;     // the broker that last reported the topic as loaded
+  std::string previous_owner;
+  Cached<pulsar::BrokerStatsTopic> broker_stats;
+  Cached<pulsar::TopicStats> stats;
+  Cached<pulsar::InternalStats> internal;
+  Cached<pulsar::InternalInfo> info;
+  std::vector<model::Ledger> deleted_ledgers;  // ledgers that disappeared with the latest internalStats response
+  // Ledgers that disappeared from internal-info, to be reported with the next internalStats.
+  std::vector<model::Ledger> pending_deleted_ledgers;
+  TimeMs cleanup_seen_ms = 0;  // when a subscription without consumers was last seen to be deleted
+  TimeMs missing_ms = 0;       // last poll in which no broker had the topic loaded
+  // First of the consecutive polls in which no broker had the topic loaded.
+  std::optional<TimeMs> missing_since_ms;
+  TimeMs not_found_since_ms = 0;  // first poll in which internal-info reported the topic as not found
+  TimeMs not_found_ms = 0;        // last poll in which internal-info reported the topic as not found
+  bool evaluated_here = true;     // false if a sidecar is responsible for the topic
+  TimeMs seen_loaded_ms = 0;      // last poll in which the topic was loaded but its broker stats were not stored
+  TimeMs loaded_since_ms = 0;     // when mark_loaded() last found the topic loaded after an absence
+  std::set<std::string> outdated_positions;  // cursors whose backlog shrank after their position was read
+  bool rewound = false;                      // a cursor moved backwards, so acknowledgements trigger an inspection
 
-  std::uint64_t epoch = 0;
-  TimeMs former_ms = 0;  // RestoredTopic
-  bool former_delays = false;
-  std::int64_t former_messages_in = 0;
-  std::optional<model::Ledger> former_ledger;
-  std::vector<std::string> former_cursors;  // until documents came that show all there are
-  TimeMs asked_ms = 0;                      // when the first question of the poll that loads was sent
-  std::optional<TimeMs> loaded_by_us_ms;    // the newest load within a call of ours, by the broker's clock
-  // Of those with consumers: since when the backlog has not been below what it was then.
-  std::map<std::string, Standing> standing;
+  std::uint64_t epoch = 0;  // increases with every observed load of the topic
+  RestoredTopic restored;
+  TimeMs requested_ms = 0;                // when the first request of the latest inspection was sent
+  std::optional<TimeMs> loaded_by_us_ms;  // broker time of the last topic load that Tidemark caused
+  // For each subscription with consumers and a backlog, a level that the backlog has not dropped below.
+  std::map<std::string, BacklogFloor> backlog_floors;
   Schedule schedule;
   Schedule info_schedule;
-  TimeMs earliest_ms = 0;  // newest statistics that were asked for the oldest message that waits
+  TimeMs backlog_age_read_ms = 0;  // when the age of the oldest backlog message was last read
 
-  std::shared_ptr<const model::TopicView> view;  // last assembled; empty when something changed since
+  // Cached result of assemble(); reset whenever the topic changes.
+  std::shared_ptr<const model::TopicView> view;
 
-  // A broker that lost the topic, or slept through that, lists it for up to one statistics period more: whoever began
-  // later is right, as long as it lists the topic (it did in the poll that began at `before`, and may do so in this
-  // one).
-  bool is_leftover_listing(const std::string& broker, TimeMs before) const {
-    return !former.empty() && broker == former && sweep.at_ms >= before;
+  // A broker can keep reporting a topic for one stats period after losing it. Returns true if `broker` is the previous
+  // owner, and the current owner has reported the topic at or after `before`.
+  bool may_be_stale_owner(const std::string& broker, TimeMs before) const {
+    return !previous_owner.empty() && broker == previous_owner && broker_stats.at_ms >= before;
   }
 
-  // Some of what waits is not due yet, by the newest statistics.
-  bool delays() const;
-  // The newest statistics have a durable subscription without a consumer that no metadata had: nothing else tells when
-  // it was made.
-  bool lacks_creation() const;
-  // What changed between two sweeps that makes the positions worth asking for at once.
-  // `age`: how old a sweep may be.
-  bool take_sweep(pulsar::BrokerStatsTopic document, const std::string& broker, TimeMs at,
-                  Duration age = Duration{60000});
-  // A broker has it loaded, and that is all we ask there.
-  void take_name(const std::string& broker, TimeMs at);
-  void take_stats(pulsar::TopicStats document, TimeMs at);
-  void take_internal(pulsar::InternalStats document, TimeMs at);
-  void take_info(pulsar::InternalInfo document, TimeMs at);
+  // Whether any subscription had delayed messages in the latest stats.
+  bool has_delayed_messages() const;
+  bool is_candidate() const { return schedule.reason != InspectionReason::kNone; }
+  // Whether internal-info reported the topic as not found in two polls. A metadata store outage gives the same
+  // response, so the store must have been readable (at `metadata_read_ms`) since the first of them.
+  bool lacks_metadata(TimeMs metadata_read_ms) const {
+    return not_found_ms > not_found_since_ms && not_found_since_ms != 0 && metadata_read_ms >= not_found_since_ms;
+  }
+  // Whether a durable subscription without consumers is missing from the cached internal-info, which is the only source
+  // of its creation time.
+  bool lacks_creation_time() const;
+  // Stores the topic's broker stats, which can be up to `age` old. Returns true if they changed in a way that calls for
+  // an immediate inspection.
+  bool ingest_broker_stats(pulsar::BrokerStatsTopic response, const std::string& broker, TimeMs at,
+                           Duration age = Duration{60000});
+  // Records that `broker` has the topic loaded, without storing statistics.
+  void mark_loaded(const std::string& broker, TimeMs at);
+  // Store a stats, internalStats or internal-info response from the poll at `at`.
+  void ingest_stats(pulsar::TopicStats response, TimeMs at);
+  void ingest_internal(pulsar::InternalStats response, TimeMs at);
+  void ingest_info(pulsar::InternalInfo response, TimeMs at);
 
  private:
-  // A load was seen between this kind's last document and the one of `at`. One that was counted in that time is it.
+  // Counts a topic load between `before` and `at`, unless another endpoint already revealed a load in that period.
   void count_load(TimeMs before, TimeMs at);
 
   TimeMs load_counted_ms_ = 0;

@@ -26,22 +26,30 @@ class Poller {
     cluster_.select_poll(at);
     inventory_.begin_poll(at);
     topology();
-    for (const auto& ask : inventory_.sweeps()) sweep(ask);
-    inventory_.end_sweeps();
+    for (const auto& ask : inventory_.scheduler().broker_stats_requests()) sweep(ask);
+    inventory_.reconcile();
     topology();
-    for (auto asks = inventory_.bookies(); !asks.empty(); asks = inventory_.bookies()) all(asks);
-    for (auto page = inventory_.next_ledger_page(); page; page = inventory_.next_ledger_page()) take(*page);
-    for (const auto& broker : inventory_.known().brokers()) {
-      for (auto asks = inventory_.next_suspect(broker); !asks.empty(); asks = inventory_.next_suspect(broker))
+    for (auto asks = inventory_.scheduler().bookie_requests(); !asks.empty();
+         asks = inventory_.scheduler().bookie_requests())
+      all(asks);
+    for (auto page = inventory_.scheduler().next_ledger_page(); page; page = inventory_.scheduler().next_ledger_page())
+      take(*page);
+    for (const auto& broker : inventory_.state().topology.brokers()) {
+      for (auto asks = inventory_.scheduler().next_inspection(broker); !asks.empty();
+           asks = inventory_.scheduler().next_inspection(broker))
         all(asks);
     }
-    for (auto ask = inventory_.next_info(); ask; ask = inventory_.next_info()) take(*ask);
+    for (auto ask = inventory_.scheduler().next_metadata_request(); ask;
+         ask = inventory_.scheduler().next_metadata_request())
+      take(*ask);
     return inventory_.end_poll();
   }
 
  private:
   void topology() {
-    for (auto asks = inventory_.topology(); !asks.empty(); asks = inventory_.topology()) all(asks);
+    for (auto asks = inventory_.scheduler().topology_requests(); !asks.empty();
+         asks = inventory_.scheduler().topology_requests())
+      all(asks);
   }
 
   void all(const std::vector<inventory::Request>& asks) {
@@ -49,20 +57,23 @@ class Poller {
   }
 
   // Decode errors are ignored, because some cases contain malformed responses on purpose.
-  void take(const inventory::Request& ask) { (void)inventory_.take(cluster_.respond(ask.target, ask.name, ask.path)); }
+  void take(const inventory::Request& ask) {
+    (void)inventory_.ingest(cluster_.respond(ask.target, ask.name, ask.path));
+  }
 
   void sweep(const inventory::Request& ask) {
     const auto exchange = cluster_.respond(ask.target, ask.name, ask.path);
     if (exchange.status != 200) return take(ask);
-    inventory_.begin_sweep(ask.name);
-    pulsar::BrokerStatsReader reader(
-        kMaxTopicBytes, [&](pulsar::BrokerStatsTopic topic) { inventory_.sweep_topic(ask.name, std::move(topic)); });
+    inventory_.begin_broker_stats(ask.name);
+    pulsar::BrokerStatsReader reader(kMaxTopicBytes, [&](pulsar::BrokerStatsTopic topic) {
+      inventory_.ingest_loaded_topic(ask.name, std::move(topic));
+    });
     const std::string_view body = exchange.body;
     const auto step = chunk_bytes_ == 0 ? std::max<std::size_t>(1, body.size()) : chunk_bytes_;
     Result<void> done;
     for (std::size_t i = 0; i < body.size() && done; i += step) done = reader.feed(body.substr(i, step));
     if (done) done = reader.finish();
-    inventory_.end_sweep(ask.name, done ? std::nullopt : std::optional(done.error()), reader.skipped());
+    inventory_.end_broker_stats(exchange, done ? std::nullopt : std::optional(done.error()), reader.skipped());
   }
 
   RecordedCluster& cluster_;

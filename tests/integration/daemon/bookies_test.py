@@ -51,7 +51,7 @@ class Bookies(unittest.TestCase):
             daemon.wait_total(3, "tidemark_decode_errors_total", endpoint="bookie_metrics", reason="too_large")
             said = self.warnings(daemon)
             self.assertEqual(len(said), 1, said)
-            self.assertIn("45 ledger directories more than 256", said[0])
+            self.assertIn("ignoring 45 ledger directories above the limit of 256", said[0])
             _, series = daemon.get("/metrics")
             self.assertEqual(len([line for line in series.splitlines() if line.startswith("tidemark_bookie_dir_usage_ratio{")]), 256)
 
@@ -63,7 +63,7 @@ class Bookies(unittest.TestCase):
                     daemon.wait_total(3, "tidemark_decode_errors_total", endpoint="bookie_metrics", reason="malformed")
                     said = self.warnings(daemon)
                     self.assertEqual(len(said), 1, said)
-                    self.assertIn(f"GET {self.bookie.url}/metrics: bookie_ledger_dir__b_usage is {bad.lower()}, which no such figure can be", said[0])
+                    self.assertIn(f"GET {self.bookie.url}/metrics: bookie_ledger_dir__b_usage is {bad.lower()}, which is invalid and was ignored", said[0])
                     _, series = daemon.get("/metrics")
                     usage = [line for line in series.splitlines() if line.startswith("tidemark_bookie_dir_usage_ratio{")]
                     self.assertEqual(len(usage), 1, usage)
@@ -85,8 +85,8 @@ class Bookies(unittest.TestCase):
 
     def test_check_explains_missing_metrics(self):
         urls = {"clusters.0.bookies.urls.0": self.bookie.url}
-        for status, words in ((401, "/metrics answered 401, it refuses: bookies are sent no credentials"), (403, "answered 403, it refuses"),
-                              (503, "/metrics answered 503")):
+        for status, words in ((401, "/metrics returned HTTP 401; Tidemark sends no credentials to bookies"), (403, "returned HTTP 403; Tidemark sends no credentials to bookies"),
+                              (503, "/metrics returned HTTP 503")):
             with self.subTest(status):
                 self.bookie.override("/metrics", status=status)
                 ran = run("check", self.broker.url, *options(urls))
@@ -94,13 +94,13 @@ class Bookies(unittest.TestCase):
                 line = next(line for line in ran.out.splitlines() if "bookie " in line)
                 self.assertIn("FAIL", line)
                 self.assertIn(words, line)
-                self.assertEqual("refuses" in line, status != 503)
+                self.assertEqual("sends no credentials" in line, status != 503)
         ran = run("check", self.broker.url, *options({"clusters.0.bookies.metrics_port": self.port}))
         self.assertEqual(ran.code, 0, ran)
-        self.assertIn("/metrics answered 503; set bookies.urls or bookies.metrics_port if its metrics are elsewhere", ran.out)
+        self.assertIn("/metrics returned HTTP 503; set bookies.urls or bookies.metrics_port if its metrics are elsewhere", ran.out)
         ran = run("check", self.broker.url, *options({"clusters.0.bookies.urls.0": refusing_url()}))
         self.assertEqual(ran.code, 1, ran)
-        self.assertIn("/metrics does not answer", ran.out)
+        self.assertIn("/metrics did not respond", ran.out)
 
     def test_several_bookies_on_one_host(self):
         two = {"bookies": [{"bookieId": "127.0.0.1:3181"}, {"bookieId": "127.0.0.1:3182"}]}

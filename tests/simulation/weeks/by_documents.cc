@@ -31,7 +31,7 @@ std::shared_ptr<const model::Snapshot> ByDocuments::poll(TimeMs at, const Inject
   inventory_.begin_poll(now_);
   topology();
   sweeps(weather, sky);
-  inventory_.end_sweeps();
+  inventory_.reconcile();
   topology();
   // The topics' own documents come later than the sweep, sometimes after the world has moved on.
   clock_.advance(std::chrono::seconds{45});
@@ -73,18 +73,19 @@ void ByDocuments::ask(const inventory::Request& ask) {
     exchange.body.clear();
   }
   // A document that is no good is one of the faults; the survey has noted it.
-  static_cast<void>(inventory_.take(exchange));
+  static_cast<void>(inventory_.ingest(exchange));
 }
 
 void ByDocuments::topology() {
-  for (auto asks = inventory_.topology(); !asks.empty(); asks = inventory_.topology()) {
+  for (auto asks = inventory_.scheduler().topology_requests(); !asks.empty();
+       asks = inventory_.scheduler().topology_requests()) {
     for (const auto& one : asks) ask(one);
   }
 }
 
 void ByDocuments::sweeps(const InjectedFaults& weather, Sky& sky) {
   bool first = true;
-  for (const auto& one : inventory_.sweeps()) {
+  for (const auto& one : inventory_.scheduler().broker_stats_requests()) {
     ask(one);
     if (first && weather.moves_a_bundle) sky.move_a_bundle(cluster_.world());
     first = false;
@@ -92,12 +93,13 @@ void ByDocuments::sweeps(const InjectedFaults& weather, Sky& sky) {
 }
 
 void ByDocuments::suspects() {
-  for (const auto& broker : inventory_.known().brokers()) {
-    for (auto asks = inventory_.next_suspect(broker); !asks.empty(); asks = inventory_.next_suspect(broker)) {
+  for (const auto& broker : inventory_.state().topology.brokers()) {
+    for (auto asks = inventory_.scheduler().next_inspection(broker); !asks.empty();
+         asks = inventory_.scheduler().next_inspection(broker)) {
       for (const auto& one : asks) ask(one);
     }
   }
-  while (const auto info = inventory_.next_info()) ask(*info);
+  while (const auto info = inventory_.scheduler().next_metadata_request()) ask(*info);
 }
 
 }  // namespace tidemark::weeks

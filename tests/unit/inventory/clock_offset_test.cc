@@ -12,59 +12,59 @@ constexpr TimeMs kNow = 1735776000000;
 constexpr TimeMs kSecond = 1000;
 }  // namespace
 
-TEST_CASE("clocks that agree as far as a Date in whole seconds tells") {
+TEST_CASE("an offset within the precision of the Date header is ignored") {
   inventory::ClockOffset clocks;
   CHECK(clocks.value() == Duration{0});
-  clocks.saw("a", kNow - kSecond, kNow, kNow + 40);
+  clocks.add_sample("a", kNow - kSecond, kNow, kNow + 40);
   CHECK(clocks.value() == Duration{0});
-  SECTION("a slow answer says little") {
-    clocks.saw("a", kNow + 5 * kSecond, kNow, kNow + 20 * kSecond);
+  SECTION("a slow response widens the tolerance") {
+    clocks.add_sample("a", kNow + 5 * kSecond, kNow, kNow + 20 * kSecond);
     CHECK(clocks.value() == Duration{0});
   }
 }
 
-TEST_CASE("a cluster that is ahead, and one broker that is alone with its time") {
+TEST_CASE("the cluster's clock offset is the median over its brokers") {
   inventory::ClockOffset clocks;
-  clocks.saw("a", kNow + 3600 * kSecond, kNow, kNow);
+  clocks.add_sample("a", kNow + 3600 * kSecond, kNow, kNow);
   CHECK(clocks.value() == Duration{3600 * kSecond + 500});
-  SECTION("what moves within a second is the same") {
-    clocks.saw("a", kNow + 3601 * kSecond, kNow, kNow);
+  SECTION("a change of one second is ignored") {
+    clocks.add_sample("a", kNow + 3601 * kSecond, kNow, kNow);
     CHECK(clocks.value() == Duration{3600 * kSecond + 500});
   }
-  SECTION("set right again") {
-    clocks.saw("a", kNow, kNow, kNow);
+  SECTION("the broker's clock is corrected") {
+    clocks.add_sample("a", kNow, kNow, kNow);
     CHECK(clocks.value() == Duration{0});
   }
-  SECTION("two that agree with us") {
-    clocks.saw("b", kNow, kNow, kNow);
-    clocks.saw("c", kNow, kNow, kNow);
+  SECTION("two more brokers have no offset") {
+    clocks.add_sample("b", kNow, kNow, kNow);
+    clocks.add_sample("c", kNow, kNow, kNow);
     CHECK(clocks.value() == Duration{0});
-    SECTION("and that are no brokers of the cluster any more") {
-      clocks.keep_only([](const std::string& broker) { return broker == "a"; });
+    SECTION("the two brokers leave the cluster") {
+      clocks.retain([](const std::string& broker) { return broker == "a"; });
       CHECK(clocks.value() == Duration{3600 * kSecond + 500});
     }
   }
 }
 
-TEST_CASE("each broker has its own, and who told nothing has the middle one") {
+TEST_CASE("offsets are tracked per broker and default to the median") {
   inventory::ClockOffset clocks;
   CHECK_FALSE(clocks.measured());
-  CHECK_FALSE(clocks.take_changed());
-  for (const auto* name : {"a", "b", "c"}) clocks.saw(name, kNow, kNow, kNow);
+  CHECK_FALSE(clocks.release_changed());
+  for (const auto* name : {"a", "b", "c"}) clocks.add_sample(name, kNow, kNow, kNow);
   CHECK(clocks.measured());
-  CHECK(clocks.take_changed());
-  CHECK_FALSE(clocks.take_changed());
-  clocks.saw("b", kNow - 3600 * kSecond, kNow, kNow);
-  CHECK(clocks.take_changed());
+  CHECK(clocks.release_changed());
+  CHECK_FALSE(clocks.release_changed());
+  clocks.add_sample("b", kNow - 3600 * kSecond, kNow, kNow);
+  CHECK(clocks.release_changed());
   CHECK(clocks.of("a") == Duration{0});
   CHECK(clocks.of("b") == Duration{500 - 3600 * kSecond});
   CHECK(clocks.of("d") == Duration{0});
-  clocks.keep_only([](const std::string& broker) { return broker != "b"; });
-  CHECK(clocks.take_changed());
+  clocks.retain([](const std::string& broker) { return broker != "b"; });
+  CHECK(clocks.release_changed());
   CHECK(clocks.of("b") == Duration{0});
 }
 
-TEST_CASE("every time that a broker told is put onto our clock, our own are left alone") {
+TEST_CASE("broker timestamps are converted to local time and poll times are unchanged") {
   model::TopicView view;
   view.broker_stats_at_ms = kNow;
   view.epoch_started_ms = kNow;
@@ -73,7 +73,7 @@ TEST_CASE("every time that a broker told is put onto our clock, our own are left
   cursor.position_at_ms = kNow;
   cursor.flow_ms = cursor.mark_delete_advanced_ms = cursor.created_ms = cursor.connected_since_ms = kNow;
   view.cursors = {cursor};
-  inventory::onto_our_clock(view, Duration{60 * kSecond});
+  inventory::to_local_time(view, Duration{60 * kSecond});
   CHECK(view.broker_stats_at_ms == kNow);
   CHECK(view.epoch_started_ms == kNow - 60 * kSecond);
   CHECK(view.ledgers.list().at(0).closed_ms == kNow - 60 * kSecond);

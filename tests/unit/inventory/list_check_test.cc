@@ -1,13 +1,13 @@
 #include "inventory/topics/list_check.h"
 
 #include "support/catch.h"
-#include "unit/inventory/documents.h"
+#include "unit/inventory/responses.h"
 
 namespace list_check_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
-using inventory::ComparedTopic;
+using inventory::TopicCacheEntry;
 using model::ListFault;
 
 namespace {
@@ -23,26 +23,31 @@ struct Topic {
   bool unknown = false;
 };
 
-// One comparison; `counts`: partitioned topics with what the cluster says of each, 0 = it was not asked.
+// Runs one comparison. `counts` maps each partitioned topic to its partition count, or to 0 if that is unknown.
 std::array<std::vector<std::string>, 5> faults(const std::vector<Topic>& topics,
                                                const std::map<std::string, int>& counts) {
   inventory::ListCheck check;
-  check.take_topics(kNs, kStart);
+  check.ingest_topics(kNs, kStart);
   std::vector<std::string> partitioned;
   for (const auto& [local, count] : counts) partitioned.push_back(full(local));
-  check.take_partitioned(kNs, partitioned, kStart);
+  check.ingest_partitioned(kNs, partitioned, kStart);
   for (const auto& [local, count] : counts) {
-    if (count > 0) check.take_count(kNs, full(local), count, kStart);
+    if (count > 0) check.ingest_count(kNs, full(local), count, kStart);
   }
-  std::vector<std::string> names;
-  for (const auto& topic : topics) names.push_back(full(topic.local));
-  std::vector<ComparedTopic> compared;
-  for (std::size_t i = 0; i < topics.size(); ++i) {
-    compared.push_back({names[i], topics[i].listed, topics[i].loaded, topics[i].unknown});
+  std::vector<TopicCacheEntry> entries(topics.size());
+  std::vector<TopicCacheEntry*> compared;
+  for (const auto& topic : topics) {
+    auto& entry = entries[compared.size()];
+    entry.name = full(topic.local);
+    entry.listed_ms = topic.listed ? kStart : 0;
+    entry.broker_stats.at_ms = topic.loaded ? kStart : 0;
+    entry.not_found_since_ms = topic.unknown ? kStart - kHour : 0;
+    entry.not_found_ms = topic.unknown ? kStart : 0;
+    compared.push_back(&entry);
   }
-  check.compare(kNs, compared, kStart);
+  check.compare(kNs, compared, kStart, kStart);
   std::map<std::string, model::NamespaceView> views{{kNs, {}}};
-  check.tell(views);
+  check.add_results(views);
   auto found = views.at(kNs).lists->names;
   for (auto& list : found) {
     for (auto& name : list) name = name.substr(full("").size());
@@ -52,7 +57,7 @@ std::array<std::vector<std::string>, 5> faults(const std::vector<Topic>& topics,
 
 }  // namespace
 
-TEST_CASE("the lists of a namespace against each other") {
+TEST_CASE("inconsistencies between a namespace's topic lists are detected") {
   using Names = std::vector<std::string>;
   struct Row {
     const char* why;
@@ -63,20 +68,24 @@ TEST_CASE("the lists of a namespace against each other") {
   };
   const auto none = ListFault::kNoPartitions;
   const std::vector<Row> rows{
-      {"all is there", {{"a"}, {"p-partition-0"}, {"p-partition-1"}}, {{"p", 2}}, none, {}},
+      {"consistent lists", {{"a"}, {"p-partition-0"}, {"p-partition-1"}}, {{"p", 2}}, none, {}},
       {"loaded and listed", {{"a", true, true}}, {}, ListFault::kNotListed, {}},
-      {"none of its partitions", {{"a"}}, {{"p", 2}}, none, {"p"}},
-      {"one in the middle",
+      {"all partitions are missing", {{"a"}}, {{"p", 2}}, none, {"p"}},
+      {"a middle partition is missing",
        {{"p-partition-0"}, {"p-partition-2"}},
        {{"p", 0}},
        ListFault::kMissingPartition,
        {"p-partition-1"}},
-      {"the last one, by the number that the cluster tells",
+      {"the last partition is missing and the count is known",
        {{"p-partition-0"}},
        {{"p", 2}},
        ListFault::kMissingPartition,
        {"p-partition-1"}},
-      {"the last one, and the number is not known", {{"p-partition-0"}}, {{"p", 0}}, ListFault::kMissingPartition, {}},
+      {"the last partition is missing and the count is unknown",
+       {{"p-partition-0"}},
+       {{"p", 0}},
+       ListFault::kMissingPartition,
+       {}},
       {"partitions without their topic",
        {{"p-partition-0"}, {"p-partition-1"}},
        {},
@@ -103,46 +112,47 @@ TEST_CASE("the lists of a namespace against each other") {
   }
 }
 
-TEST_CASE("a list that names things without end is kept to the first ones") {
+TEST_CASE("the number of reported missing partitions is limited") {
   const auto found = faults({{"p-partition-0"}, {"p-partition-999999"}}, {{"p", 0}});
   CHECK(found.at(static_cast<std::size_t>(ListFault::kMissingPartition)).size() == model::ListPass::kMaxNames);
 }
 
-TEST_CASE("a namespace is compared once both its lists came anew") {
+TEST_CASE("a namespace is compared after both of its lists are refreshed") {
   inventory::ListCheck check;
   CHECK(check.due().empty());
-  check.take_topics(kNs, kStart);
+  check.ingest_topics(kNs, kStart);
   CHECK(check.due().empty());
-  check.take_partitioned(kNs, {}, kStart + kMinute);
+  check.ingest_partitioned(kNs, {}, kStart + kMinute);
   CHECK(check.due() == std::vector{kNs});
-  CHECK(check.listed_ms(kNs) == kStart);
-  check.compare(kNs, {}, kStart + kMinute);
+  check.compare(kNs, {}, kStart + kMinute, kStart);
   CHECK(check.due().empty());
-  check.take_topics(kNs, kStart + kHour);
+  check.ingest_topics(kNs, kStart + kHour);
   CHECK(check.due().empty());
-  check.take_partitioned(kNs, {}, kStart + kHour);
-  check.compare(kNs, {}, kStart + kHour);
+  check.ingest_partitioned(kNs, {}, kStart + kHour);
+  check.compare(kNs, {}, kStart + kHour, kStart);
   std::map<std::string, model::NamespaceView> views{{kNs, {}}, {"other/one", {}}};
-  check.tell(views);
+  check.add_results(views);
   CHECK(views.at(kNs).lists->at_ms == kStart + kHour);
   CHECK(views.at(kNs).lists_before->at_ms == kStart + kMinute);
   CHECK(views.at("other/one").lists == nullptr);
-  check.keep_only([](const std::string&) { return false; });
-  CHECK(check.listed_ms(kNs) == 0);
+  check.retain([](const std::string&) { return false; });
+  views.at(kNs) = {};
+  check.add_results(views);
+  CHECK(views.at(kNs).lists == nullptr);
 }
 
-TEST_CASE("how many partitions a topic has is asked once a day, and kept while it is listed") {
+TEST_CASE("the partition count of a listed topic is requested once a day") {
   inventory::ListCheck check;
   const auto topic = full("p");
-  check.take_partitioned(kNs, {topic}, kStart);
+  check.ingest_partitioned(kNs, {topic}, kStart);
   CHECK(check.uncounted(kStart) == std::vector{topic});
-  check.take_count(kNs, topic, 3, kStart);
+  check.ingest_count(kNs, topic, 3, kStart);
   CHECK(check.uncounted(kStart + 23 * kHour).empty());
-  check.take_partitioned(kNs, {topic}, kStart + 23 * kHour);
+  check.ingest_partitioned(kNs, {topic}, kStart + 23 * kHour);
   CHECK(check.uncounted(kStart + 23 * kHour).empty());
   CHECK(check.uncounted(kStart + 24 * kHour) == std::vector{topic});
-  check.take_partitioned(kNs, {}, kStart + 24 * kHour);
-  check.take_count(kNs, topic, 3, kStart + 24 * kHour);
+  check.ingest_partitioned(kNs, {}, kStart + 24 * kHour);
+  check.ingest_count(kNs, topic, 3, kStart + 24 * kHour);
   CHECK(check.uncounted(kStart + 24 * kHour).empty());
 }
 

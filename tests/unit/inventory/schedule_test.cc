@@ -1,17 +1,17 @@
 #include "inventory/schedule/schedule.h"
 
 #include "support/catch.h"
-#include "unit/inventory/documents.h"
+#include "unit/inventory/responses.h"
 
 namespace schedule_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
-using inventory::Suspicion;
+using inventory::InspectionReason;
 
 namespace {
 
-const inventory::RefreshIntervals kTimes(std::chrono::hours{8 * 24}, std::chrono::minutes{30});
+const inventory::RefreshIntervals kIntervals(std::chrono::hours{8 * 24}, std::chrono::minutes{30});
 
 pulsar::BrokerStatsTopic topic_with(std::int64_t backlog, int consumers) {
   pulsar::BrokerStatsTopic topic;
@@ -28,132 +28,132 @@ pulsar::BrokerStatsTopic topic_with(std::int64_t backlog, int consumers) {
 
 }  // namespace
 
-TEST_CASE("what a sweep makes suspicious") {
-  CHECK(inventory::suspicion_of(topic_with(0, 1)) == Suspicion::kNone);
-  CHECK(inventory::suspicion_of(topic_with(50, 1)) == Suspicion::kNone);
-  CHECK(inventory::suspicion_of(topic_with(0, 0)) == Suspicion::kOnce);
-  CHECK(inventory::suspicion_of(topic_with(5, 0)) == Suspicion::kFrozen);
+TEST_CASE("broker stats determine the inspection reason") {
+  CHECK(inventory::inspection_reason(topic_with(0, 1)) == InspectionReason::kNone);
+  CHECK(inventory::inspection_reason(topic_with(50, 1)) == InspectionReason::kNone);
+  CHECK(inventory::inspection_reason(topic_with(0, 0)) == InspectionReason::kNoConsumer);
+  CHECK(inventory::inspection_reason(topic_with(5, 0)) == InspectionReason::kUnconsumedBacklog);
   auto odd = topic_with(-1, 1);
-  CHECK(inventory::suspicion_of(odd) == Suspicion::kDeviating);
+  CHECK(inventory::inspection_reason(odd) == InspectionReason::kAnomaly);
   odd = topic_with(0, 1);
   odd.subscriptions[0].acked_ranges = 3;
-  CHECK(inventory::suspicion_of(odd) == Suspicion::kDeviating);
+  CHECK(inventory::inspection_reason(odd) == InspectionReason::kAnomaly);
   odd = topic_with(0, 1);
   odd.backlog_bytes = 10;
-  CHECK(inventory::suspicion_of(odd) == Suspicion::kDeviating);
+  CHECK(inventory::inspection_reason(odd) == InspectionReason::kAnomaly);
   odd = topic_with(0, 1);
   odd.storage_bytes = (1LL << 30) + 1;
-  CHECK(inventory::suspicion_of(odd) == Suspicion::kDeviating);
+  CHECK(inventory::inspection_reason(odd) == InspectionReason::kAnomaly);
   odd = topic_with(0, 1);
   odd.replicators.push_back({"far", true, 7});
-  CHECK(inventory::suspicion_of(odd) == Suspicion::kDeviating);
+  CHECK(inventory::inspection_reason(odd) == InspectionReason::kAnomaly);
 }
 
-TEST_CASE("who may be stuck is asked for as often beside a leftover") {
+TEST_CASE("a possibly stuck cursor takes priority over an unconsumed backlog") {
   auto topic = topic_with(5, 1);
   topic.subscriptions.push_back({"left", "None", 0, {}, 5, 0, 0, false, 0});
-  CHECK(inventory::suspicion_of(topic) == Suspicion::kFrozen);
-  SECTION("nothing is sent") { topic.subscriptions[0].rate_out = 0; }
-  SECTION("a hole") { topic.subscriptions[0].acked_ranges = 3; }
-  SECTION("blocked") { topic.subscriptions[0].blocked_on_unacked = true; }
-  SECTION("a replicator") { topic.replicators.push_back({"far", true, 7}); }
-  CHECK(inventory::suspicion_of(topic) == Suspicion::kDeviating);
+  CHECK(inventory::inspection_reason(topic) == InspectionReason::kUnconsumedBacklog);
+  SECTION("no messages are dispatched") { topic.subscriptions[0].rate_out = 0; }
+  SECTION("there are acknowledgement holes") { topic.subscriptions[0].acked_ranges = 3; }
+  SECTION("the subscription is blocked on unacknowledged messages") {
+    topic.subscriptions[0].blocked_on_unacked = true;
+  }
+  SECTION("a replicator has a backlog") { topic.replicators.push_back({"far", true, 7}); }
+  CHECK(inventory::inspection_reason(topic) == InspectionReason::kAnomaly);
 }
 
-TEST_CASE("who deviates at every second sweep is asked for at the pace of what deviates") {
-  inventory::TopicCacheEntry facts;
+TEST_CASE("a flapping anomaly is inspected at most once per anomaly interval") {
+  inventory::TopicCacheEntry entry;
   auto topic = topic_with(5, 1);
   topic.subscriptions.push_back({"left", "None", 0, {}, 5, 0, 0, false, 0});
-  int asked = 0;
+  int requested = 0;
   for (int minute = 0; minute < 60; ++minute) {
     const auto now = kStart + minute * kMinute;
     topic.subscriptions[0].rate_out = minute % 2;
     topic.subscriptions[0].backlog_entries = 5 - minute % 2;
-    facts.take_sweep(topic, "broker-0:8080", now);
-    inventory::plan_after_sweep(facts, false, now, kTimes);
-    if (facts.schedule.due_ms == 0) continue;
-    ++asked;
-    inventory::plan_after_documents(facts, false, now, kTimes);
+    entry.ingest_broker_stats(topic, "broker-0:8080", now);
+    inventory::schedule_after_broker_stats(entry, false, now, kIntervals);
+    if (entry.schedule.due_ms == 0) continue;
+    ++requested;
+    inventory::schedule_after_inspection(entry, now, kIntervals);
   }
-  CHECK(asked >= 3);
-  CHECK(asked <= 6);
+  CHECK(requested >= 3);
+  CHECK(requested <= 6);
 }
 
-TEST_CASE("what a leftover keeps is no matter of who is there") {
+TEST_CASE("acknowledgement holes in an unconsumed backlog are not an anomaly") {
   auto topic = topic_with(5, 1);
   topic.subscriptions.push_back({"left", "None", 0, {}, 5, 3, 0, false, 0});
-  CHECK(inventory::suspicion_of(topic) == Suspicion::kFrozen);
+  CHECK(inventory::inspection_reason(topic) == InspectionReason::kUnconsumedBacklog);
 }
 
-TEST_CASE("what goes after a clean-up is asked for as it goes") {
-  inventory::TopicCacheEntry facts;
-  facts.internal = {std::make_shared<const pulsar::InternalStats>(), kStart};
+TEST_CASE("shrinking storage triggers inspections for a day after a cleanup") {
+  inventory::TopicCacheEntry entry;
+  entry.internal = {std::make_shared<const pulsar::InternalStats>(), kStart};
   auto topic = topic_with(0, 1);
   topic.subscriptions.push_back({"gone", "None", 0, 5, 0, 0, false, 0});
   topic.subscriptions.push_back({"reader", "Exclusive", 1, 0, 0, 0, false, 0});
   topic.storage_bytes = 1000;
-  const auto sweep = [&](TimeMs at) { return facts.take_sweep(topic, "broker-0:8080", at); };
-  sweep(kStart);
-  SECTION("a leftover went") {
+  const auto broker_stats = [&](TimeMs at) { return entry.ingest_broker_stats(topic, "broker-0:8080", at); };
+  broker_stats(kStart);
+  SECTION("a subscription without consumers was deleted") {
     topic.subscriptions.erase(topic.subscriptions.begin() + 1);
-    CHECK(sweep(kStart + kMinute));
-    CHECK_FALSE(sweep(kStart + 2 * kMinute));
+    CHECK(broker_stats(kStart + kMinute));
+    CHECK_FALSE(broker_stats(kStart + 2 * kMinute));
     topic.storage_bytes = 400;
-    CHECK(sweep(kStart + 3 * kMinute));
-    CHECK_FALSE(sweep(kStart + 4 * kMinute));
-    sweep(kStart + 48 * kHour);
+    CHECK(broker_stats(kStart + 3 * kMinute));
+    CHECK_FALSE(broker_stats(kStart + 4 * kMinute));
+    broker_stats(kStart + 48 * kHour);
     topic.storage_bytes = 100;
-    CHECK_FALSE(sweep(kStart + 48 * kHour + kMinute));
+    CHECK_FALSE(broker_stats(kStart + 48 * kHour + kMinute));
   }
-  SECTION("a reader went") {
+  SECTION("a reader disconnected") {
     topic.subscriptions.pop_back();
-    sweep(kStart + kMinute);
+    broker_stats(kStart + kMinute);
     topic.storage_bytes = 400;
-    CHECK_FALSE(sweep(kStart + 2 * kMinute));
+    CHECK_FALSE(broker_stats(kStart + 2 * kMinute));
   }
 }
 
-// On a real broker: a clean-up was seen, and what it freed was never asked for.
-TEST_CASE("a question that a busy poll did not come to stays due though the next sweep is healthy") {
-  inventory::TopicCacheEntry facts;
-  facts.sweep = {std::make_shared<const pulsar::BrokerStatsTopic>(topic_with(0, 1)), kStart};
-  inventory::plan_after_sweep(facts, true, kStart, kTimes);
-  CHECK(facts.schedule.due_ms == kStart);
-  inventory::plan_after_sweep(facts, false, kStart + kMinute, kTimes);
-  CHECK(facts.schedule.due_ms == kStart);
-  inventory::plan_after_documents(facts, false, kStart + 2 * kMinute, kTimes);
-  CHECK(facts.schedule.due_ms == 0);
-  inventory::plan_after_sweep(facts, false, kStart + 3 * kMinute, kTimes);
-  CHECK(facts.schedule.due_ms == 0);
+TEST_CASE("a forced inspection stays due even if the topic then looks healthy") {
+  inventory::TopicCacheEntry entry;
+  entry.broker_stats = {std::make_shared<const pulsar::BrokerStatsTopic>(topic_with(0, 1)), kStart};
+  inventory::schedule_after_broker_stats(entry, true, kStart, kIntervals);
+  CHECK(entry.schedule.due_ms == kStart);
+  inventory::schedule_after_broker_stats(entry, false, kStart + kMinute, kIntervals);
+  CHECK(entry.schedule.due_ms == kStart);
+  inventory::schedule_after_inspection(entry, kStart + 2 * kMinute, kIntervals);
+  CHECK(entry.schedule.due_ms == 0);
+  inventory::schedule_after_broker_stats(entry, false, kStart + 3 * kMinute, kIntervals);
+  CHECK(entry.schedule.due_ms == 0);
 }
 
-TEST_CASE("what a document lists no more is told with its size") {
-  inventory::TopicCacheEntry facts;
+TEST_CASE("ledgers that disappear from internalStats are reported with their sizes") {
+  inventory::TopicCacheEntry entry;
   pulsar::InternalStats stats;
   stats.ledgers = {{1, 10, 100, {}, false}, {2, 10, 200, {}, false}, {3, 0, 0, {}, false}};
   stats.total_bytes = 350;
   stats.last_confirmed = model::Position{3, 4};
-  facts.take_internal(stats, kStart);
-  CHECK(facts.gone.empty());
+  entry.ingest_internal(stats, kStart);
+  CHECK(entry.deleted_ledgers.empty());
   stats.ledgers = {{4, 0, 0, {}, false}};
   stats.total_bytes = 0;
   stats.last_confirmed.reset();
-  facts.take_internal(stats, kStart + kMinute);
-  REQUIRE(facts.gone.size() == 3);
-  CHECK(facts.gone[0].bytes == 100);
-  CHECK(facts.gone[2].bytes == 50);  // it was open
-  facts.take_internal(stats, kStart + 2 * kMinute);
-  CHECK(facts.gone.empty());
+  entry.ingest_internal(stats, kStart + kMinute);
+  REQUIRE(entry.deleted_ledgers.size() == 3);
+  CHECK(entry.deleted_ledgers[0].bytes == 100);
+  CHECK(entry.deleted_ledgers[2].bytes == 50);  // the ledger that was open
+  entry.ingest_internal(stats, kStart + 2 * kMinute);
+  CHECK(entry.deleted_ledgers.empty());
 }
 
-// After a restart only metadata told the ledgers, and was read anew in the very poll that showed the clean-up: its
-// receipt said that nothing was freed.
-TEST_CASE("what metadata lists no more is told by the next statistics, once") {
-  inventory::TopicCacheEntry facts;
+// If internal-info shows a cleanup before internalStats does, the freed bytes must still be counted.
+TEST_CASE("ledgers that disappear from internal-info are reported once, with the next internalStats") {
+  inventory::TopicCacheEntry entry;
   pulsar::InternalInfo info;
   info.ledgers = {{1, 10, 100, {}, false}, {2, 10, 200, {}, false}, {3, 10, 300, {}, false}};
-  facts.take_info(info, kStart);
-  CHECK(facts.trimmed.empty());
+  entry.ingest_info(info, kStart);
+  CHECK(entry.pending_deleted_ledgers.empty());
   pulsar::InternalStats stats;
   stats.ledgers = {{3, 10, 300, {}, false}, {4, 0, 0, {}, false}};
   const bool were_known = GENERATE(false, true);
@@ -162,156 +162,159 @@ TEST_CASE("what metadata lists no more is told by the next statistics, once") {
     before.ledgers = info.ledgers;
     before.total_bytes = 600;
     before.last_confirmed = model::Position{3, 9};
-    facts.take_internal(before, kStart);
+    entry.ingest_internal(before, kStart);
   }
   info.ledgers.erase(info.ledgers.begin(), info.ledgers.begin() + 2);
-  facts.take_info(info, kStart + kMinute);
+  entry.ingest_info(info, kStart + kMinute);
   const auto statistics_at = kStart + GENERATE(kMinute, 2 * kMinute);
-  facts.take_internal(stats, statistics_at);
-  REQUIRE(facts.gone.size() == 2);
-  CHECK(*facts.gone[0].bytes + *facts.gone[1].bytes == 300);
-  facts.take_internal(stats, kStart + 3 * kMinute);
-  CHECK(facts.gone.empty());
+  entry.ingest_internal(stats, statistics_at);
+  REQUIRE(entry.deleted_ledgers.size() == 2);
+  CHECK(*entry.deleted_ledgers[0].bytes + *entry.deleted_ledgers[1].bytes == 300);
+  entry.ingest_internal(stats, kStart + 3 * kMinute);
+  CHECK(entry.deleted_ledgers.empty());
 }
 
-// After a restart, of a topic that was not loaded: the clean-up loaded it, and what it freed was never asked for.
-TEST_CASE("what was only ever read unloaded is asked for once it is loaded, and while its storage falls") {
-  inventory::TopicCacheEntry facts;
-  facts.take_info({}, kStart);
+// Deleting a subscription loads the topic, so a load can be the only sign of a cleanup.
+TEST_CASE("a previously unloaded topic is inspected when it loads and while its storage shrinks") {
+  inventory::TopicCacheEntry entry;
+  entry.ingest_info({}, kStart);
   pulsar::BrokerStatsTopic topic;
   topic.storage_bytes = 1000;
-  CHECK(facts.take_sweep(topic, "broker-0:8080", kStart + kMinute));
-  facts.take_internal({}, kStart + kMinute);
-  CHECK_FALSE(facts.take_sweep(topic, "broker-0:8080", kStart + 2 * kMinute));
+  CHECK(entry.ingest_broker_stats(topic, "broker-0:8080", kStart + kMinute));
+  entry.ingest_internal({}, kStart + kMinute);
+  CHECK_FALSE(entry.ingest_broker_stats(topic, "broker-0:8080", kStart + 2 * kMinute));
   topic.storage_bytes = 0;
-  CHECK(facts.take_sweep(topic, "broker-0:8080", kStart + 3 * kMinute));
+  CHECK(entry.ingest_broker_stats(topic, "broker-0:8080", kStart + 3 * kMinute));
 }
 
-TEST_CASE("consumers at work whose backlog does not shrink are worth a look") {
-  inventory::TopicCacheEntry facts;
+TEST_CASE("a backlog that does not shrink despite consumers triggers an inspection") {
+  inventory::TopicCacheEntry entry;
   const auto poll = [&](std::int64_t backlog, TimeMs now) {
-    facts.take_sweep(topic_with(backlog, 1), "broker-0:8080", now);
-    inventory::plan_after_sweep(facts, false, now, kTimes);
-    return facts.schedule.due_ms == now;
+    entry.ingest_broker_stats(topic_with(backlog, 1), "broker-0:8080", now);
+    inventory::schedule_after_broker_stats(entry, false, now, kIntervals);
+    return entry.schedule.due_ms == now;
   };
   CHECK_FALSE(poll(50, kStart));
   CHECK_FALSE(poll(60, kStart + 9 * kMinute));
-  SECTION("for ten minutes") { CHECK(poll(50, kStart + 10 * kMinute)); }
-  SECTION("it shrank") {
+  SECTION("the backlog has not shrunk for ten minutes") { CHECK(poll(50, kStart + 10 * kMinute)); }
+  SECTION("a smaller backlog restarts the timer") {
     CHECK_FALSE(poll(49, kStart + 10 * kMinute));
     CHECK_FALSE(poll(55, kStart + 19 * kMinute));
     CHECK(poll(55, kStart + 20 * kMinute));
   }
-  SECTION("it was gone") {
+  SECTION("an empty backlog restarts the timer") {
     CHECK_FALSE(poll(0, kStart + 10 * kMinute));
     CHECK_FALSE(poll(90, kStart + 11 * kMinute));
   }
 }
 
-TEST_CASE("what waits for its time is asked for like what deviates: only statistics tell when it is due") {
-  inventory::TopicCacheEntry facts;
+TEST_CASE("a backlog with delayed messages is inspected like an anomaly") {
+  inventory::TopicCacheEntry entry;
   const bool restarted = GENERATE(false, true);
   if (restarted) {
-    facts.former_delays = true;
+    entry.restored.has_delayed_messages = true;
   } else {
     pulsar::TopicStats stats;
     stats.subscriptions.emplace_back().delayed_entries = 5;
-    facts.take_stats(stats, kStart - kMinute);
+    entry.ingest_stats(stats, kStart - kMinute);
   }
   const auto due = [&](std::int64_t backlog, TimeMs now) {
-    facts.take_sweep(topic_with(backlog, 1), "broker-0:8080", now);
-    inventory::plan_after_sweep(facts, false, now, kTimes);
-    return facts.schedule.due_ms != 0;
+    entry.ingest_broker_stats(topic_with(backlog, 1), "broker-0:8080", now);
+    inventory::schedule_after_broker_stats(entry, false, now, kIntervals);
+    return entry.schedule.due_ms != 0;
   };
   CHECK(due(50, kStart));
   CHECK_FALSE(due(0, kStart + kMinute));
   CHECK(due(40, kStart + 2 * kMinute));
-  facts.take_stats({}, kStart + 2 * kMinute);
+  entry.ingest_stats({}, kStart + 2 * kMinute);
   CHECK_FALSE(due(39, kStart + 3 * kMinute));
 }
 
-TEST_CASE("a frozen suspect is asked again after 1, 2, 4, 6, 6 hours") {
-  inventory::TopicCacheEntry facts;
-  facts.take_sweep(topic_with(5, 0), "broker-0:8080", kStart);
-  inventory::plan_after_sweep(facts, false, kStart, kTimes);
-  CHECK(facts.schedule.due_ms == kStart);
+TEST_CASE("an unchanged backlog is inspected after 1, 2, 4, 6 and 6 hours") {
+  inventory::TopicCacheEntry entry;
+  entry.ingest_broker_stats(topic_with(5, 0), "broker-0:8080", kStart);
+  inventory::schedule_after_broker_stats(entry, false, kStart, kIntervals);
+  CHECK(entry.schedule.due_ms == kStart);
   TimeMs now = kStart;
   for (const int hours : {1, 2, 4, 6, 6}) {
-    inventory::plan_after_documents(facts, false, now, kTimes);
-    CHECK(facts.schedule.reask == Duration{hours * kHour});
-    inventory::plan_after_sweep(facts, false, now + hours * kHour - kMinute, kTimes);
-    CHECK(facts.schedule.due_ms == 0);
+    inventory::schedule_after_inspection(entry, now, kIntervals);
+    CHECK(entry.schedule.interval == Duration{hours * kHour});
+    inventory::schedule_after_broker_stats(entry, false, now + hours * kHour - kMinute, kIntervals);
+    CHECK(entry.schedule.due_ms == 0);
     now += hours * kHour;
-    inventory::plan_after_sweep(facts, false, now, kTimes);
-    CHECK(facts.schedule.due_ms == now);
+    inventory::schedule_after_broker_stats(entry, false, now, kIntervals);
+    CHECK(entry.schedule.due_ms == now);
   }
-  // Something moved: at once, and from the start.
-  inventory::plan_after_documents(facts, true, now, kTimes);
-  CHECK(facts.schedule.reask == Duration{kHour});
+  // A cursor movement resets the interval.
+  for (const auto* position : {"7:19", "7:20"})
+    entry.ingest_internal(pulsar::decode_internal_stats(internal_of(position)).value(), now);
+  inventory::schedule_after_inspection(entry, now, kIntervals);
+  CHECK(entry.schedule.interval == Duration{kHour});
 }
 
-TEST_CASE("verdicts from shorter windows need fresher documents, longer windows no older ones") {
-  const inventory::RefreshIntervals hasty(std::chrono::hours{8}, std::chrono::minutes{3});
-  CHECK(hasty.once == Duration{kHour});
-  CHECK(hasty.frozen == Duration{150'000});
-  CHECK(hasty.frozen_longest == Duration{15 * kMinute});
-  CHECK(hasty.deviating == Duration{kMinute});
-  const inventory::RefreshIntervals patient(std::chrono::hours{24 * 365}, std::chrono::hours{24});
-  CHECK(patient.once == kTimes.once);
-  CHECK(patient.frozen == kTimes.frozen);
-  CHECK(patient.frozen_longest == kTimes.frozen_longest);
-  CHECK(patient.deviating == kTimes.deviating);
+TEST_CASE("refresh intervals shrink with the thresholds but never exceed their defaults") {
+  const inventory::RefreshIntervals short_windows(std::chrono::hours{8}, std::chrono::minutes{3});
+  CHECK(short_windows.no_consumer == Duration{kHour});
+  CHECK(short_windows.backlog_min == Duration{150'000});
+  CHECK(short_windows.backlog_max == Duration{15 * kMinute});
+  CHECK(short_windows.anomaly == Duration{kMinute});
+  const inventory::RefreshIntervals long_windows(std::chrono::hours{24 * 365}, std::chrono::hours{24});
+  CHECK(long_windows.no_consumer == kIntervals.no_consumer);
+  CHECK(long_windows.backlog_min == kIntervals.backlog_min);
+  CHECK(long_windows.backlog_max == kIntervals.backlog_max);
+  CHECK(long_windows.anomaly == kIntervals.anomaly);
 }
 
-TEST_CASE("consumerless without backlog is looked at once, then daily") {
-  inventory::TopicCacheEntry facts;
-  facts.take_sweep(topic_with(0, 0), "broker-0:8080", kStart);
-  inventory::plan_after_sweep(facts, false, kStart, kTimes);
-  CHECK(facts.schedule.due_ms == kStart);
-  inventory::plan_after_documents(facts, false, kStart, kTimes);
-  CHECK(facts.schedule.reask == Duration{24 * kHour});
+TEST_CASE("a subscription without consumers or backlog is inspected daily") {
+  inventory::TopicCacheEntry entry;
+  entry.ingest_broker_stats(topic_with(0, 0), "broker-0:8080", kStart);
+  inventory::schedule_after_broker_stats(entry, false, kStart, kIntervals);
+  CHECK(entry.schedule.due_ms == kStart);
+  inventory::schedule_after_inspection(entry, kStart, kIntervals);
+  CHECK(entry.schedule.interval == Duration{24 * kHour});
 }
 
-TEST_CASE("what gets more suspicious is asked for at once, what gets less so is not") {
-  inventory::TopicCacheEntry facts;
+TEST_CASE("a topic is inspected at once only if its condition gets worse") {
+  inventory::TopicCacheEntry entry;
   const auto due_after = [&](std::int64_t backlog, int consumers, TimeMs now) {
-    facts.take_sweep(topic_with(backlog, consumers), "broker-0:8080", now);
-    inventory::plan_after_sweep(facts, false, now, kTimes);
-    const bool due = facts.schedule.due_ms == now;
-    if (due) inventory::plan_after_documents(facts, false, now, kTimes);
+    entry.ingest_broker_stats(topic_with(backlog, consumers), "broker-0:8080", now);
+    inventory::schedule_after_broker_stats(entry, false, now, kIntervals);
+    const bool due = entry.schedule.due_ms == now;
+    if (due) inventory::schedule_after_inspection(entry, now, kIntervals);
     return due;
   };
   CHECK(due_after(0, 0, kStart));
   CHECK_FALSE(due_after(0, 0, kStart + kMinute));
-  // It had nothing to do, and was known to pin nothing; now somebody publishes.
+  // A producer publishes, so the subscription now has a backlog.
   CHECK(due_after(5, 0, kStart + 2 * kMinute));
   CHECK_FALSE(due_after(9, 0, kStart + 3 * kMinute));
   CHECK_FALSE(due_after(0, 0, kStart + 4 * kMinute));
 }
 
-TEST_CASE("what between two sweeps is worth a question at once") {
-  const auto asks = [](const pulsar::BrokerStatsTopic& before, pulsar::BrokerStatsTopic now, bool read_before = true) {
-    inventory::TopicCacheEntry facts;
+TEST_CASE("changes in broker stats that trigger an immediate inspection") {
+  const auto triggers_inspection = [](const pulsar::BrokerStatsTopic& before, pulsar::BrokerStatsTopic now,
+                                      bool read_before = true) {
+    inventory::TopicCacheEntry entry;
     auto first = before;
     first.messages_in = 100;
     now.messages_in += 100;
-    facts.take_sweep(first, "b", kStart);
-    if (read_before) facts.take_internal(pulsar::decode_internal_stats(internal_of("7:19")).value(), kStart);
-    return facts.take_sweep(now, "b", kStart + kMinute);
+    entry.ingest_broker_stats(first, "b", kStart);
+    if (read_before) entry.ingest_internal(pulsar::decode_internal_stats(internal_of("7:19")).value(), kStart);
+    return entry.ingest_broker_stats(now, "b", kStart + kMinute);
   };
-  CHECK_FALSE(asks(topic_with(5, 0), topic_with(5, 0)));
-  CHECK(asks(topic_with(5, 0), topic_with(5, 1)));
-  CHECK(asks(topic_with(5, 0), topic_with(4, 0)));
-  CHECK(asks(topic_with(5, 0), topic_with(9, 0)));
-  // More waits, and as much was published: nothing moved.
+  CHECK_FALSE(triggers_inspection(topic_with(5, 0), topic_with(5, 0)));
+  CHECK(triggers_inspection(topic_with(5, 0), topic_with(5, 1)));
+  CHECK(triggers_inspection(topic_with(5, 0), topic_with(4, 0)));
+  CHECK(triggers_inspection(topic_with(5, 0), topic_with(9, 0)));
+  // The backlog grew by the number of published messages, so the cursor did not move.
   auto published = topic_with(9, 0);
   published.messages_in = 4;
-  CHECK_FALSE(asks(topic_with(5, 0), published));
-  // At work, a falling backlog is everyday life; a jump is a seek.
-  CHECK_FALSE(asks(topic_with(500, 1), topic_with(5, 1)));
-  CHECK(asks(topic_with(5, 1), topic_with(500, 1)));
-  // On a topic that was never read there is nothing to compare with.
-  CHECK_FALSE(asks(topic_with(5, 1), topic_with(500, 1), false));
+  CHECK_FALSE(triggers_inspection(topic_with(5, 0), published));
+  // With a consumer, a shrinking backlog is normal and a sudden increase indicates a seek.
+  CHECK_FALSE(triggers_inspection(topic_with(500, 1), topic_with(5, 1)));
+  CHECK(triggers_inspection(topic_with(5, 1), topic_with(500, 1)));
+  // A topic that was never inspected has no earlier positions to compare with.
+  CHECK_FALSE(triggers_inspection(topic_with(5, 1), topic_with(500, 1), false));
 }
 
 }  // namespace schedule_test

@@ -13,7 +13,7 @@
 #include "recording/recording.h"
 #include "recording/scrub.h"
 #include "support/catch.h"
-#include "unit/inventory/documents.h"
+#include "unit/inventory/responses.h"
 
 namespace anonymizer_test {
 

@@ -5,7 +5,7 @@
 #include <sstream>
 
 #include "support/catch.h"
-#include "unit/inventory/documents.h"
+#include "unit/inventory/responses.h"
 
 namespace recording_test {
 

@@ -1,5 +1,5 @@
 #pragma once
-// Small documents in the brokers' shapes, for tests of planning and merging. Real ones are in tests/data.
+// Builds minimal broker responses for tests. Responses from real brokers are in tests/data.
 
 #include <fmt/format.h>
 
@@ -22,8 +22,8 @@ struct Sub {
   std::string type = "Shared";
 };
 
-inline std::string sweep_of(const std::vector<std::pair<std::string, std::vector<Sub>>>& topics,
-                            std::int64_t messages_in = 100) {
+inline std::string broker_stats_of(const std::vector<std::pair<std::string, std::vector<Sub>>>& topics,
+                                   std::int64_t messages_in = 100) {
   std::string members;
   for (const auto& [topic, subs] : topics) {
     std::string listed;

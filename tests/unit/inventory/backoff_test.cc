@@ -1,11 +1,10 @@
-// Which brokers are left alone: those in motion or in trouble, for two polls. What one topic does is no trouble of its
-// broker, or a single broken one would keep all its neighbours from being asked.
+// Topic requests to a failing broker pause for two polls. A single broken topic must not cause such a pause.
 #include <fmt/format.h>
 
 #include "inventory/inventory.h"
-#include "unit/inventory/questions.h"
+#include "unit/inventory/polling.h"
 
-namespace quiet_test {
+namespace backoff_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
@@ -20,27 +19,28 @@ Listed abandoned(int count) {
   return topics;
 }
 
-// A poll in which those topics of which `broken` says so answer 500. Which ones were asked.
+// Runs a poll in which the topics selected by `broken` return HTTP 500. Returns the inspected topics.
 template <typename Broken>
 std::set<std::string> poll(inventory::Inventory& inventory, TimeMs at, const Listed& topics, const Broken& broken) {
   inventory.begin_poll(at);
-  sweep(inventory, at, sweep_of(topics));
-  inventory.end_sweeps();
-  std::set<std::string> asked;
-  for (auto asks = inventory.next_suspect(kBroker); !asks.empty(); asks = inventory.next_suspect(kBroker)) {
-    const auto topic = pulsar::parse_path(asks[0].path).topic;
+  feed_broker_stats(inventory, at, broker_stats_of(topics));
+  inventory.reconcile();
+  std::set<std::string> requested;
+  for (auto requests = inventory.scheduler().next_inspection(kBroker); !requests.empty();
+       requests = inventory.scheduler().next_inspection(kBroker)) {
+    const auto topic = pulsar::parse_path(requests[0].path).topic;
     const int status = broken(topic) ? 500 : 200;
-    asked.insert(topic);
-    CHECK(inventory.take(from_broker(at, asks[0].path, internal_of("7:19"), status)).has_value());
-    CHECK(inventory.take(from_broker(at, asks[1].path, stats_of({"gone", 40, 0}), status)).has_value());
+    requested.insert(topic);
+    CHECK(inventory.ingest(from_broker(at, requests[0].path, internal_of("7:19"), status)).has_value());
+    CHECK(inventory.ingest(from_broker(at, requests[1].path, stats_of({"gone", 40, 0}), status)).has_value());
   }
   inventory.end_poll();
-  return asked;
+  return requested;
 }
 
 }  // namespace
 
-TEST_CASE("a suspect that was long out of sight is asked again at once") {
+TEST_CASE("a candidate topic is inspected at once after a long monitoring gap") {
   const int minutes = GENERATE(10, 20);
   inventory::Inventory inventory(options());
   const auto never = [](const std::string&) { return false; };
@@ -48,7 +48,7 @@ TEST_CASE("a suspect that was long out of sight is asked again at once") {
   CHECK(poll(inventory, kStart + minutes * kMinute, abandoned(1), never).size() == (minutes == 20 ? 1 : 0));
 }
 
-TEST_CASE("a topic that is broken for ever is asked for now and then, and its neighbours as ever") {
+TEST_CASE("a permanently broken topic is retried occasionally and does not block other topics") {
   inventory::Inventory inventory(options());
   const auto topics = abandoned(4);
   const auto is_broken = [](const std::string& topic) { return topic.ends_with("t1"); };
@@ -63,10 +63,10 @@ TEST_CASE("a topic that is broken for ever is asked for now and then, and its ne
   }
   CHECK(seen.size() == 4);
   CHECK(broken >= 4);
-  CHECK(broken <= 14);  // at the next poll, then each ten minutes
+  CHECK(broken <= 14);  // one retry in the next poll, then one every ten minutes
 }
 
-TEST_CASE("many broken topics are no trouble of a broker that answers for more") {
+TEST_CASE("requests continue while a broker has more successes than failures") {
   inventory::Inventory inventory(options());
   const auto topics = abandoned(9);
   const auto is_broken = [](const std::string& topic) { return topic.back() >= '5'; };
@@ -74,18 +74,18 @@ TEST_CASE("many broken topics are no trouble of a broker that answers for more")
   CHECK(poll(inventory, kStart + 61 * kMinute, topics, is_broken).size() == 9);
 }
 
-TEST_CASE("a broker of which several topics begin to fail is left alone for two polls") {
+TEST_CASE("requests to a broker pause for two polls when several topics start to fail") {
   inventory::Inventory inventory(options());
   const auto topics = abandoned(6);
   const auto none = [](const std::string&) { return false; };
   const auto all = [](const std::string&) { return true; };
   auto at = kStart;
-  std::set<std::string> asked = poll(inventory, at, topics, all);
-  CHECK(asked.size() == 3);  // the third failure ends it
+  std::set<std::string> requested = poll(inventory, at, topics, all);
+  CHECK(requested.size() == 3);  // the third failure pauses requests
   at += kMinute;
   CHECK(poll(inventory, at, topics, none).empty());
   at += kMinute;
   CHECK(poll(inventory, at, topics, none).size() == 6);
 }
 
-}  // namespace quiet_test
+}  // namespace backoff_test

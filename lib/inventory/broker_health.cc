@@ -1,0 +1,97 @@
+#include "inventory/broker_health.h"
+
+#include <algorithm>
+
+namespace tidemark::inventory {
+namespace {
+
+constexpr int kBackoffPolls = 2;
+constexpr int kToleratedFailures = 2;
+
+// Whether `count` is more than one topic and more than `percent` of all `topics`.
+bool exceeds_percent(std::int64_t count, std::int64_t topics, int percent) {
+  return count > std::max<std::int64_t>(1, topics * percent / 100);
+}
+
+}  // namespace
+
+void BrokerHealth::begin_poll(TimeMs now) {
+  now_ = now;
+  for (auto& [name, broker] : brokers_) {
+    broker.poll = {};
+    if (broker.backoff_polls > 0) --broker.backoff_polls;
+    broker.latency.begin_poll(now);
+  }
+}
+
+void BrokerHealth::end_stats(const std::string& name, const std::optional<Error>& error,
+                             const pulsar::SkippedTopics& skipped, Duration settle_time) {
+  has_stats_ = true;
+  auto& broker = brokers_[name];
+  auto& poll = broker.poll;
+  poll.topics += std::ssize(skipped.names);
+  // An invalid response without a single topic may come from some other service on that port.
+  const bool invalid = error && (error->code() == Errc::kMalformed || error->code() == Errc::kTruncated);
+  poll.reachable = !error || (invalid && poll.topics + skipped.count > 0);
+  poll.partial = skipped.count > 0;
+  poll.finished = !error || poll.partial;
+  poll.problem = error ? error->text() : std::string{};
+  if (poll.reachable) reached_ms_ = now_;
+  if (!poll.finished) return;
+
+  // A broker returns {} for up to a minute after it starts, and unloads its topics before it stops.
+  const bool depleted = poll.topics == 0 || 2 * poll.topics < broker.trusted_topics;
+  broker.depleted_since_ms = depleted ? std::optional(broker.depleted_since_ms.value_or(now_)) : std::nullopt;
+  poll.trusted = !depleted || now_ - *broker.depleted_since_ms >= settle_time.count();
+  poll.complete = poll.trusted && skipped.all_named();
+  poll.shrunk = exceeds_percent(broker.trusted_topics - poll.topics, broker.trusted_topics, 10);
+  if (poll.trusted) broker.trusted_topics = poll.topics;
+  if (!poll.trusted) poll.problem = "broker stats are empty or lack most topics; the broker may be restarting";
+}
+
+void BrokerHealth::assess() {
+  for (auto& [name, broker] : brokers_) {
+    const auto& poll = broker.poll;
+    if (poll.trusted || broker.degraded_since_ms == 0) broker.degraded_since_ms = poll.trusted ? 0 : now_;
+    const bool moving_topics = poll.shrunk || exceeds_percent(poll.reloads, poll.topics, 1);
+    if (poll.finished && moving_topics) broker.backoff_polls = kBackoffPolls;
+  }
+}
+
+void BrokerHealth::count_failure(const std::string& name) {
+  auto& broker = brokers_[name];
+  if (++broker.poll.failures > std::max(kToleratedFailures, broker.poll.successes))
+    broker.backoff_polls = kBackoffPolls;
+}
+
+void BrokerHealth::record_timing(const model::Exchange& exchange, bool streamed) {
+  const auto broker = brokers_.find(exchange.name);
+  if (exchange.target != model::Target::kBroker || broker == brokers_.end()) return;
+  if (exchange.timed_out) return broker->second.latency.add_timeout();
+  if (!streamed && exchange.took && exchange.status != 0) broker->second.latency.add(now_, *exchange.took);
+}
+
+void BrokerHealth::retain(const std::vector<std::string>& names) {
+  std::erase_if(brokers_, [&](const auto& item) { return std::ranges::count(names, item.first) == 0; });
+}
+
+bool BrokerHealth::is_backing_off(const std::string& broker) const {
+  const auto found = brokers_.find(broker);
+  return found != brokers_.end() && found->second.backoff_polls > 0;
+}
+
+bool BrokerHealth::stats_complete() const {
+  return !brokers_.empty() && std::ranges::all_of(brokers_, [](const auto& item) { return item.second.poll.complete; });
+}
+
+std::vector<model::BrokerView> BrokerHealth::views(const ClockOffset& clocks) const {
+  std::vector<model::BrokerView> views;
+  for (const auto& [name, broker] : brokers_) {
+    const auto& poll = broker.poll;
+    views.push_back({name, poll.reachable, !poll.complete || poll.partial, poll.problem, poll.topics,
+                     broker.latency.p90(), broker.latency.timeouts(), clocks.of(name), broker.degraded_since_ms});
+  }
+  return views;
+}
+
+}  // namespace tidemark::inventory

@@ -1,0 +1,42 @@
+#pragma once
+
+#include <map>
+#include <string>
+#include <utility>
+
+#include "inventory/bookies.h"
+#include "inventory/broker_health.h"
+#include "inventory/clock_offset.h"
+#include "inventory/ledgers/ledger_scan.h"
+#include "inventory/options.h"
+#include "inventory/topics/list_check.h"
+#include "inventory/topics/topic_cache.h"
+#include "inventory/topology.h"
+
+namespace tidemark::inventory {
+
+// Everything known about one cluster. Responses update it; requests and snapshots are derived from it. It cannot be
+// copied because its members refer to each other.
+struct ClusterState {
+  explicit ClusterState(Options configured) : options(std::move(configured)) {}
+  ClusterState(const ClusterState&) = delete;
+  ClusterState& operator=(const ClusterState&) = delete;
+
+  const Options options;
+  Topology topology{options};
+  TopicCache topics{options, topology};
+  LedgerScan ledger_scan{options};
+  BrokerHealth brokers;
+  ClockOffset clocks;
+  Bookies bookies;
+  ListCheck list_check;
+  std::map<std::string, model::TopicPolicies, std::less<>> topic_policies;
+
+  TimeMs now = 0;  // start of the current poll
+  TimeMs previous_poll_ms = 0;
+  TimeMs metadata_read_ms = 0;           // last poll in which the metadata store was readable
+  std::int64_t topics_loaded_by_us = 0;  // topic loads caused by Tidemark's requests
+  std::size_t new_topics = 0;            // see Inventory::release_new_topic_count()
+};
+
+}  // namespace tidemark::inventory

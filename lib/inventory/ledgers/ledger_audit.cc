@@ -1,0 +1,135 @@
+#include "inventory/ledgers/ledger_audit.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "inventory/topics/named.h"
+#include "model/names.h"
+#include "model/version.h"
+
+namespace tidemark::inventory {
+namespace {
+
+using model::LedgerUse;
+using model::StoredLedger;
+using model::Unreferenced;
+
+// What one response shows about a ledger. If responses disagree, the later enumerator takes precedence.
+enum class Reference { kUnknown, kAbsent, kCursorAbsent, kPresent };
+
+Reference present_if(bool present) { return present ? Reference::kPresent : Reference::kAbsent; }
+
+template <class Ledgers>
+Reference find_ledger(const Ledgers& ledgers, std::int64_t id) {
+  return present_if(std::ranges::any_of(ledgers, [&](const auto& ledger) { return ledger.id == id; }));
+}
+
+Reference find_reference(const StoredLedger& ledger, const pulsar::InternalInfo& info) {
+  const auto use = ledger.use;
+  if (use == LedgerUse::kData) return find_ledger(info.ledgers, ledger.id);
+  if (use != LedgerUse::kCursor && use != LedgerUse::kCompacted && use != LedgerUse::kDelayedIndex)
+    return Reference::kUnknown;
+  const auto* cursor = find_named(info.cursors, use == LedgerUse::kCompacted ? "__compaction" : ledger.cursor);
+  if (cursor == nullptr) return Reference::kCursorAbsent;
+  if (use == LedgerUse::kCursor) return present_if(cursor->cursor_ledger == ledger.id);
+  // No admin API response lists the delayed-delivery index ledgers of a cursor.
+  if (use == LedgerUse::kDelayedIndex || !cursor->compacted_ledger) return Reference::kUnknown;
+  return present_if(*cursor->compacted_ledger == ledger.id);
+}
+
+Reference find_reference(const StoredLedger& ledger, const pulsar::InternalStats& internal) {
+  const auto uses_ledger = [&](const auto& cursor) { return cursor.cursor_ledger == ledger.id; };
+  switch (ledger.use) {
+    case LedgerUse::kData:
+      return find_ledger(internal.ledgers, ledger.id);
+    case LedgerUse::kCursor:
+      // The metadata store may still refer to a cursor ledger that the broker is not using, so absence proves nothing.
+      return std::ranges::any_of(internal.cursors, uses_ledger) ? Reference::kPresent : Reference::kUnknown;
+    case LedgerUse::kCompacted:
+      return internal.compacted_ledger ? present_if(internal.compacted_ledger->id == ledger.id) : Reference::kUnknown;
+    case LedgerUse::kSchema:
+      return internal.schema_ledgers.empty() ? Reference::kUnknown : find_ledger(internal.schema_ledgers, ledger.id);
+    default:
+      return Reference::kUnknown;
+  }
+}
+
+// A topic counts as deleted only if it is absent from the metadata store, the topic list and all broker stats.
+bool is_deleted(const ClusterState& state, const std::string& topic, const std::vector<TopicCacheEntry*>& entries) {
+  if (!state.ledger_scan.was_not_found(topic)) return false;
+  const auto name = model::parse_topic(topic);
+  if (!name) return false;
+  const auto listed_ms = state.topics.listed_ms(std::string(name->ns));
+  const bool namespace_deleted = state.topology.lacks_namespace(std::string(name->tenant), std::string(name->ns));
+  if (!namespace_deleted && !listed_ms) return false;
+  return std::ranges::none_of(entries, [&](const auto* entry) {
+    return (!namespace_deleted && entry->listed_ms >= listed_ms) ||
+           entry->broker_stats.at_ms >= state.ledger_scan.began_ms();
+  });
+}
+
+// Returns nullopt if the ledger is referenced. `entries` holds the ledger's topic and its partitions.
+std::optional<Unreferenced> why_unreferenced(const ClusterState& state, const StoredLedger& ledger,
+                                             const std::vector<TopicCacheEntry*>& entries) {
+  if (ledger.use == LedgerUse::kUnknown) return Unreferenced::kUnproven;
+  const auto* schema_ledgers = state.ledger_scan.schema_ledgers(ledger.topic);
+  if (ledger.use == LedgerUse::kSchema && schema_ledgers != nullptr)
+    return std::ranges::count(*schema_ledgers, ledger.id) > 0 ? std::nullopt : std::optional(Unreferenced::kUnlisted);
+  if (is_deleted(state, ledger.topic, entries)) return Unreferenced::kTopicDeleted;
+  // A response from before the scan can show a reference, but cannot prove that there is none.
+  auto recent = Reference::kUnknown;
+  auto older = Reference::kUnknown;
+  const auto consider = [&](const auto& cached) {
+    auto& result = cached.at_ms >= state.ledger_scan.began_ms() ? recent : older;
+    if (cached.response) result = std::max(result, find_reference(ledger, *cached.response));
+  };
+  for (const auto* entry : entries) {
+    consider(entry->info);
+    consider(entry->internal);
+  }
+  if (recent == Reference::kAbsent) return Unreferenced::kUnlisted;
+  if (recent == Reference::kCursorAbsent) return Unreferenced::kCursorDeleted;
+  if (recent == Reference::kPresent || older == Reference::kPresent) return std::nullopt;
+  return Unreferenced::kUnproven;
+}
+
+}  // namespace
+
+void begin_ledger_audit(ClusterState& state) {
+  const auto version = model::parse_version(state.topology.version());
+  const bool has_schema_api = version && *version >= model::Version{4, 0, 0};
+  auto& pending = state.ledger_scan.pending();
+  for (const auto& [topic, ledgers] : state.ledger_scan.ledgers()) {
+    const auto name = model::parse_topic(topic);
+    if (!name || model::is_excluded_topic(*name) || !state.options.filter.matches_topic(topic)) continue;
+    const auto entries = state.topics.with_partitions(topic);
+    for (const auto& ledger : ledgers) {
+      if (!model::is_settled(ledger, state.ledger_scan.began_ms())) continue;
+      if (why_unreferenced(state, ledger, entries) != Unreferenced::kUnproven) continue;
+      const bool schema = ledger.use == LedgerUse::kSchema;
+      if (schema && has_schema_api) pending.schemas.insert(topic);
+      if (!schema || entries.empty()) pending.infos.insert(topic);
+      if (ledger.use == LedgerUse::kCompacted || (schema && !has_schema_api)) pending.stats.insert(topic);
+    }
+  }
+}
+
+void finish_ledger_audit(ClusterState& state) {
+  if (!state.ledger_scan.is_complete()) return;
+  auto pass = std::make_shared<model::LedgerPass>();
+  pass->at_ms = state.ledger_scan.began_ms();
+  std::map<std::int64_t, model::UnreferencedLedger> by_id;  // a ledger can appear on two pages of the list
+  for (const auto& [topic, ledgers] : state.ledger_scan.ledgers()) {
+    pass->ledgers += std::ssize(ledgers);
+    if (!topic.empty() && !state.options.filter.matches_topic(topic)) continue;
+    const auto entries = state.topics.with_partitions(topic);
+    for (const auto& ledger : ledgers) {
+      if (const auto reason = why_unreferenced(state, ledger, entries)) by_id[ledger.id] = {ledger, *reason};
+    }
+  }
+  for (auto& [id, ledger] : by_id) pass->unreferenced.push_back(std::move(ledger));
+  state.ledger_scan.finish(std::move(pass));
+}
+
+}  // namespace tidemark::inventory

@@ -1,0 +1,160 @@
+#include "inventory/schedule/request_scheduler.h"
+
+#include <algorithm>
+#include <cmath>
+#include <set>
+#include <utility>
+
+#include "model/policies.h"
+#include "model/version.h"
+
+namespace tidemark::inventory {
+
+using pulsar::Endpoint;
+
+std::vector<Request> RequestScheduler::broker_stats_requests() const {
+  const bool names_only = !state_.options.scope.sees_loaded_topics();
+  const auto endpoint = names_only ? Endpoint::kLoadedTopics : Endpoint::kBrokerStats;
+  const auto path = names_only ? pulsar::loaded_topics_path() : pulsar::broker_stats_path();
+  std::vector<Request> requests;
+  for (const auto& id : state_.topology.brokers()) requests.push_back({endpoint, model::Target::kBroker, id, path});
+  return requests;
+}
+
+void RequestScheduler::rebuild_queues() {
+  inspections_.clear();
+  for (auto* queue : {&infos_, &schemas_, &partitions_}) queue->clear();
+  queue_candidates();
+  queue_infos();
+  // Healthy samples and partition counts are only useful for comparison with later polls.
+  if (!state_.options.one_pass) {
+    queue_healthy_samples();
+    for (auto& topic : state_.list_check.uncounted(state_.now)) partitions_.push_back(std::move(topic));
+  }
+  queue_ledger_references();
+}
+
+void RequestScheduler::queue_candidates() {
+  const auto& brokers = state_.topology.brokers();
+  for (const auto& [name, entry] : state_.topics.entries()) {
+    const bool due = entry.schedule.due_ms != 0 && entry.schedule.due_ms <= state_.now;
+    // A stats request loads an unloaded topic, so inspect only topics that a broker reported in this poll.
+    if (due && entry.broker_stats.at_ms == state_.now) inspections_[entry.owner].push_back(&entry);
+    const bool unloaded = entry.missing_since_ms && entry.listed_ms != 0;
+    if (state_.options.load_topics && unloaded && entry.schedule.requested_ms == 0) {
+      // An unloaded topic has no known owner. Any broker accepts the request and redirects it.
+      inspections_[brokers[std::hash<std::string>{}(name) % brokers.size()]].push_back(&entry);
+    }
+  }
+  for (auto& [broker, queue] : inspections_)
+    std::ranges::stable_sort(queue, {}, [](const auto* entry) { return entry->schedule.due_ms; });
+}
+
+// Inspects a few healthy topics per poll, round robin, to catch problems that broker stats do not show.
+void RequestScheduler::queue_healthy_samples() {
+  const auto& options = state_.options;
+  if (options.healthy_sample_ratio == 0) return;
+  const auto seconds = static_cast<double>(options.interval.count()) / 1000;
+  auto budget = std::max(1L, std::lround(options.healthy_sample_ratio * options.topic_requests_per_second * seconds));
+  const auto& entries = state_.topics.entries();
+  auto it = entries.upper_bound(last_sampled_topic_);
+  for (std::size_t visited = 0; visited < entries.size() && budget > 0; ++visited, ++it) {
+    if (it == entries.end()) it = entries.begin();
+    const auto& entry = it->second;
+    if (entry.is_candidate() || entry.schedule.due_ms != 0) continue;
+    if (entry.broker_stats.at_ms != state_.now || entry.stats.at_ms == state_.now) continue;
+    inspections_[entry.owner].push_back(&entry);
+    last_sampled_topic_ = entry.name;
+    --budget;
+  }
+}
+
+void RequestScheduler::queue_infos() {
+  std::vector<std::pair<TimeMs, std::string>> due;
+  for (const auto& [name, entry] : state_.topics.entries()) {
+    const auto& schedule = entry.info_schedule;
+    const bool expired = state_.now - schedule.requested_ms >= schedule.interval.count();
+    // internal-info is the only source for an unloaded topic. Read it after the unload and then periodically.
+    const bool unloaded = entry.missing_since_ms && (entry.listed_ms != 0 || !state_.topics.has_current_list(entry));
+    const bool refresh = unloaded && (schedule.requested_ms < *entry.missing_since_ms || expired);
+    // For an inspection candidate, internal-info supplies cursor creation times and ledger close times.
+    const bool needs_times = entry.is_candidate() && (schedule.requested_ms == 0 || (schedule.forced && expired));
+    if (refresh || (needs_times && !is_paused(entry.owner))) due.emplace_back(schedule.requested_ms, name);
+  }
+  std::sort(due.begin(), due.end());
+  for (auto& [requested_ms, name] : due) infos_.push_back(std::move(name));
+}
+
+void RequestScheduler::queue_ledger_references() {
+  if (!state_.ledger_scan.has_list()) return;
+  auto& pending = state_.ledger_scan.pending();
+  const std::set<std::string> queued(infos_.begin(), infos_.end());
+  std::ranges::set_difference(pending.infos, queued, std::back_inserter(infos_));
+  schemas_.assign(pending.schemas.begin(), pending.schemas.end());
+  // Partitions share a schema, so one loaded partition is enough. Drop the request if it would load the topic.
+  std::erase_if(pending.stats, [&](const auto& topic) {
+    for (auto* entry : state_.topics.with_partitions(topic)) {
+      if (entry->broker_stats.at_ms != state_.now) continue;
+      auto& queue = inspections_[entry->owner];
+      if (std::find(queue.begin(), queue.end(), entry) != queue.end()) return false;
+      if (entry->schedule.due_ms == 0) entry->schedule.due_ms = state_.now;
+      queue.push_back(entry);
+      return false;
+    }
+    return true;
+  });
+}
+
+// The age of the oldest backlog message matters only if a TTL applies. Pulsar 2.10 and later can report it, but must
+// read entries from the bookies to do so. It is therefore requested at most once a day.
+bool RequestScheduler::needs_backlog_age(const TopicCacheEntry& entry) const {
+  const auto read_ms = entry.backlog_age_read_ms;
+  if (read_ms != 0 && Duration{state_.now - read_ms} < std::chrono::days{1}) return false;
+  const auto& topology = state_.topology;
+  const auto version = model::parse_version(topology.version());
+  const auto ns = topology.namespaces().find(entry.ns);
+  if (!version || *version < model::Version{2, 10, 0} || ns == topology.namespaces().end()) return false;
+  return model::ttl_seconds_of(ns->second, topology.defaults()).value.value_or(0) > 0;
+}
+
+std::vector<Request> RequestScheduler::next_inspection(const std::string& broker) {
+  auto& queue = inspections_[broker];
+  if (queue.empty() || is_paused(broker)) return {};
+  const auto& entry = *queue.front();
+  queue.pop_front();
+  const auto stats_path = needs_backlog_age(entry) ? pulsar::stats_with_earliest_path : pulsar::stats_path;
+  return {{Endpoint::kInternalStats, model::Target::kBroker, broker, pulsar::internal_stats_path(entry.name)},
+          {Endpoint::kStats, model::Target::kBroker, broker, stats_path(entry.name)}};
+}
+
+std::optional<Request> RequestScheduler::next_metadata_request() {
+  const auto pop = [&](std::deque<std::string>& topics, Endpoint endpoint, auto path_of) {
+    Request request{endpoint, model::Target::kBroker, state_.options.seed, path_of(topics.front())};
+    topics.pop_front();
+    return request;
+  };
+  if (!infos_.empty()) return pop(infos_, Endpoint::kInternalInfo, pulsar::internal_info_path);
+  if (!schemas_.empty()) return pop(schemas_, Endpoint::kSchemaMetadata, pulsar::schema_metadata_path);
+  if (!partitions_.empty()) return pop(partitions_, Endpoint::kPartitions, pulsar::partitions_path);
+  return std::nullopt;
+}
+
+std::size_t RequestScheduler::inspection_queue_length() const {
+  std::size_t count = 0;
+  for (const auto& [broker, queue] : inspections_) count += queue.size();
+  return count;
+}
+
+std::optional<TimeMs> RequestScheduler::oldest_queued_ms() const {
+  std::optional<TimeMs> oldest;
+  for (const auto& [broker, queue] : inspections_) {
+    for (const auto* entry : queue) {
+      // Healthy samples and topics queued by poll.load_topics have no due time.
+      const auto due_ms = entry->schedule.due_ms != 0 ? entry->schedule.due_ms : state_.now;
+      oldest = std::min(oldest.value_or(due_ms), due_ms);
+    }
+  }
+  return oldest;
+}
+
+}  // namespace tidemark::inventory

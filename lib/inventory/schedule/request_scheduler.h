@@ -1,0 +1,63 @@
+#pragma once
+
+#include <cstddef>
+#include <deque>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "inventory/cluster_state.h"
+#include "inventory/schedule/request.h"
+
+namespace tidemark::inventory {
+
+// Decides which requests to send to a live cluster, and in which order. The caller applies the rate limits.
+class RequestScheduler {
+ public:
+  // `state` must outlive the scheduler.
+  explicit RequestScheduler(ClusterState& state) : state_(state) {}
+
+  // Responses can lead to further requests. Ingest the responses and call again until the result is empty.
+  std::vector<Request> topology_requests() { return state_.topology.due(); }
+  std::vector<Request> bookie_requests() { return state_.bookies.due(state_.topology.bookies()); }
+  std::optional<Request> next_ledger_page() { return state_.ledger_scan.next_page(state_.topology.bookies()); }
+
+  // One request per broker for the topics that it has loaded.
+  std::vector<Request> broker_stats_requests() const;
+
+  // Rebuilds the inspection and metadata queues from the broker stats of the current poll.
+  void rebuild_queues();
+  // Queues the requests that the ledger scan is waiting for.
+  void queue_ledger_references();
+
+  // The internalStats and stats requests for the broker's next topic, to be sent in that order. Empty if no topic is
+  // queued or requests to the broker are paused.
+  std::vector<Request> next_inspection(const std::string& broker);
+  // The next internal-info, schema or partition count request. Any broker can serve these.
+  std::optional<Request> next_metadata_request();
+
+  std::size_t inspection_queue_length() const;
+  std::size_t metadata_queue_length() const { return infos_.size() + schemas_.size() + partitions_.size(); }
+  // When the longest-waiting inspection became due. Empty if none is queued.
+  std::optional<TimeMs> oldest_queued_ms() const;
+
+ private:
+  void queue_candidates();
+  void queue_healthy_samples();
+  void queue_infos();
+  bool is_paused(const std::string& broker) const {
+    return !state_.options.one_pass && state_.brokers.is_backing_off(broker);
+  }
+  bool needs_backlog_age(const TopicCacheEntry& entry) const;
+
+  ClusterState& state_;
+  // One queue per broker. The pointers stay valid because the queues are rebuilt after every cache eviction.
+  std::map<std::string, std::deque<const TopicCacheEntry*>> inspections_;
+  std::deque<std::string> infos_;
+  std::deque<std::string> schemas_;
+  std::deque<std::string> partitions_;
+  std::string last_sampled_topic_;
+};
+
+}  // namespace tidemark::inventory

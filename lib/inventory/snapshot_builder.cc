@@ -1,0 +1,61 @@
+#include "inventory/snapshot_builder.h"
+
+#include <algorithm>
+
+#include "inventory/topics/assemble.h"
+
+namespace tidemark::inventory {
+namespace {
+
+void add_topics(ClusterState& state, model::Snapshot& snapshot) {
+  const AssembleContext context{state.now,
+                                state.topology.stats_period(),
+                                &state.clocks,
+                                state.brokers.stats_complete(),
+                                state.brokers.has_stats(),
+                                snapshot.defaults.cursor_names};
+  const bool clocks_changed = state.clocks.release_changed();
+  for (auto& [name, entry] : state.topics.entries()) {
+    if (clocks_changed) entry.view.reset();
+    if (const auto found = snapshot.namespaces.find(entry.ns); found != snapshot.namespaces.end()) {
+      auto& ns = found->second;
+      if (ns.deleted) continue;
+      if (!entry.evaluated_here && entry.listed_ms != 0) ++ns.evaluated_elsewhere;
+      if (entry.evaluated_here && entry.oversized) ++ns.oversized_topics;
+    }
+    if (!entry.evaluated_here) continue;
+    if (!entry.view || entry.view->loaded != loaded_state(entry, context)) entry.view = assemble(entry, context);
+    snapshot.topics.push_back(entry.view);
+  }
+  for (auto& [name, ns] : snapshot.namespaces) ns.refused = ns.deleted ? 0 : state.topics.rejected_in(name);
+}
+
+}  // namespace
+
+std::shared_ptr<model::Snapshot> build_snapshot(ClusterState& state) {
+  auto snapshot = std::make_shared<model::Snapshot>();
+  snapshot->at_ms = state.now;
+  snapshot->reached_ms = state.brokers.reached_ms();
+  snapshot->interval = state.options.interval;
+  // A recording may have been made with a longer poll interval than the configured one.
+  if (state.options.replay && state.previous_poll_ms != 0)
+    snapshot->interval = std::max(snapshot->interval, Duration{state.now - state.previous_poll_ms});
+  snapshot->cluster = state.topology.cluster();
+  snapshot->scope = state.options.scope;
+  snapshot->version = state.topology.version();
+  snapshot->namespaces = state.topology.namespaces();
+  snapshot->defaults = state.topology.defaults();
+  snapshot->topic_policies = state.topic_policies;
+  snapshot->clock_offset = state.clocks.value();
+  snapshot->clock_measured = state.clocks.measured();
+  snapshot->brokers = state.brokers.views(state.clocks);
+  snapshot->bookies = state.bookies.views();
+  snapshot->ledgers = state.ledger_scan.result();
+  snapshot->ledgers_before = state.ledger_scan.previous_result();
+  snapshot->topics_loaded_by_us = state.topics_loaded_by_us;
+  state.list_check.add_results(snapshot->namespaces);
+  add_topics(state, *snapshot);
+  return snapshot;
+}
+
+}  // namespace tidemark::inventory

@@ -1,0 +1,14 @@
+#pragma once
+
+#include <memory>
+
+#include "inventory/cluster_state.h"
+#include "model/snapshot.h"
+
+namespace tidemark::inventory {
+
+// Builds the snapshot of the current poll. Topic views are cached in `state` and shared between snapshots until the
+// topic changes. The snapshot does not refer to `state`, so another thread can read it.
+std::shared_ptr<model::Snapshot> build_snapshot(ClusterState& state);
+
+}  // namespace tidemark::inventory

@@ -1,0 +1,81 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "inventory/options.h"
+#include "inventory/topics/topic_cache_entry.h"
+#include "inventory/topology.h"
+
+namespace tidemark::inventory {
+
+// The table of monitored topics. Decides which topics are admitted and when they are evicted, and keeps the number of
+// topics and subscriptions within Options::max_tracked_objects. Pointers to an entry are valid until it is evicted.
+class TopicCache {
+ public:
+  // The kind of response that mentioned a topic.
+  enum class Source { kBrokerStats, kTopicList, kOther };
+
+  // Both arguments must outlive the cache.
+  TopicCache(const Options& options, Topology& topology) : options_(options), topology_(topology) {}
+
+  void begin_poll(TimeMs now);
+
+  // Finds or creates a topic's entry. Returns nullptr if the topic is excluded or the cache is full.
+  TopicCacheEntry* admit(const std::string& topic, Source source = Source::kOther);
+  // Reserves capacity for a topic's subscriptions. If they do not fit, marks the entry as oversized and returns false.
+  bool reserve(TopicCacheEntry& entry, std::size_t subscriptions);
+  void restore(RestoredTopic topic);
+
+  // Ends the topic list of a namespace. Only a `complete` list proves that other topics were deleted.
+  void end_list(const std::string& ns, bool complete);
+  // Marks every topic that no broker reported in this poll. Call it only if all broker stats are complete.
+  void mark_missing();
+  // Evicts deleted topics, and topics that left a sidecar's broker. `metadata_read_ms` is the last poll in which the
+  // metadata store was readable.
+  void evict(TimeMs metadata_read_ms);
+  // In sidecar_companion mode, takes over unloaded topics and returns loaded ones to the sidecars. Returns the number
+  // of topics taken over.
+  std::size_t hand_over();
+
+  std::map<std::string, TopicCacheEntry>& entries() { return entries_; }
+  std::vector<TopicCacheEntry*> in_namespace(const std::string& ns) { return with_prefix("persistent://" + ns + '/'); }
+  // The entries of a topic and of its partitions.
+  std::vector<TopicCacheEntry*> with_partitions(const std::string& topic);
+  // The poll of the last complete topic list of a namespace.
+  std::optional<TimeMs> listed_ms(const std::string& ns) const;
+  // Whether the namespace's topic list was read after the topic disappeared from the broker stats.
+  bool has_current_list(const TopicCacheEntry& entry) const {
+    return listed_ms(entry.ns) >= entry.missing_since_ms.value_or(0);
+  }
+  // The number of topics in a namespace that were rejected because the cache is full.
+  std::int64_t rejected_in(const std::string& ns) const;
+
+ private:
+  struct Rejected {
+    std::int64_t in_broker_stats = 0;
+    std::int64_t in_last_list = 0;
+    std::int64_t in_current_list = 0;
+  };
+
+  std::vector<TopicCacheEntry*> with_prefix(const std::string& prefix);
+  bool should_evict(const TopicCacheEntry& entry, TimeMs metadata_read_ms) const;
+  bool hand_over_elapsed(TimeMs since_ms) const;
+
+  const Options& options_;
+  Topology& topology_;
+  TimeMs now_ = 0;
+  std::map<std::string, TopicCacheEntry> entries_;
+  std::map<std::string, Rejected> rejected_;  // keyed by namespace
+  std::map<std::string, TimeMs> listed_ms_;   // keyed by namespace
+  // Excludes topics known only from a topic list. Lists arrive first and could otherwise use up all capacity.
+  std::size_t tracked_objects_ = 0;
+  // Above the epoch of every evicted topic, so that a topic that returns counts as reloaded.
+  std::uint64_t initial_epoch_ = 0;
+};
+
+}  // namespace tidemark::inventory

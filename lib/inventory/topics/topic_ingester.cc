@@ -1,0 +1,130 @@
+#include "inventory/topics/topic_ingester.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "inventory/topics/named.h"
+
+namespace tidemark::inventory {
+namespace {
+
+constexpr TimeMs kClockToleranceMs = 2000;  // smaller clock offsets cannot be measured
+
+// An upper bound for the time of the last topic load, on the broker's clock. A load resets the ledger switch time of
+// every cursor, so the bound is the oldest of these times.
+std::optional<TimeMs> last_load_ms(const TopicCacheEntry& entry) {
+  if (!entry.broker_stats.response) return std::nullopt;
+  std::optional<TimeMs> oldest;
+  for (const auto& cursor : entry.internal.response->cursors) {
+    if (find_named(entry.broker_stats.response->subscriptions, cursor.name) == nullptr) continue;
+    const auto switched_ms = cursor.ledger_switched_ms.value_or(0);
+    oldest = std::min(oldest.value_or(switched_ms), switched_ms);
+  }
+  return oldest;
+}
+
+}  // namespace
+
+void TopicIngester::ingest_summary(const std::string& broker, pulsar::BrokerStatsTopic topic) {
+  state_.brokers.count_topic(broker);
+  auto* entry = state_.topics.admit(topic.name, TopicCache::Source::kBrokerStats);
+  if (entry == nullptr) return;
+  if (!state_.options.scope.sees_loaded_topics()) return entry->mark_loaded(broker, state_.now);
+  if (!entry->may_be_stale_owner(broker, state_.previous_poll_ms))
+    return apply_summary(*entry, broker, std::move(topic));
+  from_previous_owners_.push_back({entry, broker, std::move(topic)});
+}
+
+void TopicIngester::resolve_owners() {
+  // If the current owner no longer reports the topic, the topic has moved back to its previous owner.
+  for (auto& [entry, broker, topic] : std::exchange(from_previous_owners_, {})) {
+    if (entry->broker_stats.at_ms != state_.now) apply_summary(*entry, broker, std::move(topic));
+  }
+}
+
+void TopicIngester::apply_summary(TopicCacheEntry& entry, const std::string& broker, pulsar::BrokerStatsTopic topic) {
+  const auto now = state_.now;
+  if (!state_.topics.reserve(entry, topic.subscriptions.size())) return entry.mark_loaded(broker, now);
+  const auto epoch = entry.epoch;
+  const bool is_new = !entry.broker_stats.response && entry.restored.seen_ms == 0;
+  // During a long monitoring gap, a topic can be consumed and reloaded without any visible change in its counters.
+  const auto max_gap = std::max<Duration>(std::chrono::minutes{15}, 3 * state_.options.interval);
+  const bool after_gap = entry.is_candidate() && now - entry.broker_stats.at_ms > max_gap.count();
+  const bool changed = entry.ingest_broker_stats(std::move(topic), broker, now, state_.topology.stats_period());
+  if (state_.options.replay) return;
+  if (entry.epoch != epoch) state_.brokers.count_reload(broker);
+  schedule_after_broker_stats(entry, changed || after_gap, now, intervals_);
+  // A sidecar also counts healthy topics, because it must supersede findings exported by the topic's previous sidecar.
+  if (is_new && (entry.is_candidate() || !state_.options.scope.discovers())) ++state_.new_topics;
+}
+
+Result<void> TopicIngester::ingest(const model::Exchange& exchange, const pulsar::Route& route) {
+  const bool is_info = route.endpoint == pulsar::Endpoint::kInternalInfo;
+  // The ledger scan also requests internal-info for unlisted topics. That must not add them to the cache.
+  if (is_info && !state_.options.replay && !state_.topics.entries().contains(route.topic)) return {};
+  auto* entry = state_.topics.admit(route.topic);
+  if (entry == nullptr) return {};
+  if (exchange.status != 200) {
+    ingest_failure(*entry, exchange, route.endpoint);
+    return {};
+  }
+  if (route.endpoint == pulsar::Endpoint::kStats) return ingest_stats(*entry, exchange);
+  return is_info ? ingest_info(*entry, exchange) : ingest_internal(*entry, exchange);
+}
+
+Result<void> TopicIngester::ingest_stats(TopicCacheEntry& entry, const model::Exchange& exchange) {
+  auto stats = pulsar::decode_topic_stats(exchange.body);
+  if (!stats) ++entry.schedule.failures;
+  // Replay needs the refresh interval too, because it determines how long a response counts as fresh.
+  schedule_after_inspection(entry, state_.now, intervals_);
+  if (!stats) return stats.error();
+  if (pulsar::requests_earliest_time(exchange.path)) entry.backlog_age_read_ms = state_.now;
+  entry.ingest_stats(std::move(*stats), state_.now);
+  entry.info_schedule.forced = entry.lacks_creation_time();
+  return {};
+}
+
+Result<void> TopicIngester::ingest_internal(TopicCacheEntry& entry, const model::Exchange& exchange) {
+  auto internal = pulsar::decode_internal_stats(exchange.body);
+  entry.schedule.failures = internal ? 0 : entry.schedule.failures + 1;
+  if (!internal) return internal.error();
+  state_.brokers.count_success(exchange.name);
+  entry.ingest_internal(std::move(*internal), state_.now);
+  if (state_.options.replay || entry.broker_stats.at_ms != state_.now) return {};
+
+  // If the topic was loaded after the request was sent, the request caused the load. Count each load once.
+  const auto sent_ms = std::max(state_.now, entry.requested_ms - kClockToleranceMs);
+  const auto load_ms = last_load_ms(entry);
+  if (load_ms >= sent_ms + state_.clocks.of(exchange.name).count() && load_ms > entry.loaded_by_us_ms) {
+    entry.loaded_by_us_ms = load_ms;
+    ++state_.topics_loaded_by_us;
+  }
+  return {};
+}
+
+Result<void> TopicIngester::ingest_info(TopicCacheEntry& entry, const model::Exchange& exchange) {
+  schedule_after_info(entry, state_.now, intervals_);
+  auto info = pulsar::decode_internal_info(exchange.body);
+  if (!info) return info.error();
+  state_.metadata_read_ms = state_.now;
+  if (state_.topics.reserve(entry, info->cursors.size())) entry.ingest_info(std::move(*info), state_.now);
+  return {};
+}
+
+void TopicIngester::ingest_failure(TopicCacheEntry& entry, const model::Exchange& exchange, pulsar::Endpoint endpoint) {
+  using pulsar::Endpoint;
+  // internal-info returns 404 or 500 for a deleted topic. A new topic list can confirm the deletion.
+  if (endpoint == Endpoint::kInternalInfo && (exchange.status == 404 || exchange.status == 500)) {
+    state_.topology.refresh_soon();
+    if (entry.not_found_since_ms == 0) entry.not_found_since_ms = state_.now;
+    entry.not_found_ms = state_.now;
+  }
+  if (state_.options.replay) return;
+  if (endpoint == Endpoint::kInternalInfo) return schedule_after_info(entry, state_.now, intervals_);
+  if (endpoint == Endpoint::kStats) return schedule_after_inspection(entry, state_.now, intervals_);
+  // Only a topic's first failure counts against its broker, so permanently broken topics do not block the others.
+  if (exchange.status >= 500 && entry.schedule.failures++ == 0) state_.brokers.count_failure(exchange.name);
+}
+
+}  // namespace tidemark::inventory

@@ -1,0 +1,44 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "inventory/cluster_state.h"
+#include "inventory/schedule/schedule.h"
+
+namespace tidemark::inventory {
+
+// Writes topic statistics into the topic cache. All statistics enter through this class, whatever their source.
+class TopicIngester {
+ public:
+  // `state` must outlive the ingester.
+  explicit TopicIngester(ClusterState& state)
+      : state_(state), intervals_(state.options.abandoned_after, state.options.stuck_after) {}
+
+  // Ingests the summary of a topic that `broker` has loaded. Today every summary comes from the bulk broker stats.
+  void ingest_summary(const std::string& broker, pulsar::BrokerStatsTopic topic);
+  // Call after the last summary of a poll. Decides the owner of topics that their previous owner still reports.
+  void resolve_owners();
+
+  // Ingests a stats, internalStats or internal-info response with any status. Fails if the body is invalid.
+  Result<void> ingest(const model::Exchange& exchange, const pulsar::Route& route);
+
+ private:
+  struct Summary {
+    TopicCacheEntry* entry;
+    std::string broker;
+    pulsar::BrokerStatsTopic topic;
+  };
+
+  void apply_summary(TopicCacheEntry& entry, const std::string& broker, pulsar::BrokerStatsTopic topic);
+  Result<void> ingest_stats(TopicCacheEntry& entry, const model::Exchange& exchange);
+  Result<void> ingest_internal(TopicCacheEntry& entry, const model::Exchange& exchange);
+  Result<void> ingest_info(TopicCacheEntry& entry, const model::Exchange& exchange);
+  void ingest_failure(TopicCacheEntry& entry, const model::Exchange& exchange, pulsar::Endpoint endpoint);
+
+  ClusterState& state_;
+  RefreshIntervals intervals_;
+  std::vector<Summary> from_previous_owners_;
+};
+
+}  // namespace tidemark::inventory

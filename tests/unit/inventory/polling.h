@@ -1,0 +1,87 @@
+#pragma once
+// Helpers that drive an Inventory through the polls of a one-broker cluster.
+
+#include <set>
+#include <string>
+
+#include "inventory/inventory.h"
+#include "support/catch.h"
+#include "unit/inventory/responses.h"
+
+namespace tidemark::testing {
+
+inline const std::string kBroker = "broker-0:8080";
+inline const std::string kOther = "persistent://acme/shop/other";
+
+inline inventory::Options options() {
+  inventory::Options result;
+  result.seed = kBroker;
+  return result;
+}
+
+// Responds to all topology requests for one tenant and one namespace. The topic list returns `topics` with HTTP status
+// `list_status`.
+inline void feed_topology(inventory::Inventory& inventory, TimeMs at, const std::string& topics = "[]",
+                          int list_status = 200) {
+  for (auto requests = inventory.scheduler().topology_requests(); !requests.empty();
+       requests = inventory.scheduler().topology_requests()) {
+    for (const auto& request : requests) {
+      std::string body = "[]";
+      switch (request.endpoint) {
+        case pulsar::Endpoint::kVersion:
+          body = "4.0.7";
+          break;
+        case pulsar::Endpoint::kRuntimeConfiguration:
+          body = R"({"clusterName":"c1"})";
+          break;
+        case pulsar::Endpoint::kBrokers:
+          body = "[\"" + kBroker + "\"]";
+          break;
+        case pulsar::Endpoint::kTenants:
+          body = R"(["acme"])";
+          break;
+        case pulsar::Endpoint::kNamespaces:
+          body = R"(["acme/shop"])";
+          break;
+        case pulsar::Endpoint::kPolicies:
+          body = "{}";
+          break;
+        case pulsar::Endpoint::kBookies:
+          body = R"({"bookies":[]})";
+          break;
+        case pulsar::Endpoint::kTopics:
+          body = topics;
+          break;
+        default:
+          break;
+      }
+      const bool is_list = request.endpoint == pulsar::Endpoint::kTopics;
+      REQUIRE(inventory.ingest(from_broker(at, request.path, body, is_list ? list_status : 200)).has_value());
+    }
+  }
+}
+
+inline void feed_broker_stats(inventory::Inventory& inventory, TimeMs at, const std::string& body, int status = 200) {
+  (void)inventory.ingest(from_broker(at, pulsar::broker_stats_path(), body, status));
+}
+
+inline std::set<std::string> inspected_topics(inventory::Inventory& inventory) {
+  std::set<std::string> topics;
+  for (auto requests = inventory.scheduler().next_inspection(kBroker); !requests.empty();
+       requests = inventory.scheduler().next_inspection(kBroker)) {
+    REQUIRE(requests.size() == 2);
+    CHECK(requests[0].endpoint == pulsar::Endpoint::kInternalStats);
+    CHECK(requests[1].endpoint == pulsar::Endpoint::kStats);
+    topics.insert(pulsar::parse_path(requests[0].path).topic);
+  }
+  return topics;
+}
+
+inline const model::TopicView* find(const model::Snapshot& snapshot, const std::string& name) {
+  for (const auto& topic : snapshot.topics) {
+    if (topic->name == name) return topic.get();
+  }
+  return nullptr;
+}
+
+}  // namespace tidemark::testing

@@ -1,0 +1,58 @@
+#include "inventory/request_latency.h"
+
+#include "inventory/inventory.h"
+#include "support/catch.h"
+#include "unit/inventory/responses.h"
+
+namespace request_latency_test {
+
+using namespace tidemark;
+using namespace tidemark::testing;
+using inventory::RequestLatency;
+
+TEST_CASE("the 90th percentile latency covers the last five minutes") {
+  RequestLatency latency;
+  latency.begin_poll(kStart);
+  for (int i = 1; i <= 4; ++i) latency.add(kStart, Duration{1000});
+  CHECK_FALSE(latency.p90());  // too few samples
+  latency.begin_poll(kStart + kMinute);
+  for (int i = 1; i <= 100; ++i) latency.add(kStart + kMinute, Duration{i});
+  CHECK(latency.p90() == 94);  // includes the four samples of 1000 ms
+  latency.begin_poll(kStart + 5 * kMinute);
+  CHECK(latency.p90() == 90);
+  latency.begin_poll(kStart + 6 * kMinute);
+  CHECK_FALSE(latency.p90());
+}
+
+TEST_CASE("streamed responses count for timeouts but not for latency") {
+  inventory::Options options;
+  options.seed = "broker-0:8080";
+  options.replay = true;
+  inventory::Inventory inventory(options);
+  const auto ingest = [&](const std::string& path, std::optional<Duration> took, bool timed_out = false) {
+    auto exchange = from_broker(kStart, path, path == pulsar::broker_stats_path() ? broker_stats_of({}) : "{}",
+                                timed_out ? 0 : 200);
+    exchange.took = took;
+    exchange.timed_out = timed_out;
+    (void)inventory.ingest(exchange);
+  };
+  inventory.begin_poll(kStart);
+  ingest(pulsar::broker_stats_path(), Duration{90000});
+  for (int i = 0; i < 5; ++i) ingest(pulsar::stats_path(kOrders), Duration{20});
+  ingest(pulsar::stats_path(kOrders), {});
+  auto brokers = inventory.end_poll()->brokers;
+  REQUIRE(brokers.size() == 1);
+  CHECK(brokers.front().calls_p90_ms == 20);
+  CHECK(brokers.front().calls_timed_out == 0);
+
+  inventory.begin_poll(kStart + kMinute);
+  ingest(pulsar::stats_path(kOrders), Duration{30000}, true);
+  ingest(pulsar::broker_stats_path(), Duration{30000}, true);
+  brokers = inventory.end_poll()->brokers;
+  CHECK(brokers.front().calls_timed_out == 2);
+  CHECK(brokers.front().calls_p90_ms == 20);
+  inventory.begin_poll(kStart + 2 * kMinute);
+  CHECK(inventory.end_poll()->brokers.front().calls_timed_out == 0);
+}
+
+}  // namespace request_latency_test
