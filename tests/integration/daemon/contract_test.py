@@ -67,7 +67,7 @@ class Annotations(unittest.TestCase):
         table = self.scan(contract())
         self.assertEqual(table.code, 0, table)
         self.assertIn("abandoned (silenced)", table.out)
-        self.assertIn(f"silenced until {NEXT_YEAR}: read once a year; owner team-audit", table.out)
+        self.assertIn(f"Silenced until {NEXT_YEAR}: read once a year; owner team-audit", table.out)
 
     def test_findings_are_warnings_without_a_silence(self):
         self.broker.topics[1].subscriptions[0].properties = {"tidemark.keep": "false"}
@@ -97,7 +97,7 @@ class Annotations(unittest.TestCase):
             document = daemon.wait_states(**{"ledger-reader": "abandoned", "nightly-load": "abandoned"})
             self.assertEqual(of(document, "ledger-reader")["severity"], "warning")
             daemon.wait_polls(3)
-            told = daemon.log_lines("ended with")
+            told = daemon.log_lines("silence expired")
             self.assertEqual(len(told), 1, told)
             self.assertIn(f"until={LAST_YEAR} reason='read once a year'", told[0])
             abandoned = {"pulsar_namespace": NAMESPACE, "state": "abandoned"}
