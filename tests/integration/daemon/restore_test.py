@@ -259,4 +259,4 @@ class PrometheusErrors(unittest.TestCase):
     def test_invalid_url(self):
         ran = scan("http://127.0.0.1:1", restore__prometheus_url="prometheus:9090")
         self.assertEqual((ran.code, ran.out), (2, ""), ran)
-        self.assertIn("restore.prometheus_url: 'prometheus:9090' is not a URL", ran.err)
+        self.assertIn("restore.prometheus_url: 'prometheus:9090' must start with http:// or https://", ran.err)
