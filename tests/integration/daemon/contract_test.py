@@ -115,7 +115,7 @@ class Annotations(unittest.TestCase):
     def test_invalid_entries_are_rejected_with_line_and_column(self):
         for text, place in (("owners:\n  - {pattern: '(', owner: a}\n", "3:15: owners.0.pattern: '(' is not"),
                             ("silences:\n  - {pattern: a, until: soon, reason: b}\n", "3:25: silences.0.until: 'soon' is not a valid date"),
-                            ("origins:\n  - {pattern: '', origin: named}\n", "3:15: origins.0.pattern: missing")):
+                            ("origins:\n  - {pattern: '', origin: named}\n", "3:15: origins.0.pattern: a value is required")):
             with self.subTest(place):
                 ran = self.scan(text)
                 self.assertEqual((ran.code, ran.out), (2, ""), ran)
