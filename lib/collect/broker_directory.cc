@@ -68,6 +68,7 @@ asio::awaitable<bool> BrokerDirectory::look_up_by_redirect(http::Origin server, 
 
 // Fallback: assumes that a broker with the same plain port as the responding broker also has the same TLS port.
 asio::awaitable<void> BrokerDirectory::look_up_in_configuration(http::GetOptions options) {
+  options.mask_credentials = true;
   const auto response = co_await client_.get(seed_, pulsar::runtime_configuration_path(), options);
   if (!response) co_return;
   const auto ports = pulsar::decode_web_ports(response->body);

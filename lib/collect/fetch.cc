@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "pulsar/paths.h"
+
 namespace tidemark::collect {
 namespace {
 
@@ -78,6 +80,8 @@ Result<http::Url> Fetcher::redirect_target(const inventory::Request& request, co
 
 Result<http::GetOptions> Fetcher::options_for(const inventory::Request& request) {
   http::GetOptions options;
+  // The broker's configuration includes its own client token, which may be the same token that Tidemark uses.
+  options.mask_credentials = request.path == pulsar::runtime_configuration_path();
   options.total = options.idle = options_.request_timeout;
   options.connect = std::min(options.connect, options_.request_timeout);
   options.max_body = options_.max_response_bytes;

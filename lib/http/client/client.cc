@@ -160,14 +160,23 @@ asio::awaitable<AttemptResult> Client::State::exchange(std::shared_ptr<Connectio
   AttemptResult outcome;
   const auto& authorization = call->options.authorization;
   if (!authorization.empty()) warn_if_unencrypted(call->origin);
-  const auto reader =
-      std::make_shared<ResponseReader>(call->options.max_body, with_echo_guard(authorization, call->sink));
+  std::string buffered;
+  BodySink sink = [&buffered](std::string_view bytes) -> Result<void> {
+    buffered.append(bytes);
+    return {};
+  };
+  if (!call->options.mask_credentials) sink = with_echo_guard(authorization, call->sink);
+  const auto reader = std::make_shared<ResponseReader>(call->options.max_body, std::move(sink));
   const auto request = call->request();
   auto ok = co_await connection->write(request, call->next_by());
   if (!ok) {
     ok = interrupted(ok.error(), *call, *reader);
   } else {
     ok = co_await read_response(connection, call, reader);
+  }
+  if (ok && !buffered.empty()) {
+    mask_secret(authorization, buffered);
+    ok = call->sink(buffered);
   }
   if (!ok) {
     outcome.no_response = ok.error().code() == Errc::kNetwork && !reader->started();

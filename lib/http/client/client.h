@@ -34,6 +34,8 @@ struct GetOptions {
   Duration total{30'000};                        // Timeout for the whole request.
   std::size_t max_body = std::size_t{64} << 20;  // Maximum decompressed size of a 2xx body, in bytes.
   bool accept_gzip = false;
+  // Masks the request's credentials in the body instead of rejecting the response. The whole body is buffered first.
+  bool mask_credentials = false;
   std::string authorization;  // Authorization header value, or empty. Never logged.
 };
 

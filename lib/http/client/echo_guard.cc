@@ -58,6 +58,14 @@ BodySink with_echo_guard(std::string_view authorization, BodySink sink) {
   return [guard](std::string_view bytes) { return guard->feed(bytes); };
 }
 
+void mask_secret(std::string_view authorization, std::string& text) {
+  const auto secret = secret_of(authorization);
+  if (secret.empty()) return;
+  for (auto at = text.find(secret); at != std::string::npos; at = text.find(secret, at + secret.size())) {
+    std::fill_n(&text[at], secret.size(), '*');
+  }
+}
+
 bool contains_secret(std::string_view authorization, std::string_view text) {
   const auto secret = secret_of(authorization);
   return !secret.empty() && text.find(secret) != std::string_view::npos;

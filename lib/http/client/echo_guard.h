@@ -13,6 +13,9 @@ namespace tidemark::http {
 // than 8 bytes are ignored because they could match by chance.
 BodySink with_echo_guard(std::string_view authorization, BodySink sink);
 
+// Overwrites every occurrence in `text` of the secret in `authorization` with asterisks.
+void mask_secret(std::string_view authorization, std::string& text);
+
 // Returns true if `text` contains the secret in `authorization`.
 bool contains_secret(std::string_view authorization, std::string_view text);
 

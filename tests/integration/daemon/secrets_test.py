@@ -125,6 +125,13 @@ class Secrets(unittest.TestCase):
         self.assertEqual((ran.code, len(ran.err.splitlines())), (3, 1), ran)
         self.assertIn("contains the request's credentials", ran.err)
 
+    def test_broker_configuration_that_contains_the_token_is_still_used(self):
+        self.broker.override("/admin/v2/brokers/configuration/runtime",
+                             body=f'{{"brokerClientAuthenticationParameters":"token:{FIRST}","subscriptionExpirationTimeMinutes":"76543"}}')
+        result = run("record", self.broker.url, "--out", "-", "--set", f"clusters.0.auth.token_file={self.file}")
+        self.assertIn("76543", result.out)
+        self.assertNotIn(FIRST, result.out + result.err)
+
     def test_cluster_settings_are_not_applied_to_a_different_url(self):
         with Broker() as other:
             for more in (f"auth: {{token_file: {self.file}}}", "name: blue", "tls: {verify: false}", "bookies: {urls: ['http://127.0.0.1:1']}", "mode: sidecar"):

@@ -104,6 +104,17 @@ TEST_CASE("stream handles chunks of any size") {
   CHECK(pair.server->connections() == 1);
 }
 
+TEST_CASE("mask_credentials hides echoed credentials instead of rejecting the response") {
+  Pair pair;
+  pair.response.body = shared("token:hunter22,hunter22");
+  pair.faults.emplace().chunk_bytes = 3;
+  GetOptions options;
+  options.authorization = "Bearer hunter22";
+  CHECK(pair.get("/", options).error().code() == Errc::kMalformed);
+  options.mask_credentials = true;
+  CHECK(pair.get("/", options).value().body == "token:********,********");
+}
+
 TEST_CASE("large bodies") {
   Pair pair;
   const auto body = sample_text(std::size_t{3} << 20);
