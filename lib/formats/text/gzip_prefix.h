@@ -1,0 +1,25 @@
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+
+struct z_stream_s;
+
+namespace tidemark::formats {
+
+// Compresses a large text once, so that different short suffixes can be appended to it cheaply. Texts must be smaller
+// than 4 GiB. Immutable after construction.
+class GzipPrefix {
+ public:
+  explicit GzipPrefix(std::string_view prefix = {});
+
+  // Returns prefix + suffix as a single gzip member. Some clients, including curl, reject concatenated members.
+  std::string with_suffix(std::string_view suffix) const;
+
+ private:
+  std::shared_ptr<z_stream_s> stream_;  // Compressor state at the end of the prefix.
+  std::string compressed_;
+};
+
+}  // namespace tidemark::formats
