@@ -128,6 +128,27 @@ void SelfMetrics::add_cluster(const std::string& cluster) {
   impl_->poll_duration.Add(labels, kPollBounds);
 }
 
+void SelfMetrics::retain_clusters(const std::set<std::string>& clusters) {
+  std::set<std::string> retained;
+  for (const auto& cluster : clusters) retained.insert(of_cluster(cluster).at("pulsar_cluster"));
+  const auto prune = [&](auto& metrics, const auto&... buckets) {
+    for (const auto& collected : metrics.Collect()) {
+      for (const auto& series : collected.metric) {
+        Labels labels;
+        for (const auto& label : series.label) labels.emplace(label.name, label.value);
+        if (!retained.contains(labels.at("pulsar_cluster"))) metrics.Remove(&metrics.Add(labels, buckets...));
+      }
+    }
+  };
+  auto& m = *impl_;
+  for (auto* gauges :
+       {&m.up, &m.last_success, &m.brokers_partial, &m.history_bytes, &m.refused, &m.state_bytes, &m.state_time})
+    prune(*gauges);
+  for (auto* counters : {&m.requests, &m.rejected, &m.forgotten, &m.state_errors}) prune(*counters);
+  prune(m.poll_duration, kPollBounds);
+  prune(m.request_duration, kRequestBounds);
+}
+
 void SelfMetrics::poll_done(const std::string& cluster, Duration took, bool reached, TimeMs now) {
   const auto labels = of_cluster(cluster);
   impl_->up.Add(labels).Set(reached ? 1 : 0);

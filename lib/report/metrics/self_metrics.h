@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -41,6 +42,9 @@ class SelfMetrics {
 
   // A document or a part of one that could not be used: kMalformed, kTruncated, kTooLarge.
   void document_rejected(const std::string& cluster, const std::string& endpoint, Errc why, std::int64_t count = 1);
+
+  // Removes the series of all clusters that are not in `clusters`. Must not run concurrently with updates.
+  void retain_clusters(const std::set<std::string>& clusters);
 
   void set_brokers_partial(const std::string& cluster, std::int64_t brokers);
   void history_used(const std::string& cluster, const HistoryUse& use);
