@@ -24,10 +24,10 @@ class TroubleStories : private Author {
  public:
   explicit TroubleStories(World& world) : Author(world, mix(world.seed() + 3)) {}
 
-  void write() {
+  void write(bool hung_broker) {
     full_disk();
     bookies();
-    broker();
+    if (hung_broker) broker();
     quota();
     held_expiry();
     late_invitations();
@@ -237,6 +237,6 @@ class TroubleStories : private Author {
 
 }  // namespace
 
-void tell_troubles(World& world) { TroubleStories(world).write(); }
+void tell_troubles(World& world, bool hung_broker) { TroubleStories(world).write(hung_broker); }
 
 }  // namespace tidemark::sim

@@ -23,7 +23,7 @@ void tell_leaks_by_number(World& world, const Scenarios& stories);
 
 // Likewise what goes wrong with disks, bookies, brokers and policies. The world has three bookies, the third one's disk
 // the smallest, and two brokers.
-void tell_troubles(World& world);
+void tell_troubles(World& world, bool hung_broker);
 
 class Author {
  protected:

@@ -55,7 +55,7 @@ class CommonStories : private Author {
     for (int i = 0; i < stories_.ci_jobs; ++i) ci_job(i);
     if (has_any(stories_, kRareCounts)) tell_rare_stories(world_, stories_);
     if (has_any(stories_, kLeaksByNumber)) tell_leaks_by_number(world_, stories_);
-    if (stories_.troubles) tell_troubles(world_);
+    if (stories_.troubles) tell_troubles(world_, stories_.hung_broker);
     policies();
     if (stories_.system_topics) system_topics();
     if (stories_.restart_every.count() > 0 || stories_.unload_every.count() > 0) {

@@ -30,6 +30,7 @@ struct Scenarios {
   int bursts = 0;   // a load test makes a subscription for each of its clients
   int per_run = 0;  // a job makes a new subscription each time it runs
   bool troubles = false;
+  bool hung_broker = true;  // Whether the fault scenarios include a broker whose admin API hangs.
 
   // Rarer ones; the demo has none of them.
   int fanouts = 0;            // thirty live services on one topic
