@@ -13,7 +13,6 @@
 #include "report/web/api_json.h"
 
 namespace tidemark::daemon {
-namespace {
 
 report::TableOptions terminal_options() {
   report::TableOptions options;
@@ -23,6 +22,8 @@ report::TableOptions terminal_options() {
   options.color = std::getenv("NO_COLOR") == nullptr;
   return options;
 }
+
+namespace {
 
 std::string table(const Shown& shown) {
   auto options = terminal_options();

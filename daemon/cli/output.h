@@ -8,6 +8,7 @@
 #include "model/finding.h"
 #include "model/snapshot.h"
 #include "report/metrics/cluster_metrics.h"
+#include "report/text/tables.h"
 
 namespace tidemark::daemon {
 
@@ -20,6 +21,9 @@ struct Shown {
   bool follows = false;               // another poll was printed before: no second header
   report::MetricLimits limits;
 };
+
+// Returns the table width and color setting that suit standard output.
+report::TableOptions terminal_options();
 
 void print_verdicts(const Shown& shown, const Printing& printing);
 

@@ -1,15 +1,18 @@
-// The daemon beside a simulated cluster whose clients leave things behind: a day a second, everything real but the
-// cluster. At the end its verdicts are held against what the simulated clients really meant to do.
+// `tidemark demo` runs the real daemon against a simulated Pulsar cluster.
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <atomic>
 #include <boost/asio/io_context.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <chrono>
 #include <cmath>
 #include <iostream>
-#include <map>
 #include <memory>
-#include <set>
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "base/log.h"
 #include "base/units.h"
@@ -17,6 +20,7 @@
 #include "daemon/cli/output.h"
 #include "daemon/commands/commands.h"
 #include "daemon/server/service.h"
+#include "report/text/tables.h"
 #include "sim/clock.h"
 #include "sim/http_front.h"
 #include "sim/scenarios/scenarios.h"
@@ -24,195 +28,177 @@
 namespace tidemark::daemon {
 namespace {
 
-using Found = std::map<std::pair<std::string, std::string>,
-                       std::pair<TimeMs, std::string>>;  // rule and subject: first time, what was said
+constexpr TimeMs kPlaybackStart = 1767225600000;  // 2026-01-01T00:00:00Z
+// After this time the scenario has abandoned subscriptions and a filling disk, and neither has been repaired yet.
+constexpr std::chrono::days kFastForward{15};
+constexpr std::chrono::hours kFastForwardStep{8};
+constexpr std::chrono::seconds kRealTimePollInterval{15};
 
-constexpr TimeMs kStart = 1767225600000;  // 2026-01-01T00:00:00Z
-constexpr TimeMs kDay = 86400000;
-
-struct Demo {
+struct DemoArguments {
   Common common;
-  std::string length;  // of the wall; empty = until Ctrl-C
-  double days_per_second = 1;
+  bool serve = false;
+  std::string duration;
+  std::optional<double> days_per_second;
   std::uint64_t seed = 1;
 };
 
-// Says what is new and what is over as simulated days pass.
-class Reporter {
+// Starts in the past and advances in steps until it equals the system clock, so that the exported timestamps are
+// current.
+class CatchUpClock final : public Clock {
  public:
-  explicit Reporter(const Clock& clock) : clock_(clock) {}
-
-  void take(const PollResult& outcome) {
-    latest_ = outcome;
-    const auto at = outcome.snapshot->at_ms;
-    for (const auto& finding : outcome.evaluation->findings) {
-      found_.try_emplace({finding.rule, finding.subject}, std::pair(clock_.now(), finding.summary));
-      if (finding.severity == model::Severity::kInfo) continue;
-      const auto key = finding.rule + " " + finding.subject;
-      if (!known_.contains(key)) say(at, key + ": " + finding.summary);
-      known_[key] = at;
-    }
-    // A slope near the edge comes and goes.
-    std::erase_if(known_, [&](const auto& one) {
-      const bool over = at - one.second > kDay;
-      if (over) say(at, "over: " + one.first);
-      return over;
-    });
-  }
-
-  const PollResult& latest() const { return latest_; }
-  const Found& found() const { return found_; }
+  TimeMs now() const override { return SystemClock{}.now() - lag_ms_; }
+  bool caught_up() const { return lag_ms_ <= 0; }
+  void step() { lag_ms_ -= Duration{kFastForwardStep}.count(); }
 
  private:
-  static void say(TimeMs at, const std::string& what) {
-    std::cout << fmt::format("day {:>3}  {}\n", (at - kStart) / kDay, what) << std::flush;
-  }
-
-  const Clock& clock_;
-  PollResult latest_;
-  std::map<std::string, TimeMs> known_;  // and when last
-  Found found_;
+  std::atomic<TimeMs> lag_ms_{Duration{kFastForward}.count()};
 };
 
-// How many of the subscriptions whose clients will never return were found, and whether any that will was accused.
-void print_truth(const model::Evaluation& evaluation, const std::vector<sim::GroundTruth>& truth) {
-  std::set<std::pair<std::string, std::string>> accused;
-  for (const auto& cursor : evaluation.cursors) {
-    const auto state = cursor.last_state.value_or(cursor.state);
-    if (state == model::State::kAbandoned || state == model::State::kUnused)
-      accused.insert({cursor.topic.str(), cursor.cursor.str()});
+Result<settings::Settings> demo_settings(const DemoArguments& arguments, const sim::HttpFront& front) {
+  // Polls are hours apart in simulated time, so the detection windows must be longer than their defaults.
+  std::vector<std::string> defaults{"listen=127.0.0.1:10920", "detect.lag_window=1d", "detect.lag_floor=6h",
+                                    "detect.growth_window=14d", "log.level=error"};
+  if (arguments.days_per_second) {
+    defaults.insert(defaults.end(), {"poll.interval=250ms", "poll.topology_interval=2s", "poll.request_timeout=2s",
+                                     "poll.broker_stats_idle_timeout=2s"});
+  } else {
+    defaults.insert(defaults.end(),
+                    {fmt::format("poll.interval={}h", kFastForwardStep.count()), "poll.topology_interval=1d",
+                     "poll.healthy_sample_ratio=0", "poll.topic_requests_per_second=10000",
+                     "poll.metadata_requests_per_second=10000"});
   }
-  std::size_t gone = 0;
-  std::size_t found = 0;
-  std::size_t wronged = 0;
-  std::string missed;
-  for (const auto& one : truth) {
-    const bool is_accused = accused.contains({one.topic, one.subscription});
-    if (one.will_return) {
-      wronged += is_accused ? 1 : 0;
-      if (is_accused) missed += fmt::format("  accused: {} [{}], {}\n", one.topic, one.subscription, one.story);
-    } else if (one.abandoned_since && evaluation.at_ms - *one.abandoned_since > 9 * kDay) {
-      ++gone;
-      found += is_accused ? 1 : 0;
-      if (!is_accused) missed += fmt::format("  missed: {} [{}], {}\n", one.topic, one.subscription, one.story);
-    }
-  }
-  std::cout
-      << fmt::format(
-             "truth: {} of {} clients gone for 9 days or more were found, {} of those that will return were accused\n",
-             found, gone, wronged)
-      << missed << std::flush;
-}
-
-// Likewise of what goes wrong beyond single clients: whether it was found, once it had to be, and whether anything else
-// was said by the same rules.
-void print_troubles(const Found& found, const sim::World& world) {
-  std::map<std::string, std::map<std::string, TimeMs>> real;  // rule, subject, from when on
-  std::size_t due = 0;
-  std::size_t seen = 0;
-  std::string missed;
-  for (const auto& trouble : world.troubles()) {
-    const std::string rule(trouble.rule);
-    const auto subject = sim::subject_of(world, trouble);
-    real[rule][subject] = trouble.from_ms;
-    if (trouble.due_ms == 0 || world.now() < trouble.due_ms) continue;
-    const bool is_found = found.contains({rule, subject});
-    ++due;
-    seen += is_found ? 1 : 0;
-    if (!is_found) missed += fmt::format("  missed: {} {}\n", rule, subject);
-  }
-  std::size_t wronged = 0;
-  for (const auto& [key, first] : found) {
-    const auto rule = real.find(key.first);
-    if (rule == real.end()) continue;
-    const auto subject = rule->second.find(key.second);
-    if (subject != rule->second.end() && first.first >= subject->second) continue;
-    ++wronged;
-    missed += fmt::format("  accused: {} {}, on day {}: {}\n", key.first, key.second, (first.first - kStart) / kDay,
-                          first.second);
-  }
-  std::cout << fmt::format(
-                   "       {} of {} troubles of topics, disks, bookies and brokers were found, {} of what is healthy "
-                   "was accused\n",
-                   seen, due, wronged)
-            << missed << std::flush;
-}
-
-Result<settings::Settings> demo_settings(const Demo& demo, const sim::HttpFront& front) {
-  auto common = demo.common;
-  common.url = front.url();
-  // Polls are hours apart there, and a broker hangs for days: what is measured in minutes needs longer ones.
-  common.sets.insert(common.sets.begin(),
-                     {"listen=127.0.0.1:10920", "poll.interval=250ms", "poll.topology_interval=2s",
-                      "poll.request_timeout=2s", "poll.broker_stats_idle_timeout=2s", "detect.lag_window=1d",
-                      "detect.lag_floor=6h", "detect.growth_window=14d", "log.level=error"});
-
   const auto bookies = front.bookie_urls();
   for (std::size_t i = 0; i < bookies.size(); ++i)
-    common.sets.push_back(fmt::format("clusters.0.bookies.urls.{}={}", i, bookies[i]));
+    defaults.push_back(fmt::format("clusters.0.bookies.urls.{}={}", i, bookies[i]));
+  auto common = arguments.common;
+  common.url = front.url();
+  common.sets.insert(common.sets.begin(), defaults.begin(), defaults.end());
   return load_settings(common);
 }
 
-int run(const Demo& demo) {
-  if (!std::isfinite(demo.days_per_second)) return fail(Error{Errc::kConfig, "--days-per-second: not a number"});
-  Duration length{0};
-  if (!demo.length.empty()) {
-    auto parsed = parse_duration(demo.length);
-    if (!parsed) return fail(parsed.error().at("--for"));
-    length = *parsed;
-    if (length.count() <= 0) return fail(Error{Errc::kConfig, "--for: longer than 0, or left out to run until Ctrl-C"});
+// Fast-forwards through the scenario and then continues in real time, or plays it at the speed of --days-per-second.
+class Demo {
+ public:
+  // `duration` limits how long the demo serves. Zero means no limit.
+  Demo(const DemoArguments& arguments, Duration duration) : arguments_(arguments), duration_(duration) {
+    if (arguments.days_per_second) playback_clock_.emplace(kPlaybackStart, *arguments.days_per_second * 86400);
   }
-  boost::asio::io_context io(1);
-  const double factor = demo.days_per_second * static_cast<double>(kDay) / 1000;
-  sim::ScaledClock clock(kStart, factor);
-  sim::SimulatedCluster cluster(sim::demo(kStart, demo.seed), clock);
-  sim::FrontOptions fronted;
-  fronted.pace = &clock;
-  auto front = sim::HttpFront::open(io.get_executor(), cluster, fronted);
-  if (!front) return fail(front.error());
-  auto settings = demo_settings(demo, **front);
-  if (!settings) return fail(settings.error());
-  log::set_level(settings->log.level);
 
-  Reporter reporter(clock);
-  ServiceOptions options;
-  options.time_scale = factor;
-  options.run_for = length;
-  options.on_outcome = [&](const std::string&, const PollResult& outcome) { reporter.take(outcome); };
-  options.on_listening = [&](std::uint16_t port) {
-    std::cout << fmt::format("a simulated cluster at {}, {} {} a second; findings at http://127.0.0.1:{}/\n",
-                             (*front)->url(), demo.days_per_second, demo.days_per_second == 1 ? "day" : "days", port)
-              << std::flush;
-  };
-  auto service = std::make_unique<Service>(io, clock, *settings, options);
-  auto started = service->start();
-  if (!started && started.error().code() == Errc::kNetwork && demo.common.sets.empty()) {
-    // Somebody has the port already, perhaps another demo: any other will do.
-    settings->listen = "127.0.0.1:0";
-    service = std::make_unique<Service>(io, clock, *settings, options);
-    started = service->start();
+  int run() {
+    auto scenario = sim::demo(clock().now(), arguments_.seed);
+    // Requests to a hung broker time out in real time, which cannot be fast-forwarded.
+    scenario.stories.hung_broker = playback_clock_.has_value();
+    if (!playback_clock_) scenario.world.step = std::chrono::minutes{10};  // Longer simulation steps use less CPU.
+    cluster_.emplace(scenario, clock());
+    sim::FrontOptions front_options;
+    if (playback_clock_) front_options.pace = &*playback_clock_;
+    auto front = sim::HttpFront::open(io_.get_executor(), *cluster_, front_options);
+    if (!front) return fail(front.error());
+    if (auto started = start_service(**front); !started) return fail(started.error());
+    const auto pace = playback_clock_ ? fmt::format("playing {} days per second", *arguments_.days_per_second)
+                                      : fmt::format("fast-forwarding {} days", kFastForward.count());
+    std::cout << fmt::format("Monitoring a simulated cluster at {}, {}...", (*front)->url(), pace) << std::endl;
+    if (playback_clock_) keep_serving();
+    io_.run();
+    (*front)->stop();
+    if (playback_clock_ && evaluation_) print_summary();
+    return service_->failed() ? kUnreachable : kClean;
   }
-  if (!started) return fail(started.error());
-  io.run();
-  (*front)->stop();
-  if (!reporter.latest().evaluation) return fail(Error{Errc::kCancelled, "ended before the first poll did"});
-  std::cout << "\n";
-  const auto& latest = reporter.latest();
-  print_verdicts({*latest.snapshot, *latest.evaluation, latest.problem_lines(), false, false, {}}, Printing{});
-  print_truth(*reporter.latest().evaluation, cluster.truth());
-  print_troubles(reporter.found(), cluster.world());
-  return kClean;
+
+ private:
+  const Clock& clock() const { return playback_clock_ ? static_cast<const Clock&>(*playback_clock_) : catch_up_clock_; }
+
+  Result<void> start_service(const sim::HttpFront& front) {
+    auto settings = demo_settings(arguments_, front);
+    if (!settings) return settings.error();
+    log::set_level(settings->log.level);
+    ServiceOptions options;
+    options.on_poll = [this](const std::string&, const PollResult& result) { evaluation_ = result.evaluation; };
+    options.on_listening = [this](std::uint16_t port) { url_ = fmt::format("http://127.0.0.1:{}/", port); };
+    if (playback_clock_) {
+      options.time_scale = playback_clock_->factor();
+    } else {
+      options.pause = [this](Duration) { return advance(); };
+    }
+    auto started = service_.emplace(io_, clock(), *settings, options).start();
+    const auto sets_listen = [](const std::string& assignment) { return assignment.starts_with("listen="); };
+    if (started || started.error().code() != Errc::kNetwork || std::ranges::any_of(arguments_.common.sets, sets_listen))
+      return started;
+    settings->listen = "127.0.0.1:0";  // The default port is in use, so pick a free one.
+    return service_.emplace(io_, clock(), *settings, options).start();
+  }
+
+  // Advances the simulation after a poll and returns the delay before the next poll.
+  Duration advance() {
+    if (!catch_up_clock_.caught_up()) {
+      catch_up_clock_.step();
+      cluster_->advance_to(catch_up_clock_.now());
+      return Duration{0};
+    }
+    if (serving_) return kRealTimePollInterval;
+    print_summary();
+    if (arguments_.serve || duration_.count() > 0 || isatty(STDOUT_FILENO) != 0) {
+      keep_serving();
+    } else {
+      std::cout << "Run with --serve to browse all findings at " << url_ << std::endl;
+      service_->stop();
+    }
+    return kRealTimePollInterval;
+  }
+
+  void keep_serving() {
+    serving_ = true;
+    std::cout << "Serving metrics and all findings at " << url_ << " (Ctrl-C to stop)" << std::endl;
+    if (duration_.count() == 0) return;
+    stop_timer_.expires_after(duration_);
+    stop_timer_.async_wait([this](const boost::system::error_code& cancelled) {
+      if (!cancelled) service_->stop();
+    });
+  }
+
+  void print_summary() const {
+    auto evaluation = *evaluation_;
+    evaluation.removed.clear();
+    auto options = terminal_options();
+    options.rows = 2;
+    std::cout << "\n" << report::findings_table(evaluation, options) << std::endl;
+  }
+
+  const DemoArguments& arguments_;
+  Duration duration_;
+  CatchUpClock catch_up_clock_;
+  std::optional<sim::ScaledClock> playback_clock_;
+  boost::asio::io_context io_{1};
+  boost::asio::steady_timer stop_timer_{io_};
+  std::optional<sim::SimulatedCluster> cluster_;
+  std::optional<Service> service_;
+  std::shared_ptr<const model::Evaluation> evaluation_;
+  std::string url_;
+  bool serving_ = false;
+};
+
+int run(const DemoArguments& arguments) {
+  if (!std::isfinite(arguments.days_per_second.value_or(1)))
+    return fail(Error{Errc::kConfig, "--days-per-second: not a number"});
+  if (arguments.duration.empty()) return Demo(arguments, Duration{0}).run();
+  const auto duration = parse_duration(arguments.duration);
+  if (!duration) return fail(duration.error().at("--for"));
+  if (duration->count() <= 0) return fail(Error{Errc::kConfig, "--for: the duration must be greater than 0"});
+  return Demo(arguments, *duration).run();
 }
 
 }  // namespace
 
 void add_demo(CLI::App& app, int& status) {
-  auto demo = std::make_shared<Demo>();
-  auto* command = app.add_subcommand("demo", "watch a simulated cluster; needs nothing else");
-  command->add_option("--for", demo->length, "end after this time, e.g. 60s; without it at Ctrl-C")->type_name("TIME");
-  command->add_option("--days-per-second", demo->days_per_second, "simulated days a second")
+  auto demo = std::make_shared<DemoArguments>();
+  auto* command = app.add_subcommand("demo", "Try Tidemark on a simulated cluster");
+  command->add_flag("--serve", demo->serve, "Keep serving after the summary (the default on a terminal)");
+  command->add_option("--for", demo->duration, "Serve for this long and then exit, e.g. 60s")->type_name("TIME");
+  command
+      ->add_option("--days-per-second", demo->days_per_second,
+                   "Play the scenario at this speed instead of fast-forwarding")
       ->check(CLI::Range(0.01, 30.0));
-  command->add_option("--seed", demo->seed, "another seed, another cluster");
+  command->add_option("--seed", demo->seed, "Random seed of the simulated cluster");
   add_common(*command, demo->common);
   command->callback([demo, &status] { status = run(*demo); });
 }

@@ -106,7 +106,8 @@ std::vector<std::string> PollResult::problem_lines() const {
   std::vector<std::string> lines;
   for (const auto& [key, text] : problems) lines.push_back(text);
   for (const auto& broker : snapshot->brokers) {
-    if (broker.reachable && broker.partial && !broker.problem.empty() && !problems.contains(broker.name + " sweep")) {
+    if (broker.reachable && broker.partial && !broker.problem.empty() &&
+        !problems.contains(broker.name + " " + pulsar::name_of(pulsar::Endpoint::kBrokerStats))) {
       lines.push_back(broker.name + ": " + broker.problem);
     }
   }

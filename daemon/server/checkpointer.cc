@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <chrono>
@@ -19,193 +20,199 @@ namespace {
 
 namespace asio = boost::asio;
 
-struct Read {
+struct ReadResult {
   history::History history;
   storage::Restored restored;
   std::optional<Error> error;
-  std::string set_aside;  // with it
-  std::string other;      // a state file beside it, where there is none
+  std::string backup_path;  // Where an unreadable state file was moved to.
+  std::string other_file;   // Another state file in the folder. Only set if the cluster has none.
 };
 
 using File = std::shared_ptr<storage::StateFile>;
 
-constexpr const char* kGoesOn = "monitoring goes on, and nothing is written until it does";
-constexpr const char* kBegins = "monitoring begins without what is remembered, and takes it up once it does";
+constexpr Duration kMinIoTimeout{5000};
 
 asio::awaitable<Result<void>> pack_job(File file, history::History* history, TimeMs at) {
   co_return storage::pack(*file, *history, at);
 }
 
-// Empty: none.
-std::string file_beside(const std::string& path) {
+// Returns any state file in the same folder as `path`, or an empty string.
+std::string find_sibling_state_file(const std::string& path) {
   namespace fs = std::filesystem;
-  std::error_code failed;
-  for (fs::directory_iterator file(fs::path(path).parent_path(), failed), end; file != end; file.increment(failed)) {
+  std::error_code error;
+  for (fs::directory_iterator file(fs::path(path).parent_path(), error), end; file != end; file.increment(error)) {
     if (file->path().extension() == ".state") return file->path().string();
   }
   return {};
 }
 
-// The others wait for the disk.
-asio::awaitable<Read> read_job(File file, history::HistoryOptions tuning) {
-  Read read;
-  read.history = history::History(tuning);
+asio::awaitable<ReadResult> read_job(File file, history::HistoryOptions options) {
+  ReadResult read;
+  read.history = history::History(options);
   auto restored = storage::restore(*file, read.history);
   if (restored) {
     read.restored = std::move(*restored);
   } else {
     read.error = restored.error();
-    read.set_aside = file->set_aside("unreadable");
+    read.backup_path = file->set_aside("unreadable");
   }
-  if (!read.error && read.restored.written_ms == 0) read.other = file_beside(file->path());
+  if (!read.error && read.restored.written_ms == 0) read.other_file = find_sibling_state_file(file->path());
   co_return read;
 }
 
-asio::awaitable<Result<void>> look_job(File file, File before) {
-  if (before) file->follow(*before);
+asio::awaitable<Result<void>> check_job(File file, File previous) {
+  if (previous) file->follow(*previous);
   co_return file->check_ownership();
 }
 
 asio::awaitable<Result<void>> flush_job(File file) { co_return file->flush(); }
 
-std::string kept_at(const std::string& where) {
-  return where.empty() ? "it stays until it can be kept under another name" : "it is kept as " + where;
-}
-
-// `named`: by the cluster's name; else by its URL.
-void tell(const std::string& path, bool named, const Read& read, TimeMs now) {
+void log_restore(const std::string& path, bool named, const ReadResult& read, TimeMs now) {
+  const auto backup = [](const std::string& file) { return file.empty() ? "pending" : file; };
   if (read.error) {
     return log::warning("state",
-                        fmt::format("{}; {}, and ages begin anew", read.error->text(), kept_at(read.set_aside)));
+                        fmt::format("Cannot read the state file; starting without history. error=\"{}\" backup={}",
+                                    read.error->text(), backup(read.backup_path)));
   }
   const auto& restored = read.restored;
-  auto what = restored.topics == 0
-                  ? "nothing, ages begin anew"
-                  : counted(restored.cursors, "subscription") + " on " + counted(restored.topics, "topic");
+  auto fields = fmt::format("path={} subscriptions={} topics={}", path, restored.cursors, restored.topics);
   if (restored.written_ms != 0) {
-    const Duration ago{now - restored.written_ms};
-    what += fmt::format(" as of {}, {}{}", format_iso8601(restored.written_ms), format_duration(std::chrono::abs(ago)),
-                        ago < Duration{0} ? " ahead of our clock" : " ago");
+    fields += fmt::format(" written={} age_seconds={}", format_iso8601(restored.written_ms),
+                          (now - restored.written_ms) / 1000);
   }
   if (restored.problem) {
-    log::warning(
-        "state",
-        fmt::format("{}: {}; {}. Going on with {}{}", path, *restored.problem, kept_at(restored.set_aside), what,
-                    restored.lost != 0 ? "; " + counted(restored.lost, "topic is lost", "topics are lost") : ""));
-  } else if (restored.torn) {
-    log::warning("state", fmt::format("{}: the last write was not finished. Going on with {}", path, what));
-  } else if (restored.written_ms != 0) {
-    log::info("state", fmt::format("{}: {}", path, what));
-  } else if (!named && !read.other.empty()) {
     log::warning("state",
-                 fmt::format("{}: will be made by the first poll, and ages begin anew. The cluster has no name, so its "
-                             "file is named by the URL: if {} is of the same cluster, see docs/state.md#names",
-                             path, read.other));
+                 fmt::format("State file could not be fully restored. {} lost_topics={} error=\"{}\" backup={}", fields,
+                             restored.lost, *restored.problem, backup(restored.set_aside)));
+  } else if (restored.torn) {
+    log::warning("state", "Ignoring an incomplete write at the end of the state file. " + fields);
+  } else if (restored.written_ms != 0) {
+    log::info("state", "Restored history. " + fields);
+  } else if (!named && !read.other_file.empty()) {
+    log::warning("state", fmt::format("No state file for this URL; starting without history. If the cluster's URL has "
+                                      "changed, see docs/state.md#names. path={} other_file={}",
+                                      path, read.other_file));
   } else {
-    log::info("state", path + ": will be made by the first poll");
+    log::info("state", "No state file yet; the first poll will create it. path=" + path);
   }
 }
 
 }  // namespace
 
-asio::awaitable<void> Checkpointer::restore(ClusterMonitor& watch) {
+Checkpointer::Checkpointer(ServiceContext& context, const settings::Settings& settings, const std::string& cluster,
+                           bool named)
+    : context_(context),
+      file_(std::make_shared<storage::StateFile>(storage::StateFile::Options{
+          context.state_folder->file_of(cluster), cluster, TIDEMARK_VERSION, settings.state.max_bytes})),
+      named_(named),
+      io_timeout_(std::max(settings.poll.interval, kMinIoTimeout)),
+      disk_tasks_(context.io) {}
+
+asio::awaitable<void> Checkpointer::restore(ClusterMonitor& monitor) {
   if (restored_) co_return;
-  on_disk_.spawn("state", read(shared_from_this(), watch.tuning()));
-  co_await disk_is_done(kBegins);
-  take_up(watch);
+  disk_tasks_.spawn("state", read(shared_from_this(), monitor.tuning()));
+  co_await wait_for_disk();
+  apply_restored(monitor);
 }
 
-bool Checkpointer::take_up(ClusterMonitor& watch) {
-  if (!found_) return false;
-  watch.give_history(std::move(*found_));
-  found_.reset();
+bool Checkpointer::apply_restored(ClusterMonitor& monitor) {
+  if (!pending_history_) return false;
+  monitor.give_history(std::move(*pending_history_));
+  pending_history_.reset();
   return true;
 }
 
-void Checkpointer::follow(const Checkpointer& before) {
-  restored_ = before.restored_;
-  if (restored_) before_ = before.before_ ? before.before_ : before.file_;  // who never wrote knows nothing of the file
+void Checkpointer::inherit(const Checkpointer& previous) {
+  restored_ = previous.restored_;
+  // After two reloads without a write between them, only the oldest StateFile object knows the file contents.
+  if (restored_) previous_file_ = previous.previous_file_ ? previous.previous_file_ : previous.file_;
 }
 
-asio::awaitable<void> Checkpointer::save(ClusterMonitor& watch, TimeMs at) {
-  if (found_) co_return;  // it was read during this poll, and is worth more than what was seen since the start
-  bool done = on_disk_.running() == 0;
+asio::awaitable<void> Checkpointer::save(ClusterMonitor& monitor, TimeMs at) {
+  if (pending_history_) co_return;  // Do not overwrite saved history that the monitor has not received yet.
+  bool done = disk_tasks_.running() == 0;
   if (done) {
-    on_disk_.spawn("state", look(shared_from_this(), watch.name()));
-    done = co_await disk_is_done(kGoesOn);
+    disk_tasks_.spawn("state", check_file(shared_from_this(), monitor.name()));
+    done = co_await wait_for_disk();
   }
   if (!done) {
-    context_.metrics.state_failed(watch.name());
+    context_.metrics.state_failed(monitor.name());
     co_return;
   }
-  if (!ours_) co_return;
-  packed_ms_ = at;
-  auto job = pack_job(file_, &watch.history(), at);
-  const auto packed = co_await asio::co_spawn(context_.pool, std::move(job), asio::use_awaitable);
+  if (!writable_) co_return;
+  saved_poll_ms_ = at;
+  auto job = pack_job(file_, &monitor.history(), at);
+  const auto packed = co_await asio::co_spawn(context_.worker, std::move(job), asio::use_awaitable);
   if (!packed) {
-    note(watch.name(), packed);
+    record_write(monitor.name(), packed);
     co_return;
   }
-  on_disk_.spawn("state", flush(shared_from_this(), watch.name()));
-  co_await disk_is_done(kGoesOn);
+  disk_tasks_.spawn("state", flush(shared_from_this(), monitor.name()));
+  co_await wait_for_disk();
 }
 
-asio::awaitable<void> Checkpointer::finish(ClusterMonitor& watch, TimeMs at) {
-  const bool done = co_await disk_is_done(kGoesOn);
-  const bool missing = done && at != packed_ms_;
-  if (missing) co_await save(watch, at);
+asio::awaitable<void> Checkpointer::finish(ClusterMonitor& monitor, TimeMs at) {
+  const bool done = co_await wait_for_disk();
+  const bool unsaved = done && at != saved_poll_ms_;
+  if (unsaved) co_await save(monitor, at);
 }
 
-asio::awaitable<void> Checkpointer::read(Self self, history::HistoryOptions tuning) {
-  auto job = read_job(self->file_, tuning);
+asio::awaitable<void> Checkpointer::read(Self self, history::HistoryOptions options) {
+  auto job = read_job(self->file_, options);
   auto read = co_await asio::co_spawn(self->context_.disk, std::move(job), asio::use_awaitable);
   self->restored_ = true;
-  if (read.restored.written_ms != 0) self->found_ = std::move(read.history);
-  self->disk_answered();
-  tell(self->file_->path(), self->named_, read, self->context_.clock.now());
+  if (read.restored.written_ms != 0) self->pending_history_ = std::move(read.history);
+  self->log_disk_recovery();
+  log_restore(self->file_->path(), self->named_, read, self->context_.clock.now());
 }
 
-asio::awaitable<void> Checkpointer::look(Self self, std::string cluster) {
-  auto job = look_job(self->file_, std::exchange(self->before_, nullptr));
-  const auto looked = co_await asio::co_spawn(self->context_.disk, std::move(job), asio::use_awaitable);
-  self->disk_answered();
-  self->ours_ = looked.has_value();
-  if (!looked) self->note(cluster, looked);
+asio::awaitable<void> Checkpointer::check_file(Self self, std::string cluster) {
+  auto job = check_job(self->file_, std::exchange(self->previous_file_, nullptr));
+  const auto checked = co_await asio::co_spawn(self->context_.disk, std::move(job), asio::use_awaitable);
+  self->log_disk_recovery();
+  self->writable_ = checked.has_value();
+  if (!checked) self->record_write(cluster, checked);
 }
 
 asio::awaitable<void> Checkpointer::flush(Self self, std::string cluster) {
   auto job = flush_job(self->file_);
   const auto flushed = co_await asio::co_spawn(self->context_.disk, std::move(job), asio::use_awaitable);
-  self->disk_answered();
-  self->note(cluster, flushed);
+  self->log_disk_recovery();
+  self->record_write(cluster, flushed);
 }
 
-// False: it takes longer than we have patience, which is said once.
-asio::awaitable<bool> Checkpointer::disk_is_done(const char* meanwhile) {
-  const bool done = co_await on_disk_.idle(patience_);
-  if (!done && !std::exchange(told_slow_, true)) {
-    log::warning("state", fmt::format("{}: the disk did not answer within {}; {}", file_->path(),
-                                      format_duration(patience_), meanwhile));
+// Waits for the running disk operation. Returns false on timeout.
+asio::awaitable<bool> Checkpointer::wait_for_disk() {
+  const bool done = co_await disk_tasks_.idle(io_timeout_);
+  if (!done && !std::exchange(logged_timeout_, true)) {
+    log::warning(
+        "state",
+        fmt::format(
+            "State file I/O timed out after {}; monitoring continues without the file until the disk responds. path={}",
+            format_duration(io_timeout_), file_->path()));
   }
   co_return done;
 }
 
-void Checkpointer::disk_answered() {
-  if (std::exchange(told_slow_, false)) log::info("state", file_->path() + ": the disk answers again");
+void Checkpointer::log_disk_recovery() {
+  if (std::exchange(logged_timeout_, false))
+    log::info("state", "State file I/O is responding again. path=" + file_->path());
 }
 
-void Checkpointer::note(const std::string& cluster, const Result<void>& saved) {
+void Checkpointer::record_write(const std::string& cluster, const Result<void>& saved) {
   if (saved) {
     context_.metrics.state_written(cluster, file_->bytes(), context_.clock.now());
-    if (const auto kept = file_->release_backup_path(); !kept.empty())
-      log::warning("state", fmt::format("{}: took the place of a file that is kept as {}", file_->path(), kept));
-    if (!std::exchange(told_, {}).empty()) log::info("state", file_->path() + ": written again");
+    if (const auto backup = file_->release_backup_path(); !backup.empty())
+      log::warning("state", fmt::format("Replaced an existing state file. path={} backup={}", file_->path(), backup));
+    if (!std::exchange(logged_error_, {}).empty())
+      log::info("state", "State file writes recovered. path=" + file_->path());
     return;
   }
   context_.metrics.state_failed(cluster);
-  if (std::exchange(told_, saved.error().text()) != saved.error().text())
-    log::warning("state", fmt::format("{}; {}, each poll tries again", told_,
-                                      file_->bytes() != 0 ? "the last good state stays" : "nothing is kept"));
+  if (std::exchange(logged_error_, saved.error().text()) != saved.error().text())
+    log::warning("state",
+                 fmt::format("Cannot write the state file; retrying after each poll. error=\"{}\" previous_state={}",
+                             logged_error_, file_->bytes() != 0 ? "kept" : "none"));
 }
 
 }  // namespace tidemark::daemon

@@ -1,79 +1,61 @@
 #pragma once
-// The state file of one cluster's watch: read before its first poll, written after each one, and what goes wrong with
-// it said once. Monitoring goes on whatever happens to the file: only a thread of its own waits for the disk. io
-// thread.
 
-#include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
-#include <boost/asio/thread_pool.hpp>
 #include <memory>
 #include <optional>
 #include <string>
-#include <utility>
 
 #include "async/spawn.h"
 #include "base/time.h"
 #include "daemon/monitor/cluster_monitor.h"
-#include "report/metrics/self_metrics.h"
+#include "daemon/server/service_context.h"
 #include "storage/state_file.h"
 
 namespace tidemark::daemon {
 
-// Where it runs; all of them must outlive it.
-struct StateContext {
-  boost::asio::any_io_executor io;
-  boost::asio::thread_pool& pool;  // packs
-  boost::asio::thread_pool& disk;  // one thread: writes to one file come one after the other
-  report::SelfMetrics& metrics;
-  const Clock& clock;
-};
-
+// Reads a cluster's state file before the first poll and writes it after every poll. Disk errors are logged and never
+// stop monitoring. A disk operation that times out continues in the background. Use on the I/O thread only.
 class Checkpointer : public std::enable_shared_from_this<Checkpointer> {
  public:
-  // `named`: the file is, by the cluster's name; else by its URL. `patience`: so long a poll waits for the disk.
-  Checkpointer(storage::StateFile::Options options, bool named, StateContext context, Duration patience)
-      : file_(std::make_shared<storage::StateFile>(std::move(options))),
-        named_(named),
-        context_(std::move(context)),
-        patience_(patience),
-        on_disk_(context_.io) {}
+  // `context` must have a state folder and outlive this object. `named` is false if `cluster` was derived from the URL.
+  Checkpointer(ServiceContext& context, const settings::Settings& settings, const std::string& cluster, bool named);
 
-  // Before the first poll; nothing when the watch was given a history. What takes longer to be read than we have
-  // patience comes with take_up().
-  boost::asio::awaitable<void> restore(ClusterMonitor& watch);
-  // Between two polls. True: the watch was given what was read meanwhile, instead of what it saw until now, and begins
-  // anew, as a restart does.
-  bool take_up(ClusterMonitor& watch);
-  // The watch was given the history of the one that `before` was of.
-  void follow(const Checkpointer& before);
+  // Loads the state file into the monitor's history, unless the history was inherited in a reload.
+  boost::asio::awaitable<void> restore(ClusterMonitor& monitor);
 
-  // After the poll of `at`, while no other one runs. When the disk takes longer than we have patience the write goes on
-  // by itself; until it has ended nothing else is written, and what changed comes with the next one.
-  boost::asio::awaitable<void> save(ClusterMonitor& watch, TimeMs at);
-  // Before the end: waits for what is being written, and writes the poll of `at` where it is not in that.
-  boost::asio::awaitable<void> finish(ClusterMonitor& watch, TimeMs at);
+  // Call between polls. If a read that timed out has completed, replaces the monitor's history and returns true.
+  bool apply_restored(ClusterMonitor& monitor);
+
+  // After a reload, continues with the state file of the cluster's previous checkpointer.
+  void inherit(const Checkpointer& previous);
+
+  // Writes the history after the poll that started at `at`. Skips the write if an earlier one is still running.
+  boost::asio::awaitable<void> save(ClusterMonitor& monitor, TimeMs at);
+
+  // At shutdown, waits for a running write, then saves the poll that started at `at` if it has not been saved yet.
+  boost::asio::awaitable<void> finish(ClusterMonitor& monitor, TimeMs at);
 
  private:
-  using Self = std::shared_ptr<Checkpointer>;  // of what may still run when the watch is gone
-  static boost::asio::awaitable<void> read(Self self, history::HistoryOptions tuning);
-  static boost::asio::awaitable<void> look(Self self, std::string cluster);
+  using Self = std::shared_ptr<Checkpointer>;  // Keeps the checkpointer alive during a disk operation.
+  static boost::asio::awaitable<void> read(Self self, history::HistoryOptions options);
+  static boost::asio::awaitable<void> check_file(Self self, std::string cluster);
   static boost::asio::awaitable<void> flush(Self self, std::string cluster);
-  boost::asio::awaitable<bool> disk_is_done(const char* meanwhile);
-  void disk_answered();
-  void note(const std::string& cluster, const Result<void>& saved);
+  boost::asio::awaitable<bool> wait_for_disk();
+  void log_disk_recovery();
+  void record_write(const std::string& cluster, const Result<void>& saved);
 
+  ServiceContext& context_;
   std::shared_ptr<storage::StateFile> file_;
-  std::shared_ptr<storage::StateFile> before_;  // whose file it takes over, until it does
+  std::shared_ptr<storage::StateFile> previous_file_;  // Set from a reload until the next write.
   bool named_;
-  StateContext context_;
-  Duration patience_;
-  async::Tasks on_disk_;                   // one at a time
-  bool restored_ = false;                  // the file was read, or our history is that of who did
-  std::optional<history::History> found_;  // in it, until the watch takes it up
-  bool ours_ = true;                       // the file, when it was looked at last
-  TimeMs packed_ms_ = 0;                   // the newest poll that is written, or is being written
-  bool told_slow_ = false;                 // that the disk does not answer
-  std::string told_;                       // the problem that is in the log
+  Duration io_timeout_;
+  async::Tasks disk_tasks_;
+  bool restored_ = false;
+  std::optional<history::History> pending_history_;  // Read from the file but not yet passed to the monitor.
+  bool writable_ = true;                             // Result of the latest check_file().
+  TimeMs saved_poll_ms_ = 0;                         // Start time of the latest poll that was submitted for writing.
+  bool logged_timeout_ = false;
+  std::string logged_error_;
 };
 
 }  // namespace tidemark::daemon

@@ -1,26 +1,53 @@
 #include "daemon/server/page_cache.h"
 
 #include <algorithm>
-
-#include "formats/text/gzip.h"
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <utility>
 
 namespace tidemark::daemon {
+namespace {
 
-std::shared_ptr<const Pages> render(const std::vector<RenderPart>& parts, report::MetricLimits limits) {
-  constexpr int kPollsUntilStale = 3;
-  auto pages = std::make_shared<Pages>();
-  std::vector<report::ClusterPart> clusters;
-  for (const auto& part : parts) {
-    const auto& snapshot = *part.outcome.snapshot;
-    clusters.push_back({&snapshot, part.outcome.evaluation.get(), part.keeper});
-    pages->at_ms = std::max(pages->at_ms, snapshot.at_ms);
-    pages->good_until_ms =
-        std::max(pages->good_until_ms, snapshot.at_ms + kPollsUntilStale * snapshot.interval.count());
-    pages->clusters.push_back({part.name, part.outcome});
+namespace asio = boost::asio;
+
+asio::awaitable<std::shared_ptr<const Pages>> render(std::vector<PublishedCluster> clusters,
+                                                     report::MetricLimits limits) {
+  if (clusters.empty()) co_return nullptr;
+  const model::Evaluation no_findings;
+  std::vector<report::ClusterPart> parts;
+  for (const auto& cluster : clusters) {
+    const auto* evaluation = cluster.expired ? &no_findings : cluster.result.evaluation.get();
+    parts.push_back({cluster.result.snapshot.get(), evaluation, cluster.limiter.get()});
   }
-  pages->metrics = report::render_cluster_metrics(clusters, limits);
-  pages->metrics_gzip = formats::gzip(pages->metrics);
-  return pages;
+  auto pages = std::make_shared<Pages>();
+  pages->metrics = report::render_cluster_metrics(parts, limits);
+  pages->metrics_gzip = formats::GzipPrefix(pages->metrics);
+  pages->clusters = std::move(clusters);
+  co_return pages;
+}
+
+}  // namespace
+
+bool PageCache::is_expired(const PublishedCluster& cluster) const {
+  constexpr int kPeriodsUntilExpiry = 3;
+  // If polls take longer than poll.interval, use their duration, so that series do not disappear between slow polls.
+  const auto period = std::max(cluster.result.snapshot->interval, cluster.result.took);
+  return Duration{clock_.steady() - cluster.poll_end_ms} > kPeriodsUntilExpiry * period;
+}
+
+asio::awaitable<void> PageCache::publish(std::vector<PublishedCluster> clusters, report::MetricLimits limits) {
+  clusters_ = std::move(clusters);
+  limits_ = limits;
+  for (auto& cluster : clusters_) cluster.expired = is_expired(cluster);
+  auto job = render(clusters_, limits_);
+  pages_ = co_await asio::co_spawn(worker_, std::move(job), asio::use_awaitable);
+}
+
+asio::awaitable<void> PageCache::expire() {
+  const auto newly_expired = [this](const auto& cluster) { return !cluster.expired && is_expired(cluster); };
+  if (std::ranges::none_of(clusters_, newly_expired)) co_return;
+  auto job = publish(clusters_, limits_);
+  co_await std::move(job);
 }
 
 }  // namespace tidemark::daemon

@@ -1,37 +1,56 @@
 #pragma once
-// What a scrape is answered with: texts rendered once per poll on the pool, handed out as they are. It asks no broker
-// and evaluates nothing. What people ask for now and then is made of the outcomes when they do.
 
+#include <boost/asio/awaitable.hpp>
+#include <boost/asio/thread_pool.hpp>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "base/time.h"
 #include "daemon/monitor/cluster_monitor.h"
+#include "formats/text/gzip_prefix.h"
 #include "report/metrics/cluster_metrics.h"
 
 namespace tidemark::daemon {
 
-struct ClusterPages {
-  std::string name;
-  PollResult outcome;
+// The latest poll result of one cluster, and the state needed to export it.
+struct PublishedCluster {
+  PollResult result;
+  TimeMs poll_end_ms = 0;  // End of the poll, measured by Clock::steady().
+  bool expired = false;    // If true, /metrics omits the cluster's findings but keeps its snapshot time.
+  std::shared_ptr<report::CardinalityLimiter> limiter = std::make_shared<report::CardinalityLimiter>();
 };
 
+// The immutable data from which HTTP responses are built.
 struct Pages {
-  TimeMs at_ms = 0;          // start of the newest poll in it
-  TimeMs good_until_ms = 0;  // the cluster's series are left out after it
   std::string metrics;
-  std::string metrics_gzip;
-  std::vector<ClusterPages> clusters;
+  formats::GzipPrefix metrics_gzip;
+  std::vector<PublishedCluster> clusters;
 };
 
-struct RenderPart {
-  std::string name;
-  PollResult outcome;
-  report::CardinalityLimiter* keeper = nullptr;
-};
+// Renders the cluster metrics once per poll, so that a scrape only copies text. Use on the I/O thread only.
+class PageCache {
+ public:
+  // `worker` must have one thread, so that renders finish in order. Both arguments must outlive the cache.
+  PageCache(boost::asio::thread_pool& worker, const Clock& clock) : worker_(worker), clock_(clock) {}
 
-// On the pool. `keepers` are touched by nobody else meanwhile.
-std::shared_ptr<const Pages> render(const std::vector<RenderPart>& parts, report::MetricLimits limits);
+  // Returns nullptr while no cluster has completed a poll.
+  std::shared_ptr<const Pages> pages() const { return pages_; }
+
+  // Replaces all published results. Completes when pages() returns the new ones.
+  boost::asio::awaitable<void> publish(std::vector<PublishedCluster> clusters, report::MetricLimits limits);
+
+  // Removes the series of clusters whose latest poll ended more than three poll periods ago. Call it periodically.
+  boost::asio::awaitable<void> expire();
+
+ private:
+  bool is_expired(const PublishedCluster& cluster) const;
+
+  boost::asio::thread_pool& worker_;
+  const Clock& clock_;
+  std::vector<PublishedCluster> clusters_;
+  report::MetricLimits limits_;
+  std::shared_ptr<const Pages> pages_;
+};
 
 }  // namespace tidemark::daemon

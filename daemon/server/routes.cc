@@ -8,7 +8,6 @@
 #include "base/url.h"
 #include "cleanup/what_if.h"
 #include "formats/json/json_writer.h"
-#include "formats/text/gzip.h"
 #include "report/web/api_json.h"
 #include "report/web/landing_page.h"
 
@@ -20,7 +19,7 @@ using Query = std::vector<std::pair<std::string, std::string>>;
 constexpr const char* kMetricsType = "text/plain; version=0.0.4; charset=utf-8";
 constexpr const char* kJsonType = "application/json";
 
-http::ServerResponse answer(int status, std::string type, std::string body) {
+http::ServerResponse make_response(int status, std::string type, std::string body) {
   http::ServerResponse response;
   response.status = status;
   response.content_type = std::move(type);
@@ -28,8 +27,8 @@ http::ServerResponse answer(int status, std::string type, std::string body) {
   return response;
 }
 
-// For what grows with the cluster; `make` owns what it reads.
-http::ServerResponse answer_later(std::string type, std::function<std::string()> make) {
+// Builds a large response body on the API worker thread. `make` must own the data that it reads.
+http::ServerResponse deferred_response(std::string type, std::function<std::string()> make) {
   http::ServerResponse response;
   response.content_type = std::move(type);
   response.make_body = std::move(make);
@@ -37,84 +36,86 @@ http::ServerResponse answer_later(std::string type, std::function<std::string()>
 }
 
 http::ServerResponse text(int status, std::string body) {
-  return answer(status, "text/plain; charset=utf-8", std::move(body));
+  return make_response(status, "text/plain; charset=utf-8", std::move(body));
 }
 
-http::ServerResponse refuse(int status, const std::string& why) {
+http::ServerResponse json_error(int status, const std::string& error) {
   formats::JsonWriter json;
   json.begin_object();
-  json.member("error", why);
+  json.member("error", error);
   json.end_object();
-  return answer(status, kJsonType, json.take());
+  return make_response(status, kJsonType, json.take());
 }
 
-// The first that is given twice; null when none is.
-const std::string* repeated(const Query& query) {
+// Returns the name of the first query parameter that occurs twice, or nullptr.
+const std::string* find_duplicate(const Query& query) {
   for (auto at = query.begin(); at != query.end(); ++at) {
     if (std::any_of(query.begin(), at, [&](const auto& other) { return other.first == at->first; })) return &at->first;
   }
   return nullptr;
 }
 
-// Takes `cluster` out of the query. Null when it is missing among several or unknown; `why` then says what to do.
-const ClusterPages* choose_cluster(const Pages& pages, Query& query, std::string& why) {
+// Removes the `cluster` parameter from the query and returns that cluster. The parameter is optional if there is only
+// one cluster. Returns nullptr and sets `error` if no cluster matches.
+const PublishedCluster* choose_cluster(const Pages& pages, Query& query, std::string& error) {
   std::string wanted;
   std::erase_if(query, [&](const auto& pair) { return pair.first == "cluster" && (wanted = pair.second, true); });
   std::string names;
   for (const auto& cluster : pages.clusters) {
-    if (cluster.name == wanted || (wanted.empty() && pages.clusters.size() == 1)) return &cluster;
-    names += (names.empty() ? "" : ", ") + cluster.name;
+    if (cluster.result.snapshot->cluster == wanted || (wanted.empty() && pages.clusters.size() == 1)) return &cluster;
+    names += (names.empty() ? "" : ", ") + cluster.result.snapshot->cluster;
   }
-  why = "cluster must be one of: " + names;
+  error = "cluster must be one of: " + names;
   return nullptr;
 }
 
 http::ServerResponse metrics(const RouteContext& context, const http::ServerRequest& request) {
-  const auto pages = context.pages();
-  const bool fresh = pages && context.now() <= pages->good_until_ms;
-  auto self = context.metrics->serialize();
-  if (!request.accepts_gzip) return answer(200, kMetricsType, (fresh ? pages->metrics : std::string{}) + self);
-  // Gzip members may follow one another, so the cached one stays as it is and only the small rest is compressed now.
-  auto response = answer(200, kMetricsType, (fresh ? pages->metrics_gzip : std::string{}) + formats::gzip(self));
+  auto pages = context.cache.pages();
+  if (!pages) pages = std::make_shared<const Pages>();
+  const auto self_metrics = context.metrics.serialize();
+  if (!request.accepts_gzip) return make_response(200, kMetricsType, pages->metrics + self_metrics);
+  auto response = make_response(200, kMetricsType, pages->metrics_gzip.with_suffix(self_metrics));
   response.gzip_body = true;
   return response;
 }
 
-http::ServerResponse what_if(const PollResult& outcome, const Query& query) {
+http::ServerResponse what_if(const PollResult& result, const Query& query) {
   if (query.size() != 1 || query.front().first != "expire")
-    return refuse(400, "/api/v1/what-if takes expire=TIME and nothing else, e.g. expire=7d");
+    return json_error(400, "/api/v1/what-if requires expire=TIME and accepts no filters, e.g. expire=7d");
   const auto expire = cleanup::parse_expiration(query.front().second);
-  if (!expire) return refuse(400, expire.error().at("expire").text());
-  return answer_later(kJsonType, [outcome, after = *expire] {
-    return cleanup::what_if_json(cleanup::what_if(*outcome.snapshot, *outcome.evaluation, after));
+  if (!expire) return json_error(400, expire.error().at("expire").text());
+  return deferred_response(kJsonType, [result, after = *expire] {
+    return cleanup::what_if_json(cleanup::what_if(*result.snapshot, *result.evaluation, after));
   });
 }
 
 http::ServerResponse api(const Pages* pages, const std::string& path, const std::string& query_text) {
-  if (pages == nullptr) return refuse(503, "the first poll has not ended yet");
+  if (pages == nullptr) return json_error(503, "the first poll has not completed yet");
   auto query = urls::parse_query(query_text);
-  if (const auto* name = repeated(query)) return refuse(400, *name + " is given twice");
-  std::string why;
-  const auto* cluster = choose_cluster(*pages, query, why);
-  if (cluster == nullptr) return refuse(400, why);
-  const auto evaluation = cluster->outcome.evaluation;
+  if (const auto* name = find_duplicate(query)) return json_error(400, *name + " is given twice");
+  std::string error;
+  const auto* cluster = choose_cluster(*pages, query, error);
+  if (cluster == nullptr) return json_error(400, error);
+  const auto evaluation = cluster->result.evaluation;
   if (path == "/api/v1/findings") {
     if (!query.empty())
-      return refuse(400, "unknown parameter '" + query.front().first + "'; /api/v1/cursors takes filters");
-    return answer_later(kJsonType, [evaluation] { return report::findings_json(*evaluation); });
+      return json_error(400, "unknown parameter '" + query.front().first + "'; use /api/v1/cursors to filter");
+    return deferred_response(kJsonType, [evaluation] { return report::findings_json(*evaluation); });
   }
-  if (path == "/api/v1/what-if") return what_if(cluster->outcome, query);
+  if (path == "/api/v1/what-if") return what_if(cluster->result, query);
   const auto filter = report::parse_cursor_filter(query);
-  if (!filter) return refuse(400, filter.error().text());
-  return answer_later(kJsonType, [evaluation, wanted = *filter] { return report::cursors_json(*evaluation, wanted); });
+  if (!filter) return json_error(400, filter.error().text());
+  return deferred_response(kJsonType,
+                           [evaluation, wanted = *filter] { return report::cursors_json(*evaluation, wanted); });
 }
 
 http::ServerResponse page(std::shared_ptr<const Pages> pages) {
-  return answer_later("text/html; charset=utf-8", [pages = std::move(pages)] {
+  return deferred_response("text/html; charset=utf-8", [pages = std::move(pages)] {
     std::vector<report::PagePart> parts;
     if (pages) {
       for (const auto& cluster : pages->clusters) {
-        parts.push_back({cluster.name, cluster.outcome.evaluation.get(), cluster.outcome.problem_lines()});
+        parts.push_back(
+            {cluster.result.snapshot->cluster, cluster.result.evaluation.get(), cluster.result.problem_lines()});
       }
     }
     return report::landing_page(parts, TIDEMARK_VERSION);
@@ -124,21 +125,24 @@ http::ServerResponse page(std::shared_ptr<const Pages> pages) {
 }  // namespace
 
 http::ServerResponse respond(const RouteContext& context, const http::ServerRequest& request) {
-  const bool reads = request.method == "GET" || request.method == "HEAD";
+  const bool is_read = request.method == "GET" || request.method == "HEAD";
   if (request.path == "/-/reload") {
-    if (request.method != "POST" && request.method != "PUT") return text(405, "POST or PUT\n");
+    if (request.method != "POST" && request.method != "PUT") return text(405, "Method not allowed. Use POST or PUT.\n");
+    if (!context.reload)
+      return text(403, "Reloading over HTTP is disabled. Send SIGHUP, or start with --enable-reload.\n");
     context.reload();
-    return text(202, "reloading; see the log and tidemark_config_reload_success\n");
+    return text(202, "Reload requested. See the log or tidemark_config_reload_success for the result.\n");
   }
-  if (!reads) return text(405, "GET or HEAD\n");
-  const auto pages = context.pages();
+  if (!is_read) return text(405, "Method not allowed. Use GET or HEAD.\n");
+  const auto pages = context.cache.pages();
   if (request.path == "/metrics") return metrics(context, request);
   if (request.path == "/-/healthy") return text(200, "ok\n");
-  if (request.path == "/-/ready") return pages ? text(200, "ok\n") : text(503, "the first poll has not ended yet\n");
+  if (request.path == "/-/ready")
+    return pages ? text(200, "ok\n") : text(503, "the first poll has not completed yet\n");
   if (request.path == "/api/v1/findings" || request.path == "/api/v1/cursors" || request.path == "/api/v1/what-if")
     return api(pages.get(), request.path, request.query);
   if (request.path == "/") return page(pages);
-  return text(404, "not found; see / for what there is\n");
+  return text(404, "Not found. See / for the available endpoints.\n");
 }
 
 }  // namespace tidemark::daemon

@@ -1,10 +1,7 @@
 #pragma once
-// Request -> response, from what is published: plain functions on the io thread that wait for nothing.
 
 #include <functional>
-#include <memory>
 
-#include "base/time.h"
 #include "daemon/server/page_cache.h"
 #include "http/server/server.h"
 #include "report/metrics/self_metrics.h"
@@ -12,12 +9,12 @@
 namespace tidemark::daemon {
 
 struct RouteContext {
-  std::function<std::shared_ptr<const Pages>()> pages;  // null until the first poll ended
-  std::function<TimeMs()> now;
-  std::function<void()> reload;
-  const report::SelfMetrics* metrics = nullptr;
+  const PageCache& cache;
+  const report::SelfMetrics& metrics;
+  std::function<void()> reload;  // If unset, /-/reload responds with 403.
 };
 
+// Handles one HTTP request from the latest published results, without contacting a broker. Call on the I/O thread.
 http::ServerResponse respond(const RouteContext& context, const http::ServerRequest& request);
 
 }  // namespace tidemark::daemon

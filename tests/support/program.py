@@ -122,7 +122,9 @@ class Daemon:
     and `defaults` updated with `settings`. `overrides` are passed with --set.
     """
 
-    def __init__(self, url, config=None, url_settings="", environment=None, defaults=FAST, overrides=None, **settings):
+    def __init__(self, url, config=None, url_settings="", environment=None, defaults=FAST, overrides=None,
+                 arguments=("--enable-reload",), **settings):
+        self.arguments = arguments
         self.overrides = overrides or {}
         self.settings = {**defaults, **dotted(settings)}
         self.folder = Folder()
@@ -149,7 +151,7 @@ class Daemon:
         self.folder.__enter__()
         self.config = self.folder.write("tidemark.yaml", self.text or self.config_text())
         with open(self.folder.path / "stdout", "wb") as out, open(self.folder.path / "stderr", "wb") as log:
-            self.process = subprocess.Popen([BINARY, "serve", "--config", str(self.config), *options(self.overrides)],
+            self.process = subprocess.Popen([BINARY, "serve", "--config", str(self.config), *options(self.overrides), *self.arguments],
                                             stdin=subprocess.DEVNULL, stdout=out, stderr=log, env=self.environment)
         try:
             self.port = int(wait_until(self._listening, "the daemon logs its port").group(1))

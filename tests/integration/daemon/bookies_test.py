@@ -37,7 +37,7 @@ class Bookies(unittest.TestCase):
                     self.bookie.override("/metrics", body=METRICS, content_type="text/plain")
                     daemon.wait_total(0, "tidemark_bookie_dir_usage_ratio")
                     self.assertEqual(self.warnings(daemon), said)
-                    self.assertIn("answers again", daemon.log_text())
+                    self.assertIn("Request recovered", daemon.log_text())
 
     def test_hanging_bookie_does_not_block_topic_requests(self):
         self.bookie.override(".*", hang=True)

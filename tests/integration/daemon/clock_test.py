@@ -91,13 +91,13 @@ class ClockSteps(unittest.TestCase):
                 self.clock.set(ahead)
                 with self.daemon() as daemon:
                     self.wait_judged(daemon)
-                    wait_until(lambda: daemon.log_lines("their times are corrected by it"), "the offset is said")
+                    wait_until(lambda: daemon.log_lines("correcting its timestamps"), "the offset is said")
                     self.check_young(daemon)
                     wait_until(lambda: daemon.total("tidemark_state_bytes") > 0, "the state is written")
                 self.clock.set(0)
                 with self.daemon() as daemon:
                     self.wait_judged(daemon)
-                    wait_until(lambda: daemon.log_lines("what is remembered moved along"), "the step is said")
+                    wait_until(lambda: daemon.log_lines("Shifted stored timestamps"), "the step is said")
                     self.check_young(daemon)
 
     def test_step_while_the_daemon_runs(self):
@@ -107,8 +107,8 @@ class ClockSteps(unittest.TestCase):
                 with self.daemon(poll__topology_interval="300ms") as daemon:
                     self.wait_judged(daemon)
                     self.clock.set(0)
-                    wait_until(lambda: daemon.log_lines("watching begins anew"), "the step is seen")
-                    wait_until(lambda: daemon.log_lines("what is remembered moved along"), "the step is said")
+                    wait_until(lambda: daemon.log_lines("restarting the poll loops"), "the step is seen")
+                    wait_until(lambda: daemon.log_lines("Shifted stored timestamps"), "the step is said")
                     self.wait_judged(daemon)
                     self.check_follows(daemon)
                 self.broker.topics = self.broker.topics[:1]
@@ -120,7 +120,7 @@ class ClockSteps(unittest.TestCase):
             self.broker.override(".*", status=503)
             self.wait_sweeps()
             self.clock.set(0)
-            wait_until(lambda: daemon.log_lines("watching begins anew"), "the step is seen")
+            wait_until(lambda: daemon.log_lines("restarting the poll loops"), "the step is seen")
             self.wait_sweeps()
             self.broker.behave()
             self.wait_judged(daemon)

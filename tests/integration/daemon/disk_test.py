@@ -21,7 +21,7 @@ class HangingDisk(unittest.TestCase):
     def hang(self, daemon):
         wait_until(lambda: daemon.total(WRITTEN), "the state is written")
         self.sign.touch()
-        wait_until(lambda: daemon.log_lines("the disk did not answer within 5s"), "that is said")
+        wait_until(lambda: daemon.log_lines("State file I/O timed out after 5s"), "that is said")
 
     def test_monitoring_continues_while_a_write_hangs(self):
         with self.daemon() as daemon:
@@ -33,7 +33,7 @@ class HangingDisk(unittest.TestCase):
             self.sign.unlink()
             wait_until(lambda: daemon.total(WRITTEN) > before, "the state is written again")
             self.assertEqual(len(daemon.log_lines(" warning ")), 1)
-            self.assertEqual(len(daemon.log_lines("the disk answers again")), 1)
+            self.assertEqual(len(daemon.log_lines("State file I/O is responding again")), 1)
 
     def test_monitoring_starts_while_the_initial_read_hangs(self):
         with self.daemon() as daemon:
@@ -51,7 +51,7 @@ class HangingDisk(unittest.TestCase):
             daemon.wait_states(gone="abandoned", live="ok")
             wait_until(lambda: daemon.total(WRITTEN), "the state is written")
             daemon.wait_states(gone="abandoned", live="ok")
-            self.assertEqual(len(daemon.log_lines("monitoring begins without what is remembered")), 2, daemon.log_text())
+            self.assertEqual(len(daemon.log_lines("monitoring continues without the file")), 2, daemon.log_text())
         with self.daemon() as daemon:
             daemon.wait_states(gone="abandoned", live="ok")
 

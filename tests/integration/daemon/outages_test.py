@@ -36,7 +36,7 @@ class Serve(WithBroker):
                     self.assertEqual(daemon.total("tidemark_brokers_partial"), 1 if endpoint == "broker_stats" else 0)
                     self.broker.behave()
                     wait_until(lambda e=endpoint: daemon.log_lines(f" {e}"), "the recovery is logged")
-                    self.assertIn("answers again", daemon.log_lines(f" {endpoint}")[0])
+                    self.assertIn("Request recovered", daemon.log_lines(f" {endpoint}")[0])
 
     def test_denied_topic_request(self):
         for endpoint, path in OF_A_TOPIC.items():
@@ -53,7 +53,7 @@ class Serve(WithBroker):
         with Daemon(self.broker.url) as daemon:
             daemon.wait_polls(4)
             self.assertEqual(len(daemon.log_lines(TOPOLOGY["policies"] + ": 403")), 1)
-            self.assertEqual(daemon.log_lines("answers again"), [])
+            self.assertEqual(daemon.log_lines("Request recovered"), [])
 
     def test_malformed_responses_are_counted(self):
         damage = ((HTML, "malformed"), ({"cut": 3, "chunked": True}, "truncated"))

@@ -141,7 +141,7 @@ class Reload(unittest.TestCase):
                     lines = daemon.log_lines(" error ")
                     self.assertEqual(len(lines), told + 1)
                     self.assertIn("tidemark.yaml", lines[-1])
-                    self.assertIn("the old configuration stays", lines[-1])
+                    self.assertIn("keeping the previous configuration", lines[-1])
                     self.assertEqual(daemon.total("tidemark_config_reload_success"), 0)
                     daemon.wait_polls(2)
                     daemon.wait_states(gone="abandoned", live="ok")

@@ -69,7 +69,7 @@ class Restart(State):
                 self.assertEqual(after[key], before[key], key)
             facts = [one["evidence_facts"]["position_first_seen_ms"] for one in (before, after)]
             self.assertEqual(facts[0], facts[1])
-            self.assertEqual(len(daemon.log_lines("2 topics as of")), 1)
+            self.assertEqual(len(daemon.log_lines("topics=2 written=")), 1)
 
     def test_ages_are_lost_without_state_path(self):
         with Daemon(self.broker.url, url_settings=NAMED) as daemon:
@@ -131,7 +131,7 @@ class Restart(State):
                 self.watch_instead(daemon, moved.url)
                 wait_until(lambda m=moved: len(m.asked(SWEEP)) > 2, "the new URL is polled")
                 daemon.wait_states(gone=state)
-                self.assertEqual(len(daemon.log_lines("its ages are forgotten")), forgotten, daemon.log_text())
+                self.assertEqual(len(daemon.log_lines("discarding its history")), forgotten, daemon.log_text())
 
     def test_renaming_a_cluster_backs_up_the_file_it_replaces(self):
         with self.daemon() as daemon:
@@ -141,13 +141,13 @@ class Restart(State):
             self.written(daemon)
             daemon.url_settings = NAMED
             self.watch_instead(daemon, self.broker.url)
-            kept = wait_until(lambda: daemon.log_lines("took the place of a file that is kept as"), "that is said")
+            kept = wait_until(lambda: daemon.log_lines("Replaced an existing state file"), "that is said")
             self.written(daemon, time.time())
             daemon.ask("/-/reload", "POST")
             self.written(daemon, time.time())
         aside = [one for one in self.path.iterdir() if one.name.startswith(FILE + ".replaced-")]
         self.assertEqual([one.read_bytes() for one in aside], [before])
-        self.assertEqual((len(kept), kept[0].split()[-1]), (1, str(aside[0])))
+        self.assertEqual((len(kept), kept[0].split("backup=")[-1]), (1, str(aside[0])))
 
     def test_unnamed_cluster_with_a_new_url_logs_how_to_recover_its_state(self):
         with Daemon(self.broker.url, state__path=str(self.path)) as daemon:
@@ -161,7 +161,7 @@ class Restart(State):
             daemon.wait_states(gone="idle")
             said = daemon.log_lines(" warning ")
             self.assertEqual(len(said), 1)
-            self.assertIn(f"if {file} is of the same cluster", said[0])
+            self.assertIn(f"other_file={file}", said[0])
         file.rename(self.path / FILE)
         with Daemon(moved, url_settings=NAMED, state__path=str(self.path)) as daemon:
             daemon.wait_states(gone="abandoned")
@@ -220,7 +220,7 @@ class StorageErrors(State):
         return aside[0].name
 
     def test_corrupt_record(self):
-        name = self.damaged(lambda good: good[:60] + bytes([good[60] ^ 1]) + good[61:], "damaged in 1 place", "kept as", "Going on with")
+        name = self.damaged(lambda good: good[:60] + bytes([good[60] ^ 1]) + good[61:], "damaged in 1 place", "backup=", "subscriptions=")
         self.assertTrue(name.startswith(FILE + ".damaged-2"), name)
 
     def test_an_empty_file(self):
@@ -244,7 +244,7 @@ class StorageErrors(State):
             self.assertIn(str(file), daemon.log_lines(" warning ")[0])
             file.rmdir()
             self.written(daemon)
-            self.assertEqual(len(daemon.log_lines("written again")), 1)
+            self.assertEqual(len(daemon.log_lines("State file writes recovered")), 1)
         self.assertEqual(self.files(), [FILE])
 
 
@@ -258,8 +258,8 @@ class Kills(State):
             try:
                 said = wait_until(lambda d=daemon: d.log_lines(FILE) or None, "the state is read")[0]
                 if written:
-                    self.assertNotIn("kept as", said)
-                    self.assertGreaterEqual(milliseconds(re.search(r"as of (\S+),", said).group(1)), written)
+                    self.assertNotIn("backup=", said)
+                    self.assertGreaterEqual(milliseconds(re.search(r"written=(\S+)", said).group(1)), written)
                 written = self.second_newest(daemon)
                 time.sleep(dice.random() * 0.15)  # picks a random point in the poll cycle
             finally:

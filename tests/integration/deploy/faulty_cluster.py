@@ -161,7 +161,7 @@ class FaultyCluster(contextlib.ExitStack):
                 clusters__0__bookies__urls__0=self.bookie.url, clusters__0__bookies__urls__1=self.unreadable.url,
                 poll__interval="300ms", poll__topology_interval="1s", poll__topic_requests_per_second=1000,
                 detect__abandoned_after="1m", detect__rhythm_merge="1s", detect__disk_window="2m", detect__disk_min_history="15s", detect__held_min_bytes=1)],
-            "first half": ["serve", "--config", self.configure_half(0, max_series=1)],
+            "first half": ["serve", "--enable-reload", "--config", self.configure_half(0, max_series=1)],
             "second half": ["serve", "--config", self.configure_half(1)],
             "ledgers": [*ledgers, *(f"--set=clusters.0.bookies.urls.{i}={self.bookie.url}" for i in range(4))],
         }

@@ -177,7 +177,7 @@ int run_daemon(TimeMs start, const daemon::Common& common) {
   std::unique_ptr<daemon::Service> service;
   Said said;
   auto cpu_before = cpu_us();
-  options.on_outcome = [&](const std::string&, const daemon::PollResult& outcome) {
+  options.on_poll = [&](const std::string&, const daemon::PollResult& outcome) {
     said = {report::findings_json(*outcome.evaluation), outcome.snapshot->inspection_queue_length};
   };
   options.pause = [&](Duration) {

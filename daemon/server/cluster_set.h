@@ -1,0 +1,65 @@
+#pragma once
+
+#include <boost/asio/awaitable.hpp>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+
+#include "async/spawn.h"
+#include "daemon/monitor/cluster_monitor.h"
+#include "daemon/server/checkpointer.h"
+#include "daemon/server/poll_log.h"
+#include "daemon/server/service_context.h"
+
+namespace tidemark::daemon {
+
+// Runs one poll loop for each cluster of one configuration. A reload replaces the whole set. Use on the I/O thread
+// only.
+class ClusterSet {
+ public:
+  // Returns the errors of ClusterMonitor::create(). `context` must outlive the set.
+  static Result<std::unique_ptr<ClusterSet>> create(ServiceContext& context, settings::Settings settings);
+
+  // Before start(), takes the history and latest results from `previous`, whose loops must have ended. Clusters are
+  // matched by name first, then by URL.
+  void inherit(ClusterSet& previous);
+
+  // Starts the poll loops. They call `restart` when the set must be replaced because its cached responses are invalid.
+  void start(std::function<void()> restart);
+
+  // Cancels running polls. If `save_state` is true, each loop writes its state file before it ends.
+  void stop(bool save_state);
+
+  // Waits for the poll loops to end. Returns false on timeout.
+  boost::asio::awaitable<bool> join(Duration timeout) { return tasks_.idle(timeout); }
+
+  const settings::Settings& settings() const { return settings_; }
+
+ private:
+  struct Cluster {
+    std::unique_ptr<ClusterMonitor> monitor;
+    std::shared_ptr<Checkpointer> checkpointer;  // Null if state.path is not set.
+    PublishedCluster published;
+    PollLog log;
+  };
+
+  ClusterSet(ServiceContext& context, settings::Settings settings);
+  boost::asio::awaitable<void> poll_loop(Cluster* cluster);
+  void record_poll(Cluster& cluster, PollResult result);
+  bool detect_clock_step();
+  // Exports the latest results of these clusters and removes the metrics of all other clusters.
+  boost::asio::awaitable<void> publish();
+
+  ServiceContext& context_;
+  settings::Settings settings_;
+  std::map<std::string, Cluster> clusters_;  // Keyed by the configured URL.
+  std::function<void()> restart_;
+  Duration clock_offset_;  // System clock minus steady clock. It changes when the system clock is set.
+  async::Timers timers_;
+  async::Tasks tasks_;
+  bool stopped_ = false;
+  bool save_on_stop_ = false;
+};
+
+}  // namespace tidemark::daemon

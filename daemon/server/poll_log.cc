@@ -1,0 +1,84 @@
+#include "daemon/server/poll_log.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "base/log.h"
+#include "base/units.h"
+
+namespace tidemark::daemon {
+
+void PollLog::update(const ClusterMonitor& monitor, const PollResult& result, const settings::Settings& settings) {
+  cluster_ = monitor.name();
+  log_limits(monitor.history_use(), *result.snapshot, settings);
+  log_problems(result.problems);
+  log_clocks(result);
+  for (const auto& message : monitor.ended_exceptions(result.snapshot->at_ms)) {
+    if (expired_silences_.insert(message).second) log::warning("silences", message + " cluster=" + cluster_);
+  }
+}
+
+void PollLog::log_limits(const report::HistoryUse& use, const model::Snapshot& snapshot,
+                         const settings::Settings& settings) {
+  const auto log_limit = [&](const char* key, std::int64_t limit, std::int64_t affected, const char* effect) {
+    const auto reached = limits_reached_.find(key);
+    const bool logged = reached != limits_reached_.end();
+    if (affected > 0) {
+      limits_reached_[key] = snapshot.at_ms;
+      if (logged) return;
+      log::warning("limits", fmt::format("{} ({}) reached; {}. Raise the limit. affected={} cluster={}", key, limit,
+                                         effect, affected, cluster_));
+    } else if (logged && Duration{snapshot.at_ms - reached->second} > std::chrono::hours{1}) {
+      log::info("limits", fmt::format("Usage has been below {} for an hour. cluster={}", key, cluster_));
+      limits_reached_.erase(reached);
+    }
+  };
+  log_limit("history.max_bytes", settings.history.max_bytes, use.refused_cursors + use.refused_topics,
+            "new subscriptions and topics are evaluated without history");
+  // Reaching history.max_bytes also evicts deleted subscriptions. Raising history.max_removed would not help then.
+  const auto evicted = limits_reached_.contains("history.max_bytes") ? 0 : use.forgotten;
+  log_limit("history.max_removed", settings.history.max_removed, evicted, "evicting the oldest deleted subscriptions");
+  log_limit("history.max_series", settings.history.max_series, use.refused_figures,
+            "trends of new topics, namespaces and disks are not tracked");
+  std::int64_t topics = 0;
+  for (const auto& [name, ns] : snapshot.namespaces) topics += ns.refused + ns.oversized_topics;
+  log_limit("poll.max_tracked_objects", settings.poll.max_tracked_objects, topics,
+            "new topics and topics with new subscriptions are not monitored");
+}
+
+void PollLog::log_problems(const std::map<std::string, std::string>& problems) {
+  for (const auto& [key, message] : problems) {
+    if (problems_.insert(key).second) log::warning("poll", message + " cluster=" + cluster_);
+  }
+  std::erase_if(problems_, [&](const std::string& key) {
+    if (problems.contains(key)) return false;
+    log::info("poll", fmt::format("Request recovered. cluster={} request=\"{}\"", cluster_, key));
+    return true;
+  });
+}
+
+void PollLog::log_clocks(const PollResult& result) {
+  if (const auto shift = result.clock_shift; shift != Duration{0}) {
+    log::warning("clock", fmt::format("Shifted stored timestamps {} by {} after a system clock change. cluster={}",
+                                      shift.count() > 0 ? "forward" : "back", format_duration(std::chrono::abs(shift)),
+                                      cluster_));
+  }
+  const auto& brokers = result.snapshot->brokers;
+  const auto is_skewed = [](const auto& broker) {
+    return std::chrono::abs(broker.clock_offset) >= std::chrono::minutes{1};
+  };
+  const auto first = std::ranges::find_if(brokers, is_skewed);
+  const bool skew = first != brokers.end();
+  if (std::exchange(clock_skew_, skew) == skew) return;
+  if (!skew) return log::info("clock", "Broker clocks match the local clock again. cluster=" + cluster_);
+  log::warning("clock", fmt::format("Broker clock is {} {} the local clock; correcting its timestamps. Check NTP on "
+                                    "both hosts. cluster={} broker={} affected_brokers={}",
+                                    format_duration(std::chrono::abs(first->clock_offset)),
+                                    first->clock_offset.count() > 0 ? "ahead of" : "behind", cluster_, first->name,
+                                    std::ranges::count_if(brokers, is_skewed)));
+}
+
+}  // namespace tidemark::daemon

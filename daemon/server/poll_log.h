@@ -1,0 +1,31 @@
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+
+#include "base/time.h"
+#include "daemon/monitor/cluster_monitor.h"
+#include "settings/settings.h"
+
+namespace tidemark::daemon {
+
+// Logs each problem of one cluster when it starts and when it ends, instead of after every poll. Not thread safe.
+class PollLog {
+ public:
+  // Call after each poll of `monitor`.
+  void update(const ClusterMonitor& monitor, const PollResult& result, const settings::Settings& settings);
+
+ private:
+  void log_limits(const report::HistoryUse& use, const model::Snapshot& snapshot, const settings::Settings& settings);
+  void log_problems(const std::map<std::string, std::string>& problems);
+  void log_clocks(const PollResult& result);
+
+  std::string cluster_;
+  std::set<std::string> problems_;                // Keys of the PollResult::problems that have been logged.
+  std::map<std::string, TimeMs> limits_reached_;  // When each limit was last reached, by configuration key.
+  std::set<std::string> expired_silences_;
+  bool clock_skew_ = false;
+};
+
+}  // namespace tidemark::daemon

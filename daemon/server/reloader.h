@@ -1,0 +1,36 @@
+#pragma once
+
+#include <boost/asio/awaitable.hpp>
+#include <memory>
+
+#include "daemon/server/cluster_set.h"
+#include "daemon/server/service_context.h"
+
+namespace tidemark::daemon {
+
+// Owns the running ClusterSet and replaces it when the configuration is reloaded. Use on the I/O thread only.
+class Reloader {
+ public:
+  // `context` must outlive the reloader.
+  explicit Reloader(ServiceContext& context) : context_(context) {}
+
+  // Starts polling `clusters`. Call before any other method.
+  void start(std::unique_ptr<ClusterSet> clusters);
+
+  // Reads the configuration again and applies it in the background. An invalid configuration is logged and ignored.
+  void reload();
+
+  // Stops polling immediately. Await the result to let the state files be written; it is false on timeout.
+  boost::asio::awaitable<bool> stop(Duration timeout);
+
+ private:
+  Result<void> replace(settings::Settings settings);
+  boost::asio::awaitable<void> switch_to_next();
+
+  ServiceContext& context_;
+  std::unique_ptr<ClusterSet> current_;
+  std::unique_ptr<ClusterSet> next_;  // Starts when the poll loops of current_ have ended.
+  bool stopped_ = false;
+};
+
+}  // namespace tidemark::daemon

@@ -1,0 +1,52 @@
+#pragma once
+
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/awaitable.hpp>
+#include <boost/asio/thread_pool.hpp>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "base/time.h"
+#include "daemon/server/page_cache.h"
+#include "report/metrics/self_metrics.h"
+#include "settings/settings.h"
+#include "storage/state_folder.h"
+
+namespace tidemark::daemon {
+
+// All callbacks are optional and run on the I/O thread.
+struct ServiceOptions {
+  // Reads the configuration again. If unset, reload requests are ignored.
+  std::function<Result<settings::Settings>()> reload;
+  // Enables POST /-/reload, which is not authenticated.
+  bool enable_http_reload = false;
+  // Called after a poll result has been published.
+  std::function<void(const std::string& cluster, const PollResult& result)> on_poll;
+  std::function<void(std::uint16_t port)> on_listening;
+  // Simulated seconds per real second.
+  double time_scale = 1;
+  // Returns the delay before the next poll, given the rest of the poll interval. Simulations advance their clock here.
+  std::function<Duration(Duration remaining)> pause;
+};
+
+// The resources that the components of a Service share. They are kept across configuration reloads.
+struct ServiceContext {
+  ServiceContext(boost::asio::any_io_executor executor, const Clock& service_clock, ServiceOptions service_options)
+      : io(std::move(executor)), clock(service_clock), options(std::move(service_options)) {}
+
+  boost::asio::any_io_executor io;
+  const Clock& clock;
+  ServiceOptions options;
+  // Wraps a task so that an exception in it shuts the service down instead of silently ending the task.
+  std::function<boost::asio::awaitable<void>(boost::asio::awaitable<void>)> supervise;
+  boost::asio::thread_pool worker{1};  // Evaluates rules, renders metrics and serializes history.
+  boost::asio::thread_pool disk{1};    // Reads and writes state files, so that a hung disk blocks nothing else.
+  report::SelfMetrics metrics{TIDEMARK_VERSION, ""};
+  PageCache cache{worker, clock};
+  std::optional<storage::StateFolder> state_folder;  // Empty if state.path is not set.
+};
+
+}  // namespace tidemark::daemon

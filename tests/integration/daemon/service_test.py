@@ -1,0 +1,95 @@
+"""Series expiry, reload access, compression and API isolation of `tidemark serve`."""
+import contextlib
+import json
+import select
+import signal
+import socket
+import zlib
+
+from support.fake_broker import BROKER_STATS, Broker, Subscription, Topic
+from support.program import Daemon
+from support.waiting import wait_until
+
+
+def config(extra=None, **brokers):
+    return json.dumps({"listen": "127.0.0.1:0", "poll": {"interval": "300ms", "broker_stats_idle_timeout": "1h"},
+                       "clusters": [{"name": name, "url": broker.url} for name, broker in brokers.items()], **(extra or {})})
+
+
+def metric_names(daemon, cluster):
+    return {name for name, labels, _ in daemon.samples() if labels.get("pulsar_cluster") == cluster}
+
+
+def wait_for_findings(daemon, cluster):
+    wait_until(lambda: "tidemark_subscriptions" in metric_names(daemon, cluster), f"the series of {cluster}")
+
+
+def test_polls_slower_than_three_intervals_keep_their_series(broker, serve):
+    broker.override(BROKER_STATS, delay=1.5)
+    daemon = serve(broker.url, poll__interval="300ms")
+    daemon.wait_ready()
+
+    def series_present_until_third_poll():
+        assert "tidemark_subscriptions" in metric_names(daemon, "fake")
+        return daemon.total("tidemark_poll_duration_seconds_count") >= 3
+    wait_until(series_present_until_third_poll, "three slow polls")
+
+
+def test_hung_poll_expires_only_its_cluster_and_keeps_the_snapshot_time(broker):
+    with Broker() as other, Daemon(broker.url, config=config(hung=broker, healthy=other)) as daemon:
+        wait_for_findings(daemon, "hung")
+        broker.override(BROKER_STATS, hang=True)
+        wait_until(lambda: "tidemark_subscriptions" not in metric_names(daemon, "hung"), "the series expire")
+        assert {"tidemark_up", "tidemark_snapshot_timestamp_seconds", "tidemark_poll_interval_seconds"} <= metric_names(daemon, "hung")
+        wait_for_findings(daemon, "healthy")
+
+        other.override(BROKER_STATS, hang=True)
+        wait_until(lambda: "tidemark_subscriptions" not in metric_names(daemon, "healthy"), "the series expire while no poll completes")
+
+
+def test_http_reload_is_disabled_by_default(broker):
+    with Daemon(broker.url, arguments=()) as daemon:
+        daemon.config.write_text("invalid: [")
+        for method in ("POST", "PUT"):
+            status, _, body = daemon.request("/-/reload", method)
+            assert status == 403
+            assert b"--enable-reload" in body
+        assert daemon.total("tidemark_config_reload_success") == 1
+        daemon.process.send_signal(signal.SIGHUP)
+        wait_until(lambda: daemon.total("tidemark_config_reload_success") == 0, "SIGHUP reads the configuration")
+
+
+def test_reload_removes_all_series_of_a_removed_cluster(broker, tmp_path):
+    state = {"state": {"path": str(tmp_path)}}
+    with Broker() as other, Daemon(broker.url, config=config(state, kept=broker, removed=other)) as daemon:
+        wait_for_findings(daemon, "removed")
+        other.override(BROKER_STATS, body="{")
+        wait_until(lambda: {"tidemark_decode_errors_total", "tidemark_state_bytes"} <= metric_names(daemon, "removed"), "all self metrics")
+        daemon.config.write_text(config(state, kept=broker))
+        daemon.process.send_signal(signal.SIGHUP)
+        wait_until(lambda: not metric_names(daemon, "removed"), lambda: f"removal of {metric_names(daemon, 'removed')}")
+        daemon.wait_total(0, "tidemark_up", pulsar_cluster="kept")
+
+
+def test_compressed_metrics_are_one_gzip_member(broker, serve):
+    daemon = serve(broker.url, poll__interval="1h")
+    daemon.wait_ready()
+    for _ in range(2):  # The second scrape reuses the cached compressor state.
+        member = zlib.decompressobj(wbits=31)
+        text = member.decompress(daemon.request("/metrics", headers={"Accept-Encoding": "gzip"})[2])
+        assert member.eof and not member.unused_data
+        assert b"\ntidemark_subscriptions{" in text and b"\ntidemark_up{" in text
+
+
+def test_queued_api_requests_do_not_delay_polls():
+    topic = Topic("orders", *(Subscription(f"subscription-{i}", backlog=1) for i in range(2000)))
+    with Broker([topic]) as broker, Daemon(broker.url, poll__interval="100ms") as daemon, contextlib.ExitStack() as stack:
+        daemon.wait_ready()
+        clients = [stack.enter_context(socket.create_connection(("127.0.0.1", daemon.port))) for _ in range(400)]
+        for client in clients:
+            client.sendall(b"HEAD /api/v1/findings HTTP/1.1\r\nHost: test\r\n\r\n")
+        polls = "tidemark_poll_duration_seconds_count"
+        before = daemon.total(polls)
+        wait_until(lambda: daemon.total(polls) >= before + 2, "two more polls", 60)
+        served, _, _ = select.select(clients, [], [], 0)
+        assert len(served) < len(clients), "the polls waited for all API responses"
