@@ -1,7 +1,6 @@
 #include "daemon/cli/options.h"
 
 #include <iostream>
-#include <string_view>
 #include <utility>
 
 #include "daemon/monitor/from_settings.h"
@@ -52,48 +51,6 @@ void add_shards(const settings::Settings& settings, const Common& common, const 
 }
 
 }  // namespace
-
-void add_common(CLI::App& command, Common& common) {
-  command.add_option("--config,-c", common.config, "YAML file, see docs/configuration.md")->type_name("FILE");
-  command.add_option("--set", common.sets, "one configuration key, e.g. detect.abandoned_after=2d; may be repeated")
-      ->type_name("KEY=VALUE")
-      ->allow_extra_args(false)  // what comes behind its one value may be the URL
-      ->take_all();
-}
-
-CLI::Option* add_cluster(CLI::App& command, Common& common) {
-  return command.add_option("--cluster", common.cluster, "which of the configured clusters, by name or URL")
-      ->type_name("NAME");
-}
-
-void add_url(CLI::App& command, Common& common) {
-  command.add_option("url", common.url, "web service of any broker, e.g. http://localhost:8080")->type_name("URL");
-}
-
-void add_filter(CLI::App& command, FilterText& filter) {
-  command.add_option("--tenant", filter.tenant, "only this tenant")->type_name("T");
-  command.add_option("--namespace", filter.ns, "only this namespace")->type_name("T/N");
-  command.add_option("--topic", filter.topic, "only this topic and its partitions")->type_name("TOPIC");
-}
-
-void add_printing(CLI::App& command, Printing& printing) {
-  command.add_option("--format", printing.format, "table, json, csv, prometheus or nagios")
-      ->check(CLI::IsMember({"table", "json", "csv", "prometheus", "nagios"}));
-  command
-      .add_option("--fail-on", printing.fail_on,
-                  "least severity that makes the exit status 1: info, warning, critical, never")
-      ->check(CLI::IsMember({"info", "warning", "critical", "never"}));
-  command.add_flag("--strict", printing.strict, "exit status 4 when a part of the cluster could not be judged");
-}
-
-bool asks_for_check(int count, const char* const* arguments) {
-  for (int i = 1; i < count; ++i) {
-    const std::string_view argument = arguments[i];
-    if (argument == "--format=nagios") return true;
-    if (argument == "nagios" && std::string_view(arguments[i - 1]) == "--format") return true;
-  }
-  return false;
-}
 
 Result<settings::Settings> load_settings(const Common& common, bool need_cluster) {
   settings::Settings settings;

@@ -2,13 +2,13 @@
 // What every command understands: where the configuration comes from, which part of the cluster is meant, how verdicts
 // are printed and what the exit status says.
 
-#include <CLI/CLI.hpp>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "base/result.h"
+#include "base/time.h"
 #include "inventory/options.h"
-#include "model/states.h"
 #include "settings/settings.h"
 
 namespace tidemark::daemon {
@@ -39,19 +39,14 @@ struct Printing {
   bool shows_problems() const { return is_check() || format == "table"; }
 };
 
-void add_common(CLI::App& command, Common& common);
-// For commands that look at one cluster only.
-CLI::Option* add_cluster(CLI::App& command, Common& common);
-void add_url(CLI::App& command, Common& common);
-void add_filter(CLI::App& command, FilterText& filter);
-void add_printing(CLI::App& command, Printing& printing);
+struct Recording {
+  std::string file;
+  std::optional<TimeMs> until;  // Polls after this time are ignored.
+};
 
 // Configuration file, then the URL, then each --set, then one check of the whole. `need_cluster` false: a recording is
 // read.
 Result<settings::Settings> load_settings(const Common& common, bool need_cluster = true);
-
-// Whether the command line asks for a check, even if it is wrong elsewhere.
-bool asks_for_check(int count, const char* const* arguments);
 
 // The cluster that `common.cluster` names, or the only one.
 Result<settings::Cluster> chosen_cluster(const settings::Settings& settings, const Common& common);

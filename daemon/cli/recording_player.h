@@ -8,6 +8,7 @@
 
 #include "base/result.h"
 #include "base/time.h"
+#include "daemon/cli/options.h"
 #include "detect/naming/patterns.h"
 #include "detect/thresholds.h"
 #include "history/history.h"
@@ -19,11 +20,6 @@
 #include "settings/settings.h"
 
 namespace tidemark::daemon {
-
-struct Recording {
-  std::string file;
-  std::optional<TimeMs> until;  // leave out the polls after it
-};
 
 // The last poll of a recording.
 struct Played {

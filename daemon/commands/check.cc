@@ -180,8 +180,10 @@ int check_cluster(const settings::Cluster& cluster, Trial& trial) {
   return tally.refused > 0 ? kFindings : kClean;
 }
 
-int run(const Common& common) {
-  auto settings = load_settings(common);
+}  // namespace
+
+int run(const CheckArguments& arguments) {
+  auto settings = load_settings(arguments.common);
   if (!settings) return fail(settings.error());
   std::vector<std::unique_ptr<Trial>> trials;
   for (const auto& cluster : settings->clusters) {
@@ -195,17 +197,6 @@ int run(const Common& common) {
     worst = std::max(worst, check_cluster(settings->clusters[i], *trials[i]));
   }
   return worst;
-}
-
-}  // namespace
-
-void add_check(CLI::App& app, int& status) {
-  auto common = std::make_shared<Common>();
-  auto* command = app.add_subcommand(
-      "check", "try the configuration: what can be reached, what the token may read, what is lost if not");
-  add_url(*command, *common);
-  add_common(*command, *common);
-  command->callback([common, &status] { status = run(*common); });
 }
 
 }  // namespace tidemark::daemon

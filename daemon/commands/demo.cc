@@ -34,14 +34,6 @@ constexpr std::chrono::days kFastForward{15};
 constexpr std::chrono::hours kFastForwardStep{8};
 constexpr std::chrono::seconds kRealTimePollInterval{15};
 
-struct DemoArguments {
-  Common common;
-  bool serve = false;
-  std::string duration;
-  std::optional<double> days_per_second;
-  std::uint64_t seed = 1;
-};
-
 // Starts in the past and advances in steps until it equals the system clock, so that the exported timestamps are
 // current.
 class CatchUpClock final : public Clock {
@@ -177,6 +169,8 @@ class Demo {
   bool serving_ = false;
 };
 
+}  // namespace
+
 int run(const DemoArguments& arguments) {
   if (!std::isfinite(arguments.days_per_second.value_or(1)))
     return fail(Error{Errc::kConfig, "--days-per-second: not a number"});
@@ -185,22 +179,6 @@ int run(const DemoArguments& arguments) {
   if (!duration) return fail(duration.error().at("--for"));
   if (duration->count() <= 0) return fail(Error{Errc::kConfig, "--for: the duration must be greater than 0"});
   return Demo(arguments, *duration).run();
-}
-
-}  // namespace
-
-void add_demo(CLI::App& app, int& status) {
-  auto demo = std::make_shared<DemoArguments>();
-  auto* command = app.add_subcommand("demo", "Try Tidemark on a simulated cluster");
-  command->add_flag("--serve", demo->serve, "Keep serving after the summary (the default on a terminal)");
-  command->add_option("--for", demo->duration, "Serve for this long and then exit, e.g. 60s")->type_name("TIME");
-  command
-      ->add_option("--days-per-second", demo->days_per_second,
-                   "Play the scenario at this speed instead of fast-forwarding")
-      ->check(CLI::Range(0.01, 30.0));
-  command->add_option("--seed", demo->seed, "Random seed of the simulated cluster");
-  add_common(*command, demo->common);
-  command->callback([demo, &status] { status = run(*demo); });
 }
 
 }  // namespace tidemark::daemon

@@ -25,23 +25,13 @@
 namespace tidemark::daemon {
 namespace {
 
-struct PlanCommand {
-  Common common;
-  FilterText filter;
-  Recording from;
-  std::string via = "pulsar-admin";
-  std::string what_if;
-  std::string format = "text";
-  std::string out;
-};
-
 // The result of scanning a cluster or replaying a recording.
 struct PlanInput {
   std::shared_ptr<const model::Snapshot> snapshot;
   std::shared_ptr<const model::Evaluation> evaluation;
 };
 
-Result<PlanInput> scan_cluster(const PlanCommand& command, const settings::Settings& settings,
+Result<PlanInput> scan_cluster(const PlanArguments& command, const settings::Settings& settings,
                                const inventory::Filter& filter) {
   const auto cluster = chosen_cluster(settings, command.common);
   if (!cluster) return cluster.error();
@@ -52,7 +42,7 @@ Result<PlanInput> scan_cluster(const PlanCommand& command, const settings::Setti
   return PlanInput{outcome->snapshot, outcome->evaluation};
 }
 
-Result<PlanInput> replay_recording(const PlanCommand& command, const settings::Settings& settings,
+Result<PlanInput> replay_recording(const PlanArguments& command, const settings::Settings& settings,
                                    const inventory::Filter& filter) {
   auto played = play(command.from, settings, filter);
   if (!played) return played.error();
@@ -60,7 +50,7 @@ Result<PlanInput> replay_recording(const PlanCommand& command, const settings::S
 }
 
 // Returns the cluster's URL without credentials, because the script may be shared.
-std::string web_service(const PlanCommand& command, const settings::Settings& settings) {
+std::string web_service(const PlanArguments& command, const settings::Settings& settings) {
   const auto cluster = chosen_cluster(settings, command.common);
   if (!cluster) return {};
   const auto url = http::parse_url(cluster->url);
@@ -89,7 +79,7 @@ std::string idle_note(const model::Evaluation& evaluation, bool has_history) {
 }
 
 // Parses --what-if, such as "expire=7d". Returns an empty value if the option is not given.
-Result<std::optional<Duration>> what_if_expiration(const PlanCommand& command) {
+Result<std::optional<Duration>> what_if_expiration(const PlanArguments& command) {
   if (command.what_if.empty()) return std::optional<Duration>{};
   constexpr std::string_view kExpire = "expire=";
   if (!command.what_if.starts_with(kExpire)) {
@@ -100,7 +90,9 @@ Result<std::optional<Duration>> what_if_expiration(const PlanCommand& command) {
   return std::optional(*length);
 }
 
-int run(const PlanCommand& command) {
+}  // namespace
+
+int run(const PlanArguments& command) {
   const bool recorded = !command.from.file.empty();
   if (recorded && !command.common.url.empty()) {
     return fail(Error{Errc::kConfig, "--from: pass either a recording or a cluster URL, not both"});
@@ -136,33 +128,6 @@ int run(const PlanCommand& command) {
   const bool has_history = recorded || !settings->state.path.empty();
   std::cerr << "tidemark: " << plan_summary(plan) << idle_note(*input->evaluation, has_history) << "\n";
   return kClean;
-}
-
-}  // namespace
-
-void add_plan(CLI::App& app, int& status) {
-  auto plan = std::make_shared<PlanCommand>();
-  auto* command = app.add_subcommand("plan", "Write a script that removes abandoned subscriptions, without running it");
-  add_url(*command, plan->common);
-  auto* from = command->add_option("--from", plan->from.file, "Read a recording instead of scanning a cluster")
-                   ->type_name("FILE");
-  command->add_option("--until", plan->from.until, "Ignore recorded polls after this time, in Unix milliseconds")
-      ->type_name("MS")
-      ->needs("--from");
-  auto* via = command->add_option("--via", plan->via, "Tool that the script uses to call the admin API")
-                  ->check(CLI::IsMember({"pulsar-admin", "curl"}));
-  command->add_option("--what-if", plan->what_if, "List the subscriptions that an expiration policy would delete")
-      ->type_name("expire=TIME")
-      ->excludes(via);
-  auto* format =
-      command->add_option("--format", plan->format, "Output format; the text form of a plan is a Bash script")
-          ->check(CLI::IsMember({"text", "json"}));
-  command->add_flag_callback("--json", [plan] { plan->format = "json"; }, "Same as --format json")->excludes(format);
-  command->add_option("--out,-o", plan->out, "Output file, or - for standard output")->type_name("FILE");
-  add_common(*command, plan->common);
-  from->excludes(add_cluster(*command, plan->common));
-  add_filter(*command, plan->filter);
-  command->callback([plan, &status] { status = run(*plan); });
 }
 
 }  // namespace tidemark::daemon

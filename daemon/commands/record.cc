@@ -21,15 +21,6 @@ namespace {
 
 namespace asio = boost::asio;
 
-struct Record {
-  Common common;
-  FilterText filter;
-  std::string out;
-  std::string length = "0s";
-  std::string from;
-  bool anonymize = false;
-};
-
 class Tee final : public collect::Observer {
  public:
   Tee(std::ostream& out, recording::Anonymizer* anonymizer) : writer_(out, anonymizer) {}
@@ -53,7 +44,7 @@ struct Job {
   std::ostream* out = nullptr;
   async::Timers* timers = nullptr;
   Duration interval{0};
-  Duration length{0};
+  Duration duration{0};
   bool reached = false;
 };
 
@@ -69,7 +60,7 @@ asio::awaitable<int> record(std::shared_ptr<Job> job) {
     job->reached = job->reached || outcome.reached();
     job->out->flush();
     const auto next = at + job->interval.count();
-    if (!*job->out || next - start > job->length.count()) break;
+    if (!*job->out || next - start > job->duration.count()) break;
     const bool whole = co_await job->timers->sleep_for(Duration{std::max<std::int64_t>(0, next - clock.now())});
     if (!whole) break;
   }
@@ -101,7 +92,7 @@ asio::awaitable<Introduction> introduce(ClusterMonitor* watch) {
   co_return made;
 }
 
-int copy(const Record& options) {
+int copy(const RecordArguments& options) {
   if (auto writable = OutputFile::check(options.out, {options.from}); !writable) return fail(writable.error());
   OutputFile file;
   std::unique_ptr<recording::RecordingWriter> writer;
@@ -129,15 +120,18 @@ int copy(const Record& options) {
   return kClean;
 }
 
-int run(const Record& record_options) {
+}  // namespace
+
+int run(const RecordArguments& record_options) {
+  if (!record_options.from.empty()) return copy(record_options);
   auto settings = load_settings(record_options.common);
   if (!settings) return fail(settings.error());
   auto cluster = chosen_cluster(*settings, record_options.common);
   if (!cluster) return fail(cluster.error());
   auto filter = parse_filter(record_options.filter);
   if (!filter) return fail(filter.error());
-  auto length = parse_duration(record_options.length);
-  if (!length) return fail(length.error().at("--for"));
+  auto duration = parse_duration(record_options.duration);
+  if (!duration) return fail(duration.error().at("--for"));
   log::set_level(settings->log.level);
   if (auto writable = OutputFile::check(record_options.out, {record_options.common.config}); !writable)
     return fail(writable.error());
@@ -164,7 +158,7 @@ int run(const Record& record_options) {
   WatchOptions options;
   options.filter = *filter;
   options.tee = &tee;
-  options.one_pass = length->count() == 0;
+  options.one_pass = duration->count() == 0;
   auto watch = ClusterMonitor::create(io.get_executor(), pool, *settings, *cluster, metrics, options);
   if (!watch) return fail(watch.error());
   tee.writer().head(known.name, known.version);
@@ -175,7 +169,7 @@ int run(const Record& record_options) {
   job->out = &file.stream();
   job->timers = &timers;
   job->interval = settings->poll.interval;
-  job->length = *length;
+  job->duration = *duration;
   const int polls = run_to_end(io, record(job), [&] {
     timers.close();
     job->watch->stop();
@@ -185,27 +179,6 @@ int run(const Record& record_options) {
   std::cerr << "recorded " << counted(polls, "poll") << " of " << known.name << " (" << known.version << ")"
             << std::endl;
   return kClean;
-}
-
-}  // namespace
-
-void add_record(CLI::App& app, int& status) {
-  auto options = std::make_shared<Record>();
-  auto* command =
-      app.add_subcommand("record", "write what the cluster answers into a file for replay; no secrets, no addresses");
-  add_url(*command, options->common);
-  command->add_option("--out,-o", options->out, "the file, - for standard output")->required()->type_name("FILE");
-  command->add_option("--for", options->length, "how long; without it one complete pass")->type_name("TIME");
-  command->add_flag("--anonymize", options->anonymize, "other names for all that have one; the verdicts stay the same");
-  add_common(*command, options->common);
-  add_cluster(*command, options->common);
-  add_filter(*command, options->filter);
-  auto* from = command->add_option("--from", options->from, "copy this recording instead of asking a cluster");
-  from->type_name("FILE");
-  for (const auto* of_a_cluster :
-       {"url", "--for", "--config", "--set", "--cluster", "--tenant", "--namespace", "--topic"})
-    from->excludes(command->get_option(of_a_cluster));
-  command->callback([options, &status] { status = options->from.empty() ? run(*options) : copy(*options); });
 }
 
 }  // namespace tidemark::daemon

@@ -2,7 +2,6 @@
 #include <boost/asio/io_context.hpp>
 #include <cstdio>
 #include <cstdlib>
-#include <memory>
 
 #include "base/log.h"
 #include "daemon/cli/options.h"
@@ -10,9 +9,9 @@
 #include "daemon/server/service.h"
 
 namespace tidemark::daemon {
-namespace {
 
-int run_serve(const Common& common, bool enable_reload) {
+int run(const ServeArguments& arguments) {
+  const auto& common = arguments.common;
   auto settings = load_settings(common);
   if (!settings) return fail(settings.error());
   log::set_level(settings->log.level);
@@ -20,7 +19,7 @@ int run_serve(const Common& common, bool enable_reload) {
   const SystemClock clock;
   ServiceOptions options;
   options.reload = [common] { return load_settings(common); };
-  options.enable_http_reload = enable_reload;
+  options.enable_http_reload = arguments.enable_reload;
   Service service(io, clock, std::move(*settings), std::move(options));
   if (auto started = service.start(); !started) {
     fail(started.error());
@@ -31,18 +30,6 @@ int run_serve(const Common& common, bool enable_reload) {
   // would only delay the end.
   std::fflush(nullptr);
   std::_Exit(service.failed() ? kUnreachable : kClean);
-}
-
-}  // namespace
-
-void add_serve(CLI::App& app, int& status) {
-  auto common = std::make_shared<Common>();
-  auto* command = app.add_subcommand("serve", "watch clusters and export what is found to Prometheus");
-  add_url(*command, *common);
-  add_common(*command, *common);
-  auto* reload = command->add_flag("--enable-reload")
-                     ->description("Allow unauthenticated configuration reloads with POST /-/reload");
-  command->callback([common, reload, &status] { status = run_serve(*common, reload->count() > 0); });
 }
 
 }  // namespace tidemark::daemon

@@ -116,3 +116,8 @@ def test_module_follows_the_dependency_rules(folder):
 def test_violation_is_reported(module, cmake, source, expected):
     [violation] = violations(module, cmake, {"file.cc": source})
     assert expected in violation
+
+
+def test_only_the_command_line_parser_includes_cli11():
+    users = [path.name for path in (ROOT / "daemon").rglob("*.*") if "<CLI/" in path.read_text()]
+    assert users == ["command_line.cc"]

@@ -17,7 +17,8 @@ int main(int argc, char** argv) {
   app.add_option("--until", until);
   app.add_option("--chunk", polling.chunk_bytes);
   app.add_flag("!--no-sampling", polling.sample_healthy);
-  daemon::add_common(app, polling.common);
+  app.add_option("--set", polling.common.sets)->allow_extra_args(false)->take_all();
+  app.add_option("--config", polling.common.config);
   CLI11_PARSE(app, argc, argv);
   auto cluster = cases::RecordedCluster::load(file, until);
   if (!cluster) return daemon::fail(cluster.error());

@@ -211,8 +211,9 @@ int main(int count, char** words) {
   cluster->callback([&] { status = run_cluster(seed, start); });
   auto* watch = app.add_subcommand("daemon");
   watch->add_option("--start", start)->required();
-  daemon::add_common(*watch, common);
-  daemon::add_url(*watch, common);
+  watch->add_option("--set", common.sets)->allow_extra_args(false)->take_all();
+  watch->add_option("--config", common.config);
+  watch->add_option("url", common.url);
   watch->callback([&] { status = run_daemon(start, common); });
   app.require_subcommand(1);
   CLI11_PARSE(app, count, words);

@@ -1,0 +1,169 @@
+// Defines all options and help texts. Only this file includes CLI11, because that library is slow to compile.
+#include "daemon/parser/command_line.h"
+
+#include <CLI/CLI.hpp>
+#include <exception>
+#include <iostream>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "daemon/cli/output.h"
+#include "daemon/commands/commands.h"
+
+namespace tidemark::daemon {
+namespace {
+
+CLI::Option* add_text(CLI::App& command, const char* name, const char* type, std::string& value, const char* help) {
+  return command.add_option(name, value, help)->type_name(type);
+}
+
+void add_url(CLI::App& command, Common& common) {
+  add_text(command, "url", "URL", common.url, "Web service URL of any broker, e.g. http://localhost:8080");
+}
+
+void add_cluster(CLI::App& command, Common& common) {
+  add_url(command, common);
+  add_text(command, "--cluster", "NAME", common.cluster, "Select a configured cluster by name or URL");
+}
+
+void add_filter(CLI::App& command, FilterText& filter) {
+  add_text(command, "--tenant", "TENANT", filter.tenant, "Include only this tenant");
+  add_text(command, "--namespace", "TENANT/NS", filter.ns, "Include only this namespace");
+  add_text(command, "--topic", "TOPIC", filter.topic, "Include only this topic and its partitions");
+}
+
+void add_output(CLI::App& command, Printing& output) {
+  command.add_option("--format", output.format, "Output format (default: table)")
+      ->check(CLI::IsMember({"table", "json", "csv", "prometheus", "nagios"}));
+  command
+      .add_option("--fail-on", output.fail_on, "Exit with 1 if a finding has at least this severity (default: warning)")
+      ->check(CLI::IsMember({"info", "warning", "critical", "never"}));
+  command.add_flag("--strict", output.strict, "Exit with 4 if part of the cluster could not be evaluated");
+}
+
+CLI::Option* add_until(CLI::App& command, Recording& recording) {
+  return command.add_option("--until", recording.until, "Ignore polls recorded after this Unix time in milliseconds")
+      ->type_name("MS");
+}
+
+void add_options(CLI::App& command, ServeArguments& serve) {
+  add_url(command, serve.common);
+  command.add_flag("--enable-reload", serve.enable_reload, "Allow unauthenticated reloads with POST /-/reload");
+}
+
+void add_options(CLI::App& command, ScanArguments& scan) {
+  add_cluster(command, scan.common);
+  add_filter(command, scan.filter);
+  add_output(command, scan.printing);
+}
+
+void add_options(CLI::App& command, CheckArguments& check) { add_url(command, check.common); }
+
+void add_options(CLI::App& command, PlanArguments& plan) {
+  add_cluster(command, plan.common);
+  add_filter(command, plan.filter);
+  add_text(command, "--from", "FILE", plan.from.file, "Read a recording instead of a cluster")->excludes("--cluster");
+  add_until(command, plan.from)->needs("--from");
+  command.add_option("--via", plan.via, "Tool that the script calls (default: pulsar-admin)")
+      ->check(CLI::IsMember({"pulsar-admin", "curl"}));
+  add_text(command, "--what-if", "expire=TIME", plan.what_if,
+           "List the subscriptions that this expiration time would delete")
+      ->excludes("--via");
+  command.add_option("--format", plan.format, "Output format; the text form of a plan is a Bash script")
+      ->check(CLI::IsMember({"text", "json"}));
+  command.add_flag_callback("--json", [&plan] { plan.format = "json"; }, "Same as --format json")->excludes("--format");
+  add_text(command, "--out,-o", "FILE", plan.out, "Output file (default: standard output)");
+}
+
+void add_options(CLI::App& command, RecordArguments& record) {
+  add_cluster(command, record.common);
+  add_filter(command, record.filter);
+  add_text(command, "--out,-o", "FILE", record.out, "Output file, or - for standard output")->required();
+  add_text(command, "--for", "TIME", record.duration, "Record for this long, e.g. 10m (default: one complete scan)");
+  command.add_flag("--anonymize", record.anonymize, "Replace names with pseudonyms");
+  auto* from = add_text(command, "--from", "FILE", record.from, "Copy this recording instead of polling a cluster");
+  for (const auto* name : {"url", "--for", "--config", "--set", "--cluster", "--tenant", "--namespace", "--topic"}) {
+    from->excludes(name);
+  }
+}
+
+void add_options(CLI::App& command, ReplayArguments& replay) {
+  add_text(command, "file", "FILE", replay.recording.file, "Recording made by `tidemark record`")->required();
+  add_until(command, replay.recording);
+  command.add_flag("--each", replay.each, "Print the findings of every poll instead of only the last");
+  add_filter(command, replay.filter);
+  add_output(command, replay.printing);
+  command.footer(
+      "By default, replay reports held_without_cursor for any size and cause.\n"
+      "With --config or --set detect.held_min_bytes=SIZE it uses the same thresholds as serve.");
+}
+
+void add_options(CLI::App& command, DemoArguments& demo) {
+  command.add_flag("--serve", demo.serve, "Keep serving after the summary (the default on a terminal)");
+  add_text(command, "--for", "TIME", demo.duration, "Serve for this long and then exit, e.g. 60s");
+  command
+      .add_option("--days-per-second", demo.days_per_second,
+                  "Play the scenario at this speed instead of fast-forwarding")
+      ->check(CLI::Range(0.01, 30.0));
+  command.add_option("--seed", demo.seed, "Random seed of the simulated cluster");
+}
+
+// Registers a subcommand. If it is selected, parsing runs it and stores its exit code in `status`.
+template <class Arguments>
+void add_command(CLI::App& app, int& status, const char* name, const char* help) {
+  auto arguments = std::make_shared<Arguments>();
+  auto& command = *app.add_subcommand(name, help);
+  add_text(command, "--config,-c", "FILE", arguments->common.config, "YAML configuration file");
+  command
+      .add_option("--set", arguments->common.sets,
+                  "Set a configuration key, e.g. detect.abandoned_after=2d (repeatable)")
+      ->type_name("KEY=VALUE")
+      ->allow_extra_args(false)  // Otherwise --set would consume a URL that follows it.
+      ->take_all();
+  add_options(command, *arguments);
+  command.callback([arguments, &status] { status = run(*arguments); });
+}
+
+// Detects --format nagios in a command line that failed to parse, so that the error can be reported as UNKNOWN.
+bool requests_nagios(int argc, const char* const* argv) {
+  for (int i = 1; i < argc; ++i) {
+    const std::string_view argument = argv[i];
+    if (argument == "--format=nagios") return true;
+    if (argument == "nagios" && std::string_view(argv[i - 1]) == "--format") return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+int run_command_line(int argc, const char* const* argv) {
+  CLI::App app{"Finds abandoned Apache Pulsar subscriptions and the storage they pin. Sends only GET requests."};
+  app.set_version_flag("--version", "tidemark " TIDEMARK_VERSION);
+  app.require_subcommand(1);
+  int status = kClean;
+  add_command<ServeArguments>(app, status, "serve", "Monitor clusters and export findings to Prometheus");
+  add_command<ScanArguments>(app, status, "scan", "Scan a cluster once and print the findings");
+  add_command<PlanArguments>(app, status, "plan", "Write a cleanup script for review, without running it");
+  add_command<CheckArguments>(app, status, "check", "Test the configuration, connectivity and permissions");
+  add_command<RecordArguments>(app, status, "record", "Save a cluster's API responses for replay");
+  add_command<ReplayArguments>(app, status, "replay", "Analyze a recording offline");
+  add_command<DemoArguments>(app, status, "demo", "Try Tidemark on a simulated cluster");
+  try {
+    app.parse(argc, argv);
+  } catch (const CLI::Success& help) {
+    return app.exit(help);
+  } catch (const CLI::ParseError& error) {
+    const bool unknown = app.get_subcommands().empty() && argc > 1 && *argv[1] != '-';
+    const auto message = unknown ? std::string("unknown command '") + argv[1] + "'" : error.what();
+    Printing output;
+    if (requests_nagios(argc, argv)) output.format = "nagios";
+    return fail(Error{Errc::kConfig, message + "; see tidemark --help"}, output);
+  } catch (const std::exception& error) {
+    std::cerr << "tidemark: internal error: " << error.what() << std::endl;
+    return kUnreachable;
+  }
+  return status;
+}
+
+}  // namespace tidemark::daemon
