@@ -41,7 +41,8 @@ struct Printing {
 
 struct Recording {
   std::string file;
-  std::optional<TimeMs> until;  // Polls after this time are ignored.
+  std::optional<TimeMs> until;   // Polls after this time are ignored.
+  bool report_all_held = false;  // Reports held_without_cursor for any size and cause.
 };
 
 // Configuration file, then the URL, then each --set, then one check of the whole. `need_cluster` false: a recording is

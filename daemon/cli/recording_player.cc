@@ -27,7 +27,7 @@ class Player {
     options_.seed = "recording";
     options_.interval = settings.poll.interval;
     options_.filter = std::move(filter);
-    // A replay shows what a running daemon only counts.
+    if (!recording.report_all_held) return;
     limits_.report_gauges = true;
     limits_.held_min_bytes = 0;
   }

@@ -1,4 +1,6 @@
 // What a recording comes to, on its own clock.
+#include <algorithm>
+#include <iostream>
 #include <optional>
 
 #include "daemon/cli/options.h"
@@ -17,6 +19,11 @@ std::optional<Error> unprintable(const ReplayArguments& arguments) {
   return Error{Errc::kConfig, "--each: the format " + format + " shows one poll; choose it with --until"};
 }
 
+bool has_held_threshold(const Common& common) {
+  const auto sets_threshold = [](const auto& assignment) { return assignment.starts_with("detect.held_min_bytes="); };
+  return !common.config.empty() || std::ranges::any_of(common.sets, sets_threshold);
+}
+
 }  // namespace
 
 int run(const ReplayArguments& arguments) {
@@ -31,11 +38,19 @@ int run(const ReplayArguments& arguments) {
         *played.snapshot,           played.evaluation, {}, played.partial(), arguments.each && played.polls > 1,
         metric_limits_of(*settings)};
   };
-  const auto played = play(arguments.recording, *settings, *filter, [&](const Played& poll) {
+  auto recording = arguments.recording;
+  recording.report_all_held = !has_held_threshold(arguments.common);
+  const auto played = play(recording, *settings, *filter, [&](const Played& poll) {
     if (arguments.each) print_verdicts(shown(poll), printing);
   });
   if (!played) return fail_recording(played.error(), printing);
   if (!arguments.each) print_verdicts(shown(*played), printing);
+  const auto is_held = [](const auto& finding) { return finding.rule == "held_without_cursor"; };
+  if (recording.report_all_held && printing.format == "table" &&
+      std::ranges::any_of(played->evaluation.findings, is_held)) {
+    std::cerr << "tidemark: showing held_without_cursor findings of any size; pass --config or --set "
+                 "detect.held_min_bytes=1GiB to use the same thresholds as serve\n";
+  }
   return exit_status(shown(*played), printing);
 }
 

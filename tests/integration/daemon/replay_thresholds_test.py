@@ -1,0 +1,27 @@
+"""`tidemark replay` honors a configured detect.held_min_bytes, and says when it applies no threshold."""
+import pathlib
+
+from support.program import run
+
+RECORDING = str(pathlib.Path(__file__).parents[1] / "cases/edited/held-bytes.ndjson")
+
+
+def count_held(*arguments):
+    findings = run("replay", RECORDING, "--format", "json", *arguments).json()["findings"]
+    return sum(finding["rule"] == "held_without_cursor" for finding in findings)
+
+
+def test_threshold_from_the_command_line():
+    assert count_held("--set", "detect.held_min_bytes=1") > 0
+    assert count_held("--set", "detect.held_min_bytes=100TiB") == 0
+
+
+def test_threshold_from_a_configuration_file(tmp_path):
+    config = tmp_path / "tidemark.yml"
+    config.write_text("detect: {held_min_bytes: 100TiB}")
+    assert count_held("--config", str(config)) == 0
+
+
+def test_notice_only_without_a_threshold():
+    assert "findings of any size" in run("replay", RECORDING).err
+    assert run("replay", RECORDING, "--set", "detect.held_min_bytes=1").err == ""
