@@ -12,17 +12,16 @@
 namespace tidemark::daemon {
 namespace {
 
-// The URL of the command line takes the place of the configured one, but not of a cluster's that has more: its token
-// would go to another server, and its name onto another cluster's figures.
-Result<void> put_url(settings::Cluster& cluster, const std::string& url) {
-  auto bare = settings::Cluster{};
-  bare.url = cluster.url;
+// Replaces the configured URL with the one from the command line. Refuses a different server if the cluster has other
+// settings, because its credentials would be sent to that server.
+Result<void> override_url(settings::Cluster& cluster, const std::string& url) {
+  auto url_only = settings::Cluster{};
+  url_only.url = cluster.url;
   const auto configured = http::parse_url(cluster.url);
-  const auto given = http::parse_url(url);  // what is wrong with it is said later
-  if (cluster != bare && configured && given && configured->origin != given->origin) {
-    return Error{Errc::kConfig, "the configuration's cluster is at " + cluster.url +
-                                    ", and its name, auth, tls and bookies are for that one: leave the URL out, or "
-                                    "give it as --set clusters.0.url=URL if they are right there too"};
+  const auto given = http::parse_url(url);  // Validation reports an invalid URL later.
+  if (cluster != url_only && configured && given && configured->origin != given->origin) {
+    return Error{Errc::kConfig, "the configured name, auth, tls and bookies settings belong to " + cluster.url +
+                                    ". Omit the URL, or use --set clusters.0.url=URL to apply them to another server"};
   }
   cluster.url = url;
   return {};
@@ -30,43 +29,42 @@ Result<void> put_url(settings::Cluster& cluster, const std::string& url) {
 
 Error contradiction(const std::string& flag, const std::string& value, const std::string& other,
                     const std::string& name) {
-  return {Errc::kConfig, flag + ": '" + value + "' and " + other + " '" + name + "' have nothing in common"};
+  return {Errc::kConfig, flag + ": '" + value + "' and " + other + " '" + name + "' contradict each other"};
 }
 
-bool is_meant(const settings::Cluster& cluster, const Common& common) {
+bool is_selected(const settings::Cluster& cluster, const ConfigArguments& common) {
   return common.cluster.empty() || cluster.name == common.cluster || cluster.url == common.cluster;
 }
 
-// Which part of a cluster this daemon is may be told by its host.
+// Checks that the shard index can be derived from the host name for clusters that do not configure one.
 template <class Add>
-void add_shards(const settings::Settings& settings, const Common& common, const settings::ValidationErrors& mistakes,
-                const Add& add) {
+void validate_shards(const settings::Settings& settings, const ConfigArguments& common,
+                     const settings::ValidationErrors& errors, const Add& add) {
   for (std::size_t i = 0; i < settings.clusters.size(); ++i) {
     const auto& cluster = settings.clusters[i];
-    const auto place = "clusters." + std::to_string(i);
-    const bool unclear = mistakes.affects(place + ".shards") || mistakes.affects(place + ".shard");
-    if (!is_meant(cluster, common) || !cluster.shard.empty() || unclear) continue;
-    if (auto shard = shard_of(cluster, host_name()); !shard) add(shard.error().at(place + ".shard"));
+    const auto key = "clusters." + std::to_string(i);
+    const bool invalid = errors.affects(key + ".shards") || errors.affects(key + ".shard");
+    if (!is_selected(cluster, common) || !cluster.shard.empty() || invalid) continue;
+    if (auto shard = shard_of(cluster, host_name()); !shard) add(shard.error().at(key + ".shard"));
   }
 }
 
 }  // namespace
 
-Result<settings::Settings> load_settings(const Common& common, bool need_cluster) {
+Result<settings::Settings> load_settings(const ConfigArguments& common, bool need_cluster) {
   settings::Settings settings;
-  settings::ValidationErrors mistakes;
+  settings::ValidationErrors errors;
   if (!common.config.empty()) {
-    auto loaded = settings::load_file(common.config, mistakes);
+    auto loaded = settings::load_file(common.config, errors);
     if (!loaded) return loaded.error();
     settings = std::move(*loaded);
   }
   if (!common.url.empty()) {
     if (settings.clusters.size() > 1) {
-      return Error{Errc::kConfig,
-                   "the configuration has several clusters already: choose one with --cluster instead of a URL"};
+      return Error{Errc::kConfig, "several clusters are configured; select one with --cluster instead of a URL"};
     }
     settings.clusters.resize(1);
-    if (auto put = put_url(settings.clusters.front(), common.url); !put) return put.error();
+    if (auto overridden = override_url(settings.clusters.front(), common.url); !overridden) return overridden.error();
   }
   if (!need_cluster && settings.clusters.empty()) {
     settings.clusters.resize(1);
@@ -74,40 +72,41 @@ Result<settings::Settings> load_settings(const Common& common, bool need_cluster
   }
   for (const auto& assignment : common.sets) {
     if (auto done = settings::apply_set(settings, assignment); !done) {
-      mistakes.add(done.error(), assignment.substr(0, assignment.find('=')));
+      errors.add(done.error(), assignment.substr(0, assignment.find('=')));
     }
   }
-  if (settings.clusters.empty() && !mistakes.affects("clusters")) {
-    mistakes.add({Errc::kConfig, "no cluster: give the URL of a broker, e.g. http://localhost:8080, or --config FILE"},
-                 "clusters");
+  if (settings.clusters.empty() && !errors.affects("clusters")) {
+    errors.add(
+        {Errc::kConfig, "no cluster specified; pass a broker URL such as http://localhost:8080, or --config FILE"},
+        "clusters");
   }
   const auto add = [&](const Error& error) {
-    mistakes.add(common.config.empty() ? error : settings::with_locations(error, common.config));
+    errors.add(common.config.empty() ? error : settings::with_locations(error, common.config));
   };
-  if (auto done = settings::validate(settings, mistakes); !done) add(done.error());
-  if (need_cluster) add_shards(settings, common, mistakes, add);
-  if (!mistakes.empty()) return mistakes.all();
+  if (auto done = settings::validate(settings, errors); !done) add(done.error());
+  if (need_cluster) validate_shards(settings, common, errors, add);
+  if (!errors.empty()) return errors.all();
   return settings;
 }
 
-Result<settings::Cluster> chosen_cluster(const settings::Settings& settings, const Common& common) {
+Result<settings::Cluster> chosen_cluster(const settings::Settings& settings, const ConfigArguments& common) {
   if (common.cluster.empty() && settings.clusters.size() == 1) return settings.clusters.front();
   std::string names;
   for (const auto& cluster : settings.clusters) {
     const auto& name = cluster.name.empty() ? cluster.url : cluster.name;
-    if (!common.cluster.empty() && is_meant(cluster, common)) return cluster;
+    if (!common.cluster.empty() && is_selected(cluster, common)) return cluster;
     names += (names.empty() ? "" : ", ") + name;
   }
   return Error{Errc::kConfig, "--cluster: choose one of " + names};
 }
 
-Result<inventory::Filter> parse_filter(const FilterText& text) {
+Result<inventory::Filter> parse_filter(const FilterArguments& text) {
   inventory::Filter filter{text.tenant, text.ns, text.topic};
   if (!filter.tenant.empty() && filter.tenant.find('/') != std::string::npos) {
     return Error{Errc::kConfig, "--tenant: '" + filter.tenant + "' has a slash; for a namespace use --namespace"};
   }
   if (!filter.ns.empty() && filter.ns.find('/') == std::string::npos) {
-    return Error{Errc::kConfig, "--namespace: '" + filter.ns + "' is not tenant/namespace"};
+    return Error{Errc::kConfig, "--namespace: '" + filter.ns + "' must have the form tenant/namespace"};
   }
   if (!filter.tenant.empty() && !filter.ns.empty() && !filter.ns.starts_with(filter.tenant + "/")) {
     return contradiction("--tenant", filter.tenant, "--namespace", filter.ns);
@@ -116,7 +115,7 @@ Result<inventory::Filter> parse_filter(const FilterText& text) {
   if (filter.topic.find("://") == std::string::npos) filter.topic = "persistent://" + filter.topic;
   const auto name = model::parse_topic(filter.topic);
   if (!name || !name->persistent) {
-    return Error{Errc::kConfig, "--topic: '" + text.topic + "' is not persistent://tenant/namespace/topic"};
+    return Error{Errc::kConfig, "--topic: '" + text.topic + "' must have the form persistent://tenant/namespace/topic"};
   }
   if (!filter.tenant.empty() && filter.tenant != name->tenant) {
     return contradiction("--tenant", filter.tenant, "--topic", text.topic);

@@ -1,6 +1,5 @@
 #pragma once
-// What every command understands: where the configuration comes from, which part of the cluster is meant, how verdicts
-// are printed and what the exit status says.
+// Arguments that several commands share, and their validation.
 
 #include <optional>
 #include <string>
@@ -13,30 +12,31 @@
 
 namespace tidemark::daemon {
 
-// Exit statuses of every command.
+// Process exit codes. Internal errors also exit with kUnreachable.
 enum Exit : int { kClean = 0, kFindings = 1, kUsage = 2, kUnreachable = 3, kPartial = 4 };
 
-struct Common {
+// The arguments that determine the configuration.
+struct ConfigArguments {
   std::string config;
   std::vector<std::string> sets;
-  std::string url;      // positional, where a command takes one
-  std::string cluster;  // which of several configured ones
+  std::string url;
+  std::string cluster;  // Selects a configured cluster by name or URL.
 };
 
-struct FilterText {
+struct FilterArguments {
   std::string tenant;
   std::string ns;
   std::string topic;
 };
 
-struct Printing {
+struct OutputArguments {
   std::string format = "table";
   std::string fail_on = "warning";
   bool strict = false;
 
-  bool is_check() const { return format == "nagios"; }
-  // Formats for people say themselves what could not be had.
-  bool shows_problems() const { return is_check() || format == "table"; }
+  bool is_nagios() const { return format == "nagios"; }
+  // True if the format includes failed requests. With other formats they are printed to stderr.
+  bool shows_problems() const { return is_nagios() || format == "table"; }
 };
 
 struct Recording {
@@ -45,18 +45,19 @@ struct Recording {
   bool report_all_held = false;  // Reports held_without_cursor for any size and cause.
 };
 
-// Configuration file, then the URL, then each --set, then one check of the whole. `need_cluster` false: a recording is
-// read.
-Result<settings::Settings> load_settings(const Common& common, bool need_cluster = true);
+// Loads the configuration file, applies the URL and each --set, and validates the result. The error lists all invalid
+// keys. Commands that read a recording pass false for `need_cluster`.
+Result<settings::Settings> load_settings(const ConfigArguments& common, bool need_cluster = true);
 
-// The cluster that `common.cluster` names, or the only one.
-Result<settings::Cluster> chosen_cluster(const settings::Settings& settings, const Common& common);
+// Returns the cluster selected by --cluster, which is optional if only one cluster is configured.
+Result<settings::Cluster> chosen_cluster(const settings::Settings& settings, const ConfigArguments& common);
 
-Result<inventory::Filter> parse_filter(const FilterText& text);
+// Returns kConfig if a name is malformed or if --tenant, --namespace and --topic contradict each other.
+Result<inventory::Filter> parse_filter(const FilterArguments& text);
 
-// Prints "tidemark: <text>" on stderr and returns the exit status that belongs to it.
+// Prints the error to stderr and returns the exit code for it.
 int fail(const Error& error);
-// The same for a file that was given: whatever is wrong with it, it is kUsage.
+// Prints an error about an input file to stderr and returns kUsage.
 int fail_input(const Error& error);
 
 }  // namespace tidemark::daemon

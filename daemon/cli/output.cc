@@ -25,61 +25,60 @@ report::TableOptions terminal_options() {
 
 namespace {
 
-std::string table(const Shown& shown) {
+std::string table(const PrintablePoll& printable) {
   auto options = terminal_options();
-  options.problems = shown.problems;
-  return (shown.follows ? "\n" : "") + report::findings_table(shown.evaluation, options);
+  options.problems = printable.problems;
+  return (printable.continuation ? "\n" : "") + report::findings_table(printable.evaluation, options);
 }
 
-std::string metrics(const Shown& shown) {
-  report::CardinalityLimiter keeper;
-  return report::render_cluster_metrics(shown.snapshot, shown.evaluation, shown.limits, keeper);
+std::string metrics(const PrintablePoll& printable) {
+  report::CardinalityLimiter limiter;
+  return report::render_cluster_metrics(printable.snapshot, printable.evaluation, printable.limits, limiter);
 }
 
-report::CheckOptions check_options(const Shown& shown, const Printing& printing) {
-  return {model::severity_named(printing.fail_on), printing.strict && shown.partial, shown.problems};
+report::CheckOptions check_options(const PrintablePoll& printable, const OutputArguments& output) {
+  return {model::severity_named(output.fail_on), output.strict && printable.partial, printable.problems};
 }
 
-int unknown(const Error& error) {
+int print_nagios_unknown(const Error& error) {
   std::cout << report::check_unknown(error.text()) << std::flush;
   return static_cast<int>(report::CheckStatus::kUnknown);
 }
 
 }  // namespace
 
-void print_verdicts(const Shown& shown, const Printing& printing) {
-  if (printing.format == "json") {
-    std::cout << report::findings_json(shown.evaluation) << "\n";
-  } else if (printing.format == "csv") {
-    std::cout << (shown.follows ? "" : report::csv_header()) << report::csv_rows(shown.evaluation);
-  } else if (printing.format == "prometheus") {
-    std::cout << metrics(shown);
-  } else if (printing.format == "nagios") {
-    std::cout << report::check_text(shown.evaluation, check_options(shown, printing));
+void print_findings(const PrintablePoll& printable, const OutputArguments& output) {
+  if (output.format == "json") {
+    std::cout << report::findings_json(printable.evaluation) << "\n";
+  } else if (output.format == "csv") {
+    std::cout << (printable.continuation ? "" : report::csv_header()) << report::csv_rows(printable.evaluation);
+  } else if (output.format == "prometheus") {
+    std::cout << metrics(printable);
+  } else if (output.format == "nagios") {
+    std::cout << report::check_text(printable.evaluation, check_options(printable, output));
   } else {
-    std::cout << table(shown);
+    std::cout << table(printable);
   }
   std::cout << std::flush;
 }
 
-int exit_status(const Shown& shown, const Printing& printing) {
-  if (!std::cout) return fail(Error{Errc::kIo, "standard output: writing failed, is the disk full?"}, printing);
-  if (printing.is_check()) return static_cast<int>(check_status(shown.evaluation, check_options(shown, printing)));
-  const auto least = model::severity_named(printing.fail_on);  // empty: never
-  const bool found = least && std::any_of(shown.evaluation.findings.begin(), shown.evaluation.findings.end(),
-                                          [&](const auto& finding) { return finding.severity >= *least; });
+int exit_status(const PrintablePoll& printable, const OutputArguments& output) {
+  if (!std::cout) return fail(Error{Errc::kIo, "standard output: write failed; check for a full disk"}, output);
+  if (output.is_nagios()) return static_cast<int>(check_status(printable.evaluation, check_options(printable, output)));
+  const auto min_severity = model::severity_named(output.fail_on);  // Empty for --fail-on never.
+  const bool found =
+      min_severity && std::any_of(printable.evaluation.findings.begin(), printable.evaluation.findings.end(),
+                                  [&](const auto& finding) { return finding.severity >= *min_severity; });
   if (found) return kFindings;
-  return printing.strict && shown.partial ? kPartial : kClean;
+  return output.strict && printable.partial ? kPartial : kClean;
 }
 
-int fail(const Error& error, const Printing& printing) { return printing.is_check() ? unknown(error) : fail(error); }
-
-int fail_input(const Error& error, const Printing& printing) {
-  return printing.is_check() ? unknown(error) : fail_input(error);
+int fail(const Error& error, const OutputArguments& output) {
+  return output.is_nagios() ? print_nagios_unknown(error) : fail(error);
 }
 
-int fail_recording(const Error& error, const Printing& printing) {
-  return error.code() == Errc::kNetwork ? fail(error, printing) : fail_input(error, printing);
+int fail_recording(const Error& error, const OutputArguments& output) {
+  return error.code() == Errc::kNetwork || output.is_nagios() ? fail(error, output) : fail_input(error);
 }
 
 }  // namespace tidemark::daemon

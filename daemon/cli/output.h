@@ -1,5 +1,5 @@
 #pragma once
-// Verdicts on stdout in the format that was asked for, and the exit status they mean.
+// Prints findings in the requested format and derives the exit code.
 
 #include <string>
 #include <vector>
@@ -12,30 +12,28 @@
 
 namespace tidemark::daemon {
 
-// What one poll came to, for printing.
-struct Shown {
+// The results of one poll, prepared for printing.
+struct PrintablePoll {
   const model::Snapshot& snapshot;
   const model::Evaluation& evaluation;
-  std::vector<std::string> problems;  // lines about what could not be had, beside the coverage
-  bool partial = false;               // something could not be judged
-  bool follows = false;               // another poll was printed before: no second header
+  std::vector<std::string> problems;  // One message per failed request.
+  bool partial = false;               // Part of the cluster could not be evaluated.
+  bool continuation = false;          // Set for every poll after the first, so that the CSV header is printed once.
   report::MetricLimits limits;
 };
 
 // Returns the table width and color setting that suit standard output.
 report::TableOptions terminal_options();
 
-void print_verdicts(const Shown& shown, const Printing& printing);
+void print_findings(const PrintablePoll& printable, const OutputArguments& output);
 
-// kUsage when standard output could not be written, else kFindings when a finding is at or above --fail-on, else
-// kPartial when --strict and partial, else kClean. With `nagios` the statuses are a check's own, 0 to 3.
-int exit_status(const Shown& shown, const Printing& printing);
+// Returns the first exit code that applies: kUsage if writing to stdout failed, kFindings if a finding reaches
+// --fail-on, kPartial for a partial result with --strict, or kClean. The nagios format uses the Nagios plugin codes.
+int exit_status(const PrintablePoll& printable, const OutputArguments& output);
 
-// No verdicts at all: as fail(), but a check says UNKNOWN on stdout and returns its status.
-int fail(const Error& error, const Printing& printing);
-// The same for a file that was given.
-int fail_input(const Error& error, const Printing& printing);
-// The same for what became of a recording: a fault of the file, unless nobody answered while it was made.
-int fail_recording(const Error& error, const Printing& printing = {});
+// Prints the error and returns the exit code. The nagios format reports UNKNOWN on stdout.
+int fail(const Error& error, const OutputArguments& output);
+// Reports an error from play(). Returns kUnreachable if the recorded cluster did not respond, otherwise kUsage.
+int fail_recording(const Error& error, const OutputArguments& output = {});
 
 }  // namespace tidemark::daemon

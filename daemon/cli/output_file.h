@@ -1,6 +1,4 @@
 #pragma once
-// Where a command writes what it makes: a file, or standard output for "-" and for nothing. A file appears whole or not
-// at all, and one that is there already stays as it was until then.
 
 #include <filesystem>
 #include <fstream>
@@ -12,31 +10,31 @@
 
 namespace tidemark::daemon {
 
+// The destination of --out: a file, or standard output if the path is "-" or empty. Not thread safe.
 class OutputFile {
  public:
-  // `whole`: write beside the file and put it into its place in finish(); otherwise what is written stays, whatever
-  // happens later. A pipe or a device is written to as it is.
-  enum class Way { kWhole, kAsItComes };
+  // kAtomic writes a temporary file and renames it in finish(), so a failure leaves an existing file unchanged.
+  // kStreaming writes directly to the file. Pipes and devices are always written directly.
+  enum class Mode { kAtomic, kStreaming };
 
   OutputFile() = default;
-  ~OutputFile();  // drops what was not finished
+  ~OutputFile();  // Deletes the temporary file if finish() has not succeeded.
   OutputFile(const OutputFile&) = delete;
   OutputFile& operator=(const OutputFile&) = delete;
 
-  // Errors name the file and say why.
-  Result<void> open(const std::string& path, Way way);
+  // open() and finish() return kIo errors that include the path and the system error.
+  Result<void> open(const std::string& path, Mode mode);
   Result<void> finish();
-  // Whether open() can be hoped for; touches nothing. `inputs`: files that are read for it, which it must not take the
-  // place of, under whatever name; empty ones are none.
+  // Checks that `path` is writable and is not one of the `inputs`, even through a link. Does not modify any file.
   static Result<void> check(const std::string& path, const std::vector<std::string>& inputs = {});
 
   std::ostream& stream();
 
  private:
-  // A stream forgets why it failed, and what is written after that fails for no reason.
+  // A file buffer that records the errno of the first failed write, which std::ostream discards.
   class Buffer final : public std::filebuf {
    public:
-    int why() const { return why_; }  // errno of the first failure
+    int error_number() const { return error_number_; }
 
    protected:
     int_type overflow(int_type c) override;
@@ -44,14 +42,14 @@ class OutputFile {
     int sync() override;
 
    private:
-    void note(bool failed);
+    void record_error(bool failed);
 
-    int why_ = 0;
+    int error_number_ = 0;
   };
 
   std::string path_;
-  std::filesystem::path written_;  // empty: standard output
-  std::filesystem::path target_;   // where finish() puts it; empty: it is there
+  std::filesystem::path open_path_;  // The open file. Empty when writing to standard output.
+  std::filesystem::path target_;     // The final name of the temporary file. Empty if no rename is needed.
   Buffer buffer_;
   std::ostream file_{&buffer_};
 };

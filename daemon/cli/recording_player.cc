@@ -13,23 +13,23 @@
 namespace tidemark::daemon {
 namespace {
 
-// Polls one after the other; a poll ends where the next time begins.
+// Groups recorded responses into polls by timestamp, and evaluates each poll.
 class Player {
  public:
   Player(const Recording& recording, const settings::Settings& settings, inventory::Filter filter,
-         detect::Patterns patterns, const std::function<void(const Played&)>& each)
+         detect::Patterns patterns, const std::function<void(const ReplayResult&)>& on_poll)
       : recording_(recording),
-        each_(each),
-        limits_(limits_of(settings)),
+        on_poll_(on_poll),
+        thresholds_(thresholds_of(settings)),
         patterns_(std::move(patterns)),
-        history_(tuning_of(settings)) {
+        history_(history_options_of(settings)) {
     options_.replay = true;
     options_.seed = "recording";
     options_.interval = settings.poll.interval;
     options_.filter = std::move(filter);
     if (!recording.report_all_held) return;
-    limits_.report_gauges = true;
-    limits_.held_min_bytes = 0;
+    thresholds_.report_gauges = true;
+    thresholds_.held_min_bytes = 0;
   }
 
   Result<void> head(const recording::RecordingHead& head) {
@@ -40,104 +40,106 @@ class Player {
     return {};
   }
 
-  // False: this one and all after it are later than --until.
-  Result<bool> take(const model::Exchange& exchange) {
-    if (!first_) first_ = exchange.at_ms;
+  // Returns false to stop reading at the first response after --until.
+  Result<bool> ingest(const model::Exchange& exchange) {
+    if (!first_poll_ms_) first_poll_ms_ = exchange.at_ms;
     if (recording_.until && exchange.at_ms > *recording_.until) return false;
-    note_answer(exchange);
-    if (at_ != exchange.at_ms) {
+    record_status(exchange);
+    if (current_poll_ms_ != exchange.at_ms) {
       end_poll();
-      at_ = exchange.at_ms;
-      inventory_->begin_poll(*at_);
+      current_poll_ms_ = exchange.at_ms;
+      inventory_->begin_poll(*current_poll_ms_);
     }
-    // A damaged document is part of what happened: it is said and the rest goes on.
-    if (auto taken = inventory_->ingest(exchange); !taken) {
+    // Report a response that cannot be decoded and continue, as the daemon does.
+    if (auto ingested = inventory_->ingest(exchange); !ingested) {
       std::cerr << "tidemark: "
-                << report::escape_unprintable(exchange.name + exchange.path + ": " + taken.error().text()) << "\n";
-      played_.damaged = true;
+                << report::escape_unprintable(exchange.name + exchange.path + ": " + ingested.error().text()) << "\n";
+      result_.damaged = true;
     }
     return true;
   }
 
-  // With --until what was written whole is judged, whichever poll the cut line belonged to.
-  void cut_off(const Error& error) {
+  // With --until, a truncated last line is only a warning, and all complete lines are evaluated.
+  void report_truncation(const Error& error) {
     std::cerr << "tidemark: " << report::escape_unprintable(error.text()) << "\n";
-    played_.damaged = true;
+    result_.damaged = true;
   }
 
-  Result<Played> finish() {
+  Result<ReplayResult> finish() {
     end_poll();
-    if (!at_) return nothing_in_it();
+    if (!current_poll_ms_) return no_polls_error();
     const auto& filter = options_.filter;
-    if (played_.snapshot->topics.empty() && !(filter.tenant + filter.ns + filter.topic).empty()) {
-      const auto* text = ": nothing in it is of that --tenant, --namespace or --topic";
+    if (result_.snapshot->topics.empty() && !(filter.tenant + filter.ns + filter.topic).empty()) {
+      const auto* text = ": no recorded topic matches --tenant, --namespace or --topic";
       return Error{Errc::kConfig, recording_.file + text};
     }
-    if (!answered_) return nothing_known();
-    return std::move(played_);
+    if (!has_cluster_data_) return no_data_error();
+    return std::move(result_);
   }
 
  private:
   void end_poll() {
-    if (!at_) return;
-    played_.snapshot = inventory_->end_poll();
-    const auto& snapshot = *played_.snapshot;
-    answered_ = answered_ || snapshot.reached_ms != 0 || !snapshot.topics.empty() || !snapshot.bookies.empty();
-    played_.evaluation = detect::evaluate(snapshot, history_, patterns_, limits_);
-    ++played_.polls;
-    if (each_) each_(played_);
+    if (!current_poll_ms_) return;
+    result_.snapshot = inventory_->end_poll();
+    const auto& snapshot = *result_.snapshot;
+    has_cluster_data_ =
+        has_cluster_data_ || snapshot.reached_ms != 0 || !snapshot.topics.empty() || !snapshot.bookies.empty();
+    result_.evaluation = detect::evaluate(snapshot, history_, patterns_, thresholds_);
+    ++result_.polls;
+    if (on_poll_) on_poll_(result_);
   }
 
-  void note_answer(const model::Exchange& exchange) {
+  void record_status(const model::Exchange& exchange) {
     if (exchange.status == 0) return;
-    if (exchange.status == 200) usable_ = true;
-    if (!refused_ && exchange.status != 200) refused_ = fmt::format("{} on {}", exchange.status, exchange.path);
+    if (exchange.status == 200) has_success_ = true;
+    if (!first_http_error_ && exchange.status != 200)
+      first_http_error_ = fmt::format("{} on {}", exchange.status, exchange.path);
   }
 
-  // Why it is so, as far as the answers show it.
-  Error nothing_known() const {
-    if (usable_) return {Errc::kMalformed, recording_.file + ": none of its documents tells anything about a cluster"};
-    if (!refused_) return {Errc::kNetwork, recording_.file + ": nobody answered while this was recorded"};
+  // Explains why the recording contains no cluster data.
+  Error no_data_error() const {
+    if (has_success_) return {Errc::kMalformed, recording_.file + ": the recorded responses contain no cluster data"};
+    if (!first_http_error_) return {Errc::kNetwork, recording_.file + ": no broker responded during the recording"};
     return {Errc::kNetwork,
-            recording_.file + ": every answer in it is a refusal or an error; the first is " + *refused_};
+            recording_.file + ": every recorded request failed; the first error is HTTP " + *first_http_error_};
   }
 
-  Error nothing_in_it() const {
-    if (!first_) return {Errc::kMalformed, recording_.file + ": no exchange in it"};
+  Error no_polls_error() const {
+    if (!first_poll_ms_) return {Errc::kMalformed, recording_.file + ": the recording contains no responses"};
     return {Errc::kMalformed, recording_.file + ": --until " + std::to_string(*recording_.until) +
-                                  " is before its first poll, which is at " + std::to_string(*first_)};
+                                  " is before its first poll, which is at " + std::to_string(*first_poll_ms_)};
   }
 
   const Recording& recording_;
-  const std::function<void(const Played&)>& each_;
-  detect::Thresholds limits_;
+  const std::function<void(const ReplayResult&)>& on_poll_;
+  detect::Thresholds thresholds_;
   detect::Patterns patterns_;
   history::History history_;
   inventory::Options options_;
   std::unique_ptr<inventory::Inventory> inventory_;
-  std::optional<TimeMs> first_;  // of the recording
-  std::optional<TimeMs> at_;     // of the running poll
-  Played played_;
-  bool answered_ = false;               // somebody, and it told something
-  bool usable_ = false;                 // some answer was 200
-  std::optional<std::string> refused_;  // the first that was not
+  std::optional<TimeMs> first_poll_ms_;
+  std::optional<TimeMs> current_poll_ms_;
+  ReplayResult result_;
+  bool has_cluster_data_ = false;
+  bool has_success_ = false;
+  std::optional<std::string> first_http_error_;
 };
 
 }  // namespace
 
-Result<Played> play(const Recording& recording, const settings::Settings& settings, const inventory::Filter& filter,
-                    const std::function<void(const Played&)>& each) {
-  auto patterns = detect::Patterns::compile(limits_of(settings));
+Result<ReplayResult> play(const Recording& recording, const settings::Settings& settings,
+                          const inventory::Filter& filter, const std::function<void(const ReplayResult&)>& on_poll) {
+  auto patterns = detect::Patterns::compile(thresholds_of(settings));
   if (!patterns) return patterns.error();
-  Player player(recording, settings, filter, std::move(*patterns), each);
+  Player player(recording, settings, filter, std::move(*patterns), on_poll);
   auto done = recording::RecordingReader::read_file(
       recording.file, [&](const auto& head) { return player.head(head); },
-      [&](const auto& exchange) { return player.take(exchange); });
-  const bool cut = !done && done.error().code() == Errc::kTruncated;
-  if (cut && !recording.until)
-    return Error{Errc::kTruncated, done.error().text() + ", --until MS judges the polls before it"};
-  if (!done && !cut) return done.error();
-  if (!done) player.cut_off(done.error());
+      [&](const auto& exchange) { return player.ingest(exchange); });
+  const bool truncated = !done && done.error().code() == Errc::kTruncated;
+  if (truncated && !recording.until)
+    return Error{Errc::kTruncated, done.error().text() + "; use --until MS to replay the complete polls"};
+  if (!done && !truncated) return done.error();
+  if (!done) player.report_truncation(done.error());
   return player.finish();
 }
 

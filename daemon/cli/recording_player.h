@@ -1,5 +1,5 @@
 #pragma once
-// A recording through the same survey, history and rules as a live cluster, on the recording's own clock.
+// Evaluates a recording with the same code as a live cluster, using the recorded timestamps as the clock.
 
 #include <functional>
 #include <memory>
@@ -21,19 +21,20 @@
 
 namespace tidemark::daemon {
 
-// The last poll of a recording.
-struct Played {
+// The result of the most recently replayed poll.
+struct ReplayResult {
   std::shared_ptr<const model::Snapshot> snapshot;
   model::Evaluation evaluation;
-  std::size_t polls = 0;  // judged so far
-  bool damaged = false;   // a document in it could not be used, which was said on stderr
+  std::size_t polls = 0;  // Number of polls evaluated so far.
+  bool damaged = false;   // A recorded response could not be decoded. The error has been printed to stderr.
 
   bool partial() const { return damaged || evaluation.coverage.unknown > 0; }
 };
 
-// `each` is called after every poll. The error is of the file (kMalformed, kIo), of a filter that nothing in it bears
-// (kConfig), or kNetwork when nobody answered while it was recorded.
-Result<Played> play(const Recording& recording, const settings::Settings& settings, const inventory::Filter& filter,
-                    const std::function<void(const Played&)>& each = {});
+// Replays the recording and calls `on_poll` after every poll. Returns kIo, kMalformed or kTruncated for a bad file,
+// kConfig if no topic matches the filter, and kNetwork if no recorded request succeeded.
+Result<ReplayResult> play(const Recording& recording, const settings::Settings& settings,
+                          const inventory::Filter& filter,
+                          const std::function<void(const ReplayResult&)>& on_poll = {});
 
 }  // namespace tidemark::daemon

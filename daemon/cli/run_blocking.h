@@ -1,6 +1,4 @@
 #pragma once
-// Runs a coroutine to its end on a loop of its own, for commands that do one thing and exit. SIGINT and SIGTERM end it
-// early.
 
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/co_spawn.hpp>
@@ -14,9 +12,10 @@
 
 namespace tidemark::daemon {
 
-// `on_signal` should make `task` end soon. Exceptions of the task come out here.
+// Runs `io` until `task` completes, and returns its result or rethrows its exception. SIGINT and SIGTERM call
+// `on_signal`, which should cancel the task.
 template <class T>
-T run_to_end(boost::asio::io_context& io, boost::asio::awaitable<T> task, std::function<void()> on_signal) {
+T run_blocking(boost::asio::io_context& io, boost::asio::awaitable<T> task, std::function<void()> on_signal) {
   std::optional<T> result;
   std::exception_ptr failed;
   boost::asio::signal_set signals(io, SIGINT, SIGTERM);

@@ -1,6 +1,4 @@
 #pragma once
-// What a daemon of the same configuration remembers of a cluster, for the commands that look once: its state file is
-// read and stays as it is, whether the daemon runs or not.
 
 #include <string>
 
@@ -10,9 +8,9 @@
 
 namespace tidemark::daemon {
 
-// Into the watch's empty history, before recall(); where that has a filter only what is about its topics, since sums
-// over more of them would seem to fall. Returns one line: how old it is, or what is missing without it. Empty without
-// state.path.
-std::string take_up_state(const settings::Settings& settings, ClusterMonitor& watch, TimeMs now);
+// Loads the daemon's state file read-only into a new monitor, for `scan` and `plan`. The daemon may be running. Loads
+// only topics that match the monitor's filter, because totals would otherwise appear to drop. Returns a status message
+// for the user, or an empty string if state.path is not set.
+std::string load_saved_state(const settings::Settings& settings, ClusterMonitor& monitor, TimeMs now);
 
 }  // namespace tidemark::daemon

@@ -20,55 +20,55 @@
 namespace tidemark::daemon {
 namespace {
 
-// A line on a terminal's stderr that is overwritten: how long a long pass will take, and who lets it wait.
+// Shows the remaining time and the oldest pending request on one line of stderr, if stderr is a terminal.
 class Progress final : public collect::Observer {
  public:
-  explicit Progress(double calls_per_second) : rate_(calls_per_second), shown_(isatty(STDERR_FILENO) != 0) {}
+  explicit Progress(double calls_per_second) : rate_(calls_per_second), enabled_(isatty(STDERR_FILENO) != 0) {}
 
   void on_request_start(pulsar::Endpoint endpoint, const std::string& name) override {
-    underway_.emplace_back(endpoint, name);
+    pending_.emplace_back(endpoint, name);
     show();
   }
   void on_request_end(pulsar::Endpoint endpoint, const std::string& name) override {
-    underway_.erase(std::find(underway_.begin(), underway_.end(), std::pair(endpoint, name)));
+    pending_.erase(std::find(pending_.begin(), pending_.end(), std::pair(endpoint, name)));
     show();
   }
-  void on_progress(std::size_t asked, std::size_t waiting) override {
+  void on_progress(std::size_t inspected, std::size_t waiting) override {
     const auto left = Duration{static_cast<std::int64_t>(2000.0 * static_cast<double>(waiting) / rate_)};
-    done_ = fmt::format("asked for {}, {} to go, about {}; ", counted(asked, "topic"), waiting, format_duration(left));
+    status_ = fmt::format("inspected {}, {} remaining (about {}); ", counted(inspected, "topic"), waiting,
+                          format_duration(left));
     show();
   }
   void clear() const {
-    if (shown_) std::cerr << "\r\x1b[K" << std::flush;
+    if (enabled_) std::cerr << "\r\x1b[K" << std::flush;
   }
 
  private:
-  // Of those that are asked, the one who was asked first.
   void show() const {
-    if (!shown_ || underway_.empty()) return;
-    const auto& [endpoint, name] = underway_.front();
-    std::cerr << fmt::format("\r{}waiting for {} ({})\x1b[K", done_, report::escape_unprintable(name),
+    if (!enabled_ || pending_.empty()) return;
+    const auto& [endpoint, name] = pending_.front();
+    std::cerr << fmt::format("\r{}waiting for {} ({})\x1b[K", status_, report::escape_unprintable(name),
                              pulsar::name_of(endpoint))
               << std::flush;
   }
 
   double rate_;
-  bool shown_;
-  std::string done_;
-  std::vector<std::pair<pulsar::Endpoint, std::string>> underway_;
+  bool enabled_;
+  std::string status_;
+  std::vector<std::pair<pulsar::Endpoint, std::string>> pending_;
 };
 
-std::string first_problem(const PollResult& outcome) {
-  for (const auto& broker : outcome.snapshot->brokers) {
+std::string first_problem(const PollResult& result) {
+  for (const auto& broker : result.snapshot->brokers) {
     if (!broker.problem.empty()) return broker.problem;
   }
-  return "no broker answered";
+  return "no broker responded";
 }
 
-// Of whatever tells which topics there are: the first line about what could not be read.
-std::optional<std::string> unread_list(const PollResult& outcome) {
+// Returns the error message of the first failed request that was needed to discover topics.
+std::optional<std::string> discovery_error(const PollResult& result) {
   using pulsar::Endpoint;
-  for (const auto& [key, text] : outcome.problems) {
+  for (const auto& [key, text] : result.problems) {
     const auto kind = key.substr(key.rfind(' ') + 1);
     for (const auto list : {Endpoint::kTenants, Endpoint::kNamespaces, Endpoint::kTopics, Endpoint::kBrokerStats}) {
       if (kind == pulsar::name_of(list) || kind == "connection") return text;
@@ -77,63 +77,63 @@ std::optional<std::string> unread_list(const PollResult& outcome) {
   return std::nullopt;
 }
 
-// Without a topic there are no findings, which is no all-clear where the lists were not read whole; and where they
-// were, a name that nothing bears is a slip of the pen.
-std::optional<Error> nothing_seen(const inventory::Filter& filter, const PollResult& outcome) {
-  const auto& snapshot = *outcome.snapshot;
-  const auto is_there = [](const auto& topic) {
+// A scan that finds no topics must not report success if topic discovery failed or if the filter has a typo.
+std::optional<Error> empty_scan_error(const inventory::Filter& filter, const PollResult& result) {
+  const auto& snapshot = *result.snapshot;
+  const auto exists = [](const auto& topic) {
     return topic->listed || topic->broker_stats_at_ms != 0;
-  };  // not only was
-  if (std::any_of(snapshot.topics.begin(), snapshot.topics.end(), is_there)) return std::nullopt;
-  if (const auto why = unread_list(outcome)) return Error{Errc::kNetwork, "nothing can be judged: " + *why};
+  };  // Excludes topics known only from the state file.
+  if (std::any_of(snapshot.topics.begin(), snapshot.topics.end(), exists)) return std::nullopt;
+  if (const auto error = discovery_error(result)) return Error{Errc::kNetwork, "cannot list topics: " + *error};
   const auto unknown = [](const std::string& flag, const std::string& name) {
-    return Error{Errc::kConfig, flag + ": '" + name + "' is not in this cluster"};
+    return Error{Errc::kConfig, flag + ": '" + name + "' was not found in this cluster"};
   };
   if (!filter.topic.empty()) return unknown("--topic", filter.topic);
-  const auto known = [&](auto&& lets) {
+  const auto has_namespace = [&](auto&& matches) {
     return std::any_of(snapshot.namespaces.begin(), snapshot.namespaces.end(),
-                       [&](const auto& ns) { return lets(ns.first); });
+                       [&](const auto& ns) { return matches(ns.first); });
   };
-  if (!filter.ns.empty() && !known([&](const auto& name) { return name == filter.ns; }))
+  if (!filter.ns.empty() && !has_namespace([&](const auto& name) { return name == filter.ns; }))
     return unknown("--namespace", filter.ns);
-  const auto of_tenant = [&](const auto& name) { return name.starts_with(filter.tenant + "/"); };
-  if (filter.ns.empty() && !filter.tenant.empty() && !known(of_tenant)) return unknown("--tenant", filter.tenant);
+  const auto in_tenant = [&](const auto& name) { return name.starts_with(filter.tenant + "/"); };
+  if (filter.ns.empty() && !filter.tenant.empty() && !has_namespace(in_tenant))
+    return unknown("--tenant", filter.tenant);
   return std::nullopt;
 }
 
-boost::asio::awaitable<PollResult> look(ClusterMonitor* watch) {
-  co_await watch->recall();
-  auto outcome = co_await watch->poll(SystemClock{}.now());
-  co_return outcome;
+boost::asio::awaitable<PollResult> resume_and_poll(ClusterMonitor* monitor) {
+  co_await monitor->seed_inventory();
+  auto result = co_await monitor->poll(SystemClock{}.now());
+  co_return result;
 }
 
 }  // namespace
 
-Result<PollResult> one_pass(const settings::Settings& settings, const settings::Cluster& cluster,
-                            const inventory::Filter& filter) {
+Result<PollResult> scan_once(const settings::Settings& settings, const settings::Cluster& cluster,
+                             const inventory::Filter& filter) {
   boost::asio::io_context io(1);
   boost::asio::thread_pool pool(1);
   report::SelfMetrics metrics(TIDEMARK_VERSION, "");
   Progress progress(settings.poll.topic_requests_per_second);
-  WatchOptions options;
+  MonitorOptions options;
   options.one_pass = true;
   options.filter = filter;
-  options.tee = &progress;
-  auto watch = ClusterMonitor::create(io.get_executor(), pool, settings, cluster, metrics, options);
-  if (!watch) return watch.error();
-  auto* running = watch->get();
-  const auto state = take_up_state(settings, *running, SystemClock{}.now());
+  options.observer = &progress;
+  auto monitor = ClusterMonitor::create(io.get_executor(), pool, settings, cluster, metrics, options);
+  if (!monitor) return monitor.error();
+  auto* running = monitor->get();
+  const auto state = load_saved_state(settings, *running, SystemClock{}.now());
   if (!state.empty()) std::cerr << "tidemark: " << report::escape_unprintable(state) << std::endl;
   bool interrupted = false;
-  auto outcome = run_to_end(io, look(running), [running, &interrupted] {
+  auto result = run_blocking(io, resume_and_poll(running), [running, &interrupted] {
     interrupted = true;
     running->stop();
   });
   progress.clear();
-  if (interrupted) return Error{Errc::kCancelled, "interrupted; nothing is concluded from half a pass"};
-  if (!outcome.reached()) return Error{Errc::kNetwork, first_problem(outcome)};
-  if (auto why = nothing_seen(filter, outcome)) return *why;
-  return outcome;
+  if (interrupted) return Error{Errc::kCancelled, "scan interrupted; no results"};
+  if (!result.reached()) return Error{Errc::kNetwork, first_problem(result)};
+  if (auto error = empty_scan_error(filter, result)) return *error;
+  return result;
 }
 
 }  // namespace tidemark::daemon

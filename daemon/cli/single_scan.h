@@ -1,5 +1,4 @@
 #pragma once
-// One look at a live cluster, for the commands that print and end.
 
 #include "base/result.h"
 #include "daemon/monitor/cluster_monitor.h"
@@ -8,11 +7,10 @@
 
 namespace tidemark::daemon {
 
-// Runs until every suspect was asked, with a line of progress where stderr is a terminal, and goes on from what a
-// daemon of the same configuration has written, of which stderr has a line, too. The error says why there are no
-// verdicts: nobody answered, nothing that lists topics could be read, an interrupt, or a filter that nothing in the
-// cluster bears.
-Result<PollResult> one_pass(const settings::Settings& settings, const settings::Cluster& cluster,
-                            const inventory::Filter& filter);
+// Polls a cluster once and inspects every candidate topic. Uses the daemon's state file if there is one, and shows
+// progress if stderr is a terminal. Returns kNetwork if the topics cannot be listed, kConfig if nothing matches the
+// filter, and kCancelled if interrupted.
+Result<PollResult> scan_once(const settings::Settings& settings, const settings::Cluster& cluster,
+                             const inventory::Filter& filter);
 
 }  // namespace tidemark::daemon

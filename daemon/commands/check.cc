@@ -1,4 +1,4 @@
-// What can be reached and read with the given address and token, and what is lost where it cannot.
+// `tidemark check` tests connectivity and permissions, and explains the impact of each failure.
 #include <fmt/format.h>
 
 #include <array>
@@ -21,163 +21,168 @@ namespace {
 namespace asio = boost::asio;
 using pulsar::Endpoint;
 
-struct Kind {
+struct EndpointInfo {
   Endpoint endpoint;
   const char* title;
-  const char* lost;  // without it
+  const char* impact;  // What stops working if the endpoint is unavailable.
 };
 
-// Of each kind of question one is asked; the order is the one in which they matter.
-constexpr std::array<Kind, 15> kKinds{{
-    {Endpoint::kVersion, "broker version", "rules that differ by version follow the newest"},
+// The admin API endpoints to report on, in output order.
+constexpr std::array<EndpointInfo, 15> kEndpoints{{
+    {Endpoint::kVersion, "broker version", "the newest Pulsar version is assumed"},
     {Endpoint::kRuntimeConfiguration, "broker configuration",
-     "the brokers' own retention, TTL and expiration defaults stay unknown"},
+     "the default retention, TTL and subscription expiration are unknown"},
     {Endpoint::kClusters, "cluster list", "the cluster's name is taken from the URL"},
-    {Endpoint::kBrokers, "broker list", "only the broker of the URL is watched"},
-    {Endpoint::kBrokerStats, "bulk statistics of a broker",
-     "nothing is known of consumers: no subscription can be judged"},
-    {Endpoint::kLoadedTopics, "loaded topics of a broker",
-     "unloaded topics cannot be told from others: none is judged"},
+    {Endpoint::kBrokers, "broker list", "only the broker in the URL is monitored"},
+    {Endpoint::kBrokerStats, "broker stats", "consumers are unknown, so no subscription can be evaluated"},
+    {Endpoint::kLoadedTopics, "loaded topics of a broker", "unloaded topics cannot be identified or evaluated"},
     {Endpoint::kTenants, "tenant list", "unloaded topics are not found"},
     {Endpoint::kNamespaces, "namespace list", "unloaded topics are not found"},
-    {Endpoint::kPolicies, "namespace policies", "retention is unknown, so nothing is said of reclaimable bytes"},
+    {Endpoint::kPolicies, "namespace policies", "retention is unknown, so reclaimable bytes are not reported"},
     {Endpoint::kTopics, "topic list", "unloaded topics are not found"},
-    {Endpoint::kPartitionedTopics, "list of partitioned topics", "no `stale_topic_metadata`"},
-    {Endpoint::kPartitions, "partitions of a topic",
-     "of a partitioned topic only gaps are noticed, not that the last partitions are missing"},
-    {Endpoint::kInternalInfo, "stored metadata of a topic", "unloaded topics and creation times stay unknown"},
-    {Endpoint::kInternalStats, "positions of a loaded topic",
-     "no position, so nothing is `abandoned` and no bytes are counted"},
-    {Endpoint::kStats, "statistics of a loaded topic",
-     "no clocks and no durable flag: nothing is `abandoned` by one pass"},
+    {Endpoint::kPartitionedTopics, "list of partitioned topics", "the stale_topic_metadata rule cannot run"},
+    {Endpoint::kPartitions, "partitioned topic metadata",
+     "a topic's highest partitions can be missing without being reported"},
+    {Endpoint::kInternalInfo, "topic internal info",
+     "cursor creation times and the cursors of unloaded topics are unknown"},
+    {Endpoint::kInternalStats, "topic internal stats",
+     "cursor positions are unknown, so abandoned subscriptions and pinned bytes are not reported"},
+    {Endpoint::kStats, "topic stats",
+     "last-activity times are unknown, so a single scan cannot find abandoned subscriptions"},
 }};
 
-class Witness final : public collect::Observer {
+class EndpointObserver final : public collect::Observer {
  public:
-  struct Seen {
-    std::optional<int> status;  // 200 when any was answered so
-    int refusals = 0;           // 401 and 403: a role may be allowed one namespace and not the next
-    int refusal = 0;
+  struct Responses {
+    std::optional<int> status;  // 200 if any request succeeded, otherwise the first HTTP status.
+    int denials = 0;            // Number of 401 and 403 responses. Permissions can differ per namespace.
+    int denial_status = 0;
     std::string error;
   };
 
   void on_response(Endpoint endpoint, int status, Duration) override {
-    auto& seen = seen_[endpoint];
-    if (!seen.status || status == 200) seen.status = status;
+    auto& responses = responses_[endpoint];
+    if (!responses.status || status == 200) responses.status = status;
     if (status != 401 && status != 403) return;
-    ++seen.refusals;
-    seen.refusal = status;
+    ++responses.denials;
+    responses.denial_status = status;
   }
-  void on_failure(Endpoint endpoint, const Error& error, Duration) override { seen_[endpoint].error = error.text(); }
+  void on_failure(Endpoint endpoint, const Error& error, Duration) override {
+    responses_[endpoint].error = error.text();
+  }
   void on_decode_error(Endpoint endpoint, const Error& error, std::int64_t) override {
-    seen_[endpoint].error = error.text();
+    responses_[endpoint].error = error.text();
   }
 
-  const Seen* of(Endpoint endpoint) const {
-    const auto at = seen_.find(endpoint);
-    return at == seen_.end() ? nullptr : &at->second;
+  const Responses* find(Endpoint endpoint) const {
+    const auto at = responses_.find(endpoint);
+    return at == responses_.end() ? nullptr : &at->second;
   }
 
  private:
-  std::map<Endpoint, Seen> seen_;
+  std::map<Endpoint, Responses> responses_;
 };
 
-std::string say(const Witness::Seen& seen) {
-  if (!seen.error.empty()) return seen.error;
-  if (seen.refusals > 0 && seen.status == 200) {
-    return fmt::format("{}: not everywhere, refused {}", seen.refusal, counted(seen.refusals, "time"));
+std::string describe_failure(const EndpointObserver::Responses& responses) {
+  if (!responses.error.empty()) return responses.error;
+  if (responses.denials > 0 && responses.status == 200) {
+    return fmt::format("{}: access to some resources was denied ({})", responses.denial_status,
+                       counted(responses.denials, "request"));
   }
-  if (*seen.status == 401) return "401: the token is missing, wrong, or not allowed this";
-  if (*seen.status == 403) return "403: the role is not allowed this";
-  return std::to_string(*seen.status);
+  if (*responses.status == 401) return "401: the token is missing, invalid or not authorized";
+  if (*responses.status == 403) return "403: the role lacks permission for this endpoint";
+  return std::to_string(*responses.status);
 }
 
 struct Tally {
-  int refused = 0;
+  int failures = 0;
   bool reached = false;
 };
 
-void print_kind(const Kind& kind, const Witness& witness, Tally& tally) {
-  const auto* seen = witness.of(kind.endpoint);
-  if (seen == nullptr) {
-    std::cout << fmt::format("  -     {:<30} nothing to try it on\n", kind.title);
+void print_endpoint(const EndpointInfo& info, const EndpointObserver& observer, Tally& tally) {
+  const auto* responses = observer.find(info.endpoint);
+  if (responses == nullptr) {
+    std::cout << fmt::format("  -     {:<30} not tested; the poll did not need this endpoint\n", info.title);
     return;
   }
-  tally.reached = tally.reached || seen->status.has_value();
-  if (seen->status == 200 && seen->refusals == 0 && seen->error.empty()) {
-    std::cout << fmt::format("  ok    {}\n", kind.title);
+  tally.reached = tally.reached || responses->status.has_value();
+  if (responses->status == 200 && responses->denials == 0 && responses->error.empty()) {
+    std::cout << fmt::format("  ok    {}\n", info.title);
     return;
   }
-  ++tally.refused;
-  std::cout << fmt::format("  FAIL  {:<30} {}\n        without it: {}\n", kind.title, say(*seen), kind.lost);
+  ++tally.failures;
+  std::cout << fmt::format("  FAIL  {:<30} {}\n        impact: {}\n", info.title, describe_failure(*responses),
+                           info.impact);
 }
 
-void print_restore(const ClusterMonitor& watch, const PollResult& outcome, Tally& tally) {
-  if (const auto problem = outcome.problems.find(kRestoreProblem); problem != outcome.problems.end()) {
-    ++tally.refused;
-    std::cout << fmt::format("  FAIL  {:<30} {}\n        without it: ages begin anew with each start\n",
-                             "exported ages", problem->second);
-  } else if (const auto cursors = watch.exported_cursors()) {
-    std::cout << fmt::format("  ok    exported ages of {} at Prometheus\n", counted(*cursors, "cursor"));
+void print_restore(const ClusterMonitor& monitor, const PollResult& result, Tally& tally) {
+  if (const auto problem = result.problems.find(kRestoreProblem); problem != result.problems.end()) {
+    ++tally.failures;
+    std::cout << fmt::format(
+        "  FAIL  {:<30} {}\n        impact: idle times are not restored from Prometheus after a restart\n",
+        "Prometheus history", problem->second);
+  } else if (const auto cursors = monitor.exported_cursors()) {
+    std::cout << fmt::format("  ok    Prometheus history of {}\n", counted(*cursors, "cursor"));
   }
 }
 
-// What it takes to ask one cluster.
-struct Trial {
+// The monitor and event loop used to check one cluster.
+struct ClusterCheck {
   asio::io_context io{1};
   asio::thread_pool pool{1};
   report::SelfMetrics metrics{TIDEMARK_VERSION, ""};
-  Witness witness;
-  std::unique_ptr<ClusterMonitor> watch;
+  EndpointObserver observer;
+  std::unique_ptr<ClusterMonitor> monitor;
 };
 
-// An error is one of the configuration: a file that it names cannot be used.
-Result<std::unique_ptr<Trial>> prepare(const settings::Settings& settings, const settings::Cluster& cluster) {
-  auto trial = std::make_unique<Trial>();
-  WatchOptions options;
-  options.one_pass = false;  // the budget of one poll is plenty to try each kind
-  options.tee = &trial->witness;
-  auto hurried = settings;
-  hurried.poll.interval = std::min(settings.poll.interval, Duration{10000});
-  auto watch = ClusterMonitor::create(trial->io.get_executor(), trial->pool, hurried, cluster, trial->metrics, options);
-  if (!watch) return watch.error();
-  trial->watch = std::move(*watch);
-  return trial;
+// Fails if a token or TLS file in the configuration cannot be used.
+Result<std::unique_ptr<ClusterCheck>> prepare(const settings::Settings& settings, const settings::Cluster& cluster) {
+  auto check = std::make_unique<ClusterCheck>();
+  MonitorOptions options;
+  options.observer = &check->observer;
+  // One short poll is enough to try every endpoint.
+  auto short_poll = settings;
+  short_poll.poll.interval = std::min(settings.poll.interval, Duration{10000});
+  auto monitor =
+      ClusterMonitor::create(check->io.get_executor(), check->pool, short_poll, cluster, check->metrics, options);
+  if (!monitor) return monitor.error();
+  check->monitor = std::move(*monitor);
+  return check;
 }
 
-int check_cluster(const settings::Cluster& cluster, Trial& trial) {
-  auto* running = trial.watch.get();
-  const auto outcome = run_to_end(trial.io, running->poll(SystemClock{}.now()), [running] { running->stop(); });
-  std::cout << cluster.url << " is cluster " << outcome.snapshot->cluster << ", Pulsar "
-            << (outcome.snapshot->version.empty() ? "of unknown version" : outcome.snapshot->version) << "\n";
+int check_cluster(const settings::Cluster& cluster, ClusterCheck& check) {
+  auto* running = check.monitor.get();
+  const auto result = run_blocking(check.io, running->poll(SystemClock{}.now()), [running] { running->stop(); });
+  std::cout << cluster.url << " is cluster " << result.snapshot->cluster << ", Pulsar "
+            << (result.snapshot->version.empty() ? "of unknown version" : result.snapshot->version) << "\n";
   Tally tally;
-  const bool sweeps = running->inventory().options().scope.sees_loaded_topics();
-  const auto instead = sweeps ? Endpoint::kLoadedTopics : Endpoint::kBrokerStats;  // is not asked for
-  for (const auto& kind : kKinds) {
-    if (kind.endpoint != instead) print_kind(kind, trial.witness, tally);
+  const bool uses_broker_stats = running->inventory().options().scope.sees_loaded_topics();
+  const auto unused_endpoint = uses_broker_stats ? Endpoint::kLoadedTopics : Endpoint::kBrokerStats;
+  for (const auto& info : kEndpoints) {
+    if (info.endpoint != unused_endpoint) print_endpoint(info, check.observer, tally);
   }
-  for (const auto& broker : outcome.snapshot->brokers) {
+  for (const auto& broker : result.snapshot->brokers) {
     std::cout << fmt::format("  {}  broker {}: {}\n", broker.partial ? "FAIL" : "ok  ", broker.name,
                              broker.problem.empty() ? counted(broker.topics, "topic") + " loaded" : broker.problem);
   }
-  for (const auto& bookie : outcome.snapshot->bookies) {
+  for (const auto& bookie : result.snapshot->bookies) {
     const bool configured = !cluster.bookies.urls.empty();
     const auto* mark = bookie.reachable ? "ok  " : (configured ? "FAIL" : "-   ");
     const auto* hint = configured ? "" : "; set bookies.urls or bookies.metrics_port if its metrics are elsewhere";
     std::cout << fmt::format("  {}  bookie {}: {}\n", mark, bookie.name,
                              bookie.reachable ? "metrics readable" : bookie.problem + hint);
   }
-  if (const auto problem = outcome.problems.find(kBookiesProblem); problem != outcome.problems.end()) {
+  if (const auto problem = result.problems.find(kBookiesProblem); problem != result.problems.end()) {
     std::cout << fmt::format("  -     {}\n", problem->second);
   }
-  print_restore(*running, outcome, tally);
+  print_restore(*running, result, tally);
   std::cout << std::flush;
-  for (const auto& broker : outcome.snapshot->brokers) tally.refused += broker.partial ? 1 : 0;
-  for (const auto& bookie : outcome.snapshot->bookies) {
-    tally.refused += !bookie.reachable && !cluster.bookies.urls.empty() ? 1 : 0;
+  for (const auto& broker : result.snapshot->brokers) tally.failures += broker.partial ? 1 : 0;
+  for (const auto& bookie : result.snapshot->bookies) {
+    tally.failures += !bookie.reachable && !cluster.bookies.urls.empty() ? 1 : 0;
   }
   if (!tally.reached) return kUnreachable;
-  return tally.refused > 0 ? kFindings : kClean;
+  return tally.failures > 0 ? kFindings : kClean;
 }
 
 }  // namespace
@@ -185,16 +190,16 @@ int check_cluster(const settings::Cluster& cluster, Trial& trial) {
 int run(const CheckArguments& arguments) {
   auto settings = load_settings(arguments.common);
   if (!settings) return fail(settings.error());
-  std::vector<std::unique_ptr<Trial>> trials;
+  std::vector<std::unique_ptr<ClusterCheck>> checks;
   for (const auto& cluster : settings->clusters) {
-    auto trial = prepare(*settings, cluster);
-    if (!trial) return fail(trial.error());
-    trials.push_back(std::move(*trial));
+    auto check = prepare(*settings, cluster);
+    if (!check) return fail(check.error());
+    checks.push_back(std::move(*check));
   }
   std::cout << "configuration ok\n";
   int worst = kClean;
-  for (std::size_t i = 0; i < trials.size(); ++i) {
-    worst = std::max(worst, check_cluster(settings->clusters[i], *trials[i]));
+  for (std::size_t i = 0; i < checks.size(); ++i) {
+    worst = std::max(worst, check_cluster(settings->clusters[i], *checks[i]));
   }
   return worst;
 }

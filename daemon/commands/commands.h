@@ -11,26 +11,26 @@
 namespace tidemark::daemon {
 
 struct ServeArguments {
-  Common common;
+  ConfigArguments common;
   bool enable_reload = false;
 };
 int run(const ServeArguments& arguments);
 
 struct ScanArguments {
-  Common common;
-  FilterText filter;
-  Printing printing;
+  ConfigArguments common;
+  FilterArguments filter;
+  OutputArguments output;
 };
 int run(const ScanArguments& arguments);
 
 struct CheckArguments {
-  Common common;
+  ConfigArguments common;
 };
 int run(const CheckArguments& arguments);
 
 struct PlanArguments {
-  Common common;
-  FilterText filter;
+  ConfigArguments common;
+  FilterArguments filter;
   Recording from;
   std::string via = "pulsar-admin";
   std::string what_if;
@@ -40,8 +40,8 @@ struct PlanArguments {
 int run(const PlanArguments& command);
 
 struct RecordArguments {
-  Common common;
-  FilterText filter;
+  ConfigArguments common;
+  FilterArguments filter;
   std::string out;
   std::string duration = "0s";
   std::string from;
@@ -50,16 +50,16 @@ struct RecordArguments {
 int run(const RecordArguments& arguments);
 
 struct ReplayArguments {
-  Common common;
-  FilterText filter;
-  Printing printing;
+  ConfigArguments common;
+  FilterArguments filter;
+  OutputArguments output;
   Recording recording;
   bool each = false;
 };
 int run(const ReplayArguments& arguments);
 
 struct DemoArguments {
-  Common common;
+  ConfigArguments common;
   bool serve = false;
   std::string duration;
   std::optional<double> days_per_second;

@@ -35,11 +35,11 @@ Result<PlanInput> scan_cluster(const PlanArguments& command, const settings::Set
                                const inventory::Filter& filter) {
   const auto cluster = chosen_cluster(settings, command.common);
   if (!cluster) return cluster.error();
-  const auto outcome = one_pass(settings, *cluster, filter);
-  if (!outcome) return outcome.error();
-  for (const auto& line : outcome->problem_lines())
+  const auto result = scan_once(settings, *cluster, filter);
+  if (!result) return result.error();
+  for (const auto& line : result->problem_lines())
     std::cerr << "tidemark: " << report::escape_unprintable(line) << "\n";
-  return PlanInput{outcome->snapshot, outcome->evaluation};
+  return PlanInput{result->snapshot, result->evaluation};
 }
 
 Result<PlanInput> replay_recording(const PlanArguments& command, const settings::Settings& settings,
@@ -59,7 +59,7 @@ std::string web_service(const PlanArguments& command, const settings::Settings& 
 
 Result<void> write(const std::string& script, const std::string& file) {
   OutputFile out;
-  if (auto opened = out.open(file, OutputFile::Way::kWhole); !opened) return opened;
+  if (auto opened = out.open(file, OutputFile::Mode::kAtomic); !opened) return opened;
   out.stream() << script;
   return out.finish();
 }

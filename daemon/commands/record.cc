@@ -1,5 +1,5 @@
-// A tee on the live stream: the cluster's answers into a file that `replay` judges later, here or elsewhere. With
-// --from the stream is a recording that is there already, so that names can be taken out of it afterwards.
+// `tidemark record` saves a cluster's API responses for `tidemark replay`. With --from it copies an existing recording,
+// usually to anonymize it.
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <iostream>
@@ -21,9 +21,9 @@ namespace {
 
 namespace asio = boost::asio;
 
-class Tee final : public collect::Observer {
+class RecordingObserver final : public collect::Observer {
  public:
-  Tee(std::ostream& out, recording::Anonymizer* anonymizer) : writer_(out, anonymizer) {}
+  RecordingObserver(std::ostream& out, recording::Anonymizer* anonymizer) : writer_(out, anonymizer) {}
 
   recording::RecordingWriter& writer() { return writer_; }
 
@@ -39,8 +39,8 @@ class Tee final : public collect::Observer {
   recording::RecordingWriter writer_;
 };
 
-struct Job {
-  ClusterMonitor* watch = nullptr;
+struct RecordingJob {
+  ClusterMonitor* monitor = nullptr;
   std::ostream* out = nullptr;
   async::Timers* timers = nullptr;
   Duration interval{0};
@@ -48,51 +48,52 @@ struct Job {
   bool reached = false;
 };
 
-// Polls until the time is over; at least once.
-asio::awaitable<int> record(std::shared_ptr<Job> job) {
+// Polls at least once, and repeats until the recording duration is over. Returns the number of polls.
+asio::awaitable<int> record(std::shared_ptr<RecordingJob> job) {
   const SystemClock clock;
   const auto start = clock.now();
   int polls = 0;
   while (true) {
     const auto at = clock.now();
-    const auto outcome = co_await job->watch->poll(at);
+    const auto result = co_await job->monitor->poll(at);
     ++polls;
-    job->reached = job->reached || outcome.reached();
+    job->reached = job->reached || result.reached();
     job->out->flush();
     const auto next = at + job->interval.count();
     if (!*job->out || next - start > job->duration.count()) break;
-    const bool whole = co_await job->timers->sleep_for(Duration{std::max<std::int64_t>(0, next - clock.now())});
-    if (!whole) break;
+    const bool elapsed = co_await job->timers->sleep_for(Duration{std::max<std::int64_t>(0, next - clock.now())});
+    if (!elapsed) break;
   }
   co_return polls;
 }
 
-struct Introduction {
+struct ClusterIdentity {
   std::string name;
   std::string version;
-  std::string problem;  // the first; empty: none
+  std::string problem;  // The first request error, if any.
   bool reached = false;
 };
 
-// Asks once for name and version, so that the head of the file can be written before the first line.
-asio::awaitable<Introduction> introduce(ClusterMonitor* watch) {
-  inventory::Inventory& inventory = watch->inventory();
-  Introduction made;
+// Fetches the cluster name and Pulsar version for the recording's header line.
+asio::awaitable<ClusterIdentity> fetch_identity(ClusterMonitor* monitor) {
+  inventory::Inventory& inventory = monitor->inventory();
+  ClusterIdentity identity;
   inventory.begin_poll(0);
-  for (const auto& ask : inventory.scheduler().topology_requests()) {
-    auto response = co_await watch->fetcher().get(ask);
-    if (!response && made.problem.empty()) made.problem = response.error().text();
+  for (const auto& request : inventory.scheduler().topology_requests()) {
+    auto response = co_await monitor->fetcher().get(request);
+    if (!response && identity.problem.empty()) identity.problem = response.error().text();
     if (!response) continue;
-    made.reached = true;
-    model::Exchange exchange{0, ask.target, ask.name, ask.path, response->head.status, std::move(response->body)};
+    identity.reached = true;
+    model::Exchange exchange{
+        0, request.target, request.name, request.path, response->head.status, std::move(response->body)};
     (void)inventory.ingest(exchange);
   }
-  made.name = inventory.state().topology.cluster();
-  made.version = inventory.state().topology.version();
-  co_return made;
+  identity.name = inventory.state().topology.cluster();
+  identity.version = inventory.state().topology.version();
+  co_return identity;
 }
 
-int copy(const RecordArguments& options) {
+int copy_recording(const RecordArguments& options) {
   if (auto writable = OutputFile::check(options.out, {options.from}); !writable) return fail(writable.error());
   OutputFile file;
   std::unique_ptr<recording::RecordingWriter> writer;
@@ -101,8 +102,8 @@ int copy(const RecordArguments& options) {
   auto done = recording::RecordingReader::read_file(
       options.from,
       [&](const recording::RecordingHead& head) -> Result<void> {
-        // Only now is it known to be a recording, so that a slip of the pen costs no file.
-        if (auto opened = file.open(options.out, OutputFile::Way::kWhole); !opened) return opened.error();
+        // Open the output only after the input header has been validated.
+        if (auto opened = file.open(options.out, OutputFile::Mode::kAtomic); !opened) return opened.error();
         writer = std::make_unique<recording::RecordingWriter>(file.stream(), options.anonymize ? &anonymizer : nullptr);
         writer->head(head.cluster, head.version);
         return {};
@@ -113,70 +114,70 @@ int copy(const RecordArguments& options) {
         return true;
       });
   if (!done && done.error().code() == Errc::kTruncated)
-    done = Error{Errc::kTruncated, done.error().text() + "; take its last line away to copy what is whole"};
+    done = Error{Errc::kTruncated, done.error().text() + "; delete the incomplete last line and try again"};
   if (done) done = file.finish();
   if (!done) return fail_input(done.error());
-  std::cerr << "copied " << counted(lines, "answer") << " of " << options.from << std::endl;
+  std::cerr << "copied " << counted(lines, "response") << " from " << options.from << std::endl;
   return kClean;
 }
 
 }  // namespace
 
-int run(const RecordArguments& record_options) {
-  if (!record_options.from.empty()) return copy(record_options);
-  auto settings = load_settings(record_options.common);
+int run(const RecordArguments& arguments) {
+  if (!arguments.from.empty()) return copy_recording(arguments);
+  auto settings = load_settings(arguments.common);
   if (!settings) return fail(settings.error());
-  auto cluster = chosen_cluster(*settings, record_options.common);
+  auto cluster = chosen_cluster(*settings, arguments.common);
   if (!cluster) return fail(cluster.error());
-  auto filter = parse_filter(record_options.filter);
+  auto filter = parse_filter(arguments.filter);
   if (!filter) return fail(filter.error());
-  auto duration = parse_duration(record_options.duration);
+  auto duration = parse_duration(arguments.duration);
   if (!duration) return fail(duration.error().at("--for"));
   log::set_level(settings->log.level);
-  if (auto writable = OutputFile::check(record_options.out, {record_options.common.config}); !writable)
+  if (auto writable = OutputFile::check(arguments.out, {arguments.common.config}); !writable)
     return fail(writable.error());
 
   asio::io_context io(1);
   asio::thread_pool pool(1);
   report::SelfMetrics metrics(TIDEMARK_VERSION, "");
-  auto introduction = ClusterMonitor::create(io.get_executor(), pool, *settings, *cluster, metrics, WatchOptions{});
-  if (!introduction) return fail(introduction.error());
+  auto probe = ClusterMonitor::create(io.get_executor(), pool, *settings, *cluster, metrics, MonitorOptions{});
+  if (!probe) return fail(probe.error());
   bool interrupted = false;
-  const auto known = run_to_end(io, introduce(introduction->get()), [&] {
+  const auto identity = run_blocking(io, fetch_identity(probe->get()), [&] {
     interrupted = true;
-    (*introduction)->stop();
+    (*probe)->stop();
   });
   if (interrupted) return fail(Error{Errc::kCancelled, "interrupted; nothing was recorded"});
-  // Only now, so that a cluster that is down costs no recording that is there.
-  if (!known.reached) return fail(Error{Errc::kNetwork, known.problem});
+  // Do not overwrite an existing recording if the cluster is unreachable.
+  if (!identity.reached) return fail(Error{Errc::kNetwork, identity.problem});
   OutputFile file;
-  if (auto opened = file.open(record_options.out, OutputFile::Way::kAsItComes); !opened) return fail(opened.error());
+  if (auto opened = file.open(arguments.out, OutputFile::Mode::kStreaming); !opened) return fail(opened.error());
   io.restart();
 
   recording::Anonymizer anonymizer;
-  Tee tee(file.stream(), record_options.anonymize ? &anonymizer : nullptr);
-  WatchOptions options;
+  RecordingObserver observer(file.stream(), arguments.anonymize ? &anonymizer : nullptr);
+  MonitorOptions options;
   options.filter = *filter;
-  options.tee = &tee;
+  options.observer = &observer;
   options.one_pass = duration->count() == 0;
-  auto watch = ClusterMonitor::create(io.get_executor(), pool, *settings, *cluster, metrics, options);
-  if (!watch) return fail(watch.error());
-  tee.writer().head(known.name, known.version);
+  auto monitor = ClusterMonitor::create(io.get_executor(), pool, *settings, *cluster, metrics, options);
+  if (!monitor) return fail(monitor.error());
+  observer.writer().head(identity.name, identity.version);
 
   async::Timers timers(io.get_executor());
-  auto job = std::make_shared<Job>();
-  job->watch = watch->get();
+  auto job = std::make_shared<RecordingJob>();
+  job->monitor = monitor->get();
   job->out = &file.stream();
   job->timers = &timers;
   job->interval = settings->poll.interval;
   job->duration = *duration;
-  const int polls = run_to_end(io, record(job), [&] {
+  const int polls = run_blocking(io, record(job), [&] {
     timers.close();
-    job->watch->stop();
+    job->monitor->stop();
   });
   if (auto done = file.finish(); !done) return fail(done.error());
-  if (!job->reached) return fail(Error{Errc::kNetwork, cluster->url + ": no broker answered"});
-  std::cerr << "recorded " << counted(polls, "poll") << " of " << known.name << " (" << known.version << ")"
+  if (!job->reached) return fail(Error{Errc::kNetwork, cluster->url + ": no broker responded"});
+  std::cerr << "recorded " << counted(polls, "poll") << " of " << identity.name << " (" << identity.version << ")"
             << std::endl;
   return kClean;
 }

@@ -1,4 +1,4 @@
-// One pass over a cluster: what can be told without a history, with bounds out of the cluster's own documents.
+// `tidemark scan` polls a cluster once and prints the findings.
 #include <iostream>
 
 #include "base/log.h"
@@ -12,23 +12,23 @@ namespace tidemark::daemon {
 
 int run(const ScanArguments& arguments) {
   auto settings = load_settings(arguments.common);
-  if (!settings) return fail(settings.error(), arguments.printing);
+  if (!settings) return fail(settings.error(), arguments.output);
   auto cluster = chosen_cluster(*settings, arguments.common);
-  if (!cluster) return fail(cluster.error(), arguments.printing);
+  if (!cluster) return fail(cluster.error(), arguments.output);
   auto filter = parse_filter(arguments.filter);
-  if (!filter) return fail(filter.error(), arguments.printing);
+  if (!filter) return fail(filter.error(), arguments.output);
   log::set_level(settings->log.level);
-  const auto outcome = one_pass(*settings, *cluster, *filter);
-  if (!outcome) return fail(outcome.error(), arguments.printing);
-  const auto problems = outcome->problem_lines();
-  if (!arguments.printing.shows_problems()) {
+  const auto result = scan_once(*settings, *cluster, *filter);
+  if (!result) return fail(result.error(), arguments.output);
+  const auto problems = result->problem_lines();
+  if (!arguments.output.shows_problems()) {
     for (const auto& line : problems) std::cerr << "tidemark: " << report::escape_unprintable(line) << "\n";
   }
-  const Shown shown{
-      *outcome->snapshot,         *outcome->evaluation, problems, outcome->partial() || !problems.empty(), false,
+  const PrintablePoll printable{
+      *result->snapshot,          *result->evaluation, problems, result->partial() || !problems.empty(), false,
       metric_limits_of(*settings)};
-  print_verdicts(shown, arguments.printing);
-  return exit_status(shown, arguments.printing);
+  print_findings(printable, arguments.output);
+  return exit_status(printable, arguments.output);
 }
 
 }  // namespace tidemark::daemon

@@ -1,4 +1,4 @@
-// The daemon.
+// `tidemark serve` monitors clusters until it receives SIGTERM or SIGINT.
 #include <boost/asio/io_context.hpp>
 #include <cstdio>
 #include <cstdlib>
@@ -21,13 +21,9 @@ int run(const ServeArguments& arguments) {
   options.reload = [common] { return load_settings(common); };
   options.enable_http_reload = arguments.enable_reload;
   Service service(io, clock, std::move(*settings), std::move(options));
-  if (auto started = service.start(); !started) {
-    fail(started.error());
-    return kUsage;
-  }
+  if (auto started = service.start(); !started) return fail_input(started.error());
   io.run();
-  // Nothing is left to save: each poll did it. Waiting for a judgement that nobody will read, or giving back gigabytes,
-  // would only delay the end.
+  // The state has already been saved. Skip the destructors, which could wait for a running evaluation or a hung disk.
   std::fflush(nullptr);
   std::_Exit(service.failed() ? kUnreachable : kClean);
 }

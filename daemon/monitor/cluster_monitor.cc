@@ -16,49 +16,42 @@ namespace {
 
 namespace asio = boost::asio;
 
-struct EvaluationInput {
-  EvaluationInput(std::shared_ptr<const model::Snapshot> s, history::History& h, const detect::Patterns& p,
-                  const detect::Thresholds& l)
-      : snapshot(std::move(s)), history(&h), patterns(&p), limits(&l) {}
-
-  std::shared_ptr<const model::Snapshot> snapshot;
-  history::History* history;
-  const detect::Patterns* patterns;
-  const detect::Thresholds* limits;
-};
-
-// Runs on the pool.
-asio::awaitable<std::shared_ptr<const model::Evaluation>> evaluate(EvaluationInput input) {
-  auto evaluation = detect::evaluate(*input.snapshot, *input.history, *input.patterns, *input.limits);
-  input.history->evict_expired(input.snapshot->at_ms);
+// Runs on the worker thread.
+asio::awaitable<std::shared_ptr<const model::Evaluation>> evaluate(std::shared_ptr<const model::Snapshot> snapshot,
+                                                                   history::History* history,
+                                                                   const detect::Patterns* patterns,
+                                                                   const detect::Thresholds* thresholds) {
+  auto evaluation = detect::evaluate(*snapshot, *history, *patterns, *thresholds);
+  history->evict_expired(snapshot->at_ms);
   co_return std::make_shared<const model::Evaluation>(std::move(evaluation));
 }
 
-// Those that were there in the last poll, or within `lately` of it: a poll may be torn. Runs on the pool.
-asio::awaitable<std::vector<inventory::RestoredTopic>> former_topics(history::History* history, Duration lately) {
+// Returns the topics last seen within `max_age` of the latest saved poll. The margin allows for a poll that was only
+// partly saved. Runs on the worker thread.
+asio::awaitable<std::vector<inventory::RestoredTopic>> recent_topics(history::History* history, Duration max_age) {
   std::vector<inventory::RestoredTopic> topics;
   TimeMs newest_ms = 0;
   history->for_each_packed(
       [&](const history::PackedTopic& topic) { newest_ms = std::max(newest_ms, topic.seen_ms()); });
-  history::Topic open;
+  history::Topic unpacked;
   history->for_each_packed([&](const history::PackedTopic& topic) {
-    if (newest_ms - topic.seen_ms() > lately.count() || !topic.unpack(open)) return;
-    auto& former = topics.emplace_back();
-    former.name = topic.name();
-    former.seen_ms = topic.seen_ms();
-    former.epoch = open.whole.epoch();
-    former.messages_in = open.whole.messages_in();
-    former.last_ledger = open.whole.last_ledger();
-    for (auto& [name, cursor] : open.cursors) {
+    if (newest_ms - topic.seen_ms() > max_age.count() || !topic.unpack(unpacked)) return;
+    auto& restored = topics.emplace_back();
+    restored.name = topic.name();
+    restored.seen_ms = topic.seen_ms();
+    restored.epoch = unpacked.whole.epoch();
+    restored.messages_in = unpacked.whole.messages_in();
+    restored.last_ledger = unpacked.whole.last_ledger();
+    for (auto& [name, cursor] : unpacked.cursors) {
       if (cursor.removed_ms) continue;
-      former.has_delayed_messages = former.has_delayed_messages || cursor.delayed_entries.value_or(0) > 0;
-      former.cursors.push_back(std::move(name));
+      restored.has_delayed_messages = restored.has_delayed_messages || cursor.delayed_entries.value_or(0) > 0;
+      restored.cursors.push_back(std::move(name));
     }
   });
   co_return topics;
 }
 
-report::HistoryUse use_of(history::History& history) {
+report::HistoryUse history_usage(history::History& history) {
   const auto overflow = history.release_overflow();
   report::HistoryUse use;
   use.bytes = static_cast<std::int64_t>(history.bytes() + history.series().bytes());
@@ -69,20 +62,20 @@ report::HistoryUse use_of(history::History& history) {
   return use;
 }
 
-inventory::Options stretched(inventory::Options options, const WatchOptions& watch) {
-  options.one_pass = watch.one_pass;
-  options.filter = watch.filter;
-  const auto stretch = [&](Duration length) {
-    return Duration{static_cast<std::int64_t>(static_cast<double>(length.count()) * watch.time_scale)};
+inventory::Options with_overrides(inventory::Options options, const MonitorOptions& overrides) {
+  options.one_pass = overrides.one_pass;
+  options.filter = overrides.filter;
+  const auto scale = [&](Duration length) {
+    return Duration{static_cast<std::int64_t>(static_cast<double>(length.count()) * overrides.time_scale)};
   };
-  options.interval = stretch(options.interval);
-  options.topology_interval = stretch(options.topology_interval);
+  options.interval = scale(options.interval);
+  options.topology_interval = scale(options.topology_interval);
   return options;
 }
 
-collect::PollOptions hurried(collect::PollOptions options, const WatchOptions& watch) {
-  options.time_scale = watch.time_scale;
-  if (watch.time_scale > 1) options.topic_requests_per_second = options.metadata_requests_per_second = 0;
+collect::PollOptions with_overrides(collect::PollOptions options, const MonitorOptions& overrides) {
+  options.time_scale = overrides.time_scale;
+  if (overrides.time_scale > 1) options.topic_requests_per_second = options.metadata_requests_per_second = 0;
   return options;
 }
 
@@ -118,7 +111,7 @@ Result<std::unique_ptr<ClusterMonitor>> ClusterMonitor::create(asio::any_io_exec
                                                                const settings::Settings& settings,
                                                                const settings::Cluster& cluster,
                                                                report::SelfMetrics& metrics,
-                                                               const WatchOptions& options) {
+                                                               const MonitorOptions& options) {
   auto connection = connection_of(settings, cluster);
   if (!connection) return connection.error();
   if (options.need_credentials) {
@@ -126,40 +119,40 @@ Result<std::unique_ptr<ClusterMonitor>> ClusterMonitor::create(asio::any_io_exec
   }
   auto client = http::Client::create(io, connection->tls);
   if (!client) return client.error();
-  auto exports = export_source_of(io, settings.restore);
-  if (!exports) return exports.error();
-  auto patterns = detect::Patterns::compile(limits_of(settings));
+  auto prometheus = history_client_of(io, settings.restore);
+  if (!prometheus) return prometheus.error();
+  auto patterns = detect::Patterns::compile(thresholds_of(settings));
   if (!patterns) return patterns.error();
-  Parts parts{std::move(*client), std::move(*exports)};
+  Clients clients{std::move(*client), std::move(*prometheus)};
   return std::unique_ptr<ClusterMonitor>(new ClusterMonitor(
-      io, pool, settings, cluster, metrics, options, std::move(*connection), std::move(parts), std::move(*patterns)));
+      io, pool, settings, cluster, metrics, options, std::move(*connection), std::move(clients), std::move(*patterns)));
 }
 
 ClusterMonitor::ClusterMonitor(asio::any_io_executor io, asio::thread_pool& pool, const settings::Settings& settings,
                                const settings::Cluster& cluster, report::SelfMetrics& metrics,
-                               const WatchOptions& options, Connection connection, Parts parts,
+                               const MonitorOptions& options, Connection connection, Clients clients,
                                detect::Patterns patterns)
     : pool_(pool),
       address_(connection.seed.authority()),
-      limits_(limits_of(settings)),
-      tuning_(tuning_of(settings)),
+      thresholds_(thresholds_of(settings)),
+      history_options_(history_options_of(settings)),
       patterns_(std::move(patterns)),
-      history_(tuning_),
-      client_(std::move(parts.client)),
-      exports_(std::move(parts.exports)),
-      export_interval_(settings.restore.interval),
+      history_(history_options_),
+      client_(std::move(clients.client)),
+      prometheus_(std::move(clients.prometheus)),
+      restore_interval_(settings.restore.interval),
       fetcher_(*client_, connection.credentials, connection.seed, connection.bookies, connection.fetch),
-      inventory_(stretched(survey_options_of(settings, cluster, connection), options)),
-      observer_(metrics, options.tee),
-      poller_(io, fetcher_, inventory_, observer_, hurried(poll_options_of(settings, cluster), options)) {
-  if (!cluster.name.empty()) observer_.name_cluster(cluster.name);
+      inventory_(with_overrides(inventory_options_of(settings, cluster, connection), options)),
+      observer_(metrics, options.observer),
+      poller_(io, fetcher_, inventory_, observer_, with_overrides(poll_options_of(settings, cluster), options)) {
+  if (!cluster.name.empty()) observer_.set_cluster(cluster.name);
 }
 
 void ClusterMonitor::add_bookies_problem(std::map<std::string, std::string>& problems) const {
   const auto& host = inventory_.state().topology.shared_bookie_host();
   if (host.empty()) return;
   problems[kBookiesProblem] = fmt::format(
-      "several bookies run at {}, and only the one with its metrics at port {} is watched: name all bookies in "
+      "several bookies run on {}, but only the one with metrics port {} is monitored; list all bookies in "
       "clusters[].bookies.urls",
       host, inventory_.options().bookie_metrics_port);
 }
@@ -167,55 +160,55 @@ void ClusterMonitor::add_bookies_problem(std::map<std::string, std::string>& pro
 asio::awaitable<void> ClusterMonitor::restore(const model::Snapshot& snapshot,
                                               std::map<std::string, std::string>& problems) {
   const auto at = snapshot.at_ms;
-  const bool due = !asked_exports_ms_ || at - *asked_exports_ms_ >= export_interval_.count();
-  if (exports_ && strangers_ && due) {
-    auto answer = co_await exports_->fetch(observer_.cluster(), at + snapshot.clock_offset.count());
-    // An answer says nothing of who comes later: while there is nobody it lets the first ones not wait for another.
-    if (!answer || !snapshot.topics.empty()) asked_exports_ms_ = at;
-    const auto problem = answer ? answer->problem : answer.error();
-    exports_problem_ = problem ? problem->text() : "";
-    // A failed question is put again, whoever comes meanwhile.
-    strangers_ = !answer;
-    if (answer) {
-      exported_cursors_ = answer->exported.cursors();
-      answer->exported.shift(-snapshot.clock_offset);
-      history_.expect(std::move(answer->exported));
+  const bool due = !last_restore_ms_ || at - *last_restore_ms_ >= restore_interval_.count();
+  if (prometheus_ && restore_needed_ && due) {
+    auto response = co_await prometheus_->fetch(observer_.cluster(), at + snapshot.clock_offset.count());
+    // While the cluster has no topics, do not start restore.interval, so that its first topics are restored at once.
+    if (!response || !snapshot.topics.empty()) last_restore_ms_ = at;
+    const auto problem = response ? response->problem : response.error();
+    restore_error_ = problem ? problem->text() : "";
+    // Retry a failed query even if no new cursors appear.
+    restore_needed_ = !response;
+    if (response) {
+      exported_cursors_ = response->exported.cursors();
+      response->exported.shift(-snapshot.clock_offset);
+      history_.expect(std::move(response->exported));
     }
   }
-  if (!exports_problem_.empty()) problems[kRestoreProblem] = exports_problem_;
+  if (!restore_error_.empty()) problems[kRestoreProblem] = restore_error_;
 }
 
-asio::awaitable<void> ClusterMonitor::recall() {
-  auto job = former_topics(&history_, 2 * inventory_.options().interval);
+asio::awaitable<void> ClusterMonitor::seed_inventory() {
+  auto job = recent_topics(&history_, 2 * inventory_.options().interval);
   auto topics = co_await asio::co_spawn(pool_, std::move(job), asio::use_awaitable);
   for (auto& topic : topics) inventory_.restore_topic(std::move(topic));
-  for (const auto& one : detect::known_bookies(history_.series())) {
-    inventory_.restore_bookie(one.name, one.status, one.since_ms);
+  for (const auto& bookie : detect::known_bookies(history_.series())) {
+    inventory_.restore_bookie(bookie.name, bookie.status, bookie.since_ms);
   }
 }
 
 asio::awaitable<PollResult> ClusterMonitor::poll(TimeMs at) {
   const auto before = std::chrono::steady_clock::now();
-  PollResult outcome;
-  outcome.snapshot = co_await poller_.poll(at);
-  observer_.name_cluster(outcome.snapshot->cluster);
-  outcome.problems = poller_.problems();
-  add_bookies_problem(outcome.problems);
-  if (inventory_.release_new_topic_count() > 0) strangers_ = true;
-  co_await restore(*outcome.snapshot, outcome.problems);
-  EvaluationInput input(outcome.snapshot, history_, patterns_, limits_);
-  outcome.evaluation = co_await asio::co_spawn(pool_, evaluate(std::move(input)), asio::use_awaitable);
-  if (history_.release_unrestored_count() > 0) strangers_ = true;
-  history_use_ = use_of(history_);
-  outcome.clock_shift = history_.release_clock_shift();
-  outcome.took = std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - before);
-  co_return outcome;
+  PollResult result;
+  result.snapshot = co_await poller_.poll(at);
+  observer_.set_cluster(result.snapshot->cluster);
+  result.problems = poller_.problems();
+  add_bookies_problem(result.problems);
+  if (inventory_.release_new_topic_count() > 0) restore_needed_ = true;
+  co_await restore(*result.snapshot, result.problems);
+  auto job = evaluate(result.snapshot, &history_, &patterns_, &thresholds_);
+  result.evaluation = co_await asio::co_spawn(pool_, std::move(job), asio::use_awaitable);
+  if (history_.release_unrestored_count() > 0) restore_needed_ = true;
+  history_use_ = history_usage(history_);
+  result.clock_shift = history_.release_clock_shift();
+  result.took = std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - before);
+  co_return result;
 }
 
 void ClusterMonitor::stop() {
   poller_.stop();
   client_->close();
-  if (exports_) exports_->stop();
+  if (prometheus_) prometheus_->stop();
 }
 
 }  // namespace tidemark::daemon

@@ -1,7 +1,4 @@
 #pragma once
-// Everything that watches one cluster, wired: connection, survey, poller, history, rules. One poll gives a snapshot and
-// its verdicts. Lives on the io thread; judging runs on the pool while the io thread waits for it and touches no
-// history.
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
@@ -25,98 +22,98 @@
 
 namespace tidemark::daemon {
 
-// The keys of problems that are no broker's question.
+// Keys in PollResult::problems for errors that do not come from a broker request.
 inline constexpr const char* kBookiesProblem = "bookies";
 inline constexpr const char* kRestoreProblem = "restore";
 
-// What one poll came to. Shared and immutable from here on.
+// The result of one poll. The snapshot and the evaluation are immutable and can be shared between threads.
 struct PollResult {
   std::shared_ptr<const model::Snapshot> snapshot;
   std::shared_ptr<const model::Evaluation> evaluation;
-  std::map<std::string, std::string> problems;  // by broker and question
+  std::map<std::string, std::string> problems;  // Error messages, keyed by "HOST ENDPOINT".
   Duration took{0};
-  Duration clock_shift{0};  // that what is remembered moved by, because our clock was set
+  Duration clock_shift{0};  // How far stored timestamps were shifted after a system clock change.
 
-  bool reached() const;  // at least one broker answered
-  bool partial() const;  // something could not be judged
+  bool reached() const;  // True if at least one broker responded.
+  bool partial() const;  // True if part of the cluster could not be evaluated.
   std::vector<std::string> problem_lines() const;
 };
 
-// What differs between a daemon, a scan, a recorder and the demo.
-struct WatchOptions {
+// Monitor options that depend on the command instead of the configuration.
+struct MonitorOptions {
   bool one_pass = false;
   inventory::Filter filter;
-  collect::Observer* tee = nullptr;
-  // A command that does one thing ends at once when its token cannot be read; a daemon waits for the file.
+  collect::Observer* observer = nullptr;
+  // If true, create() fails when the token file is unreadable. The daemon retries in each poll instead.
   bool need_credentials = true;
-  // The demo's clock runs faster than the wall: intervals of the survey are stretched by it, pauses between requests
-  // dropped.
+  // Simulated seconds per real second. Values above 1 also disable request rate limits.
   double time_scale = 1;
 };
 
+// Polls one cluster, updates its history and evaluates the rules. Use on the I/O thread only. Evaluation runs on a
+// worker thread, so the history must not be accessed during poll().
 class ClusterMonitor {
  public:
-  // References must outlive the watch. kConfig for what cannot work (TLS files, patterns, URLs).
+  // `pool` and `metrics` must outlive the monitor. Returns kConfig for an invalid URL, pattern or TLS file.
   static Result<std::unique_ptr<ClusterMonitor>> create(boost::asio::any_io_executor io, boost::asio::thread_pool& pool,
                                                         const settings::Settings& settings,
                                                         const settings::Cluster& cluster, report::SelfMetrics& metrics,
-                                                        const WatchOptions& options);
+                                                        const MonitorOptions& options);
 
-  // Before the first poll, of a watch with a history: the survey takes up the topics that the history knows.
-  boost::asio::awaitable<void> recall();
+  // Adds the topics and bookies of a restored history to the inventory. Call before the first poll.
+  boost::asio::awaitable<void> seed_inventory();
 
+  // Runs one poll with the start time `at`. Failed requests are reported in PollResult::problems.
   boost::asio::awaitable<PollResult> poll(TimeMs at);
 
-  // Ends a running poll soon: closes its connections.
+  // Cancels a running poll by closing its connections. The monitor cannot poll again.
   void stop();
 
-  // The cluster's label; before the end of the first poll the configured name or the URL's host and port.
+  // The value of the pulsar_cluster label. An unnamed cluster uses host:port until a broker reports its name.
   const std::string& name() const { return observer_.cluster().empty() ? address_ : observer_.cluster(); }
   inventory::Inventory& inventory() { return inventory_; }
   collect::Fetcher& fetcher() { return fetcher_; }
-  // Not while a poll runs.
   history::History& history() { return history_; }
-  history::History take_history() { return std::move(history_); }
-  void give_history(history::History history) {
+  history::History release_history() { return std::move(history_); }
+  void set_history(history::History history) {
     history_ = std::move(history);
-    history_.set_options(tuning_);
+    history_.set_options(history_options_);
   }
-  const history::HistoryOptions& tuning() const { return tuning_; }
-  // What Prometheus knew of when it was last asked; empty when it never answered.
+  const history::HistoryOptions& history_options() const { return history_options_; }
+  // The number of cursors in the latest Prometheus history response. Empty if no query has succeeded.
   std::optional<std::size_t> exported_cursors() const { return exported_cursors_; }
-  // Exceptions of the configuration that do not hold any more: one line each.
-  std::vector<std::string> ended_exceptions(TimeMs now) const { return patterns_.silences.ended(now); }
-  // As of the last poll.
+  // Returns one message for each configured silence that has expired.
+  std::vector<std::string> expired_silences(TimeMs now) const { return patterns_.silences.ended(now); }
+  // The memory usage and overflow counts of the history after the latest poll.
   const report::HistoryUse& history_use() const { return history_use_; }
 
  private:
-  struct Parts {
+  struct Clients {
     std::unique_ptr<http::Client> client;
-    std::unique_ptr<restore::PrometheusHistoryClient> exports;  // null: ages are restored from nowhere
+    std::unique_ptr<restore::PrometheusHistoryClient> prometheus;  // Null if restore.prometheus_url is not set.
   };
   ClusterMonitor(boost::asio::any_io_executor io, boost::asio::thread_pool& pool, const settings::Settings& settings,
-                 const settings::Cluster& cluster, report::SelfMetrics& metrics, const WatchOptions& options,
-                 Connection connection, Parts parts, detect::Patterns patterns);
+                 const settings::Cluster& cluster, report::SelfMetrics& metrics, const MonitorOptions& options,
+                 Connection connection, Clients clients, detect::Patterns patterns);
 
-  // Asks Prometheus for the past of cursors that are not known, when there may be such. What is exported is on the
-  // brokers' clock.
   void add_bookies_problem(std::map<std::string, std::string>& problems) const;
+  // Queries Prometheus for the history of new cursors, at most once per restore.interval.
   boost::asio::awaitable<void> restore(const model::Snapshot& snapshot, std::map<std::string, std::string>& problems);
 
   boost::asio::thread_pool& pool_;
   std::string address_;
-  detect::Thresholds limits_;
-  history::HistoryOptions tuning_;
+  detect::Thresholds thresholds_;
+  history::HistoryOptions history_options_;
   detect::Patterns patterns_;
   history::History history_;
   report::HistoryUse history_use_;
   std::unique_ptr<http::Client> client_;
-  std::unique_ptr<restore::PrometheusHistoryClient> exports_;
-  Duration export_interval_;
-  bool strangers_ = true;  // at the start all are
-  std::optional<TimeMs> asked_exports_ms_;
+  std::unique_ptr<restore::PrometheusHistoryClient> prometheus_;
+  Duration restore_interval_;
+  bool restore_needed_ = true;  // True if Prometheus may have history for cursors that are new to this monitor.
+  std::optional<TimeMs> last_restore_ms_;
   std::optional<std::size_t> exported_cursors_;
-  std::string exports_problem_;
+  std::string restore_error_;
   collect::Fetcher fetcher_;
   inventory::Inventory inventory_;
   MetricsObserver observer_;

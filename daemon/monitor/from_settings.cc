@@ -22,40 +22,40 @@ http::Credentials credentials_of(const settings::Auth& auth) {
 
 http::TlsOptions tls_of(const settings::Tls& tls) { return {tls.ca_file, tls.verify, tls.cert_file, tls.key_file}; }
 
-std::optional<int> whole_number(std::string_view text) {
+std::optional<int> parse_index(std::string_view text) {
   int number = 0;
-  const auto [end, bad] = std::from_chars(text.data(), text.data() + text.size(), number);
-  const bool whole = bad == std::errc{} && end == text.data() + text.size() && number >= 0;
-  return whole ? std::optional(number) : std::nullopt;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  const bool valid = error == std::errc{} && end == text.data() + text.size() && number >= 0;
+  return valid ? std::optional(number) : std::nullopt;
 }
 
-// A sidecar has the same URL beside every broker, and their parts need names that differ.
-std::string broker_beside(const http::Origin& seed) {
-  const bool here = seed.host == "localhost" || seed.host == "::1" || seed.host.starts_with("127.");
-  const auto host = here ? host_name() : std::string();
+// Returns a unique name for the broker of a sidecar. A loopback address is replaced with the host name.
+std::string sidecar_broker_name(const http::Origin& seed) {
+  const bool loopback = seed.host == "localhost" || seed.host == "::1" || seed.host.starts_with("127.");
+  const auto host = loopback ? host_name() : std::string();
   return host.empty() ? seed.authority() : http::Origin(seed.tls, host, seed.port).authority();
 }
 
-Result<model::MonitoringScope> share_of(const settings::Cluster& cluster, const http::Origin& seed) {
-  model::MonitoringScope share;
+Result<model::MonitoringScope> scope_of(const settings::Cluster& cluster, const http::Origin& seed) {
+  model::MonitoringScope scope;
   auto shard = shard_of(cluster, host_name());
   if (!shard) return shard.error().at(cluster.url);
-  share.shard = *shard;
+  scope.shard = *shard;
   switch (cluster.mode) {
     case settings::Mode::kCluster:
       break;
     case settings::Mode::kSidecar:
-      share.mode = model::DeploymentMode::kSidecar;
-      share.broker = broker_beside(seed);
+      scope.mode = model::DeploymentMode::kSidecar;
+      scope.broker = sidecar_broker_name(seed);
       break;
     case settings::Mode::kSidecarCompanion:
-      share.mode = model::DeploymentMode::kSidecarCompanion;
+      scope.mode = model::DeploymentMode::kSidecarCompanion;
       break;
   }
-  return share;
+  return scope;
 }
 
-// A date counts to its end, in UTC.
+// Returns the end of the given day in UTC.
 std::optional<TimeMs> end_of_day(const std::string& date) {
   const auto start = parse_iso8601(date + "T00:00:00Z");
   return start ? std::optional(*start + Duration{std::chrono::hours{24}}.count()) : std::nullopt;
@@ -63,7 +63,7 @@ std::optional<TimeMs> end_of_day(const std::string& date) {
 
 }  // namespace
 
-detect::Thresholds limits_of(const settings::Settings& settings) {
+detect::Thresholds thresholds_of(const settings::Settings& settings) {
   detect::Thresholds limits;
   limits.abandoned_after = settings.detect.abandoned_after;
   limits.stuck_after = settings.detect.stuck_after;
@@ -86,14 +86,14 @@ detect::Thresholds limits_of(const settings::Settings& settings) {
   return limits;
 }
 
-history::HistoryOptions tuning_of(const settings::Settings& settings) {
-  history::HistoryOptions tuning;
-  tuning.rhythm_merge = settings.detect.rhythm_merge;
-  tuning.lag_window = settings.detect.lag_window;
-  tuning.max_bytes = static_cast<std::size_t>(settings.history.max_bytes);
-  tuning.max_removed = static_cast<std::size_t>(settings.history.max_removed);
-  tuning.max_series = static_cast<std::size_t>(settings.history.max_series);
-  return tuning;
+history::HistoryOptions history_options_of(const settings::Settings& settings) {
+  history::HistoryOptions options;
+  options.rhythm_merge = settings.detect.rhythm_merge;
+  options.lag_window = settings.detect.lag_window;
+  options.max_bytes = static_cast<std::size_t>(settings.history.max_bytes);
+  options.max_removed = static_cast<std::size_t>(settings.history.max_removed);
+  options.max_series = static_cast<std::size_t>(settings.history.max_series);
+  return options;
 }
 
 report::MetricLimits metric_limits_of(const settings::Settings& settings) {
@@ -102,7 +102,7 @@ report::MetricLimits metric_limits_of(const settings::Settings& settings) {
   return limits;
 }
 
-// A container's HOSTNAME is its pod's name, whatever the network calls it.
+// Prefers $HOSTNAME, which Kubernetes sets to the pod name.
 std::string host_name() {
   if (const char* given = std::getenv("HOSTNAME"); given != nullptr && *given != '\0')
     return given;  // NOLINT(concurrency-mt-unsafe)
@@ -113,42 +113,42 @@ std::string host_name() {
 Result<model::Shard> shard_of(const settings::Cluster& cluster, std::string_view host) {
   if (cluster.shards <= 1) return model::Shard{};
   const auto dash = host.rfind('-');
-  const auto ordinal = dash == std::string_view::npos ? std::nullopt : whole_number(host.substr(dash + 1));
-  const auto index = cluster.shard.empty() ? ordinal : whole_number(cluster.shard);
+  const auto ordinal = dash == std::string_view::npos ? std::nullopt : parse_index(host.substr(dash + 1));
+  const auto index = cluster.shard.empty() ? ordinal : parse_index(cluster.shard);
   if (index && *index < cluster.shards) return model::Shard{*index, cluster.shards};
-  return Error{
-      Errc::kConfig,
-      fmt::format("which of the {} shards is this? The host '{}' {}. Give its number, 0 to {}, or for all of it "
-                  "'shards: 1'",
-                  cluster.shards, host, ordinal ? "has the number of none" : "does not end in '-' and a number",
-                  cluster.shards - 1)};
+  return Error{Errc::kConfig,
+               fmt::format("cannot select one of {} shards: the host name '{}' {}. Set shard to a value from 0 to {}, "
+                           "or set 'shards: 1'",
+                           cluster.shards, host,
+                           ordinal ? "ends in a number that is out of range" : "does not end in '-' and a number",
+                           cluster.shards - 1)};
 }
 
 Result<Connection> connection_of(const settings::Settings& settings, const settings::Cluster& cluster) {
-  Connection made;
+  Connection connection;
   auto url = http::parse_url(cluster.url);
   if (!url) return url.error();
-  made.seed = url->origin;
-  auto share = share_of(cluster, made.seed);
-  if (!share) return share.error();
-  made.share = std::move(*share);
+  connection.seed = url->origin;
+  auto scope = scope_of(cluster, connection.seed);
+  if (!scope) return scope.error();
+  connection.scope = std::move(*scope);
   for (const auto& text : cluster.bookies.urls) {
     auto bookie = http::parse_url(text);
     if (!bookie) return bookie.error();
-    made.bookies[bookie->origin.authority()] = bookie->origin;
+    connection.bookies[bookie->origin.authority()] = bookie->origin;
   }
-  made.credentials = credentials_of(cluster.auth);
-  made.tls = tls_of(cluster.tls);
-  made.fetch.request_timeout = settings.poll.request_timeout;
-  made.fetch.broker_stats_idle_timeout = settings.poll.broker_stats_idle_timeout;
-  made.fetch.broker_stats_timeout = settings.poll.broker_stats_timeout;
-  made.fetch.max_response_bytes = static_cast<std::size_t>(settings.poll.max_response_bytes);
-  made.fetch.accept_gzip = settings.poll.compression == settings::Compression::kGzip;
-  return made;
+  connection.credentials = credentials_of(cluster.auth);
+  connection.tls = tls_of(cluster.tls);
+  connection.fetch.request_timeout = settings.poll.request_timeout;
+  connection.fetch.broker_stats_idle_timeout = settings.poll.broker_stats_idle_timeout;
+  connection.fetch.broker_stats_timeout = settings.poll.broker_stats_timeout;
+  connection.fetch.max_response_bytes = static_cast<std::size_t>(settings.poll.max_response_bytes);
+  connection.fetch.accept_gzip = settings.poll.compression == settings::Compression::kGzip;
+  return connection;
 }
 
-Result<std::unique_ptr<restore::PrometheusHistoryClient>> export_source_of(boost::asio::any_io_executor io,
-                                                                           const settings::Restore& restore) {
+Result<std::unique_ptr<restore::PrometheusHistoryClient>> history_client_of(boost::asio::any_io_executor io,
+                                                                            const settings::Restore& restore) {
   if (restore.prometheus_url.empty()) return std::unique_ptr<restore::PrometheusHistoryClient>{};
   auto base = http::parse_url(restore.prometheus_url);
   if (!base) return base.error().at("restore.prometheus_url");
@@ -161,8 +161,8 @@ Result<std::unique_ptr<restore::PrometheusHistoryClient>> export_source_of(boost
   return restore::PrometheusHistoryClient::create(std::move(io), std::move(options));
 }
 
-inventory::Options survey_options_of(const settings::Settings& settings, const settings::Cluster& cluster,
-                                     const Connection& connection) {
+inventory::Options inventory_options_of(const settings::Settings& settings, const settings::Cluster& cluster,
+                                        const Connection& connection) {
   inventory::Options options;
   options.seed = connection.seed.authority();
   options.cluster = cluster.name;
@@ -175,7 +175,7 @@ inventory::Options survey_options_of(const settings::Settings& settings, const s
   options.healthy_sample_ratio = settings.poll.healthy_sample_ratio;
   options.max_tracked_objects = static_cast<std::size_t>(settings.poll.max_tracked_objects);
   options.load_topics = settings.poll.load_topics;
-  options.scope = connection.share;
+  options.scope = connection.scope;
   for (const auto& [authority, origin] : connection.bookies) options.bookies.push_back(authority);
   options.ledger_list_interval = settings.poll.ledger_list_interval;
   options.bookie_metrics_port = cluster.bookies.metrics_port;
@@ -184,7 +184,7 @@ inventory::Options survey_options_of(const settings::Settings& settings, const s
 
 collect::PollOptions poll_options_of(const settings::Settings& settings, const settings::Cluster& cluster) {
   collect::PollOptions options;
-  // Rates are the brokers' to bear: all shards together keep to them.
+  // The request rate limits apply to the whole cluster, so each shard gets an equal share.
   options.topic_requests_per_second = settings.poll.topic_requests_per_second / cluster.shards;
   options.metadata_requests_per_second = settings.poll.metadata_requests_per_second / cluster.shards;
   options.requests_in_flight = settings.poll.requests_in_flight;

@@ -1,5 +1,5 @@
 #pragma once
-// The configuration in the terms of the rooms that work by it.
+// Converts the configuration into the option structs of the library modules.
 
 #include "base/result.h"
 #include "collect/fetch.h"
@@ -16,29 +16,31 @@
 
 namespace tidemark::daemon {
 
-detect::Thresholds limits_of(const settings::Settings& settings);
-history::HistoryOptions tuning_of(const settings::Settings& settings);
+detect::Thresholds thresholds_of(const settings::Settings& settings);
+history::HistoryOptions history_options_of(const settings::Settings& settings);
 report::MetricLimits metric_limits_of(const settings::Settings& settings);
 
+// The addresses, credentials and request limits for one cluster.
 struct Connection {
   http::Origin seed;
-  model::MonitoringScope share;                 // of the cluster
-  std::map<std::string, http::Origin> bookies;  // by authority
+  model::MonitoringScope scope;                 // The part of the cluster that this process monitors.
+  std::map<std::string, http::Origin> bookies;  // Keyed by host:port.
   http::Credentials credentials;
   http::TlsOptions tls;
   collect::FetchOptions fetch;
 };
 std::string host_name();
-// `host`: of this process, where a shard is told by it.
+// Returns the configured shard, or else the ordinal at the end of a StatefulSet host name such as "tidemark-2". Returns
+// kConfig if neither is a valid shard index.
 Result<model::Shard> shard_of(const settings::Cluster& cluster, std::string_view host);
 Result<Connection> connection_of(const settings::Settings& settings, const settings::Cluster& cluster);
 
-// Null: ages are restored from nowhere.
-Result<std::unique_ptr<restore::PrometheusHistoryClient>> export_source_of(boost::asio::any_io_executor io,
-                                                                           const settings::Restore& restore);
+// Returns nullptr if restore.prometheus_url is not set.
+Result<std::unique_ptr<restore::PrometheusHistoryClient>> history_client_of(boost::asio::any_io_executor io,
+                                                                            const settings::Restore& restore);
 
-inventory::Options survey_options_of(const settings::Settings& settings, const settings::Cluster& cluster,
-                                     const Connection& connection);
+inventory::Options inventory_options_of(const settings::Settings& settings, const settings::Cluster& cluster,
+                                        const Connection& connection);
 collect::PollOptions poll_options_of(const settings::Settings& settings, const settings::Cluster& cluster);
 
 }  // namespace tidemark::daemon

@@ -2,18 +2,18 @@
 
 namespace tidemark::daemon {
 
-void MetricsObserver::name_cluster(std::string cluster) {
+void MetricsObserver::set_cluster(std::string cluster) {
   if (cluster == cluster_) return;
   cluster_ = std::move(cluster);
   metrics_.add_cluster(cluster_);
-  for (const auto& what : std::exchange(waiting_, {})) what();
+  for (const auto& update : std::exchange(pending_updates_, {})) update();
 }
 
-void MetricsObserver::count(std::function<void()> what) {
+void MetricsObserver::apply(std::function<void()> update) {
   if (cluster_.empty()) {
-    waiting_.push_back(std::move(what));
+    pending_updates_.push_back(std::move(update));
   } else {
-    what();
+    update();
   }
 }
 
@@ -26,20 +26,19 @@ void MetricsObserver::on_request_end(pulsar::Endpoint endpoint, const std::strin
 }
 
 void MetricsObserver::on_response(pulsar::Endpoint endpoint, int status, Duration took) {
-  count([=, this] { metrics_.request_done(cluster_, pulsar::name_of(endpoint), status, took); });
+  apply([=, this] { metrics_.request_done(cluster_, pulsar::name_of(endpoint), status, took); });
   if (next_ != nullptr) next_->on_response(endpoint, status, took);
 }
 
 void MetricsObserver::on_failure(pulsar::Endpoint endpoint, const Error& error, Duration took) {
-  count([=, this, code = error.code()] { metrics_.request_failed(cluster_, pulsar::name_of(endpoint), code, took); });
+  apply([=, this, code = error.code()] { metrics_.request_failed(cluster_, pulsar::name_of(endpoint), code, took); });
   if (next_ != nullptr) next_->on_failure(endpoint, error, took);
 }
 
-void MetricsObserver::on_decode_error(pulsar::Endpoint endpoint, const Error& error, std::int64_t count_of_them) {
-  count([=, this, code = error.code()] {
-    metrics_.document_rejected(cluster_, pulsar::name_of(endpoint), code, count_of_them);
-  });
-  if (next_ != nullptr) next_->on_decode_error(endpoint, error, count_of_them);
+void MetricsObserver::on_decode_error(pulsar::Endpoint endpoint, const Error& error, std::int64_t items) {
+  apply(
+      [=, this, code = error.code()] { metrics_.document_rejected(cluster_, pulsar::name_of(endpoint), code, items); });
+  if (next_ != nullptr) next_->on_decode_error(endpoint, error, items);
 }
 
 void MetricsObserver::on_exchange(const model::Exchange& exchange) {
@@ -58,8 +57,8 @@ void MetricsObserver::on_broker_stats_end() {
   if (next_ != nullptr) next_->on_broker_stats_end();
 }
 
-void MetricsObserver::on_progress(std::size_t asked, std::size_t waiting) {
-  if (next_ != nullptr) next_->on_progress(asked, waiting);
+void MetricsObserver::on_progress(std::size_t inspected, std::size_t waiting) {
+  if (next_ != nullptr) next_->on_progress(inspected, waiting);
 }
 
 }  // namespace tidemark::daemon

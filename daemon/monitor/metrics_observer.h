@@ -1,6 +1,4 @@
 #pragma once
-// Turns what collecting reports into self metrics, and passes it on to a second observer (the tee of `record`, the
-// progress line of `scan`) when there is one.
 
 #include <functional>
 #include <string>
@@ -12,32 +10,33 @@
 
 namespace tidemark::daemon {
 
+// Records request events in the daemon's own metrics and forwards them to another observer. Use on the I/O thread only.
 class MetricsObserver final : public collect::Observer {
  public:
-  // References must outlive the observer; `next` may be null. What is told before the cluster has a name is kept until
-  // then.
+  // `metrics` and `next` must outlive the observer. `next` may be null.
   MetricsObserver(report::SelfMetrics& metrics, collect::Observer* next) : metrics_(metrics), next_(next) {}
 
-  void name_cluster(std::string cluster);
-  const std::string& cluster() const { return cluster_; }  // empty before it has a name
+  // Sets the pulsar_cluster label. Metric updates are queued until the first call.
+  void set_cluster(std::string cluster);
+  const std::string& cluster() const { return cluster_; }  // Empty until set_cluster() is called.
 
   void on_request_start(pulsar::Endpoint endpoint, const std::string& name) override;
   void on_request_end(pulsar::Endpoint endpoint, const std::string& name) override;
   void on_response(pulsar::Endpoint endpoint, int status, Duration took) override;
   void on_failure(pulsar::Endpoint endpoint, const Error& error, Duration took) override;
-  void on_decode_error(pulsar::Endpoint endpoint, const Error& error, std::int64_t count_of_them) override;
+  void on_decode_error(pulsar::Endpoint endpoint, const Error& error, std::int64_t items) override;
   void on_exchange(const model::Exchange& exchange) override;
   void on_broker_stats_start(const model::Exchange& exchange) override;
   void on_broker_stats_topic(std::span<const std::string> path, std::string_view object) override;
   void on_broker_stats_end() override;
   bool is_recording() const override { return next_ != nullptr && next_->is_recording(); }
-  void on_progress(std::size_t asked, std::size_t waiting) override;
+  void on_progress(std::size_t inspected, std::size_t waiting) override;
 
  private:
-  void count(std::function<void()> what);
+  void apply(std::function<void()> update);
 
   std::string cluster_;
-  std::vector<std::function<void()>> waiting_;
+  std::vector<std::function<void()>> pending_updates_;
   report::SelfMetrics& metrics_;
   collect::Observer* next_;
 };

@@ -18,22 +18,22 @@ CLI::Option* add_text(CLI::App& command, const char* name, const char* type, std
   return command.add_option(name, value, help)->type_name(type);
 }
 
-void add_url(CLI::App& command, Common& common) {
+void add_url(CLI::App& command, ConfigArguments& common) {
   add_text(command, "url", "URL", common.url, "Web service URL of any broker, e.g. http://localhost:8080");
 }
 
-void add_cluster(CLI::App& command, Common& common) {
+void add_cluster(CLI::App& command, ConfigArguments& common) {
   add_url(command, common);
   add_text(command, "--cluster", "NAME", common.cluster, "Select a configured cluster by name or URL");
 }
 
-void add_filter(CLI::App& command, FilterText& filter) {
+void add_filter(CLI::App& command, FilterArguments& filter) {
   add_text(command, "--tenant", "TENANT", filter.tenant, "Include only this tenant");
   add_text(command, "--namespace", "TENANT/NS", filter.ns, "Include only this namespace");
   add_text(command, "--topic", "TOPIC", filter.topic, "Include only this topic and its partitions");
 }
 
-void add_output(CLI::App& command, Printing& output) {
+void add_output(CLI::App& command, OutputArguments& output) {
   command.add_option("--format", output.format, "Output format (default: table)")
       ->check(CLI::IsMember({"table", "json", "csv", "prometheus", "nagios"}));
   command
@@ -55,7 +55,7 @@ void add_options(CLI::App& command, ServeArguments& serve) {
 void add_options(CLI::App& command, ScanArguments& scan) {
   add_cluster(command, scan.common);
   add_filter(command, scan.filter);
-  add_output(command, scan.printing);
+  add_output(command, scan.output);
 }
 
 void add_options(CLI::App& command, CheckArguments& check) { add_url(command, check.common); }
@@ -93,7 +93,7 @@ void add_options(CLI::App& command, ReplayArguments& replay) {
   add_until(command, replay.recording);
   command.add_flag("--each", replay.each, "Print the findings of every poll instead of only the last");
   add_filter(command, replay.filter);
-  add_output(command, replay.printing);
+  add_output(command, replay.output);
   command.footer(
       "By default, replay reports held_without_cursor for any size and cause.\n"
       "With --config or --set detect.held_min_bytes=SIZE it uses the same thresholds as serve.");
@@ -156,7 +156,7 @@ int run_command_line(int argc, const char* const* argv) {
   } catch (const CLI::ParseError& error) {
     const bool unknown = app.get_subcommands().empty() && argc > 1 && *argv[1] != '-';
     const auto message = unknown ? std::string("unknown command '") + argv[1] + "'" : error.what();
-    Printing output;
+    OutputArguments output;
     if (requests_nagios(argc, argv)) output.format = "nagios";
     return fail(Error{Errc::kConfig, message + "; see tidemark --help"}, output);
   } catch (const std::exception& error) {

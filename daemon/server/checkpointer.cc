@@ -110,14 +110,14 @@ Checkpointer::Checkpointer(ServiceContext& context, const settings::Settings& se
 
 asio::awaitable<void> Checkpointer::restore(ClusterMonitor& monitor) {
   if (restored_) co_return;
-  disk_tasks_.spawn("state", read(shared_from_this(), monitor.tuning()));
+  disk_tasks_.spawn("state", read(shared_from_this(), monitor.history_options()));
   co_await wait_for_disk();
   apply_restored(monitor);
 }
 
 bool Checkpointer::apply_restored(ClusterMonitor& monitor) {
   if (!pending_history_) return false;
-  monitor.give_history(std::move(*pending_history_));
+  monitor.set_history(std::move(*pending_history_));
   pending_history_.reset();
   return true;
 }

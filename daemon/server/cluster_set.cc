@@ -22,7 +22,7 @@ ClusterSet::ClusterSet(ServiceContext& context, settings::Settings settings)
 
 Result<std::unique_ptr<ClusterSet>> ClusterSet::create(ServiceContext& context, settings::Settings settings) {
   std::unique_ptr<ClusterSet> set(new ClusterSet(context, std::move(settings)));
-  WatchOptions options;
+  MonitorOptions options;
   options.time_scale = context.options.time_scale;
   options.need_credentials = false;
   for (const auto& configured : set->settings_.clusters) {
@@ -42,7 +42,7 @@ void ClusterSet::inherit(ClusterSet& previous) {
   auto& old_clusters = previous.clusters_;
   const auto transfer = [&](Cluster& cluster, auto old) {
     if (old == old_clusters.end()) return false;
-    cluster.monitor->give_history(old->second.monitor->take_history());
+    cluster.monitor->set_history(old->second.monitor->release_history());
     if (cluster.checkpointer) cluster.checkpointer->inherit(*old->second.checkpointer);
     cluster.published = std::move(old->second.published);
     cluster.log = std::move(old->second.log);
@@ -81,7 +81,7 @@ boost::asio::awaitable<void> ClusterSet::poll_loop(Cluster* cluster) {
   auto* checkpointer = cluster->checkpointer.get();
   const auto& options = context_.options;
   if (checkpointer != nullptr) co_await checkpointer->restore(monitor);
-  co_await monitor.recall();
+  co_await monitor.seed_inventory();
   TimeMs poll_ms = 0;
   while (!stopped_) {
     const bool history_replaced = checkpointer != nullptr && checkpointer->apply_restored(monitor);

@@ -16,7 +16,7 @@ void PollLog::update(const ClusterMonitor& monitor, const PollResult& result, co
   log_limits(monitor.history_use(), *result.snapshot, settings);
   log_problems(result.problems);
   log_clocks(result);
-  for (const auto& message : monitor.ended_exceptions(result.snapshot->at_ms)) {
+  for (const auto& message : monitor.expired_silences(result.snapshot->at_ms)) {
     if (expired_silences_.insert(message).second) log::warning("silences", message + " cluster=" + cluster_);
   }
 }

@@ -96,16 +96,16 @@ Result<std::string> poll_in_process(RecordedCluster& cluster, PollOptions pollin
   raise_rate_limits(polling);
   auto settings = daemon::load_settings(polling.common, false);
   if (!settings) return settings.error();
-  auto limits = daemon::limits_of(*settings);
+  auto limits = daemon::thresholds_of(*settings);
   limits.report_gauges = true;  // matches `tidemark replay`
   auto origins = detect::OriginPatterns::compile(limits.origins);
   if (!origins) return origins.error();
-  auto options = daemon::survey_options_of(*settings, settings->clusters.front(), {});
+  auto options = daemon::inventory_options_of(*settings, settings->clusters.front(), {});
   options.seed = kService;
   options.cluster = cluster.cluster();
   options.bookies = cluster.bookies();
   Poller poller(cluster, std::move(options), polling.chunk_bytes);
-  history::History history(daemon::tuning_of(*settings));
+  history::History history(daemon::history_options_of(*settings));
   model::Evaluation evaluation;
   for (const auto at : cluster.polls()) evaluation = detect::evaluate(*poller.poll(at), history, *origins, limits);
   return report::findings_json(evaluation);

@@ -11,7 +11,7 @@
 namespace tidemark::cases {
 
 struct PollOptions {
-  daemon::Common common;
+  daemon::ConfigArguments common;
   std::size_t chunk_bytes = 0;  // size of the chunks in which response bodies arrive; 0 = unchunked
   bool sample_healthy = true;   // whether healthy topics are sampled, at the default rate
 };

@@ -106,7 +106,7 @@ class Bookies(unittest.TestCase):
         two = {"bookies": [{"bookieId": "127.0.0.1:3181"}, {"bookieId": "127.0.0.1:3182"}]}
         self.broker.override("/admin/v2/bookies/all", body=json.dumps(two))
         self.bookie.override("/metrics", body=METRICS, content_type="text/plain")
-        words = f"several bookies run at 127.0.0.1, and only the one with its metrics at port {self.port} is watched"
+        words = f"several bookies run on 127.0.0.1, but only the one with metrics port {self.port} is monitored"
         with Daemon(self.broker.url, url_settings=self.ways["named by the broker"]) as daemon:
             daemon.wait_total(0, "tidemark_bookie_dir_usage_ratio")
             said = [line for line in daemon.log_lines("several bookies") if " warning " in line]

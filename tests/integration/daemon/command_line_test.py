@@ -160,7 +160,7 @@ class Check(unittest.TestCase):
 
     def test_denied_endpoint_is_reported_with_its_effect(self):
         for path, title, lost in (("/admin/v2/namespaces/acme/shop", "namespace policies", "retention is unknown"),
-                                  (".*/internalStats", "positions of a loaded topic", "no position"),
+                                  (".*/internalStats", "topic internal stats", "cursor positions are unknown"),
                                   ("/admin/v2/persistent/acme/shop/partitioned", "list of partitioned topics", "stale_topic_metadata"),
                                   ("/admin/v2/tenants", "tenant list", "unloaded topics are not found")):
             with self.subTest(path), Broker() as broker:
@@ -178,14 +178,14 @@ class Check(unittest.TestCase):
             broker.override(topic_path("orders", "internalStats"), status=403)
             ran = run("check", broker.url)
         self.assertEqual(ran.code, 1, ran)
-        self.assertRegex(ran.out, r"FAIL  positions of a loaded topic .*403: not everywhere")
+        self.assertRegex(ran.out, r"FAIL  topic internal stats .*403: access to some resources was denied")
 
     def test_broker_stats_denied(self):
         with Broker() as broker:
             broker.override(SWEEP, status=401)
             ran = run("check", broker.url)
         self.assertEqual(ran.code, 1, ran)
-        self.assertIn("no subscription can be judged", ran.out)
+        self.assertIn("no subscription can be evaluated", ran.out)
 
     def test_unreachable_cluster(self):
         url = refusing_url()

@@ -191,11 +191,11 @@ class Replay(unittest.TestCase):
         head = json.dumps({"tidemark_recording": 1, "pulsar_cluster": "c", "pulsar_version": "4.0.7"}) + "\n"
         line = {"at_ms": 1, "target": "broker", "name": "b:8080", "path": "/admin/v2/what/is/this", "status": 200, "body": {}}
         odd = self.folder.write("odd.ndjson", head + json.dumps(line) + "\n")
-        self.refused(run("replay", str(odd)), "odd.ndjson: none of its documents tells anything")
+        self.refused(run("replay", str(odd)), "odd.ndjson: the recorded responses contain no cluster data")
         refused = self.folder.write("refused.ndjson", head + json.dumps(dict(line, path=SWEEP, status=401, body=None)) + "\n")
         ran = run("replay", str(refused))
         self.assertEqual((ran.code, ran.out, len(ran.err.splitlines())), (3, "", 1), ran)
-        self.assertIn(f"every answer in it is a refusal or an error; the first is 401 on {SWEEP}", ran.err)
+        self.assertIn(f"every recorded request failed; the first error is HTTP 401 on {SWEEP}", ran.err)
         self.refused(run("replay", RECORDING, "--cluster", "c"), "--cluster")
 
     def test_truncated_recording_can_be_replayed_with_until(self):

@@ -4,7 +4,7 @@ import signal
 from harness import FAST, SWEEP, options, run
 from state_test import FILE, State, cursor
 
-TOLD = "ages are what the cluster tells"
+TOLD = "using idle times from the brokers"
 
 
 class Written(State):
@@ -42,7 +42,7 @@ class StateIsUsed(Written):
         self.assertIn("1 idle subscription(s) not included: pass the daemon's --config to use the history in its state.path", alone.err)
         ran = self.ask("plan")
         self.assertEqual((ran.code, len(ran.err.splitlines())), (0, 2), ran)
-        self.assertRegex(ran.err, rf"tidemark: {self.file}: ages go on from what the daemon knew \S+( \S+)? ago\n")
+        self.assertRegex(ran.err, rf"tidemark: {self.file}: using the history that the daemon saved \S+( \S+)? ago\n")
         self.assertIn("1 to remove, expected to free 20.0 kB", ran.err)
         self.assertIn("\nunsubscribe 'persistent://acme/shop/orders' 'gone' ", ran.out)
 
@@ -69,7 +69,7 @@ class StateIsUsed(Written):
         self.broker.override("/admin/v2/tenants", status=403)
         ran = self.scan()
         self.assertEqual((ran.code, ran.out), (3, ""), ran)
-        self.assertIn("nothing can be judged", ran.err)
+        self.assertIn("cannot list topics", ran.err)
 
 
 class StateIsNotModified(Written):
@@ -94,13 +94,13 @@ class StateIsNotModified(Written):
         return lambda: self.file.write_bytes(change(self.file.read_bytes()))
 
     def test_missing_file(self):
-        self.spoiled(self.file.unlink, "there is none; " + TOLD, "run this where the daemon runs")
+        self.spoiled(self.file.unlink, "state file not found; " + TOLD, "Run this command on the daemon's host")
 
     def test_partial_last_record(self):
-        self.spoiled(self.write(lambda good: good + good[:20]), ": ages go on from what the daemon knew", state="abandoned")
+        self.spoiled(self.write(lambda good: good + good[:20]), ": using the history that the daemon saved", state="abandoned")
 
     def test_corrupt_records(self):
-        self.spoiled(self.write(lambda good: good[:60] + b"?" * 9 + good[69:] + good), "is damaged in 2 places; ages go on", state="abandoned")
+        self.spoiled(self.write(lambda good: good[:60] + b"?" * 9 + good[69:] + good), "is damaged in 2 places; using the history", state="abandoned")
 
     def test_unreadable_file(self):
         self.spoiled(self.write(lambda good: b"?" * 99), "is damaged in 1 place; " + TOLD)

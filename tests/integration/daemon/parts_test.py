@@ -210,11 +210,11 @@ class Shards(Parts):
         self.assertIn("clusters.0.shard: must be between 0 and 2, got 3", ran.err)
         ran = run("scan", "http://127.0.0.1:1", "--set", "clusters.0.shards=3", "--set", "clusters.0.mode=sidecar")
         self.assertIn("clusters.0.shards: sharding requires 'mode: cluster'", ran.err)
-        for host, why in (("laptop", "does not end in '-' and a number"), ("tidemark-3", "has the number of none")):
+        for host, why in (("laptop", "does not end in '-' and a number"), ("tidemark-3", "ends in a number that is out of range")):
             with unittest.mock.patch.dict(os.environ, HOSTNAME=host):
                 ran = run("scan", "http://127.0.0.1:1", "--set", "clusters.0.shards=3")
             self.assertEqual(ran.code, 2, ran)
-            self.assertIn(f"clusters.0.shard: which of the 3 shards is this? The host '{host}' {why}", ran.err)
+            self.assertIn(f"clusters.0.shard: cannot select one of 3 shards: the host name '{host}' {why}", ran.err)
 
     def test_shard_errors_are_reported_with_other_configuration_errors(self):
         with Folder() as folder, unittest.mock.patch.dict(os.environ, HOSTNAME="laptop"):
@@ -224,7 +224,7 @@ class Shards(Parts):
             self.assertEqual(ran.code, 2, ran)
             lines = ran.err.splitlines()
             wanted = ["tidemark.yml:1:18: poll.interval: ", "--set: unknown key 'detect.stuck_aftr'", "tidemark.yml:4:49: clusters.1.shard: must be between 0 and 2, got 3",
-                      "tidemark.yml:4:3: clusters.1: 'name' is required", "tidemark.yml:3:3: clusters.0.shard: which of the 3 shards is this?"]
+                      "tidemark.yml:4:3: clusters.1: 'name' is required", "tidemark.yml:3:3: clusters.0.shard: cannot select one of 3 shards"]
             self.assertEqual(len(lines), len(wanted), ran)
             for line, said in zip(lines, wanted):
                 self.assertIn(said, line)
@@ -270,11 +270,11 @@ class Sidecars(Parts):
                 self.assertEqual([path for path, _ in broker.requests if path.endswith(("/stats", "/internalStats"))], [])
 
     def test_check_tests_the_endpoints_of_the_configured_mode(self):
-        for mode, has in (("sidecar_companion", "ok    loaded topics of a broker"), ("cluster", "ok    bulk statistics of a broker")):
+        for mode, has in (("sidecar_companion", "ok    loaded topics of a broker"), ("cluster", "ok    broker stats")):
             ran = run("check", self.cluster.brokers[0].url, "--set", f"clusters.0.mode={mode}")
             self.assertEqual(ran.code, 0, ran)
             self.assertIn(has, ran.out)
-            self.assertEqual(("loaded topics" in ran.out, "bulk statistics" in ran.out), (mode != "cluster", mode == "cluster"), ran)
+            self.assertEqual(("loaded topics" in ran.out, "broker stats" in ran.out), (mode != "cluster", mode == "cluster"), ran)
         self.cluster.brokers[0].override(LOADED_TOPICS, status=403, body="")
         ran = run("check", self.cluster.brokers[0].url, "--set", "clusters.0.mode=sidecar_companion")
         self.assertEqual(ran.code, 1, ran)

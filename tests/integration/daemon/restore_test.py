@@ -96,10 +96,10 @@ class FromPrometheus(unittest.TestCase):
     def test_check_counts_the_exported_ages(self):
         ran = run("check", self.broker.url, "--set", f"restore.prometheus_url={self.prometheus.url}")
         self.assertEqual(ran.code, 0, ran)
-        self.assertIn("ok    exported ages of 1 cursor at Prometheus", ran.out)
+        self.assertIn("ok    Prometheus history of 1 cursor", ran.out)
         ran = run("check", self.broker.url, "--set", f"restore.prometheus_url={self.broker.url}")
         self.assertEqual(ran.code, 1, ran)
-        self.assertIn("FAIL  exported ages", ran.out)
+        self.assertIn("FAIL  Prometheus history", ran.out)
 
     def test_series_of_another_cluster_are_ignored(self):
         ran = scan(self.broker.url, "--set", "clusters.0.name=other", detect__abandoned_after="5d", restore__prometheus_url=self.prometheus.url)

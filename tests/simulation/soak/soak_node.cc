@@ -166,7 +166,7 @@ void say(const Said& said, std::int64_t cpu) {
             << said.findings << std::flush;
 }
 
-int run_daemon(TimeMs start, const daemon::Common& common) {
+int run_daemon(TimeMs start, const daemon::ConfigArguments& common) {
   mallopt(M_ARENA_MAX, 1);  // so that all that is allocated is counted
   auto settings = daemon::load_settings(common);
   if (!settings) return daemon::fail(settings.error());
@@ -203,7 +203,7 @@ int main(int count, char** words) {
   CLI::App app("one process of the soak");
   std::uint64_t seed = 1;
   TimeMs start = 0;
-  daemon::Common common;
+  daemon::ConfigArguments common;
   int status = 0;
   auto* cluster = app.add_subcommand("cluster");
   cluster->add_option("--seed", seed);
