@@ -20,8 +20,8 @@ def topic_name(local, ns=NAMESPACE):
     return f"persistent://{ns}/{local}"
 
 
-def topic_path(local, document, ns=NAMESPACE):
-    return f"/admin/v2/persistent/{ns}/{local}/{document}"
+def topic_path(local, endpoint, ns=NAMESPACE):
+    return f"/admin/v2/persistent/{ns}/{local}/{endpoint}"
 
 
 TOPOLOGY = {
@@ -58,7 +58,7 @@ class Subscription:
                  "blockedConsumerOnUnackedMsgs": False, "msgRateOut": 1.0, "connectedSince": iso(self.connected),
                  "clientVersion": "Pulsar-CPP-v4.2.0", "metadata": {"host": "secret-host"}} for i in range(self.consumers)]
 
-    def sweep(self):
+    def broker_stats(self):
         return {"consumers": self.consumer_list(), "msgBacklog": self.backlog, "msgRateExpired": 0.0,
                 "msgRateOut": float(self.consumers), "numberOfEntriesSinceFirstNotAckedMessage": self.backlog + 1,
                 "totalNonContiguousDeletedMessagesRange": 0, "type": "Exclusive"}
@@ -95,29 +95,29 @@ class Topic:
             return self.ids[0], acked - 1
         return self.ids[1], acked - self.SIZE - 1
 
-    def sweep(self):
-        bytes_of = 200 * max([one.backlog for one in self.subscriptions], default=0)
-        return {"publishers": [], "replication": {}, "subscriptions": {one.name: one.sweep() for one in self.subscriptions},
+    def broker_stats(self):
+        bytes_of = 200 * max([subscription.backlog for subscription in self.subscriptions], default=0)
+        return {"publishers": [], "replication": {}, "subscriptions": {subscription.name: subscription.broker_stats() for subscription in self.subscriptions},
                 "producerCount": 0, "averageMsgSize": 0.0, "msgRateIn": 0.0, "msgRateOut": 0.0, "msgInCount": 200, "bytesInCount": 40000,
                 "msgOutCount": 0, "bytesOutCount": 0, "storageSize": 40000, "backlogSize": bytes_of, "pendingAddEntriesCount": 0}
 
     def stats(self):
         return {"msgRateIn": 0.0, "msgRateOut": 0.0, "bytesInCounter": 40000, "msgInCounter": 200, "storageSize": 40000,
-                "backlogSize": 200 * max([one.backlog for one in self.subscriptions], default=0), "publishers": [],
-                "subscriptions": {one.name: one.stats() for one in self.subscriptions}, "replication": {},
+                "backlogSize": 200 * max([subscription.backlog for subscription in self.subscriptions], default=0), "publishers": [],
+                "subscriptions": {subscription.name: subscription.stats() for subscription in self.subscriptions}, "replication": {},
                 "ownerBroker": "192.0.2.99:8080", "metadata": {}}
 
     def internal_stats(self):
         cursors = {}
-        for one in self.subscriptions:
-            ledger, entry = self.mark_delete(one)
-            cursors[encoded(one.name)] = {"markDeletePosition": f"{ledger}:{entry}", "readPosition": f"{ledger}:{entry + 1}", "waitingReadOp": False,
-                                 "pendingReadOps": 0, "messagesConsumedCounter": 200 - one.backlog, "cursorLedger": 5,
+        for subscription in self.subscriptions:
+            ledger, entry = self.mark_delete(subscription)
+            cursors[encoded(subscription.name)] = {"markDeletePosition": f"{ledger}:{entry}", "readPosition": f"{ledger}:{entry + 1}", "waitingReadOp": False,
+                                 "pendingReadOps": 0, "messagesConsumedCounter": 200 - subscription.backlog, "cursorLedger": 5,
                                  "cursorLedgerLastEntry": 3, "individuallyDeletedMessages": "[]",
                                  "lastLedgerSwitchTimestamp": iso(time.time() - 40 * DAY), "state": "Open",
-                                 "numberOfEntriesSinceFirstNotAckedMessage": one.backlog + 1,
+                                 "numberOfEntriesSinceFirstNotAckedMessage": subscription.backlog + 1,
                                  "totalNonContiguousDeletedMessagesRange": 0, "properties": {}}
-        ledgers = [{"ledgerId": one, "entries": self.SIZE, "size": 20000, "offloaded": False} for one in self.ids[:2]]
+        ledgers = [{"ledgerId": ledger, "entries": self.SIZE, "size": 20000, "offloaded": False} for ledger in self.ids[:2]]
         ledgers.append({"ledgerId": self.ids[2], "entries": 0, "size": 0, "offloaded": False})
         return {"entriesAddedCounter": 200, "numberOfEntries": 200, "totalSize": 40000, "currentLedgerEntries": 0, "currentLedgerSize": 0,
                 "lastLedgerCreatedTimestamp": iso(time.time() - 35 * DAY), "waitingCursorsCount": 0, "pendingAddEntriesCount": 0,
@@ -126,12 +126,12 @@ class Topic:
 
     def internal_info(self):
         cursors = {}
-        for one in self.subscriptions:
-            ledger, entry = self.mark_delete(one)
-            cursors[encoded(one.name)] = {"version": 1, "creationDate": iso(time.time() - 60 * DAY), "modificationDate": iso(time.time() - 40 * DAY),
+        for subscription in self.subscriptions:
+            ledger, entry = self.mark_delete(subscription)
+            cursors[encoded(subscription.name)] = {"version": 1, "creationDate": iso(time.time() - 60 * DAY), "modificationDate": iso(time.time() - 40 * DAY),
                                  "cursorsLedgerId": -1 if self.parked else 5, "markDelete": {"ledgerId": ledger, "entryId": entry}}
-        closed = [{"ledgerId": one, "entries": self.SIZE, "size": 20000, "timestamp": int((time.time() - (38 - i) * DAY) * 1000),
-                   "isOffloaded": False} for i, one in enumerate(self.ids[:2])]
+        closed = [{"ledgerId": ledger, "entries": self.SIZE, "size": 20000, "timestamp": int((time.time() - (38 - i) * DAY) * 1000),
+                   "isOffloaded": False} for i, ledger in enumerate(self.ids[:2])]
         return {"version": 4, "creationDate": iso(time.time() - 60 * DAY), "modificationDate": iso(time.time() - 35 * DAY),
                 "ledgers": closed + [{"ledgerId": self.ids[2], "timestamp": int(time.time() * 1000), "isOffloaded": False}],
                 "cursors": cursors}
@@ -193,10 +193,10 @@ class Broker:
             disable_nagle_algorithm = True
 
             def do_GET(self):
-                broker._answer(self)
+                broker._handle(self)
 
             def do_DELETE(self):
-                broker._answer(self)
+                broker._handle(self)
 
             def log_message(self, *_):
                 pass
@@ -228,10 +228,10 @@ class Broker:
         self.server.shutdown()
         self.server.server_close()
 
-    def override(self, path, **how):
+    def override(self, path, **fault):
         """Adds an Override for the paths that fully match the regular expression `path`. The newest matching override wins."""
         with self._lock:
-            self._overrides.insert(0, (re.compile(path), Override(**how)))
+            self._overrides.insert(0, (re.compile(path), Override(**fault)))
 
     def clear_overrides(self):
         with self._lock:
@@ -239,43 +239,43 @@ class Broker:
 
     def requests_to(self, path):
         with self._lock:
-            return [one for one in self.requests if re.fullmatch(path, one[0].partition("?")[0])]
+            return [request for request in self.requests if re.fullmatch(path, request[0].partition("?")[0])]
 
-    def sweep(self):
+    def broker_stats(self):
         namespaces = {}
-        for one in self.loaded_topics():
-            bundle = namespaces.setdefault(one.ns, {"0x00000000_0xffffffff": {"persistent": {}}})["0x00000000_0xffffffff"]
-            bundle["persistent"][one.name] = one.sweep()
+        for topic in self.loaded_topics():
+            bundle = namespaces.setdefault(topic.ns, {"0x00000000_0xffffffff": {"persistent": {}}})["0x00000000_0xffffffff"]
+            bundle["persistent"][topic.name] = topic.broker_stats()
         return namespaces
 
     def loaded_topics(self):
-        return [one for one in self.topics if self.loaded is None or one.local in self.loaded]
+        return [topic for topic in self.topics if self.loaded is None or topic.local in self.loaded]
 
     def names_of_loaded(self):
         namespaces = {}
-        for one in self.loaded_topics():
-            namespaces.setdefault(one.ns, {})[one.name] = {"dataLedgerOpenOp": 0, "cursorLedgerCreateOp": -1}
+        for topic in self.loaded_topics():
+            namespaces.setdefault(topic.ns, {})[topic.name] = {"dataLedgerOpenOp": 0, "cursorLedgerCreateOp": -1}
         return namespaces
 
     def remove(self, path):
         """Deletes a subscription. Like Pulsar, the fake broker URL-decodes the name twice."""
-        for one in self.topics:
-            begin = urllib.parse.unquote(topic_path(one.local, "subscription/", one.ns))
+        for topic in self.topics:
+            begin = urllib.parse.unquote(topic_path(topic.local, "subscription/", topic.ns))
             if not path.startswith(begin):
                 continue
             name = urllib.parse.unquote_plus(path[len(begin):])
-            for subscription in one.subscriptions:
+            for subscription in topic.subscriptions:
                 if subscription.name == name:
                     if subscription.consumers:
                         return 412, "application/json", b'{"reason":"Subscription has active connected consumers"}'
-                    one.subscriptions.remove(subscription)
-                    self.removed.append((one.local, name))
+                    topic.subscriptions.remove(subscription)
+                    self.removed.append((topic.local, name))
                     return 204, "application/json", b""
         return 404, "application/json", b'{"reason":"Subscription not found"}'
 
-    def document(self, path):
+    def response_for(self, path):
         """Returns (status, content type, body) for a GET request."""
-        namespaces = sorted({NAMESPACE} | {one.ns for one in self.topics})
+        namespaces = sorted({NAMESPACE} | {topic.ns for topic in self.topics})
         fixed = {
             "/admin/v2/clusters": [self.cluster],
             f"/admin/v2/brokers/{self.cluster}": self.brokers or [self.authority],
@@ -291,84 +291,84 @@ class Broker:
         for ns in namespaces:
             fixed[f"/admin/v2/namespaces/{ns}"] = {"replication_clusters": [self.cluster], "deleted": False, "backlog_quota_map": {},
                                                    "retention_policies": {"retentionTimeInMinutes": 0, "retentionSizeInMB": 0}}
-            fixed[f"/admin/v2/persistent/{ns}"] = [one.name for one in self.topics if one.ns == ns]
-            partitioned = Counter(one.local.partition("-partition-")[0] for one in self.topics if one.ns == ns and "-partition-" in one.local)
+            fixed[f"/admin/v2/persistent/{ns}"] = [topic.name for topic in self.topics if topic.ns == ns]
+            partitioned = Counter(topic.local.partition("-partition-")[0] for topic in self.topics if topic.ns == ns and "-partition-" in topic.local)
             fixed[f"/admin/v2/persistent/{ns}/partitioned"] = [topic_name(local, ns) for local in partitioned]
             for local, count in partitioned.items():
                 fixed[topic_path(local, "partitions", ns)] = {"partitions": count, "deleted": False}
         if path == "/admin/v2/brokers/version":
             return 200, "text/plain", b"4.0.7"
         if path == BROKER_STATS:
-            return 200, "application/json", json.dumps(self.sweep()).encode()
+            return 200, "application/json", json.dumps(self.broker_stats()).encode()
         if path in fixed:
             return 200, "application/json", json.dumps(fixed[path]).encode()
-        for one in self.topics:
-            made = {"stats": one.stats, "internalStats": one.internal_stats, "internal-info": one.internal_info}
-            for document, make in made.items():
-                if path == topic_path(one.local, document, one.ns):
+        for item in self.topics:
+            endpoints = {"stats": item.stats, "internalStats": item.internal_stats, "internal-info": item.internal_info}
+            for endpoint, make in endpoints.items():
+                if path == topic_path(item.local, endpoint, item.ns):
                     return 200, "application/json", json.dumps(make()).encode()
         return 404, "application/json", b'{"reason":"no such thing"}'
 
-    def _answer(self, handler):
+    def _handle(self, handler):
         path = urllib.parse.unquote(handler.path.partition("?")[0])
         authorization = handler.headers.get("Authorization")
         with self._lock:
             self.requests.append((handler.path, authorization))
-            how = None
+            fault = None
             for pattern, override in self._overrides:
                 if pattern.fullmatch(path) and override.times != 0:
-                    how = override
+                    fault = override
                     if override.times:
                         override.times -= 1
                     break
         if self.token is not None and authorization != f"Bearer {self.token}":
-            how = Override(status=401, body='{"reason":"HTTP 401 Unauthorized"}')
-        if how is None:
-            how = Override()
+            fault = Override(status=401, body='{"reason":"HTTP 401 Unauthorized"}')
+        if fault is None:
+            fault = Override()
         with contextlib.suppress(OSError):
-            self._send(handler, path, how)
+            self._send(handler, path, fault)
 
-    def _send(self, handler, path, how):
-        if how.hang or how.delay:
-            self.closing.wait(None if how.hang else how.delay)
-        if how.hang:
+    def _send(self, handler, path, fault):
+        if fault.hang or fault.delay:
+            self.closing.wait(None if fault.hang else fault.delay)
+        if fault.hang:
             handler.close_connection = True
             return
-        if how.raw is not None:
-            handler.wfile.write(how.raw)
+        if fault.raw is not None:
+            handler.wfile.write(fault.raw)
             handler.close_connection = True
             return
-        status, kind, body = how.status, how.content_type, how.body
-        if body is None and how.pieces is None:
-            known, kind, body = self.remove(path) if handler.command == "DELETE" else self.document(path)
+        status, kind, body = fault.status, fault.content_type, fault.body
+        if body is None and fault.pieces is None:
+            known, kind, body = self.remove(path) if handler.command == "DELETE" else self.response_for(path)
             status = known if status == 200 else status
             body = body if status == known else b""
-        pieces = how.pieces(self) if how.pieces else [body]
+        pieces = fault.pieces(self) if fault.pieces else [body]
         handler.send_response(status)
         handler.send_header("Content-Type", kind)
-        if how.location:
-            handler.send_header("Location", how.location)
-        if how.chunked:
+        if fault.location:
+            handler.send_header("Location", fault.location)
+        if fault.chunked:
             handler.send_header("Transfer-Encoding", "chunked")
-        elif how.pieces:
+        elif fault.pieces:
             handler.send_header("Connection", "close")
         else:
             handler.send_header("Content-Length", str(len(body)))
         handler.end_headers()
-        left = how.cut
+        left = fault.cut
         for piece in pieces:
             if self.closing.is_set():
                 break
             part = piece if left is None else piece[:left]
             if left is not None:
                 left -= len(part)
-            handler.wfile.write(b"%x\r\n%s\r\n" % (len(part), part) if how.chunked and part else part)
+            handler.wfile.write(b"%x\r\n%s\r\n" % (len(part), part) if fault.chunked and part else part)
             if left == 0:
                 break
         else:
-            if how.chunked:
+            if fault.chunked:
                 handler.wfile.write(b"0\r\n\r\n")
-        if how.cut is not None or (how.pieces and not how.chunked):
+        if fault.cut is not None or (fault.pieces and not fault.chunked):
             handler.close_connection = True
             with contextlib.suppress(OSError):
                 handler.connection.shutdown(socket.SHUT_RDWR)

@@ -33,8 +33,8 @@ class Prometheus:
 
     def query(self, promql):
         try:
-            with urllib.request.urlopen(f"{self.url}/api/v1/query?{urllib.parse.urlencode({'query': promql})}", timeout=5) as answer:
-                return json.load(answer)["data"]["result"]
+            with urllib.request.urlopen(f"{self.url}/api/v1/query?{urllib.parse.urlencode({'query': promql})}", timeout=5) as response:
+                return json.load(response)["data"]["result"]
         except OSError:
             return []
 

@@ -2,7 +2,8 @@
 import json
 import unittest
 
-from harness import FAST, HTML, Broker, Daemon, options, refusing_url, run
+from support.fake_broker import HTML, Broker, refusing_url
+from support.program import FAST, Daemon, options, run
 
 METRICS = "bookie_SERVER_STATUS 1\nbookie_ledger_dir__a_usage 50.0\n"
 NO_BOOKIE = "no metric of a bookie in the text"
@@ -13,7 +14,7 @@ class Bookies(unittest.TestCase):
         self.broker = self.enterContext(Broker())
         self.bookie = self.enterContext(Broker([]))
         self.port = self.bookie.authority.rpartition(":")[2]
-        self.ways = {  # configuration for each way of discovering the bookie
+        self.discovery = {  # configuration for each way of discovering the bookie
             "configured": f"    bookies: {{urls: ['{self.bookie.url}']}}",
             "named by the broker": f"    bookies: {{metrics_port: {self.port}}}",
         }
@@ -23,35 +24,35 @@ class Bookies(unittest.TestCase):
         return [line for line in daemon.log_lines(self.bookie.authority) if " warning " in line]
 
     def test_html_instead_of_metrics(self):
-        for way, settings in self.ways.items():
-            with self.subTest(way):
-                self.bookie.behave()
+        for method, settings in self.discovery.items():
+            with self.subTest(method):
+                self.bookie.clear_overrides()
                 self.bookie.override(".*", **HTML)
                 with Daemon(self.broker.url, url_settings=settings) as daemon:
                     daemon.wait_total(3, "tidemark_decode_errors_total", endpoint="bookie_metrics", reason="malformed")
-                    said = self.warnings(daemon)
-                    self.assertEqual(len(said), 1, said)
+                    logged = self.warnings(daemon)
+                    self.assertEqual(len(logged), 1, logged)
                     for words in (f"GET {self.bookie.url}/metrics: {NO_BOOKIE}", "clusters[].bookies.metrics_port"):
-                        self.assertIn(words, said[0])
-                    self.bookie.behave()
+                        self.assertIn(words, logged[0])
+                    self.bookie.clear_overrides()
                     self.bookie.override("/metrics", body=METRICS, content_type="text/plain")
                     daemon.wait_total(0, "tidemark_bookie_dir_usage_ratio")
-                    self.assertEqual(self.warnings(daemon), said)
+                    self.assertEqual(self.warnings(daemon), logged)
                     self.assertIn("Request recovered", daemon.log_text())
 
     def test_hanging_bookie_does_not_block_topic_requests(self):
         self.bookie.override(".*", hang=True)
-        with Daemon(self.broker.url, url_settings=self.ways["configured"], poll__interval="1s", poll__request_timeout="1s") as daemon:
+        with Daemon(self.broker.url, url_settings=self.discovery["configured"], poll__interval="1s", poll__request_timeout="1s") as daemon:
             daemon.wait_states(gone="abandoned", live="ok")
 
     def test_too_many_ledger_directories(self):
         text = METRICS + "".join(f"bookie_ledger_dir_{i}_usage 1.0\n" for i in range(300))
         self.bookie.override("/metrics", body=text, content_type="text/plain")
-        with Daemon(self.broker.url, url_settings=self.ways["configured"]) as daemon:
+        with Daemon(self.broker.url, url_settings=self.discovery["configured"]) as daemon:
             daemon.wait_total(3, "tidemark_decode_errors_total", endpoint="bookie_metrics", reason="too_large")
-            said = self.warnings(daemon)
-            self.assertEqual(len(said), 1, said)
-            self.assertIn("ignoring 45 ledger directories above the limit of 256", said[0])
+            logged = self.warnings(daemon)
+            self.assertEqual(len(logged), 1, logged)
+            self.assertIn("ignoring 45 ledger directories above the limit of 256", logged[0])
             _, series = daemon.get("/metrics")
             self.assertEqual(len([line for line in series.splitlines() if line.startswith("tidemark_bookie_dir_usage_ratio{")]), 256)
 
@@ -59,11 +60,11 @@ class Bookies(unittest.TestCase):
         for bad in ("NaN", "-5", "5000"):
             with self.subTest(bad):
                 self.bookie.override("/metrics", body=METRICS + f"bookie_ledger_dir__b_usage {bad}\n", content_type="text/plain")
-                with Daemon(self.broker.url, url_settings=self.ways["configured"]) as daemon:
+                with Daemon(self.broker.url, url_settings=self.discovery["configured"]) as daemon:
                     daemon.wait_total(3, "tidemark_decode_errors_total", endpoint="bookie_metrics", reason="malformed")
-                    said = self.warnings(daemon)
-                    self.assertEqual(len(said), 1, said)
-                    self.assertIn(f"GET {self.bookie.url}/metrics: bookie_ledger_dir__b_usage is {bad.lower()}, which is invalid and was ignored", said[0])
+                    logged = self.warnings(daemon)
+                    self.assertEqual(len(logged), 1, logged)
+                    self.assertIn(f"GET {self.bookie.url}/metrics: bookie_ledger_dir__b_usage is {bad.lower()}, which is invalid and was ignored", logged[0])
                     _, series = daemon.get("/metrics")
                     usage = [line for line in series.splitlines() if line.startswith("tidemark_bookie_dir_usage_ratio{")]
                     self.assertEqual(len(usage), 1, usage)
@@ -75,13 +76,13 @@ class Bookies(unittest.TestCase):
                 yield b"bookie_SERVER_STATUS 1\n" * 1000
 
         self.bookie.override("/metrics", pieces=endless, content_type="text/plain")
-        with Daemon(self.broker.url, url_settings=self.ways["configured"], poll__max_response_bytes="64KiB") as daemon:
+        with Daemon(self.broker.url, url_settings=self.discovery["configured"], poll__max_response_bytes="64KiB") as daemon:
             daemon.wait_total(3, "tidemark_decode_errors_total", endpoint="bookie_metrics", reason="too_large")
-            said = self.warnings(daemon)
-            self.assertEqual(len(said), 1, said)
+            logged = self.warnings(daemon)
+            self.assertEqual(len(logged), 1, logged)
             for words in (f"GET {self.bookie.url}/metrics: response body exceeds the limit of 65536 bytes", "poll.max_response_bytes",
                           "clusters[].bookies.metrics_port"):
-                self.assertIn(words, said[0])
+                self.assertIn(words, logged[0])
 
     def test_check_explains_missing_metrics(self):
         urls = {"clusters.0.bookies.urls.0": self.bookie.url}
@@ -89,35 +90,35 @@ class Bookies(unittest.TestCase):
                               (503, "/metrics returned HTTP 503")):
             with self.subTest(status):
                 self.bookie.override("/metrics", status=status)
-                ran = run("check", self.broker.url, *options(urls))
-                self.assertEqual(ran.code, 1, ran)
-                line = next(line for line in ran.out.splitlines() if "bookie " in line)
+                result = run("check", self.broker.url, *options(urls))
+                self.assertEqual(result.code, 1, result)
+                line = next(line for line in result.out.splitlines() if "bookie " in line)
                 self.assertIn("FAIL", line)
                 self.assertIn(words, line)
                 self.assertEqual("sends no credentials" in line, status != 503)
-        ran = run("check", self.broker.url, *options({"clusters.0.bookies.metrics_port": self.port}))
-        self.assertEqual(ran.code, 0, ran)
-        self.assertIn("/metrics returned HTTP 503; set bookies.urls or bookies.metrics_port if its metrics are elsewhere", ran.out)
-        ran = run("check", self.broker.url, *options({"clusters.0.bookies.urls.0": refusing_url()}))
-        self.assertEqual(ran.code, 1, ran)
-        self.assertIn("/metrics did not respond", ran.out)
+        result = run("check", self.broker.url, *options({"clusters.0.bookies.metrics_port": self.port}))
+        self.assertEqual(result.code, 0, result)
+        self.assertIn("/metrics returned HTTP 503; set bookies.urls or bookies.metrics_port if its metrics are elsewhere", result.out)
+        result = run("check", self.broker.url, *options({"clusters.0.bookies.urls.0": refusing_url()}))
+        self.assertEqual(result.code, 1, result)
+        self.assertIn("/metrics did not respond", result.out)
 
     def test_several_bookies_on_one_host(self):
         two = {"bookies": [{"bookieId": "127.0.0.1:3181"}, {"bookieId": "127.0.0.1:3182"}]}
         self.broker.override("/admin/v2/bookies/all", body=json.dumps(two))
         self.bookie.override("/metrics", body=METRICS, content_type="text/plain")
         words = f"several bookies run on 127.0.0.1, but only the one with metrics port {self.port} is monitored"
-        with Daemon(self.broker.url, url_settings=self.ways["named by the broker"]) as daemon:
+        with Daemon(self.broker.url, url_settings=self.discovery["named by the broker"]) as daemon:
             daemon.wait_total(0, "tidemark_bookie_dir_usage_ratio")
-            said = [line for line in daemon.log_lines("several bookies") if " warning " in line]
-            self.assertEqual(len(said), 1, said)
-            self.assertIn(words, said[0])
-            self.assertIn("clusters[].bookies.urls", said[0])
-        ran = run("check", self.broker.url, *options({"clusters.0.bookies.metrics_port": self.port}))
-        self.assertEqual(ran.code, 0, ran)
-        self.assertIn(words, ran.out)
+            logged = [line for line in daemon.log_lines("several bookies") if " warning " in line]
+            self.assertEqual(len(logged), 1, logged)
+            self.assertIn(words, logged[0])
+            self.assertIn("clusters[].bookies.urls", logged[0])
+        result = run("check", self.broker.url, *options({"clusters.0.bookies.metrics_port": self.port}))
+        self.assertEqual(result.code, 0, result)
+        self.assertIn(words, result.out)
 
     def test_scan_reports_invalid_metrics(self):
         self.bookie.override(".*", **HTML)
-        ran = run("scan", self.broker.url, "--fail-on", "never", *options({**FAST, "clusters.0.bookies.metrics_port": self.port}))
-        self.assertIn(NO_BOOKIE, " ".join(ran.out.split()))
+        result = run("scan", self.broker.url, "--fail-on", "never", *options({**FAST, "clusters.0.bookies.metrics_port": self.port}))
+        self.assertIn(NO_BOOKIE, " ".join(result.out.split()))

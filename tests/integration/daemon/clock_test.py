@@ -3,35 +3,37 @@ import struct
 import time
 import unittest
 
-from harness import BUILD_DIR, DAY, SANITIZED, SWEEP, Broker, Daemon, Folder, Subscription, Topic, iso, wait_until
+from support.fake_broker import BROKER_STATS, DAY, Broker, Subscription, Topic, iso
+from support.program import BUILD_DIR, SANITIZED, Daemon, Folder
+from support.waiting import wait_until
 
 SET_CLOCK = str(BUILD_DIR / "bin" / "libset_clock.so")
 NAMED = "    name: fake"
-BORN = time.time()
+STARTED = time.time()
 
 
-class Weekly(Subscription):
+class UndatedSubscription(Subscription):
     """A subscription whose activity timestamps are 0, as after a broker restart."""
 
     def stats(self):
         return {key: 0 if key.startswith("last") else value for key, value in super().stats().items()}
 
 
-class Young(Topic):
+class NewTopic(Topic):
     """A topic created when the test started, which bounds the age of its cursors."""
 
     def internal_stats(self):
-        document = super().internal_stats()
-        document["lastLedgerCreatedTimestamp"] = iso(BORN)
-        for cursor in document["cursors"].values():
-            cursor["lastLedgerSwitchTimestamp"] = iso(BORN)
-        return document
+        body = super().internal_stats()
+        body["lastLedgerCreatedTimestamp"] = iso(STARTED)
+        for cursor in body["cursors"].values():
+            cursor["lastLedgerSwitchTimestamp"] = iso(STARTED)
+        return body
 
     def internal_info(self):
-        document = super().internal_info()
-        for one in (document, *document["cursors"].values()):
-            one["creationDate"] = one["modificationDate"] = iso(BORN)
-        return document
+        body = super().internal_info()
+        for cursor in (body, *body["cursors"].values()):
+            cursor["creationDate"] = cursor["modificationDate"] = iso(STARTED)
+        return body
 
 
 class SetClock:
@@ -48,7 +50,7 @@ class SetClock:
 
 
 def cursor(daemon, name="weekly"):
-    return next(one for one in daemon.findings()["cursors"] if one["cursor"] == name)
+    return next(cursor for cursor in daemon.findings()["cursors"] if cursor["cursor"] == name)
 
 
 @unittest.skipIf(SANITIZED, "LD_PRELOAD cannot be combined with a sanitizer")
@@ -57,31 +59,31 @@ class ClockSteps(unittest.TestCase):
         folder = self.enterContext(Folder())
         self.state = folder.path / "state"
         self.clock = SetClock(folder.path / "clock")
-        self.weekly = Weekly("weekly", backlog=120)
-        self.broker = self.enterContext(Broker([Young("orders", self.weekly, Weekly("live", consumers=1, backlog=3))]))
+        self.weekly = UndatedSubscription("weekly", backlog=120)
+        self.broker = self.enterContext(Broker([NewTopic("orders", self.weekly, UndatedSubscription("live", consumers=1, backlog=3))]))
 
     def daemon(self, **settings):
         return Daemon(self.broker.url, environment=self.clock.environment, url_settings=NAMED, state__path=str(self.state), **settings)
 
-    def wait_judged(self, daemon):
+    def wait_evaluated(self, daemon):
         daemon.wait_states(weekly="idle", live="ok")
 
-    def wait_sweeps(self, count=3):
-        begin = len(self.broker.asked(SWEEP))
-        wait_until(lambda: len(self.broker.asked(SWEEP)) >= begin + count, f"{count} more broker stats requests")
+    def wait_stats_requests(self, count=3):
+        begin = len(self.broker.requests_to(BROKER_STATS))
+        wait_until(lambda: len(self.broker.requests_to(BROKER_STATS)) >= begin + count, f"{count} more broker stats requests")
 
     def check_young(self, daemon):
         """The cursor must be idle and no older than the test."""
-        one = cursor(daemon)
-        self.assertEqual(one["state"], "idle")
-        self.assertLessEqual(one["age_seconds"]["low"], time.time() - BORN + 1)
+        found = cursor(daemon)
+        self.assertEqual(found["state"], "idle")
+        self.assertLessEqual(found["age_seconds"]["low"], time.time() - STARTED + 1)
 
     def check_follows(self, daemon):
         """The daemon must still detect cursor movement and new topics."""
-        place = cursor(daemon)["mark_delete"]
+        position = cursor(daemon)["mark_delete"]
         self.weekly.backlog -= 10
-        wait_until(lambda: cursor(daemon)["mark_delete"] != place, "the cursor is seen to move")
-        self.broker.topics.append(Young("news", Weekly("reporter", backlog=7), first_ledger=40))
+        wait_until(lambda: cursor(daemon)["mark_delete"] != position, "the cursor is seen to move")
+        self.broker.topics.append(NewTopic("news", UndatedSubscription("reporter", backlog=7), first_ledger=40))
         daemon.wait_states(weekly="idle", reporter="idle")
         self.check_young(daemon)
 
@@ -90,14 +92,14 @@ class ClockSteps(unittest.TestCase):
             with self.subTest(ahead=ahead):
                 self.clock.set(ahead)
                 with self.daemon() as daemon:
-                    self.wait_judged(daemon)
-                    wait_until(lambda: daemon.log_lines("correcting its timestamps"), "the offset is said")
+                    self.wait_evaluated(daemon)
+                    wait_until(lambda: daemon.log_lines("correcting its timestamps"), "the offset is logged")
                     self.check_young(daemon)
                     wait_until(lambda: daemon.total("tidemark_state_bytes") > 0, "the state is written")
                 self.clock.set(0)
                 with self.daemon() as daemon:
-                    self.wait_judged(daemon)
-                    wait_until(lambda: daemon.log_lines("Shifted stored timestamps"), "the step is said")
+                    self.wait_evaluated(daemon)
+                    wait_until(lambda: daemon.log_lines("Shifted stored timestamps"), "the step is logged")
                     self.check_young(daemon)
 
     def test_step_while_the_daemon_runs(self):
@@ -105,25 +107,25 @@ class ClockSteps(unittest.TestCase):
             with self.subTest(ahead=ahead):
                 self.clock.set(ahead)
                 with self.daemon(poll__topology_interval="300ms") as daemon:
-                    self.wait_judged(daemon)
+                    self.wait_evaluated(daemon)
                     self.clock.set(0)
                     wait_until(lambda: daemon.log_lines("restarting the poll loops"), "the step is seen")
-                    wait_until(lambda: daemon.log_lines("Shifted stored timestamps"), "the step is said")
-                    self.wait_judged(daemon)
+                    wait_until(lambda: daemon.log_lines("Shifted stored timestamps"), "the step is logged")
+                    self.wait_evaluated(daemon)
                     self.check_follows(daemon)
                 self.broker.topics = self.broker.topics[:1]
 
     def test_step_while_brokers_are_unavailable(self):
         self.clock.set(-10 * DAY)
         with self.daemon() as daemon:
-            self.wait_judged(daemon)
+            self.wait_evaluated(daemon)
             self.broker.override(".*", status=503)
-            self.wait_sweeps()
+            self.wait_stats_requests()
             self.clock.set(0)
             wait_until(lambda: daemon.log_lines("restarting the poll loops"), "the step is seen")
-            self.wait_sweeps()
-            self.broker.behave()
-            self.wait_judged(daemon)
+            self.wait_stats_requests()
+            self.broker.clear_overrides()
+            self.wait_evaluated(daemon)
             self.check_young(daemon)
 
 
@@ -134,11 +136,11 @@ class BrokerClockSkew(unittest.TestCase):
         right = self.enterContext(Broker([Topic("right", Subscription("daily", backlog=120, idle_days=1), first_ledger=30)]))
         late.clock_ahead = -10 * DAY
         topics = late.topics + right.topics
-        for one in (late, right):
-            one.brokers = [late.authority, right.authority]
-            one.loaded = [topic.local for topic in one.topics]
-        for one in (late, right):
-            one.topics = topics
+        for entry in (late, right):
+            entry.brokers = [late.authority, right.authority]
+            entry.loaded = [topic.local for topic in entry.topics]
+        for item in (late, right):
+            item.topics = topics
         for topic in topics:
             behind = -late.clock_ahead if topic.local == "late" else 0
             topic.subscriptions[0].idle_days += behind / DAY

@@ -1,8 +1,10 @@
 """A hanging disk blocks state reads and writes but not monitoring or shutdown."""
 import unittest
 
-from harness import BUILD_DIR, SANITIZED, Broker, Daemon, Folder, wait_until
-from restore_test import forget
+from support.fake_broker import Broker
+from support.program import BUILD_DIR, SANITIZED, Daemon, Folder
+from support.waiting import wait_until
+from restore_test import reset_timestamps
 
 WRITTEN = "tidemark_state_last_write_timestamp_seconds"
 
@@ -11,17 +13,17 @@ WRITTEN = "tidemark_state_last_write_timestamp_seconds"
 class HangingDisk(unittest.TestCase):
     def setUp(self):
         self.folder = self.enterContext(Folder())
-        self.sign = self.folder.path / "hangs"
+        self.flag_file = self.folder.path / "hangs"
         self.broker = self.enterContext(Broker())
 
     def daemon(self):
-        environment = {"LD_PRELOAD": str(BUILD_DIR / "bin" / "libhanging_disk.so"), "TIDEMARK_HANGING_DISK": str(self.sign)}
+        environment = {"LD_PRELOAD": str(BUILD_DIR / "bin" / "libhanging_disk.so"), "TIDEMARK_HANGING_DISK": str(self.flag_file)}
         return Daemon(self.broker.url, url_settings="    name: fake", state__path=self.folder.path / "state", environment=environment)
 
     def hang(self, daemon):
         wait_until(lambda: daemon.total(WRITTEN), "the state is written")
-        self.sign.touch()
-        wait_until(lambda: daemon.log_lines("State file I/O timed out after 5s"), "that is said")
+        self.flag_file.touch()
+        wait_until(lambda: daemon.log_lines("State file I/O timed out after 5s"), "a warning is logged")
 
     def test_monitoring_continues_while_a_write_hangs(self):
         with self.daemon() as daemon:
@@ -30,7 +32,7 @@ class HangingDisk(unittest.TestCase):
             daemon.wait_polls(5)
             self.assertEqual(daemon.total(WRITTEN), before)
             self.assertGreater(daemon.total("tidemark_state_write_errors_total"), 0)
-            self.sign.unlink()
+            self.flag_file.unlink()
             wait_until(lambda: daemon.total(WRITTEN) > before, "the state is written again")
             self.assertEqual(len(daemon.log_lines(" warning ")), 1)
             self.assertEqual(len(daemon.log_lines("State file I/O is responding again")), 1)
@@ -39,15 +41,15 @@ class HangingDisk(unittest.TestCase):
         with self.daemon() as daemon:
             daemon.wait_states(gone="abandoned")
             wait_until(lambda: daemon.total(WRITTEN), "the state is written")
-        forget(self.broker)
-        self.sign.touch()
+        reset_timestamps(self.broker)
+        self.flag_file.touch()
         with self.daemon() as daemon:
             daemon.wait_states(gone="idle")
             daemon.wait_polls(2)
             self.assertEqual(daemon.total(WRITTEN), 0)
-            daemon.ask("/-/reload", "POST")
+            daemon.request("/-/reload", "POST")
             daemon.wait_polls(2)
-            self.sign.unlink()
+            self.flag_file.unlink()
             daemon.wait_states(gone="abandoned", live="ok")
             wait_until(lambda: daemon.total(WRITTEN), "the state is written")
             daemon.wait_states(gone="abandoned", live="ok")

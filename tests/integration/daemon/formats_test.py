@@ -7,7 +7,8 @@ import re
 import subprocess
 import unittest
 
-from harness import BINARY, FAST, SWEEP, Broker, Daemon, Folder, Subscription, Topic, options, parse_metrics, refusing_url, run
+from support.fake_broker import BROKER_STATS, Broker, Subscription, Topic, refusing_url
+from support.program import BINARY, FAST, Daemon, Folder, options, parse_metrics, run
 
 DATA = pathlib.Path(__file__).resolve().parents[2] / "data"
 RECORDING = str(DATA / "pulsar-4.0.7" / "situation.ndjson")
@@ -27,28 +28,28 @@ def series_of(samples):
     return {(name, tuple(sorted(labels.items()))) for name, labels, _ in samples}
 
 
-def check_of(text):
+def parse_nagios(text):
     """Parses Nagios output into (status, summary, performance data, detail lines)."""
     first, *details = text.splitlines()
-    said, bar, performance = first.partition(" | ")
-    head = re.fullmatch(r"TIDEMARK (OK|WARNING|CRITICAL|UNKNOWN) - (.+)", said)
+    summary, bar, performance = first.partition(" | ")
+    head = re.fullmatch(r"TIDEMARK (OK|WARNING|CRITICAL|UNKNOWN) - (.+)", summary)
     assert head, first
-    data = dict(PERFORMANCE.fullmatch(one).group(1, 2) for one in performance.split()) if bar else {}
+    data = dict(PERFORMANCE.fullmatch(item).group(1, 2) for item in performance.split()) if bar else {}
     return head.group(1), head.group(2), data, details
 
 
 class Csv(unittest.TestCase):
     def test_a_recording_of_a_real_broker(self):
-        ran = run("replay", RECORDING, "--format", "csv", *SHORT)
-        self.assertEqual((ran.code, ran.err), (1, ""), ran)
+        result = run("replay", RECORDING, "--format", "csv", *SHORT)
+        self.assertEqual((result.code, result.err), (1, ""), result)
         raw = as_bytes("replay", RECORDING, "--format", "csv", *SHORT)
         self.assertEqual(raw.count(b"\r\n"), raw.count(b"\n"))
         rows = rows_of(raw.decode())
-        document = run("replay", RECORDING, "--format", "json", *SHORT).json()
+        report = run("replay", RECORDING, "--format", "json", *SHORT).json()
         self.assertEqual([(row["topic"], row["cursor"], row["state"], row["pinned_bytes"]) for row in rows],
-                         [(one["topic"], one["cursor"], one["state"], "" if one["pinned_bytes"] is None else str(one["pinned_bytes"]))
-                          for one in document["cursors"]])
-        summaries = {(one["topic"], one["cursor"]): one["summary"] for one in document["findings"] if one["cursor"]}
+                         [(cursor["topic"], cursor["cursor"], cursor["state"], "" if cursor["pinned_bytes"] is None else str(cursor["pinned_bytes"]))
+                          for cursor in report["cursors"]])
+        summaries = {(finding["topic"], finding["cursor"]): finding["summary"] for finding in report["findings"] if finding["cursor"]}
         self.assertEqual({(row["topic"], row["cursor"]): row["summary"] for row in rows if row["summary"]}, summaries)
 
     def test_special_characters_and_formulas_are_escaped(self):
@@ -65,34 +66,34 @@ class Csv(unittest.TestCase):
         raw = as_bytes("replay", RECORDING, "--format", "csv", "--each", *SHORT).decode()
         rows = rows_of(raw)
         self.assertEqual(raw.count("at_ms,topic,"), 1)
-        each = [json.loads(line) for line in run("replay", RECORDING, "--format", "json", "--each", *SHORT).out.splitlines()]
-        self.assertGreater(len(each), 1)
-        self.assertEqual([int(row["at_ms"]) for row in rows], [one["at_ms"] for one in each for _ in one["cursors"]])
+        polls = [json.loads(line) for line in run("replay", RECORDING, "--format", "json", "--each", *SHORT).out.splitlines()]
+        self.assertGreater(len(polls), 1)
+        self.assertEqual([int(row["at_ms"]) for row in rows], [item["at_ms"] for item in polls for _ in item["cursors"]])
 
 
 class Prometheus(unittest.TestCase):
     def test_scan_prints_the_same_series_as_serve(self):
         with Broker() as broker:
-            ran = run("scan", broker.url, "--format", "prometheus", "--fail-on", "never", *options(FAST))
-            self.assertEqual((ran.code, ran.err), (0, ""), ran)
+            result = run("scan", broker.url, "--format", "prometheus", "--fail-on", "never", *options(FAST))
+            self.assertEqual((result.code, result.err), (0, ""), result)
             with Daemon(broker.url, detect__abandoned_after="5d") as daemon:
                 daemon.wait_states(gone="abandoned", live="ok", billing="ok")
                 served = daemon.samples()
-        scanned = parse_metrics(ran.out)
+        scanned = parse_metrics(result.out)
         families = {name for name, _, _ in scanned}
         self.assertIn("tidemark_subscriptions", families)
         self.assertIn("tidemark_cursor_pinned_bytes", families)
-        self.assertEqual(series_of(scanned), series_of(one for one in served if one[0] in families))
-        self.assertTrue(ran.out.endswith("\n"))
-        for line in ran.out.splitlines():  # node_exporter's textfile collector rejects samples with timestamps
+        self.assertEqual(series_of(scanned), series_of(item for item in served if item[0] in families))
+        self.assertTrue(result.out.endswith("\n"))
+        for line in result.out.splitlines():  # node_exporter's textfile collector rejects samples with timestamps
             self.assertRegex(line, r"^#|\s\S+$")
             if not line.startswith("#"):
                 self.assertEqual(len(line.rpartition("}")[2].split()), 1 if "{" in line else 2, line)
 
     def test_a_recording(self):
-        ran = run("replay", RECORDING, "--format", "prometheus", *SHORT)
-        self.assertEqual(ran.code, 1, ran)
-        abandoned = sum(value for name, labels, value in parse_metrics(ran.out)
+        result = run("replay", RECORDING, "--format", "prometheus", *SHORT)
+        self.assertEqual(result.code, 1, result)
+        abandoned = sum(value for name, labels, value in parse_metrics(result.out)
                         if name == "tidemark_subscriptions" and labels["state"] == "abandoned")
         self.assertGreater(abandoned, 0)
         capped = run("replay", RECORDING, "--format", "prometheus", "--set", "metrics.max_cursor_series=0", *SHORT)
@@ -100,51 +101,51 @@ class Prometheus(unittest.TestCase):
 
 
 class Nagios(unittest.TestCase):
-    def checked(self, *arguments, status, code):
-        ran = run(*arguments, "--format", "nagios")
-        self.assertEqual((ran.code, ran.err), (code, ""), ran)
-        self.assertLessEqual(len(ran.out.encode()), 4096)
-        word, *rest = check_of(ran.out)
-        self.assertEqual(word, status, ran)
+    def run_nagios(self, *arguments, status, code):
+        result = run(*arguments, "--format", "nagios")
+        self.assertEqual((result.code, result.err), (code, ""), result)
+        self.assertLessEqual(len(result.out.encode()), 4096)
+        word, *rest = parse_nagios(result.out)
+        self.assertEqual(word, status, result)
         return rest
 
     def test_a_recording(self):
-        said, data, details = self.checked("replay", RECORDING, *SHORT, status="WARNING", code=1)
-        self.assertRegex(said, r"\d+ abandoned")
-        document = run("replay", RECORDING, "--format", "json", *SHORT).json()
-        warnings = [one for one in document["findings"] if one["severity"] == "warning"]
+        summary, data, details = self.run_nagios("replay", RECORDING, *SHORT, status="WARNING", code=1)
+        self.assertRegex(summary, r"\d+ abandoned")
+        report = run("replay", RECORDING, "--format", "json", *SHORT).json()
+        warnings = [finding for finding in report["findings"] if finding["severity"] == "warning"]
         self.assertEqual(int(data["findings_warning"]), len(warnings))
         self.assertGreater(int(data["pinned_bytes"]), 0)
         self.assertTrue(details)
         for line in details:
             self.assertNotIn("|", line)
-        self.checked("replay", RECORDING, *SHORT, "--fail-on", "critical", status="OK", code=0)
-        self.checked("replay", RECORDING, *SHORT, "--fail-on", "never", status="OK", code=0)
+        self.run_nagios("replay", RECORDING, *SHORT, "--fail-on", "critical", status="OK", code=0)
+        self.run_nagios("replay", RECORDING, *SHORT, "--fail-on", "never", status="OK", code=0)
 
     def test_statuses_of_a_scan(self):
         with Broker() as broker:
-            _, _, details = self.checked("scan", broker.url, *options(FAST), status="WARNING", code=1)
+            _, _, details = self.run_nagios("scan", broker.url, *options(FAST), status="WARNING", code=1)
             self.assertTrue(any("acme/shop/orders [gone]" in line for line in details), details)
-            broker.override(SWEEP, cut=len(json.dumps(broker.sweep())) - 5)
-            self.checked("scan", broker.url, *options(FAST), "--strict", "--fail-on", "never", status="UNKNOWN", code=3)
+            broker.override(BROKER_STATS, cut=len(json.dumps(broker.broker_stats())) - 5)
+            self.run_nagios("scan", broker.url, *options(FAST), "--strict", "--fail-on", "never", status="UNKNOWN", code=3)
         with Broker(topics=[Topic("orders", Subscription("live", consumers=1))]) as broker:
-            _, data, details = self.checked("scan", broker.url, *options(FAST), status="OK", code=0)
+            _, data, details = self.run_nagios("scan", broker.url, *options(FAST), status="OK", code=0)
             self.assertEqual((details, data["abandoned"], data["ok"]), ([], "0", "1"))
 
     def test_every_error_gives_status_unknown(self):
         url = refusing_url()
-        said, _, _ = self.checked("scan", url, status="UNKNOWN", code=3)
-        self.assertIn(url.removeprefix("http://"), said)
+        summary, _, _ = self.run_nagios("scan", url, status="UNKNOWN", code=3)
+        self.assertIn(url.removeprefix("http://"), summary)
         with Broker(token="t") as broker:
-            self.checked("scan", broker.url, status="UNKNOWN", code=3)
+            self.run_nagios("scan", broker.url, status="UNKNOWN", code=3)
         for arguments in (("scan",), ("scan", "ftp://x"), ("scan", url, "--colour"), ("scan", url, "--set", "detect.x=1"),
                           ("replay", "/nowhere"), ("replay", RECORDING, "--until", "1"), ("replay", RECORDING, "--each")):
             with self.subTest(arguments):
-                self.checked(*arguments, status="UNKNOWN", code=3)
+                self.run_nagios(*arguments, status="UNKNOWN", code=3)
 
     def test_pipe_character_is_escaped(self):
         with Broker(topics=[Topic("orders", Subscription("a|b=1B;;", backlog=50, idle_days=30))]) as broker:
-            _, _, details = self.checked("scan", broker.url, *options(FAST), status="WARNING", code=1)
+            _, _, details = self.run_nagios("scan", broker.url, *options(FAST), status="WARNING", code=1)
         self.assertIn("[a\\x7cb=1B;;]", "\n".join(details))
 
 
@@ -156,59 +157,59 @@ class Replay(unittest.TestCase):
         self.times = sorted({json.loads(line)["at_ms"] for line in self.lines})
         self.assertGreater(len(self.times), 2)
 
-    def refused(self, ran, *words):
-        self.assertEqual((ran.code, ran.out), (2, ""), ran)
-        self.assertEqual(len(ran.err.splitlines()), 1, ran)
+    def assert_rejected(self, result, *words):
+        self.assertEqual((result.code, result.out), (2, ""), result)
+        self.assertEqual(len(result.err.splitlines()), 1, result)
         for word in words:
-            self.assertIn(word, ran.err)
+            self.assertIn(word, result.err)
 
     def test_until_equals_a_recording_truncated_after_that_poll(self):
         for at in self.times:
-            shorter = self.folder.write("shorter.ndjson", self.head + "".join(one for one in self.lines if json.loads(one)["at_ms"] <= at))
+            shorter = self.folder.write("shorter.ndjson", self.head + "".join(line for line in self.lines if json.loads(line)["at_ms"] <= at))
             whole = run("replay", str(shorter), "--format", "json", *SHORT)
             for until in (at, at + 1):
                 self.assertEqual(run("replay", RECORDING, "--until", str(until), "--format", "json", *SHORT).out, whole.out)
             self.assertEqual(whole.json()["at_ms"], at)
-        self.refused(run("replay", RECORDING, "--until", str(self.times[0] - 1)), "--until", str(self.times[0]))
-        self.refused(run("replay", RECORDING, "--until", "-1"), "--until")
+        self.assert_rejected(run("replay", RECORDING, "--until", str(self.times[0] - 1)), "--until", str(self.times[0]))
+        self.assert_rejected(run("replay", RECORDING, "--until", "-1"), "--until")
 
     def test_each_equals_until_for_every_poll(self):
-        each = run("replay", RECORDING, "--format", "json", "--each", *SHORT).out.splitlines()
-        self.assertEqual([json.loads(line)["at_ms"] for line in each], self.times)
-        for line, at in zip(each, self.times, strict=True):
+        polls = run("replay", RECORDING, "--format", "json", "--each", *SHORT).out.splitlines()
+        self.assertEqual([json.loads(line)["at_ms"] for line in polls], self.times)
+        for line, at in zip(polls, self.times, strict=True):
             self.assertEqual(line + "\n", run("replay", RECORDING, "--format", "json", "--until", str(at), *SHORT).out)
 
     def test_each_as_tables(self):
-        ran = run("replay", RECORDING, "--each", *SHORT)
-        heads = re.findall(r"(?m)^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z  ", ran.out)
-        self.assertEqual(len(heads), len(self.times), ran)
-        self.assertEqual(ran.out.count("\n\n" + heads[1]), 1, ran)
+        result = run("replay", RECORDING, "--each", *SHORT)
+        heads = re.findall(r"(?m)^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z  ", result.out)
+        self.assertEqual(len(heads), len(self.times), result)
+        self.assertEqual(result.out.count("\n\n" + heads[1]), 1, result)
 
     def test_each_is_rejected_for_the_prometheus_format(self):
-        self.refused(run("replay", RECORDING, "--each", "--format", "prometheus"), "--each", "prometheus", "--until")
+        self.assert_rejected(run("replay", RECORDING, "--each", "--format", "prometheus"), "--each", "prometheus", "--until")
 
     def test_recording_without_usable_responses(self):
         head = json.dumps({"tidemark_recording": 1, "pulsar_cluster": "c", "pulsar_version": "4.0.7"}) + "\n"
         line = {"at_ms": 1, "target": "broker", "name": "b:8080", "path": "/admin/v2/what/is/this", "status": 200, "body": {}}
         odd = self.folder.write("odd.ndjson", head + json.dumps(line) + "\n")
-        self.refused(run("replay", str(odd)), "odd.ndjson: the recorded responses contain no cluster data")
-        refused = self.folder.write("refused.ndjson", head + json.dumps(dict(line, path=SWEEP, status=401, body=None)) + "\n")
-        ran = run("replay", str(refused))
-        self.assertEqual((ran.code, ran.out, len(ran.err.splitlines())), (3, "", 1), ran)
-        self.assertIn(f"every recorded request failed; the first error is HTTP 401 on {SWEEP}", ran.err)
-        self.refused(run("replay", RECORDING, "--cluster", "c"), "--cluster")
+        self.assert_rejected(run("replay", str(odd)), "odd.ndjson: the recorded responses contain no cluster data")
+        assert_rejected = self.folder.write("refused.ndjson", head + json.dumps(dict(line, path=BROKER_STATS, status=401, body=None)) + "\n")
+        result = run("replay", str(assert_rejected))
+        self.assertEqual((result.code, result.out, len(result.err.splitlines())), (3, "", 1), result)
+        self.assertIn(f"every recorded request failed; the first error is HTTP 401 on {BROKER_STATS}", result.err)
+        self.assert_rejected(run("replay", RECORDING, "--cluster", "c"), "--cluster")
 
     def test_truncated_recording_can_be_replayed_with_until(self):
         text = self.head + "".join(self.lines)
         cut = self.folder.write("cut.ndjson", text[:len(text) - 100])
-        self.refused(run("replay", str(cut)), f"cut.ndjson:{len(self.lines) + 1}:", "cut off", "--until")
-        wanted = run("replay", RECORDING, "--until", str(self.times[-2]), "--format", "json", *SHORT)
-        self.assertEqual(run("replay", str(cut), "--until", str(self.times[-2]), "--format", "json", *SHORT).out, wanted.out)
-        ran = run("replay", str(cut), "--until", str(self.times[-1]), "--format", "json", "--strict", "--fail-on", "never", *SHORT)
-        self.assertEqual((ran.code, ran.json()["at_ms"]), (4, self.times[-1]), ran)
-        self.assertIn("cut off", ran.err)
+        self.assert_rejected(run("replay", str(cut)), f"cut.ndjson:{len(self.lines) + 1}:", "cut off", "--until")
+        expected = run("replay", RECORDING, "--until", str(self.times[-2]), "--format", "json", *SHORT)
+        self.assertEqual(run("replay", str(cut), "--until", str(self.times[-2]), "--format", "json", *SHORT).out, expected.out)
+        result = run("replay", str(cut), "--until", str(self.times[-1]), "--format", "json", "--strict", "--fail-on", "never", *SHORT)
+        self.assertEqual((result.code, result.json()["at_ms"]), (4, self.times[-1]), result)
+        self.assertIn("cut off", result.err)
 
     def test_compressed(self):
         packed = self.folder.path / "recording.ndjson.gz"
         packed.write_bytes(b"\x1f\x8b\x08\x00 whatever")
-        self.refused(run("replay", str(packed)), "recording.ndjson.gz", "gunzip")
+        self.assert_rejected(run("replay", str(packed)), "recording.ndjson.gz", "gunzip")

@@ -1,7 +1,8 @@
 """Failed or incomplete broker responses must never make a subscription with a consumer look abandoned."""
 import unittest
 
-from harness import SWEEP, Broker, Daemon, Onlooker, topic_path
+from support.fake_broker import BROKER_STATS, Broker, topic_path
+from support.program import Daemon, StateRecorder
 
 
 class NeverAbandoned(unittest.TestCase):
@@ -13,52 +14,52 @@ class NeverAbandoned(unittest.TestCase):
         self.live = self.topic.subscriptions[1]
         self.live.idle_days = 30
 
-    def polls(self, spoil, mend, live=("ok", "unknown", "idle"), polls=3):
+    def polls(self, inject, recover, live=("ok", "unknown", "idle"), polls=3):
         # The threshold is longer than the injected fault, so the recently seen consumer still counts as activity.
         with Daemon(self.broker.url, detect__abandoned_after="20s") as daemon:
             daemon.wait_states(gone="abandoned", live="ok", billing="ok")
-            with Onlooker(daemon) as onlooker:
+            with StateRecorder(daemon) as recorder:
                 for _ in range(2):
-                    spoil()
+                    inject()
                     daemon.wait_polls(polls)
-                    mend()
+                    recover()
                     daemon.wait_states(gone="abandoned", live="ok", billing="ok")
-            self.assertLessEqual(onlooker.ever["live"], set(live), daemon.log_text())
-            self.assertNotIn("abandoned", onlooker.rules.get("live", set()))
-            self.assertLessEqual(onlooker.ever["gone"], {"abandoned", "unknown"})
+            self.assertLessEqual(recorder.ever["live"], set(live), daemon.log_text())
+            self.assertNotIn("abandoned", recorder.rules.get("live", set()))
+            self.assertLessEqual(recorder.ever["gone"], {"abandoned", "unknown"})
 
     def test_failed_broker_stats_requests(self):
         statuses = iter((500, 403))
-        self.polls(lambda: self.broker.override(SWEEP, status=next(statuses)), self.broker.behave, live=("ok", "unknown"))
+        self.polls(lambda: self.broker.override(BROKER_STATS, status=next(statuses)), self.broker.clear_overrides, live=("ok", "unknown"))
 
     def test_failed_topic_requests(self):
-        self.polls(lambda: self.broker.override(topic_path("orders", ".*"), status=500), self.broker.behave, live=("ok",))
+        self.polls(lambda: self.broker.override(topic_path("orders", ".*"), status=500), self.broker.clear_overrides, live=("ok",))
 
     def test_consumer_briefly_missing_from_broker_stats(self):
         real = self.live.consumers
 
-        def spoil():
+        def inject():
             self.live.consumers = 0
 
-        def mend():
+        def recover():
             self.live.consumers = real
-        self.polls(spoil, mend)
+        self.polls(inject, recover)
 
     def test_malformed_consumer_list_means_unknown_rather_than_empty(self):
-        honest = self.live.sweep
+        original = self.live.broker_stats
 
-        def lying(lie):
-            document = honest()
-            document["consumers"] = lie
-            if lie == "absent":
-                del document["consumers"]
-            return document
+        def corrupted(value):
+            stats = original()
+            stats["consumers"] = value
+            if value == "absent":
+                del stats["consumers"]
+            return stats
         with Daemon(self.broker.url, poll__interval="150ms", detect__abandoned_after="1s") as daemon:
             daemon.wait_states(gone="abandoned", live="ok")
-            for lie in ("absent", None, "text", {}, 3):
-                with self.subTest(str(lie)), Onlooker(daemon) as onlooker:
-                    self.live.sweep = lambda what=lie: lying(what)
+            for value in ("absent", None, "text", {}, 3):
+                with self.subTest(str(value)), StateRecorder(daemon) as recorder:
+                    self.live.broker_stats = lambda replacement=value: corrupted(replacement)
                     daemon.wait_polls(8)
-                    self.live.sweep = honest
+                    self.live.broker_stats = original
                     daemon.wait_states(live="ok")
-                self.assertLessEqual(onlooker.ever["live"], {"ok", "unknown"}, lie)
+                self.assertLessEqual(recorder.ever["live"], {"ok", "unknown"}, value)

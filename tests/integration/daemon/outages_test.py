@@ -1,7 +1,9 @@
 """Broker failures are logged once and counted. They do not affect other brokers or cause false findings."""
 import unittest
 
-from harness import HASTE, HTML, OF_A_TOPIC, SWEEP, TOPOLOGY, Broker, Daemon, Subscription, Topic, refusing_url, run, wait_until
+from support.fake_broker import BROKER_STATS, HTML, SHORT_TIMEOUTS, TOPIC_PATHS, TOPOLOGY, Broker, Subscription, Topic, refusing_url
+from support.program import Daemon, run
+from support.waiting import wait_until
 
 
 class WithBroker(unittest.TestCase):
@@ -13,18 +15,18 @@ class Scan(WithBroker):
     def test_scan_stops_sending_requests_to_a_failed_broker(self):
         self.broker.topics = [Topic(f"orders-{i}", Subscription("gone", backlog=120, idle_days=40)) for i in range(40)]
         self.broker.override(".*/(stats|internalStats)", raw=b"")
-        ran = run("scan", self.broker.url, "--format", "json", "--strict", "--set", "poll.topic_requests_per_second=1000")
-        self.assertEqual(ran.code, 4, ran)
-        self.assertEqual(len(ran.json()["cursors"]), 40)
-        self.assertLess(len(self.broker.asked(".*/(stats|internalStats)")), 40)
-        self.assertIn("closed the connection without responding", ran.err)
+        result = run("scan", self.broker.url, "--format", "json", "--strict", "--set", "poll.topic_requests_per_second=1000")
+        self.assertEqual(result.code, 4, result)
+        self.assertEqual(len(result.json()["cursors"]), 40)
+        self.assertLess(len(self.broker.requests_to(".*/(stats|internalStats)")), 40)
+        self.assertIn("closed the connection without responding", result.err)
 
 
 class Serve(WithBroker):
     def test_each_denied_endpoint_is_logged_once_and_counted(self):
         with Daemon(self.broker.url, poll__interval="150ms", poll__topology_interval="150ms") as daemon:
             daemon.wait_states(gone="abandoned")
-            for endpoint, path in {**TOPOLOGY, "broker_stats": SWEEP}.items():
+            for endpoint, path in {**TOPOLOGY, "broker_stats": BROKER_STATS}.items():
                 with self.subTest(endpoint):
                     self.broker.override(path, status=403, body="no")
                     line = f"{self.broker.url}{path}: 403"
@@ -34,12 +36,12 @@ class Serve(WithBroker):
                     self.assertEqual(daemon.log_lines(f" {endpoint}"), [])
                     self.assertGreater(daemon.total("tidemark_requests_total", endpoint=endpoint, code="403"), 0)
                     self.assertEqual(daemon.total("tidemark_brokers_partial"), 1 if endpoint == "broker_stats" else 0)
-                    self.broker.behave()
+                    self.broker.clear_overrides()
                     wait_until(lambda e=endpoint: daemon.log_lines(f" {e}"), "the recovery is logged")
                     self.assertIn("Request recovered", daemon.log_lines(f" {endpoint}")[0])
 
     def test_denied_topic_request(self):
-        for endpoint, path in OF_A_TOPIC.items():
+        for endpoint, path in TOPIC_PATHS.items():
             with self.subTest(endpoint), Broker() as broker:
                 broker.override(path, status=403, body="no")
                 with Daemon(broker.url) as daemon:
@@ -58,31 +60,31 @@ class Serve(WithBroker):
     def test_malformed_responses_are_counted(self):
         damage = ((HTML, "malformed"), ({"cut": 3, "chunked": True}, "truncated"))
         with Daemon(self.broker.url, poll__interval="150ms", poll__topology_interval="150ms") as daemon:
-            for endpoint, path in {**TOPOLOGY, "broker_stats": SWEEP}.items():
-                for how, reason in damage:
+            for endpoint, path in {**TOPOLOGY, "broker_stats": BROKER_STATS}.items():
+                for fault, reason in damage:
                     with self.subTest(endpoint, reason=reason):
-                        self.broker.override(path, **how)
+                        self.broker.override(path, **fault)
                         daemon.wait_total(0, "tidemark_decode_errors_total", endpoint=endpoint, reason=reason)
-                        self.broker.behave()
-        for endpoint, path in OF_A_TOPIC.items():
-            for how, reason in damage:
+                        self.broker.clear_overrides()
+        for endpoint, path in TOPIC_PATHS.items():
+            for fault, reason in damage:
                 with self.subTest(endpoint, reason=reason), Broker() as broker:
-                    broker.override(path, **how)
+                    broker.override(path, **fault)
                     with Daemon(broker.url) as daemon:
                         daemon.wait_total(0, "tidemark_decode_errors_total", endpoint=endpoint, reason=reason)
 
     def test_broker_becomes_available_after_startup(self):
         """Failed topology requests are retried without waiting for poll.topology_interval."""
-        for how in ({"status": 503}, {"hang": True}):
-            with self.subTest(str(how)), Broker() as broker:
-                broker.override(".*", **how)
-                with Daemon(broker.url, **HASTE) as daemon:
+        for fault in ({"status": 503}, {"hang": True}):
+            with self.subTest(str(fault)), Broker() as broker:
+                broker.override(".*", **fault)
+                with Daemon(broker.url, **SHORT_TIMEOUTS) as daemon:
                     daemon.wait_ready()
                     self.assertEqual(daemon.total("tidemark_up"), 0)
-                    broker.behave()
+                    broker.clear_overrides()
                     daemon.wait_states(gone="abandoned", live="ok", billing="ok")
                     for path in TOPOLOGY.values():
-                        wait_until(lambda p=path: len(broker.asked(p)) >= 1, f"a request to {path}")
+                        wait_until(lambda p=path: len(broker.requests_to(p)) >= 1, f"a request to {path}")
                     wait_until(lambda: daemon.findings()["coverage"]["listed"] == 2, "the topic list is read")
                     wait_until(lambda: daemon.total("tidemark_topics", state="listed") == 2, "the topic count is exported")
                     self.assertEqual(daemon.total("tidemark_up"), 1)
@@ -109,6 +111,6 @@ class Serve(WithBroker):
                 daemon.wait_states(gone="abandoned", live="ok", billing="ok")
                 self.assertEqual(daemon.total("tidemark_brokers_partial"), 1)
                 self.assertEqual(daemon.total("tidemark_up"), 1)
-                wait_until(lambda: len(daemon.log_lines(dead.authority + SWEEP)) == 1, "one line")
+                wait_until(lambda: len(daemon.log_lines(dead.authority + BROKER_STATS)) == 1, "one line")
                 daemon.wait_polls(3)
-                self.assertEqual(len(daemon.log_lines(dead.authority + SWEEP)), 1)
+                self.assertEqual(len(daemon.log_lines(dead.authority + BROKER_STATS)), 1)

@@ -9,7 +9,8 @@ import time
 import unittest
 import urllib.parse
 
-from harness import DAY, FAST, NAMESPACE, SWEEP, Broker, Folder, Subscription, Topic, options, run, topic_name, topic_path
+from support.fake_broker import BROKER_STATS, DAY, NAMESPACE, Broker, Subscription, Topic, topic_name, topic_path
+from support.program import FAST, Folder, options, run
 
 DATA = pathlib.Path(__file__).resolve().parents[2] / "data"
 RECORDING = str(DATA / "pulsar-4.0.7" / "situation.ndjson")
@@ -17,18 +18,18 @@ RECORDING = str(DATA / "pulsar-4.0.7" / "situation.ndjson")
 # A fake pulsar-admin that logs its arguments and forwards the request to the fake broker.
 PULSAR_ADMIN = r'''#!PYTHON -S
 import json, os, sys, urllib.error, urllib.parse, urllib.request
-with open(os.environ["ASKED"], "a") as asked:
-    asked.write(json.dumps(sys.argv[1:]) + "\n")
+with open(os.environ["CALLS"], "a") as calls:
+    calls.write(json.dumps(sys.argv[1:]) + "\n")
 def quoted(text): return urllib.parse.quote(text, safe="")
-def admin(method, topic, document):
+def admin(method, topic, endpoint):
     tenant, namespace, local = topic.split("://", 1)[1].split("/", 2)
-    url = f"{os.environ['BROKER']}/admin/v2/persistent/{tenant}/{namespace}/{quoted(local)}/{document}"
-    with urllib.request.urlopen(urllib.request.Request(url, method=method)) as answer:
-        return answer.read().decode()
+    url = f"{os.environ['BROKER']}/admin/v2/persistent/{tenant}/{namespace}/{quoted(local)}/{endpoint}"
+    with urllib.request.urlopen(urllib.request.Request(url, method=method)) as response:
+        return response.read().decode()
 group, command, *rest = sys.argv[1:]
 if group == "clusters":
-    with urllib.request.urlopen(f"{os.environ['BROKER']}/admin/v2/clusters") as answer:
-        print("\n".join(json.loads(answer.read())))
+    with urllib.request.urlopen(f"{os.environ['BROKER']}/admin/v2/clusters") as response:
+        print("\n".join(json.loads(response.read())))
     sys.exit()
 assert group == "topics"
 try:
@@ -48,7 +49,7 @@ HOSTILE = ["two words", "two\nlines", "tab\there", "$(touch injected)", "`touch 
 NOT_BY_ADMIN = ["-dash", "-f", "--force", "@/etc/hostname", ".", "..", " blank", "blank ", '" touch injected "', "\nline"]
 
 
-def left(name, backlog=120, **more):
+def abandoned(name, backlog=120, **more):
     return Subscription(name, backlog=backlog, idle_days=30, **more)
 
 
@@ -65,9 +66,9 @@ class Case(unittest.TestCase):
 
     def plan(self, broker, *arguments, config=None):
         where = ["--config", str(self.folder.write("tidemark.yml", f"clusters: [{{url: {broker.url}}}]\n{config}"))] if config else [broker.url]
-        ran = run("plan", *where, "--via", self.via, *options(FAST), *arguments)
-        self.assertEqual(ran.code, 0, ran)
-        return ran.out
+        result = run("plan", *where, "--via", self.via, *options(FAST), *arguments)
+        self.assertEqual(result.code, 0, result)
+        return result.out
 
     def execute(self, script, broker, *arguments, **environment):
         path = self.folder.path / "plan.sh"
@@ -76,7 +77,7 @@ class Case(unittest.TestCase):
         admin = self.folder.path / "pulsar-admin"
         admin.write_text(PULSAR_ADMIN.replace("PYTHON", sys.executable))
         admin.chmod(0o755)
-        env = {**os.environ, "PULSAR_ADMIN": str(admin), "BROKER": broker.url, "ASKED": str(self.folder.path / "asked"), **environment}
+        env = {**os.environ, "PULSAR_ADMIN": str(admin), "BROKER": broker.url, "CALLS": str(self.folder.path / "calls"), **environment}
         env["PATH"] = f"{os.path.dirname(sys.executable)}:{env['PATH']}"  # avoids slow version manager shims for python3
         done = subprocess.run(["bash", path, *arguments], cwd=self.inside, env=env, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=100, check=False)
         self.assertEqual(os.listdir(self.inside), [], done)  # a shell injection would have created a file
@@ -87,7 +88,7 @@ class Case(unittest.TestCase):
         self.assertIn(f"\n{text}\n", done.stdout, done)
 
 
-class Either:
+class ScriptTests:
     """Tests that run with both curl and pulsar-admin."""
 
     def test_script_refuses_a_different_cluster(self):
@@ -103,10 +104,10 @@ class Either:
     def test_dry_run_removal_and_repeated_removal(self):
         broker = self.broker()
         script = self.plan(broker)
-        looked = self.execute(script, broker)
-        self.assert_summary(looked, "1 of 1 to be removed, 0 alive, 0 moved, 0 already gone, 0 failed")
-        self.assertIn(f"would remove {topic_name('orders')} [gone]: frees 20.0 kB\n", looked.stdout)
-        self.assertIn("frees 20.0 kB of 20.0 kB", looked.stdout)
+        dry_run = self.execute(script, broker)
+        self.assert_summary(dry_run, "1 of 1 to be removed, 0 alive, 0 moved, 0 already gone, 0 failed")
+        self.assertIn(f"would remove {topic_name('orders')} [gone]: frees 20.0 kB\n", dry_run.stdout)
+        self.assertIn("frees 20.0 kB of 20.0 kB", dry_run.stdout)
         self.assertEqual(broker.removed, [])
         done = self.execute(script, broker, "--yes")
         self.assert_summary(done, "1 of 1 removed, 0 alive, 0 moved, 0 already gone, 0 failed")
@@ -127,10 +128,10 @@ class Either:
 
     def test_reactivated_subscriptions_are_kept(self):
         names = ["connected", "looked-in", "moved", "rewound", "still-gone"]
-        broker = self.broker(Topic("orders", *[left(name) for name in names], Subscription("live", consumers=1)))
+        broker = self.broker(Topic("orders", *[abandoned(name) for name in names], Subscription("live", consumers=1)))
         script = self.plan(broker)
-        connected, looked_in, moved, rewound, *_ = broker.topics[0].subscriptions
-        looked_in.idle_days = 0  # connected briefly without acknowledging anything
+        connected, reconnected, moved, rewound, *_ = broker.topics[0].subscriptions
+        reconnected.idle_days = 0  # connected briefly without acknowledging anything
         connected.consumers, moved.backlog, rewound.backlog = 2, 119, 121
         done = self.execute(script, broker, "--yes")
         self.assert_summary(done, "1 of 5 removed, 2 alive, 2 moved, 0 already gone, 0 failed")
@@ -141,7 +142,7 @@ class Either:
         self.assertIn("frees at most ", done.stdout)
 
     def test_consumer_connects_between_check_and_removal(self):
-        broker = self.broker(Topic("orders", left("gone"), left("other", 130), Subscription("live", consumers=1)))
+        broker = self.broker(Topic("orders", abandoned("gone"), abandoned("other", 130), Subscription("live", consumers=1)))
         script = self.plan(broker)
         broker.override(topic_path("orders", "subscription/gone"), status=412, body='{"reason":"Subscription has active connected consumers"}')
         done = self.execute(script, broker, "--yes")
@@ -149,8 +150,8 @@ class Either:
         self.assertEqual(broker.removed, [("orders", "other")])
 
     def test_script_continues_after_failures(self):
-        broker = self.broker(Topic("a", left("one"), first_ledger=10), Topic("b", left("two"), first_ledger=20), Topic("c", left("three"), first_ledger=30),
-                             Topic("d", left("four"), first_ledger=40), Topic("e", left("five"), first_ledger=50))
+        broker = self.broker(Topic("a", abandoned("one"), first_ledger=10), Topic("b", abandoned("two"), first_ledger=20), Topic("c", abandoned("three"), first_ledger=30),
+                             Topic("d", abandoned("four"), first_ledger=40), Topic("e", abandoned("five"), first_ledger=50))
         script = self.plan(broker)
         broker.override(topic_path("a", "stats"), status=500, body='{"reason":"no luck"}')
         broker.override(topic_path("b", "internalStats"), body="{}")
@@ -162,7 +163,7 @@ class Either:
         self.assertIn("no luck", done.stderr)
 
     def test_start_of_the_next_ledger_is_the_same_position(self):
-        broker = self.broker(Topic("orders", left("gone", 100), Subscription("live", consumers=1)))
+        broker = self.broker(Topic("orders", abandoned("gone", 100), Subscription("live", consumers=1)))
         script = self.plan(broker)
         self.assertIn(" 10:99 ", script)
         other = dict(broker.topics[0].internal_stats())
@@ -175,21 +176,21 @@ class Either:
 
     def test_names_cannot_inject_commands(self):
         topic = 'we"ird $(touch injected)\'s/\u00e9'
-        broker = self.broker(Topic(topic, *[left(name) for name in HOSTILE + NOT_BY_ADMIN], Subscription("live", consumers=1)))
+        broker = self.broker(Topic(topic, *[abandoned(name) for name in HOSTILE + NOT_BY_ADMIN], Subscription("live", consumers=1)))
         script = self.plan(broker)
         for line in script.splitlines():  # commands must contain only printable ASCII
             self.assertTrue(line.startswith("#") or all(" " <= c <= "~" for c in line), line)
             self.assertNotIn("\u202e", line)
         done = self.execute(script, broker, "--yes")
         self.assertTrue(done.stdout.isascii(), done.stdout)
-        taken = HOSTILE + (NOT_BY_ADMIN if self.via == "curl" else [])
-        self.assert_summary(done, f"{len(taken)} of {len(taken)} removed, 0 alive, 0 moved, 0 already gone, 0 failed")
-        self.assertEqual(sorted(broker.removed), sorted((topic, name) for name in taken))
+        removable = HOSTILE + (NOT_BY_ADMIN if self.via == "curl" else [])
+        self.assert_summary(done, f"{len(removable)} of {len(removable)} removed, 0 alive, 0 moved, 0 already gone, 0 failed")
+        self.assertEqual(sorted(broker.removed), sorted((topic, name) for name in removable))
         self.assertEqual(script.count("pulsar-admin would misinterpret this subscription name"), 0 if self.via == "curl" else len(NOT_BY_ADMIN))
 
     def test_silenced_and_active_subscriptions_are_skipped(self):
-        partition = [Topic(f"parts-partition-{i}", left("gone"), Subscription("half", consumers=i, backlog=120, idle_days=30), first_ledger=20 + 10 * i) for i in range(2)]
-        broker = self.broker(Topic("orders", left("kept", properties={"tidemark.keep": "by $(touch injected)\nunsubscribe x"}), left("silenced"), left("gone"),
+        partition = [Topic(f"parts-partition-{i}", abandoned("gone"), Subscription("half", consumers=i, backlog=120, idle_days=30), first_ledger=20 + 10 * i) for i in range(2)]
+        broker = self.broker(Topic("orders", abandoned("kept", properties={"tidemark.keep": "by $(touch injected)\nunsubscribe x"}), abandoned("silenced"), abandoned("gone"),
                                    Subscription("young", backlog=10, idle_days=1), Subscription("live", consumers=1)), *partition)
         broker.override("/admin/v2/persistent/acme/shop/partitioned", body=f'["{topic_name("parts")}"]')
         script = self.plan(broker, config="silences: [{pattern: 'silenced', reason: read once a year}]\n")
@@ -203,8 +204,8 @@ class Either:
         self.assertEqual(sorted(broker.removed), [("orders", "gone"), ("parts-partition-0", "gone"), ("parts-partition-1", "gone")])
 
     def test_owners_and_groups_with_the_worst_topic_first(self):
-        broker = self.broker(Topic("small", left("job-20250101", 20), Subscription("live", consumers=1), first_ledger=10),
-                             Topic("large", left("web-6tqg7r5tvm-blgsd", 180), left("web-6tqg7r5tvm-x2k4p", 150), Subscription("live", consumers=1), first_ledger=20),
+        broker = self.broker(Topic("small", abandoned("job-20250101", 20), Subscription("live", consumers=1), first_ledger=10),
+                             Topic("large", abandoned("web-6tqg7r5tvm-blgsd", 180), abandoned("web-6tqg7r5tvm-x2k4p", 150), Subscription("live", consumers=1), first_ledger=20),
                              Topic("none", Subscription("idle-one", idle_days=30), first_ledger=30))
         script = self.plan(broker, config=f"owners: [{{pattern: '{NAMESPACE}/small', owner: team-b}}]\n")
         order = [line.split()[2] for line in script.splitlines() if line.startswith("unsubscribe '")]
@@ -212,8 +213,8 @@ class Either:
         self.assertIn("owner team-b: 1 subscription", script)
         self.assertIn("--- web-*, no known owner: 2 subscriptions, 40.0 kB", script)
         # The first removal frees nothing, because the second subscription pins the same ledgers.
-        figures = [int(line.split()[-1]) for line in script.splitlines() if line.startswith("unsubscribe '")]
-        self.assertEqual(figures, [0, 40000, 0, 20000])
+        freed_bytes = [int(line.split()[-1]) for line in script.splitlines() if line.startswith("unsubscribe '")]
+        self.assertEqual(freed_bytes, [0, 40000, 0, 20000])
 
     def test_policy_advice_is_commented_out(self):
         broker = self.broker()
@@ -236,22 +237,22 @@ class Either:
     def test_shellcheck(self):
         if subprocess.run(["which", "shellcheck"], capture_output=True, check=False).returncode:
             self.skipTest("no shellcheck")
-        broker = self.broker(Topic("orders", *[left(name) for name in HOSTILE + NOT_BY_ADMIN]))
+        broker = self.broker(Topic("orders", *[abandoned(name) for name in HOSTILE + NOT_BY_ADMIN]))
         path = self.folder.write("plan.sh", self.plan(broker))
         done = subprocess.run(["shellcheck", "--severity=warning", path], capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, 0, done.stdout)
 
 
-class ByAdmin(Either, Case):
+class ByAdmin(ScriptTests, Case):
     via = "pulsar-admin"
 
     def test_pulsar_admin_is_the_default(self):
         broker = self.broker()
-        default, asked = (re.sub(r"\bplan_ms=\d+| at \S+Z\.", "", one) for one in (run("plan", broker.url, *options(FAST)).out, self.plan(broker)))
-        self.assertEqual(default, asked)
+        default, given = (re.sub(r"\bplan_ms=\d+| at \S+Z\.", "", item) for item in (run("plan", broker.url, *options(FAST)).out, self.plan(broker)))
+        self.assertEqual(default, given)
         self.execute(self.plan(broker), broker, "--yes")
-        asked = (self.folder.path / "asked").read_text().splitlines()
-        self.assertIn(f'["topics", "unsubscribe", "-s", "gone", "{topic_name("orders")}"]', asked)
+        given = (self.folder.path / "calls").read_text().splitlines()
+        self.assertIn(f'["topics", "unsubscribe", "-s", "gone", "{topic_name("orders")}"]', given)
 
     def test_without_pulsar_admin(self):
         broker = self.broker()
@@ -260,7 +261,7 @@ class ByAdmin(Either, Case):
         self.assertIn("/nowhere/pulsar-admin not found", done.stderr)
 
 
-class ByCurl(Either, Case):
+class ByCurl(ScriptTests, Case):
     via = "curl"
 
     def test_the_token_comes_from_the_environment(self):
@@ -278,34 +279,34 @@ class ByCurl(Either, Case):
         broker = self.broker()
         script = self.plan(broker)
         for path in ("/admin/v2/clusters", "/admin/v2/persistent/.*"):
-            for how in ({"status": 500, "body": "Authorization: Bearer eyVery.Secret"}, {"body": '["eyVery.Secret"]'},
+            for fault in ({"status": 500, "body": "Authorization: Bearer eyVery.Secret"}, {"body": '["eyVery.Secret"]'},
                         {"status": 307, "body": "", "location": "http://elsewhere/eyVery.Secret"}):
-                with self.subTest(path=path, how=str(how)):
-                    broker.behave()
-                    broker.override(path, **how)
+                with self.subTest(path=path, fault=str(fault)):
+                    broker.clear_overrides()
+                    broker.override(path, **fault)
                     done = self.execute(script, broker, PULSAR_TOKEN="eyVery.Secret")
                     self.assertIn(done.returncode, (1, 2), done)
                     self.assertNotIn("Secret", done.stdout + done.stderr)
 
     def test_redirects_are_followed_only_to_known_brokers(self):
-        broker, owner, stranger = self.broker(), self.broker(), self.broker(token="eyVery.Secret")
+        broker, owner, unknown_host = self.broker(), self.broker(), self.broker(token="eyVery.Secret")
         broker.brokers = [broker.authority, owner.authority]
         owner.brokers = broker.brokers
         script = self.plan(broker, "--set", "poll.topic_requests_per_second=1000")
         path = topic_path("orders", "(stats|internalStats|subscription/gone)")
 
         def sends_to(other):
-            for document in ("stats", "internalStats", "subscription/gone"):
-                broker.override(topic_path("orders", document), status=307, body="", location=f"{other.url}{topic_path('orders', document)}")
-        sends_to(stranger)
+            for item in ("stats", "internalStats", "subscription/gone"):
+                broker.override(topic_path("orders", item), status=307, body="", location=f"{other.url}{topic_path('orders', item)}")
+        sends_to(unknown_host)
         done = self.execute(script, broker, "--yes", PULSAR_TOKEN="eyVery.Secret")
         self.assert_summary(done, "0 of 1 removed, 0 alive, 0 moved, 0 already gone, 1 failed", code=1)
         self.assertIn("is not a known broker", done.stderr)
-        self.assertEqual(stranger.requests, [])
+        self.assertEqual(unknown_host.requests, [])
         sends_to(owner)
         done = self.execute(script, broker, "--yes", PULSAR_TOKEN="eyVery.Secret")
         self.assert_summary(done, "1 of 1 removed, 0 alive, 0 moved, 0 already gone, 0 failed")
-        self.assertEqual({authorization for _, authorization in owner.asked(path) if authorization}, {"Bearer eyVery.Secret"})
+        self.assertEqual({authorization for _, authorization in owner.requests_to(path) if authorization}, {"Bearer eyVery.Secret"})
         self.assertEqual(owner.removed, [("orders", "gone")])
 
     def test_url_can_be_overridden(self):
@@ -321,15 +322,15 @@ class Command(Case):
 
     def test_from_a_recording(self):
         out = self.folder.path / "out.sh"
-        ran = run("plan", "--from", RECORDING, "--set", "detect.abandoned_after=5s", "--out", str(out))
-        self.assertEqual((ran.code, ran.out), (0, ""), ran)
-        self.assertIn("9 to remove, expected to free 89.2 kB", ran.err)
-        document = run("replay", RECORDING, "--set", "detect.abandoned_after=5s", "--format", "json").json()
-        expected = {(one["topic"], one["cursor"], one["mark_delete"]) for one in document["cursors"] if one["state"] in ("abandoned", "unused")}
+        result = run("plan", "--from", RECORDING, "--set", "detect.abandoned_after=5s", "--out", str(out))
+        self.assertEqual((result.code, result.out), (0, ""), result)
+        self.assertIn("9 to remove, expected to free 89.2 kB", result.err)
+        item = run("replay", RECORDING, "--set", "detect.abandoned_after=5s", "--format", "json").json()
+        expected = {(cursor["topic"], cursor["cursor"], cursor["mark_delete"]) for cursor in item["cursors"] if cursor["state"] in ("abandoned", "unused")}
         words = [line.split() for line in out.read_text().splitlines() if line.startswith("unsubscribe '")]
-        self.assertEqual({(one[1].strip("'"), one[2].strip("'"), one[3]) for one in words}, expected)
-        totals = {one["topic"]: one["topic_reclaimable_bytes"] for one in document["cursors"]}
-        sums = {topic: sum(int(one[4]) for one in words if one[1] == f"'{topic}'") for topic, _, _ in expected}
+        self.assertEqual({(item[1].strip("'"), item[2].strip("'"), item[3]) for item in words}, expected)
+        totals = {cursor["topic"]: cursor["topic_reclaimable_bytes"] for cursor in item["cursors"]}
+        sums = {topic: sum(int(item[4]) for item in words if item[1] == f"'{topic}'") for topic, _, _ in expected}
         self.assertEqual(sums, {topic: totals[topic] for topic in sums})
 
     def test_nothing_to_remove(self):
@@ -361,33 +362,33 @@ class Command(Case):
             config = folder.write("tidemark.yml", "clusters: [{url: 'http://127.0.0.1:1'}]\n")
             (folder.path / "link").symlink_to(file)
             os.link(file, folder.path / "hard")
-            before = sorted((one.name, one.read_text()) for one in folder.path.iterdir())
+            before = sorted((item.name, item.read_text()) for item in folder.path.iterdir())
             for out in ("days.ndjson", "link", "hard"):
                 for command in (["plan", "--from", file], ["record", "--from", file], ["plan", "--what-if", "expire=7d", "--from", file]):
                     with self.subTest(out=out, command=command):
-                        ran = run(*command, "--out", str(folder.path / out))
-                        self.assertEqual((ran.code, len(ran.err.splitlines())), (2, 1), ran)
-                        self.assertIn(str(file), ran.err)
+                        result = run(*command, "--out", str(folder.path / out))
+                        self.assertEqual((result.code, len(result.err.splitlines())), (2, 1), result)
+                        self.assertIn(str(file), result.err)
             self.assertEqual(run("plan", "--from", part, "--out", str(folder.path / "other")).code, 2)
             self.assertEqual(run("plan", "--config", config, "--out", str(config)).code, 2)
             self.assertEqual(run("record", "--config", config, "--out", str(config)).code, 2)
-            self.assertEqual(sorted((one.name, one.read_text()) for one in folder.path.iterdir()), before)
+            self.assertEqual(sorted((item.name, item.read_text()) for item in folder.path.iterdir()), before)
 
     @unittest.skipUnless(os.path.exists("/dev/full"), "no /dev/full")
     def test_full_disk_is_reported(self):
-        ran = run("plan", "--from", RECORDING, "--out", "/dev/full")
-        self.assertEqual((ran.code, ran.err), (2, "tidemark: /dev/full: cannot be written: No space left on device\n"))
+        result = run("plan", "--from", RECORDING, "--out", "/dev/full")
+        self.assertEqual((result.code, result.err), (2, "tidemark: /dev/full: cannot be written: No space left on device\n"))
 
     def test_wrong_commands(self):
-        for arguments, said in ((["--from", RECORDING, "--cluster", "nope"], "--cluster"),
+        for arguments, message in ((["--from", RECORDING, "--cluster", "nope"], "--cluster"),
                                 (["--from", RECORDING, "--what-if", "expire=7d", "--via", "curl"], "--via"),
                                 (["--from", RECORDING, "--out", "/"], "/: cannot be written: Is a directory"),
                                 (["--from", RECORDING, "--out", "/nowhere/plan.sh"], "/nowhere/plan.sh: cannot be written: No such file or directory"),
                                 (["--from", RECORDING, "http://localhost:1"], "not both"), ([], "no cluster"), (["--from", "/nowhere"], "/nowhere"),
                                 (["--from", RECORDING, "--out", "/nowhere/plan.sh"], "/nowhere/plan.sh"), (["--via", "telnet", "--from", RECORDING], "telnet")):
-            ran = run("plan", *arguments)
-            self.assertEqual((ran.code, ran.out), (2, ""), ran)
-            self.assertIn(said, ran.err)
+            result = run("plan", *arguments)
+            self.assertEqual((result.code, result.out), (2, ""), result)
+            self.assertIn(message, result.err)
 
 
 class WhatIf(Case):
@@ -404,35 +405,35 @@ class WhatIf(Case):
             at = begin + day * DAY
             if day % 10 == 0 and day <= 30:
                 monthly.backlog -= 5
-            for one in topic.subscriptions:
-                one.idle_days = (time.time() - (begin + (min(day, 30) // 10 * 10 if one is monthly else 0) * DAY)) / DAY
-            documents = {SWEEP: {NAMESPACE: {"0x00000000_0xffffffff": {"persistent": {topic_name("orders"): topic.sweep()}}}},
+            for subscription in topic.subscriptions:
+                subscription.idle_days = (time.time() - (begin + (min(day, 30) // 10 * 10 if subscription is monthly else 0) * DAY)) / DAY
+            responses = {BROKER_STATS: {NAMESPACE: {"0x00000000_0xffffffff": {"persistent": {topic_name("orders"): topic.broker_stats()}}}},
                          f"/admin/v2/namespaces/{NAMESPACE}": {"deleted": False, "retention_policies": {"retentionTimeInMinutes": 0, "retentionSizeInMB": 0}},
                          topic_path("orders", "stats"): topic.stats(), topic_path("orders", "internalStats"): topic.internal_stats()}
-            lines += [{"at_ms": at * 1000, "target": "broker", "name": "broker-0:8080", "path": path, "status": 200, "body": body} for path, body in documents.items()]
+            lines += [{"at_ms": at * 1000, "target": "broker", "name": "broker-0:8080", "path": path, "status": 200, "body": body} for path, body in responses.items()]
         return str(self.folder.write("days.ndjson", "".join(json.dumps(line) + "\n" for line in lines)))
 
-    def ask(self, expire, *arguments):
-        ran = run("plan", "--from", self.recording(), "--what-if", f"expire={expire}", *arguments)
-        self.assertEqual((ran.code, ran.err), (0, ""), ran)
-        return ran
+    def what_if(self, expire, *arguments):
+        result = run("plan", "--from", self.recording(), "--what-if", f"expire={expire}", *arguments)
+        self.assertEqual((result.code, result.err), (0, ""), result)
+        return result
 
     def test_lists_deleted_hurt_and_at_risk_subscriptions(self):
-        answer = self.ask("7d", "--json").json()
-        self.assertEqual([(one["cursor"], one["pause_seconds"]) for one in answer["hurt"]], [("monthly", 10 * DAY)], answer)
-        self.assertEqual([(one["cursor"], one["frees_bytes"]) for one in answer["deleted"]], [("gone", 20000), ("monthly", 0)], answer)
-        self.assertEqual((answer["frees_bytes"], answer["would_go"], answer["away_again"]), (20000, 2, 1))  # `monthly` is in a ledger that `live` still needs
-        self.assertEqual([one["cursor"] for one in answer["at_risk"]], [], answer)
-        answer = self.ask("12d", "--json").json()
-        self.assertEqual([(one["cursor"], one["pause_seconds"]) for one in answer["at_risk"]], [("monthly", 10 * DAY)], answer)
-        self.assertEqual([[one["cursor"] for one in answer[kind]] for kind in ("hurt", "deleted")], [[], ["gone"]], answer)
-        self.assertEqual([self.ask("60d", "--json").json()[kind] for kind in ("hurt", "deleted")], [[], []])
-        text = self.ask("7d").out
+        response = self.what_if("7d", "--json").json()
+        self.assertEqual([(item["cursor"], item["pause_seconds"]) for item in response["hurt"]], [("monthly", 10 * DAY)], response)
+        self.assertEqual([(item["cursor"], item["frees_bytes"]) for item in response["deleted"]], [("gone", 20000), ("monthly", 0)], response)
+        self.assertEqual((response["frees_bytes"], response["would_go"], response["away_again"]), (20000, 2, 1))  # `monthly` is in a ledger that `live` still needs
+        self.assertEqual([item["cursor"] for item in response["at_risk"]], [], response)
+        response = self.what_if("12d", "--json").json()
+        self.assertEqual([(item["cursor"], item["pause_seconds"]) for item in response["at_risk"]], [("monthly", 10 * DAY)], response)
+        self.assertEqual([[item["cursor"] for item in response[kind]] for kind in ("hurt", "deleted")], [[], ["gone"]], response)
+        self.assertEqual([self.what_if("60d", "--json").json()[kind] for kind in ("hurt", "deleted")], [[], []])
+        text = self.what_if("7d").out
         self.assertIn("An expiration of 7d would have deleted 2 of 3 subscriptions: 2 now inactive, which frees 20.0 kB, and 1 that resumed later", text)
 
     def test_gaps_between_polls_do_not_count_as_consumer_inactivity(self):
-        answer = self.ask("12h", "--json").json()
-        self.assertNotIn("live", [one["cursor"] for kind in ("hurt", "deleted") for one in answer[kind]], answer)
+        response = self.what_if("12h", "--json").json()
+        self.assertNotIn("live", [item["cursor"] for kind in ("hurt", "deleted") for item in response[kind]], response)
 
     def test_recommended_expiration_exceeds_the_longest_pause(self):
         script = run("plan", "--from", self.recording()).out
@@ -440,7 +441,7 @@ class WhatIf(Case):
         self.assertIn(f"set-subscription-expiration-time -t {15 * 24 * 60} 'acme/shop'", script)
 
     def test_invalid_what_if_arguments(self):
-        for asked, said in (("7d", "expire=TIME"), ("expire=7", "not a valid duration"), ("expire=5s", "minutes"), ("ttl=7d", "expire=TIME")):
-            ran = run("plan", "--from", RECORDING, "--what-if", asked)
-            self.assertEqual((ran.code, ran.out), (2, ""), ran)
-            self.assertIn(said, ran.err)
+        for given, message in (("7d", "expire=TIME"), ("expire=7", "not a valid duration"), ("expire=5s", "minutes"), ("ttl=7d", "expire=TIME")):
+            result = run("plan", "--from", RECORDING, "--what-if", given)
+            self.assertEqual((result.code, result.out), (2, ""), result)
+            self.assertIn(message, result.err)

@@ -7,7 +7,9 @@ import socket
 import subprocess
 import unittest
 
-from harness import BINARY, FAST, SWEEP, Broker, Folder, options, refusing_url, run, scan, states, wait_until
+from support.fake_broker import BROKER_STATS, Broker, refusing_url
+from support.program import BINARY, FAST, Folder, options, run, scan, states
+from support.waiting import wait_until
 
 
 class Recording(unittest.TestCase):
@@ -23,26 +25,26 @@ class Recording(unittest.TestCase):
         return [json.loads(line) for line in self.file.read_text().splitlines()]
 
     def test_replay_equals_scan(self):
-        ran = self.record()
-        self.assertEqual((ran.code, ran.out), (0, ""), ran)
+        result = self.record()
+        self.assertEqual((result.code, result.out), (0, ""), result)
         live = scan(self.broker.url)
         replayed = run("replay", str(self.file), "--format", "json")
         self.assertEqual(replayed.code, live.code, replayed)
         self.assertEqual(replayed.err, "")
         self.assertEqual(states(replayed.json()), states(live.json()))
-        figures = ("mark_delete", "last_confirmed", "pinned_entries", "pinned_bytes", "reclaimable_bytes", "topic_reclaimable_bytes", "consumers")
-        for one, other in zip(replayed.json()["cursors"], live.json()["cursors"], strict=True):
-            self.assertEqual({key: one[key] for key in figures}, {key: other[key] for key in figures})
+        fields = ("mark_delete", "last_confirmed", "pinned_entries", "pinned_bytes", "reclaimable_bytes", "topic_reclaimable_bytes", "consumers")
+        for cursor, other in zip(replayed.json()["cursors"], live.json()["cursors"], strict=True):
+            self.assertEqual({key: cursor[key] for key in fields}, {key: other[key] for key in fields})
 
     def test_file_format(self):
         self.record()
         head, *exchanges = self.lines()
         self.assertEqual(head, {"tidemark_recording": 1, "pulsar_cluster": "fake", "pulsar_version": "4.0.7"})
-        self.assertEqual(len({one["at_ms"] for one in exchanges}), 1)
-        for one in exchanges:
-            self.assertEqual(one.keys() - {"took_ms"}, {"at_ms", "target", "name", "path", "status", "body"})
-        paths = [one["path"].partition("?")[0] for one in exchanges]
-        self.assertIn(SWEEP, paths)
+        self.assertEqual(len({item["at_ms"] for item in exchanges}), 1)
+        for entry in exchanges:
+            self.assertEqual(entry.keys() - {"took_ms"}, {"at_ms", "target", "name", "path", "status", "body"})
+        paths = [item["path"].partition("?")[0] for item in exchanges]
+        self.assertIn(BROKER_STATS, paths)
         self.assertIn("/admin/v2/persistent/acme/shop/orders/internalStats", paths)
 
     def test_client_data_and_secrets_are_removed(self):
@@ -54,23 +56,23 @@ class Recording(unittest.TestCase):
         self.assertEqual(set(re.findall(r'"metadata":.{2}', text)), {'"metadata":{}'})
 
     def test_to_standard_output(self):
-        ran = run("record", self.broker.url, "--out", "-", *options(FAST))
-        self.assertEqual(ran.code, 0, ran)
-        self.file.write_text(ran.out)
+        result = run("record", self.broker.url, "--out", "-", *options(FAST))
+        self.assertEqual(result.code, 0, result)
+        self.file.write_text(result.out)
         self.assertEqual(states(run("replay", str(self.file), "--format", "json").json())["orders", "gone"], "abandoned")
 
     def test_a_filter(self):
         self.record("--topic", "persistent://acme/shop/payments")
-        ran = run("replay", str(self.file), "--format", "json")
-        self.assertEqual(states(ran.json()), {("payments", "billing"): "ok"})
+        result = run("replay", str(self.file), "--format", "json")
+        self.assertEqual(states(result.json()), {("payments", "billing"): "ok"})
 
     def test_several_polls(self):
-        ran = self.record("--for", "1s")
-        self.assertEqual(ran.code, 0, ran)
-        times = sorted({one["at_ms"] for one in self.lines()[1:]})
+        result = self.record("--for", "1s")
+        self.assertEqual(result.code, 0, result)
+        times = sorted({line["at_ms"] for line in self.lines()[1:]})
         self.assertGreater(len(times), 1)
-        each = run("replay", str(self.file), "--format", "json", "--each")
-        self.assertEqual([json.loads(line)["at_ms"] for line in each.out.splitlines()], times)
+        per_poll = run("replay", str(self.file), "--format", "json", "--each")
+        self.assertEqual([json.loads(line)["at_ms"] for line in per_poll.out.splitlines()], times)
         until = run("replay", str(self.file), "--format", "json", "--until", str(times[0]))
         self.assertEqual(until.json()["at_ms"], times[0])
 
@@ -78,7 +80,7 @@ class Recording(unittest.TestCase):
         process = subprocess.Popen([BINARY, "record", self.broker.url, "--out", str(self.file), "--for", "1h", *options(FAST)],
                                    stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
         try:
-            wait_until(lambda: len(self.broker.asked(SWEEP)) > 2, "polls")
+            wait_until(lambda: len(self.broker.requests_to(BROKER_STATS)) > 2, "polls")
             process.send_signal(signal.SIGINT)
             _, err = process.communicate(timeout=5)
         finally:
@@ -104,31 +106,31 @@ class Recording(unittest.TestCase):
         self.assertEqual(self.file.read_text(), "what was there")
 
     def test_malformed_responses_replay_without_false_findings(self):
-        for how in ({"cut": 700}, {"cut": 700, "chunked": True}, {"body": "<html>"}, {"status": 503}, {"body": "{}"}):
-            with self.subTest(str(how)):
-                self.broker.behave()
-                self.broker.override(SWEEP, **how)
+        for fault in ({"cut": 700}, {"cut": 700, "chunked": True}, {"body": "<html>"}, {"status": 503}, {"body": "{}"}):
+            with self.subTest(str(fault)):
+                self.broker.clear_overrides()
+                self.broker.override(BROKER_STATS, **fault)
                 self.record()
                 self.lines()
-                ran = run("replay", str(self.file), "--format", "json", "--fail-on", "never")
-                self.assertEqual(ran.code, 0, ran)
-                for cursor, state in states(ran.json()).items():
+                result = run("replay", str(self.file), "--format", "json", "--fail-on", "never")
+                self.assertEqual(result.code, 0, result)
+                for cursor, state in states(result.json()).items():
                     self.assertNotEqual((cursor, state), (("orders", "live"), "abandoned"))
         for path in (".*/stats", ".*/internalStats", "/admin/v2/tenants", "/admin/v2/persistent/acme/shop"):
             with self.subTest(path):
-                self.broker.behave()
+                self.broker.clear_overrides()
                 self.broker.override(path, body="<html>")
                 self.record()
                 self.lines()
-                ran = run("replay", str(self.file), "--format", "json", "--fail-on", "never")
-                self.assertEqual(states(ran.json())["orders", "live"], "ok")
+                result = run("replay", str(self.file), "--format", "json", "--fail-on", "never")
+                self.assertEqual(states(result.json())["orders", "live"], "ok")
 
     def test_unreachable_cluster(self):
         url = refusing_url()
-        ran = run("record", url, "--out", str(self.file))
-        self.assertEqual((ran.code, ran.out), (3, ""), ran)
-        self.assertEqual(len(ran.err.splitlines()), 1, ran)
-        self.assertIn(url, ran.err)
+        result = run("record", url, "--out", str(self.file))
+        self.assertEqual((result.code, result.out), (3, ""), result)
+        self.assertEqual(len(result.err.splitlines()), 1, result)
+        self.assertIn(url, result.err)
 
     def test_unreachable_cluster_keeps_the_existing_file(self):
         self.record()
@@ -138,21 +140,21 @@ class Recording(unittest.TestCase):
 
     def test_filter_without_matches(self):
         self.record()
-        ran = run("replay", str(self.file), "--tenant", "nosuch")
-        self.assertEqual((ran.code, ran.out), (2, ""), ran)
-        self.assertIn("--tenant", ran.err)
+        result = run("replay", str(self.file), "--tenant", "nosuch")
+        self.assertEqual((result.code, result.out), (2, ""), result)
+        self.assertIn("--tenant", result.err)
 
     @unittest.skipUnless(os.path.exists("/dev/full"), "no /dev/full")
     def test_a_full_disk(self):
-        ran = run("record", self.broker.url, "--out", "/dev/full", *options(FAST))
-        self.assertEqual((ran.code, ran.out), (2, ""), ran)
-        self.assertEqual(len(ran.err.splitlines()), 1, ran)
-        self.assertIn("/dev/full: cannot be written: No space left on device", ran.err)
+        result = run("record", self.broker.url, "--out", "/dev/full", *options(FAST))
+        self.assertEqual((result.code, result.out), (2, ""), result)
+        self.assertEqual(len(result.err.splitlines()), 1, result)
+        self.assertIn("/dev/full: cannot be written: No space left on device", result.err)
 
     def test_output_file_cannot_be_created(self):
         path = str(self.folder.path / "no" / "such" / "folder")
-        ran = run("record", self.broker.url, "--out", path)
-        self.assertEqual((ran.code, ran.out), (2, ""), ran)
-        self.assertEqual(len(ran.err.splitlines()), 1, ran)
-        self.assertIn(path, ran.err)
+        result = run("record", self.broker.url, "--out", path)
+        self.assertEqual((result.code, result.out), (2, ""), result)
+        self.assertEqual(len(result.err.splitlines()), 1, result)
+        self.assertIn(path, result.err)
         self.assertEqual(self.broker.requests, [])

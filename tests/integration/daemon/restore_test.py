@@ -6,7 +6,8 @@ import unittest
 
 import pytest
 
-from harness import DAY, Broker, Daemon, Folder, Subscription, Topic, refusing_url, run, scan, topic_path
+from support.fake_broker import DAY, Broker, Subscription, Topic, refusing_url, topic_path
+from support.program import Daemon, Folder, run, scan
 from support.prometheus import Prometheus
 
 LATEST = 'tidemark_cursor_last_activity_timestamp_seconds{bound="latest",subscription="gone"}'
@@ -16,7 +17,7 @@ def broker_with(backlog=120, idle_days=30.0):
     return Broker([Topic("orders", Subscription("gone", backlog=backlog, idle_days=idle_days), Subscription("live", consumers=1, backlog=3))])
 
 
-def forget(broker):
+def reset_timestamps(broker):
     """Resets the activity timestamps, as a topic reload does."""
     stats = broker.topics[0].stats()
     for subscription in stats["subscriptions"].values():
@@ -24,8 +25,8 @@ def forget(broker):
     broker.override(topic_path("orders", "stats"), body=json.dumps(stats))
 
 
-def cursor(document, name="gone"):
-    return next(one for one in document["cursors"] if one["cursor"] == name)
+def cursor(report, name="gone"):
+    return next(cursor for cursor in report["cursors"] if cursor["cursor"] == name)
 
 
 class FromPrometheus(unittest.TestCase):
@@ -41,12 +42,12 @@ class FromPrometheus(unittest.TestCase):
             cls.prometheus = cls.enterClassContext(Prometheus(cls.folder.path, targets))
             # Wait until the series are visible at the resolution of the restore query.
             cls.prometheus.wait_for(f"count(max_over_time(timestamp({LATEST})[1h:15s])) == 2")
-        forget(cls.broker)
+        reset_timestamps(cls.broker)
 
     def test_age_is_lost_without_restore(self):
-        ran = scan(self.broker.url, detect__abandoned_after="5d")
-        self.assertLess(cursor(ran.json())["age_seconds"]["low"], DAY, ran)
-        self.assertNotEqual(cursor(ran.json())["state"], "abandoned")
+        result = scan(self.broker.url, detect__abandoned_after="5d")
+        self.assertLess(cursor(result.json())["age_seconds"]["low"], DAY, result)
+        self.assertNotEqual(cursor(result.json())["state"], "abandoned")
 
     def test_daemon_restores_the_age_in_its_first_poll(self):
         with Daemon(self.broker.url, detect__abandoned_after="5d", restore__prometheus_url=self.prometheus.url) as daemon:
@@ -54,7 +55,7 @@ class FromPrometheus(unittest.TestCase):
             found = cursor(daemon.findings())
             self.assertEqual(found["state"], "abandoned")
             self.assertAlmostEqual(found["age_seconds"]["low"], 30 * DAY, delta=120)
-            finding = next(one for one in daemon.findings()["findings"] if one["cursor"] == "gone" and one["rule"] == "abandoned")
+            finding = next(finding for finding in daemon.findings()["findings"] if finding["cursor"] == "gone" and finding["rule"] == "abandoned")
             self.assertEqual(finding["evidence"]["not_active_after_source"], "an earlier export")
             self.assertEqual(daemon.log_lines("restore"), [])
 
@@ -67,23 +68,23 @@ class FromPrometheus(unittest.TestCase):
             self.assertEqual(daemon.total("tidemark_subscriptions", state="abandoned"), 1)
 
     def test_scan_restores_the_age(self):
-        ran = scan(self.broker.url, detect__abandoned_after="5d", restore__prometheus_url=self.prometheus.url + "/")
-        self.assertEqual(cursor(ran.json())["state"], "abandoned", ran)
+        result = scan(self.broker.url, detect__abandoned_after="5d", restore__prometheus_url=self.prometheus.url + "/")
+        self.assertEqual(cursor(result.json())["state"], "abandoned", result)
 
     def test_age_is_not_restored_if_the_cursor_has_moved(self):
         with broker_with(backlog=119) as moved:
-            forget(moved)
-            ran = scan(moved.url, detect__abandoned_after="5d", restore__prometheus_url=self.prometheus.url)
-        self.assertLess(cursor(ran.json())["age_seconds"]["low"], DAY, ran)
+            reset_timestamps(moved)
+            result = scan(moved.url, detect__abandoned_after="5d", restore__prometheus_url=self.prometheus.url)
+        self.assertLess(cursor(result.json())["age_seconds"]["low"], DAY, result)
 
     def test_newer_broker_timestamp_takes_precedence(self):
         with broker_with(idle_days=2) as used:
-            ran = scan(used.url, detect__abandoned_after="5d", restore__prometheus_url=self.prometheus.url)
-        self.assertAlmostEqual(cursor(ran.json())["age_seconds"]["low"], 2 * DAY, delta=120)
+            result = scan(used.url, detect__abandoned_after="5d", restore__prometheus_url=self.prometheus.url)
+        self.assertAlmostEqual(cursor(result.json())["age_seconds"]["low"], 2 * DAY, delta=120)
 
     def test_age_is_restored_for_a_topic_that_appears_later(self):
         with broker_with() as here:
-            forget(here)
+            reset_timestamps(here)
             moved = here.topics.pop()
             with Daemon(here.url, detect__abandoned_after="5d", poll__topology_interval="300ms", restore__prometheus_url=self.prometheus.url,
                         restore__interval="300ms") as daemon:
@@ -94,16 +95,16 @@ class FromPrometheus(unittest.TestCase):
             self.assertAlmostEqual(found["age_seconds"]["low"], 30 * DAY, delta=120)
 
     def test_check_counts_the_exported_ages(self):
-        ran = run("check", self.broker.url, "--set", f"restore.prometheus_url={self.prometheus.url}")
-        self.assertEqual(ran.code, 0, ran)
-        self.assertIn("ok    Prometheus history of 1 cursor", ran.out)
-        ran = run("check", self.broker.url, "--set", f"restore.prometheus_url={self.broker.url}")
-        self.assertEqual(ran.code, 1, ran)
-        self.assertIn("FAIL  Prometheus history", ran.out)
+        result = run("check", self.broker.url, "--set", f"restore.prometheus_url={self.prometheus.url}")
+        self.assertEqual(result.code, 0, result)
+        self.assertIn("ok    Prometheus history of 1 cursor", result.out)
+        result = run("check", self.broker.url, "--set", f"restore.prometheus_url={self.broker.url}")
+        self.assertEqual(result.code, 1, result)
+        self.assertIn("FAIL  Prometheus history", result.out)
 
     def test_series_of_another_cluster_are_ignored(self):
-        ran = scan(self.broker.url, "--set", "clusters.0.name=other", detect__abandoned_after="5d", restore__prometheus_url=self.prometheus.url)
-        self.assertLess(cursor(ran.json())["age_seconds"]["low"], DAY, ran)
+        result = scan(self.broker.url, "--set", "clusters.0.name=other", detect__abandoned_after="5d", restore__prometheus_url=self.prometheus.url)
+        self.assertLess(cursor(result.json())["age_seconds"]["low"], DAY, result)
 
 
 @pytest.mark.slow
@@ -120,7 +121,7 @@ class TwoHandovers(unittest.TestCase):
                 with prometheus:
                     prometheus.wait_for(f"{exporters} == 1")
                     first.end()
-                    forget(broker)
+                    reset_timestamps(broker)
                     self.assertEqual(cursor(scan(broker.url, **restore).json())["state"], "abandoned")
                     between.topics.append(Topic("orders", Subscription("gone", consumers=1, backlog=0)))
                     second.wait_states(gone="ok")
@@ -137,7 +138,7 @@ class RestartWithSameLabels(unittest.TestCase):
             prometheus.wait_for(f"max_over_time(timestamp({LATEST})[1h:15s] offset 2s)")
             first.end()
             prometheus.wait_for("up offset 2s == 0")
-            forget(broker)
+            reset_timestamps(broker)
             second = Daemon(broker.url)
             restore = {"prometheus_url": prometheus.url, "interval": "300ms", "auth": {"token_file": str(folder.path / "token")}}
             second.text = second.config_text(f"restore: {json.dumps(restore)}").replace("127.0.0.1:0", f"127.0.0.1:{first.port}")
@@ -157,23 +158,23 @@ class AWeekOfSamples(unittest.TestCase):
         times = range(int(now - 7 * DAY), int(now - self.ENDED), self.SCRAPE)
         labels = [f'pulsar_cluster="fake",subscription="gone",topic="persistent://acme/shop/orders{number or ""}"' for number in range(self.CURSORS)]
         families = {"tidemark_snapshot_timestamp_seconds": (['pulsar_cluster="fake"'], now, times),
-                    "tidemark_cursor_last_activity_timestamp_seconds": ([f'bound="latest",{one}' for one in labels], now - 27 * DAY, times),
-                    "tidemark_cursor_mark_delete_ledger_id": (labels, self.place[0], times[-9:]),
-                    "tidemark_cursor_mark_delete_entry_id": (labels, self.place[1], times[-9:])}
+                    "tidemark_cursor_last_activity_timestamp_seconds": ([f'bound="latest",{item}' for item in labels], now - 27 * DAY, times),
+                    "tidemark_cursor_mark_delete_ledger_id": (labels, self.position[0], times[-9:]),
+                    "tidemark_cursor_mark_delete_entry_id": (labels, self.position[1], times[-9:])}
         for name, (series, value, at) in families.items():
             yield f"# TYPE {name} gauge\n"
-            for one in series:
-                yield "".join(f"{name}{{{one}}} {value} {second}\n" for second in at)
+            for entry in series:
+                yield "".join(f"{name}{{{entry}}} {value} {second}\n" for second in at)
         yield "# EOF\n"
 
     def load_again(self, broker, at):
         """Simulates a topic reload at Unix time `at`, so that only Prometheus has the earlier history."""
-        forget(broker)
+        reset_timestamps(broker)
         internal = broker.topics[0].internal_stats()
-        for one in internal["cursors"].values():
-            one.update(lastLedgerSwitchTimestamp=time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(at)), state="NoLedger")
+        for cursor in internal["cursors"].values():
+            cursor.update(lastLedgerSwitchTimestamp=time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(at)), state="NoLedger")
         broker.override(topic_path("orders", "internalStats"), body=json.dumps(internal))
-        self.place = internal["cursors"]["gone"]["markDeletePosition"].split(":")
+        self.position = internal["cursors"]["gone"]["markDeletePosition"].split(":")
 
     def test_restore_from_a_daemon_that_stopped_hours_ago(self):
         now = time.time()
@@ -185,10 +186,10 @@ class AWeekOfSamples(unittest.TestCase):
                             folder.path / "tsdb"], check=True, stdout=subprocess.DEVNULL)
             with Prometheus(folder.path, []) as prometheus:
                 prometheus.wait_for("vector(1)")
-                ran = scan(broker.url, detect__abandoned_after="5d", restore__prometheus_url=prometheus.url, restore__timeout="3s")
-        self.assertEqual(ran.err, "")
-        self.assertEqual(cursor(ran.json())["state"], "abandoned", ran)
-        self.assertAlmostEqual(cursor(ran.json())["age_seconds"]["low"], 27 * DAY, delta=120)
+                result = scan(broker.url, detect__abandoned_after="5d", restore__prometheus_url=prometheus.url, restore__timeout="3s")
+        self.assertEqual(result.err, "")
+        self.assertEqual(cursor(result.json())["state"], "abandoned", result)
+        self.assertAlmostEqual(cursor(result.json())["age_seconds"]["low"], 27 * DAY, delta=120)
 
 
 class PrometheusErrors(unittest.TestCase):
@@ -210,7 +211,7 @@ class PrometheusErrors(unittest.TestCase):
             silent.override(".*", hang=True)
             line = self.problem(silent.url + "/prometheus", restore__timeout="300ms")
             self.assertIn("/prometheus/api/v1/query", line)
-            self.assertTrue(silent.asked("/prometheus/api/v1/query"))
+            self.assertTrue(silent.requests_to("/prometheus/api/v1/query"))
 
     def test_query_limit_exceeded(self):
         with Broker() as other:
@@ -250,13 +251,13 @@ class PrometheusErrors(unittest.TestCase):
             prometheus.override(".*", body='{"status":"success","data":{"resultType":"vector","result":[]}}')
             arguments = ["--set", f"clusters.0.auth.token_file={folder.write('cluster', 'of-cluster')}",
                          "--set", f"restore.auth.token_file={token}"]
-            ran = scan(broker.url, *arguments, restore__prometheus_url=prometheus.url)
-            self.assertEqual(ran.err, "")
+            result = scan(broker.url, *arguments, restore__prometheus_url=prometheus.url)
+            self.assertEqual(result.err, "")
             self.assertEqual({authorization for _, authorization in prometheus.requests}, {"Bearer of-prometheus"})
             self.assertEqual(len(prometheus.requests), 6)
             self.assertEqual({authorization for _, authorization in broker.requests}, {"Bearer of-cluster"})
 
     def test_invalid_url(self):
-        ran = scan("http://127.0.0.1:1", restore__prometheus_url="prometheus:9090")
-        self.assertEqual((ran.code, ran.out), (2, ""), ran)
-        self.assertIn("restore.prometheus_url: 'prometheus:9090' must start with http:// or https://", ran.err)
+        result = scan("http://127.0.0.1:1", restore__prometheus_url="prometheus:9090")
+        self.assertEqual((result.code, result.out), (2, ""), result)
+        self.assertIn("restore.prometheus_url: 'prometheus:9090' must start with http:// or https://", result.err)

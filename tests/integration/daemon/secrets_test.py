@@ -3,7 +3,9 @@ import base64
 import json
 import unittest
 
-from harness import FAST, options, SWEEP, Broker, Daemon, Folder, run, scan, states, wait_until
+from support.fake_broker import BROKER_STATS, Broker
+from support.program import FAST, Daemon, Folder, options, run, scan, states
+from support.waiting import wait_until
 
 FIRST, SECOND = "eyFirst.Secret-0123456789", "eySecond.Secret-9876543210"
 
@@ -25,34 +27,34 @@ class Secrets(unittest.TestCase):
     def test_basic_authentication(self):
         password = self.folder.write("password", SECOND + "\n")
         with Broker() as broker:
-            ran = scan(broker.url, clusters__0__auth__basic__user="tide", clusters__0__auth__basic__password_file=password)
-            self.assertEqual(ran.code, 1, ran)
-            self.assertEqual({one for _, one in broker.requests}, {"Basic " + base64.b64encode(f"tide:{SECOND}".encode()).decode()})
+            result = scan(broker.url, clusters__0__auth__basic__user="tide", clusters__0__auth__basic__password_file=password)
+            self.assertEqual(result.code, 1, result)
+            self.assertEqual({request for _, request in broker.requests}, {"Basic " + base64.b64encode(f"tide:{SECOND}".encode()).decode()})
 
     def test_invalid_token_file(self):
         for name, text in {"empty": "", "only a line end": "\n", "two lines": "a\nb\n"}.items():
             with self.subTest(name):
                 self.folder.write("token", text)
-                ran = self.scan()
-                self.assertEqual((ran.code, ran.out), (2, ""), ran)
-                self.assertEqual(len(ran.err.splitlines()), 1, ran)
-                self.assertIn(str(self.file), ran.err)
+                result = self.scan()
+                self.assertEqual((result.code, result.out), (2, ""), result)
+                self.assertEqual(len(result.err.splitlines()), 1, result)
+                self.assertIn(str(self.file), result.err)
         self.assertEqual(self.broker.requests, [])
 
     def test_no_file(self):
         self.file.unlink()
-        ran = self.scan()
-        self.assertIn(ran.code, (2, 3), ran)
-        self.assertEqual(len(ran.err.splitlines()), 1, ran)
-        self.assertIn(str(self.file), ran.err)
+        result = self.scan()
+        self.assertIn(result.code, (2, 3), result)
+        self.assertEqual(len(result.err.splitlines()), 1, result)
+        self.assertIn(str(self.file), result.err)
         self.assertEqual(self.broker.requests, [])
 
     def test_a_wrong_token(self):
         self.folder.write("token", SECOND)
-        ran = self.scan()
-        self.assertEqual((ran.code, ran.out), (3, ""), ran)
-        self.assertIn("401", ran.err)
-        self.assertNotIn(SECOND, ran.err)
+        result = self.scan()
+        self.assertEqual((result.code, result.out), (3, ""), result)
+        self.assertIn("401", result.err)
+        self.assertNotIn(SECOND, result.err)
 
     def test_rotated_while_serving(self):
         with Daemon(self.broker.url, url_settings=self.auth) as daemon:
@@ -89,12 +91,12 @@ class Secrets(unittest.TestCase):
                 texts[path] = daemon.get(path)[1]
             texts["log"], texts["stdout"] = daemon.log_text(), daemon.out_text()
         self.folder.write("token", FIRST)
-        self.broker.behave()
+        self.broker.clear_overrides()
         recording = self.folder.path / "recording.ndjson"
         token = options({**FAST, "clusters.0.auth.token_file": self.file})
-        for name, ran in {"record": run("record", self.broker.url, "--out", str(recording), *token),
+        for name, result in {"record": run("record", self.broker.url, "--out", str(recording), *token),
                           "check": run("check", self.broker.url, *token), "scan": run("scan", self.broker.url, *token)}.items():
-            texts[name] = ran.out + ran.err
+            texts[name] = result.out + result.err
         texts["recording"] = recording.read_text()
         self.assertEqual(states(self.scan().json())["orders", "gone"], "abandoned")
         for name, text in texts.items():
@@ -106,24 +108,24 @@ class Secrets(unittest.TestCase):
         recording = self.folder.path / "recording.ndjson"
         token = options({**FAST, "clusters.0.auth.token_file": self.file})
         echo = json.dumps({"Host": "broker", "Authorization": f"Bearer {FIRST}"})
-        for path in ("/admin/v2/.*", SWEEP, "/admin/v2/(clusters|bookies/all|namespaces/.*|persistent/acme/shop|brokers/version)"):
-            for how in ({"body": echo}, {"body": f'["{FIRST}"]'}, {"body": FIRST}, {"status": 500, "body": echo},
+        for path in ("/admin/v2/.*", BROKER_STATS, "/admin/v2/(clusters|bookies/all|namespaces/.*|persistent/acme/shop|brokers/version)"):
+            for fault in ({"body": echo}, {"body": f'["{FIRST}"]'}, {"body": FIRST}, {"status": 500, "body": echo},
                         {"status": 307, "body": "", "location": f"/{FIRST}"}):
-                with self.subTest(path=path, how=str(how)):
-                    self.broker.behave()
-                    self.broker.override(path, **how)
+                with self.subTest(path=path, fault=str(fault)):
+                    self.broker.clear_overrides()
+                    self.broker.override(path, **fault)
                     recording.unlink(missing_ok=True)
-                    texts = [ran.out + ran.err for ran in (run("record", self.broker.url, "--out", str(recording), *token), run("check", self.broker.url, *token),
+                    texts = [result.out + result.err for result in (run("record", self.broker.url, "--out", str(recording), *token), run("check", self.broker.url, *token),
                                                            self.scan(), run("plan", self.broker.url, *token))]
                     texts += [recording.read_text()] if recording.exists() else []
                     for text in texts:
                         self.assertTrue(text)
                         self.assertNotIn(FIRST, text)
-        self.broker.behave()
+        self.broker.clear_overrides()
         self.broker.override("/admin/v2/.*", body=echo)
-        ran = run("record", self.broker.url, "--out", str(recording), *token)
-        self.assertEqual((ran.code, len(ran.err.splitlines())), (3, 1), ran)
-        self.assertIn("contains the request's credentials", ran.err)
+        result = run("record", self.broker.url, "--out", str(recording), *token)
+        self.assertEqual((result.code, len(result.err.splitlines())), (3, 1), result)
+        self.assertIn("contains the request's credentials", result.err)
 
     def test_broker_configuration_that_contains_the_token_is_still_used(self):
         self.broker.override("/admin/v2/brokers/configuration/runtime",
@@ -138,9 +140,9 @@ class Secrets(unittest.TestCase):
                 config = self.folder.write("tidemark.yml", f"clusters: [{{url: '{self.broker.url}', {more}}}]\n")
                 for command in (["scan"], ["check"], ["serve"], ["plan"], ["record", "--out", "-"]):
                     with self.subTest(more=more, command=command):
-                        ran = run(*command, other.url, "--config", str(config))
-                        self.assertEqual((ran.code, ran.out, len(ran.err.splitlines())), (2, "", 1), ran)
-                        self.assertIn(self.broker.url, ran.err)
+                        result = run(*command, other.url, "--config", str(config))
+                        self.assertEqual((result.code, result.out, len(result.err.splitlines())), (2, "", 1), result)
+                        self.assertIn(self.broker.url, result.err)
             https = self.broker.url.replace("http:", "https:")
             config = self.folder.write("tidemark.yml", f"clusters: [{{url: '{https}', auth: {{token_file: {self.file}}}}}]\n")
             self.assertEqual(run("scan", self.broker.url, "--config", str(config)).code, 2)
@@ -158,14 +160,14 @@ class Secrets(unittest.TestCase):
             for arguments in (["scan", url], ["scan", "--config", str(config)], ["check", "--config", str(restore)],
                               ["scan", self.broker.url, "--set", f"restore.prometheus_url={url}?"], ["check", "--set", f"clusters.0.bookies.urls.0={url}", self.broker.url]):
                 with self.subTest(url=url, arguments=arguments[0]):
-                    ran = run(*arguments)
-                    self.assertEqual((ran.code, len(ran.err.splitlines())), (2, 1), ran)
-                    self.assertNotIn(FIRST, ran.out + ran.err)
+                    result = run(*arguments)
+                    self.assertEqual((result.code, len(result.err.splitlines())), (2, 1), result)
+                    self.assertNotIn(FIRST, result.out + result.err)
 
     def test_inline_credentials_are_rejected(self):
-        ran = run("scan", self.broker.url, "--set", f"clusters.0.auth.token={FIRST}")
-        self.assertEqual(ran.code, 2, ran)
-        self.assertNotIn(FIRST, ran.err)
-        ran = run("scan", f"http://user:{FIRST}@{self.broker.authority}")
-        self.assertEqual((ran.code, len(ran.err.splitlines())), (2, 1), ran)
-        self.assertNotIn(FIRST, ran.err)
+        result = run("scan", self.broker.url, "--set", f"clusters.0.auth.token={FIRST}")
+        self.assertEqual(result.code, 2, result)
+        self.assertNotIn(FIRST, result.err)
+        result = run("scan", f"http://user:{FIRST}@{self.broker.authority}")
+        self.assertEqual((result.code, len(result.err.splitlines())), (2, 1), result)
+        self.assertNotIn(FIRST, result.err)

@@ -7,7 +7,9 @@ import subprocess
 import unittest
 import urllib.parse
 
-from harness import Broker, Daemon, families, parse_metrics, run, wait_until
+from support.fake_broker import Broker
+from support.program import Daemon, families, parse_metrics, run
+from support.waiting import wait_until
 
 
 class WithDaemon(unittest.TestCase):
@@ -42,11 +44,11 @@ class Health(unittest.TestCase):
     def test_port_in_use(self):
         with socket.create_server(("127.0.0.1", 0)) as taken:
             port = taken.getsockname()[1]
-            ran = run("serve", "http://127.0.0.1:1", "--set", f"listen=127.0.0.1:{port}")
-        self.assertEqual(ran.code, 2, ran)
-        self.assertEqual(ran.out, "")
-        self.assertEqual(len(ran.err.splitlines()), 1, ran)
-        self.assertIn(f"127.0.0.1:{port}: address in use", ran.err)
+            result = run("serve", "http://127.0.0.1:1", "--set", f"listen=127.0.0.1:{port}")
+        self.assertEqual(result.code, 2, result)
+        self.assertEqual(result.out, "")
+        self.assertEqual(len(result.err.splitlines()), 1, result)
+        self.assertIn(f"127.0.0.1:{port}: address in use", result.err)
 
 
 class Metrics(WithDaemon):
@@ -54,15 +56,15 @@ class Metrics(WithDaemon):
         for path in ("/metrics", "/api/v1/findings", "/", "/-/healthy"):
             with self.subTest(path):
                 # Content-Length is not compared, because the self metrics change between requests.
-                status, headers, body = self.daemon.ask(path, "HEAD")
-                full_status, full_headers, _ = self.daemon.ask(path)
+                status, headers, body = self.daemon.request(path, "HEAD")
+                full_status, full_headers, _ = self.daemon.request(path)
                 self.assertEqual((status, body), (full_status, b""))
                 self.assertEqual(headers.keys(), full_headers.keys())
                 self.assertEqual(headers["content-type"], full_headers["content-type"])
                 self.assertGreater(int(headers["content-length"]), 0)
 
     def test_gzip_is_the_same_text(self):
-        status, headers, body = self.daemon.ask("/metrics", headers={"Accept-Encoding": "gzip"})
+        status, headers, body = self.daemon.request("/metrics", headers={"Accept-Encoding": "gzip"})
         self.assertEqual(status, 200)
         self.assertEqual(headers["content-encoding"], "gzip")
         self.assertEqual(int(headers["content-length"]), len(body))
@@ -73,12 +75,12 @@ class Metrics(WithDaemon):
     def test_plain_where_gzip_is_not_wanted(self):
         for accept in ("identity", "gzip;q=0", "deflate"):
             with self.subTest(accept):
-                _, headers, body = self.daemon.ask("/metrics", headers={"Accept-Encoding": accept})
+                _, headers, body = self.daemon.request("/metrics", headers={"Accept-Encoding": accept})
                 self.assertNotIn("content-encoding", headers)
                 self.assertIn(b"# TYPE tidemark_up gauge", body)
 
     def test_content_type_of_the_exposition_format(self):
-        self.assertEqual(self.daemon.ask("/metrics")[1]["content-type"], "text/plain; version=0.0.4; charset=utf-8")
+        self.assertEqual(self.daemon.request("/metrics")[1]["content-type"], "text/plain; version=0.0.4; charset=utf-8")
 
     def test_cluster_metrics_do_not_change_between_polls(self):
         def pair():
@@ -116,25 +118,25 @@ class Metrics(WithDaemon):
 
 class Api(WithDaemon):
     def test_findings_schema(self):
-        document = self.daemon.findings()
-        self.assertLessEqual({"at_ms", "cursors", "findings", "coverage"}, document.keys())
+        report = self.daemon.findings()
+        self.assertLessEqual({"at_ms", "cursors", "findings", "coverage"}, report.keys())
         keys = {"topic", "cursor", "kind", "state", "drain", "origin", "group", "owner", "since_ms", "created_ms", "age_seconds", "evidence",
                 "mark_delete", "last_confirmed", "consumers", "pinned_entries", "pinned_bytes", "reclaimable_bytes", "topic_reclaimable_bytes",
                 "reclaimable_shared_with", "hole", "stale"}
-        for cursor in document["cursors"]:
+        for cursor in report["cursors"]:
             self.assertLessEqual(keys, cursor.keys())
             self.assertLessEqual({"low", "high"}, cursor["age_seconds"].keys())
-        self.assertLessEqual({"listed", "evaluated", "unknown", "by_namespace"}, document["coverage"].keys())
-        finding = next(one for one in document["findings"] if one["rule"] == "abandoned")
+        self.assertLessEqual({"listed", "evaluated", "unknown", "by_namespace"}, report["coverage"].keys())
+        finding = next(finding for finding in report["findings"] if finding["rule"] == "abandoned")
         self.assertLessEqual({"rule", "level", "severity", "topic", "cursor", "namespace", "subject", "since_ms", "summary", "evidence"},
                              finding.keys())
-        gone = next(one for one in document["cursors"] if one["cursor"] == "gone")
+        gone = next(cursor for cursor in report["cursors"] if cursor["cursor"] == "gone")
         self.assertEqual((gone["mark_delete"], gone["last_confirmed"], gone["pinned_entries"]), ("10:79", "11:99", 120))
 
     def cursors(self, **parameters):
         status, text = self.daemon.get("/api/v1/cursors?" + urllib.parse.urlencode(parameters))
         self.assertEqual(status, 200, text)
-        return {one["cursor"] for one in json.loads(text)["cursors"]}
+        return {cursor["cursor"] for cursor in json.loads(text)["cursors"]}
 
     def test_cursor_filters(self):
         everything = {"gone", "live", "billing"}
@@ -148,9 +150,9 @@ class Api(WithDaemon):
 
     def test_what_if(self):
         status, text = self.daemon.get("/api/v1/what-if?expire=7d")
-        told = json.loads(text)
-        self.assertEqual((status, [one["cursor"] for one in told["deleted"]]), (200, ["gone"]))
-        self.assertGreater(told["frees_bytes"], 0)
+        result = json.loads(text)
+        self.assertEqual((status, [item["cursor"] for item in result["deleted"]]), (200, ["gone"]))
+        self.assertGreater(result["frees_bytes"], 0)
         status, text = self.daemon.get("/api/v1/what-if?expire=60d")
         self.assertEqual((status, json.loads(text)["deleted"]), (200, []))
 
@@ -159,13 +161,13 @@ class Api(WithDaemon):
                      "/api/v1/findings?cluster=other", "/api/v1/what-if", "/api/v1/what-if?expire=soon", "/api/v1/what-if?expire=3s",
                      "/api/v1/what-if?expire=7d&state=ok", "/api/v1/cursors?limit=5&limit=6"):
             with self.subTest(path):
-                status, headers, body = self.daemon.ask(path)
+                status, headers, body = self.daemon.request(path)
                 self.assertEqual(status, 400)
                 self.assertEqual(headers["content-type"], "application/json")
                 self.assertTrue(json.loads(body)["error"])
 
     def test_page(self):
-        status, headers, body = self.daemon.ask("/")
+        status, headers, body = self.daemon.request("/")
         self.assertEqual((status, headers["content-type"]), (200, "text/html; charset=utf-8"))
         self.assertIn("persistent://acme/shop/orders", body.decode())
         self.assertIn("abandoned", body.decode())
@@ -174,6 +176,6 @@ class Api(WithDaemon):
         for path in ("/nothing", "/api/v1/", "/api/v2/findings", "/-/", "/metrics/"):
             self.assertEqual(self.daemon.get(path)[0], 404, path)
         for method in ("POST", "PUT", "DELETE"):
-            self.assertEqual(self.daemon.ask("/metrics", method)[0], 405, method)
+            self.assertEqual(self.daemon.request("/metrics", method)[0], 405, method)
         for method in ("GET", "HEAD"):
-            self.assertEqual(self.daemon.ask("/-/reload", method)[0], 405, method)
+            self.assertEqual(self.daemon.request("/-/reload", method)[0], 405, method)

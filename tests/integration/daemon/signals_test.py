@@ -9,56 +9,58 @@ import threading
 import time
 import unittest
 
-from harness import BINARY, PATIENCE, SWEEP, Broker, Daemon, topic_path, wait_until
+from support.fake_broker import BROKER_STATS, Broker, topic_path
+from support.program import BINARY, Daemon
+from support.waiting import TIMEOUT, wait_until
 
-IN_TIME = 5  # seconds
+SHUTDOWN_LIMIT = 5  # seconds
 
 
 class Interrupted(unittest.TestCase):
     def test_scan_on_a_terminal_shows_the_pending_request(self):
         with Broker() as broker:
-            broker.override(SWEEP, hang=True)
+            broker.override(BROKER_STATS, hang=True)
             ours, theirs = pty.openpty()
             self.addCleanup(os.close, ours)
             scan = subprocess.Popen([BINARY, "scan", broker.url], stdout=subprocess.DEVNULL, stderr=theirs)
             self.addCleanup(scan.kill)
             os.close(theirs)
-            deadline = time.monotonic() + PATIENCE
-            said = b""
+            deadline = time.monotonic() + TIMEOUT
+            output = b""
             address = broker.url.removeprefix("http://").encode()
-            while b"waiting for %s (sweep)" % address not in said:
-                self.assertTrue(select.select([ours], [], [], max(0, deadline - time.monotonic()))[0], said)
-                said += os.read(ours, 4096)
+            while b"waiting for %s (sweep)" % address not in output:
+                self.assertTrue(select.select([ours], [], [], max(0, deadline - time.monotonic()))[0], output)
+                output += os.read(ours, 4096)
             scan.send_signal(signal.SIGINT)
-            self.assertEqual(scan.wait(PATIENCE), 3)
+            self.assertEqual(scan.wait(TIMEOUT), 3)
 
 
 class Shutdown(unittest.TestCase):
-    def ends(self, daemon, number=signal.SIGTERM):
+    def assert_stops(self, daemon, number=signal.SIGTERM):
         seconds, status = daemon.end(number)
         self.assertEqual(status, 0, daemon.log_text())
-        self.assertLess(seconds, IN_TIME)
+        self.assertLess(seconds, SHUTDOWN_LIMIT)
         self.assertNotIn("exception", daemon.log_text())
 
     def test_between_two_polls(self):
         for number in (signal.SIGTERM, signal.SIGINT):
             with self.subTest(number), Broker() as broker, Daemon(broker.url, poll__interval="1h") as daemon:
                 daemon.wait_ready()
-                self.ends(daemon, number)
+                self.assert_stops(daemon, number)
 
     def test_before_the_first_response(self):
         with Broker() as broker:
             broker.override(".*", hang=True)
             with Daemon(broker.url) as daemon:
                 wait_until(lambda: broker.requests, "a request")
-                self.ends(daemon)
+                self.assert_stops(daemon)
 
     def test_during_a_hanging_broker_stats_request(self):
         with Broker() as broker:
-            broker.override(SWEEP, hang=True)
+            broker.override(BROKER_STATS, hang=True)
             with Daemon(broker.url) as daemon:
-                wait_until(lambda: broker.asked(SWEEP), "a broker stats request")
-                self.ends(daemon)
+                wait_until(lambda: broker.requests_to(BROKER_STATS), "a broker stats request")
+                self.assert_stops(daemon)
 
     def test_during_a_slow_download(self):
         started = threading.Event()
@@ -69,28 +71,28 @@ class Shutdown(unittest.TestCase):
                 started.set()
                 yield b" "
         with Broker() as broker:
-            broker.override(SWEEP, pieces=slowly)
+            broker.override(BROKER_STATS, pieces=slowly)
             with Daemon(broker.url) as daemon:
-                self.assertTrue(started.wait(PATIENCE))
-                self.ends(daemon)
+                self.assertTrue(started.wait(TIMEOUT))
+                self.assert_stops(daemon)
 
     def test_during_a_topic_request(self):
         with Broker() as broker:
             broker.override(topic_path("orders", "stats"), hang=True)
             with Daemon(broker.url) as daemon:
-                wait_until(lambda: broker.asked(topic_path("orders", "stats")), "a topic stats request")
-                self.ends(daemon)
+                wait_until(lambda: broker.requests_to(topic_path("orders", "stats")), "a topic stats request")
+                self.assert_stops(daemon)
 
     def test_with_an_open_connection_of_a_scraper(self):
         with Broker() as broker, Daemon(broker.url) as daemon:
             daemon.wait_ready()
-            scraper = http.client.HTTPConnection("127.0.0.1", daemon.port, timeout=PATIENCE)
+            scraper = http.client.HTTPConnection("127.0.0.1", daemon.port, timeout=TIMEOUT)
             scraper.request("GET", "/metrics")
             self.assertEqual(scraper.getresponse().read(12), b"# HELP tidem")
-            waiting = http.client.HTTPConnection("127.0.0.1", daemon.port, timeout=PATIENCE)
+            waiting = http.client.HTTPConnection("127.0.0.1", daemon.port, timeout=TIMEOUT)
             waiting.connect()
             waiting.sock.sendall(b"GET /metrics HTTP/1.1\r\nHos")
-            self.ends(daemon)
+            self.assert_stops(daemon)
             scraper.close()
             waiting.close()
 
@@ -101,25 +103,25 @@ class Reload(unittest.TestCase):
         daemon.folder.write("tidemark.yaml", daemon.config_text(extra))
 
     def since(self, daemon, cursor):
-        return next(one["state_since_ms"] for one in daemon.findings()["cursors"] if one["cursor"] == cursor)
+        return next(item["state_since_ms"] for item in daemon.findings()["cursors"] if item["cursor"] == cursor)
 
     def test_valid_change_is_applied_and_history_is_kept(self):
-        for how in ("SIGHUP", "POST", "PUT"):
-            with self.subTest(how), Broker() as broker, Daemon(broker.url, detect__abandoned_after="5d") as daemon:
+        for trigger in ("SIGHUP", "POST", "PUT"):
+            with self.subTest(trigger), Broker() as broker, Daemon(broker.url, detect__abandoned_after="5d") as daemon:
                 daemon.wait_states(gone="abandoned", live="ok")
                 daemon.wait_polls(2)
                 before = {cursor: self.since(daemon, cursor) for cursor in ("gone", "live")}
                 self.change(daemon, detect__abandoned_after="90d")
-                if how == "SIGHUP":
+                if trigger == "SIGHUP":
                     daemon.process.send_signal(signal.SIGHUP)
                 else:
-                    self.assertEqual(daemon.ask("/-/reload", how)[0], 202)
+                    self.assertEqual(daemon.request("/-/reload", trigger)[0], 202)
                 daemon.wait_states(gone="idle", live="ok")
                 self.assertEqual(self.since(daemon, "live"), before["live"])
                 self.change(daemon, detect__abandoned_after="5d")
-                daemon.ask("/-/reload", "POST")
-                document = daemon.wait_states(gone="abandoned")
-                gone = next(one for one in document["cursors"] if one["cursor"] == "gone")
+                daemon.request("/-/reload", "POST")
+                report = daemon.wait_states(gone="abandoned")
+                gone = next(cursor for cursor in report["cursors"] if cursor["cursor"] == "gone")
                 self.assertGreater(gone["age_seconds"]["low"], 29 * 86400)
                 facts = gone["evidence_facts"]
                 self.assertLessEqual(facts["position_first_seen_ms"], before["gone"], "the reload reset the history")
@@ -131,22 +133,22 @@ class Reload(unittest.TestCase):
             daemon.wait_states(gone="abandoned")
             for name, extra in bad.items():
                 with self.subTest(name):
-                    told = len(daemon.log_lines(" error "))
+                    errors_before = len(daemon.log_lines(" error "))
                     if name == "wrong type":
                         self.change(daemon, extra)
                     else:
                         self.change(daemon, extra, detect__abandoned_after="90d")
                     daemon.process.send_signal(signal.SIGHUP)
-                    wait_until(lambda t=told: len(daemon.log_lines(" error ")) > t, "an error in the log")
+                    wait_until(lambda t=errors_before: len(daemon.log_lines(" error ")) > t, "an error in the log")
                     lines = daemon.log_lines(" error ")
-                    self.assertEqual(len(lines), told + 1)
+                    self.assertEqual(len(lines), errors_before + 1)
                     self.assertIn("tidemark.yaml", lines[-1])
                     self.assertIn("keeping the previous configuration", lines[-1])
                     self.assertEqual(daemon.total("tidemark_config_reload_success"), 0)
                     daemon.wait_polls(2)
                     daemon.wait_states(gone="abandoned", live="ok")
             self.change(daemon)
-            daemon.ask("/-/reload", "POST")
+            daemon.request("/-/reload", "POST")
             wait_until(lambda: daemon.total("tidemark_config_reload_success") == 1, "the reload succeeds")
             daemon.wait_states(gone="idle")
 
@@ -162,9 +164,9 @@ class Reload(unittest.TestCase):
     def test_while_a_broker_hangs(self):
         with Broker() as broker, Daemon(broker.url, detect__abandoned_after="5d") as daemon:
             daemon.wait_states(gone="abandoned")
-            asked = len(broker.asked(SWEEP))
-            broker.override(SWEEP, hang=True, times=1)
-            wait_until(lambda: len(broker.asked(SWEEP)) > asked, "a broker stats request hangs")
+            before = len(broker.requests_to(BROKER_STATS))
+            broker.override(BROKER_STATS, hang=True, times=1)
+            wait_until(lambda: len(broker.requests_to(BROKER_STATS)) > before, "a broker stats request hangs")
             self.change(daemon, detect__abandoned_after="90d")
             daemon.process.send_signal(signal.SIGHUP)
             daemon.wait_states(gone="idle")
@@ -174,7 +176,7 @@ class Reload(unittest.TestCase):
             daemon.wait_states(gone="abandoned")
             self.change(daemon, detect__abandoned_after="90d")
             for _ in range(20):
-                self.assertEqual(daemon.ask("/-/reload", "POST")[0], 202)
+                self.assertEqual(daemon.request("/-/reload", "POST")[0], 202)
             daemon.wait_states(gone="idle")
             daemon.wait_polls(2)
             self.assertEqual(daemon.log_lines(" error "), [])

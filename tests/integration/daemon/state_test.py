@@ -7,7 +7,9 @@ import subprocess
 import time
 import unittest
 
-from harness import SANITIZED, SWEEP, Broker, Daemon, Folder, Subscription, Topic, run, topic_path, wait_until
+from support.fake_broker import BROKER_STATS, Broker, Subscription, Topic, topic_path
+from support.program import SANITIZED, Daemon, Folder, run
+from support.waiting import wait_until
 
 KILLS = 50
 FILE = "fake.state"
@@ -19,8 +21,8 @@ def broker():
                    Topic("payments", Subscription("billing", consumers=2, backlog=1), first_ledger=20)])
 
 
-def cursor(document, name="gone"):
-    return next(one for one in document["cursors"] if one["cursor"] == name)
+def cursor(report, name="gone"):
+    return next(cursor for cursor in report["cursors"] if cursor["cursor"] == name)
 
 
 class State(unittest.TestCase):
@@ -33,7 +35,7 @@ class State(unittest.TestCase):
         return Daemon(self.broker.url, url_settings=NAMED, state__path=str(self.path), **settings)
 
     def files(self):
-        return sorted(one.name for one in self.path.iterdir() if one.name != "lock")
+        return sorted(item.name for item in self.path.iterdir() if item.name != "lock")
 
     def written(self, daemon, since=0):
         """Waits for the next state write that is later than `since`, and returns its Unix time."""
@@ -41,15 +43,15 @@ class State(unittest.TestCase):
         wait_until(lambda: daemon.total("tidemark_state_last_write_timestamp_seconds") > max(before, since), "the state is written")
         return daemon.total("tidemark_state_last_write_timestamp_seconds")
 
-    def forget_clocks(self, broker=None):
+    def reset_timestamps(self, broker=None):
         """Resets the activity and ledger timestamps, as a topic reload does."""
         broker = broker or self.broker
         stats = broker.topics[0].stats()
         for subscription in stats["subscriptions"].values():
             subscription.update((clock, 0) for clock in list(subscription) if clock.startswith("last"))
         internal = broker.topics[0].internal_stats()
-        for one in internal["cursors"].values():
-            one["lastLedgerSwitchTimestamp"] = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+        for cursor in internal["cursors"].values():
+            cursor["lastLedgerSwitchTimestamp"] = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
         broker.override(topic_path("orders", "stats"), body=json.dumps(stats))
         broker.override(topic_path("orders", "internalStats"), body=json.dumps(internal))
 
@@ -59,7 +61,7 @@ class Restart(State):
         with self.daemon() as daemon:
             before = cursor(daemon.wait_states(gone="abandoned", live="ok"))
             self.written(daemon)
-        self.forget_clocks()
+        self.reset_timestamps()
         with self.daemon() as daemon:
             daemon.wait_ready()
             first = cursor(daemon.findings())
@@ -67,14 +69,14 @@ class Restart(State):
             after = cursor(daemon.wait_states(gone="abandoned", live="ok"))
             for key in ("since_ms", "state_since_ms", "mark_delete", "evidence"):
                 self.assertEqual(after[key], before[key], key)
-            facts = [one["evidence_facts"]["position_first_seen_ms"] for one in (before, after)]
+            facts = [item["evidence_facts"]["position_first_seen_ms"] for item in (before, after)]
             self.assertEqual(facts[0], facts[1])
             self.assertEqual(len(daemon.log_lines("topics=2 written=")), 1)
 
     def test_ages_are_lost_without_state_path(self):
         with Daemon(self.broker.url, url_settings=NAMED) as daemon:
             daemon.wait_states(gone="abandoned")
-        self.forget_clocks()
+        self.reset_timestamps()
         with Daemon(self.broker.url, url_settings=NAMED) as daemon:
             daemon.wait_states(gone="idle")
 
@@ -83,11 +85,11 @@ class Restart(State):
             daemon.wait_states(gone="abandoned")
             self.written(daemon)
         orders = self.broker.topics[0]
-        orders.subscriptions = [one for one in orders.subscriptions if one.name != "gone"]
+        orders.subscriptions = [subscription for subscription in orders.subscriptions if subscription.name != "gone"]
         with self.daemon() as daemon:
             daemon.wait_ready()
             removed = wait_until(lambda: daemon.findings()["removed"], "the removal is reported")
-            self.assertEqual([one["cursor"] for one in removed], ["gone"])
+            self.assertEqual([removal["cursor"] for removal in removed], ["gone"])
 
     def test_cursor_movement_during_downtime_counts_as_activity(self):
         with self.daemon() as daemon:
@@ -105,31 +107,31 @@ class Restart(State):
         self.broker.override(".*", status=503)
         with self.daemon() as daemon:
             daemon.wait_ready()
-            document = daemon.findings()
-            self.assertEqual(document["removed"], [])
-            self.broker.behave()
+            report = daemon.findings()
+            self.assertEqual(report["removed"], [])
+            self.broker.clear_overrides()
             daemon.wait_states(gone="abandoned", live="ok")
 
     def test_a_reload_keeps_writing(self):
         with self.daemon() as daemon:
             daemon.wait_states(gone="abandoned")
-            daemon.ask("/-/reload", "POST")
+            daemon.request("/-/reload", "POST")
             self.written(daemon, time.time())
             self.assertEqual(daemon.log_lines(" warning "), [])
         self.assertEqual(self.files(), [FILE])
 
-    def watch_instead(self, daemon, url):
+    def change_url(self, daemon, url):
         daemon.url = url
         daemon.folder.write("tidemark.yaml", daemon.config_text())
-        daemon.ask("/-/reload", "POST")
+        daemon.request("/-/reload", "POST")
 
     def test_named_cluster_keeps_its_history_when_its_url_changes(self):
         for name, state, forgotten in ((NAMED, "abandoned", 0), ("", "idle", 1)):
             with self.subTest(name), broker() as moved, Daemon(self.broker.url, url_settings=name) as daemon:
-                self.forget_clocks(moved)
+                self.reset_timestamps(moved)
                 daemon.wait_states(gone="abandoned")
-                self.watch_instead(daemon, moved.url)
-                wait_until(lambda m=moved: len(m.asked(SWEEP)) > 2, "the new URL is polled")
+                self.change_url(daemon, moved.url)
+                wait_until(lambda m=moved: len(m.requests_to(BROKER_STATS)) > 2, "the new URL is polled")
                 daemon.wait_states(gone=state)
                 self.assertEqual(len(daemon.log_lines("discarding its history")), forgotten, daemon.log_text())
 
@@ -140,13 +142,13 @@ class Restart(State):
         with Daemon(self.broker.url, url_settings="    name: green", state__path=str(self.path)) as daemon:
             self.written(daemon)
             daemon.url_settings = NAMED
-            self.watch_instead(daemon, self.broker.url)
-            kept = wait_until(lambda: daemon.log_lines("Replaced an existing state file"), "that is said")
+            self.change_url(daemon, self.broker.url)
+            kept = wait_until(lambda: daemon.log_lines("Replaced an existing state file"), "a warning is logged")
             self.written(daemon, time.time())
-            daemon.ask("/-/reload", "POST")
+            daemon.request("/-/reload", "POST")
             self.written(daemon, time.time())
-        aside = [one for one in self.path.iterdir() if one.name.startswith(FILE + ".replaced-")]
-        self.assertEqual([one.read_bytes() for one in aside], [before])
+        aside = [item for item in self.path.iterdir() if item.name.startswith(FILE + ".replaced-")]
+        self.assertEqual([item.read_bytes() for item in aside], [before])
         self.assertEqual((len(kept), kept[0].split("backup=")[-1]), (1, str(aside[0])))
 
     def test_unnamed_cluster_with_a_new_url_logs_how_to_recover_its_state(self):
@@ -154,14 +156,14 @@ class Restart(State):
             daemon.wait_states(gone="abandoned")
             self.written(daemon)
             self.assertEqual(daemon.log_lines(" warning "), [])
-        self.forget_clocks()
+        self.reset_timestamps()
         file = self.path / self.files()[0]
         moved = self.broker.url.replace("127.0.0.1", "localhost")
         with Daemon(moved, state__path=str(self.path)) as daemon:
             daemon.wait_states(gone="idle")
-            said = daemon.log_lines(" warning ")
-            self.assertEqual(len(said), 1)
-            self.assertIn(f"other_file={file}", said[0])
+            logged = daemon.log_lines(" warning ")
+            self.assertEqual(len(logged), 1)
+            self.assertIn(f"other_file={file}", logged[0])
         file.rename(self.path / FILE)
         with Daemon(moved, url_settings=NAMED, state__path=str(self.path)) as daemon:
             daemon.wait_states(gone="abandoned")
@@ -173,7 +175,7 @@ class Restart(State):
         with Daemon(self.broker.url, url_settings="    name: green", state__path=str(self.path)) as daemon:
             self.written(daemon)
         self.assertEqual(self.files(), [FILE, "green.state"])
-        self.forget_clocks()
+        self.reset_timestamps()
         with self.daemon() as daemon:
             daemon.wait_states(gone="abandoned")
 
@@ -182,10 +184,10 @@ class StorageErrors(State):
     def test_second_daemon_cannot_use_the_same_directory(self):
         with self.daemon() as daemon:
             self.written(daemon)
-            ran = run("serve", self.broker.url, "--set", "listen=127.0.0.1:0", "--set", f"state.path={self.path}")
-            self.assertEqual((ran.code, ran.out), (2, ""), ran)
-            self.assertEqual(len(ran.err.splitlines()), 1, ran)
-            self.assertIn(f"{self.path}: locked by another Tidemark process", ran.err)
+            result = run("serve", self.broker.url, "--set", "listen=127.0.0.1:0", "--set", f"state.path={self.path}")
+            self.assertEqual((result.code, result.out), (2, ""), result)
+            self.assertEqual(len(result.err.splitlines()), 1, result)
+            self.assertIn(f"{self.path}: locked by another Tidemark process", result.err)
             self.written(daemon)
 
     def test_read_only_disk_does_not_stop_the_daemon(self):
@@ -197,9 +199,9 @@ class StorageErrors(State):
             wait_until(lambda: daemon.total("tidemark_state_write_errors_total"), "a write error is counted")
 
     def test_invalid_path(self):
-        ran = run("serve", self.broker.url, "--set", "listen=127.0.0.1:0", "--set", f"state.path={self.folder.write('file', '')}/state")
-        self.assertEqual((ran.code, len(ran.err.splitlines())), (2, 1), ran)
-        self.assertIn("state.path", ran.err)
+        result = run("serve", self.broker.url, "--set", "listen=127.0.0.1:0", "--set", f"state.path={self.folder.write('file', '')}/state")
+        self.assertEqual((result.code, len(result.err.splitlines())), (2, 1), result)
+        self.assertIn("state.path", result.err)
 
     def damaged(self, change, *words):
         with self.daemon() as daemon:
@@ -216,7 +218,7 @@ class StorageErrors(State):
             for word in (str(file), *words):
                 self.assertIn(word, lines[0])
         aside = [self.path / name for name in self.files() if name != FILE]
-        self.assertEqual([one.read_bytes() for one in aside], [bad])
+        self.assertEqual([item.read_bytes() for item in aside], [bad])
         return aside[0].name
 
     def test_corrupt_record(self):
@@ -251,17 +253,17 @@ class StorageErrors(State):
 class Kills(State):
     def test_state_survives_sigkill_at_random_times(self):
         """After each kill the file must be intact and at most one poll old."""
-        dice = random.Random(KILLS)
+        generator = random.Random(KILLS)
         written = None
         for _ in range(KILLS // 5 if SANITIZED else KILLS):
             daemon = self.daemon(poll__interval="100ms").__enter__()
             try:
-                said = wait_until(lambda d=daemon: d.log_lines(FILE) or None, "the state is read")[0]
+                logged = wait_until(lambda d=daemon: d.log_lines(FILE) or None, "the state is read")[0]
                 if written:
-                    self.assertNotIn("backup=", said)
-                    self.assertGreaterEqual(milliseconds(re.search(r"written=(\S+)", said).group(1)), written)
+                    self.assertNotIn("backup=", logged)
+                    self.assertGreaterEqual(milliseconds(re.search(r"written=(\S+)", logged).group(1)), written)
                 written = self.second_newest(daemon)
-                time.sleep(dice.random() * 0.15)  # picks a random point in the poll cycle
+                time.sleep(generator.random() * 0.15)  # picks a random point in the poll cycle
             finally:
                 daemon.kill()
         self.assertEqual(set(self.files()) - {FILE + ".new"}, {FILE})

@@ -4,7 +4,8 @@ import ssl
 import subprocess
 import unittest
 
-from harness import Broker, Daemon, Folder, refusing_url, run, scan
+from support.fake_broker import Broker, refusing_url
+from support.program import Daemon, Folder, run, scan
 
 
 def openssl(*arguments):
@@ -36,40 +37,40 @@ class Tls(unittest.TestCase):
     def scan(self, url, **tls):
         return scan(url, **{f"clusters__0__tls__{key}": value for key, value in tls.items()})
 
-    def refused(self, ran, *words):
-        self.assertEqual((ran.code, ran.out), (3, ""), ran)
-        self.assertEqual(len(ran.err.splitlines()), 1, ran)
+    def assert_rejected(self, result, *words):
+        self.assertEqual((result.code, result.out), (3, ""), result)
+        self.assertEqual(len(result.err.splitlines()), 1, result)
         for word in words:
-            self.assertIn(word, ran.err)
+            self.assertIn(word, result.err)
 
     def test_unknown_ca(self):
         with Broker(tls=self.good) as broker:
-            self.refused(self.scan(broker.url), broker.url, "tls.ca_file")
+            self.assert_rejected(self.scan(broker.url), broker.url, "tls.ca_file")
             self.assertEqual(broker.requests, [])
 
     def test_configured_ca(self):
         with Broker(tls=self.good) as broker:
             for host in ("127.0.0.1", "localhost"):
                 with self.subTest(host):
-                    ran = self.scan(f"https://{host}:{broker.port}", ca_file=self.path / "ca.pem")
-                    self.assertEqual((ran.code, ran.err), (1, ""), ran)
+                    result = self.scan(f"https://{host}:{broker.port}", ca_file=self.path / "ca.pem")
+                    self.assertEqual((result.code, result.err), (1, ""), result)
 
     def test_a_certificate_for_another_host(self):
         with Broker(tls=self.elsewhere) as broker:
-            self.refused(self.scan(broker.url, ca_file=self.path / "ca.pem"), broker.url, "127.0.0.1", "not valid for")
+            self.assert_rejected(self.scan(broker.url, ca_file=self.path / "ca.pem"), broker.url, "127.0.0.1", "not valid for")
             self.assertEqual(broker.requests, [])
 
     def test_verification_can_be_disabled(self):
         for context in (self.good, self.elsewhere):
             with Broker(tls=context) as broker:
-                ran = self.scan(broker.url, verify="false")
-                self.assertEqual(ran.code, 1, ran)
+                result = self.scan(broker.url, verify="false")
+                self.assertEqual(result.code, 1, result)
 
     def test_wrong_url_scheme(self):
         with Broker() as plain:
-            self.refused(self.scan(plain.url.replace("http:", "https:")), "https")
+            self.assert_rejected(self.scan(plain.url.replace("http:", "https:")), "https")
         with Broker(tls=self.good) as broker:
-            self.refused(self.scan(broker.url.replace("https:", "http:")), broker.authority)
+            self.assert_rejected(self.scan(broker.url.replace("https:", "http:")), broker.authority)
 
     def test_missing_or_invalid_certificate_files(self):
         bad = self.folder.write("bad.pem", "no certificate\n")
@@ -79,11 +80,11 @@ class Tls(unittest.TestCase):
                     tls = {key: path}
                     if key == "cert_file":
                         tls["key_file"] = self.path / "good.key"
-                    ran = self.scan(refusing_url().replace("http:", "https:"), **tls)
-                    self.assertEqual((ran.code, ran.out), (2, ""), ran)
-                    self.assertEqual(len(ran.err.splitlines()), 1, ran)
-                    self.assertIn(f"tls.{key}", ran.err)
-                    self.assertIn(path.name, ran.err)
+                    result = self.scan(refusing_url().replace("http:", "https:"), **tls)
+                    self.assertEqual((result.code, result.out), (2, ""), result)
+                    self.assertEqual(len(result.err.splitlines()), 1, result)
+                    self.assertIn(f"tls.{key}", result.err)
+                    self.assertIn(path.name, result.err)
 
     def test_serve(self):
         with Broker(tls=self.good) as broker:
@@ -96,5 +97,5 @@ class Tls(unittest.TestCase):
 
     def test_a_server_that_drops_the_handshake(self):
         with Broker() as broker:
-            ran = run("scan", f"https://{broker.authority}")
-            self.refused(ran, broker.authority)
+            result = run("scan", f"https://{broker.authority}")
+            self.assert_rejected(result, broker.authority)

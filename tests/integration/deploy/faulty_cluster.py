@@ -74,9 +74,9 @@ class NowAndThen(Subscription):
         since = (time.time() - self.first) % 45
         self.consumers, self.connected, self.idle_days = int(since < 2), time.time() - since, max(0, since - 2) / DAY
 
-    def sweep(self):
+    def broker_stats(self):
         self.follow()
-        return super().sweep()
+        return super().broker_stats()
 
     def stats(self):
         self.follow()

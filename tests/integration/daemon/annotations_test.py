@@ -3,13 +3,15 @@ import datetime
 import json
 import unittest
 
-from harness import FAST, NAMESPACE, Broker, Daemon, Folder, Subscription, Topic, options, run, topic_name, wait_until
+from support.fake_broker import NAMESPACE, Broker, Subscription, Topic, topic_name
+from support.program import FAST, Daemon, Folder, options, run
+from support.waiting import wait_until
 
 TODAY = datetime.datetime.now(datetime.timezone.utc).date()
 NEXT_YEAR = TODAY + datetime.timedelta(days=365)
 LAST_YEAR = TODAY - datetime.timedelta(days=365)
 
-CONTRACT = r"""
+ANNOTATIONS = r"""
 origins:
   - {pattern: '^nightly-', origin: batch_job}
 owners:
@@ -19,8 +21,8 @@ silences:
 """
 
 
-def contract(until=NEXT_YEAR):
-    return CONTRACT.replace("UNTIL", str(until))
+def annotations(until=NEXT_YEAR):
+    return ANNOTATIONS.replace("UNTIL", str(until))
 
 
 def topics():
@@ -29,8 +31,8 @@ def topics():
                   Subscription("live", consumers=1), first_ledger=20)]
 
 
-def of(document, cursor):
-    return next(one for one in document["cursors"] if one["cursor"] == cursor)
+def cursor_in(report, cursor):
+    return next(item for item in report["cursors"] if item["cursor"] == cursor)
 
 
 class Annotations(unittest.TestCase):
@@ -44,62 +46,62 @@ class Annotations(unittest.TestCase):
     def scan(self, text, *arguments):
         return run("scan", "--config", self.config(text), *options(FAST), *arguments)
 
-    def assert_silenced(self, document):
-        audit = of(document, "ledger-reader")
+    def assert_silenced(self, report):
+        audit = cursor_in(report, "ledger-reader")
         self.assertEqual((audit["state"], audit["severity"], audit["owner"]), ("abandoned", "info", "team-audit"))
         self.assertEqual(audit["exception"]["reason"], "read once a year")
-        self.assertGreater(audit["exception"]["until_ms"], document["at_ms"])
+        self.assertGreater(audit["exception"]["until_ms"], report["at_ms"])
         self.assertGreater(audit["reclaimable_bytes"], 0)
         self.assertEqual(audit["topic_reclaimable_bytes"], 0)
-        nightly = of(document, "nightly-load")
+        nightly = cursor_in(report, "nightly-load")
         self.assertEqual((nightly["state"], nightly["severity"], nightly["owner"]), ("abandoned", "info", "anna"))
         self.assertEqual(nightly["exception"], {"reason": "by hand", "until_ms": None})
         self.assertEqual((nightly["origin"], nightly["group"]), ("batch_job", "nightly-load"))
-        findings = [one for one in document["findings"] if one["rule"] == "abandoned"]
-        self.assertEqual({one["cursor"]: (one["severity"], one["evidence"]["exception"]) for one in findings},
+        findings = [finding for finding in report["findings"] if finding["rule"] == "abandoned"]
+        self.assertEqual({finding["cursor"]: (finding["severity"], finding["evidence"]["exception"]) for finding in findings},
                          {"ledger-reader": ("info", "read once a year"), "nightly-load": ("info", "by hand")})
 
     def test_silenced_findings_are_shown_but_do_not_fail_a_scan(self):
-        ran = self.scan(contract(), "--format", "json")
-        self.assertEqual(ran.code, 0, ran)
-        self.assert_silenced(ran.json())
-        self.assertEqual(self.scan(contract(), "--fail-on", "info").code, 1)
-        table = self.scan(contract())
+        result = self.scan(annotations(), "--format", "json")
+        self.assertEqual(result.code, 0, result)
+        self.assert_silenced(result.json())
+        self.assertEqual(self.scan(annotations(), "--fail-on", "info").code, 1)
+        table = self.scan(annotations())
         self.assertEqual(table.code, 0, table)
         self.assertIn("abandoned (silenced)", table.out)
         self.assertIn(f"Silenced until {NEXT_YEAR}: read once a year; owner team-audit", table.out)
 
     def test_findings_are_warnings_without_a_silence(self):
         self.broker.topics[1].subscriptions[0].properties = {"tidemark.keep": "false"}
-        ran = self.scan("", "--format", "json")
-        self.assertEqual(ran.code, 1, ran)
-        audit, nightly = of(ran.json(), "ledger-reader"), of(ran.json(), "nightly-load")
+        result = self.scan("", "--format", "json")
+        self.assertEqual(result.code, 1, result)
+        audit, nightly = cursor_in(result.json(), "ledger-reader"), cursor_in(result.json(), "nightly-load")
         self.assertEqual((audit["severity"], audit["exception"], audit["owner"], audit["origin"]), ("warning", None, None, "named"))
         self.assertGreater(audit["topic_reclaimable_bytes"], 0)
         self.assertEqual((nightly["severity"], nightly["exception"]), ("warning", None))
 
     def test_namespace_property_is_the_default_owner(self):
         self.broker.override(f"/admin/v2/namespaces/{NAMESPACE}", body=json.dumps({"properties": {"owner": "team-shop"}}))
-        document = self.scan(contract(), "--format", "json").json()
-        self.assertEqual((of(document, "ledger-reader")["owner"], of(document, "nightly-load")["owner"]), ("team-shop", "anna"))
+        report = self.scan(annotations(), "--format", "json").json()
+        self.assertEqual((cursor_in(report, "ledger-reader")["owner"], cursor_in(report, "nightly-load")["owner"]), ("team-shop", "anna"))
 
     def test_replay_applies_silences(self):
         recording = str(self.folder.path / "recording.ndjson")
         self.assertEqual(run("record", self.broker.url, "--out", recording, *options(FAST)).code, 0)
-        ran = run("replay", recording, "--config", self.config(contract()), "--format", "json")
-        self.assertEqual(ran.code, 0, ran)
-        self.assert_silenced(ran.json())
+        result = run("replay", recording, "--config", self.config(annotations()), "--format", "json")
+        self.assertEqual(result.code, 0, result)
+        self.assert_silenced(result.json())
 
     def test_expired_silence_is_logged_once_and_has_no_effect(self):
         poll = "".join(f"  {key.removeprefix('poll.')}: {value}\n" for key, value in FAST.items())
-        text = f"listen: 127.0.0.1:0\nclusters: [{{url: {self.broker.url}}}]\npoll:\n{poll}{contract(LAST_YEAR)}"
+        text = f"listen: 127.0.0.1:0\nclusters: [{{url: {self.broker.url}}}]\npoll:\n{poll}{annotations(LAST_YEAR)}"
         with Daemon(self.broker.url, config=text) as daemon:
-            document = daemon.wait_states(**{"ledger-reader": "abandoned", "nightly-load": "abandoned"})
-            self.assertEqual(of(document, "ledger-reader")["severity"], "warning")
+            report = daemon.wait_states(**{"ledger-reader": "abandoned", "nightly-load": "abandoned"})
+            self.assertEqual(cursor_in(report, "ledger-reader")["severity"], "warning")
             daemon.wait_polls(3)
-            told = daemon.log_lines("silence expired")
-            self.assertEqual(len(told), 1, told)
-            self.assertIn(f"until={LAST_YEAR} reason='read once a year'", told[0])
+            logged = daemon.log_lines("silence expired")
+            self.assertEqual(len(logged), 1, logged)
+            self.assertIn(f"until={LAST_YEAR} reason='read once a year'", logged[0])
             abandoned = {"pulsar_namespace": NAMESPACE, "state": "abandoned"}
             self.assertEqual(daemon.total("tidemark_subscriptions", **abandoned), 2)
             self.assertEqual(daemon.total("tidemark_subscriptions_silenced", **abandoned), 1)
@@ -107,17 +109,17 @@ class Annotations(unittest.TestCase):
             # After the silence is extended, the subscription's bytes no longer count as reclaimable.
             self.assertGreater(daemon.total("tidemark_topic_reclaimable_bytes", topic=topic_name("audit")), 0)
             daemon.folder.write("tidemark.yaml", text.replace(str(LAST_YEAR), str(NEXT_YEAR)))
-            self.assertEqual(daemon.ask("/-/reload", "POST")[0], 202)
+            self.assertEqual(daemon.request("/-/reload", "POST")[0], 202)
             wait_until(lambda: daemon.total("tidemark_subscriptions_silenced", **abandoned) == 2, "both are silenced")
             self.assertEqual(daemon.total("tidemark_subscriptions", **abandoned), 2)
             self.assertEqual(daemon.total("tidemark_topic_reclaimable_bytes", topic=topic_name("audit")), 0)
 
     def test_invalid_entries_are_rejected_with_line_and_column(self):
-        for text, place in (("owners:\n  - {pattern: '(', owner: a}\n", "3:15: owners.0.pattern: '(' is not"),
+        for text, location in (("owners:\n  - {pattern: '(', owner: a}\n", "3:15: owners.0.pattern: '(' is not"),
                             ("silences:\n  - {pattern: a, until: soon, reason: b}\n", "3:25: silences.0.until: 'soon' is not a valid date"),
                             ("origins:\n  - {pattern: '', origin: named}\n", "3:15: origins.0.pattern: a value is required")):
-            with self.subTest(place):
-                ran = self.scan(text)
-                self.assertEqual((ran.code, ran.out), (2, ""), ran)
-                self.assertEqual(len(ran.err.splitlines()), 1, ran)
-                self.assertIn(f"tidemark.yml:{place}", ran.err)
+            with self.subTest(location):
+                result = self.scan(text)
+                self.assertEqual((result.code, result.out), (2, ""), result)
+                self.assertEqual(len(result.err.splitlines()), 1, result)
+                self.assertIn(f"tidemark.yml:{location}", result.err)

@@ -1,27 +1,29 @@
 """Memory limits: when topics or subscriptions exceed a limit, known ones stay monitored and the limit is logged once."""
 import unittest
 
-from harness import Broker, Daemon, Subscription, Topic, default_topics, wait_until
+from support.fake_broker import Broker, Subscription, Topic, default_topics
+from support.program import Daemon
+from support.waiting import wait_until
 
 LIMIT = 64 << 10
-NAMES = sum(1 + len(one.subscriptions) for one in default_topics())
+NAMES = sum(1 + len(topic.subscriptions) for topic in default_topics())
 
 
-def flood(front, count):
+def flood(prefix, count):
     """Returns a topic with `count` newly idle subscriptions whose names have 100 characters."""
-    return Topic("zz-flood", *(Subscription(f"{front}-{i}-".ljust(100, "x"), backlog=10) for i in range(count)), first_ledger=50)
+    return Topic("zz-flood", *(Subscription(f"{prefix}-{i}-".ljust(100, "x"), backlog=10) for i in range(count)), first_ledger=50)
 
 
 class Limits(unittest.TestCase):
     def setUp(self):
         self.broker = self.enterContext(Broker())
 
-    def cursors(self, daemon, front):
-        return [one for one in daemon.findings()["cursors"] if one["cursor"].startswith(front)]
+    def cursors(self, daemon, prefix):
+        return [cursor for cursor in daemon.findings()["cursors"] if cursor["cursor"].startswith(prefix)]
 
     def test_full_history_does_not_track_new_cursors(self):
         with Daemon(self.broker.url, history__max_bytes="64KiB") as daemon:
-            before = next(one for one in daemon.wait_states(gone="abandoned")["cursors"] if one["cursor"] == "gone")
+            before = next(cursor for cursor in daemon.wait_states(gone="abandoned")["cursors"] if cursor["cursor"] == "gone")
             for limit in ("cursors", "topics", "figures"):
                 self.assertEqual(daemon.total("tidemark_history_untracked", what=limit), 0)
             self.broker.topics = default_topics() + [flood("many", 1000)]
@@ -31,14 +33,14 @@ class Limits(unittest.TestCase):
             self.assertEqual(len(daemon.log_lines("history.max_bytes (65536) reached")), 1)
             found = self.cursors(daemon, "many")
             self.assertEqual(len(found), 1000)
-            self.assertEqual({one["state"] for one in found}, {"idle"})
-            after = next(one for one in daemon.findings()["cursors"] if one["cursor"] == "gone")
+            self.assertEqual({item["state"] for item in found}, {"idle"})
+            after = next(cursor for cursor in daemon.findings()["cursors"] if cursor["cursor"] == "gone")
             for key in ("state", "since_ms", "state_since_ms", "evidence"):
                 self.assertEqual(after[key], before[key], key)
             # Untracked cursors have no history, so their state_since_ms changes with every poll.
-            since = {one["cursor"]: one["state_since_ms"] for one in found}
+            since = {item["cursor"]: item["state_since_ms"] for item in found}
             daemon.wait_polls(1)
-            moved = [one for one in self.cursors(daemon, "many") if one["state_since_ms"] != since[one["cursor"]]]
+            moved = [cursor for cursor in self.cursors(daemon, "many") if cursor["state_since_ms"] != since[cursor["cursor"]]]
             self.assertEqual(len(moved), daemon.total("tidemark_history_untracked", what="cursors"))
             # Deleting the subscriptions frees capacity.
             self.broker.topics = default_topics() + [flood("few", 1)]
@@ -52,7 +54,7 @@ class Limits(unittest.TestCase):
             daemon.wait_total(49, "tidemark_topics", state="refused")
             self.assertEqual(daemon.total("tidemark_topics", state="listed"), len(self.broker.topics))
             after = daemon.findings()
-            self.assertEqual({one["topic"] for one in after["cursors"]}, {one["topic"] for one in before["cursors"]})
+            self.assertEqual({cursor["topic"] for cursor in after["cursors"]}, {cursor["topic"] for cursor in before["cursors"]})
             self.assertEqual(after["coverage"]["unknown"], 50)
             self.assertEqual(len(daemon.log_lines("are not monitored. Raise the limit. affected=50 ")), 1)
             self.broker.topics = default_topics()
@@ -76,7 +78,7 @@ class Limits(unittest.TestCase):
             daemon.wait_states(gone="abandoned")
             for i in range(8):
                 self.broker.topics = default_topics() + [flood(f"wave{i}", 100)]
-                wait_until(lambda front=f"wave{i}": len(self.cursors(daemon, front)) == 100, f"wave {i} is seen")
+                wait_until(lambda prefix=f"wave{i}": len(self.cursors(daemon, prefix)) == 100, f"wave {i} is seen")
             self.broker.topics = default_topics() + [flood("last", 1)]
             wait_until(lambda: not self.cursors(daemon, "wave"), "the last wave is gone")
             daemon.wait_polls(2)

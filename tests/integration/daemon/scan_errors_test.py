@@ -1,7 +1,8 @@
 """`scan` against failing brokers prints one error line, returns the matching exit code and reports no false findings."""
 import unittest
 
-from harness import ALL, HASTE, HTML, OF_A_TOPIC, SWEEP, TOPOLOGY, Broker, refusing_url, run, scan, states
+from support.fake_broker import ALL, BROKER_STATS, HTML, SHORT_TIMEOUTS, TOPIC_PATHS, TOPOLOGY, Broker, refusing_url
+from support.program import run, scan, states
 
 NEEDED = ("stats", "internal_stats")  # a single scan needs both to detect an abandoned subscription
 
@@ -10,91 +11,91 @@ class Scan(unittest.TestCase):
     def setUp(self):
         self.broker = self.enterContext(Broker())
 
-    def one_line(self, ran, path, *words):
-        lines = ran.err.splitlines()
-        self.assertEqual(len(lines), 1, ran)
-        self.assertTrue(lines[0].startswith("tidemark: "), ran)
+    def assert_one_error(self, result, path, *words):
+        lines = result.err.splitlines()
+        self.assertEqual(len(lines), 1, result)
+        self.assertTrue(lines[0].startswith("tidemark: "), result)
         self.assertIn(f"{self.broker.url}{path}", lines[0])
         for word in words:
             self.assertIn(word, lines[0])
 
-    def nothing_reached(self, ran, url, *words):
-        self.assertEqual((ran.code, ran.out), (3, ""), ran)
-        lines = ran.err.splitlines()
-        self.assertEqual(len(lines), 1, ran)
+    def assert_unreachable(self, result, url, *words):
+        self.assertEqual((result.code, result.out), (3, ""), result)
+        lines = result.err.splitlines()
+        self.assertEqual(len(lines), 1, result)
         self.assertIn(url, lines[0])
         for word in words:
             self.assertIn(word, lines[0])
 
     def partial(self, endpoint, *words, **settings):
         """Scans while `endpoint` fails. Expects one error line containing `words`, exit code 4 and no false states."""
-        ran = scan(self.broker.url, "--strict", "--fail-on", "never", **settings)
-        self.assertEqual(ran.code, 4, ran)
-        self.one_line(ran, ALL[endpoint], *words)
-        verdicts = states(ran.json())
-        self.assertEqual(verdicts["orders", "live"], "ok")
-        self.assertEqual(verdicts["payments", "billing"], "ok")
-        self.assertEqual(verdicts["orders", "gone"], "idle" if endpoint in NEEDED else "abandoned")
-        return ran
+        result = scan(self.broker.url, "--strict", "--fail-on", "never", **settings)
+        self.assertEqual(result.code, 4, result)
+        self.assert_one_error(result, ALL[endpoint], *words)
+        cursor_states = states(result.json())
+        self.assertEqual(cursor_states["orders", "live"], "ok")
+        self.assertEqual(cursor_states["payments", "billing"], "ok")
+        self.assertEqual(cursor_states["orders", "gone"], "idle" if endpoint in NEEDED else "abandoned")
+        return result
 
     def test_connection_refused(self):
         url = refusing_url()
-        self.nothing_reached(run("scan", url), url, "refused")
+        self.assert_unreachable(run("scan", url), url, "refused")
 
     def test_no_such_host(self):
-        self.nothing_reached(run("scan", "http://no-such-host.invalid:8080"), "http://no-such-host.invalid:8080")
+        self.assert_unreachable(run("scan", "http://no-such-host.invalid:8080"), "http://no-such-host.invalid:8080")
 
     def test_all_requests_time_out(self):
         self.broker.override(".*", hang=True)
-        self.nothing_reached(scan(self.broker.url, **HASTE), self.broker.url, "300ms")
+        self.assert_unreachable(scan(self.broker.url, **SHORT_TIMEOUTS), self.broker.url, "300ms")
 
     def test_all_requests_fail(self):
         for status in (401, 403, 404, 429, 500, 503):
             with self.subTest(status):
-                self.broker.behave()
+                self.broker.clear_overrides()
                 self.broker.override(".*", status=status, body="no")
-                self.nothing_reached(scan(self.broker.url), self.broker.url + SWEEP, f": {status}")
+                self.assert_unreachable(scan(self.broker.url), self.broker.url + BROKER_STATS, f": {status}")
 
     def test_broker_stats_request_fails(self):
         for status in (401, 403, 429, 500, 503):
             with self.subTest(status):
-                self.broker.behave()
-                self.broker.override(SWEEP, status=status, body="no")
-                ran = scan(self.broker.url)
-                self.nothing_reached(ran, self.broker.url + SWEEP, f": {status}")
+                self.broker.clear_overrides()
+                self.broker.override(BROKER_STATS, status=status, body="no")
+                result = scan(self.broker.url)
+                self.assert_unreachable(result, self.broker.url + BROKER_STATS, f": {status}")
                 if status in (401, 403):
-                    self.assertIn("tidemark check", ran.err)
+                    self.assertIn("tidemark check", result.err)
 
     def test_one_endpoint_fails(self):
-        for endpoint, path in {**TOPOLOGY, **OF_A_TOPIC}.items():
+        for endpoint, path in {**TOPOLOGY, **TOPIC_PATHS}.items():
             for status in (401, 403, 429, 500, 503):
                 if (endpoint, status) == ("internal_info", 500):
                     continue  # Pulsar returns 500 for a topic that does not exist
                 with self.subTest(endpoint=endpoint, status=status):
-                    self.broker.behave()
+                    self.broker.clear_overrides()
                     self.broker.override(path, status=status, body="no")
                     self.partial(endpoint, f": {status}")
 
     def test_html_instead_of_json(self):
-        for endpoint, path in {**TOPOLOGY, **OF_A_TOPIC}.items():
+        for endpoint, path in {**TOPOLOGY, **TOPIC_PATHS}.items():
             with self.subTest(endpoint):
-                self.broker.behave()
+                self.broker.clear_overrides()
                 self.broker.override(path, **HTML)
-                ran = self.partial(endpoint)
-                self.assertNotIn("html", ran.out)
+                result = self.partial(endpoint)
+                self.assertNotIn("html", result.out)
 
     def test_truncated_response(self):
-        for endpoint, path in {**TOPOLOGY, **OF_A_TOPIC}.items():
+        for endpoint, path in {**TOPOLOGY, **TOPIC_PATHS}.items():
             for chunked in (False, True):
                 with self.subTest(endpoint, chunked=chunked):
-                    self.broker.behave()
+                    self.broker.clear_overrides()
                     self.broker.override(path, cut=3, chunked=chunked)
                     self.partial(endpoint, "incomplete response")
 
     def test_one_endpoint_times_out(self):
-        for endpoint in ("tenants", "topics", "policies", *OF_A_TOPIC):
+        for endpoint in ("tenants", "topics", "policies", *TOPIC_PATHS):
             with self.subTest(endpoint):
-                self.broker.behave()
+                self.broker.clear_overrides()
                 self.broker.override(ALL[endpoint], hang=True)
                 self.partial(endpoint, "2s", poll__request_timeout="2s", poll__broker_stats_idle_timeout="2s")
 
@@ -104,14 +105,14 @@ class Scan(unittest.TestCase):
                 yield b" " * 65536
         for endpoint in ("tenants", "stats"):
             with self.subTest(endpoint):
-                self.broker.behave()
+                self.broker.clear_overrides()
                 self.broker.override(ALL[endpoint], pieces=endless)
-                ran = scan(self.broker.url, "--strict", "--fail-on", "never", poll__max_response_bytes="64KiB")
-                self.assertEqual(ran.code, 4, ran)
-                self.one_line(ran, ALL[endpoint])
+                result = scan(self.broker.url, "--strict", "--fail-on", "never", poll__max_response_bytes="64KiB")
+                self.assertEqual(result.code, 4, result)
+                self.assert_one_error(result, ALL[endpoint])
 
     def test_invalid_http(self):
-        answers = {
+        responses = {
             "nothing": b"",
             "line ends": b"\r\n\r\n",
             "another protocol": b"SSH-2.0-OpenSSH_9.2\r\n",
@@ -124,16 +125,16 @@ class Scan(unittest.TestCase):
             "a chunk beyond all bounds": b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nffffffffffffffff\r\nabc",
             "no gzip": b"HTTP/1.1 200 OK\r\nContent-Encoding: gzip\r\nContent-Length: 3\r\n\r\nabc",
         }
-        for path in (".*", SWEEP):
-            for name, raw in answers.items():
+        for path in (".*", BROKER_STATS):
+            for name, raw in responses.items():
                 with self.subTest(name, path=path):
-                    self.broker.behave()
+                    self.broker.clear_overrides()
                     self.broker.override(path, raw=raw)
-                    self.nothing_reached(scan(self.broker.url), self.broker.url + SWEEP)
+                    self.assert_unreachable(scan(self.broker.url), self.broker.url + BROKER_STATS)
         self.broker.override(".*", **HTML)
-        self.nothing_reached(scan(self.broker.url), self.broker.url + SWEEP)
+        self.assert_unreachable(scan(self.broker.url), self.broker.url + BROKER_STATS)
 
     def test_table_output_shows_the_error(self):
-        self.broker.override(OF_A_TOPIC["internal_stats"], status=403)
-        ran = run("scan", self.broker.url)
-        self.assertIn(self.broker.url + OF_A_TOPIC["internal_stats"] + ": 403", ran.out)
+        self.broker.override(TOPIC_PATHS["internal_stats"], status=403)
+        result = run("scan", self.broker.url)
+        self.assertIn(self.broker.url + TOPIC_PATHS["internal_stats"] + ": 403", result.out)

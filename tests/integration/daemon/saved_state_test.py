@@ -1,0 +1,112 @@
+"""`scan` and `plan` read a daemon's state file when given its configuration, and never modify it."""
+import signal
+
+from support.fake_broker import BROKER_STATS
+from support.program import FAST, options, run
+from state_test import FILE, State, cursor
+
+NO_HISTORY = "using idle times from the brokers"
+
+
+class SavedState(State):
+    """A daemon has saved its state, and then a topic reload has reset the broker's activity timestamps."""
+
+    def setUp(self):
+        super().setUp()
+        self.running = self.enterContext(self.daemon())
+        self.running.wait_states(gone="abandoned", live="ok")
+        self.written(self.running)
+        self.reset_timestamps()
+        self.config = self.running.config
+        self.file = self.path / FILE
+
+    def run_command(self, command, *arguments):
+        return run(command, "--config", str(self.config), *arguments)
+
+    def scan(self, *arguments):
+        return self.run_command("scan", "--format", "json", *arguments)
+
+    def suspend(self):
+        """Suspends the daemon, which stops its writes but keeps the state directory locked."""
+        self.written(self.running)
+        self.running.process.send_signal(signal.SIGSTOP)
+        self.addCleanup(self.running.process.send_signal, signal.SIGCONT)
+
+    def files(self):
+        return {item.name: (item.stat().st_ino, item.stat().st_mtime_ns, item.read_bytes()) for item in self.path.iterdir()}
+
+
+class StateIsUsed(SavedState):
+    def test_plan_uses_saved_ages(self):
+        without_state = run("plan", self.broker.url, *options(FAST))
+        self.assertIn("0 to remove", without_state.err)
+        self.assertIn("1 idle subscription(s) not included: pass the daemon's --config to use the history in its state.path", without_state.err)
+        result = self.run_command("plan")
+        self.assertEqual((result.code, len(result.err.splitlines())), (0, 2), result)
+        self.assertRegex(result.err, rf"tidemark: {self.file}: using the history that the daemon saved \S+( \S+)? ago\n")
+        self.assertIn("1 to remove, expected to free 20.0 kB", result.err)
+        self.assertIn("\nunsubscribe 'persistent://acme/shop/orders' 'gone' ", result.out)
+
+    def test_scan_reports_the_same_ages_as_the_daemon(self):
+        known = cursor(self.running.wait_states(gone="abandoned"))
+        found = cursor(self.scan().json())
+        for key in ("state", "since_ms", "state_since_ms", "evidence"):
+            self.assertEqual(found[key], known[key], key)
+
+    def test_subscription_deleted_since_the_last_write_is_reported(self):
+        self.suspend()
+        self.broker.clear_overrides()
+        self.broker.topics[0].subscriptions.pop(0)
+        self.assertEqual([removal["cursor"] for removal in self.scan().json()["removed"]], ["gone"])
+
+    def test_filtered_out_topics_are_not_reported_as_removed(self):
+        for part in ("--topic", "acme/shop/orders"), ("--topic", "acme/shop/payments"):
+            found = self.scan(*part).json()
+            self.assertEqual({cursor["topic"] for cursor in found["cursors"]}, {f"persistent://{part[1]}"})
+            self.assertEqual(found["removed"], [])
+
+    def test_saved_state_does_not_replace_broker_data(self):
+        self.broker.override(BROKER_STATS, body="{}")
+        self.broker.override("/admin/v2/tenants", status=403)
+        result = self.scan()
+        self.assertEqual((result.code, result.out), (3, ""), result)
+        self.assertIn("cannot list topics", result.err)
+
+
+class StateIsNotModified(SavedState):
+    def test_the_file_of_a_running_daemon(self):
+        self.suspend()
+        before = self.files()
+        self.assertEqual(cursor(self.scan().json())["state"], "abandoned")
+        self.assertEqual(self.files(), before)
+
+    def check_corrupted(self, change, *words, state="idle"):
+        self.suspend()
+        change()
+        before = self.files()
+        result = self.scan()
+        self.assertEqual(cursor(result.json())["state"], state, result)
+        self.assertEqual(len(result.err.splitlines()), 1, result)
+        for word in (f"tidemark: {self.file}: ", *words):
+            self.assertIn(word, result.err)
+        self.assertEqual(self.files(), before)
+
+    def write(self, change):
+        return lambda: self.file.write_bytes(change(self.file.read_bytes()))
+
+    def test_missing_file(self):
+        self.check_corrupted(self.file.unlink, "state file not found; " + NO_HISTORY, "Run this command on the daemon's host")
+
+    def test_partial_last_record(self):
+        self.check_corrupted(self.write(lambda good: good + good[:20]), ": using the history that the daemon saved", state="abandoned")
+
+    def test_corrupt_records(self):
+        self.check_corrupted(self.write(lambda good: good[:60] + b"?" * 9 + good[69:] + good), "is damaged in 2 places; using the history", state="abandoned")
+
+    def test_unreadable_file(self):
+        self.check_corrupted(self.write(lambda good: b"?" * 99), "is damaged in 1 place; " + NO_HISTORY)
+
+    def test_a_newer_format(self):
+        def newer(good):
+            return good[:16] + bytes([good[16] ^ 8]) + good[17:26] + bytes([good[26] ^ 8]) + good[27:]
+        self.check_corrupted(self.write(newer), "has format version", NO_HISTORY)
