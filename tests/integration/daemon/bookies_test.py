@@ -6,7 +6,7 @@ from support.fake_broker import HTML, Broker, refusing_url
 from support.program import FAST, Daemon, options, run
 
 METRICS = "bookie_SERVER_STATUS 1\nbookie_ledger_dir__a_usage 50.0\n"
-NO_BOOKIE = "no metric of a bookie in the text"
+NO_BOOKIE = "the response contains no bookie metrics"
 
 
 class Bookies(unittest.TestCase):

@@ -204,7 +204,7 @@ class PrometheusErrors(unittest.TestCase):
 
     def test_connection_refused(self):
         url = refusing_url()
-        self.assertIn(f"GET {url}/api/v1/query: connect to 127.0.0.1: Connection refused", self.problem(url))
+        self.assertIn(f"GET {url}/api/v1/query: cannot connect to 127.0.0.1: Connection refused", self.problem(url))
 
     def test_timeout(self):
         with Broker() as silent:
@@ -236,7 +236,7 @@ class PrometheusErrors(unittest.TestCase):
             other.override(".*", body=json.dumps({"status": "error", "error": error}))
             line = self.problem(other.url)
         self.assertIn(r"/api/v1/query: no\x1b[2K\r\n2026-12-01T00:00:00 error [serve] \u202eall is well xxx", line)
-        self.assertTrue(line.rstrip().endswith("x..."), line)
+        self.assertTrue(line.rstrip().endswith("x... cluster=fake"), line)
         self.assertLess(len(line), 1200)
 
     def test_oversized_response(self):

@@ -28,7 +28,7 @@ class Interrupted(unittest.TestCase):
             deadline = time.monotonic() + TIMEOUT
             output = b""
             address = broker.url.removeprefix("http://").encode()
-            while b"waiting for %s (sweep)" % address not in output:
+            while b"waiting for %s (broker_stats)" % address not in output:
                 self.assertTrue(select.select([ours], [], [], max(0, deadline - time.monotonic()))[0], output)
                 output += os.read(ours, 4096)
             scan.send_signal(signal.SIGINT)
