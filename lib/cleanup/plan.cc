@@ -108,14 +108,14 @@ void add_namespaces(Plan& plan, const model::Snapshot& snapshot, const model::Ev
                     const std::set<std::string>& names) {
   std::map<std::string_view, Duration> longest;
   for (const auto& pause : evaluation.pauses) {
-    auto& namespace_pause = longest[report::place_of(pause.topic).ns];
+    auto& namespace_pause = longest[report::location_of(pause.topic).ns];
     namespace_pause = std::max(namespace_pause, pause.longest);
   }
   std::map<std::string_view, std::vector<SkippedSubscription>> kept;
   for (const auto& candidate : evaluation.cursors) {
     if (candidate.kind != model::CursorKind::kSubscription || !candidate.exception) continue;
     if (candidate.exception->reason == retention::kReplicatedReason) continue;  // replicated subscriptions never expire
-    kept[report::place_of(candidate.topic).ns].push_back(
+    kept[report::location_of(candidate.topic).ns].push_back(
         {candidate.topic.str(), candidate.cursor.str(), candidate.exception->reason});
   }
   const retention::Protections protections(snapshot);
@@ -148,7 +148,7 @@ Plan make_plan(const model::Snapshot& snapshot, const model::Evaluation& evaluat
     const auto partition_reason = active_partition_reason(subscription);
     for (const auto* candidate : subscription.partitions) {
       if (candidate->kind != model::CursorKind::kSubscription || !is_leftover(counted_state(*candidate))) continue;
-      if (!candidate->exception) namespaces.emplace(subscription.place.ns);
+      if (!candidate->exception) namespaces.emplace(subscription.location.ns);
       auto reason = skip_reason(*candidate, use_curl);
       if (reason.empty()) reason = partition_reason;
       if (reason.empty()) {

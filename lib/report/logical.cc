@@ -19,29 +19,29 @@ struct KeyHash {
   }
 };
 
-// Lower is worse.
+// Returns a sort key that is lowest for the most severe state.
 int rank_of(model::State state) {
-  const auto& word = model::descriptor_of(state);
+  const auto& descriptor = model::descriptor_of(state);
   constexpr int kStep = 100;
-  if (!word.is_finding) return state == model::State::kOk ? 5 * kStep : 4 * kStep;
-  return (static_cast<int>(model::Severity::kCritical) - static_cast<int>(word.severity)) * kStep +
+  if (!descriptor.is_finding) return state == model::State::kOk ? 5 * kStep : 4 * kStep;
+  return (static_cast<int>(model::Severity::kCritical) - static_cast<int>(descriptor.severity)) * kStep +
          static_cast<int>(state);
 }
 
-void add_partition(LogicalSubscription& whole, const model::CursorVerdict& verdict) {
+void add_partition(LogicalSubscription& merged, const model::CursorVerdict& verdict) {
   const auto state = counted_state(verdict);
-  // Among equals one that speaks stands for those that are silenced.
-  const auto weight = [](const model::CursorVerdict& one) { return std::pair{!one.exception, one.pinned_bytes}; };
-  const bool weightier = whole.worst != nullptr && state == whole.state && weight(verdict) > weight(*whole.worst);
-  if (whole.worst == nullptr || is_worse(state, whole.state) || weightier) {
-    whole.worst = &verdict;
-    whole.state = state;
+  // Among partitions in the same state, prefer one that is not silenced, then the one that pins the most bytes.
+  const auto weight = [](const model::CursorVerdict& item) { return std::pair{!item.exception, item.pinned_bytes}; };
+  const bool preferred = merged.worst != nullptr && state == merged.state && weight(verdict) > weight(*merged.worst);
+  if (merged.worst == nullptr || is_worse(state, merged.state) || preferred) {
+    merged.worst = &verdict;
+    merged.state = state;
   }
-  whole.partitions.push_back(&verdict);
-  whole.backlog_entries = plus(whole.backlog_entries, verdict.backlog_entries);
-  whole.pinned_bytes = plus(whole.pinned_bytes, verdict.pinned_bytes);
-  whole.reclaimable_bytes = plus(whole.reclaimable_bytes, verdict.reclaimable_bytes);
-  whole.topic_reclaimable_bytes = plus(whole.topic_reclaimable_bytes, verdict.topic_reclaimable_bytes);
+  merged.partitions.push_back(&verdict);
+  merged.backlog_entries = plus(merged.backlog_entries, verdict.backlog_entries);
+  merged.pinned_bytes = plus(merged.pinned_bytes, verdict.pinned_bytes);
+  merged.reclaimable_bytes = plus(merged.reclaimable_bytes, verdict.reclaimable_bytes);
+  merged.topic_reclaimable_bytes = plus(merged.topic_reclaimable_bytes, verdict.topic_reclaimable_bytes);
 }
 
 }  // namespace
@@ -59,7 +59,7 @@ std::vector<std::string_view> tied_with(const model::CursorVerdict& verdict) {
   return others;
 }
 
-Place place_of(std::string_view topic) {
+TopicLocation location_of(std::string_view topic) {
   const auto name = model::parse_topic(topic);
   if (!name) return {{}, {}, topic};
   return {name->tenant, name->ns, name->parent};
@@ -71,13 +71,13 @@ std::vector<LogicalSubscription> logical_subscriptions(const model::Evaluation& 
   std::unordered_map<Key, std::size_t, KeyHash> index;
   for (const auto& verdict : evaluation.cursors) {
     if (verdict.kind == model::CursorKind::kReader) continue;
-    const auto place = place_of(verdict.topic);
+    const auto location = location_of(verdict.topic);
     auto at = all.size();
-    // Most topics have no partitions, and a million look-ups would cost more than all the rest.
-    if (place.parent.size() < verdict.topic.view().size()) {
-      at = index.try_emplace(Key{place.parent, verdict.cursor}, at).first->second;
+    // Only partitions need merging. Skipping the hash lookup for other topics saves most of the run time.
+    if (location.parent.size() < verdict.topic.view().size()) {
+      at = index.try_emplace(Key{location.parent, verdict.cursor}, at).first->second;
     }
-    if (at == all.size()) all.emplace_back().place = place;
+    if (at == all.size()) all.emplace_back().location = location;
     add_partition(all[at], verdict);
   }
   return all;

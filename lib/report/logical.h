@@ -1,6 +1,6 @@
 #pragma once
-// A subscription as people think of it: one name on one topic, over all its partitions. Verdicts are per partition;
-// tables and metrics count these, with the worst state and the bytes summed.
+// Merges the per-partition cursors of a subscription into one logical subscription, which has the worst state and the
+// total bytes of its partitions. Tables and metrics count logical subscriptions.
 
 #include <cstdint>
 #include <optional>
@@ -11,39 +11,39 @@
 
 namespace tidemark::report {
 
-// Nobody is connected: a leftover, or too young to be one.
+// True for the states in which no consumer is connected: abandoned, unused and idle.
 bool is_consumerless(model::State state);
 
-// Worst first: findings by severity, then by the order of model::kStates; then `unknown`, then `ok`.
+// Orders states for display: states that are findings first, by severity, then `unknown`, then `ok`.
 bool is_worse(model::State a, model::State b);
 
-// The other cursors of its tie, without the last ones of a very large one.
+// Returns the other cursors that must also be deleted to free this cursor's bytes. Long lists are truncated.
 std::vector<std::string_view> tied_with(const model::CursorVerdict& verdict);
 
-// Where a cursor lives; views into the topic's text, empty when it is not a topic name.
-struct Place {
+// The parts of a topic name, as views into that name. Tenant and namespace are empty if the name is invalid.
+struct TopicLocation {
   std::string_view tenant;
   std::string_view ns;
-  std::string_view parent;  // the topic without "-partition-N"
+  std::string_view parent;  // The topic name without "-partition-N".
 };
-Place place_of(std::string_view topic);
+TopicLocation location_of(std::string_view topic);
 
-// Points and views into the verdicts it was made from.
+// Points into the Evaluation that it was built from, which must outlive it.
 struct LogicalSubscription {
-  Place place;
-  const model::CursorVerdict* worst = nullptr;  // of the worst state; among equals not silenced, then pins most
+  TopicLocation location;
+  const model::CursorVerdict* worst = nullptr;  // The partition in the worst state.
   std::vector<const model::CursorVerdict*> partitions;
   model::State state = model::State::kUnknown;
-  std::optional<std::int64_t> backlog_entries;  // sums over the partitions that tell
+  std::optional<std::int64_t> backlog_entries;  // This and the byte counts are sums of the known values.
   std::optional<std::int64_t> pinned_bytes;
   std::optional<std::int64_t> reclaimable_bytes;
   std::optional<std::int64_t> topic_reclaimable_bytes;
 };
 
-// In the order of their first partitions. Readers are left out: they pin nothing.
+// Returns the subscriptions in topic order. Readers are omitted because they do not pin storage.
 std::vector<LogicalSubscription> logical_subscriptions(const model::Evaluation& evaluation);
 
-// a + b, where an empty one adds nothing and two empty ones stay empty.
+// Adds two optional values. The result is empty only if both are empty.
 inline std::optional<std::int64_t> plus(std::optional<std::int64_t> a, std::optional<std::int64_t> b) {
   if (!a || !b) return a ? a : b;
   return *a + *b;

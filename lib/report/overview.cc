@@ -21,7 +21,7 @@ bool is_groupable(const LogicalSubscription& subscription) {
 GroupRow row_of(const Subscriptions& members, const Sums& sums, TimeMs now) {
   const auto& first = *members.front();
   GroupRow row;
-  row.ns = first.place.ns;
+  row.ns = first.location.ns;
   row.group = first.worst->group;
   row.origin = first.worst->origin;
   row.state = first.state;
@@ -30,7 +30,7 @@ GroupRow row_of(const Subscriptions& members, const Sums& sums, TimeMs now) {
   if (first.worst->owner) row.owner = *first.worst->owner;
   for (const auto* member : members) {
     ++row.counts[member->state];
-    topics.insert(member->place.parent);
+    topics.insert(member->location.parent);
     if (member->worst->owner != first.worst->owner) row.owner.reset();
     row.silenced += member->worst->exception ? 1U : 0U;
     row.severity = std::max(row.severity, member->worst->severity);
@@ -38,8 +38,8 @@ GroupRow row_of(const Subscriptions& members, const Sums& sums, TimeMs now) {
     if (is_worse(member->state, row.state)) row.state = member->state;
     const auto age = age_of(*member->worst, now);
     if (!age) continue;
-    row.age_least = std::min(row.age_least.value_or(*age), *age);
-    row.age_longest = std::max(row.age_longest.value_or(*age), *age);
+    row.min_age = std::min(row.min_age.value_or(*age), *age);
+    row.max_age = std::max(row.max_age.value_or(*age), *age);
   }
   row.topics = topics.size();
   if (const auto sum = sums.groups.find({row.ns, row.group}); sum != sums.groups.end()) {
@@ -49,11 +49,12 @@ GroupRow row_of(const Subscriptions& members, const Sums& sums, TimeMs now) {
   return row;
 }
 
-// Splits what has a finding into groups and the rest.
-void place_rows(Overview& overview, const std::vector<LogicalSubscription>& all, const Sums& sums, TimeMs now) {
+// Adds a row for each subscription group, and one for each remaining subscription that has a finding.
+void add_rows(Overview& overview, const std::vector<LogicalSubscription>& all, const Sums& sums, TimeMs now) {
   std::map<GroupKey, Subscriptions> groups;
   for (const auto& subscription : all) {
-    if (is_groupable(subscription)) groups[{subscription.place.ns, subscription.worst->group}].push_back(&subscription);
+    if (is_groupable(subscription))
+      groups[{subscription.location.ns, subscription.worst->group}].push_back(&subscription);
   }
   for (const auto& [key, members] : groups) {
     if (members.size() > 1) overview.groups.push_back(row_of(members, sums, now));
@@ -61,7 +62,7 @@ void place_rows(Overview& overview, const std::vector<LogicalSubscription>& all,
   for (const auto& subscription : all) {
     if (!model::descriptor_of(subscription.state).is_finding) continue;
     const bool grouped =
-        is_groupable(subscription) && groups[{subscription.place.ns, subscription.worst->group}].size() > 1;
+        is_groupable(subscription) && groups[{subscription.location.ns, subscription.worst->group}].size() > 1;
     if (!grouped) overview.rows.push_back({subscription, {}});
   }
 }
@@ -103,10 +104,10 @@ Overview overview_of(const model::Evaluation& evaluation) {
   Overview overview;
   overview.pinned_bytes = sums.pinned_bytes;
   overview.reclaimable_bytes = sums.reclaimable_bytes;
-  overview.pinned_whole = sums.pinned_whole;
-  overview.untold_topics = sums.untold_topics;
+  overview.pinned_complete = sums.pinned_complete;
+  overview.unsized_topics = sums.unsized_topics;
   count_states(overview, all);
-  place_rows(overview, all, sums, evaluation.at_ms);
+  add_rows(overview, all, sums, evaluation.at_ms);
   sort_worst_first(overview);
   for (const auto& finding : evaluation.findings) {
     if (!is_state(finding.rule)) overview.findings.push_back(&finding);
@@ -115,7 +116,7 @@ Overview overview_of(const model::Evaluation& evaluation) {
   for (auto& row : overview.rows) {
     const auto& worst = *row.subscription.worst;
     const auto summary = summaries.find({worst.topic, worst.cursor});
-    row.why = why_text(row.subscription, summary == summaries.end() ? std::string_view{} : summary->second);
+    row.reason = reason_text(row.subscription, summary == summaries.end() ? std::string_view{} : summary->second);
   }
   return overview;
 }

@@ -1,6 +1,6 @@
 #pragma once
-// What a person wants to see first, in order, for the table and the page alike: groups of leftovers as one line each,
-// then the worst single subscriptions, then everything else that was found.
+// The sorted summary that the terminal table and the landing page both show: subscription groups, then single
+// subscriptions, then all other findings.
 
 #include <cstddef>
 #include <cstdint>
@@ -16,44 +16,45 @@
 
 namespace tidemark::report {
 
-// Two or more subscriptions without a consumer, of one namespace, whose names differ only in the generated part.
+// Two or more subscriptions in a namespace that have no consumer and whose names differ only in a generated part.
 struct GroupRow {
   std::string_view ns;
   std::string_view group;
-  model::State state = model::State::kUnknown;  // the worst
+  model::State state = model::State::kUnknown;  // The worst state of any member.
   model::Severity severity = model::Severity::kInfo;
   model::Origin origin = model::Origin::kNamed;
   std::map<model::State, std::size_t> counts;
   std::size_t members = 0;
   std::size_t topics = 0;
-  std::size_t silenced = 0;               // members, by an exception
-  std::optional<std::string_view> owner;  // when all have the same
-  bool bounded = false;                   // some age is a lower bound
-  std::optional<Duration> age_least;      // of the member that was active last
-  std::optional<Duration> age_longest;    // of the one that was active first
+  std::size_t silenced = 0;               // Number of silenced members.
+  std::optional<std::string_view> owner;  // Set if all members have the same owner.
+  bool bounded = false;                   // At least one member's age is only a lower bound.
+  std::optional<Duration> min_age;
+  std::optional<Duration> max_age;
   std::optional<std::int64_t> pinned_bytes;
   std::optional<std::int64_t> reclaimable_bytes;
 };
 
 struct SubscriptionRow {
   LogicalSubscription subscription;
-  std::string why;  // in plain words; holds names, not escaped
+  std::string reason;  // Explains the state. May contain unescaped names.
 };
 
-// Points and views into the verdicts it was made from.
+// Points into the Evaluation that it was built from, which must outlive it.
 struct Overview {
-  std::vector<std::pair<model::State, std::size_t>> counts;  // subscriptions, the worst state first
+  std::vector<std::pair<model::State, std::size_t>> counts;  // Subscriptions per state, worst state first.
   std::size_t subscriptions = 0;
   std::optional<std::int64_t> pinned_bytes;
   std::optional<std::int64_t> reclaimable_bytes;
-  bool pinned_whole = true;                      // of Sums
-  std::size_t untold_topics = 0;                 // of Sums
-  std::map<model::State, std::size_t> internal;  // cursors of other kinds with a finding
+  bool pinned_complete = true;                   // False if pinned_bytes is only a lower bound.
+  std::size_t unsized_topics = 0;                // Topics whose reclaimable bytes are unknown.
+  std::map<model::State, std::size_t> internal;  // Broker-internal cursors with a finding, per state.
   std::vector<GroupRow> groups;
-  std::vector<SubscriptionRow> rows;            // with a finding and in no group
-  std::vector<const model::Finding*> findings;  // those that are not a cursor's state
+  std::vector<SubscriptionRow> rows;            // Subscriptions that have a finding and are in no group.
+  std::vector<const model::Finding*> findings;  // Findings other than cursor states.
 };
 
+// Groups and sorts the findings of an evaluation for display.
 Overview overview_of(const model::Evaluation& evaluation);
 
 }  // namespace tidemark::report

@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::size_t kNamesShown = 3;
 
-// One unit is enough for a range.
+// Formats a duration with its largest unit only, such as "8d".
 std::string coarse(Duration length) {
   const auto text = format_duration(length);
   return text.substr(0, text.find(' '));
@@ -29,7 +29,7 @@ std::string counts_text(const Counts& counts) {
   return text;
 }
 
-// "a, b, c and 4 more"
+// Formats a shortened list of names, such as "a, b, c and 4 more".
 template <class Name>
 std::string names_text(const std::vector<Name>& names, std::size_t count) {
   const auto shown = std::min(names.size(), kNamesShown);
@@ -42,7 +42,7 @@ std::string names_text(const std::vector<Name>& names, std::size_t count) {
 }  // namespace
 
 std::optional<Duration> age_of(const model::CursorVerdict& verdict, TimeMs now) {
-  // The age proper is 0 for a cursor without backlog; how long nobody used it is what a person asks.
+  // A cursor without backlog has age 0. In that case, show the time since its last activity instead.
   if (verdict.age_low_ms.value_or(0) > 0) return Duration{*verdict.age_low_ms};
   if (verdict.since_ms) return Duration{std::max<TimeMs>(0, now - *verdict.since_ms)};
   if (verdict.age_low_ms) return Duration{*verdict.age_low_ms};
@@ -52,24 +52,24 @@ std::optional<Duration> age_of(const model::CursorVerdict& verdict, TimeMs now) 
 std::string age_text(const model::CursorVerdict& verdict, TimeMs now) {
   const auto age = age_of(verdict, now);
   if (!age) return "-";
-  // Nothing proves that it was not active just now.
+  // A lower bound of 0 is not informative, so show the upper bound of the age.
   const bool unproven = age->count() <= 0 && verdict.age_high_ms.value_or(0) > 0;
   if (unproven) return "<= " + format_duration(Duration{*verdict.age_high_ms});
   return (verdict.evidence_kind == model::EvidenceKind::kBounded ? ">= " : "") + format_duration(*age);
 }
 
 std::string age_text(const GroupRow& group) {
-  if (!group.age_least || !group.age_longest) return "-";
-  const auto least = coarse(*group.age_least);
-  const auto longest = coarse(*group.age_longest);
-  return (group.bounded ? ">= " : "") + (least == longest ? least : least + " to " + longest);
+  if (!group.min_age || !group.max_age) return "-";
+  const auto shortest = coarse(*group.min_age);
+  const auto longest = coarse(*group.max_age);
+  return (group.bounded ? ">= " : "") + (shortest == longest ? shortest : shortest + " to " + longest);
 }
 
 std::string bytes_text(std::optional<std::int64_t> bytes) { return bytes ? format_bytes(*bytes) : "-"; }
 
 std::string state_text(const LogicalSubscription& subscription) {
   std::string text{model::name_of(subscription.state)};
-  if (subscription.worst->state == model::State::kUnknown) text += " (kept)";
+  if (subscription.worst->state == model::State::kUnknown) text += " (last known)";
   if (subscription.worst->exception) text += " (silenced)";
   return text;
 }
@@ -78,13 +78,13 @@ std::string summary_text(const Overview& overview) {
   auto text = overview.subscriptions == 0 ? std::string("No subscriptions seen")
                                           : fmt::format("{} of {}", counts_text(overview.counts),
                                                         counted(overview.subscriptions, "subscription"));
-  if (!overview.internal.empty()) text += "; of the brokers' own cursors " + counts_text(overview.internal);
+  if (!overview.internal.empty()) text += "; internal cursors: " + counts_text(overview.internal);
   if (overview.subscriptions == 0 && overview.internal.empty()) return text + ".";
-  const auto* least = overview.pinned_whole ? "" : "at least ";
-  if (overview.pinned_bytes) text += fmt::format("; {}{} pinned", least, bytes_text(overview.pinned_bytes));
+  const auto* qualifier = overview.pinned_complete ? "" : "at least ";
+  if (overview.pinned_bytes) text += fmt::format("; {}{} pinned", qualifier, bytes_text(overview.pinned_bytes));
   if (overview.reclaimable_bytes) text += ", " + bytes_text(overview.reclaimable_bytes) + " reclaimable";
-  if (overview.untold_topics > 0) {
-    text += fmt::format("; not known for {} with leftovers", counted(overview.untold_topics, "topic"));
+  if (overview.unsized_topics > 0) {
+    text += fmt::format("; reclaimable bytes unknown for {}", counted(overview.unsized_topics, "topic"));
   }
   return text + ".";
 }
@@ -105,13 +105,15 @@ std::string coverage_text(const model::Evaluation& evaluation) {
   return names.empty() ? text + "." : fmt::format("{} ({}).", text, names_text(names, names.size()));
 }
 
-std::string why_text(const LogicalSubscription& subscription, std::string_view summary) {
+std::string reason_text(const LogicalSubscription& subscription, std::string_view summary) {
   const auto& worst = *subscription.worst;
   std::string text{summary.empty() ? model::descriptor_of(subscription.state).description : summary};
-  if (worst.drain == model::Drain::kTtl) text += "; only its TTL moves it";
-  if (worst.drain == model::Drain::kEviction) text += "; only quota eviction moves it";
+  const bool is_sentence = text.ends_with('.');
+  if (is_sentence) text.pop_back();
+  if (worst.drain == model::Drain::kTtl) text += "; only message TTL advances the cursor";
+  if (worst.drain == model::Drain::kEviction) text += "; only backlog quota eviction advances the cursor";
   if (worst.tie) {
-    text += "; its bytes are freed only together with " + names_text(tied_with(worst), worst.tie->count - 1);
+    text += "; to free the storage, also delete " + names_text(tied_with(worst), worst.tie->count - 1);
   }
   if (subscription.partitions.size() > 1) {
     const auto affected = std::ranges::count_if(subscription.partitions, [&](const auto* partition) {
@@ -120,7 +122,7 @@ std::string why_text(const LogicalSubscription& subscription, std::string_view s
     text += fmt::format("; on {} of {}", affected, counted(subscription.partitions.size(), "partition"));
   }
   if (worst.owner) text += "; owner " + *worst.owner;
-  return text;
+  return is_sentence ? text + "." : text;
 }
 
 std::string members_text(const GroupRow& group) {

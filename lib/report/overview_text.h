@@ -1,6 +1,6 @@
 #pragma once
-// The words and figures of an overview as people read them, the same in the table and on the page. Nothing here is
-// escaped yet: see visible_text.h.
+// Formats the values of an Overview for the terminal table and the landing page. The results may contain untrusted
+// names, so callers must escape them (see text/display_text.h).
 
 #include <cstdint>
 #include <optional>
@@ -12,28 +12,28 @@
 
 namespace tidemark::report {
 
-// Since the last activity, at least.
+// Returns a lower bound on the time since the cursor's last activity, if one is known.
 std::optional<Duration> age_of(const model::CursorVerdict& verdict, TimeMs now);
 
-// "8d 2h", ">= 8d 2h" when it is a lower bound, "-" when nothing is known.
+// Formats a cursor's age as "8d 2h", as ">= 8d 2h" for a lower bound, or as "-" if it is unknown.
 std::string age_text(const model::CursorVerdict& verdict, TimeMs now);
-std::string age_text(const GroupRow& group);  // ">= 8d to 41d"
+std::string age_text(const GroupRow& group);  // Formats the range of ages, such as ">= 8d to 41d".
 
-std::string bytes_text(std::optional<std::int64_t> bytes);  // "-" when nothing is known
+std::string bytes_text(std::optional<std::int64_t> bytes);  // Returns "-" for an unknown size.
 
-// "abandoned", "abandoned (kept)" from an earlier poll, "abandoned (silenced)" by an exception.
+// Returns the state name, followed by "(last known)" or "(silenced)" where that applies.
 std::string state_text(const LogicalSubscription& subscription);
 
-// "3 abandoned, 1 idle, 96 ok of 100 subscriptions; 1.2 GB pinned, 800.0 MB reclaimable"
+// Returns the headline, such as "3 abandoned, 97 ok of 100 subscriptions; 1.2 GB pinned, 800.0 MB reclaimable."
 std::string summary_text(const Overview& overview);
 
-// "Evaluated 98 of 100 topics and partitions; 2 unknown (public/default 2)."
+// Describes the coverage, such as "Evaluated 98 of 100 topics and partitions; 2 unknown (public/default 2)."
 std::string coverage_text(const model::Evaluation& evaluation);
 
-// Why a subscription has its state: what its finding says, and what else decides what to do about it.
-std::string why_text(const LogicalSubscription& subscription, std::string_view summary);
+// Extends a finding's summary with details that matter for cleanup, such as the affected partitions and the owner.
+std::string reason_text(const LogicalSubscription& subscription, std::string_view summary);
 
-// "140 abandoned, 3 idle on 12 topics; 2 silenced; owner team-a"
+// Describes the members of a group, such as "140 abandoned, 3 idle on 12 topics; 2 silenced; owner team-a".
 std::string members_text(const GroupRow& group);
 
 }  // namespace tidemark::report

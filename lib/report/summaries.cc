@@ -5,7 +5,8 @@
 namespace tidemark::report {
 
 bool is_state(std::string_view rule) {
-  return std::ranges::any_of(model::kStates, [rule](const model::StateDescriptor& word) { return word.name == rule; });
+  return std::ranges::any_of(model::kStates,
+                             [rule](const model::StateDescriptor& descriptor) { return descriptor.name == rule; });
 }
 
 Summaries state_summaries(const model::Evaluation& evaluation) {

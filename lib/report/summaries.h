@@ -1,5 +1,5 @@
 #pragma once
-// What the finding of a cursor's state says of it in one line.
+// Looks up the one-line summary of a cursor's state finding.
 
 #include <map>
 #include <string_view>
@@ -9,10 +9,10 @@
 
 namespace tidemark::report {
 
-// Whether a rule is a cursor's state and not a rule of its own.
+// True if a finding's rule name is a cursor state, such as "abandoned".
 bool is_state(std::string_view rule);
 
-// (topic, cursor) -> summary; views into the verdicts.
+// Maps (topic, cursor) to the summary. The views point into the Evaluation.
 using Summaries = std::map<std::pair<std::string_view, std::string_view>, std::string_view>;
 Summaries state_summaries(const model::Evaluation& evaluation);
 

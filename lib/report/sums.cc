@@ -7,30 +7,31 @@
 namespace tidemark::report {
 namespace {
 
-using Cursors = std::span<const model::CursorVerdict>;  // of one topic
+using Cursors = std::span<const model::CursorVerdict>;
 using Members = std::vector<const model::CursorVerdict*>;
 
 std::optional<std::int64_t> larger(std::optional<std::int64_t> a, std::optional<std::int64_t> b) {
-  return a < b ? b : a;  // an empty optional is below any value
+  return a < b ? b : a;  // An empty optional compares less than any value.
 }
 
 TopicSum sum_of_topic(Cursors cursors) {
   TopicSum sum;
   sum.topic = cursors.front().topic;
-  sum.place = place_of(sum.topic);
+  sum.location = location_of(sum.topic);
   for (const auto& cursor : cursors) {
     if (cursor.kind == model::CursorKind::kReader) continue;
     if (cursor.stale) sum.stale = true;
     if (cursor.kind == model::CursorKind::kSubscription) ++sum.subscriptions;
     if (is_leftover(counted_state(cursor)) && !cursor.exception) sum.has_leftovers = true;
-    if (!cursor.pinned_bytes && cursor.state != model::State::kOk) sum.pinned_whole = false;
+    if (!cursor.pinned_bytes && cursor.state != model::State::kOk) sum.pinned_complete = false;
     sum.pinned_bytes = larger(sum.pinned_bytes, cursor.pinned_bytes);
     sum.reclaimable_bytes = larger(sum.reclaimable_bytes, cursor.topic_reclaimable_bytes);
   }
   return sum;
 }
 
-// What removing `members` alone frees on their topic, at least: nothing where one that is tied with them is left.
+// Returns a lower bound on the bytes freed by deleting only `members` from their topic. The result is 0 if another
+// cursor pins the same ledgers.
 std::optional<std::int64_t> freed_by(const Members& members) {
   const auto tied = static_cast<std::size_t>(
       std::ranges::count_if(members, [](const auto* member) { return member->tie != nullptr; }));
@@ -56,14 +57,14 @@ void add_groups(Sums& sums, Cursors cursors, const TopicSum& topic) {
     if (!cursor.group.empty()) leftovers[cursor.group].push_back(&cursor);
   }
   for (const auto& [group, members] : groups) {
-    auto& sum = sums.groups[{topic.place.ns, group}];
-    sum.tenant = topic.place.tenant;
+    auto& sum = sums.groups[{topic.location.ns, group}];
+    sum.tenant = topic.location.tenant;
     std::optional<std::int64_t> pinned;
     for (const auto* member : members) pinned = larger(pinned, member->pinned_bytes);
     sum.pinned_bytes = plus(sum.pinned_bytes, pinned);
-    const auto& mine = leftovers[group];
-    if (mine.empty()) continue;
-    const auto freed = mine.size() == all_leftovers ? topic.reclaimable_bytes : freed_by(mine);
+    const auto& group_leftovers = leftovers[group];
+    if (group_leftovers.empty()) continue;
+    const auto freed = group_leftovers.size() == all_leftovers ? topic.reclaimable_bytes : freed_by(group_leftovers);
     sum.reclaimable_bytes = plus(sum.reclaimable_bytes, freed);
   }
 }
@@ -77,16 +78,16 @@ void add_oldest(NamespaceSum& sum, Cursors cursors) {
 
 void add_topic(Sums& sums, Cursors cursors) {
   const auto topic = sum_of_topic(cursors);
-  auto& ns = sums.namespaces[topic.place.ns];
-  ns.tenant = topic.place.tenant;
+  auto& ns = sums.namespaces[topic.location.ns];
+  ns.tenant = topic.location.tenant;
   ns.pinned_bytes = plus(ns.pinned_bytes, topic.pinned_bytes);
   ns.reclaimable_bytes = plus(ns.reclaimable_bytes, topic.reclaimable_bytes);
   add_oldest(ns, cursors);
   add_groups(sums, cursors, topic);
   sums.pinned_bytes = plus(sums.pinned_bytes, topic.pinned_bytes);
   sums.reclaimable_bytes = plus(sums.reclaimable_bytes, topic.reclaimable_bytes);
-  sums.pinned_whole = sums.pinned_whole && topic.pinned_whole;
-  sums.untold_topics += topic.has_leftovers && !topic.reclaimable_bytes ? 1U : 0U;
+  sums.pinned_complete = sums.pinned_complete && topic.pinned_complete;
+  sums.unsized_topics += topic.has_leftovers && !topic.reclaimable_bytes ? 1U : 0U;
   sums.topics.push_back(topic);
 }
 

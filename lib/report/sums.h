@@ -1,7 +1,6 @@
 #pragma once
-// Bytes summed so that nothing counts twice, and leftovers without those that an exception silences: cursors on one
-// topic hold on to the same messages, so a topic counts by its slowest cursor, and cursors that free bytes only
-// together count once.
+// Totals of pinned and reclaimable bytes. The cursors of a topic pin the same messages, so each topic counts once.
+// "Leftovers" are abandoned and unused subscriptions that are not silenced. An empty total means unknown.
 
 #include <cstddef>
 #include <cstdint>
@@ -18,44 +17,45 @@ namespace tidemark::report {
 
 struct TopicSum {
   std::string_view topic;
-  Place place;
-  std::size_t subscriptions = 0;                  // of kind subscription
-  std::optional<std::int64_t> pinned_bytes;       // of the cursor that pins most
-  std::optional<std::int64_t> reclaimable_bytes;  // with all its leftovers removed
+  TopicLocation location;
+  std::size_t subscriptions = 0;                  // Durable subscriptions, excluding internal cursors.
+  std::optional<std::int64_t> pinned_bytes;       // Bytes pinned by the slowest cursor.
+  std::optional<std::int64_t> reclaimable_bytes;  // Bytes freed by deleting all leftover subscriptions.
   bool has_leftovers = false;
-  bool pinned_whole = true;  // of every cursor with a finding it is known
-  bool stale = false;        // a verdict on it was kept, not made
+  bool pinned_complete = true;  // False if the pinned bytes of an unhealthy cursor are unknown.
+  bool stale = false;           // A cursor of this topic has no fresh stats.
 };
 
 struct NamespaceSum {
   std::string_view tenant;
   std::optional<std::int64_t> pinned_bytes;
   std::optional<std::int64_t> reclaimable_bytes;
-  std::optional<TimeMs> oldest_abandoned_ms;  // the earliest last activity of an abandoned subscription
+  std::optional<TimeMs> oldest_abandoned_ms;  // Last activity of the oldest abandoned subscription.
 };
 
-// Subscriptions without a consumer whose names differ only in the generated part.
+// Totals for subscriptions that have no consumer and whose names differ only in a generated part.
 struct GroupSum {
   std::string_view tenant;
   std::optional<std::int64_t> pinned_bytes;
-  // Removing the group's abandoned and unused ones frees at least this: a topic that also has leftovers of another
-  // group counts only where its slowest cursors are all of this one. Empty without any.
+  // Lower bound on the bytes freed by deleting the group's leftover subscriptions. A topic that also has leftovers from
+  // another group contributes only if all its slowest cursors belong to this group.
   std::optional<std::int64_t> reclaimable_bytes;
 };
 
-using GroupKey = std::pair<std::string_view, std::string_view>;  // namespace, group
+using GroupKey = std::pair<std::string_view, std::string_view>;  // Namespace and group name.
 
-// Views into the verdicts it was made from.
+// Points into the Evaluation that it was built from, which must outlive it.
 struct Sums {
-  std::vector<TopicSum> topics;  // by name; only those with cursors
+  std::vector<TopicSum> topics;  // Topics that have cursors, sorted by name.
   std::map<std::string_view, NamespaceSum> namespaces;
   std::map<GroupKey, GroupSum> groups;
   std::optional<std::int64_t> pinned_bytes;
   std::optional<std::int64_t> reclaimable_bytes;
-  bool pinned_whole = true;       // TopicSum's of all topics
-  std::size_t untold_topics = 0;  // with leftovers and without a reclaimable figure, so in no sum
+  bool pinned_complete = true;     // False if pinned_bytes is only a lower bound.
+  std::size_t unsized_topics = 0;  // Topics with leftover subscriptions whose reclaimable bytes are unknown.
 };
 
+// Computes the totals per topic, namespace and group. `evaluation.cursors` must be sorted by topic.
 Sums sum_up(const model::Evaluation& evaluation);
 
 }  // namespace tidemark::report

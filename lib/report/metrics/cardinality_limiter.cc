@@ -9,19 +9,19 @@
 namespace tidemark::report {
 namespace {
 
-constexpr TimeMs kStayMs = Duration{std::chrono::hours{24}}.count();
+constexpr TimeMs kRetentionMs = Duration{std::chrono::hours{24}}.count();
 
 using Verdict = model::CursorVerdict;
 
 std::string key_of(const Verdict& verdict) { return verdict.topic.str() + '\0' + verdict.cursor.str(); }
 
-// A verdict against it: `unknown` alone says nothing that a series could tell.
+// Only durable cursors with a current or last known finding compete for a series.
 bool is_candidate(const Verdict& verdict) {
   return verdict.kind != model::CursorKind::kReader && model::descriptor_of(counted_state(verdict)).is_finding;
 }
 
-// Sorts `cursors` so that the `count` largest by `weight` come first, and cuts the rest off. Equal ones by address,
-// which is the order of the verdicts, so that the choice is the same at each poll.
+// Keeps the `count` cursors with the largest weight. Ties are broken by position in the evaluation, so that every poll
+// makes the same choice.
 template <class Weight>
 void keep_largest(std::vector<const Verdict*>& cursors, std::size_t count, Weight weight) {
   if (cursors.size() <= count) return;
@@ -49,13 +49,13 @@ CardinalityLimiter::Selection CardinalityLimiter::select(const model::Evaluation
   });
   for (const auto* verdict : worst) last_chosen_[key_of(*verdict)] = now;
 
-  // Beside the worst: who was one of them lately, the latest first.
+  // Also keep recently selected cursors, preferring the most recent.
   std::vector<const Verdict*> kept;
   std::unordered_map<std::string, TimeMs> remembered;
   for (const auto& verdict : evaluation.cursors) {
-    if (verdict.handed_over) last_chosen_.try_emplace(key_of(verdict), now - 1);  // as chosen just before
+    if (verdict.handed_over) last_chosen_.try_emplace(key_of(verdict), now - 1);
     const auto found = last_chosen_.find(key_of(verdict));
-    if (found == last_chosen_.end() || now - found->second >= kStayMs) continue;
+    if (found == last_chosen_.end() || now - found->second >= kRetentionMs) continue;
     remembered.insert(*found);
     if (found->second != now) kept.push_back(&verdict);
   }

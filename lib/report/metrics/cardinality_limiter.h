@@ -1,7 +1,7 @@
 #pragma once
-// Which cursors have series of their own. Only the worst do, but a cursor that changes places at the edge of the list
-// would make its series flap and its alerts with them, so one that entered stays for 24 h. So does one that
-// another daemon exported: whoever has it next must hear when a client came back here.
+// Chooses the cursors that get their own Prometheus series. A chosen cursor keeps its series for 24 hours, so that
+// series near the limit do not flap. So does a cursor taken over from another instance, so that Prometheus records its
+// latest activity. Not thread-safe.
 
 #include <cstddef>
 #include <string>
@@ -16,16 +16,16 @@ namespace tidemark::report {
 class CardinalityLimiter {
  public:
   struct Selection {
-    std::vector<const model::CursorVerdict*> cursors;  // in the order of `verdicts`
-    std::size_t suppressed = 0;                        // have a verdict other than ok and no series
+    std::vector<const model::CursorVerdict*> cursors;  // In the order of Evaluation::cursors.
+    std::size_t suppressed = 0;                        // Cursors that have a finding but were not selected.
   };
 
-  // The `max` worst by what their topic would give back, whatever was kept; beside them those that were among the worst
-  // within 24 h, at most `max` more. The result points into `verdicts`.
+  // Selects the `max` cursors with findings whose topics have the most reclaimable bytes, plus up to `max` cursors that
+  // were selected in the last 24 hours. The result points into `evaluation`.
   Selection select(const model::Evaluation& evaluation, std::size_t max, TimeMs now);
 
  private:
-  std::unordered_map<std::string, TimeMs> last_chosen_;  // topic \0 cursor -> when it last was one of the worst
+  std::unordered_map<std::string, TimeMs> last_chosen_;  // When each cursor was last among the top `max`.
 };
 
 }  // namespace tidemark::report

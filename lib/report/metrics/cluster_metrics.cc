@@ -1,90 +1,109 @@
 #include "report/metrics/cluster_metrics.h"
 
-#include <algorithm>
-#include <set>
+#include <prometheus/metric_family.h>
+#include <prometheus/text_serializer.h>
 
+#include <algorithm>
+#include <functional>
+#include <set>
+#include <sstream>
+
+#include "formats/text/escape.h"
 #include "report/metrics/metric_families.h"
 
 namespace tidemark::report {
 namespace {
 
-using formats::LabelSet;
-using formats::MetricsWriter;
-
-void choose_cursors(Prepared& prepared, const CardinalityLimiter::Selection& selection) {
-  prepared.suppressed = selection.suppressed;
+void select_cursors(MetricSource& source, CardinalityLimiter& limiter) {
+  const auto selection = limiter.select(*source.evaluation, source.limits.max_cursor_series, source.snapshot->at_ms);
+  source.suppressed_cursors = selection.suppressed;
   for (const auto* cursor : selection.cursors) {
-    const auto& ns = prepared.namespaces.at(place_of(cursor->topic).ns);
-    prepared.cursors.emplace_back(cursor, ns.with("topic", cursor->topic).with("subscription", cursor->cursor));
+    const auto ns = source.namespace_labels(location_of(cursor->topic).ns);
+    source.cursors.emplace_back(cursor, ns.with("topic", cursor->topic).with("subscription", cursor->cursor));
   }
 }
 
-// The topics of the chosen cursors and, as far as `max` allows, those that a finding names.
-void choose_topics(Prepared& prepared, std::size_t max) {
-  std::set<std::string_view> wanted;
-  for (const auto& [cursor, labels] : prepared.cursors) wanted.insert(cursor->topic);
-  const auto limit = std::max(max, wanted.size());
-  for (const auto& finding : prepared.evaluation->findings) {
-    if (wanted.size() >= limit) break;
-    if (finding.topic) wanted.insert(*finding.topic);
+// Selects the topics of the selected cursors, then other topics with findings until the limit is reached.
+void select_topics(MetricSource& source) {
+  std::set<std::string_view> names;
+  for (const auto& [cursor, labels] : source.cursors) names.insert(cursor->topic);
+  for (const auto& finding : source.evaluation->findings) {
+    if (names.size() >= source.limits.max_cursor_series) break;
+    if (finding.topic) names.insert(*finding.topic);
   }
-  for (const auto& topic : prepared.sums.topics) {
-    if (!wanted.contains(topic.topic)) continue;
-    prepared.topics.emplace_back(&topic, prepared.namespaces.at(topic.place.ns).with("topic", topic.topic));
+  for (const auto& topic : source.sums.topics) {
+    if (!names.contains(topic.topic)) continue;
+    source.topics.emplace_back(&topic, source.namespace_labels(topic.location.ns).with("topic", topic.topic));
   }
 }
 
-void choose_groups(Prepared& prepared, std::size_t max) {
-  using Entry = const std::pair<const GroupKey, GroupSum>*;
-  std::vector<Entry> groups;
-  groups.reserve(prepared.sums.groups.size());
-  for (const auto& entry : prepared.sums.groups) groups.push_back(&entry);
-  std::ranges::stable_sort(groups, [](Entry a, Entry b) {
-    return a->second.reclaimable_bytes > b->second.reclaimable_bytes;  // an empty optional is below any value
-  });
-  if (groups.size() > max) groups.resize(max);
-  for (const auto* entry : groups) {
-    const auto& [ns, group] = entry->first;
-    prepared.groups.push_back({entry->first, &entry->second, prepared.namespaces.at(ns).with("group", group)});
+// Selects the subscription groups with the most reclaimable bytes.
+void select_groups(MetricSource& source) {
+  std::vector<std::pair<GroupKey, GroupSum>> groups(source.sums.groups.begin(), source.sums.groups.end());
+  std::ranges::stable_sort(groups, std::greater{}, [](const auto& group) { return group.second.reclaimable_bytes; });
+  groups.resize(std::min(groups.size(), source.limits.max_cursor_series));
+  for (const auto& [key, sum] : groups)
+    source.groups[key] = source.namespace_labels(key.first).with("group", key.second);
+}
+
+MetricSource make_source(const ClusterPart& part, MetricLimits limits) {
+  MetricSource source;
+  source.snapshot = part.snapshot;
+  source.evaluation = part.evaluation;
+  source.limits = limits;
+  source.cluster = LabelSet{}.with("pulsar_cluster", part.snapshot->cluster);
+  if (part.evaluation == nullptr) return source;
+  source.sums = sum_up(*part.evaluation);
+  source.subscriptions = logical_subscriptions(*part.evaluation);
+  select_cursors(source, *part.limiter);
+  select_topics(source);
+  select_groups(source);
+  return source;
+}
+
+// Serializes one family at a time, because prometheus-cpp keeps a copy of all labels in every sample.
+void write_families(std::ostream& out, std::span<const FamilyDefinition> definitions,
+                    const std::vector<MetricSource>& sources) {
+  for (const auto& [name, help, collect] : definitions) {
+    Samples samples;
+    for (const auto& source : sources) collect(samples, source);
+    if (samples.metrics.empty()) continue;
+    const auto type = name.ends_with("_total") ? prometheus::MetricType::Counter : prometheus::MetricType::Gauge;
+    std::vector<prometheus::MetricFamily> families;
+    families.push_back({std::string(name), std::string(help), type, std::move(samples.metrics)});
+    prometheus::TextSerializer{}.Serialize(out, families);
   }
 }
 
 }  // namespace
 
-Prepared prepare(const ClusterPart& part, MetricLimits limits) {
-  Prepared prepared;
-  prepared.snapshot = part.snapshot;
-  prepared.evaluation = part.evaluation;
-  prepared.cluster = LabelSet{{"pulsar_cluster", part.snapshot->cluster}};
-  prepared.sums = sum_up(*part.evaluation);
-  prepared.subscriptions = logical_subscriptions(*part.evaluation);
-  for (const auto& [ns, sum] : prepared.sums.namespaces) {
-    prepared.namespaces.emplace(ns, prepared.cluster.with("tenant", sum.tenant).with("pulsar_namespace", ns));
-  }
-  choose_cursors(prepared, part.keeper->select(*part.evaluation, limits.max_cursor_series, part.snapshot->at_ms));
-  choose_topics(prepared, limits.max_cursor_series);
-  choose_groups(prepared, limits.max_cursor_series);
-  return prepared;
+LabelSet LabelSet::with(std::string_view name, std::string_view value) const {
+  auto copy = *this;
+  if (!value.empty()) copy.labels.push_back({std::string(name), formats::escape_name(value)});
+  return copy;
 }
 
-std::string render_cluster_metrics(const model::Snapshot& snapshot, const model::Evaluation& evaluation,
-                                   MetricLimits limits, CardinalityLimiter& keeper) {
-  return render_cluster_metrics({{&snapshot, &evaluation, &keeper}}, limits);
+LabelSet MetricSource::namespace_labels(std::string_view ns) const {
+  return cluster.with("tenant", ns.substr(0, ns.find('/'))).with("pulsar_namespace", ns);
 }
 
 std::string render_cluster_metrics(const std::vector<ClusterPart>& parts, MetricLimits limits) {
-  std::vector<Prepared> prepared;
-  prepared.reserve(parts.size());
-  for (const auto& part : parts) prepared.push_back(prepare(part, limits));
-  std::string text;
-  MetricsWriter out{text};
-  for (const auto families : {cluster_families(), cursor_families()}) {
-    for (const auto& family : families) {
-      out.family(family.name, family.kind, family.help);
-      for (const auto& part : prepared) family.write(out, part);
-    }
+  std::vector<MetricSource> sources;
+  sources.reserve(parts.size());
+  for (const auto& part : parts) sources.push_back(make_source(part, limits));
+  std::ostringstream out;
+  write_families(out, freshness_families(), sources);
+  std::erase_if(sources, [](const MetricSource& source) { return source.evaluation == nullptr; });
+  for (const auto families :
+       {poll_families(), finding_families(), namespace_families(), cursor_families(), bookie_families()}) {
+    write_families(out, families, sources);
   }
-  return text;
+  return std::move(out).str();
+}
+
+std::string render_cluster_metrics(const model::Snapshot& snapshot, const model::Evaluation& evaluation,
+                                   MetricLimits limits, CardinalityLimiter& limiter) {
+  return render_cluster_metrics({{&snapshot, &evaluation, &limiter}}, limits);
 }
 
 }  // namespace tidemark::report

@@ -1,34 +1,35 @@
 #pragma once
-// The cluster's series, rendered once a poll and then served from a cache. Names and labels are a contract
-// (metric_families.h); series are limited by what is worth a series, not by what there is.
+// Renders the metrics that describe Pulsar clusters. The daemon does this once per poll and caches the text.
 
 #include <cstddef>
 #include <string>
 #include <vector>
 
-#include "base/time.h"
 #include "model/finding.h"
 #include "model/snapshot.h"
 #include "report/metrics/cardinality_limiter.h"
 
 namespace tidemark::report {
 
+// Cardinality limits. They apply to each cluster separately.
 struct MetricLimits {
-  std::size_t max_cursor_series = 5000;  // cursors, each with its eight or so series; groups and topics likewise
+  std::size_t max_cursor_series = 5000;  // Cursors with their own series. Also limits topics and groups.
+  std::size_t max_finding_series = 500;  // tidemark_finding series per rule.
 };
 
-// One cluster's part of the page. `keeper` lives as long as the daemon watches that cluster.
+// The poll result of one cluster. The pointers are borrowed for the duration of the call.
 struct ClusterPart {
   const model::Snapshot* snapshot = nullptr;
-  const model::Evaluation* evaluation = nullptr;
-  CardinalityLimiter* keeper = nullptr;
+  const model::Evaluation* evaluation = nullptr;  // Null if the result has expired: only its age is exported.
+  CardinalityLimiter* limiter = nullptr;          // Pass the same limiter for every poll of a cluster.
 };
 
-// Ages of series are counted on the snapshot's clock.
-std::string render_cluster_metrics(const model::Snapshot& snapshot, const model::Evaluation& evaluation,
-                                   MetricLimits limits, CardinalityLimiter& keeper);
-
-// Several clusters in one text: a family must not appear twice on a page, so their texts cannot be joined.
+// Returns the Prometheus text format and updates the limiters. All clusters must be rendered in one call, because the
+// format allows each metric family only once.
 std::string render_cluster_metrics(const std::vector<ClusterPart>& parts, MetricLimits limits);
+
+// Renders the metrics of a single cluster.
+std::string render_cluster_metrics(const model::Snapshot& snapshot, const model::Evaluation& evaluation,
+                                   MetricLimits limits, CardinalityLimiter& limiter);
 
 }  // namespace tidemark::report

@@ -1,56 +1,88 @@
 #pragma once
-// Every series about the cluster, listed once: its name (a contract: a rename breaks dashboards and alerts), its help
-// and how its samples are made. A new metric is a line in one of these tables. Labels never are `cluster`, `namespace`,
-// `type` or `owner`, which scrapers and operators set themselves.
+// Definitions of the metrics that describe a Pulsar cluster. To add a metric, add a row to a table in *_families.cc
+// and regenerate docs/reference/metrics.md. Dashboards and alerts depend on the names.
+// Never use the labels `cluster`, `namespace`, `type` or `owner`: scrape configurations commonly overwrite them.
+
+#include <prometheus/client_metric.h>
 
 #include <cstddef>
 #include <map>
+#include <optional>
 #include <span>
-#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include "formats/prometheus/metrics_writer.h"
+#include "base/time.h"
 #include "report/logical.h"
 #include "report/metrics/cluster_metrics.h"
 #include "report/sums.h"
 
 namespace tidemark::report {
 
-// A group with series of its own.
-struct ChosenGroup {
-  GroupKey key;
-  const GroupSum* sum = nullptr;
-  formats::LabelSet labels;
+struct LabelSet {
+  std::vector<prometheus::ClientMetric::Label> labels;
+
+  // Returns a copy with one more label, with unprintable characters escaped. An empty value adds no label.
+  LabelSet with(std::string_view name, std::string_view value) const;
 };
 
-// What the families of one cluster are made from, worked out once.
-struct Prepared {
+// Collects the samples of one metric family.
+struct Samples {
+  std::vector<prometheus::ClientMetric> metrics;
+
+  template <class Number>
+  void add(LabelSet set, Number value) {
+    auto& metric = metrics.emplace_back();
+    metric.label = std::move(set.labels);
+    metric.gauge.value = metric.counter.value = static_cast<double>(value);
+  }
+
+  // Adds no sample if the value is unknown.
+  template <class Number>
+  void add(LabelSet set, std::optional<Number> value) {
+    if (value) add(std::move(set), *value);
+  }
+};
+
+// One cluster's poll result with the aggregates that several families share. Points into the poll result.
+struct MetricSource {
   const model::Snapshot* snapshot = nullptr;
   const model::Evaluation* evaluation = nullptr;
-  formats::LabelSet cluster;  // pulsar_cluster
+  MetricLimits limits;
+  LabelSet cluster;
   Sums sums;
   std::vector<LogicalSubscription> subscriptions;
-  std::map<std::string_view, formats::LabelSet> namespaces;  // pulsar_cluster, tenant, pulsar_namespace
-  std::size_t suppressed = 0;
-  std::vector<std::pair<const model::CursorVerdict*, formats::LabelSet>> cursors;  // with series of their own
-  std::vector<std::pair<const TopicSum*, formats::LabelSet>> topics;               // likewise
-  std::vector<ChosenGroup> groups;                                                 // likewise
+
+  // The cursors, topics and groups that fit within the cardinality limit, with their labels.
+  std::vector<std::pair<const model::CursorVerdict*, LabelSet>> cursors;
+  std::vector<std::pair<const TopicSum*, LabelSet>> topics;
+  std::map<GroupKey, LabelSet> groups;
+  std::size_t suppressed_cursors = 0;
+
+  // Returns the cluster, tenant and namespace labels for "tenant/namespace".
+  LabelSet namespace_labels(std::string_view ns) const;
 };
 
-Prepared prepare(const ClusterPart& part, MetricLimits limits);
-
-struct MetricFamily {
+// A family is a counter if its name ends in "_total", and a gauge otherwise.
+struct FamilyDefinition {
   std::string_view name;
-  formats::MetricKind kind;
   std::string_view help;
-  void (*write)(formats::MetricsWriter& out, const Prepared& part);
+  void (*collect)(Samples& out, const MetricSource& source);
 };
 
-std::span<const MetricFamily> cursor_families();   // cursors, topics, groups, namespaces
-std::span<const MetricFamily> cluster_families();  // counts, bookies, our own view
+std::span<const FamilyDefinition> finding_families();
+std::span<const FamilyDefinition> cursor_families();
+std::span<const FamilyDefinition> namespace_families();
+std::span<const FamilyDefinition> bookie_families();
+std::span<const FamilyDefinition> poll_families();
+// These families read only the snapshot. They remain after a poll result expires, so that alerts can detect its age.
+std::span<const FamilyDefinition> freshness_families();
 
+inline constexpr double kSecondsPerDay = 86400;
 inline double seconds(TimeMs ms) { return static_cast<double>(ms) / 1000; }
+inline std::optional<double> seconds(std::optional<TimeMs> ms) {
+  return ms ? std::optional(seconds(*ms)) : std::nullopt;
+}
 
 }  // namespace tidemark::report

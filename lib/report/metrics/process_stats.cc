@@ -22,12 +22,12 @@ std::string read_file(const char* path) {
 
 std::optional<double> number_in(std::string_view text) {
   std::uint64_t number = 0;
-  const auto got = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (got.ec != std::errc{}) return std::nullopt;
+  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (parsed.ec != std::errc{}) return std::nullopt;
   return static_cast<double>(number);
 }
 
-// The epoch second at which the machine started.
+// Returns the machine's boot time in Unix seconds.
 std::optional<double> boot_time() {
   const auto text = read_file("/proc/stat");
   constexpr std::string_view kKey = "\nbtime ";
@@ -40,7 +40,7 @@ std::optional<double> count_open_fds() {
   std::error_code failed;
   std::filesystem::directory_iterator entry("/proc/self/fd", failed);
   if (failed) return std::nullopt;
-  double count = -1;  // the directory itself is open while it is read
+  double count = -1;  // Excludes the descriptor that the iterator itself holds.
   for (; entry != std::filesystem::directory_iterator{}; entry.increment(failed)) {
     if (failed) return std::nullopt;
     ++count;
@@ -60,7 +60,7 @@ std::optional<StatFields> parse_stat(std::string_view text) {
   const auto name_end = text.rfind(')');
   if (name_end == std::string_view::npos) return std::nullopt;
   text.remove_prefix(name_end + 1);
-  std::vector<std::string_view> fields;  // from the third on: proc(5) counts from 1
+  std::vector<std::string_view> fields;  // Starts at field 3 in the numbering of proc(5).
   while (!text.empty()) {
     const auto begin = text.find_first_not_of(" \n");
     if (begin == std::string_view::npos) break;

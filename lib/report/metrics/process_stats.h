@@ -1,6 +1,6 @@
 #pragma once
-// The usual process_* figures, which prometheus-cpp does not bring: read from /proc at each scrape. Empty where the
-// system does not tell.
+// Reads the standard Prometheus process_* values from /proc, because prometheus-cpp has no process collector. A value
+// is empty if the system does not provide it.
 
 #include <optional>
 #include <string_view>
@@ -11,17 +11,17 @@ struct ProcessStats {
   std::optional<double> cpu_seconds;
   std::optional<double> resident_bytes;
   std::optional<double> virtual_bytes;
-  std::optional<double> start_time_seconds;  // since the epoch
+  std::optional<double> start_time_seconds;  // Unix time.
   std::optional<double> open_fds;
   std::optional<double> max_fds;
 };
 
 ProcessStats read_process_stats();
 
-// The figures in /proc/self/stat. The second field is the program's name in brackets, which may hold anything.
+// Selected fields of /proc/self/stat; see proc(5). parse_stat() returns nullopt for malformed input.
 struct StatFields {
   double cpu_ticks = 0;
-  double start_ticks = 0;  // since boot
+  double start_ticks = 0;  // Process start time, in clock ticks since boot.
   double virtual_bytes = 0;
   double resident_pages = 0;
 };

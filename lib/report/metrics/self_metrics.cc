@@ -52,9 +52,9 @@ void add_process_metrics(std::vector<prometheus::MetricFamily>& families) {
   add("process_cpu_seconds_total", "User and system CPU time used.", MetricType::Counter, stats.cpu_seconds);
   add("process_resident_memory_bytes", "Resident memory.", MetricType::Gauge, stats.resident_bytes);
   add("process_virtual_memory_bytes", "Virtual memory.", MetricType::Gauge, stats.virtual_bytes);
-  add("process_start_time_seconds", "Start of the process.", MetricType::Gauge, stats.start_time_seconds);
+  add("process_start_time_seconds", "Start time of the process.", MetricType::Gauge, stats.start_time_seconds);
   add("process_open_fds", "Open file descriptors.", MetricType::Gauge, stats.open_fds);
-  add("process_max_fds", "Largest number of open file descriptors.", MetricType::Gauge, stats.max_fds);
+  add("process_max_fds", "Maximum number of open file descriptors.", MetricType::Gauge, stats.max_fds);
 }
 
 template <class Builder>
@@ -67,43 +67,43 @@ auto& family(Registry& registry, Builder builder, const char* name, const char* 
 struct SelfMetrics::Impl {
   Registry registry;
   Family<Gauge>& up = family(registry, prometheus::BuildGauge(), "tidemark_up",
-                             "1 if a broker of the cluster answered in the last poll.");
-  Family<Gauge>& build_info =
-      family(registry, prometheus::BuildGauge(), "tidemark_build_info", "The running program; always 1.");
-  Family<Histogram>& poll_duration = family(registry, prometheus::BuildHistogram(), "tidemark_poll_duration_seconds",
-                                            "How long polls of the cluster took.");
+                             "1 if at least one broker responded in the last completed poll.");
+  Family<Gauge>& build_info = family(registry, prometheus::BuildGauge(), "tidemark_build_info",
+                                     "Version of the running binary. The value is always 1.");
+  Family<Histogram>& poll_duration =
+      family(registry, prometheus::BuildHistogram(), "tidemark_poll_duration_seconds", "Duration of polls.");
   Family<Gauge>& last_success = family(registry, prometheus::BuildGauge(), "tidemark_last_success_timestamp_seconds",
-                                       "End of the last poll in which a broker answered.");
-  Family<Counter>& requests = family(registry, prometheus::BuildCounter(), "tidemark_requests_total",
-                                     "Requests to the cluster by kind and by HTTP status, or by why there was none.");
+                                       "End time of the last poll in which a broker responded.");
+  Family<Counter>& requests =
+      family(registry, prometheus::BuildCounter(), "tidemark_requests_total",
+             "Requests sent to the cluster. The code label is the HTTP status or the kind of error.");
   Family<Histogram>& request_duration =
       family(registry, prometheus::BuildHistogram(), "tidemark_request_duration_seconds",
-             "How long requests to the cluster took, the body included.");
+             "Duration of requests to the cluster, including the response body.");
   Family<Counter>& rejected =
       family(registry, prometheus::BuildCounter(), "tidemark_decode_errors_total",
-             "Documents, or topics within one, that could not be used: malformed, truncated, too_large.");
-  Family<Gauge>& brokers_partial = family(
-      registry, prometheus::BuildGauge(), "tidemark_brokers_partial",
-      "Brokers whose last sweep failed, ended early, lost most of its topics or had some that could not be used.");
+             "Responses, or topics within a response, that were malformed, truncated or too large.");
+  Family<Gauge>& brokers_partial = family(registry, prometheus::BuildGauge(), "tidemark_brokers_partial",
+                                          "Brokers whose topic stats were missing or incomplete in the last poll.");
   Family<Gauge>& history_bytes =
-      family(registry, prometheus::BuildGauge(), "tidemark_history_bytes", "Size of what is remembered of cursors.");
+      family(registry, prometheus::BuildGauge(), "tidemark_history_bytes", "Memory used by the cursor history.");
   Family<Gauge>& refused =
       family(registry, prometheus::BuildGauge(), "tidemark_history_untracked",
-             "What has no place in memory (history.max_bytes, history.max_series) and is judged as just seen.");
+             "Cursors, topics and series that have no history because of history.max_bytes or history.max_series.");
   Family<Counter>& forgotten =
       family(registry, prometheus::BuildCounter(), "tidemark_history_evictions_total",
-             "Cursors and topics that are gone and were forgotten before their time (history.max_removed).");
+             "Deleted cursors and topics evicted early from the history because of history.max_removed.");
   Family<Gauge>& state_bytes =
       family(registry, prometheus::BuildGauge(), "tidemark_state_bytes", "Size of the cluster's state file.");
   Family<Gauge>& state_time = family(registry, prometheus::BuildGauge(), "tidemark_state_last_write_timestamp_seconds",
-                                     "When the state file was last written.");
+                                     "Time of the last successful write of the state file.");
   Family<Counter>& state_errors = family(registry, prometheus::BuildCounter(), "tidemark_state_write_errors_total",
-                                         "Writes of the state file that failed; each poll tries again.");
+                                         "Failed writes of the state file.");
   Family<Gauge>& reload_good = family(registry, prometheus::BuildGauge(), "tidemark_config_reload_success",
-                                      "1 if the last load of the configuration succeeded, 0 if the old one stays.");
+                                      "1 if the last configuration load succeeded, 0 if it failed.");
   Family<Gauge>& reload_time =
       family(registry, prometheus::BuildGauge(), "tidemark_config_last_reload_success_timestamp_seconds",
-             "When the configuration was last loaded.");
+             "Time of the last successful configuration load.");
 
   void count_request(const std::string& cluster, const std::string& endpoint, std::string code, Duration took) {
     auto labels = of_endpoint(cluster, endpoint);
@@ -178,14 +178,14 @@ void SelfMetrics::set_brokers_partial(const std::string& cluster, std::int64_t b
 void SelfMetrics::history_used(const std::string& cluster, const HistoryUse& use) {
   const auto labels = of_cluster(cluster);
   impl_->history_bytes.Add(labels).Set(static_cast<double>(use.bytes));
-  const auto set_refused = [&](const char* what, std::int64_t count) {
+  const auto set_refused = [&](const char* kind, std::int64_t count) {
     auto of_kind = labels;
-    of_kind.emplace("what", what);
+    of_kind.emplace("kind", kind);
     impl_->refused.Add(of_kind).Set(static_cast<double>(count));
   };
   set_refused("cursors", use.refused_cursors);
   set_refused("topics", use.refused_topics);
-  set_refused("figures", use.refused_figures);
+  set_refused("series", use.refused_figures);
   impl_->forgotten.Add(labels).Increment(static_cast<double>(use.forgotten));
 }
 

@@ -1,6 +1,5 @@
 #pragma once
-// The daemon's series about itself: prometheus-cpp keeps them and its serializer writes them at each scrape. Thread
-// safe. prometheus-cpp stays behind this header.
+// Tidemark's metrics about its own operation, kept in a prometheus-cpp registry. Thread-safe.
 
 #include <cstdint>
 #include <memory>
@@ -13,34 +12,35 @@
 
 namespace tidemark::report {
 
-// What is remembered of a cluster, and what had no place there in the last poll.
+// Memory used by a cluster's history, and the number of objects that exceeded its limits in the last poll.
 struct HistoryUse {
   std::int64_t bytes = 0;
   std::int64_t refused_topics = 0;
   std::int64_t refused_cursors = 0;
   std::int64_t refused_figures = 0;
-  std::int64_t forgotten = 0;  // what is gone and was dropped before its time
+  std::int64_t forgotten = 0;  // Deleted cursors and topics evicted early since the previous poll.
 };
 
 class SelfMetrics {
  public:
-  // `revision` may be empty.
+  // Both arguments become labels of tidemark_build_info. `revision` may be empty.
   SelfMetrics(const std::string& version, const std::string& revision);
   ~SelfMetrics();
   SelfMetrics(const SelfMetrics&) = delete;
   SelfMetrics& operator=(const SelfMetrics&) = delete;
 
-  // Makes a cluster's series exist from the start, so that an alert on them can fire before the first poll ends.
+  // Creates a cluster's series, so that alerts can fire even if its first poll never completes.
   void add_cluster(const std::string& cluster);
 
-  // `reached`: at least one broker answered. Only such a poll moves the last success.
+  // Records a completed poll. `reached` is true if at least one broker responded.
   void poll_done(const std::string& cluster, Duration took, bool reached, TimeMs now);
 
-  // One request of ours that got a status, or none. `endpoint` is a template ("internalStats"), never a whole path.
+  // Record a request with its HTTP status or its error. To limit cardinality, `endpoint` must be an endpoint name such
+  // as "internalStats", never a full path.
   void request_done(const std::string& cluster, const std::string& endpoint, int status, Duration took);
   void request_failed(const std::string& cluster, const std::string& endpoint, Errc why, Duration took);
 
-  // A document or a part of one that could not be used: kMalformed, kTruncated, kTooLarge.
+  // Counts responses, or topics within a response, that could not be decoded.
   void document_rejected(const std::string& cluster, const std::string& endpoint, Errc why, std::int64_t count = 1);
 
   // Removes the series of all clusters that are not in `clusters`. Must not run concurrently with updates.
@@ -49,14 +49,14 @@ class SelfMetrics {
   void set_brokers_partial(const std::string& cluster, std::int64_t brokers);
   void history_used(const std::string& cluster, const HistoryUse& use);
 
-  // The state file, after a write; or one that failed.
+  // Record a successful or a failed write of the state file.
   void state_written(const std::string& cluster, std::int64_t bytes, TimeMs now);
   void state_failed(const std::string& cluster);
 
-  // Told at start and at each reload.
+  // Records the result of loading the configuration, at startup and on every reload.
   void config_loaded(bool good, TimeMs now);
 
-  // Prometheus text 0.0.4; reads /proc for the process_* series.
+  // Returns all metrics in the Prometheus text format. Reads /proc for the process_* metrics.
   std::string serialize() const;
 
  private:

@@ -1,6 +1,5 @@
 #pragma once
-// A check in the form that Nagios, Icinga and their kin read: one status line with performance data in base units, then
-// a bounded list of what was found, worst first. Names are escaped: a '|' would begin the performance data.
+// Output in the Nagios plugin format: a status line with performance data, followed by the most severe findings.
 
 #include <optional>
 #include <string>
@@ -11,24 +10,24 @@
 
 namespace tidemark::report {
 
-// The exit statuses of a check.
+// Exit codes of a Nagios plugin.
 enum class CheckStatus : int { kOk = 0, kWarning = 1, kCritical = 2, kUnknown = 3 };
 
 struct CheckOptions {
-  // Findings below it raise nothing; empty = none does. From it on `critical` ones are CRITICAL, all others WARNING.
-  std::optional<model::Severity> least = model::Severity::kWarning;
-  // A part could not be judged and that matters: UNKNOWN where nothing worse is known.
+  // Minimum severity of a finding that fails the check. If empty, findings never fail the check.
+  std::optional<model::Severity> min_severity = model::Severity::kWarning;
+  // Report UNKNOWN instead of OK, because part of the cluster could not be read.
   bool partial_is_unknown = false;
-  std::vector<std::string> problems;  // one line each, listed first
+  std::vector<std::string> problems;  // Polling errors, listed before the findings.
 };
 
-// UNKNOWN also when there are topics and none of them could be judged.
+// Returns CRITICAL or WARNING according to the findings, and UNKNOWN if no listed topic could be evaluated.
 CheckStatus check_status(const model::Evaluation& evaluation, const CheckOptions& options);
 
-// The whole output: at most 4 KB, newline at the end.
+// Returns the plugin output, which is at most 4 KB and ends in a newline.
 std::string check_text(const model::Evaluation& evaluation, const CheckOptions& options);
 
-// When there are no verdicts: "TIDEMARK UNKNOWN - why".
-std::string check_unknown(std::string_view why);
+// Returns the plugin output for a scan that failed: "TIDEMARK UNKNOWN - reason".
+std::string check_unknown(std::string_view reason);
 
 }  // namespace tidemark::report

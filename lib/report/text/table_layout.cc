@@ -10,18 +10,18 @@ namespace tidemark::report {
 namespace {
 
 constexpr std::string_view kGap = "  ";
-constexpr std::size_t kInlineNames = 24;  // columns a name should have for one line to be worth it
+constexpr std::size_t kMinNameWidth = 24;  // With fewer columns per name, rows use two lines.
 
 std::string_view color_of(model::Severity severity) {
   constexpr std::array<std::string_view, 3> kColors{"\x1b[36m", "\x1b[33m", "\x1b[1;31m"};
   return kColors[static_cast<std::size_t>(severity)];
 }
 
-// What all rows need, in columns.
+// Width of the widest cell of each table column, in terminal columns.
 struct Widths {
   std::size_t head = 0;
   std::vector<std::size_t> names;
-  std::vector<std::size_t> figures;
+  std::vector<std::size_t> values;
 };
 
 void widen(std::vector<std::size_t>& widths, const std::vector<std::string>& cells) {
@@ -34,20 +34,20 @@ Widths measure(const std::vector<TableRow>& rows) {
   for (const auto& row : rows) {
     widths.head = std::max(widths.head, columns(row.head));
     widen(widths.names, row.names);
-    widen(widths.figures, row.figures);
+    widen(widths.values, row.values);
   }
   return widths;
 }
 
 std::size_t sum_of(const std::vector<std::size_t>& widths) {
   std::size_t sum = 0;
-  for (const auto each : widths) sum += kGap.size() + each;
+  for (const auto item : widths) sum += kGap.size() + item;
   return sum;
 }
 
-// Takes from the widest until all fit into `room`, gaps included.
-void shrink(std::vector<std::size_t>& widths, std::size_t room) {
-  while (!widths.empty() && sum_of(widths) > room) {
+// Narrows the widest column repeatedly until all columns and gaps fit into the available width.
+void shrink(std::vector<std::size_t>& widths, std::size_t available) {
+  while (!widths.empty() && sum_of(widths) > available) {
     auto& widest = *std::ranges::max_element(widths);
     if (widest <= 1) return;
     --widest;
@@ -63,23 +63,23 @@ std::string names_line(const TableRow& row, const std::vector<std::size_t>& widt
   return line;
 }
 
-std::string figures_line(const TableRow& row, const std::vector<std::size_t>& widths) {
+std::string values_line(const TableRow& row, const std::vector<std::size_t>& widths) {
   std::string line;
-  for (std::size_t i = 0; i < row.figures.size(); ++i) {
+  for (std::size_t i = 0; i < row.values.size(); ++i) {
     line += kGap;
-    line += pad_left(row.figures[i], widths[i]);
+    line += pad_left(row.values[i], widths[i]);
   }
   return line;
 }
 
-// Cut to `width`, without spaces at the end, ended.
+// Removes trailing spaces, shortens the line to `width` and appends a newline.
 std::string finish(std::string line, std::size_t width) {
   line.erase(line.find_last_not_of(' ') + 1);
   return shorten(line, width) + "\n";
 }
 
 void escape(TableRow& row) {
-  for (auto* cells : {&row.names, &row.figures}) {
+  for (auto* cells : {&row.names, &row.values}) {
     for (auto& cell : *cells) cell = escape_unprintable(cell);
   }
   row.head = escape_unprintable(row.head);
@@ -94,13 +94,13 @@ std::string colored(std::string line, std::size_t head_bytes, model::Severity se
 
 }  // namespace
 
-std::string lay_out(const TableShape& shape, std::vector<TableRow> rows, std::size_t width, bool color) {
-  rows.insert(rows.begin(), TableRow{shape.head, model::Severity::kInfo, shape.names, shape.figures, {}});
+std::string lay_out(const TableHeader& header, std::vector<TableRow> rows, std::size_t width, bool color) {
+  rows.insert(rows.begin(), TableRow{header.head, model::Severity::kInfo, header.names, header.values, {}});
   for (auto& row : rows) escape(row);
   auto widths = measure(rows);
-  const auto fixed = widths.head + sum_of(widths.figures);
+  const auto fixed = widths.head + sum_of(widths.values);
   const bool in_one_line =
-      width == 0 || fixed + sum_of(widths.names) <= width || fixed + shape.names.size() * kInlineNames <= width;
+      width == 0 || fixed + sum_of(widths.names) <= width || fixed + header.names.size() * kMinNameWidth <= width;
   const auto taken = in_one_line ? fixed : widths.head;
   if (width > 0) shrink(widths.names, width > taken ? width - taken : 0);
 
@@ -109,31 +109,31 @@ std::string lay_out(const TableShape& shape, std::vector<TableRow> rows, std::si
   for (std::size_t i = 0; i < rows.size(); ++i) {
     const auto& row = rows[i];
     auto line = pad_right(row.head, widths.head) + names_line(row, widths.names);
-    const auto figures = figures_line(row, widths.figures);
-    if (in_one_line) line += figures;
+    const auto values = values_line(row, widths.values);
+    if (in_one_line) line += values;
     line = finish(std::move(line), width);
     text += color && i > 0 ? colored(line, row.head.size(), row.severity) : line;
-    if (!in_one_line && !row.figures.empty()) text += finish(indent + figures, width);
+    if (!in_one_line && !row.values.empty()) text += finish(indent + values, width);
     if (!row.note.empty()) text += wrap(row.note, width, indent.size() + kGap.size());
   }
   return text;
 }
 
-std::string wrap(std::string_view visible_text, std::size_t width, std::size_t indent) {
+std::string wrap(std::string_view escaped_text, std::size_t width, std::size_t indent) {
   const std::string margin(indent, ' ');
-  if (width == 0) return margin + std::string(visible_text) + "\n";
-  const auto room = width > indent ? width - indent : 1;
+  if (width == 0) return margin + std::string(escaped_text) + "\n";
+  const auto available = width > indent ? width - indent : 1;
   std::string text;
   std::string line;
   const auto end_line = [&] {
     text += finish(margin + line, width);
     line.clear();
   };
-  while (!visible_text.empty()) {
-    const auto length = visible_text.find(' ');
-    const auto word = shorten(visible_text.substr(0, length), room);
-    visible_text.remove_prefix(length == std::string_view::npos ? visible_text.size() : length + 1);
-    if (!line.empty() && columns(line) + 1 + columns(word) > room) end_line();
+  while (!escaped_text.empty()) {
+    const auto length = escaped_text.find(' ');
+    const auto word = shorten(escaped_text.substr(0, length), available);
+    escaped_text.remove_prefix(length == std::string_view::npos ? escaped_text.size() : length + 1);
+    if (!line.empty() && columns(line) + 1 + columns(word) > available) end_line();
     if (!line.empty()) line += ' ';
     line += word;
   }

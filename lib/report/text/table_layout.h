@@ -1,6 +1,6 @@
 #pragma once
-// Rows of names and figures fitted into a terminal. Wide enough, a row is one line; narrower, the names get a line of
-// their own and the figures stand beneath. No line is wider than the terminal, and every cell is escaped here.
+// Fits a table into the terminal width and escapes every cell. On a narrow terminal, a row's values move to a second
+// line below its names.
 
 #include <cstddef>
 #include <string>
@@ -12,23 +12,23 @@
 namespace tidemark::report {
 
 struct TableRow {
-  std::string head;  // state or rule
+  std::string head;  // First column: a state or rule name.
   model::Severity severity = model::Severity::kInfo;
-  std::vector<std::string> names;    // may be shortened
-  std::vector<std::string> figures;  // never
-  std::string note;                  // below, wrapped
+  std::vector<std::string> names;   // Left-aligned, and shortened to fit.
+  std::vector<std::string> values;  // Right-aligned.
+  std::string note;                 // Word-wrapped below the row.
 };
 
-struct TableShape {
+struct TableHeader {
   std::string head;
   std::vector<std::string> names;
-  std::vector<std::string> figures;
+  std::vector<std::string> values;
 };
 
-// `width` 0 = no limit.
-std::string lay_out(const TableShape& shape, std::vector<TableRow> rows, std::size_t width, bool color);
+// Renders the header and the rows in at most `width` columns. A width of 0 means unlimited.
+std::string lay_out(const TableHeader& header, std::vector<TableRow> rows, std::size_t width, bool color);
 
-// Lines of at most `width` columns, broken at spaces where that is possible; each with `indent` spaces in front.
-std::string wrap(std::string_view visible_text, std::size_t width, std::size_t indent = 0);
+// Word-wraps escaped text at `width` columns and indents every line by `indent` spaces.
+std::string wrap(std::string_view escaped_text, std::size_t width, std::size_t indent = 0);
 
 }  // namespace tidemark::report

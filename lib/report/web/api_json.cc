@@ -14,7 +14,6 @@ namespace {
 
 using formats::JsonWriter;
 
-// Seconds with milliseconds, as a number.
 std::optional<double> seconds(std::optional<std::int64_t> ms) {
   if (!ms) return std::nullopt;
   return static_cast<double>(*ms) / 1000;
@@ -30,12 +29,12 @@ std::optional<std::string_view> text_of(const std::optional<model::State>& state
   return model::name_of(*state);
 }
 
-void write_facts(JsonWriter& json, std::string_view name, const model::Evidence& facts) {
+void write_evidence(JsonWriter& json, std::string_view name, const model::Evidence& facts) {
   json.key(name);
   json.begin_object();
-  for (const auto& [fact, its_value] : facts) {
+  for (const auto& [fact, entry_value] : facts) {
     json.key(fact);
-    std::visit([&json](const auto& plain) { json.value(plain); }, its_value);
+    std::visit([&json](const auto& plain) { json.value(plain); }, entry_value);
   }
   json.end_object();
 }
@@ -68,7 +67,7 @@ void write_bytes(JsonWriter& json, const model::CursorVerdict& cursor) {
   json.end_array();
 }
 
-void write_exception(JsonWriter& json, const model::SharedOptional<model::Silence>& exception) {
+void write_silence(JsonWriter& json, const model::SharedOptional<model::Silence>& exception) {
   json.key("exception");
   if (!exception) {
     json.null();
@@ -93,7 +92,7 @@ void write_cursor(JsonWriter& json, const model::CursorVerdict& cursor) {
   json.member("origin", model::name_of(cursor.origin));
   json.member("group", cursor.group.empty() ? cursor.cursor.view() : cursor.group);
   json.member("owner", cursor.owner.get());
-  write_exception(json, cursor.exception);
+  write_silence(json, cursor.exception);
   json.member("since_ms", cursor.since_ms.get());
   json.member("created_ms", cursor.created_ms.get());
   json.key("age_seconds");
@@ -108,7 +107,7 @@ void write_cursor(JsonWriter& json, const model::CursorVerdict& cursor) {
   write_bytes(json, cursor);
   write_hole(json, cursor.hole);
   json.member("stale", cursor.stale);
-  write_facts(json, "evidence_facts", cursor.evidence);
+  write_evidence(json, "evidence_facts", cursor.evidence);
   json.end_object();
 }
 
@@ -123,11 +122,11 @@ void write_finding(JsonWriter& json, const model::Finding& finding) {
   json.member("subject", finding.subject);
   json.member("since_ms", finding.since_ms);
   json.member("summary", finding.summary);
-  write_facts(json, "evidence", finding.evidence);
+  write_evidence(json, "evidence", finding.evidence);
   json.end_object();
 }
 
-// Without its braces.
+// Writes the coverage counts into the JSON object that is currently open.
 void write_counts(JsonWriter& json, const model::Coverage& coverage) {
   json.member("listed", coverage.listed);
   json.member("evaluated", coverage.evaluated);
@@ -184,13 +183,13 @@ void write_removed(JsonWriter& json, const std::vector<model::RemovedCursor>& re
 
 bool read_count(std::string_view text, std::size_t& out) {
   std::int64_t number = -1;
-  const auto got = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (got.ec != std::errc{} || got.ptr != text.data() + text.size() || number < 0) return false;
+  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (parsed.ec != std::errc{} || parsed.ptr != text.data() + text.size() || number < 0) return false;
   out = static_cast<std::size_t>(number);
   return true;
 }
 
-Error refusal(const std::string& text) { return {Errc::kConfig, text}; }
+Error bad_query(const std::string& text) { return {Errc::kConfig, text}; }
 
 }  // namespace
 
@@ -214,34 +213,34 @@ std::string findings_json(const model::Evaluation& evaluation) {
 
 Result<CursorFilter> parse_cursor_filter(const std::vector<std::pair<std::string, std::string>>& query) {
   CursorFilter filter;
-  for (const auto& [name, wanted] : query) {
+  for (const auto& [name, value] : query) {
     if (name == "tenant") {
-      filter.tenant = wanted;
+      filter.tenant = value;
     } else if (name == "namespace") {
-      if (wanted.find('/') == std::string::npos) return refusal("namespace is written tenant/namespace");
-      filter.ns = wanted;
+      if (value.find('/') == std::string::npos) return bad_query("namespace must have the form tenant/namespace");
+      filter.ns = value;
     } else if (name == "topic") {
-      if (!model::parse_topic(wanted)) return refusal("topic is written persistent://tenant/namespace/topic");
-      filter.topic = wanted;
+      if (!model::parse_topic(value)) return bad_query("topic must have the form persistent://tenant/namespace/topic");
+      filter.topic = value;
     } else if (name == "cursor") {
-      filter.cursor = wanted;
+      filter.cursor = value;
     } else if (name == "state") {
-      filter.state = model::state_named(wanted);
-      if (!filter.state) return refusal("state is none of the states in the documentation");
+      filter.state = model::state_named(value);
+      if (!filter.state) return bad_query("state must be a cursor state, such as abandoned, idle or ok");
     } else if (name == "limit" || name == "offset") {
       auto& count = name == "limit" ? filter.limit : filter.offset;
-      if (!read_count(wanted, count)) return refusal(name + " is a whole number from 0 on");
+      if (!read_count(value, count)) return bad_query(name + " must be a non-negative integer");
     } else {
-      return refusal("only tenant, namespace, topic, cursor, state, limit and offset can be asked for");
+      return bad_query("unknown query parameter; use tenant, namespace, topic, cursor, state, limit or offset");
     }
   }
   return filter;
 }
 
 bool matches(const CursorFilter& filter, const model::CursorVerdict& verdict) {
-  const auto place = place_of(verdict.topic);
-  return (!filter.tenant || *filter.tenant == place.tenant) && (!filter.ns || *filter.ns == place.ns) &&
-         (!filter.topic || *filter.topic == verdict.topic || *filter.topic == place.parent) &&
+  const auto location = location_of(verdict.topic);
+  return (!filter.tenant || *filter.tenant == location.tenant) && (!filter.ns || *filter.ns == location.ns) &&
+         (!filter.topic || *filter.topic == verdict.topic || *filter.topic == location.parent) &&
          (!filter.cursor || *filter.cursor == verdict.cursor) &&
          (!filter.state || *filter.state == counted_state(verdict));
 }

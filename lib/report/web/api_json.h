@@ -1,6 +1,6 @@
 #pragma once
-// The JSON that `replay`, `scan --format json` and /api/v1/ share: section 5 of docs/design.md. Others parse it, so a
-// field is never renamed or left out; what nobody knows is null.
+// The JSON output of `replay`, `scan --format json` and /api/v1/. It is a public interface: never rename or omit a
+// field. Unknown values are null.
 
 #include <cstddef>
 #include <optional>
@@ -13,26 +13,26 @@
 
 namespace tidemark::report {
 
-// {at_ms, cursors, findings, coverage}, every cursor.
+// Returns the complete evaluation as {at_ms, cursors, findings, removed, coverage}.
 std::string findings_json(const model::Evaluation& evaluation);
 
-// Which cursors /api/v1/cursors lists; an empty member lets all pass.
+// The query parameters of /api/v1/cursors. An empty member matches every cursor.
 struct CursorFilter {
   std::optional<std::string> tenant;
-  std::optional<std::string> ns;     // "tenant/namespace"
-  std::optional<std::string> topic;  // one partition, or a partitioned topic for all of its partitions
+  std::optional<std::string> ns;     // In the form "tenant/namespace".
+  std::optional<std::string> topic;  // The name of a partitioned topic matches all its partitions.
   std::optional<std::string> cursor;
-  std::optional<model::State> state;  // as it is counted: an unknown cursor by the verdict it kept
+  std::optional<model::State> state;  // An `unknown` cursor matches its last known state.
   std::size_t limit = 1000;
   std::size_t offset = 0;
 };
 
-// From the decoded query: tenant, namespace, topic, cursor, state, limit, offset. The error is one line for a 400.
+// Parses URL-decoded query parameters. An error's text is suitable for an HTTP 400 response.
 Result<CursorFilter> parse_cursor_filter(const std::vector<std::pair<std::string, std::string>>& query);
 
 bool matches(const CursorFilter& filter, const model::CursorVerdict& verdict);
 
-// {at_ms, total, offset, limit, cursors, coverage}; `total` counts what matches.
+// Returns one page of matching cursors as {at_ms, cursors, total, offset, limit, coverage}.
 std::string cursors_json(const model::Evaluation& evaluation, const CursorFilter& filter);
 
 }  // namespace tidemark::report

@@ -1,6 +1,6 @@
 #pragma once
-// The page at "/": the worst findings and where everything else is. One small HTML text without scripts or outside
-// resources; every name in it is escaped, because whoever may subscribe chooses what stands there.
+// The HTML page served at "/". It lists the worst findings and uses no scripts or external resources. All names are
+// escaped, because any Pulsar client can choose a subscription name.
 
 #include <string>
 #include <vector>
@@ -11,8 +11,8 @@ namespace tidemark::report {
 
 struct PagePart {
   std::string cluster;
-  const model::Evaluation* evaluation = nullptr;  // null: no poll has ended yet
-  std::vector<std::string> problems;              // see problems_of() in tables.h
+  const model::Evaluation* evaluation = nullptr;  // Null until the first poll completes.
+  std::vector<std::string> problems;              // Polling errors, one line each.
 };
 
 std::string landing_page(const std::vector<PagePart>& clusters, const std::string& version);

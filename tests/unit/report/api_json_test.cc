@@ -40,13 +40,13 @@ std::string names(const std::string& json) {
 
 }  // namespace
 
-TEST_CASE("an empty cluster is a whole document") {
+TEST_CASE("the JSON for an empty cluster has all top-level fields") {
   CHECK(
       findings_json({}) ==
       R"({"at_ms":0,"cursors":[],"findings":[],"removed":[],"coverage":{"listed":0,"evaluated":0,"unknown":0,"unattributed_ledgers":null,"by_namespace":{}}})");
 }
 
-TEST_CASE("a cursor field by field") {
+TEST_CASE("the JSON contains every field of a cursor") {
   const auto document = parsed(findings_json(report_samples::evaluation()));
   CHECK(document["at_ms"].GetInt64() == report_samples::kNow);
   const auto& row = cursor_named(document, "billing");
@@ -77,7 +77,7 @@ TEST_CASE("a cursor field by field") {
   CHECK(row["backlog_entries"].GetInt() == 42);
 }
 
-TEST_CASE("what nobody knows is null, never left out") {
+TEST_CASE("unknown values are null instead of being omitted") {
   const auto document = parsed(findings_json(report_samples::evaluation()));
   const auto& blank = cursor_named(document, "blank");
   for (const auto* name : {"last_state", "owner", "exception", "since_ms", "state_since_ms", "created_ms",
@@ -95,7 +95,7 @@ TEST_CASE("what nobody knows is null, never left out") {
   CHECK(kept["stale"].IsTrue());
 }
 
-TEST_CASE("an exception says why and until when") {
+TEST_CASE("the JSON contains the reason and expiry of a silence") {
   auto evaluation = report_samples::evaluation();
   evaluation.cursors.front().exception = model::Silence{"read once a year", 1767225600000};
   const auto document = parsed(findings_json(evaluation));
@@ -105,7 +105,7 @@ TEST_CASE("an exception says why and until when") {
   CHECK(parsed(findings_json(evaluation))["cursors"][0]["exception"]["until_ms"].IsNull());
 }
 
-TEST_CASE("hostile names survive, mended where they are no UTF-8") {
+TEST_CASE("hostile names are preserved, except that invalid UTF-8 is replaced") {
   auto name = report_samples::hostile_name();
   name.replace(name.size() - 1, 1, "\xEF\xBF\xBD");
   const auto document = parsed(findings_json(report_samples::evaluation()));
@@ -116,7 +116,7 @@ TEST_CASE("hostile names survive, mended where they are no UTF-8") {
   CHECK(row["hole"]["holder"].IsNull());
 }
 
-TEST_CASE("findings, their evidence and the coverage") {
+TEST_CASE("the JSON contains findings, evidence and coverage") {
   const auto evaluation = report_samples::evaluation();
   const auto document = parsed(findings_json(evaluation));
   REQUIRE(document["findings"].Size() == evaluation.findings.size());
@@ -160,29 +160,29 @@ TEST_CASE("cursors are filtered and paged") {
 
   CursorFilter by_tenant;
   by_tenant.tenant = "beta";
-  by_tenant.state = State::kAbandoned;  // by the verdict it kept
+  by_tenant.state = State::kAbandoned;  // Matches the last known state of an unknown cursor.
   CHECK(names(cursors_json(evaluation, by_tenant)) == "nightly");
   CursorFilter by_name;
   by_name.cursor = "spark-7";
   CHECK(names(cursors_json(evaluation, by_name)) == "spark-7");
 }
 
-TEST_CASE("a query becomes a filter or one line of refusal") {
-  const auto good = parse_cursor_filter({{"tenant", "t"},
-                                         {"namespace", "t/n"},
-                                         {"topic", "persistent://t/n/x"},
-                                         {"cursor", "c"},
-                                         {"state", "idle"},
-                                         {"limit", "5"},
-                                         {"offset", "10"}});
-  REQUIRE(good.has_value());
-  CHECK(good->tenant == "t");
-  CHECK(good->ns == "t/n");
-  CHECK(good->topic == "persistent://t/n/x");
-  CHECK(good->cursor == "c");
-  CHECK(good->state == State::kIdle);
-  CHECK(good->limit == 5);
-  CHECK(good->offset == 10);
+TEST_CASE("valid query parameters are parsed and invalid ones are rejected") {
+  const auto valid = parse_cursor_filter({{"tenant", "t"},
+                                          {"namespace", "t/n"},
+                                          {"topic", "persistent://t/n/x"},
+                                          {"cursor", "c"},
+                                          {"state", "idle"},
+                                          {"limit", "5"},
+                                          {"offset", "10"}});
+  REQUIRE(valid.has_value());
+  CHECK(valid->tenant == "t");
+  CHECK(valid->ns == "t/n");
+  CHECK(valid->topic == "persistent://t/n/x");
+  CHECK(valid->cursor == "c");
+  CHECK(valid->state == State::kIdle);
+  CHECK(valid->limit == 5);
+  CHECK(valid->offset == 10);
   CHECK(parse_cursor_filter({})->limit == 1000);
   using Query = std::vector<std::pair<std::string, std::string>>;
   for (const auto& query : {Query{{"state", "broken"}}, Query{{"limit", "-1"}}, Query{{"limit", "1e3"}},

@@ -27,55 +27,55 @@ std::string names(const CardinalityLimiter::Selection& selection) {
 
 }  // namespace
 
-TEST_CASE("the worst have series, the rest is counted") {
-  CardinalityLimiter keeper;
+TEST_CASE("the limiter selects the cursors with the most reclaimable bytes and counts the rest") {
+  CardinalityLimiter limiter;
   model::Evaluation evaluation;
   auto reader = cursor("r", 90);
   reader.kind = model::CursorKind::kReader;
   evaluation.cursors = {
       cursor("a", 1), cursor("b", 30), cursor("c", 20), cursor("o", 99, State::kOk), cursor("u", 99, State::kUnknown),
       reader};
-  const auto selection = keeper.select(evaluation, 2, 0);
+  const auto selection = limiter.select(evaluation, 2, 0);
   CHECK(names(selection) == "bc");
   CHECK(selection.suppressed == 1);
-  CHECK(names(keeper.select(evaluation, 0, 100 * kHour)).empty());
+  CHECK(names(limiter.select(evaluation, 0, 100 * kHour)).empty());
 }
 
-TEST_CASE("one that entered stays for a day, also when it is well again") {
-  CardinalityLimiter keeper;
+TEST_CASE("a selected cursor keeps its series for a day after it recovers") {
+  CardinalityLimiter limiter;
   model::Evaluation evaluation;
   evaluation.cursors = {cursor("a", 10), cursor("b", 5)};
-  CHECK(names(keeper.select(evaluation, 1, 0)) == "a");
+  CHECK(names(limiter.select(evaluation, 1, 0)) == "a");
 
   evaluation.cursors = {cursor("a", 10), cursor("b", 20)};
-  CHECK(names(keeper.select(evaluation, 1, kHour)) == "ab");
+  CHECK(names(limiter.select(evaluation, 1, kHour)) == "ab");
   evaluation.cursors[0].state = State::kOk;
-  const auto later = keeper.select(evaluation, 1, 23 * kHour);
+  const auto later = limiter.select(evaluation, 1, 23 * kHour);
   CHECK(names(later) == "ab");
   CHECK(later.suppressed == 0);
-  CHECK(names(keeper.select(evaluation, 1, 24 * kHour)) == "b");
-  CHECK(names(keeper.select(evaluation, 1, 25 * kHour)) == "b");
+  CHECK(names(limiter.select(evaluation, 1, 24 * kHour)) == "b");
+  CHECK(names(limiter.select(evaluation, 1, 25 * kHour)) == "b");
 }
 
-TEST_CASE("one that another daemon exported stays for a day, too") {
-  CardinalityLimiter keeper;
+TEST_CASE("a cursor taken over from another instance keeps its series for a day") {
+  CardinalityLimiter limiter;
   model::Evaluation evaluation;
   evaluation.cursors = {cursor("a", 0, State::kOk), cursor("b", 0, State::kOk)};
   evaluation.cursors[0].handed_over = true;
-  CHECK(names(keeper.select(evaluation, 5, kHour)) == "a");
+  CHECK(names(limiter.select(evaluation, 5, kHour)) == "a");
   evaluation.cursors[0].handed_over = false;
-  CHECK(names(keeper.select(evaluation, 5, 24 * kHour)) == "a");
-  CHECK(names(keeper.select(evaluation, 5, 25 * kHour)).empty());
+  CHECK(names(limiter.select(evaluation, 5, 24 * kHour)) == "a");
+  CHECK(names(limiter.select(evaluation, 5, 25 * kHour)).empty());
 }
 
-TEST_CASE("what was kept never takes the place of something worse, and is bounded") {
-  CardinalityLimiter keeper;
+TEST_CASE("previously selected cursors are limited and never displace a worse cursor") {
+  CardinalityLimiter limiter;
   model::Evaluation evaluation;
-  // Each poll another one is the worst.
+  // A different cursor has the most reclaimable bytes in each poll.
   for (int worst = 0; worst < 6; ++worst) {
     evaluation.cursors.clear();
     for (int i = 0; i < 6; ++i) evaluation.cursors.push_back(cursor(std::to_string(i), i == worst ? 100 : 1));
-    const auto chosen = names(keeper.select(evaluation, 1, worst * kHour));
+    const auto chosen = names(limiter.select(evaluation, 1, worst * kHour));
     INFO(chosen);
     CHECK(chosen.find(std::to_string(worst)) != std::string::npos);
     CHECK(chosen.size() == (worst == 0 ? 1U : 2U));
@@ -83,15 +83,15 @@ TEST_CASE("what was kept never takes the place of something worse, and is bounde
   }
 }
 
-TEST_CASE("a removed cursor is forgotten") {
-  CardinalityLimiter keeper;
+TEST_CASE("a deleted cursor loses its series immediately") {
+  CardinalityLimiter limiter;
   model::Evaluation evaluation;
   evaluation.cursors = {cursor("a", 10)};
-  CHECK(names(keeper.select(evaluation, 1, 0)) == "a");
+  CHECK(names(limiter.select(evaluation, 1, 0)) == "a");
   evaluation.cursors = {cursor("b", 10)};
-  CHECK(names(keeper.select(evaluation, 1, kHour)) == "b");
+  CHECK(names(limiter.select(evaluation, 1, kHour)) == "b");
   evaluation.cursors = {cursor("a", 1), cursor("b", 10)};
-  CHECK(names(keeper.select(evaluation, 1, 2 * kHour)) == "b");
+  CHECK(names(limiter.select(evaluation, 1, 2 * kHour)) == "b");
 }
 
 }  // namespace cardinality_limiter_test

@@ -22,10 +22,10 @@ namespace {
 
 using Labels = std::vector<std::pair<std::string, std::string>>;
 
-// The same series as prometheus-cpp writes them, from the samples' values as a person reads them.
-class Oracle final : public prometheus::Collectable {
+// The expected metrics of the sample cluster, worked out by hand.
+class ExpectedMetrics final : public prometheus::Collectable {
  public:
-  Oracle(const model::Snapshot& snapshot, const model::Evaluation& evaluation) : cluster_(snapshot.cluster) {
+  ExpectedMetrics(const model::Snapshot& snapshot, const model::Evaluation& evaluation) : cluster_(snapshot.cluster) {
     for (const auto& verdict : evaluation.cursors) add_cursor(verdict);
     for (const auto& bookie : snapshot.bookies) add("bookie_up", {{"bookie", bookie.name}}, bookie.reachable ? 1 : 0);
     add_topics();
@@ -48,7 +48,7 @@ class Oracle final : public prometheus::Collectable {
     family.type = counter ? prometheus::MetricType::Counter : prometheus::MetricType::Gauge;
     prometheus::ClientMetric metric;
     metric.label.push_back({"pulsar_cluster", cluster_});
-    for (const auto& [label, its_value] : labels) metric.label.push_back({label, formats::escape_name(its_value)});
+    for (const auto& [label, entry_value] : labels) metric.label.push_back({label, formats::escape_name(entry_value)});
     (counter ? metric.counter.value : metric.gauge.value) = value;
     family.metric.push_back(std::move(metric));
   }
@@ -71,6 +71,12 @@ class Oracle final : public prometheus::Collectable {
     add("cursor_last_activity_timestamp_seconds", with("bound", "latest"), static_cast<double>(kNow - 9 * kDay) / 1000);
     add("cursor_state_since_timestamp_seconds", with("state", std::string(model::name_of(state))),
         static_cast<double>(kNow - kDay) / 1000);
+    add("cursor_age_seconds", labels, 777600);
+    auto finding = with("group", verdict.group);
+    if (verdict.owner) finding.emplace_back("subscription_owner", *verdict.owner);
+    finding.emplace_back("rule", model::name_of(state));
+    finding.emplace_back("severity", model::name_of(verdict.severity));
+    add("finding", finding, 1);
     add("cursor_backlog_entries", labels, 42);
     add("cursor_pinned_bytes", labels, static_cast<double>(*verdict.pinned_bytes));
     add("cursor_reclaimable_bytes", labels, static_cast<double>(*verdict.reclaimable_bytes));
@@ -87,7 +93,7 @@ class Oracle final : public prometheus::Collectable {
   void add_topics() {
     add_topic("acme/orders", "persistent://acme/orders/audit", 900, 3);
     add_topic("acme/orders", "persistent://acme/orders/events-partition-0", 4000, 1);
-    add_topic("acme/orders", "persistent://acme/orders/events-partition-1", 0, 1);  // a finding names it
+    add_topic("acme/orders", "persistent://acme/orders/events-partition-1", 0, 1);  // Has a topic finding.
     add_topic("acme/orders", "persistent://acme/orders/other", 700, 2);
     add_topic("beta/jobs", report_samples::hostile_topic(), std::nullopt, 1);
     add_topic("beta/jobs", "persistent://beta/jobs/kept", std::nullopt, 2);
@@ -104,7 +110,18 @@ class Oracle final : public prometheus::Collectable {
     add("namespace_pinned_bytes", orders, 8810);
     add("namespace_pinned_bytes", jobs, 2000);
     add("namespace_reclaimable_bytes", orders, 5600);
-    add("subscription_growth_per_day", orders, 2.5);
+    add("subscription_growth_per_second", orders, 2.5 / 86400);
+    for (const auto& [ns, loaded_topics] : {std::pair{orders, 2}, {quiet, 0}}) {
+      add("namespace_consumers", ns, 3 * loaded_topics);
+      add("namespace_publish_messages_per_second", ns, 2.5 * loaded_topics);
+      add("namespace_publish_bytes_per_second", ns, 1000 * loaded_topics);
+    }
+    add("subscription_cursors", with(orders, "state", "abandoned"), 5);
+    for (const auto* state : {"ok", "unused"}) add("subscription_cursors", with(orders, "state", state), 1);
+    for (const auto* state : {"abandoned", "idle", "unknown"})
+      add("subscription_cursors", with(jobs, "state", state), 1);
+    const auto partition = with(orders, "topic", "persistent://acme/orders/events-partition-1");
+    add("finding", with(with(partition, "rule", "held_without_cursor"), "severity", "info"), 1);
     add("namespace_held_bytes", with(orders, "cause", "open_ledger"), 2000);
     add("namespace_held_bytes", with(orders, "cause", "retention"), 300);
     add("namespace_removed_reclaimable_bytes", orders, 807);
@@ -124,7 +141,7 @@ class Oracle final : public prometheus::Collectable {
     group(orders, "worker-*", "unused", 1);
     group(orders, "spark-*", "abandoned", 1);
     group(jobs, "nightly", "abandoned", 1);
-    add("subscriptions", with(orders, "state", "abandoned"), 5);  // billing's two partitions are one
+    add("subscriptions", with(orders, "state", "abandoned"), 5);  // The partitions of "billing" count once.
     add("subscriptions", with(orders, "state", "unused"), 1);
     add("subscriptions", with(jobs, "state", "abandoned"), 1);
     add("subscriptions", with(jobs, "state", "idle"), 1);
@@ -141,14 +158,14 @@ class Oracle final : public prometheus::Collectable {
   }
 
   void add_cluster() {
-    add("findings", {{"rule", "abandoned"}, {"severity", "warning"}}, 5);
-    add("findings", {{"rule", "abandoned"}, {"severity", "info"}}, 1);
-    add("findings", {{"rule", "unused"}, {"severity", "info"}}, 1);
-    add("findings", {{"rule", "idle"}, {"severity", "info"}}, 1);
-    add("findings", {{"rule", "rewound"}, {"severity", "info"}}, 1);
-    add("findings", {{"rule", "held_without_cursor"}, {"severity", "info"}}, 1);
-    add("findings", {{"rule", "bookie_read_only"}, {"severity", "critical"}}, 1);
-    add("bookie_findings", {{"bookie", "bookie-1:8000"}, {"rule", "bookie_read_only"}, {"severity", "critical"}}, 1);
+    const auto count = [this](const char* rule, const char* severity, int findings) {
+      add("findings", {{"rule", rule}, {"severity", severity}}, findings);
+      add("findings_overflow", {{"rule", rule}, {"severity", severity}}, 0);
+    };
+    count("abandoned", "warning", 5);
+    for (const auto* rule : {"abandoned", "unused", "idle", "rewound", "held_without_cursor"}) count(rule, "info", 1);
+    count("bookie_read_only", "critical", 1);
+    add("finding", {{"bookie", "bookie-1:8000"}, {"rule", "bookie_read_only"}, {"severity", "critical"}}, 1);
     add("bookie_dir_usage_ratio", {{"bookie", "bookie-0:8000"}, {"dir", "/data/a"}}, 0.5);
     add("bookie_dir_usage_ratio", {{"bookie", "bookie-0:8000"}, {"dir", "/data/b"}}, 0.8125);
     const Labels disk{{"bookie", "bookie-0:8000"}, {"dir", "/data/b"}};
@@ -157,7 +174,8 @@ class Oracle final : public prometheus::Collectable {
       labels.emplace_back("bound", bound);
       return labels;
     };
-    add("bookie_dir_usage_slope_per_day", disk, 0.025);
+    add("bookie_dir_usage_slope_per_second", disk, 0.025 / 86400);
+    add("bookie_dir_usage_limit_ratio", disk, 0.95);
     add("bookie_full_timestamp_seconds", full("earliest"), static_cast<double>(kNow + 4 * kDay) / 1000);
     add("bookie_full_timestamp_seconds", full("expected"), static_cast<double>(kNow + 5 * kDay) / 1000);
     for (const auto& [cause, bytes] : {std::pair{"pinned", 1000},
@@ -167,11 +185,14 @@ class Oracle final : public prometheus::Collectable {
                                        {"replication", 0},
                                        {"retention_filling", -10},
                                        {"re_replication", 0}}) {
-      add("disk_growth_bytes_per_day", {{"cause", cause}}, bytes);
+      add("disk_growth_bytes_per_second", {{"cause", cause}}, bytes / 86400.0);
     }
-    add("namespace_disk_growth_bytes_per_day", {{"tenant", "acme"}, {"pulsar_namespace", "acme/orders"}}, 1100);
+    add("namespace_disk_growth_bytes_per_second", {{"tenant", "acme"}, {"pulsar_namespace", "acme/orders"}},
+        1100 / 86400.0);
     add("bookie_state", {{"bookie", "bookie-0:8000"}}, 1);
     add("bookie_state", {{"bookie", "bookie-1:8000"}}, 0);
+    add("broker_up", {{"broker", "broker-0:8080"}}, 1);
+    add("broker_up", {{"broker", "broker-1:8080"}}, 0);
     add("shards", {{"shard", "0"}}, 1);
     add("inspection_queue_length", {}, 17);
     add("inspection_queue_oldest_timestamp_seconds", {}, static_cast<double>(kNow - 4500) / 1000);
@@ -188,11 +209,11 @@ class Oracle final : public prometheus::Collectable {
 };
 
 std::string rendered(const model::Snapshot& snapshot, const model::Evaluation& evaluation, std::size_t max = 5000) {
-  CardinalityLimiter keeper;
-  return render_cluster_metrics(snapshot, evaluation, {max}, keeper);
+  CardinalityLimiter limiter;
+  return render_cluster_metrics(snapshot, evaluation, {max}, limiter);
 }
 
-model::Evaluation sample_verdicts() {
+model::Evaluation sample_evaluation() {
   auto evaluation = report_samples::evaluation();
   model::Finding finding;
   finding.rule = "bookie_read_only";
@@ -205,23 +226,23 @@ model::Evaluation sample_verdicts() {
 
 }  // namespace
 
-TEST_CASE("prometheus-cpp writes the same samples") {
+TEST_CASE("the sample cluster has exactly the expected series") {
   const auto snapshot = report_samples::snapshot();
-  const auto evaluation = sample_verdicts();
-  const MetricsText ours(rendered(snapshot, evaluation));
-  const MetricsText theirs(prometheus::TextSerializer{}.Serialize(Oracle(snapshot, evaluation).Collect()));
-  CHECK(ours.types == theirs.types);
-  for (const auto& [sample, value] : theirs.samples) {
+  const auto evaluation = sample_evaluation();
+  const MetricsText actual(rendered(snapshot, evaluation));
+  const MetricsText expected(prometheus::TextSerializer{}.Serialize(ExpectedMetrics(snapshot, evaluation).Collect()));
+  CHECK(actual.types == expected.types);
+  for (const auto& [sample, value] : expected.samples) {
     INFO(sample);
-    CHECK(ours[sample] == value);
+    CHECK(actual[sample] == value);
   }
-  for (const auto& [sample, value] : ours.samples) {
+  for (const auto& [sample, value] : actual.samples) {
     INFO(sample);
-    CHECK(theirs[sample] == value);
+    CHECK(expected[sample] == value);
   }
 }
 
-TEST_CASE("the age of a cursor that is out of sight is exported while something waits behind it") {
+TEST_CASE("the last activity of an unknown cursor is exported only if it has a backlog") {
   const std::int64_t pinned = GENERATE(0, 500);
   model::Evaluation evaluation;
   auto& cursor = evaluation.cursors.emplace_back(
@@ -233,18 +254,19 @@ TEST_CASE("the age of a cursor that is out of sight is exported while something 
   CHECK(metrics.has("tidemark_cursor_last_activity_timestamp_seconds") == (pinned > 0));
 }
 
-TEST_CASE("whatever names hold, a text has nothing but lines of text") {
-  auto evaluation = sample_verdicts();
+TEST_CASE("control characters in names are escaped in label values") {
+  auto evaluation = sample_evaluation();
   evaluation.cursors.front().cursor = std::string("nul\0", 4);
   const auto text = rendered(report_samples::snapshot(), evaluation);
   CHECK(text.find("nul\\\\x00") != std::string::npos);
   for (const char c : text) REQUIRE((c == '\n' || static_cast<unsigned char>(c) >= ' '));
 }
 
-TEST_CASE("every family can have a sample, and no label is a forbidden one") {
-  const auto text = rendered(report_samples::snapshot(), sample_verdicts());
+TEST_CASE("every family has a sample and no family uses a reserved label") {
+  const auto text = rendered(report_samples::snapshot(), sample_evaluation());
   const MetricsText metrics(text);
-  for (const auto families : {cursor_families(), cluster_families()}) {
+  for (const auto families : {finding_families(), cursor_families(), namespace_families(), bookie_families(),
+                              poll_families(), freshness_families()}) {
     for (const auto& family : families) {
       INFO(family.name);
       CHECK(metrics.has(std::string(family.name)));
@@ -257,7 +279,7 @@ TEST_CASE("every family can have a sample, and no label is a forbidden one") {
   }
 }
 
-TEST_CASE("what is silenced is counted beside its true state, and ages no namespace") {
+TEST_CASE("silenced subscriptions keep their state but do not count as the oldest abandoned") {
   auto evaluation = report_samples::evaluation();
   for (auto& cursor : evaluation.cursors) {
     if (cursor.cursor == "nightly" || cursor.cursor == "billing") cursor.exception = model::Silence{"kept", {}};
@@ -275,7 +297,7 @@ TEST_CASE("what is silenced is counted beside its true state, and ages no namesp
   CHECK_FALSE(metrics.samples.contains(of("tidemark_oldest_abandoned_timestamp_seconds", "beta/jobs") + "}"));
 }
 
-TEST_CASE("an empty cluster still says when it was looked at") {
+TEST_CASE("an empty cluster exports its polling metrics") {
   model::Snapshot snapshot;
   snapshot.at_ms = snapshot.reached_ms = 5000;
   snapshot.interval = Duration{900000};
@@ -292,7 +314,7 @@ TEST_CASE("an empty cluster still says when it was looked at") {
                                       {R"(tidemark_topics_stale{pulsar_cluster="c"})", 0}});
 }
 
-TEST_CASE("series per cursor are limited and the rest is counted") {
+TEST_CASE("cursor series are limited and suppressed cursors are counted") {
   const auto text = rendered(report_samples::snapshot(), report_samples::evaluation(), 2);
   const MetricsText metrics(text);
   const auto count = [&metrics](const std::string& family) {
@@ -306,10 +328,10 @@ TEST_CASE("series per cursor are limited and the rest is counted") {
   CHECK(text.find(R"(subscription="billing")") != std::string::npos);
 }
 
-TEST_CASE("leftovers of groups without series of their own count by owner, silenced ones not at all") {
+TEST_CASE("groups beyond the limit are counted without a group label, excluding silenced subscriptions") {
   auto evaluation = report_samples::evaluation();
   const auto of = [&evaluation](const std::string& name) {
-    return std::ranges::find_if(evaluation.cursors, [&](const auto& one) { return one.cursor == name; });
+    return std::ranges::find_if(evaluation.cursors, [&](const auto& item) { return item.cursor == name; });
   };
   of("nightly")->exception = model::Silence{"read once a year", std::nullopt};
   const MetricsText metrics(rendered(report_samples::snapshot(), evaluation, 1));
@@ -325,22 +347,31 @@ TEST_CASE("leftovers of groups without series of their own count by owner, silen
                                       {ns + R"(state="unused"})", 1}});
 }
 
-TEST_CASE("several clusters share one text, each family once") {
+TEST_CASE("each family appears once when several clusters are rendered") {
   auto first = report_samples::snapshot();
   auto second = report_samples::snapshot();
   first.cluster = "one";
   second.cluster = "two";
   const auto evaluation = report_samples::evaluation();
-  CardinalityLimiter keepers[2];
+  CardinalityLimiter limiters[2];
   const MetricsText both(
-      render_cluster_metrics({{&first, &evaluation, &keepers[0]}, {&second, &evaluation, &keepers[1]}}, {}));
+      render_cluster_metrics({{&first, &evaluation, &limiters[0]}, {&second, &evaluation, &limiters[1]}}, {}));
   CHECK(both.samples.size() == MetricsText(rendered(first, evaluation)).samples.size() * 2);
   CHECK(both[R"(tidemark_inspection_queue_length{pulsar_cluster="two"})"] == 17);
 }
 
-TEST_CASE("the bounds of the last activity") {
+TEST_CASE("an expired cluster exports only its snapshot time and configuration") {
+  const auto snapshot = report_samples::snapshot();
+  const MetricsText metrics(render_cluster_metrics({{&snapshot, nullptr, nullptr}}, {}));
+  CHECK(metrics.samples.size() == 3);
+  CHECK(metrics.has("tidemark_snapshot_timestamp_seconds"));
+  CHECK(metrics.has("tidemark_poll_interval_seconds"));
+  CHECK(metrics.has("tidemark_shards"));
+}
+
+TEST_CASE("the last activity is exported with the bounds that are known") {
   struct Row {
-    const char* what;
+    const char* description;
     std::optional<TimeMs> since;
     std::optional<std::int64_t> age_high;
     std::optional<double> earliest;
@@ -350,10 +381,10 @@ TEST_CASE("the bounds of the last activity") {
       {"nothing known", std::nullopt, std::nullopt, std::nullopt, std::nullopt},
       {"a lower bound only", kNow - 5000, std::nullopt, std::nullopt, 1736467195},
       {"both", kNow - 5000, 8000, 1736467192, 1736467195},
-      {"caught up: an age of 0 is no activity", kNow - 5000, 0, 1736467195, 1736467195},
+      {"no backlog: age 0 does not imply recent activity", kNow - 5000, 0, 1736467195, 1736467195},
   };
   for (const auto& row : rows) {
-    INFO(row.what);
+    INFO(row.description);
     model::Evaluation evaluation;
     evaluation.at_ms = kNow;
     auto cursor = report_samples::cursor("persistent://t/n/x", "s", model::State::kIdle);
@@ -362,8 +393,8 @@ TEST_CASE("the bounds of the last activity") {
     evaluation.cursors = {cursor};
     const MetricsText metrics(rendered(report_samples::snapshot(), evaluation));
     const auto value = [&metrics](const std::string& bound) -> std::optional<double> {
-      for (const auto& [sample, its_value] : metrics.samples) {
-        if (sample.find("bound=\"" + bound) != std::string::npos) return its_value;
+      for (const auto& [sample, entry_value] : metrics.samples) {
+        if (sample.find("bound=\"" + bound) != std::string::npos) return entry_value;
       }
       return std::nullopt;
     };

@@ -8,9 +8,9 @@ namespace csv_test {
 using namespace tidemark;
 using namespace tidemark::report;
 
-// What a real CSV reader makes of the sample cluster is checked in check_csv.py.
+// tests/integration/report also parses the output with Python's csv module.
 
-TEST_CASE("other people's text in a field") {
+TEST_CASE("CSV fields are quoted and protected against formula injection") {
   struct Row {
     std::string text;
     std::string field;
@@ -43,7 +43,7 @@ TEST_CASE("other people's text in a field") {
   }
 }
 
-TEST_CASE("one row a cursor, every line ended by CRLF") {
+TEST_CASE("CSV has one CRLF-terminated row per cursor") {
   model::Evaluation evaluation;
   evaluation.at_ms = report_samples::kNow;
   auto cursor = report_samples::cursor("persistent://t/n/x", "s", model::State::kAckHole);

@@ -10,33 +10,33 @@ using namespace tidemark::report;
 
 namespace {
 
-bool holds(const std::string& text, const std::string& words) { return text.find(words) != std::string::npos; }
+bool contains(const std::string& text, const std::string& words) { return text.find(words) != std::string::npos; }
 
 }  // namespace
 
-TEST_CASE("the page lists the worst and where the rest is") {
+TEST_CASE("the landing page lists findings, links to the API and escapes names") {
   const auto evaluation = report_samples::evaluation();
   const auto page = landing_page({{"prod <eu>", &evaluation, {"broker-1:8080: timed out"}}}, "0.1.0");
   for (const auto* link : {"/metrics", "/api/v1/findings", "/api/v1/cursors", "/-/healthy", "/-/ready"}) {
-    CHECK(holds(page, "href=\"" + std::string(link) + "\""));
+    CHECK(contains(page, "href=\"" + std::string(link) + "\""));
   }
-  CHECK(holds(page, "prod &lt;eu&gt;"));
-  CHECK(holds(page, "billing"));
-  CHECK(holds(page, "worker-*"));
-  CHECK(holds(page, "held_without_cursor"));
-  CHECK(holds(page, "broker-1:8080: timed out"));
-  CHECK(holds(page, "&lt;script&gt;alert(1)&lt;/script&gt;"));
-  CHECK_FALSE(holds(page, "<script"));
-  CHECK_FALSE(holds(page, "\x1b"));
-  CHECK_FALSE(holds(page, "src="));
-  CHECK_FALSE(holds(page, "http"));
+  CHECK(contains(page, "prod &lt;eu&gt;"));
+  CHECK(contains(page, "billing"));
+  CHECK(contains(page, "worker-*"));
+  CHECK(contains(page, "held_without_cursor"));
+  CHECK(contains(page, "broker-1:8080: timed out"));
+  CHECK(contains(page, "&lt;script&gt;alert(1)&lt;/script&gt;"));
+  CHECK_FALSE(contains(page, "<script"));
+  CHECK_FALSE(contains(page, "\x1b"));
+  CHECK_FALSE(contains(page, "src="));
+  CHECK_FALSE(contains(page, "http"));
 }
 
-TEST_CASE("before the first poll, and with nothing found") {
+TEST_CASE("the landing page distinguishes a pending first poll from no findings") {
   const model::Evaluation nothing;
   const auto page = landing_page({{"a", nullptr, {}}, {"b", &nothing, {}}}, "0.1.0");
-  CHECK(holds(page, "The first poll has not ended yet."));
-  CHECK(holds(page, "No findings."));
+  CHECK(contains(page, "The first poll has not completed yet."));
+  CHECK(contains(page, "No findings."));
 }
 
 }  // namespace landing_page_test

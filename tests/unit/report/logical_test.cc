@@ -32,7 +32,7 @@ model::Evaluation of(std::vector<model::CursorVerdict> cursors) {
 
 }  // namespace
 
-TEST_CASE("the worst state first") {
+TEST_CASE("states are ordered by severity") {
   CHECK(is_worse(State::kAbandoned, State::kRewound));
   CHECK(is_worse(State::kAbandoned, State::kIdle));
   CHECK(is_worse(State::kIdle, State::kUnused));
@@ -41,7 +41,7 @@ TEST_CASE("the worst state first") {
   CHECK_FALSE(is_worse(State::kOk, State::kOk));
 }
 
-TEST_CASE("an unknown cursor counts under the verdict it kept") {
+TEST_CASE("an unknown cursor is counted in its last known state") {
   auto verdict = report_samples::cursor(kTopic, "s", State::kUnknown);
   CHECK(counted_state(verdict) == State::kUnknown);
   verdict.last_state = State::kAbandoned;
@@ -62,9 +62,9 @@ TEST_CASE("partitions are one subscription with the worst state and the bytes su
   const auto evaluation = of({reader, first, second, third});
   const auto all = logical_subscriptions(evaluation);
   REQUIRE(all.size() == 1);
-  CHECK(all[0].place.parent == kTopic);
-  CHECK(all[0].place.ns == "t/n");
-  CHECK(all[0].place.tenant == "t");
+  CHECK(all[0].location.parent == kTopic);
+  CHECK(all[0].location.ns == "t/n");
+  CHECK(all[0].location.tenant == "t");
   CHECK(all[0].state == State::kAbandoned);
   CHECK(all[0].worst->topic == third.topic);
   CHECK(all[0].partitions.size() == 3);
@@ -72,7 +72,7 @@ TEST_CASE("partitions are one subscription with the worst state and the bytes su
   CHECK(all[0].topic_reclaimable_bytes == std::nullopt);
 }
 
-TEST_CASE("sums count a topic and a tie once") {
+TEST_CASE("totals count bytes that several cursors pin only once") {
   const auto evaluation = report_samples::evaluation();
   const auto sums = sum_up(evaluation);
   const auto& orders = sums.namespaces.at("acme/orders");
@@ -81,7 +81,7 @@ TEST_CASE("sums count a topic and a tie once") {
   CHECK(orders.reclaimable_bytes == 4000 + 0 + 900 + 700);
   CHECK(orders.oldest_abandoned_ms == report_samples::kNow - 9 * report_samples::kDay);
   CHECK(sums.pinned_bytes == 5000 + 10 + 3000 + 800 + 1000 + 1000);
-  // On `audit` the group has all leftovers: the topic's figure. On `other` it does not hold the slowest: nothing.
+  // Deleting the workers frees all reclaimable bytes of `audit`, but none of `other`, where spark-7 is slower.
   CHECK(sums.groups.at({"acme/orders", "worker-*"}).reclaimable_bytes == 900 + 0);
   CHECK(sums.groups.at({"acme/orders", "worker-*"}).pinned_bytes == 3000 + 0);
   CHECK(sums.groups.at({"acme/orders", "spark-*"}).reclaimable_bytes == 700);
@@ -101,38 +101,38 @@ TEST_CASE("a subscription is silenced when each of its worst partitions is") {
   CHECK(logical_subscriptions(evaluation).at(0).worst->pinned_bytes == 900);
 }
 
-TEST_CASE("what a group frees beside leftovers of others") {
+TEST_CASE("a group's reclaimable bytes exclude bytes that other groups still pin") {
   struct Row {
-    const char* what;
+    const char* description;
     std::vector<model::CursorVerdict> cursors;
-    std::optional<std::int64_t> freed;  // by the group g
+    std::optional<std::int64_t> freed;  // Expected reclaimable bytes of group "g".
   };
   auto idle = leftover("c", "g", 0);
   idle.state = State::kIdle;
   auto silenced = leftover("a", "g", 500);
   silenced.exception = model::Silence{"kept", {}};
-  auto blind = leftover("c", "g", 0);
-  blind.reclaimable_bytes = std::nullopt;
+  auto unsized = leftover("c", "g", 0);
+  unsized.reclaimable_bytes = std::nullopt;
   const std::vector<Row> rows{
       {"alone", {leftover("a", "g", 10)}, 1000},
       {"slowest", {leftover("a", "g", 10), leftover("b", "h", 0)}, 10},
       {"not the slowest", {leftover("a", "g", 0), leftover("b", "h", 10)}, 0},
-      {"tied within",
+      {"tied within the group",
        {leftover("a", "g", 10, {"a", "b"}), leftover("b", "g", 10, {"a", "b"}), leftover("c", "h", 0)},
        10},
-      {"tied with another's", {leftover("a", "g", 10, {"a", "b"}), leftover("b", "h", 10, {"a", "b"})}, 0},
-      {"silenced ones are none either", {silenced, leftover("b", "g", 20), leftover("c", "h", 0)}, 20},
-      {"idle ones are no leftovers", {idle}, std::nullopt},
-      {"nobody knows", {leftover("a", "h", 0), blind}, std::nullopt},
+      {"tied with another group", {leftover("a", "g", 10, {"a", "b"}), leftover("b", "h", 10, {"a", "b"})}, 0},
+      {"silenced members are excluded", {silenced, leftover("b", "g", 20), leftover("c", "h", 0)}, 20},
+      {"idle members are excluded", {idle}, std::nullopt},
+      {"unknown size", {leftover("a", "h", 0), unsized}, std::nullopt},
   };
   for (const auto& row : rows) {
-    INFO(row.what);
+    INFO(row.description);
     const auto evaluation = of(row.cursors);
     CHECK(sum_up(evaluation).groups.at({"t/n", "g"}).reclaimable_bytes == row.freed);
   }
 }
 
-TEST_CASE("nothing sums to nothing") {
+TEST_CASE("an empty evaluation has no totals") {
   const model::Evaluation none;
   const auto sums = sum_up(none);
   CHECK(sums.topics.empty());

@@ -28,10 +28,10 @@ std::string first_line(const std::string& text) { return text.substr(0, text.fin
 
 }  // namespace
 
-TEST_CASE("the status of a check") {
+TEST_CASE("the Nagios status depends on the findings and the minimum severity") {
   struct Row {
     std::vector<Severity> findings;
-    std::optional<Severity> least;
+    std::optional<Severity> min_severity;
     bool partial_is_unknown;
     CheckStatus status;
   };
@@ -48,13 +48,13 @@ TEST_CASE("the status of a check") {
   };
   for (const auto& row : rows) {
     CheckOptions options;
-    options.least = row.least;
+    options.min_severity = row.min_severity;
     options.partial_is_unknown = row.partial_is_unknown;
     CHECK(check_status(with(row.findings), options) == row.status);
   }
 }
 
-TEST_CASE("who saw nothing does not say that all is well") {
+TEST_CASE("the Nagios status is UNKNOWN if no topic could be evaluated") {
   model::Evaluation evaluation;
   CHECK(check_status(evaluation, {}) == CheckStatus::kOk);
   evaluation.coverage = {7, 0, 7};
@@ -63,12 +63,12 @@ TEST_CASE("who saw nothing does not say that all is well") {
   CHECK(check_status(evaluation, {}) == CheckStatus::kOk);
 }
 
-TEST_CASE("one line, its performance data in base units") {
+TEST_CASE("the Nagios status line has performance data in base units") {
   const auto line = first_line(check_text(report_samples::evaluation(), {}));
   CHECK(line ==
-        "TIDEMARK WARNING - 6 abandoned, 1 idle, 1 unused, 1 unknown of 9 subscriptions; of the brokers' own cursors 1 "
+        "TIDEMARK WARNING - 6 abandoned, 1 idle, 1 unused, 1 unknown of 9 subscriptions; internal cursors: 1 "
         "rewound; at least 10.8 kB pinned, 5.6 kB "
-        "reclaimable; not known for 1 topic with leftovers. | 'unknown'=1;;;0 'rewound'=0;;;0 'delayed'=0;;;0 "
+        "reclaimable; reclaimable bytes unknown for 1 topic. | 'unknown'=1;;;0 'rewound'=0;;;0 'delayed'=0;;;0 "
         "'abandoned'=6;;;0 'idle'=1;;;0 'unused'=1;;;0 "
         "'unacked_blocked'=0;;;0 'ack_hole'=0;;;0 'stalled'=0;;;0 'lagging'=0;;;0 'ok'=0;;;0 'pinned_bytes'=10810B;;;0 "
         "'reclaimable_bytes'=5600B;;;0 "
@@ -76,12 +76,12 @@ TEST_CASE("one line, its performance data in base units") {
   CHECK(first_line(check_text({}, {})).find("'pinned_bytes'=U;;;0") != std::string::npos);
 }
 
-TEST_CASE("details: bounded, escaped, worst first") {
+TEST_CASE("Nagios detail lines are escaped and limited in size") {
   CheckOptions options;
   options.problems = {"broker-1:8080: timed | out"};
   const auto text = check_text(with({Severity::kCritical, Severity::kWarning, Severity::kInfo}), options);
   CHECK(text.substr(text.find('\n')) ==
-        "\nnot whole: broker-1:8080: timed \\x7c out\n"
+        "\nincomplete data: broker-1:8080: timed \\x7c out\n"
         "critical abandoned persistent://t/n/x [s\\x7c1]: why\\nso\n"
         "warning abandoned persistent://t/n/x [s\\x7c1]: why\\nso\n");
   CHECK(std::ranges::count(text, '|') == 1);
@@ -92,7 +92,7 @@ TEST_CASE("details: bounded, escaped, worst first") {
   CHECK(bounded.find("... and 9") != std::string::npos);
 }
 
-TEST_CASE("no verdicts") {
+TEST_CASE("a failed scan is reported as UNKNOWN with an escaped reason") {
   CHECK(check_unknown("http://b:8080: refused\n| bad") == "TIDEMARK UNKNOWN - http://b:8080: refused\\n\\x7c bad\n");
 }
 

@@ -4,6 +4,8 @@
 #include <memory>
 #include <utility>
 
+#include "report/metrics/self_metrics.h"
+
 namespace tidemark::report_samples {
 namespace {
 
@@ -26,7 +28,7 @@ void add_partitioned(model::Evaluation& out) {
   out.cursors.push_back(std::move(moving));
 }
 
-// Two tied at the end, one ahead of them; on `other` a leftover of another group is the slowest.
+// On `audit`, two of three workers share the slowest position. On `other`, the slowest cursor is in another group.
 void add_groups(model::Evaluation& out) {
   for (const auto* name : {"worker-1", "worker-2", "worker-3"}) {
     auto leftover = cursor(kAudit, name, State::kAbandoned);
@@ -57,7 +59,7 @@ void add_groups(model::Evaluation& out) {
   out.cursors.push_back(std::move(slowest));
 }
 
-void add_odd_ones(model::Evaluation& out) {
+void add_edge_cases(model::Evaluation& out) {
   auto hostile = cursor(hostile_topic(), hostile_name(), State::kIdle);
   hostile.evidence.emplace_back("note", hostile_name());
   hostile.group = hostile_name();
@@ -84,7 +86,7 @@ void add_odd_ones(model::Evaluation& out) {
   out.cursors.push_back(std::move(replicator));
 }
 
-// As the judge does it: one a cursor whose state, or kept state, is a finding.
+// Adds a finding for each unhealthy cursor, as detect::evaluate() does, and one topic finding.
 void add_findings(model::Evaluation& out) {
   for (const auto& verdict : out.cursors) {
     const auto state = verdict.state == State::kUnknown ? verdict.last_state.value_or(State::kOk) : verdict.state;
@@ -97,7 +99,7 @@ void add_findings(model::Evaluation& out) {
     finding.ns = "acme/orders";
     finding.subject = *finding.topic + " [" + *finding.cursor + "]";
     finding.since_ms = verdict.since_ms;
-    finding.summary = "why of " + *finding.cursor;
+    finding.summary = "summary of " + *finding.cursor;
     finding.evidence = {{"text", std::string("a \"b\"")},
                         {"count", std::int64_t{9007199254740993}},
                         {"ratio", 0.25},
@@ -123,6 +125,12 @@ std::shared_ptr<const model::TopicView> topic(const std::string& name, const std
   view->listed = true;
   view->loaded = loaded;
   view->total_bytes = bytes;
+  view->rate_in = 2.5;
+  view->messages_in = 10;
+  view->bytes_in = 4000;
+  view->cursors.resize(2);
+  view->cursors[0].consumers = view->cursors[1].consumers = 3;
+  view->cursors[1].kind = model::CursorKind::kReader;
   return view;
 }
 
@@ -157,10 +165,10 @@ model::CursorVerdict cursor(const std::string& topic, const std::string& name, S
 }
 
 std::shared_ptr<const model::Tie> tie(const std::vector<std::string>& names) {
-  auto made = std::make_shared<model::Tie>();
-  made->cursors.assign(names.begin(), names.end());
-  made->count = names.size();
-  return made;
+  auto result = std::make_shared<model::Tie>();
+  result->cursors.assign(names.begin(), names.end());
+  result->count = names.size();
+  return result;
 }
 
 model::Evaluation evaluation() {
@@ -168,7 +176,7 @@ model::Evaluation evaluation() {
   out.at_ms = kNow;
   add_partitioned(out);
   add_groups(out);
-  add_odd_ones(out);
+  add_edge_cases(out);
   std::ranges::stable_sort(out.cursors, [](const CursorVerdict& a, const CursorVerdict& b) {
     return std::pair{a.topic, a.cursor} < std::pair{b.topic, b.cursor};
   });
@@ -176,6 +184,7 @@ model::Evaluation evaluation() {
   model::DiskForecast disk;
   disk.bookie = "bookie-0:8000";
   disk.dir = "/data/b";
+  disk.limit = 0.95;
   disk.per_day = 0.025;
   disk.full_earliest_ms = kNow + 4 * kDay;
   disk.full_ms = kNow + 5 * kDay;
@@ -212,14 +221,14 @@ model::Snapshot snapshot() {
                 topic(kEvents + "0", "acme", "acme/orders", model::Loaded::kYes, 0),
                 topic(kOther, "acme", "acme/orders", model::Loaded::kNo, std::nullopt),
                 topic("persistent://gamma/quiet/t", "gamma", "gamma/quiet", model::Loaded::kNo, std::nullopt)};
-  model::BrokerView whole;
-  whole.name = "broker-0:8080";
-  whole.reachable = true;
-  model::BrokerView partial = whole;
+  model::BrokerView healthy;
+  healthy.name = "broker-0:8080";
+  healthy.reachable = true;
+  model::BrokerView partial = healthy;
   partial.name = "broker-1:8080";
   partial.partial = true;
   partial.problem = "timed out";
-  out.brokers = {whole, partial};
+  out.brokers = {healthy, partial};
   model::BookieView bookie;
   bookie.name = "bookie-0:8000";
   bookie.reachable = true;
@@ -233,6 +242,19 @@ model::Snapshot snapshot() {
   out.inspection_queue_length = 17;
   out.oldest_queued_ms = kNow - 4500;
   return out;
+}
+
+std::string self_metrics() {
+  const auto cluster = snapshot().cluster;
+  report::SelfMetrics metrics("0.1.0", "abc");
+  metrics.add_cluster(cluster);
+  metrics.poll_done(cluster, Duration{1500}, true, kNow);
+  metrics.request_done(cluster, "stats", 200, Duration{30});
+  metrics.document_rejected(cluster, "stats", Errc::kMalformed);
+  metrics.history_used(cluster, {4096, 1, 2, 3, 4});
+  metrics.state_written(cluster, 900, kNow);
+  metrics.config_loaded(true, kNow);
+  return metrics.serialize();
 }
 
 }  // namespace tidemark::report_samples

@@ -1,6 +1,6 @@
 #pragma once
-// One small cluster with everything that a report must get right: partitions, ties, groups, kept verdicts, a reader, a
-// replicator, and names that somebody chose to break a page, a terminal or a parser.
+// A small sample cluster for the report tests. It has partitions, groups, stale results, a reader, a replicator, and
+// names designed to break a web page, a terminal or a parser.
 
 #include <memory>
 #include <string>
@@ -14,17 +14,20 @@ namespace tidemark::report_samples {
 inline constexpr TimeMs kNow = 1736467200000;
 inline constexpr std::int64_t kDay = 86'400'000;
 
-// Quotes, newline, tab, escape, markup, backslash, umlaut, right-to-left override and a byte that is no UTF-8.
+// Names with quotes, control characters, HTML, a right-to-left override and invalid UTF-8.
 std::string hostile_name();
 std::string hostile_topic();
 
-// A subscription with the fields that most rows share.
+// Returns a subscription that has been inactive for nine days and pins 1000 bytes.
 model::CursorVerdict cursor(const std::string& topic, const std::string& name, model::State state);
 
-// Their bytes go only together.
+// Returns a set of cursors that free storage only if they are all deleted.
 std::shared_ptr<const model::Tie> tie(const std::vector<std::string>& names);
 
 model::Evaluation evaluation();
 model::Snapshot snapshot();
+
+// Returns serialized self metrics in which every family has a sample.
+std::string self_metrics();
 
 }  // namespace tidemark::report_samples

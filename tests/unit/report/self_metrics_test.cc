@@ -10,7 +10,7 @@ using namespace tidemark;
 using namespace tidemark::report;
 using report_samples::MetricsText;
 
-TEST_CASE("before anything happened") {
+TEST_CASE("a cluster has self metrics before its first poll") {
   SelfMetrics metrics("0.1.0", "");
   metrics.add_cluster("c");
   const MetricsText text(metrics.serialize());
@@ -20,7 +20,7 @@ TEST_CASE("before anything happened") {
   CHECK_FALSE(text.has("tidemark_last_success_timestamp_seconds"));
 }
 
-TEST_CASE("polls, requests, documents and reloads") {
+TEST_CASE("self metrics record polls, requests, decode errors, state writes and reloads") {
   SelfMetrics metrics("0.1.0", "abc");
   metrics.poll_done("c", Duration{1500}, true, 1736467200000);
   metrics.poll_done("c", Duration{20}, false, 1736467260000);
@@ -51,9 +51,9 @@ TEST_CASE("polls, requests, documents and reloads") {
   CHECK(text[rejected + R"(reason="malformed"})"] == 1);
   CHECK(text[R"(tidemark_brokers_partial{pulsar_cluster="c"})"] == 2);
   CHECK(text[R"(tidemark_history_bytes{pulsar_cluster="c"})"] == 4096);
-  CHECK(text[R"(tidemark_history_untracked{pulsar_cluster="c",what="topics"})"] == 2);
-  CHECK(text[R"(tidemark_history_untracked{pulsar_cluster="c",what="cursors"})"] == 3);
-  CHECK(text[R"(tidemark_history_untracked{pulsar_cluster="c",what="figures"})"] == 0);
+  CHECK(text[R"(tidemark_history_untracked{kind="topics",pulsar_cluster="c"})"] == 2);
+  CHECK(text[R"(tidemark_history_untracked{kind="cursors",pulsar_cluster="c"})"] == 3);
+  CHECK(text[R"(tidemark_history_untracked{kind="series",pulsar_cluster="c"})"] == 0);
   CHECK(text[R"(tidemark_history_evictions_total{pulsar_cluster="c"})"] == 15);
   CHECK(text[R"(tidemark_state_bytes{pulsar_cluster="c"})"] == 900);
   CHECK(text[R"(tidemark_state_last_write_timestamp_seconds{pulsar_cluster="c"})"] == 1736467200);
@@ -62,7 +62,7 @@ TEST_CASE("polls, requests, documents and reloads") {
   CHECK(text["tidemark_config_last_reload_success_timestamp_seconds"] == 1736467200);
 }
 
-TEST_CASE("the process itself") {
+TEST_CASE("process metrics have plausible values") {
   SelfMetrics metrics("0.1.0", "");
   const MetricsText text(metrics.serialize());
   CHECK(text["process_resident_memory_bytes"] > 100'000);
@@ -75,7 +75,7 @@ TEST_CASE("the process itself") {
   CHECK(text["process_start_time_seconds"] < now + 60);
 }
 
-TEST_CASE("a program's name may hold anything") {
+TEST_CASE("parse_stat accepts any characters in the process name") {
   const std::string fields = " S 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20 21 22 23";
   for (const auto* name : {"(tidemark)", "(a b) c)", "(x\ny)", "()"}) {
     const auto stat = parse_stat("7 " + std::string(name) + fields + "\n");

@@ -25,60 +25,61 @@ std::vector<std::string> lines_of(const std::string& text) {
   return lines;
 }
 
-// The line that holds all of `words`.
+// Returns the first line that contains all of `words`. Fails the test if there is none.
 std::string line_with(const std::string& text, const std::vector<std::string>& words) {
   for (const auto& line : lines_of(text)) {
     if (std::ranges::all_of(words, [&](const auto& word) { return line.find(word) != std::string::npos; })) return line;
   }
-  return "no such line in:\n" + text;
+  FAIL("no such line in:\n" << text);
+  return {};
 }
 
-bool holds(const std::string& text, const std::string& words) { return text.find(words) != std::string::npos; }
+bool contains(const std::string& text, const std::string& words) { return text.find(words) != std::string::npos; }
 
 }  // namespace
 
-TEST_CASE("what a person must be told") {
+TEST_CASE("the table shows groups, subscriptions, other findings and coverage") {
   const auto text = findings_table(report_samples::evaluation(), {});
-  CHECK(holds(text,
-              "6 abandoned, 1 idle, 1 unused, 1 unknown of 9 subscriptions; of the brokers' own cursors 1 rewound; at "
-              "least 10.8 kB pinned, 5.6 kB reclaimable; "
-              "not known for 1 topic with leftovers."));
+  CHECK(contains(text,
+                 "6 abandoned, 1 idle, 1 unused, 1 unknown of 9 subscriptions; internal cursors: 1 rewound; at "
+                 "least 10.8 kB pinned, 5.6 kB reclaimable; "
+                 "reclaimable bytes unknown for 1 topic."));
   const auto group = line_with(text, {"worker-*", "acme/orders"});
   for (const auto* cell : {"abandoned", " 4 ", " 9d ", "3.0 kB", "900 B", "per_instance"}) {
     INFO(group);
-    CHECK(holds(group, cell));
+    CHECK(contains(group, cell));
   }
-  CHECK(holds(text, "3 abandoned, 1 unused on 2 topics"));
-  CHECK_FALSE(holds(text, "worker-1"));  // the group's line speaks for it
+  CHECK(contains(text, "3 abandoned, 1 unused on 2 topics"));
+  CHECK_FALSE(contains(text, "worker-1"));  // Group members have no rows of their own.
   const auto billing = line_with(text, {"persistent://acme/orders/events ", "billing"});
   for (const auto* cell : {"abandoned", " 9d ", "2 partitions", " 84 ", "5.0 kB", "4.0 kB"}) {
     INFO(billing);
-    CHECK(holds(billing, cell));
+    CHECK(contains(billing, cell));
   }
-  CHECK(holds(text, "why of billing; on 1 of 2 partitions; owner payments"));
-  CHECK(holds(text, "why of spark-7; only its TTL moves it"));
-  CHECK(holds(line_with(text, {"nightly"}), "abandoned (kept)"));
-  CHECK(holds(line_with(text, {"pulsar.repl.eu"}), ">= 9d"));
-  CHECK(holds(line_with(text, {"spark-7", "101:-1"}), "101:-1"));
-  CHECK(holds(line_with(text, {"held_without_cursor"}), "persistent://acme/orders/events-partition-1"));
-  CHECK(holds(text, "2.0 GB in the open ledger"));
-  CHECK(holds(text, "Evaluated 5 of 7 topics and partitions; 2 unknown (beta/jobs 2)."));
-  CHECK_FALSE(holds(text, "\x1b"));
-  CHECK_FALSE(holds(text, "reader-1"));
+  CHECK(contains(text, "summary of billing; on 1 of 2 partitions; owner payments"));
+  CHECK(contains(text, "summary of spark-7; only message TTL advances the cursor"));
+  CHECK(contains(line_with(text, {"nightly"}), "abandoned (last known)"));
+  CHECK(contains(line_with(text, {"pulsar.repl.eu"}), ">= 9d"));
+  CHECK(contains(line_with(text, {"spark-7", "101:-1"}), "101:-1"));
+  CHECK(contains(line_with(text, {"held_without_cursor"}), "persistent://acme/orders/events-partition-1"));
+  CHECK(contains(text, "2.0 GB in the open ledger"));
+  CHECK(contains(text, "Evaluated 5 of 7 topics and partitions; 2 unknown (beta/jobs 2)."));
+  CHECK_FALSE(contains(text, "\x1b"));
+  CHECK_FALSE(contains(text, "reader-1"));
 }
 
-TEST_CASE("what is silenced is marked, comes last and is no leftover") {
+TEST_CASE("silenced subscriptions are marked and listed last") {
   auto evaluation = report_samples::evaluation();
   for (auto& cursor : evaluation.cursors) {
     if (cursor.cursor == "billing" || cursor.cursor == "worker-4") cursor.exception = model::Silence{"kept", {}};
   }
   const auto text = findings_table(evaluation, {});
-  CHECK(holds(line_with(text, {"billing"}), "abandoned (silenced)"));
+  CHECK(contains(line_with(text, {"billing"}), "abandoned (silenced)"));
   CHECK(text.find("spark-7") < text.find("billing"));
-  CHECK(holds(text, "3 abandoned, 1 unused on 2 topics; 1 silenced"));
+  CHECK(contains(text, "3 abandoned, 1 unused on 2 topics; 1 silenced"));
 }
 
-TEST_CASE("a group has an owner when all of it has the same") {
+TEST_CASE("a group shows an owner only if all members have the same owner") {
   auto evaluation = report_samples::evaluation();
   model::CursorVerdict* last = nullptr;
   for (auto& cursor : evaluation.cursors) {
@@ -86,14 +87,14 @@ TEST_CASE("a group has an owner when all of it has the same") {
     cursor.owner = std::string("team-a");
     last = &cursor;
   }
-  CHECK(holds(findings_table(evaluation, {}), "3 abandoned, 1 unused on 2 topics; owner team-a"));
+  CHECK(contains(findings_table(evaluation, {}), "3 abandoned, 1 unused on 2 topics; owner team-a"));
   last->owner = std::string("team-b");
-  CHECK_FALSE(holds(findings_table(evaluation, {}), "owner team-a"));
+  CHECK_FALSE(contains(findings_table(evaluation, {}), "owner team-a"));
 }
 
-TEST_CASE("never wider than the terminal, whatever the names") {
+TEST_CASE("no line is wider than the terminal") {
   TableOptions options;
-  options.problems = problems_of(report_samples::snapshot());
+  options.problems = {"broker-1:8080: timed out"};
   for (std::size_t width = 10; width <= 200; width += width < 40 ? 3 : 10) {
     options.width = width;
     for (const auto& line : lines_of(findings_table(report_samples::evaluation(), options))) {
@@ -104,27 +105,27 @@ TEST_CASE("never wider than the terminal, whatever the names") {
   }
 }
 
-TEST_CASE("colors are words around the same text") {
+TEST_CASE("color adds only escape sequences to the text") {
   TableOptions options;
   options.width = 120;
   const auto plain = findings_table(report_samples::evaluation(), options);
   options.color = true;
   auto colored = findings_table(report_samples::evaluation(), options);
-  CHECK(holds(colored, "\x1b[33mabandoned"));
+  CHECK(contains(colored, "\x1b[33mabandoned"));
   for (auto at = colored.find('\x1b'); at != std::string::npos; at = colored.find('\x1b')) {
     colored.erase(at, colored.find('m', at) - at + 1);
   }
   CHECK(colored == plain);
 }
 
-TEST_CASE("an empty cluster") {
+TEST_CASE("the table for an empty cluster reports no findings") {
   const auto text = findings_table({}, {});
-  CHECK(holds(text, "No subscriptions seen."));
-  CHECK(holds(text, "No findings."));
-  CHECK(holds(text, "Evaluated 0 of 0 topics and partitions; 0 unknown."));
+  CHECK(contains(text, "No subscriptions seen."));
+  CHECK(contains(text, "No findings."));
+  CHECK(contains(text, "Evaluated 0 of 0 topics and partitions; 0 unknown."));
 }
 
-TEST_CASE("long lists end with what was left out") {
+TEST_CASE("a truncated section shows the number of omitted rows") {
   model::Evaluation evaluation;
   for (int i = 0; i < 30; ++i) {
     auto cursor =
@@ -135,20 +136,18 @@ TEST_CASE("long lists end with what was left out") {
   TableOptions options;
   options.rows = 5;
   const auto text = findings_table(evaluation, options);
-  CHECK(holds(text, "... and 25 more; --format json lists all."));
-  CHECK(holds(text, " s29 "));
-  CHECK_FALSE(holds(text, " s24 "));
+  CHECK(contains(text, "... and 25 more; --format json lists all."));
+  CHECK(contains(text, " s29 "));
+  CHECK_FALSE(contains(text, " s24 "));
 }
 
-TEST_CASE("brokers and bookies that are not whole are named") {
-  const auto problems = problems_of(report_samples::snapshot());
-  CHECK(problems == std::vector<std::string>{"broker-1:8080: timed out", "bookie-1:8000: not reachable"});
+TEST_CASE("the table lists polling errors") {
   TableOptions options;
-  options.problems = problems;
-  CHECK(holds(findings_table({}, options), "Not whole: broker-1:8080: timed out"));
+  options.problems = {"broker-1:8080: timed out"};
+  CHECK(contains(findings_table({}, options), "Incomplete data: broker-1:8080: timed out"));
 }
 
-TEST_CASE("ages") {
+TEST_CASE("ages are formatted as exact values, bounds or ranges") {
   using report_samples::kDay;
   using report_samples::kNow;
   struct Row {
@@ -160,7 +159,7 @@ TEST_CASE("ages") {
   const std::vector<Row> rows{
       {8 * kDay + 7'200'000, kNow, model::EvidenceKind::kObserved, "8d 2h"},
       {8 * kDay + 7'200'000, kNow, model::EvidenceKind::kBounded, ">= 8d 2h"},
-      {0, kNow - 3 * kDay, model::EvidenceKind::kObserved, "3d"},  // caught up: since when nobody used it
+      {0, kNow - 3 * kDay, model::EvidenceKind::kObserved, "3d"},  // Without backlog, the last activity is used.
       {0, std::nullopt, model::EvidenceKind::kObserved, "<= 9d"},
       {std::nullopt, kNow + 5, model::EvidenceKind::kObserved, "<= 9d"},
       {std::nullopt, std::nullopt, model::EvidenceKind::kBounded, "-"},
@@ -174,15 +173,15 @@ TEST_CASE("ages") {
   }
   GroupRow group;
   CHECK(age_text(group) == "-");
-  group.age_least = Duration{8 * kDay + 7'200'000};
-  group.age_longest = Duration{41 * kDay + 7'200'000};
+  group.min_age = Duration{8 * kDay + 7'200'000};
+  group.max_age = Duration{41 * kDay + 7'200'000};
   CHECK(age_text(group) == "8d to 41d");
   group.bounded = true;
-  group.age_longest = group.age_least;
+  group.max_age = group.min_age;
   CHECK(age_text(group) == ">= 8d");
 }
 
-TEST_CASE("wrapping") {
+TEST_CASE("text is wrapped at spaces and long words are shortened") {
   CHECK(wrap("one two three", 0) == "one two three\n");
   CHECK(wrap("one two three", 8) == "one two\nthree\n");
   CHECK(wrap("one two three", 8, 2) == "  one\n  two\n  three\n");

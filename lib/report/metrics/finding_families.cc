@@ -1,0 +1,89 @@
+// Metrics for findings. Most alerts are based on them.
+#include <algorithm>
+#include <array>
+#include <string>
+#include <variant>
+
+#include "report/metrics/metric_families.h"
+
+namespace tidemark::report {
+namespace {
+
+// Returns the evidence field `name`, or an empty string if it is missing or is not text.
+std::string_view evidence_text(const model::Finding& finding, std::string_view name) {
+  for (const auto& [key, value] : finding.evidence) {
+    if (key != name) continue;
+    if (const auto* text = std::get_if<std::string>(&value)) return *text;
+    if (const auto* text = std::get_if<std::string_view>(&value)) return *text;
+  }
+  return {};
+}
+
+// Returns the cursor that a finding is about, or nullptr for a finding about another kind of object.
+const model::CursorVerdict* cursor_of(const model::Finding& finding, const model::Evaluation& evaluation) {
+  if (!finding.topic || !finding.cursor) return nullptr;
+  const auto key_of = [](const auto& cursor) { return std::pair{cursor.topic.view(), cursor.cursor.view()}; };
+  const std::pair<std::string_view, std::string_view> key{*finding.topic, *finding.cursor};
+  const auto found = std::ranges::lower_bound(evaluation.cursors, key, {}, key_of);
+  return found != evaluation.cursors.end() && key_of(*found) == key ? &*found : nullptr;
+}
+
+LabelSet object_labels(const model::Finding& finding, const MetricSource& source) {
+  using model::Level;
+  if (finding.level == Level::kBookie || finding.level == Level::kBroker || finding.level == Level::kTenant) {
+    // Shards and sidecars append their scope to a tenant's name, as in "acme (shard 1 of 3)".
+    return source.cluster.with(model::name_of(finding.level), finding.subject.substr(0, finding.subject.find(" (")));
+  }
+  if (!finding.topic) return source.namespace_labels(finding.ns.value_or(""));
+  auto group = evidence_text(finding, "group");
+  auto owner = evidence_text(finding, "owner");
+  if (const auto* cursor = cursor_of(finding, *source.evaluation)) {
+    group = cursor->group.empty() ? cursor->cursor.view() : std::string_view(cursor->group);
+    if (cursor->owner) owner = *cursor->owner;
+  }
+  return source.namespace_labels(location_of(*finding.topic).ns)
+      .with("topic", *finding.topic)
+      .with("subscription", finding.cursor.value_or(""))
+      .with("group", group)
+      .with("subscription_owner", owner);
+}
+
+// Findings are sorted by severity, so the per-rule limit drops the least severe ones.
+void single_findings(Samples& out, const MetricSource& source) {
+  std::map<std::string_view, std::size_t> per_rule;
+  std::map<decltype(LabelSet::labels), int> series;  // Merges duplicates, which Prometheus would reject.
+  for (const auto& finding : source.evaluation->findings) {
+    if (++per_rule[finding.rule] > source.limits.max_finding_series) continue;
+    const auto set = object_labels(finding, source).with("cause", evidence_text(finding, "cause"));
+    ++series[set.with("rule", finding.rule).with("severity", model::name_of(finding.severity)).labels];
+  }
+  for (const auto& [labels, count] : series) out.add({labels}, count);
+}
+
+// Counts findings by rule and severity, ignoring the first `skip` findings of each rule.
+void count_findings(Samples& out, const MetricSource& source, std::size_t skip) {
+  std::map<std::string_view, std::size_t> per_rule;
+  std::map<std::pair<std::string_view, model::Severity>, int> counts;
+  for (const auto& finding : source.evaluation->findings) {
+    counts[{finding.rule, finding.severity}] += ++per_rule[finding.rule] > skip ? 1 : 0;
+  }
+  for (const auto& [key, count] : counts) {
+    out.add(source.cluster.with("rule", key.first).with("severity", model::name_of(key.second)), count);
+  }
+}
+
+constexpr auto kFindingFamilies = std::to_array<FamilyDefinition>({
+    {"tidemark_finding", "1 for each current finding. Only the labels that apply to the affected object are set.",
+     single_findings},
+    {"tidemark_findings", "Number of current findings, including those that have no tidemark_finding series.",
+     [](auto& out, const auto& source) { count_findings(out, source, 0); }},
+    {"tidemark_findings_overflow",
+     "Findings that have no tidemark_finding series because their rule exceeds metrics.max_finding_series.",
+     [](auto& out, const auto& source) { count_findings(out, source, source.limits.max_finding_series); }},
+});
+
+}  // namespace
+
+std::span<const FamilyDefinition> finding_families() { return kFindingFamilies; }
+
+}  // namespace tidemark::report

@@ -1,0 +1,158 @@
+"""Checks the sample cluster's JSON, CSV, HTML and metrics with parsers that are independent of Tidemark."""
+import csv
+import html.parser
+import io
+import json
+import subprocess
+
+import pytest
+
+INTEGER, NUMBER, TEXT, BOOLEAN, NULL = "integer", "number", "text", "boolean", "null"
+STATES = {"unknown", "rewound", "delayed", "abandoned", "idle", "unused", "unacked_blocked", "ack_hole",
+          "stalled", "lagging", "ok"}
+KINDS = {"subscription", "replicator", "dedup", "compaction", "system", "reader"}
+LEVELS = {"cursor", "subscription", "topic", "namespace", "tenant", "bookie", "broker", "cluster"}
+SEVERITIES = {"info", "warning", "critical"}
+ORIGINS = {"per_instance", "batch_job", "test_or_dev", "function_or_sink", "reader_like", "named"}
+
+FACTS = {"*": (TEXT, INTEGER, NUMBER, BOOLEAN, NULL)}
+COUNTS = {"listed": (INTEGER,), "evaluated": (INTEGER,), "unknown": (INTEGER,)}
+HOLE = {"first": (TEXT,), "last": (TEXT,), "entries": (INTEGER,), "holes": (INTEGER,), "acked_entries_behind": (INTEGER,),
+        "holder": (TEXT, NULL)}
+EXCEPTION = {"reason": (TEXT,), "until_ms": (INTEGER, NULL)}
+CURSOR = {
+    "topic": (TEXT,), "cursor": (TEXT,), "kind": (KINDS,), "state": (STATES,), "last_state": (STATES, NULL),
+    "state_since_ms": (INTEGER, NULL), "severity": (SEVERITIES,), "drain": ({"none", "ttl", "eviction"},),
+    "origin": (ORIGINS,), "group": (TEXT,), "owner": (TEXT, NULL), "exception": (EXCEPTION, NULL), "since_ms": (INTEGER, NULL),
+    "created_ms": (INTEGER, NULL), "age_seconds": ({"low": (INTEGER, NUMBER, NULL), "high": (INTEGER, NUMBER, NULL)},),
+    "evidence": ({"observed", "bounded"},), "mark_delete": (TEXT, NULL), "last_confirmed": (TEXT, NULL),
+    "consumers": (INTEGER, NULL), "backlog_entries": (INTEGER, NULL), "pinned_entries": (INTEGER, NULL),
+    "pinned_bytes": (INTEGER, NULL), "reclaimable_bytes": (INTEGER, NULL), "topic_reclaimable_bytes": (INTEGER, NULL),
+    "reclaimable_shared_with": ([TEXT],), "hole": (HOLE, NULL), "stale": (BOOLEAN,), "evidence_facts": (FACTS,)}
+FINDING = {"rule": (TEXT,), "level": (LEVELS,), "severity": (SEVERITIES,), "topic": (TEXT, NULL),
+           "cursor": (TEXT, NULL), "namespace": (TEXT, NULL), "subject": (TEXT,), "since_ms": (INTEGER, NULL),
+           "summary": (TEXT,), "evidence": (FACTS,)}
+UNATTRIBUTED = {"count": (INTEGER,), "bytes": (INTEGER,), "oldest_ms": (INTEGER, NULL)}
+COVERAGE = {**COUNTS, "by_namespace": ({"*": (COUNTS,)},), "unattributed_ledgers": (UNATTRIBUTED, NULL)}
+REMOVED = {"topic": (TEXT,), "cursor": (TEXT,), "state": (STATES,), "removed_ms": (INTEGER,), "since_ms": (INTEGER, NULL),
+           "pinned_bytes": (INTEGER, NULL), "reclaimable_bytes": (INTEGER, NULL), "topic_reclaimable_bytes": (INTEGER, NULL),
+           "removed_reclaimable_bytes": (INTEGER, NULL), "freed_bytes": (INTEGER, NULL), "freed_open_bytes": (INTEGER, NULL)}
+FINDINGS = {"at_ms": (INTEGER,), "cursors": ([CURSOR],), "findings": ([FINDING],), "removed": ([REMOVED],), "coverage": (COVERAGE,)}
+CURSORS = {"at_ms": (INTEGER,), "cursors": ([CURSOR],), "total": (INTEGER,), "offset": (INTEGER,), "limit": (INTEGER,),
+           "coverage": (COVERAGE,)}
+
+
+def scalar_type(value):
+    if value is None:
+        return NULL
+    if isinstance(value, bool):
+        return BOOLEAN
+    if isinstance(value, int):
+        return INTEGER
+    return NUMBER if isinstance(value, float) else TEXT
+
+
+def violations(value, allowed, path):
+    """Returns error messages unless value matches one of the allowed types, enums, lists or objects."""
+    for option in allowed:
+        if isinstance(option, str) and not isinstance(value, (dict, list)) and scalar_type(value) == option:
+            return []
+        if isinstance(option, set) and isinstance(value, str) and value in option:
+            return []
+        if isinstance(option, list) and isinstance(value, list):
+            return [error for i, item in enumerate(value) for error in violations(item, (option[0],), f"{path}[{i}]")]
+        if isinstance(option, dict) and isinstance(value, dict):
+            return object_violations(value, option, path)
+    return [f"{path}: {json.dumps(value)[:80]} is not allowed here"]
+
+
+def object_violations(value, shape, path):
+    if "*" in shape:
+        return [error for key, item in value.items() for error in violations(item, shape["*"], f"{path}.{key}")]
+    errors = [f"{path}: {key} is missing" for key in shape if key not in value]
+    errors += [f"{path}: {key} is not in the schema" for key in value if key not in shape]
+    return errors + [error for key in shape if key in value for error in violations(value[key], shape[key], f"{path}.{key}")]
+
+
+class Page(html.parser.HTMLParser):
+    """Collects links, and reports unexpected tags and attributes, which would indicate HTML injection."""
+    TAGS = {"html", "head", "meta", "title", "style", "body", "h1", "h2", "h3", "p", "a", "br", "span", "table", "tr",
+            "th", "td"}
+    VOID = {"meta", "br"}
+    ATTRIBUTES = {"lang", "charset", "name", "content", "class", "href"}
+
+    def __init__(self):
+        super().__init__()
+        self.errors, self.open, self.links = [], [], set()
+
+    def handle_starttag(self, tag, attrs):
+        if tag not in self.TAGS:
+            self.errors.append(f"page: <{tag}>")
+        for name, value in attrs:
+            if name not in self.ATTRIBUTES:
+                self.errors.append(f"page: <{tag} {name}=...>")
+            if name == "href":
+                self.links.add(value)
+        if tag not in self.VOID:
+            self.open.append(tag)
+
+    def handle_endtag(self, tag):
+        if not self.open or self.open.pop() != tag:
+            self.errors.append(f"page: </{tag}> has no matching start tag")
+
+
+@pytest.fixture
+def render(build_dir):
+    return lambda output: subprocess.check_output([build_dir / "bin/report_samples", output]).decode()
+
+
+@pytest.mark.parametrize("output, schema", [("findings", FINDINGS), ("empty", FINDINGS), ("cursors", CURSORS)])
+def test_json_matches_schema(render, output, schema):
+    assert violations(json.loads(render(output)), (schema,), output) == []
+
+
+def test_landing_page_has_only_expected_markup(render):
+    page = Page()
+    page.feed(render("page"))
+    page.close()
+    assert page.errors == []
+    assert page.open == []
+    assert page.links == {"/metrics", "/api/v1/findings", "/api/v1/cursors", "/-/healthy", "/-/ready"}
+
+
+def test_metrics_pass_promtool_lint(render):
+    subprocess.run(["promtool", "check", "metrics"], input=render("metrics").encode(), check=True)
+
+
+def unescape(field):
+    """Removes the apostrophe that protects a CSV field against formula injection."""
+    return field[1:] if field.startswith("'") else field
+
+
+def text(value):
+    return "" if value is None else "true" if value is True else "false" if value is False else str(value)
+
+
+def position(cursor, name):
+    return cursor[name].split(":") if cursor[name] else ["", ""]
+
+
+def test_csv_matches_json(render):
+    cursors = json.loads(render("findings"))["cursors"]
+    raw = render("csv")
+    rows = list(csv.DictReader(io.StringIO(raw, newline=""), strict=True))
+    assert len(rows) == len(cursors), (len(rows), len(cursors))
+    assert raw.endswith("\r\n") and raw.isprintable() is False
+    for row, cursor in zip(rows, cursors):
+        assert None not in row and None not in row.values(), row
+        for name in ("topic", "cursor", "group", "owner"):
+            assert unescape(row[name]) == text(cursor[name]), (name, row[name], cursor[name])
+        for name in ("kind", "state", "last_state", "state_since_ms", "severity", "drain", "origin", "since_ms", "created_ms", "evidence",
+                     "consumers", "backlog_entries", "pinned_entries", "pinned_bytes", "reclaimable_bytes", "topic_reclaimable_bytes", "stale"):
+            assert row[name] == text(cursor[name]), (name, row[name], cursor[name])
+        for name in ("low", "high"):
+            assert float(row[f"age_{name}_seconds"] or -1) == (-1 if cursor["age_seconds"][name] is None else cursor["age_seconds"][name]), row
+        for name in ("mark_delete", "last_confirmed"):
+            assert [row[f"{name}_ledger_id"], row[f"{name}_entry_id"]] == position(cursor, name), row
+        assert row["reclaimable_shared_with_count"] == str(len(cursor["reclaimable_shared_with"])), row
+    assert any("\n" in row["cursor"] and '"' in row["cursor"] for row in rows), "the sample has no hostile name"

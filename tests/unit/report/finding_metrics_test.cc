@@ -1,0 +1,67 @@
+#include "report/metrics/cluster_metrics.h"
+#include "support/catch.h"
+#include "unit/report/metrics_text.h"
+
+namespace finding_metrics_test {
+
+using namespace tidemark;
+using model::Level;
+using model::Severity;
+using Series = std::map<std::string, double>;
+
+model::Finding finding(Level level, std::string subject, std::string rule = "r", Severity severity = Severity::kInfo) {
+  model::Finding result;
+  result.level = level;
+  result.subject = std::move(subject);
+  result.rule = std::move(rule);
+  result.severity = severity;
+  return result;
+}
+
+report_samples::MetricsText render(std::vector<model::Finding> findings, report::MetricLimits limits = {}) {
+  model::Evaluation evaluation;
+  evaluation.findings = std::move(findings);
+  report::CardinalityLimiter limiter;
+  return report_samples::MetricsText(report::render_cluster_metrics({}, evaluation, limits, limiter));
+}
+
+TEST_CASE("tidemark_finding has the labels of the affected object") {
+  auto ns = finding(Level::kNamespace, "t/n (on broker-0:8080)");
+  ns.ns = "t/n";
+  ns.evidence = {{"cause", std::string_view("unloaded")}};
+  auto topic = finding(Level::kTopic, "persistent://t/n/x");
+  topic.topic = topic.subject;
+  topic.evidence = {{"group", std::string("pod-*")}, {"owner", std::string("team")}};
+  const std::vector<std::pair<model::Finding, std::string>> cases{
+      {finding(Level::kCluster, "prod"), ""},
+      {finding(Level::kBroker, "broker-0:8080"), R"(broker="broker-0:8080",)"},
+      {finding(Level::kBookie, "bookie-0:8000"), R"(bookie="bookie-0:8000",)"},
+      {finding(Level::kTenant, "t (shard 1 of 3)"), R"(tenant="t",)"},
+      {ns, R"(tenant="t",pulsar_namespace="t/n",cause="unloaded",)"},
+      {topic,
+       R"(tenant="t",pulsar_namespace="t/n",topic="persistent://t/n/x",group="pod-*",subscription_owner="team",)"},
+  };
+  for (const auto& [input, labels] : cases) {
+    INFO(labels);
+    CHECK(render({input}).series_of("tidemark_finding") == Series{{labels + R"(rule="r",severity="info")", 1}});
+  }
+}
+
+TEST_CASE("tidemark_finding is limited per rule and the overflow is counted") {
+  const auto metrics = render({finding(Level::kBookie, "a", "r", Severity::kCritical), finding(Level::kBookie, "b"),
+                               finding(Level::kBookie, "c"), finding(Level::kBookie, "d", "other")},
+                              {.max_finding_series = 1});
+  CHECK(metrics.series_of("tidemark_finding") ==
+        Series{{R"(bookie="a",rule="r",severity="critical")", 1}, {R"(bookie="d",rule="other",severity="info")", 1}});
+  CHECK(metrics.series_of("tidemark_findings_overflow") == Series{{R"(rule="r",severity="critical")", 0},
+                                                                  {R"(rule="r",severity="info")", 2},
+                                                                  {R"(rule="other",severity="info")", 0}});
+  CHECK(metrics[R"(tidemark_findings{rule="r",severity="info"})"] == 2);
+}
+
+TEST_CASE("findings with identical labels share one series") {
+  const auto metrics = render({finding(Level::kBookie, "a"), finding(Level::kBookie, "a")});
+  CHECK(metrics.series_of("tidemark_finding") == Series{{R"(bookie="a",rule="r",severity="info")", 2}});
+}
+
+}  // namespace finding_metrics_test
