@@ -33,6 +33,7 @@ HEADERS = {
     "boost/asio": NETWORK,
     "boost/beast": {"async", "http"},
     "boost/crc.hpp": {"storage"},
+    "boost/endian/": {"storage"},
     "boost/pool/": {"history"},
     "boost/url": {"base"},
     "spdlog/": {"base"},

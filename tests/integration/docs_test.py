@@ -1,0 +1,58 @@
+"""Checks the hand-written documentation. Unit tests check the generated reference pages."""
+import pathlib
+import re
+import subprocess
+
+import pytest
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("deploy/**/*.md")])
+each_page = pytest.mark.parametrize("page", PAGES, ids=lambda page: str(page.relative_to(ROOT)))
+
+
+def prose(page):
+    return re.sub(r"^ *```.*?^ *```", "", page.read_text(), flags=re.M | re.S)
+
+
+def anchors(page):
+    """Returns the anchors that GitHub generates for the page's headings."""
+    return {re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-") for heading in re.findall(r"^#+ (.*)", prose(page), re.M)}
+
+
+def broken_links(page):
+    for link in re.findall(r"\]\((?![a-z]+:)([^)\s]+)\)", re.sub(r"`[^`\n]*`", "", prose(page))):
+        path, _, anchor = link.partition("#")
+        target = page.parent / path if path else page
+        if not target.exists() or (anchor and anchor not in anchors(target)):
+            yield link
+
+
+def metric_names(page):
+    return {re.sub(r"_(bucket|sum|count)$", "", name) for name in re.findall(r"`(tidemark_\w+)[`{ ]", page.read_text())}
+
+
+@each_page
+def test_links_resolve(page):
+    assert list(broken_links(page)) == []
+
+
+def test_broken_links_are_reported(tmp_path):
+    page = tmp_path / "page.md"
+    page.write_text("# A heading\n[a](#a-heading) [b](page.md#other) [c](missing.md) [d](https://example.org) `[e](code)`")
+    assert list(broken_links(page)) == ["page.md#other", "missing.md"]
+
+
+@each_page
+def test_mentioned_metrics_exist(page):
+    assert metric_names(page) - metric_names(ROOT / "docs/reference/metrics.md") == set()
+
+
+def test_every_command_is_documented(tidemark):
+    help_text = subprocess.check_output([tidemark, "--help"], text=True)
+    commands = re.findall(r"^  ([a-z]+)  ", help_text, re.M)
+    table = (ROOT / "docs/reference/commands.md").read_text().split("\n## ")[0]
+    assert sorted(commands) == sorted(re.findall(r"^\| `(\w+)`", table, re.M))
+
+
+def test_readme_is_short():
+    assert len((ROOT / "README.md").read_text().split()) <= 1200
