@@ -24,6 +24,7 @@ include(cmake/targets.cmake)
 
 add_subdirectory(lib)
 add_subdirectory(daemon)
+include(cmake/install.cmake)
 
 if(BUILD_TESTING)
   enable_testing()

@@ -6,4 +6,3 @@ target_compile_definitions(tidemark_daemon PUBLIC TIDEMARK_VERSION="${PROJECT_VE
 
 add_executable(tidemark main.cc)
 target_link_libraries(tidemark PRIVATE tidemark_daemon tidemark_flags)
-install(TARGETS tidemark)
