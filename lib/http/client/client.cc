@@ -175,8 +175,9 @@ asio::awaitable<AttemptResult> Client::State::exchange(std::shared_ptr<Connectio
     ok = co_await read_response(connection, call, reader);
   }
   if (ok && !buffered.empty()) {
-    mask_secret(authorization, buffered);
-    ok = call->sink(buffered);
+    // A copy of the complete Authorization header means that the server echoes requests, which is still rejected.
+    if (buffered.find(authorization) == std::string::npos) mask_secret(authorization, buffered);
+    ok = with_echo_guard(authorization, call->sink)(buffered);
   }
   if (!ok) {
     outcome.no_response = ok.error().code() == Errc::kNetwork && !reader->started();
