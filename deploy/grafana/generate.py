@@ -1,0 +1,291 @@
+#!/usr/bin/env python3
+"""Generates the Grafana dashboards. Needs Python 3.11 and the packages in requirements.txt.
+
+Queries use only the series that Tidemark exports: no recording rules, Pulsar metrics or job names.
+docs/reference/metrics.md explains how to aggregate each metric across shards and sidecars.
+"""
+import argparse
+import pathlib
+
+from grafana_foundation_sdk.cog.encoder import JSONEncoder
+
+from panels import Query, build_dashboard, graph_panel, link, stat_panel, table_panel, value_names, variable
+
+DAY = 86400
+BY_NAMESPACE = "pulsar_namespace"
+BY_CURSOR = "topic, subscription"
+BY_GROUP = "pulsar_namespace, group"
+BY_DIRECTORY = "bookie, dir"
+
+
+def cluster(metric, *matchers):
+    """Selects a Tidemark metric for the chosen cluster."""
+    return f"tidemark_{metric}{{" + ", ".join(['pulsar_cluster="$cluster"', *matchers]) + "}"
+
+
+def selected(metric, *matchers):
+    """Selects a Tidemark metric for the chosen cluster, tenants and namespaces."""
+    return cluster(metric, 'tenant=~"$tenant"', 'pulsar_namespace=~"$namespace"', *matchers)
+
+
+def aggregate(operator, expr, by=""):
+    return f"{operator} by ({by}) ({expr})" if by else f"{operator}({expr})"
+
+
+def total(metric, by=""):
+    return aggregate("sum", selected(metric), by)
+
+
+def highest(metric, by):
+    return aggregate("max", cluster(metric), by)
+
+
+def per_instance(expr):
+    """Restricts a metric that has no pulsar_cluster label to the instances that monitor the chosen cluster."""
+    return f"{expr} and on (job, instance) {cluster('up')}"
+
+
+def count_once(counts, details, by):
+    """Sums subscription counts, and subtracts the duplicates that arise when several sidecars report one partitioned topic.
+
+    `details` has topic and subscription labels. Counting it directly would give too low a result beyond the series limits.
+    """
+    named = f'label_replace({details}, "parent", "$1", "topic", "(.+?)(-partition-[0-9]+)?")'
+    reporters = f"count without (job, instance) (group by (job, instance, {by}, parent, subscription) ({named}))"
+    summed = aggregate("sum", counts, by)
+    return f"{summed}\n- sum by ({by}) ({reporters} - 1)\nor {summed}"
+
+
+def seconds_until_full(bound):
+    timestamp = cluster("bookie_full_timestamp_seconds", f'bound="{bound}"')
+    return f"clamp_min(max by ({BY_DIRECTORY}) ({timestamp}) - time(), 0)"
+
+
+def leftover_count(by):
+    """Counts abandoned and unused subscriptions that are not silenced."""
+    return count_once(selected("group_subscriptions"), selected("finding", 'rule=~"abandoned|unused"'), by)
+
+
+# A monitored namespace without abandoned subscriptions counts 0. If monitoring stops, the result is empty instead.
+ABANDONED = count_once(selected("subscriptions", 'state="abandoned"'),
+                       selected("cursor_state_since_timestamp_seconds", 'state="abandoned"'),
+                       BY_NAMESPACE) + f"\nor 0 * {total('topics', BY_NAMESPACE)}"
+
+CLUSTER_VARIABLE = variable("cluster", "tidemark_up", "pulsar_cluster", multi=False)
+VARIABLES = [CLUSTER_VARIABLE, variable("tenant", cluster("topics"), "tenant"),
+             variable("namespace", cluster("topics", 'tenant=~"$tenant"'), "pulsar_namespace")]
+
+
+def reclaimable_storage():
+    return stat_panel("Reclaimable storage", "Storage freed by deleting all abandoned and unused subscriptions. Replicas are not counted.",
+                      total("namespace_reclaimable_bytes"), "bytes")
+
+
+def abandoned_subscriptions():
+    return stat_panel("Abandoned subscriptions", "Subscriptions that pin storage and have been inactive for detect.abandoned_after, "
+                      "including silenced ones. A subscription on a partitioned topic counts once.",
+                      f"sum({ABANDONED})", "locale", "green", {1: "orange"})
+
+
+def time_until_read_only():
+    expected = seconds_until_full("expected")
+    has_space = f"{cluster('bookie_dir_usage_ratio')} < {cluster('bookie_dir_usage_limit_ratio')}"
+    never_full = f"{has_space} unless on ({BY_DIRECTORY}) {expected}"
+    return stat_panel("First bookie read-only in", "Expected time until all ledger directories of one bookie are full, or 0 if a "
+                      "bookie is already read-only. A forecast needs detect.disk_min_history of data and a growing disk.",
+                      f"min({cluster('bookie_state')} == 0\nor max by (bookie) ({expected})\nunless on (bookie) ({never_full}))",
+                      "dtdurations", "red", {DAY: "orange", 14 * DAY: "green"}).no_value("No forecast")
+
+
+def data_age():
+    return stat_panel("Data age", "Time since the last successful poll of the instance that is furthest behind. "
+                      "It is normally below two poll intervals.",
+                      f"time() - min({cluster('snapshot_timestamp_seconds')})", "s", "green", {300: "orange", 900: "red"})
+
+
+def subscriptions_and_consumers():
+    return graph_panel("Subscriptions and consumers", "If subscriptions grow while consumers stay flat, clients are creating "
+                       "subscriptions without deleting them. Both are counted once per partition.",
+                       Query("Subscriptions", total("subscription_cursors")), Query("Consumers", total("namespace_consumers")))
+
+
+def disk_and_traffic():
+    usage = highest("bookie_dir_usage_ratio", BY_DIRECTORY)
+    return graph_panel("Disk usage and traffic", "If disk usage rises while publish throughput stays flat, old data is not being "
+                       "deleted. This panel always shows the whole cluster.",
+                       Query("Fullest disk", f"max({usage})", "percentunit"), Query("Average disk", f"avg({usage})", "percentunit"),
+                       Query("Publish throughput", f"sum({cluster('namespace_publish_bytes_per_second')})", "binBps"))
+
+
+def overview():
+    to_namespace = [link("Show subscriptions", "tidemark-namespace")]
+    to_bookies = [link("Show bookies", "tidemark-bookies")]
+    cursor_age = aggregate("max", selected("cursor_age_seconds"), BY_NAMESPACE)
+    return build_dashboard(
+        "Overview", "Abandoned Pulsar subscriptions and the storage that they pin.", VARIABLES,
+        [reclaimable_storage().data_links(to_namespace), abandoned_subscriptions().data_links(to_namespace),
+         time_until_read_only().data_links(to_bookies), data_age().data_links([link("Show Tidemark health", "tidemark-health", "")])],
+        "Signs of a subscription leak",
+        [graph_panel("Oldest cursor age", "Proven inactivity of the oldest cursor with a finding, for the top ten namespaces. "
+                     "A line that keeps rising indicates a backlog that is not being consumed.",
+                     Query("{{pulsar_namespace}}", f"topk(10, {cursor_age})", "s")),
+         subscriptions_and_consumers().data_links(to_namespace), disk_and_traffic().data_links(to_bookies)],
+        "Namespaces",
+        [table_panel("Worst namespaces", "Namespaces sorted by reclaimable storage. Click a namespace to see its subscriptions.",
+                     {"pulsar_namespace": "Namespace"},
+                     Query("Reclaimable", total("namespace_reclaimable_bytes", BY_NAMESPACE), "bytes"),
+                     Query("Pinned", total("namespace_pinned_bytes", BY_NAMESPACE), "bytes"),
+                     Query("Abandoned", ABANDONED), Query("Oldest cursor", cursor_age, "s")),
+         graph_panel("Reclaimable storage by namespace", "The ten namespaces in which a cleanup would free the most storage.",
+                     Query("{{pulsar_namespace}}", f"topk(10, {total('namespace_reclaimable_bytes', BY_NAMESPACE)} > 0)", "bytes"))])
+
+
+def namespace():
+    def per_cursor(metric, by=BY_CURSOR):
+        return aggregate("max", selected(f"cursor_{metric}"), by)
+
+    return build_dashboard(
+        "Namespace", "Subscriptions, groups, owners and cleanup results of the selected namespaces.", VARIABLES,
+        [reclaimable_storage(), abandoned_subscriptions(),
+         stat_panel("Pinned storage", "Storage pinned by the slowest cursor of each topic, including active cursors.",
+                    total("namespace_pinned_bytes"), "bytes"),
+         stat_panel("Oldest abandoned subscription", "Time since the last activity of the oldest abandoned subscription that is not silenced.",
+                    f"time() - min({selected('oldest_abandoned_timestamp_seconds')})", "dtdurations")],
+        "Subscriptions",
+        [table_panel("Subscriptions by age and bytes", "Cursors with a current or recent finding, one row per partition, up to "
+                     "metrics.max_cursor_series. Do not add up the rows: cursors on one topic can pin the same bytes.",
+                     {"topic": "Topic", "subscription": "Subscription", "state": "State"},
+                     Query("Pinned", per_cursor("pinned_bytes"), "bytes"),
+                     Query("Reclaimable", per_cursor("reclaimable_bytes"), "bytes"),
+                     Query("Inactive for at least", per_cursor("age_seconds"), "s"),
+                     Query("Backlog entries", per_cursor("backlog_entries")),
+                     Query("Time in state", "time() - " + per_cursor("state_since_timestamp_seconds", f"{BY_CURSOR}, state"), "s"))],
+        [graph_panel("Subscriptions by state", "All durable subscriptions, counted once per partition.",
+                     Query("{{state}}", total("subscription_cursors", "state")), stacked=True),
+         subscriptions_and_consumers()],
+        "Groups and owners",
+        [table_panel("Groups", "Abandoned and unused subscriptions, grouped by name with the generated part replaced by *. "
+                     "Silenced subscriptions are not counted.", {"pulsar_namespace": "Namespace", "group": "Group"},
+                     Query("Reclaimable at least", total("group_reclaimable_bytes", BY_GROUP), "bytes"),
+                     Query("Subscriptions", leftover_count(BY_GROUP))),
+         table_panel("Owners", "Abandoned and unused subscriptions by owner. The owner is empty if it is unknown. "
+                     "Silenced subscriptions are not counted.",
+                     {"subscription_owner": "Owner", "pulsar_namespace": "Namespace", "group": "Group"},
+                     Query("Subscriptions", leftover_count(f"subscription_owner, {BY_GROUP}")))],
+        "Cleanup",
+        [graph_panel("Effect of a cleanup", "Expected and freed storage for the abandoned and unused subscriptions deleted in the "
+                     "previous 24 hours. Bookie disk usage falls later, after garbage collection and compaction.",
+                     Query("Expected", total("namespace_removed_reclaimable_bytes"), "bytes"),
+                     Query("Freed", total("namespace_removed_freed_bytes"), "bytes")),
+         graph_panel("Pinned and reclaimable storage", "Both fall after a cleanup. If they rise again, a client is still leaking subscriptions.",
+                     Query("Pinned", total("namespace_pinned_bytes"), "bytes"),
+                     Query("Reclaimable", total("namespace_reclaimable_bytes"), "bytes")),
+         graph_panel("Storage held for other reasons", "Storage that no durable cursor pins, by cause. Deleting subscriptions does not free it.",
+                     Query("{{cause}}", total("namespace_held_bytes", "cause"), "bytes"), stacked=True)])
+
+
+def bookies():
+    usage = highest("bookie_dir_usage_ratio", BY_DIRECTORY)
+    limit = highest("bookie_dir_usage_limit_ratio", BY_DIRECTORY)
+    state, reachable = highest("bookie_state", "bookie"), highest("bookie_up", "bookie")
+    namespace_growth = aggregate("max", selected("namespace_disk_growth_bytes_per_second"), BY_NAMESPACE)
+    growth_note = "Includes replicas. Empty while disk usage is not growing, and with shards or sidecars."
+    return build_dashboard(
+        "Bookies", "Bookie disk usage, its forecast and the causes of its growth.", VARIABLES,
+        [time_until_read_only(),
+         stat_panel("Fullest disk", "Highest disk usage of any ledger directory.", f"max({usage})", "percentunit",
+                    "green", {0.8: "orange", 0.9: "red"}),
+         stat_panel("Bookies not writable", "Bookies that are read-only or unregistered.", f"sum({state} != bool 1)",
+                    color="green", steps={1: "red"}),
+         stat_panel("Bookies not responding", "Bookies whose metrics could not be read. Other panels show their last known values.",
+                    f"sum(1 - {reachable})", color="green", steps={1: "orange"})],
+        "Usage and forecast",
+        [graph_panel("Disk usage", "Usage of each ledger directory, and the lowest limit at which a directory stops accepting writes.",
+                     Query("{{bookie}} {{dir}}", usage, "percentunit"), Query("Limit", f"min({limit})", "percentunit")).max(1),
+         disk_and_traffic()],
+        [table_panel("Forecast", "Time until each ledger directory stops accepting writes. The times are empty if its usage is not growing.",
+                     {"bookie": "Bookie", "dir": "Directory"}, Query("Usage", usage, "percentunit"), Query("Limit", limit, "percentunit"),
+                     Query("Growth per day", f"{highest('bookie_dir_usage_slope_per_second', BY_DIRECTORY)} * {DAY}", "percentunit"),
+                     *(Query(f"Full in ({bound})", seconds_until_full(bound), "s") for bound in ("earliest", "expected", "latest")))],
+        "Growth",
+        [graph_panel("Daily growth by cause", f"Disk growth per day of all bookies. {growth_note}",
+                     Query("{{cause}}", f"{highest('disk_growth_bytes_per_second', 'cause')} * {DAY}", "bytes"), stacked=True),
+         graph_panel("Daily growth by namespace", f"Disk growth per day of the ten fastest-growing namespaces. {growth_note}",
+                     Query("{{pulsar_namespace}}", f"topk(10, {namespace_growth}) * {DAY}", "bytes"))],
+        "Status",
+        [table_panel("Bookie status", "State of each bookie, and whether the last poll read its metrics.", {"bookie": "Bookie"},
+                     Query("State", state), Query("Responding", reachable))
+         .override_by_name("State", [value_names({1: "Writable", 0: "Read-only", -1: "Unregistered"})])
+         .override_by_name("Responding", [value_names({1: "Yes", 0: "No"})])])
+
+
+def health():
+    def rate(metric, by=""):
+        return aggregate("sum", f"rate({cluster(metric)}[$__rate_interval])", by)
+
+    def summed(metric):
+        return f"sum({cluster(metric)})"
+
+    def or_zero(expr):
+        """For series that exist only after their first event."""
+        return f"{expr} or 0 * {summed('up')}"
+
+    untracked_topics = cluster("topics", 'state="untracked"')
+    yes_no = [value_names({1: "Yes", 0: "No"})]
+    return build_dashboard(
+        "Health", "Freshness, completeness and resource usage of the Tidemark instances that monitor a cluster.", [CLUSTER_VARIABLE],
+        [stat_panel("Instances polling", "Instances that reached a broker in their last poll. If this is below the number that you "
+                    "deployed, totals on the other dashboards are incomplete.", summed("up"), color="red", steps={1: "text"}).no_value("0"),
+         data_age(),
+         stat_panel("Brokers not responding", "Brokers whose topic stats were missing or incomplete in the last poll.",
+                    f"sum(1 - min by (broker) ({cluster('broker_up')}))", color="green", steps={1: "red"}),
+         stat_panel("Stale topics", "Topics with a cursor that keeps its previous state because fresh stats are missing.",
+                    summed("topics_stale"), color="green", steps={1: "orange"})],
+        [table_panel("Instances", "Every scraped instance that monitors this cluster. The clock offset is broker time minus local time.",
+                     {"instance": "Instance", "version": "Version"},
+                     Query("Data age", f"time() - {highest('snapshot_timestamp_seconds', 'instance')}", "s"),
+                     Query("Polling", f"max by (instance, version) ({cluster('up')} * on (job, instance) group_left (version) tidemark_build_info)"),
+                     Query("Configuration loaded", f"min by (instance) ({per_instance('tidemark_config_reload_success')})"),
+                     Query("Uptime", f"time() - max by (instance) ({per_instance('process_start_time_seconds')})", "s"),
+                     Query("Clock offset", highest("clock_offset_seconds", "instance"), "s"))
+         .override_by_name("Polling", yes_no).override_by_name("Configuration loaded", yes_no).height(6)],
+        "Polling",
+        # The minimum interval makes each rate window span several polls.
+        [graph_panel("Poll duration", "Average duration of a poll. Consider shards or sidecars if it approaches poll.interval.",
+                     Query("{{instance}}", f"{rate('poll_duration_seconds_sum', 'instance')} / "
+                           f"({rate('poll_duration_seconds_count', 'instance')} > 0)", "s")).interval("2m"),
+         graph_panel("Requests by result", "Requests to brokers and bookies, by HTTP status or kind of error.",
+                     Query("{{code}}", rate("requests_total", "code"), "reqps"), stacked=True).interval("2m"),
+         graph_panel("Request duration", "95th percentile by endpoint, including the time to read the response body.",
+                     Query("{{endpoint}}", f"histogram_quantile(0.95, {rate('request_duration_seconds_bucket', 'endpoint, le')}) >= 0", "s"))
+         .interval("2m")],
+        "Completeness",
+        [graph_panel("Inspection queue", "Topics queued for a request for their cursor positions. If the queue keeps growing, "
+                     "raise poll.topic_requests_per_second.", Query("{{instance}}", highest("inspection_queue_length", "instance"))),
+         graph_panel("Objects beyond limits", "Objects omitted because of a configured limit. The legend names the setting to raise.",
+                     Query("metrics.max_cursor_series", summed("series_suppressed")),
+                     Query("metrics.max_finding_series", or_zero(summed("findings_overflow"))),
+                     Query("history.max_bytes or history.max_series", summed("history_untracked")),
+                     Query("poll.max_tracked_objects", or_zero(f"sum({untracked_topics})"))),
+         graph_panel("Errors", "Responses that could not be decoded, and failed writes of the state file. See the log for the cause.",
+                     Query("Decode errors", or_zero(rate("decode_errors_total")), "cps"),
+                     Query("State write errors", or_zero(rate("state_write_errors_total")), "cps")).interval("2m")],
+        "Resources",
+        [graph_panel("Memory", "Resident memory of each instance, and the part used by this cluster's cursor history.",
+                     Query("{{instance}} resident", per_instance("process_resident_memory_bytes"), "bytes"),
+                     Query("{{instance}} history", highest("history_bytes", "instance"), "bytes")),
+         graph_panel("CPU", "CPU usage of each instance. 100% is one core.",
+                     Query("{{instance}}", per_instance("rate(process_cpu_seconds_total[$__rate_interval])"), "percentunit")).interval("2m")],
+        time_range="6h")
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--output", type=pathlib.Path, default=pathlib.Path(__file__).parent, help="folder for the JSON files")
+    output = parser.parse_args().output
+    for dashboard in (overview(), namespace(), bookies(), health()):
+        (output / f"{dashboard.uid}.json").write_text(JSONEncoder(sort_keys=True, indent=2).encode(dashboard) + "\n")
+
+
+if __name__ == "__main__":
+    main()

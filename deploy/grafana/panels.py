@@ -1,0 +1,116 @@
+"""Panel, variable and layout helpers on top of Grafana's foundation SDK."""
+import itertools
+from dataclasses import dataclass
+from string import ascii_uppercase
+
+from grafana_foundation_sdk.builders import common, dashboard, prometheus, stat, table, timeseries
+from grafana_foundation_sdk.models import common as style
+from grafana_foundation_sdk.models import dashboard as model
+from grafana_foundation_sdk.models.prometheus import PromQueryFormat
+
+DATASOURCE = style.DataSourceRef(type_val="prometheus", uid="${datasource}")
+GRID_WIDTH = 24
+TAG = "tidemark"
+
+Property = model.DynamicConfigValue
+
+
+@dataclass
+class Query:
+    """A PromQL expression. `name` is the legend format in a graph and the column title in a table."""
+
+    name: str
+    expr: str
+    unit: str = "short"
+
+
+def link(title, uid, variables="${tenant:queryparam}&${namespace:queryparam}"):
+    """Returns a link to another dashboard that keeps the time range, data source and cluster."""
+    parameters = ["${__url_time_range}", "${datasource:queryparam}", "${cluster:queryparam}", variables]
+    return dashboard.DashboardLink(title).url(f"/d/{uid}?" + "&".join(filter(None, parameters)))
+
+
+def namespace_link(field):
+    return link("Show this namespace", "tidemark-namespace", f"var-namespace=${{{field}:percentencode}}")
+
+
+def _panel(kind, title, description, height):
+    return kind.Panel().title(title).description(description).datasource(DATASOURCE).height(height)
+
+
+def _target(ref_id, expr):
+    return prometheus.Dataquery().datasource(DATASOURCE).ref_id(ref_id).expr(expr)
+
+
+def stat_panel(title, description, expr, unit="short", color="text", steps=None):
+    """Shows the current value. It has `color` until it reaches a threshold in `steps`, which maps values to colors."""
+    thresholds = [model.Threshold(value=value, color=name) for value, name in {None: color, **(steps or {})}.items()]
+    return (_panel(stat, title, description, 4).with_target(_target("A", expr).instant()).unit(unit)
+            .graph_mode(style.BigValueGraphMode.NONE)
+            .reduce_options(common.ReduceDataOptions().calcs(["lastNotNull"]))
+            .thresholds(dashboard.ThresholdsConfig().mode(model.ThresholdsMode.ABSOLUTE).steps(thresholds)))
+
+
+def graph_panel(title, description, *queries, stacked=False):
+    """Plots the queries over time. A query whose unit differs from the first one uses the right axis."""
+    panel = (_panel(timeseries, title, description, 9).unit(queries[0].unit).axis_soft_min(0)
+             .legend(common.VizLegendOptions().show_legend(True))
+             .tooltip(common.VizTooltipOptions().mode(style.TooltipDisplayMode.MULTI).sort(style.SortOrder.DESCENDING)))
+    for ref_id, query in zip(ascii_uppercase, queries):
+        panel.with_target(_target(ref_id, query.expr).range().legend_format(query.name))
+        if query.unit != queries[0].unit:
+            panel.override_by_query(ref_id, [Property("unit", query.unit), Property("custom.axisPlacement", "right")])
+    if all("{{pulsar_namespace}}" in query.name for query in queries):
+        panel.data_links([namespace_link("__field.labels.pulsar_namespace")])
+    if stacked:
+        panel.fill_opacity(40).stacking(common.StackingConfig().mode(style.StackingMode.NORMAL))
+    return panel
+
+
+def table_panel(title, description, labels, *queries):
+    """Joins the queries on their common labels and sorts by the first query. `labels` maps labels to column titles."""
+    panel = _panel(table, title, description, 9).filterable(True)
+    columns = dict(labels)
+    for ref_id, query in zip(ascii_uppercase, queries):
+        panel.with_target(_target(ref_id, query.expr).instant().format(PromQueryFormat.TABLE))
+        panel.override_by_name(query.name, [Property("unit", query.unit)])
+        columns[f"Value #{ref_id}" if len(queries) > 1 else "Value"] = query.name
+    if "pulsar_namespace" in labels:
+        panel.override_by_name(labels["pulsar_namespace"], [Property("links", [namespace_link("__value.raw").build()])])
+    organize = {"excludeByName": {"Time": True}, "renameByName": columns,
+                "indexByName": {name: index for index, name in enumerate(columns)}}
+    return (panel.with_transformation(model.DataTransformerConfig("merge", options={}))
+            .with_transformation(model.DataTransformerConfig("organize", options=organize))
+            .sort_by([common.TableSortByFieldState().display_name(queries[0].name).desc(True)]))
+
+
+def value_names(names):
+    """Returns a field property that displays numbers as the texts in `names`."""
+    return Property("mappings", [model.ValueMap({str(value): model.ValueMappingResult(text) for value, text in names.items()})])
+
+
+def variable(name, selector, label, multi=True):
+    """Returns a variable that lists the values of `label`. A multi-value variable defaults to All."""
+    query = f"label_values({selector}, {label})"
+    result = (dashboard.QueryVariable(name).label(name.capitalize()).datasource(DATASOURCE).query(query).definition(query)
+              .refresh(model.VariableRefresh.ON_TIME_RANGE_CHANGED).sort(model.VariableSort.ALPHABETICAL_ASC))
+    if multi:
+        result.multi(True).include_all(True).all_value(".*").current(model.VariableOption(text="All", value="$__all"))
+    return result
+
+
+def build_dashboard(name, description, variables, *rows, time_range="7d"):
+    """Each row is a section title, or a list of panels that share the width equally."""
+    navigation = dashboard.DashboardLink("Tidemark").type(model.DashboardLinkType.DASHBOARDS).tags([TAG])
+    result = (dashboard.Dashboard(f"Tidemark / {name}").uid(f"tidemark-{name.lower()}").description(description)
+              .tags([TAG, "pulsar"]).time(f"now-{time_range}", "now").refresh("1m").tooltip(model.DashboardCursorSync.CROSSHAIR)
+              .link(navigation.include_vars(True).keep_time(True))
+              .variables([dashboard.DatasourceVariable("datasource").label("Data source").type("prometheus"), *variables]))
+    ids = itertools.count(1)
+    for row in rows:
+        if isinstance(row, str):
+            result.with_row(dashboard.Row(row).id(next(ids)))
+        else:
+            for panel in row:
+                result.with_panel(panel.id(next(ids)).span(GRID_WIDTH // len(row)))
+    return result.build()
