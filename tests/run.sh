@@ -25,7 +25,7 @@ Added by --all:
   versions     all real-broker tests on every supported Pulsar version
   cluster      a real cluster with several brokers and bookies
   tls          a real two-broker cluster with TLS and JWT
-  kubernetes   the Kubernetes manifests
+  kubernetes   the Helm chart on a real kube-apiserver (needs micromamba, or the tools on PATH)
   image        the container image (needs root)
   tsan         unit, case and daemon tests under ThreadSanitizer
   tidy         all clang-tidy checks on every source file
@@ -70,7 +70,11 @@ stage_alerts() { build default tidemark && run_pytest tests/integration/deploy/a
 stage_versions() { run_e2e versions; }
 stage_cluster() { run_e2e cluster; }
 stage_tls() { run_e2e tls; }
-stage_kubernetes() { deploy/install.sh test && tests/integration/deploy/kubernetes_test.sh; }
+stage_kubernetes() {
+  local tool
+  for tool in helm kubectl etcd kube-apiserver kube-controller-manager; do deploy/helm/tools.sh "$tool" || return; done
+  build default tidemark && run_pytest tests/integration/deploy/kubernetes
+}
 stage_image() { deploy/install.sh test image && tests/integration/deploy/image_test.sh; }
 stage_tsan() { run_sanitized tsan thread; }
 stage_tidy() { deploy/install.sh build lint && tests/lint.sh tidy; }

@@ -1,4 +1,5 @@
 """HTTPS with a token on two brokers that also have plain ports. The broker list contains only the plain ports."""
+import pathlib
 import time
 import types
 
@@ -6,7 +7,8 @@ import pytest
 
 from e2e.infra import monitor
 from e2e.infra.client import Admin, Clients
-from support.program import Report, options, run
+from support.helm import TLS_EXAMPLE, mount_volumes, render
+from support.program import Daemon, Report, options, run
 from support.waiting import wait_until
 
 pytestmark = pytest.mark.tls
@@ -71,6 +73,26 @@ def test_daemon_finds_every_abandoned_subscription_without_loading_topics(secure
         daemon.follow(lambda report: abandoned(report) == expected, "all eight subscriptions are abandoned", polls=2)
         assert daemon.total("tidemark_up") == 1
     assert not secure_cluster.loaded_topics() & set(topics.unloaded)
+
+
+def test_configuration_rendered_from_the_helm_example(secure_cluster, topics, tmp_path):
+    addresses = f"pulsar.url={secure_cluster.brokers[0].tls_url},pulsar.bookies.metricsPort={secure_cluster.bookie_http_port}"
+    objects = render(*TLS_EXAMPLE, "--set", addresses)
+    secrets = {"pulsar-token-admin": {"TOKEN": secure_cluster.token}, "pulsar-ca-tls": {"ca.crt": secure_cluster.certificate.path.read_text()}}
+
+    def arguments(pod):
+        return mount_volumes(pod["spec"]["containers"][0], pod["spec"]["volumes"], objects, secrets, tmp_path)
+
+    helm_test = run(*arguments(objects["Pod/tidemark-test"]))
+    assert helm_test.code == 0, helm_test
+
+    config = pathlib.Path(arguments(objects["StatefulSet/tidemark"]["spec"]["template"])[-1]).read_text()
+    expected = {(topic, "old") for topic in topics.loaded + topics.unloaded}
+    # The subscriptions are only seconds old, so the default threshold of eight days is overridden.
+    with Daemon(None, config=config, overrides={"listen": "127.0.0.1:0", "detect.abandoned_after": "5s"}) as daemon:
+        daemon.wait_ready(120)
+        wait_until(lambda: abandoned(daemon.report()) == expected, "all eight subscriptions are abandoned", deadline=200)
+        assert daemon.total("tidemark_up") == 1
 
 
 @pytest.mark.parametrize("missing, error", [("auth.token_file", "401"), ("tls.ca_file", "certificate")])

@@ -1,0 +1,1 @@
+../../../prometheus/tidemark.rules.yml

@@ -1,0 +1,119 @@
+{{/* Base name of all objects. A StatefulSet with a name above 52 characters cannot create pods. */}}
+{{- define "tidemark.fullname" -}}
+{{- $name := contains "tidemark" .Release.Name | ternary .Release.Name (printf "%s-tidemark" .Release.Name) -}}
+{{- .Values.fullnameOverride | default $name | trunc 52 | trimSuffix "-" -}}
+{{- end }}
+
+{{/* Selects all pods of the release, including the test pod. */}}
+{{- define "tidemark.releaseLabels" -}}
+app.kubernetes.io/name: tidemark
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{/* Selects the pods of the StatefulSet. */}}
+{{- define "tidemark.selectorLabels" -}}
+{{ include "tidemark.releaseLabels" . }}
+app.kubernetes.io/component: server
+{{- end }}
+
+{{/* Object metadata. Arguments: root, and optionally suffix (of the name) and labels. */}}
+{{- define "tidemark.metadata" -}}
+name: {{ include "tidemark.fullname" .root }}{{ .suffix }}
+namespace: {{ .root.Release.Namespace | quote }}
+labels:
+  {{- include "tidemark.releaseLabels" .root | nindent 2 }}
+  app.kubernetes.io/version: {{ .root.Chart.AppVersion | quote }}
+  app.kubernetes.io/managed-by: {{ .root.Release.Service }}
+  helm.sh/chart: tidemark-{{ .root.Chart.Version | replace "+" "_" | trunc 54 }}
+  {{- with .labels }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
+{{- end }}
+
+{{/* The value of monitoring.operator with "auto" resolved. */}}
+{{- define "tidemark.operator" -}}
+{{- if ne .Values.monitoring.operator "auto" }}{{ .Values.monitoring.operator }}
+{{- else if .Capabilities.APIVersions.Has "operator.victoriametrics.com/v1beta1/VMPodScrape" }}victoriametrics
+{{- else if .Capabilities.APIVersions.Has "monitoring.coreos.com/v1/PodMonitor" }}prometheus
+{{- else }}none
+{{- end }}
+{{- end }}
+
+{{/* The content of tidemark.yml. Arguments: root, and sidecar (true for the configuration of the sidecars). */}}
+{{- define "tidemark.config" -}}
+{{- $values := .root.Values -}}
+clusters:
+  {{- if .sidecar }}
+  - url: http://localhost:{{ $values.sidecar.brokerPort }}
+    mode: sidecar
+  {{- else }}
+  - url: {{ $values.pulsar.url | quote }}
+    {{- if eq $values.mode "sharded" }}
+    shards: {{ $values.shards }}
+    {{- else if eq $values.mode "sidecar-companion" }}
+    mode: sidecar_companion
+    {{- end }}
+    bookies:
+      metrics_port: {{ $values.pulsar.bookies.metricsPort }}
+      {{- with $values.pulsar.bookies.urls }}
+      urls: {{ toJson . }}
+      {{- end }}
+    {{- if $values.pulsar.caSecret.name }}
+    tls:
+      ca_file: /etc/tidemark/ca.crt
+    {{- end }}
+  {{- end }}
+    {{- with $values.pulsar.clusterName }}
+    name: {{ quote . }}
+    {{- end }}
+    {{- if $values.pulsar.tokenSecret.name }}
+    auth:
+      token_file: /etc/tidemark/token
+    {{- end }}
+{{ merge (dict "state" (dict "path" "/var/lib/tidemark")) (deepCopy $values.config) | toYaml }}
+{{- end }}
+
+{{/* Container fields shared by the server and the test pod. Ends with volumeMounts, so that callers can append to it. */}}
+{{- define "tidemark.container" -}}
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion | toJson | trimAll "\"" }}"
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+{{ pick .Values "resources" "securityContext" | toYaml }}
+volumeMounts:
+  - name: config
+    mountPath: /etc/tidemark
+    readOnly: true
+  {{- with .Values.extraVolumeMounts }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
+{{- end }}
+
+{{/* Pod fields shared by the server and the test pod. Ends with volumes, so that callers can append to it. */}}
+{{- define "tidemark.pod" -}}
+automountServiceAccountToken: false
+enableServiceLinks: false
+securityContext:
+  {{- toYaml .Values.podSecurityContext | nindent 2 }}
+{{- range $key, $value := pick .Values "imagePullSecrets" "priorityClassName" "nodeSelector" "tolerations" "affinity" }}
+{{- if $value }}
+{{ dict $key $value | toYaml }}
+{{- end }}
+{{- end }}
+volumes:
+  - name: config
+    projected:
+      sources:
+        - configMap:
+            name: {{ include "tidemark.fullname" . }}
+        {{- range $path, $secret := dict "token" .Values.pulsar.tokenSecret "ca.crt" .Values.pulsar.caSecret }}
+        {{- if $secret.name }}
+        - secret:
+            name: {{ quote $secret.name }}
+            items:
+              - key: {{ quote $secret.key }}
+                path: {{ $path }}
+        {{- end }}
+        {{- end }}
+  {{- with .Values.extraVolumes }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
+{{- end }}

@@ -1,0 +1,60 @@
+{{- /* All modes use a StatefulSet. Its volume claims survive an uninstall, and the pod ordinal is the shard index. */ -}}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  {{- include "tidemark.metadata" (dict "root" .) | nindent 2 }}
+spec:
+  serviceName: {{ include "tidemark.fullname" . }}
+  replicas: {{ eq .Values.mode "sharded" | ternary .Values.shards 1 }}
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels:
+      {{- include "tidemark.selectorLabels" . | nindent 6 }}
+  template:
+    metadata:
+      labels:
+        {{- merge (include "tidemark.selectorLabels" . | fromYaml) .Values.podLabels | toYaml | nindent 8 }}
+      annotations:
+        checksum/config: {{ include "tidemark.config" (dict "root" .) | sha256sum }}
+        {{- with .Values.podAnnotations }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+    spec:
+      containers:
+        - name: tidemark
+          args: [serve, --config, /etc/tidemark/tidemark.yml]
+          ports:
+            - name: tidemark
+              containerPort: 10920
+          livenessProbe:
+            httpGet: {path: /-/healthy, port: tidemark}
+            periodSeconds: 30
+            timeoutSeconds: 5
+            failureThreshold: 4
+          readinessProbe:
+            httpGet: {path: /-/ready, port: tidemark}
+            periodSeconds: 5
+            timeoutSeconds: 5
+          terminationMessagePolicy: FallbackToLogsOnError
+          {{- include "tidemark.container" . | nindent 10 }}
+            - name: state
+              mountPath: /var/lib/tidemark
+      {{- include "tidemark.pod" . | nindent 6 }}
+  {{- if not .Values.persistence.enabled }}
+        - name: state
+          emptyDir: {}
+  {{- else }}
+  volumeClaimTemplates:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
+        name: state
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.persistence.storageClass }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests:
+            storage: {{ .Values.persistence.size }}
+  {{- end }}

@@ -1,0 +1,44 @@
+{{- /* Checks that values.schema.json cannot express. This template creates no object. */ -}}
+
+{{- /* Converts a duration to milliseconds, or a size to bytes. */ -}}
+{{- define "tidemark.baseUnits" -}}
+  {{- $factors := dict "ms" 1 "s" 1000 "m" 60000 "h" 3600000 "d" 86400000 "w" 604800000 "" 1 "K" 1024 "M" 1048576 "G" 1073741824 "T" 1099511627776 -}}
+  {{- $total := 0 -}}
+  {{- range regexFindAll "-?[0-9]+(ms|[smhdwKMGT])?" (toJson .) -1 -}}
+    {{- $number := regexFind "-?[0-9]+" . -}}
+    {{- $total = addf $total (mulf $number (get $factors (trimPrefix $number .))) -}}
+  {{- end -}}
+  {{- $total -}}
+{{- end -}}
+
+{{- $_ := required "pulsar.url is required, for example http://pulsar-broker:8080" .Values.pulsar.url -}}
+{{- $_ := required "image.repository is required. Build and push the image as described in docs/kubernetes.md." .Values.image.repository -}}
+{{- if and .Values.pulsar.caSecret.name (hasPrefix "http://" .Values.pulsar.url) -}}
+  {{- fail "pulsar.caSecret is set, but pulsar.url does not use TLS. Use an https:// URL." -}}
+{{- end -}}
+
+{{- $amounts := dict -}}
+{{- range $key, $range := .Files.Get "files/ranges.yaml" | fromYaml -}}
+  {{- $path := splitList "." $key -}}
+  {{- $value := dig (first $path) (last $path) $range.default $.Values.config -}}
+  {{- $amount := include "tidemark.baseUnits" $value | float64 -}}
+  {{- if or (lt $amount (include "tidemark.baseUnits" $range.min | float64)) (gt $amount (include "tidemark.baseUnits" $range.max | float64)) -}}
+    {{- fail (printf "config.%s must be between %v and %v, got %v" $key $range.min $range.max $value) -}}
+  {{- end -}}
+  {{- $_ := set $amounts $key $amount -}}
+{{- end -}}
+
+{{- $window := get $amounts "detect.disk_window" -}}
+{{- $history := get $amounts "detect.disk_min_history" -}}
+{{- if or (gt $history $window) (lt (mulf $history 20) $window) -}}
+  {{- fail "config.detect.disk_min_history must be between 5% and 100% of config.detect.disk_window" -}}
+{{- end -}}
+
+{{- $auth := dig "restore" "auth" dict .Values.config -}}
+{{- $tls := dig "restore" "tls" dict .Values.config -}}
+{{- if and $auth.basic (or $auth.token_file (ne (len $auth.basic) 2)) -}}
+  {{- fail "config.restore.auth requires either token_file, or both basic.user and basic.password_file" -}}
+{{- end -}}
+{{- if ne (empty $tls.cert_file) (empty $tls.key_file) -}}
+  {{- fail "config.restore.tls requires both cert_file and key_file for a client certificate" -}}
+{{- end -}}

@@ -1,0 +1,118 @@
+image:
+  # Required. No image is published; docs/kubernetes.md shows how to build and push one.
+  repository: ""
+  # Defaults to the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+pulsar:
+  # Required. Admin URL of the broker service, for example http://pulsar-broker:8080.
+  url: ""
+  # Value of the pulsar_cluster label, by default read from Pulsar. Set it to keep the history when the URL changes.
+  clusterName: ""
+  # Existing Secret with a superuser token. A rotated token is used without a restart.
+  tokenSecret:
+    name: ""
+    key: TOKEN
+  # Existing Secret with the CA certificate of the brokers. Only this key is mounted.
+  caSecret:
+    name: ""
+    key: ca.crt
+  bookies:
+    metricsPort: 8000
+    # HTTP URLs of the bookies. If empty, they are discovered through the brokers.
+    urls: []
+
+# single:            one pod monitors the whole cluster.
+# sharded:           several pods divide the namespaces between them.
+# sidecar-companion: one pod monitors unloaded topics and bookies, and a sidecar in each broker pod monitors loaded topics.
+mode: single
+# Number of pods in sharded mode.
+shards: 3
+# Used in sidecar-companion mode to configure and scrape the sidecars.
+sidecar:
+  # The broker's plain HTTP port, to which the sidecar connects on localhost.
+  brokerPort: 8080
+  # Labels that select the broker pods.
+  podLabels:
+    component: broker
+
+# Any key of docs/reference/configuration.md except clusters, listen and state.path. Also applies to the sidecars.
+config:
+  # Raise these limits together with resources.limits.memory.
+  poll:
+    max_tracked_objects: 90000
+  history:
+    max_bytes: 64MiB
+  state:
+    max_bytes: 256MiB
+
+resources:
+  requests:
+    cpu: 50m
+    memory: 128Mi
+  limits:
+    memory: 512Mi
+
+# Each pod saves its history on a volume that survives `helm uninstall`. An upgrade cannot change these values.
+persistence:
+  enabled: true
+  size: 1Gi
+  # If empty, the default storage class is used.
+  storageClass: ""
+
+monitoring:
+  # prometheus:      create a PodMonitor and a PrometheusRule.
+  # victoriametrics: create a VMPodScrape and a VMRule.
+  # auto:            use the operator whose CRDs are installed, or VictoriaMetrics if both are.
+  # none:            create no scrape or rule objects.
+  operator: auto
+  interval: 30s
+  # Labels for the scrape and rule objects. kube-prometheus-stack selects them by `release: ITS_RELEASE_NAME`.
+  labels: {}
+
+# Rules and dashboards cover all Pulsar clusters. If several releases share a Prometheus, enable them in only one.
+rules:
+  enabled: true
+  # URL at which you publish docs/runbooks. If empty, alerts have no runbook_url.
+  runbookBaseUrl: ""
+dashboards:
+  enabled: true
+  # Labels and annotations of the ConfigMap, for Grafana's dashboard sidecar.
+  labels:
+    grafana_dashboard: "1"
+  annotations: {}
+
+networkPolicy:
+  enabled: false
+  # Peers that may read the metrics, API and web page. The default is every pod in the same namespace.
+  ingressFrom:
+    - podSelector: {}
+  # Egress rules, which must allow DNS, all brokers and bookies, and config.restore.prometheus_url. If empty, egress is unrestricted.
+  egress: []
+
+# These defaults satisfy the `restricted` Pod Security profile.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  seccompProfile:
+    type: RuntimeDefault
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities:
+    drop: [ALL]
+
+fullnameOverride: ""
+podLabels: {}
+podAnnotations: {}
+priorityClassName: ""
+nodeSelector: {}
+tolerations: []
+affinity: {}
+# Additional volumes, for example with the credentials for config.restore.
+extraVolumes: []
+extraVolumeMounts: []

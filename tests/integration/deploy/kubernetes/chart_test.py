@@ -1,0 +1,102 @@
+"""Renders the Helm chart without a cluster."""
+import runpy
+
+import pytest
+import yaml
+
+from support.fake_broker import Broker, refusing_url
+from support.helm import CHART, HELM_DIR, MODES, REQUIRED, TLS_EXAMPLE, mount_volumes, render, run_tool, sidecar_overlay, tool
+from support.program import ROOT, run
+
+GENERATOR = runpy.run_path(str(HELM_DIR / "generate.py"))
+OPERATORS = [("monitoring.coreos.com/v1", "PodMonitor", "PrometheusRule"), ("operator.victoriametrics.com/v1beta1", "VMPodScrape", "VMRule")]
+
+pytestmark = pytest.mark.slow
+
+
+def run_test_pod(objects, folder, token=""):
+    pod = objects["Pod/tidemark-test"]["spec"]
+    return run(*mount_volumes(pod["containers"][0], pod["volumes"], objects, {"admin": {"TOKEN": token}}, folder))
+
+
+@pytest.mark.parametrize("files", ["schema_files", "manifest_files"])
+def test_generated_files_are_current(files):
+    tool("helm")
+    for path, text in GENERATOR[files]():
+        assert path.read_text() == text, f"{path} is out of date; run deploy/helm/generate.py"
+
+
+def test_image_tags_match_the_program_version():
+    version = yaml.safe_load((CHART / "Chart.yaml").read_text())["appVersion"]
+    assert version in run("--version").out.split()
+    assert sidecar_overlay()[0]["image"].endswith(f":{version}")
+
+
+def test_lint_passes():
+    run_tool("helm", "lint", "--strict", CHART, *REQUIRED)
+
+
+def test_packaged_chart_renders_the_same_objects(tmp_path):
+    run_tool("helm", "package", CHART, "--destination", tmp_path)
+    monitoring = {"operator": "prometheus"}
+    assert render(chart=next(tmp_path.glob("*.tgz")), monitoring=monitoring) == render(monitoring=monitoring)
+
+
+@pytest.mark.parametrize("api, scrape, rule", OPERATORS)
+def test_rules_equal_the_rule_file_with_the_runbook_url_replaced(api, scrape, rule):
+    spec = render("--api-versions", f"{api}/{scrape}", rules={"runbookBaseUrl": "https://wiki.test/books/"})[f"{rule}/tidemark"]["spec"]
+    source = (ROOT / "deploy/prometheus/tidemark.rules.yml").read_text()
+    assert spec == yaml.safe_load(source.replace("https://runbooks.example.com/tidemark", "https://wiki.test/books"))
+    urls = [item["annotations"]["runbook_url"] for group in spec["groups"] for item in group["rules"] if "alert" in item]
+    assert {url.rpartition("/")[0] for url in urls} == {"https://wiki.test/books"}
+
+
+def test_alerts_have_no_runbook_url_without_a_base_url():
+    assert "runbook_url" not in str(render(monitoring={"operator": "prometheus"})["PrometheusRule/tidemark"])
+
+
+@pytest.mark.parametrize("api, scrape, rule", OPERATORS)
+def test_scrape_objects_select_the_server_and_the_sidecars(api, scrape, rule):
+    objects = render("--api-versions", f"{api}/{scrape}", mode="sidecar-companion", rules={"enabled": False})
+    assert f"{rule}/tidemark" not in objects
+    server = objects["StatefulSet/tidemark"]["spec"]["template"]
+    for name, labels, container in [("tidemark", server["metadata"]["labels"], server["spec"]["containers"][0]),
+                                    ("tidemark-sidecar", {"app": "pulsar", "component": "broker"}, sidecar_overlay()[0])]:
+        spec = objects[f"{scrape}/{name}"]["spec"]
+        assert spec["selector"]["matchLabels"].items() <= labels.items()
+        assert spec["podMetricsEndpoints"][0]["port"] == container["ports"][0]["name"]
+
+
+def test_the_private_key_of_the_ca_is_not_mounted(tmp_path):
+    objects = render(*TLS_EXAMPLE)
+    pod = objects["StatefulSet/tidemark"]["spec"]["template"]["spec"]
+    secrets = {"pulsar-token-admin": {"TOKEN": ""}, "pulsar-ca-tls": {"ca.crt": "", "tls.key": ""}}
+    mount_volumes(pod["containers"][0], pod["volumes"], objects, secrets, tmp_path)
+    assert {path.name for path in tmp_path.rglob("*") if path.is_file()} == {"tidemark.yml", "token", "ca.crt"}
+
+
+@pytest.mark.parametrize("mode", MODES)
+def test_helm_test_command_passes_only_if_pulsar_is_readable(mode, tmp_path):
+    def check(url, token):
+        return run_test_pod(render("--set", f"pulsar.url={url},pulsar.tokenSecret.name=admin", mode=mode), tmp_path, token)
+
+    with Broker(token="correct-token") as broker:
+        assert check(broker.url, "correct-token").code == 0
+        denied = check(broker.url, "wrong-token")
+        assert denied.code != 0 and "401" in denied.out + denied.err
+    assert check(refusing_url(), "correct-token").code == 3
+
+
+def test_chart_and_program_accept_every_config_key_with_its_default(broker, tmp_path):
+    config = {"silences": [{"pattern": r" \[audit\]$", "reason": "yearly audit", "until": "2099-12-31"}]}
+    for key, default, _ in GENERATOR["config_keys"]():
+        if default not in ("none", "required"):
+            *sections, name = key.split(".")
+            parent = config
+            for section in sections:
+                parent = parent.setdefault(section, {})
+            parent[name] = yaml.safe_load(default)
+    objects = render("--set", f"pulsar.url={broker.url}", config=config)
+    config["state"]["path"] = "/var/lib/tidemark"
+    assert config.items() <= yaml.safe_load(objects["ConfigMap/tidemark"]["data"]["tidemark.yml"]).items()
+    assert run_test_pod(objects, tmp_path).code == 0

@@ -1,0 +1,127 @@
+"""Installs the Helm chart and the plain manifests on a real API server that enforces the `restricted` Pod Security profile."""
+import secrets
+
+import pytest
+
+from control_plane import control_plane
+from support.helm import CHART, MODES, REQUIRED, TLS_EXAMPLE, render, sidecar_overlay
+from support.program import ROOT
+from support.waiting import wait_until
+
+MONITORING_KINDS = "podmonitors,prometheusrules,vmpodscrapes,vmrules"
+RELEASE = ["tidemark", CHART, *REQUIRED]
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory):
+    with control_plane(tmp_path_factory.mktemp("kubernetes")) as client:
+        for kind in ("PodMonitor", "PrometheusRule"):
+            client.define_resource("monitoring.coreos.com", "v1", kind)
+        for kind in ("VMPodScrape", "VMRule"):
+            client.define_resource("operator.victoriametrics.com", "v1beta1", kind)
+        yield client
+
+
+@pytest.fixture
+def namespace(cluster):
+    return cluster.create_restricted_namespace(f"test-{secrets.token_hex(4)}")
+
+
+def wait_for_pods(namespace, count, replacing=None):
+    """Waits until exactly `count` pods exist and they differ from `replacing`. Returns their UIDs."""
+    def expected_pods():
+        pods = namespace.uids("pods")
+        return len(pods) == count and pods != replacing and pods
+    return wait_until(expected_pods, lambda: f"{count} pods; events:\n{namespace.kubectl('get', 'events').stdout}", every=0.5)
+
+
+@pytest.mark.parametrize("mode", MODES)
+def test_install_upgrade_uninstall_and_reinstall(namespace, mode):
+    release = [*RELEASE, "--set", f"mode={mode}"]
+    replicas = 3 if mode == "sharded" else 1
+    scraped = ["tidemark", "tidemark-sidecar"] if mode == "sidecar-companion" else ["tidemark"]
+
+    namespace.helm("install", *release)
+    pods = wait_for_pods(namespace, replicas)
+    claims = namespace.uids("pvc")
+    assert len(claims) == replicas
+    assert set(namespace.uids(MONITORING_KINDS)) == {"VMRule/tidemark", *(f"VMPodScrape/{name}" for name in scraped)}
+
+    namespace.helm("upgrade", *release, "--set", "config.detect.abandoned_after=3d,monitoring.operator=prometheus,networkPolicy.enabled=true")
+    wait_for_pods(namespace, replicas, replacing=pods)
+    assert set(namespace.uids(MONITORING_KINDS)) == {"PrometheusRule/tidemark", *(f"PodMonitor/{name}" for name in scraped)}
+    assert namespace.uids("networkpolicies")
+
+    namespace.helm("uninstall", "tidemark")
+    wait_until(lambda: not namespace.uids(f"all,configmaps,networkpolicies,{MONITORING_KINDS}"), "all objects are deleted", every=0.5)
+    namespace.helm("install", *release, *TLS_EXAMPLE)
+    wait_for_pods(namespace, replicas)
+    assert namespace.uids("pvc") == claims
+
+
+def test_upgrade_changes_the_mode(namespace):
+    for mode, replicas in [("single", 1), ("sharded", 3), ("sidecar-companion", 1)]:
+        namespace.helm("upgrade", "--install", *RELEASE, "--set", f"mode={mode}")
+        wait_for_pods(namespace, replicas)
+
+
+def test_install_with_optional_values_and_the_longest_release_name(namespace):
+    namespace.helm("install", "x" * 53, CHART, *REQUIRED, "--values", "-", stdin={
+        "persistence": {"enabled": False}, "image": {"tag": 20270101}, "imagePullSecrets": [{"name": "registry"}],
+        "podLabels": {"team": "a"}, "podAnnotations": {"note": "b"}, "nodeSelector": {"pool": "c"}, "tolerations": [{"operator": "Exists"}],
+        "extraVolumes": [{"name": "extra", "emptyDir": {}}], "extraVolumeMounts": [{"name": "extra", "mountPath": "/extra"}],
+        "networkPolicy": {"enabled": True, "egress": [{"ports": [{"port": 8443}]}]}})
+    wait_for_pods(namespace, 1)
+    assert namespace.kubectl("get", "pods", "--output=jsonpath={..image}").stdout.endswith(":20270101")
+    assert not namespace.uids("pvc")
+
+
+@pytest.mark.parametrize("mode", MODES)
+def test_plain_manifest_is_accepted(namespace, mode):
+    namespace.kubectl("apply", "--warnings-as-errors", "-f", ROOT / f"deploy/kubernetes/{mode}.yaml")
+    wait_for_pods(namespace, 3 if mode == "sharded" else 1)
+
+
+def test_restricted_profile_admits_the_test_pod_and_the_sidecar(namespace):
+    pod = render(*namespace.options)["Pod/tidemark-test"]
+    sidecar, volumes = sidecar_overlay()
+    pod["spec"]["initContainers"] = [sidecar]
+    pod["spec"]["volumes"] += volumes
+    namespace.kubectl("create", "--dry-run=server", "--warnings-as-errors", "-f-", stdin=pod)
+
+    del sidecar["securityContext"]
+    assert "forbidden: violates PodSecurity" in namespace.kubectl("create", "-f-", stdin=pod, check=False).stderr
+
+
+@pytest.mark.parametrize("setting, name", [
+    ("pulsar.url=", "pulsar.url"),
+    ("pulsar.url=pulsar://broker:6650", "pulsar.url"),
+    ("pulsar.url=http://broker:8080/admin", "pulsar.url"),
+    ("pulsar.url=http://broker:8080,pulsar.caSecret.name=ca", "pulsar.caSecret"),
+    ("pulsar.tokenSecret.nmae=admin", "nmae"),
+    ("image.repository=", "image.repository"),
+    ("image.repository=tidemark:1.0", "image.repository"),
+    ("persistance.enabled=false", "persistance"),
+    ("persistence.size=1GB", "persistence.size"),
+    ("mode=shards", "mode"),
+    ("shards=0", "shards"),
+    ("resources.limits.memroy=1Gi", "memroy"),
+    ("securityContext.readOnlyRootFileSystem=true", "readOnlyRootFileSystem"),
+    ("config.listen=0.0.0.0:80", "listen"),
+    ("config.detect.abandoned_aftr=3d", "abandoned_aftr"),
+    ("config.detect.abandoned_after=3", "config.detect.abandoned_after"),
+    ("config.detect.disk_window=1d", "config.detect.disk_window"),
+    ("config.poll.interval=1d1ms", "config.poll.interval"),
+    ("config.history.max_bytes=64Mi", "config.history.max_bytes"),
+    ("config.history.max_bytes=63KiB", "config.history.max_bytes"),
+    ("config.owners[0].owner=team,config.owners[0].pattern=(", "config.owners.0.pattern"),
+    ("config.silences[0].pattern=audit", "reason"),
+    ("config.restore.auth.basic.user=admin", "config.restore.auth"),
+    ("config.restore.tls.key_file=/key", "config.restore.tls"),
+])
+def test_install_fails_and_names_the_invalid_value(cluster, setting, name):
+    result = cluster.helm("install", "--generate-name", CHART, *REQUIRED, "--set", setting, check=False)
+    assert result.returncode != 0
+    assert name in result.stderr.partition("INSTALLATION FAILED")[2].replace("/", "."), result.stderr
