@@ -121,7 +121,8 @@ std::array<std::string, 5> export_queries(std::string_view cluster, Duration win
 }
 
 std::string exporters_query(std::string_view cluster, Duration lookback) {
-  const auto exporter = "tidemark_snapshot_timestamp_seconds" + cluster_selector(cluster) + "}";
+  // This series expires together with the cursor series. The snapshot timestamp is also exported while polls hang.
+  const auto exporter = "tidemark_inspection_queue_length" + cluster_selector(cluster) + "}";
   return "max_over_time((time() + 0 * " + exporter + ")[" + in_seconds(lookback) + ":5m])";
 }
 

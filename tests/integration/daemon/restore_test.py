@@ -157,7 +157,7 @@ class AWeekOfSamples(unittest.TestCase):
         """Yields OpenMetrics text from a daemon that stopped three hours ago, with cursors inactive for 27 days."""
         times = range(int(now - 7 * DAY), int(now - self.ENDED), self.SCRAPE)
         labels = [f'pulsar_cluster="fake",subscription="gone",topic="persistent://acme/shop/orders{number or ""}"' for number in range(self.CURSORS)]
-        families = {"tidemark_snapshot_timestamp_seconds": (['pulsar_cluster="fake"'], now, times),
+        families = {"tidemark_inspection_queue_length": (['pulsar_cluster="fake"'], 0, times),
                     "tidemark_cursor_last_activity_timestamp_seconds": ([f'bound="latest",{item}' for item in labels], now - 27 * DAY, times),
                     "tidemark_cursor_mark_delete_ledger_id": (labels, self.position[0], times[-9:]),
                     "tidemark_cursor_mark_delete_entry_id": (labels, self.position[1], times[-9:])}

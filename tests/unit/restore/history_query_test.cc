@@ -33,7 +33,7 @@ TEST_CASE("the cluster name is escaped in PromQL") {
 
 TEST_CASE("exporters that stopped at about the same time share one query") {
   CHECK(restore::exporters_query("blue", Duration{7 * kDay}) ==
-        "max_over_time((time() + 0 * tidemark_snapshot_timestamp_seconds{pulsar_cluster=\"blue\"})[604800s:5m])");
+        "max_over_time((time() + 0 * tidemark_inspection_queue_length{pulsar_cluster=\"blue\"})[604800s:5m])");
   std::string rows;
   const auto ended = [&](TimeMs at) {
     rows += rows.empty() ? "" : ",";
