@@ -155,7 +155,7 @@ def test_full_bookie_recovers_with_forced_garbage_collection(version):
 
 def apply_remedy(bookie, remedy):
     """Sends the HTTP request that a finding gives as its remedy."""
-    method, path, body = re.match(r"(\w+) (\S+) with (\{[^}]*\})", remedy).groups()
+    method, path, body = re.search(r"([A-Z]+) (/\S+) with [a-z ]*(\{[^}]*\})", remedy).groups()
     json.loads(body)
     with urllib.request.urlopen(urllib.request.Request(bookie.url + path, body.encode(), method=method), timeout=60) as response:
         response.read()
