@@ -24,10 +24,10 @@ class Limits(unittest.TestCase):
     def test_full_history_does_not_track_new_cursors(self):
         with Daemon(self.broker.url, history__max_bytes="64KiB") as daemon:
             before = next(cursor for cursor in daemon.wait_states(gone="abandoned")["cursors"] if cursor["cursor"] == "gone")
-            for limit in ("cursors", "topics", "figures"):
-                self.assertEqual(daemon.total("tidemark_history_untracked", what=limit), 0)
+            for limit in ("cursors", "topics", "series"):
+                self.assertEqual(daemon.total("tidemark_history_untracked", kind=limit), 0)
             self.broker.topics = default_topics() + [flood("many", 1000)]
-            daemon.wait_total(100, "tidemark_history_untracked", what="cursors")
+            daemon.wait_total(100, "tidemark_history_untracked", kind="cursors")
             daemon.wait_polls(3)
             self.assertLess(daemon.total("tidemark_history_bytes"), LIMIT * 1.5)
             self.assertEqual(len(daemon.log_lines("history.max_bytes (65536) reached")), 1)
@@ -41,37 +41,37 @@ class Limits(unittest.TestCase):
             since = {item["cursor"]: item["state_since_ms"] for item in found}
             daemon.wait_polls(1)
             moved = [cursor for cursor in self.cursors(daemon, "many") if cursor["state_since_ms"] != since[cursor["cursor"]]]
-            self.assertEqual(len(moved), daemon.total("tidemark_history_untracked", what="cursors"))
+            self.assertEqual(len(moved), daemon.total("tidemark_history_untracked", kind="cursors"))
             # Deleting the subscriptions frees capacity.
             self.broker.topics = default_topics() + [flood("few", 1)]
-            wait_until(lambda: daemon.total("tidemark_history_untracked", what="cursors") == 0, "all cursors are tracked")
+            wait_until(lambda: daemon.total("tidemark_history_untracked", kind="cursors") == 0, "all cursors are tracked")
 
     def test_topics_over_the_limit_are_counted_but_not_evaluated(self):
         with Daemon(self.broker.url, poll__max_tracked_objects=NAMES) as daemon:
             before = daemon.wait_states(gone="abandoned")
-            self.assertEqual(daemon.total("tidemark_topics", state="refused"), 0)
+            self.assertEqual(daemon.total("tidemark_topics", state="untracked"), 0)
             self.broker.topics = default_topics() + [Topic(f"aa-{i}", Subscription("new", backlog=10)) for i in range(50)]
-            daemon.wait_total(49, "tidemark_topics", state="refused")
+            daemon.wait_total(49, "tidemark_topics", state="untracked")
             self.assertEqual(daemon.total("tidemark_topics", state="listed"), len(self.broker.topics))
             after = daemon.findings()
             self.assertEqual({cursor["topic"] for cursor in after["cursors"]}, {cursor["topic"] for cursor in before["cursors"]})
             self.assertEqual(after["coverage"]["unknown"], 50)
             self.assertEqual(len(daemon.log_lines("are not monitored. Raise the limit. affected=50 ")), 1)
             self.broker.topics = default_topics()
-            wait_until(lambda: daemon.total("tidemark_topics", state="refused") == 0, "all topics are tracked")
+            wait_until(lambda: daemon.total("tidemark_topics", state="untracked") == 0, "all topics are tracked")
 
     def test_topic_with_too_many_subscriptions_is_unknown(self):
         with Daemon(self.broker.url, poll__max_tracked_objects=NAMES + 10) as daemon:
             daemon.wait_states(gone="abandoned")
             few = self.broker.topics[0].subscriptions
             self.broker.topics[0].subscriptions = few + [Subscription(f"new-{i}", backlog=10) for i in range(50)]
-            daemon.wait_total(0, "tidemark_topics", state="refused")
+            daemon.wait_total(0, "tidemark_topics", state="untracked")
             after = daemon.wait_states(gone="unknown", billing="ok")
             self.assertEqual(self.cursors(daemon, "gone")[0]["last_state"], "abandoned")
             self.assertEqual((after["coverage"]["listed"], after["coverage"]["unknown"], after["removed"]), (2, 1, []))
             self.broker.topics[0].subscriptions = few
             daemon.wait_states(gone="abandoned")
-            self.assertEqual(daemon.total("tidemark_topics", state="refused"), 0)
+            self.assertEqual(daemon.total("tidemark_topics", state="untracked"), 0)
 
     def test_subscription_churn_does_not_grow_memory(self):
         with Daemon(self.broker.url, history__max_removed="100") as daemon:

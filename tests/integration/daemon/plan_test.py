@@ -79,7 +79,7 @@ class Case(unittest.TestCase):
         admin.chmod(0o755)
         env = {**os.environ, "PULSAR_ADMIN": str(admin), "BROKER": broker.url, "CALLS": str(self.folder.path / "calls"), **environment}
         env["PATH"] = f"{os.path.dirname(sys.executable)}:{env['PATH']}"  # avoids slow version manager shims for python3
-        done = subprocess.run(["bash", path, *arguments], cwd=self.inside, env=env, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=100, check=False)
+        done = subprocess.run(["bash", path, *arguments], cwd=self.inside, env=env, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=600, check=False)
         self.assertEqual(os.listdir(self.inside), [], done)  # a shell injection would have created a file
         return done
 

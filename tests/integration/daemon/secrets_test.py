@@ -59,9 +59,10 @@ class Secrets(unittest.TestCase):
     def test_rotated_while_serving(self):
         with Daemon(self.broker.url, url_settings=self.auth) as daemon:
             daemon.wait_states(gone="abandoned", live="ok")
+            daemon.wait_polls(2)  # lets the initial per-topic requests finish
             self.broker.token = SECOND
             daemon.wait_states(gone="unknown", live="unknown")
-            self.assertEqual(len(daemon.log_lines("401")), 1)
+            self.assertEqual(len(daemon.log_lines(": 401")), 1)
             self.folder.write("token", SECOND + "\n")
             daemon.wait_states(gone="abandoned", live="ok")
             self.assertEqual(self.broker.requests[-1][1], f"Bearer {SECOND}")
