@@ -100,9 +100,15 @@ Result<void> ingest_topic_policy(ClusterState& state, const model::Exchange& exc
 }
 
 Result<void> ingest_partition_count(ClusterState& state, const model::Exchange& exchange, const pulsar::Route& route) {
-  const auto record = [&](auto count) { state.list_check.ingest_count(route.ns, route.topic, count, state.now); };
+  const auto record = [&](const pulsar::PartitionedMetadata& metadata) {
+    state.list_check.ingest_count(route.ns, route.topic, metadata.partitions, state.now);
+    for (auto* entry : state.topics.with_partitions(route.topic)) {
+      entry->parent_shadow_source = metadata.shadow_source;
+      entry->view.reset();
+    }
+  };
   // Any response postpones the next request by a day. A request without a response is repeated in the next poll.
-  if (exchange.status != 0) record(std::nullopt);
+  if (exchange.status != 0) state.list_check.ingest_count(route.ns, route.topic, std::nullopt, state.now);
   return exchange.status == 200 ? if_decoded(pulsar::decode_partitions(exchange.body), record) : Result<void>{};
 }
 

@@ -200,19 +200,6 @@ const Shape<RuntimeConfiguration>& configuration_shape() {
   return shape;
 }
 
-struct Partitions {
-  std::optional<std::int64_t> count;
-};
-
-const Shape<Partitions>& partitions_shape() {
-  static const auto shape = [] {
-    Shape<Partitions> fields;
-    fields.value<&Partitions::count>("partitions");
-    return fields;
-  }();
-  return shape;
-}
-
 struct Bookie {
   std::string id;
 };
@@ -312,16 +299,21 @@ Result<model::BrokerDefaults> decode_runtime_configuration(std::string_view body
   return model::BrokerDefaults(std::move(read));
 }
 
-bool is_decoded_setting(std::string_view key) { return configuration_shape().find(key) != nullptr; }
+bool is_decoded_setting(std::string_view key) {
+  return configuration_shape().find(key) != nullptr || key == "webServicePort" || key == "webServicePortTls";
+}
 
-Result<int> decode_partitions(std::string_view body) {
-  constexpr std::int64_t kMaxPartitions = 1'000'000;
-  Partitions read;
-  if (auto done = read_shape("partitions", body, partitions_shape(), read); done.has_error()) return done.error();
-  if (!read.count || *read.count < 0 || *read.count > kMaxPartitions) {
+Result<PartitionedMetadata> decode_partitions(std::string_view body) {
+  using M = PartitionedMetadata;
+  constexpr int kMaxPartitions = 1'000'000;
+  static const auto properties = Shape<M>().value<&M::shadow_source>("PULSAR.SHADOW_SOURCE");
+  static const auto shape = Shape<M>().value<&M::partitions>("partitions").flat("properties", properties);
+  M metadata;
+  if (auto done = read_shape("partitions", body, shape, metadata); done.has_error()) return done.error();
+  if (metadata.partitions < 0 || metadata.partitions > kMaxPartitions) {
     return Error{Errc::kMalformed, "partitions: the partition count is missing or out of range"};
   }
-  return static_cast<int>(*read.count);
+  return metadata;
 }
 
 Result<std::vector<std::string>> decode_bookies(std::string_view body) {

@@ -51,11 +51,16 @@ Result<void> decode_topic_policy(Endpoint endpoint, std::string_view body, model
 // Decodes /brokers/configuration/runtime. Settings that are absent from the response stay empty.
 Result<model::BrokerDefaults> decode_runtime_configuration(std::string_view body);
 
-// True if decode_runtime_configuration() reads this key. Recordings keep only these broker settings.
+// True if a decoder reads this key of the runtime configuration. Recordings keep only these broker settings.
 bool is_decoded_setting(std::string_view key);
 
-// Decodes the partition count of a topic, which is 0 for a non-partitioned topic.
-Result<int> decode_partitions(std::string_view body);
+struct PartitionedMetadata {
+  int partitions = -1;        // 0 for a non-partitioned topic
+  std::string shadow_source;  // set for a shadow topic; its partitions do not store this property
+};
+
+// Decodes GET .../{topic}/partitions.
+Result<PartitionedMetadata> decode_partitions(std::string_view body);
 
 // Decodes /bookies/all into a list of bookie IDs, normally "host:port".
 Result<std::vector<std::string>> decode_bookies(std::string_view body);

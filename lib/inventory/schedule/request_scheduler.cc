@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "model/names.h"
 #include "model/policies.h"
 #include "model/version.h"
 
@@ -30,6 +31,13 @@ void RequestScheduler::rebuild_queues() {
   if (!state_.options.one_pass) {
     queue_healthy_samples();
     for (auto& topic : state_.list_check.uncounted(state_.now)) partitions_.push_back(std::move(topic));
+  } else {
+    // Only the partitioned topic's metadata shows that an unloaded partition belongs to a shadow topic.
+    std::set<std::string_view> parents;
+    for (const auto& topic : infos_) {
+      const auto name = model::parse_topic(topic);
+      if (name && name->partition && parents.insert(name->parent).second) partitions_.emplace_back(name->parent);
+    }
   }
   queue_ledger_references();
 }

@@ -103,6 +103,7 @@ std::shared_ptr<const TopicView> assemble(const TopicCacheEntry& entry, const As
   view->epoch = entry.epoch;
   if (entry.info.response) view->modified_ms = entry.info.response->modified_ms;
   if (entry.info.response) view->shadow_source = entry.info.response->shadow_source;
+  if (view->shadow_source.empty()) view->shadow_source = entry.parent_shadow_source;
   if (entry.internal.response)
     view->shadow_topics = pulsar::shadow_topics(*entry.internal.response, context.cursor_names.replicator_prefix);
   view->ledgers = known_ledgers(entry, view->loaded);

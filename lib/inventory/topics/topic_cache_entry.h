@@ -64,6 +64,7 @@ struct TopicCacheEntry {
   std::string name;
   std::string ns;
   std::string tenant;
+  std::string parent_shadow_source;  // source topic if this is a partition of a shadow topic
   bool system = false;
   std::size_t tracked_objects = 0;  // cache capacity reserved for the topic and its subscriptions
   bool oversized = false;           // the topic's latest subscriptions did not fit in the cache

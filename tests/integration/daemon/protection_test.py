@@ -5,6 +5,7 @@ import subprocess
 
 import pytest
 
+from support.fake_broker import Broker, Subscription, Topic, topic_name, topic_path
 from support.program import run
 
 CASES = pathlib.Path(__file__).resolve().parents[1] / "cases"
@@ -148,6 +149,20 @@ def test_expiration_is_advised_only_without_protected_subscriptions(record, topi
     recording = record(with_second_topic(unloaded(dead_letters_in(topic)), topic, "ordinary"))
     assert ("set-subscription-expiration-time" in output("plan", "--from", recording)) == advised
     assert ("expiration_unset" in [finding["rule"] for finding in replay(recording)["findings"]]) == advised
+
+
+def test_shadow_topic_is_recognized_by_its_partitioned_metadata(record, tmp_path):
+    topics = [Topic(f"{name}-partition-0", Subscription("old", backlog=120, idle_days=30))
+              for name in ("source", "view", "ordinary")]
+    metadata = {"partitions": 1, "properties": {"PULSAR.SHADOW_SOURCE": topic_name("source")}}
+    live = tmp_path / "live.ndjson"
+    with Broker(topics) as broker:
+        broker.override(topic_path("view", "partitions"), body=json.dumps(metadata))
+        scanned = json.loads(output("plan", broker.url, "--format", "json"))
+        output("record", broker.url, "--out", str(live))
+    for actual in scanned, plan(record(map(json.loads, live.read_text().splitlines()))):
+        assert len(actual["remove"]) == 1
+        assert ["shadow" in row["reason"] for row in actual["skipped"]] == [True, True]
 
 
 def test_what_if_warns_about_protected_subscriptions(record):

@@ -196,7 +196,7 @@ TEST_CASE("bookie lists and partition counts are decoded") {
         std::vector<std::string>{"b0:3181", "b1:3181"});
   CHECK(decode_bookies("{}").value().empty());
   CHECK(decode_bookies("[]").has_error());
-  CHECK(decode_partitions(R"({"partitions":3,"deleted":false})").value() == 3);
+  CHECK(decode_partitions(R"({"partitions":3,"deleted":false})").value().partitions == 3);
   for (const auto* none : {"{}", "[]", R"({"partitions":-1})", R"({"partitions":2000000})", R"({"partitions":"x"})"})
     CHECK(decode_partitions(none).has_error());
 }
