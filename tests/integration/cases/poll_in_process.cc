@@ -26,47 +26,47 @@ class Poller {
     cluster_.select_poll(at);
     inventory_.begin_poll(at);
     topology();
-    for (const auto& ask : inventory_.scheduler().broker_stats_requests()) sweep(ask);
+    for (const auto& request : inventory_.scheduler().broker_stats_requests()) read_broker_stats(request);
     inventory_.reconcile();
     topology();
-    for (auto asks = inventory_.scheduler().bookie_requests(); !asks.empty();
-         asks = inventory_.scheduler().bookie_requests())
-      all(asks);
+    for (auto batch = inventory_.scheduler().bookie_requests(); !batch.empty();
+         batch = inventory_.scheduler().bookie_requests())
+      send_all(batch);
     for (auto page = inventory_.scheduler().next_ledger_page(); page; page = inventory_.scheduler().next_ledger_page())
-      take(*page);
+      send(*page);
     for (const auto& broker : inventory_.state().topology.brokers()) {
-      for (auto asks = inventory_.scheduler().next_inspection(broker); !asks.empty();
-           asks = inventory_.scheduler().next_inspection(broker))
-        all(asks);
+      for (auto batch = inventory_.scheduler().next_inspection(broker); !batch.empty();
+           batch = inventory_.scheduler().next_inspection(broker))
+        send_all(batch);
     }
-    for (auto ask = inventory_.scheduler().next_metadata_request(); ask;
-         ask = inventory_.scheduler().next_metadata_request())
-      take(*ask);
+    for (auto request = inventory_.scheduler().next_metadata_request(); request;
+         request = inventory_.scheduler().next_metadata_request())
+      send(*request);
     return inventory_.end_poll();
   }
 
  private:
   void topology() {
-    for (auto asks = inventory_.scheduler().topology_requests(); !asks.empty();
-         asks = inventory_.scheduler().topology_requests())
-      all(asks);
+    for (auto batch = inventory_.scheduler().topology_requests(); !batch.empty();
+         batch = inventory_.scheduler().topology_requests())
+      send_all(batch);
   }
 
-  void all(const std::vector<inventory::Request>& asks) {
-    for (const auto& ask : asks) take(ask);
+  void send_all(const std::vector<inventory::Request>& batch) {
+    for (const auto& request : batch) send(request);
   }
 
   // Decode errors are ignored, because some cases contain malformed responses on purpose.
-  void take(const inventory::Request& ask) {
-    (void)inventory_.ingest(cluster_.respond(ask.target, ask.name, ask.path));
+  void send(const inventory::Request& request) {
+    (void)inventory_.ingest(cluster_.respond(request.target, request.name, request.path));
   }
 
-  void sweep(const inventory::Request& ask) {
-    const auto exchange = cluster_.respond(ask.target, ask.name, ask.path);
-    if (exchange.status != 200) return take(ask);
-    inventory_.begin_broker_stats(ask.name);
+  void read_broker_stats(const inventory::Request& request) {
+    const auto exchange = cluster_.respond(request.target, request.name, request.path);
+    if (exchange.status != 200) return send(request);
+    inventory_.begin_broker_stats(request.name);
     pulsar::BrokerStatsReader reader(kMaxTopicBytes, [&](pulsar::BrokerStatsTopic topic) {
-      inventory_.ingest_loaded_topic(ask.name, std::move(topic));
+      inventory_.ingest_loaded_topic(request.name, std::move(topic));
     });
     const std::string_view body = exchange.body;
     const auto step = chunk_bytes_ == 0 ? std::max<std::size_t>(1, body.size()) : chunk_bytes_;

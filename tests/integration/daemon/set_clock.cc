@@ -1,5 +1,5 @@
-// Loaded before the daemon under test: its clock that people set is as many seconds ahead as the file says that
-// TIDEMARK_SET_CLOCK names, and changes with it. All other clocks go on.
+// LD_PRELOAD library that offsets the wall clock. TIDEMARK_SET_CLOCK names a file with the offset in seconds as an
+// int64; changes apply immediately. Monotonic clocks are not affected.
 
 #include <dlfcn.h>
 #include <fcntl.h>
@@ -25,10 +25,10 @@ const volatile std::int64_t* seconds_ahead() {
 
 extern "C" int clock_gettime(clockid_t clock, timespec* at) noexcept {
   using Function = int (*)(clockid_t, timespec*);
-  static const auto ask = reinterpret_cast<Function>(::dlsym(RTLD_NEXT, "clock_gettime"));
+  static const auto original = reinterpret_cast<Function>(::dlsym(RTLD_NEXT, "clock_gettime"));
   static const auto* ahead = seconds_ahead();
-  const int done = ask(clock, at);
-  if (done == 0 && ahead != nullptr && (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE))
+  const int status = original(clock, at);
+  if (status == 0 && ahead != nullptr && (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE))
     at->tv_sec += *ahead;
-  return done;
+  return status;
 }
