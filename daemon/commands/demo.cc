@@ -79,11 +79,11 @@ class Demo {
   int run() {
     auto scenario = sim::demo(clock().now(), arguments_.seed);
     // Requests to a hung broker time out in real time, which cannot be fast-forwarded.
-    scenario.stories.hung_broker = playback_clock_.has_value();
+    scenario.scenarios.hung_broker = playback_clock_.has_value();
     if (!playback_clock_) scenario.world.step = std::chrono::minutes{10};  // Longer simulation steps use less CPU.
     cluster_.emplace(scenario, clock());
     sim::FrontOptions front_options;
-    if (playback_clock_) front_options.pace = &*playback_clock_;
+    if (playback_clock_) front_options.clock_to_pause = &*playback_clock_;
     auto front = sim::HttpFront::open(io_.get_executor(), *cluster_, front_options);
     if (!front) return fail(front.error());
     if (auto started = start_service(**front); !started) return fail(started.error());

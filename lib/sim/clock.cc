@@ -1,31 +1,27 @@
-// The scaled clock counts on the steady clock, so that a step of the machine's own clock is no leap of virtual days.
+// ScaledClock uses the steady clock, so adjusting the system clock does not make simulated time jump.
 #include "sim/clock.h"
 
 namespace tidemark::sim {
 
 ScaledClock::ScaledClock(TimeMs start, double factor)
-    : start_(start), factor_(factor > 0 ? factor : 1), born_(std::chrono::steady_clock::now()) {}
+    : start_(start), factor_(factor > 0 ? factor : 1), started_(std::chrono::steady_clock::now()) {}
 
 TimeMs ScaledClock::now() const {
   const std::lock_guard lock(mutex_);
-  const auto until = stopped_ ? *stopped_ : std::chrono::steady_clock::now();
-  const std::chrono::duration<double, std::milli> passed = until - born_;
-  return start_ + static_cast<TimeMs>(passed.count() * factor_);
+  const auto until = paused_at_ ? *paused_at_ : std::chrono::steady_clock::now();
+  const std::chrono::duration<double, std::milli> elapsed = until - started_;
+  return start_ + static_cast<TimeMs>(elapsed.count() * factor_);
 }
 
-void ScaledClock::stop() {
+void ScaledClock::pause() {
   const std::lock_guard lock(mutex_);
-  if (!stopped_) stopped_ = std::chrono::steady_clock::now();
+  if (!paused_at_) paused_at_ = std::chrono::steady_clock::now();
 }
 
-void ScaledClock::go_on() {
+void ScaledClock::resume() {
   const std::lock_guard lock(mutex_);
-  if (stopped_) born_ += std::chrono::steady_clock::now() - *stopped_;
-  stopped_.reset();
-}
-
-Duration ScaledClock::on_the_wall(Duration virtual_length) const {
-  return Duration{static_cast<Duration::rep>(static_cast<double>(virtual_length.count()) / factor_)};
+  if (paused_at_) started_ += std::chrono::steady_clock::now() - *paused_at_;
+  paused_at_.reset();
 }
 
 }  // namespace tidemark::sim

@@ -1,6 +1,5 @@
 #pragma once
-// The two clocks a simulation runs by: one that a test sets, and one that runs faster than the wall, for `demo`, where
-// a year passes in minutes. Any thread may read them.
+// Clocks for simulations. Tests set a VirtualClock by hand, and demo playback uses a ScaledClock. Both are thread-safe.
 
 #include <atomic>
 #include <chrono>
@@ -23,7 +22,7 @@ class VirtualClock final : public Clock {
   std::atomic<TimeMs> now_;
 };
 
-// `factor` virtual seconds pass in a second of the wall, from `start` on, which is when the clock was made.
+// Starts at `start` and advances `factor` simulated seconds per real second.
 class ScaledClock final : public Clock {
  public:
   ScaledClock(TimeMs start, double factor);
@@ -31,20 +30,17 @@ class ScaledClock final : public Clock {
   TimeMs now() const override;
   double factor() const { return factor_; }
 
-  // Between the two it stands still. Who follows this clock stops it while catching up: on a machine that is too slow
-  // for the factor the days get longer, instead of a lag that grows with each step.
-  void stop();
-  void go_on();
-
-  // How long the wall takes for a virtual length, and what to sleep for it.
-  Duration on_the_wall(Duration virtual_length) const;
+  // Pause the clock while the simulation catches up with it. Otherwise a slow machine would fall further behind with
+  // every step.
+  void pause();
+  void resume();
 
  private:
   TimeMs start_;
   double factor_;
   mutable std::mutex mutex_;
-  std::chrono::steady_clock::time_point born_;  // later by the time that it stood
-  std::optional<std::chrono::steady_clock::time_point> stopped_;
+  std::chrono::steady_clock::time_point started_;  // Shifted forward by the time spent paused.
+  std::optional<std::chrono::steady_clock::time_point> paused_at_;
 };
 
 }  // namespace tidemark::sim

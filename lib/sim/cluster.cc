@@ -1,17 +1,10 @@
-// A thin hull: the state is in World, the answers in answers.cc, what goes wrong with them in faults.cc.
 #include "sim/cluster.h"
 
 namespace tidemark::sim {
 
 SimulatedCluster::SimulatedCluster(const ClusterOptions& options, const Clock& clock)
     : clock_(clock), world_(options.world), faults_(options.world.seed) {
-  tell_stories(world_, options.stories);
-}
-
-std::vector<GroundTruth> SimulatedCluster::truth() const {
-  std::vector<GroundTruth> truth;
-  for (const auto& client : world_.clients()) client->tell(world_, truth);
-  return truth;
+  add_scenarios(world_, options.scenarios);
 }
 
 Reply SimulatedCluster::reply(model::Target target, std::string_view name, const Query& query) {
@@ -34,20 +27,20 @@ Reply SimulatedCluster::reply(model::Target target, std::string_view name, const
   return reply;
 }
 
-model::Exchange SimulatedCluster::answer(model::Target target, std::string_view name, std::string_view path) {
-  auto got = reply(target, name, Query{path});
-  if (got.lost) got = {};
-  if (got.cut_after && *got.cut_after < got.body.size()) got.body.resize(*got.cut_after);
-  return {world_.now(), target, std::string(name), std::string(path), got.status, std::move(got.body)};
+model::Exchange SimulatedCluster::get(model::Target target, std::string_view name, std::string_view path) {
+  auto response = reply(target, name, Query{path});
+  if (response.lost) response = {};
+  if (response.cut_after && *response.cut_after < response.body.size()) response.body.resize(*response.cut_after);
+  return {world_.now(), target, std::string(name), std::string(path), response.status, std::move(response.body)};
 }
 
-model::Exchange SimulatedCluster::answer(model::Target target, std::string_view path) {
-  if (target == model::Target::kBookie) return answer(target, world_.bookies().list().at(0).address(), path);
+model::Exchange SimulatedCluster::get(model::Target target, std::string_view path) {
+  if (target == model::Target::kBookie) return get(target, world_.bookies().list().at(0).address(), path);
   world_.advance_to(clock_.now());
   for (const auto& broker : world_.brokers()) {
-    if (broker.up()) return answer(target, broker.address(), path);
+    if (broker.up()) return get(target, broker.address(), path);
   }
-  return answer(target, world_.brokers().at(0).address(), path);
+  return get(target, world_.brokers().at(0).address(), path);
 }
 
 std::vector<std::string> SimulatedCluster::broker_names() const {

@@ -1,6 +1,6 @@
 #pragma once
-// The simulated cluster as its users see it: a clock that it follows, answers to requests, and the truth about its
-// clients. Not thread safe.
+// Entry point of the simulator: a Pulsar cluster that follows a clock and handles admin API requests in memory. Not
+// thread-safe.
 
 #include <cstdint>
 #include <memory>
@@ -23,24 +23,24 @@ class SimulatedCluster {
   // The clock must outlive the cluster and start at or after options.world.start_ms.
   SimulatedCluster(const ClusterOptions& options, const Clock& clock);
 
-  // Every answer does this by itself, up to the clock's time.
+  // Advances the simulation. Every request also advances it to the time of the clock.
   void advance_to(TimeMs now) { world_.advance_to(now); }
 
-  // One entry for each subscription that exists and whose client is one of the archetypes.
-  std::vector<GroundTruth> truth() const;
+  // See World::ground_truth().
+  std::vector<GroundTruth> truth() const { return world_.ground_truth(); }
 
-  // What `name` ("broker-0:8080", "bookie-1:8000") answers, without any network. Status 0 when it is down or unknown,
-  // or when a fault ate the answer; answer() also cuts what a fault cuts.
+  // Sends a request to the node `name`, such as "broker-0:8080". The status is 0 if the node is down or unknown.
+  // reply() only marks injected network faults. get() applies them by dropping or truncating the response.
   Reply reply(model::Target target, std::string_view name, const Query& query);
-  model::Exchange answer(model::Target target, std::string_view name, std::string_view path);
-  // Of the first broker that is up, or the first bookie.
-  model::Exchange answer(model::Target target, std::string_view path);
+  model::Exchange get(model::Target target, std::string_view name, std::string_view path);
+  // Sends a GET request to the first running broker, or to the first bookie.
+  model::Exchange get(model::Target target, std::string_view path);
 
   std::vector<std::string> broker_names() const;
   std::vector<std::string> bookie_names() const;
-  std::string owner_of(std::string_view topic);  // empty when there is no such topic
+  std::string owner_of(std::string_view topic);  // Returns the broker address, or "" for an unknown topic.
 
-  // Topics that were loaded because somebody asked for their statistics.
+  // See the World methods with the same names.
   std::int64_t loads_by_get() const { return world_.loads_by_get(); }
   std::int64_t loads_of_unlisted() const { return world_.loads_of_unlisted(); }
 

@@ -1,6 +1,6 @@
 #pragma once
-// What goes wrong between a client and the cluster, by rule: answers that never come, come with an error, end early or
-// come late. Which requests a rule hits depends on the seed and on the requests before, so a run replays exactly.
+// Rule-based fault injection for simulated responses. The same seed and request sequence always produce the same
+// faults.
 
 #include <cstddef>
 #include <cstdint>
@@ -16,17 +16,17 @@
 namespace tidemark::sim {
 
 enum class FaultKind {
-  kLost,       // no answer, the connection stays open
-  kError,      // `status` with Jetty's page: 500, 503, 429 ...
-  kTruncated,  // the body ends after `bytes`
-  kSlow,       // `delay` before the first byte
+  kLost,       // Keeps the connection open without responding.
+  kError,      // Responds with `status` and a Jetty error page.
+  kTruncated,  // Ends the body after `bytes`.
+  kSlow,       // Waits for `delay` before responding.
 };
 
 struct FaultRule {
   FaultKind kind = FaultKind::kError;
   model::Target target = model::Target::kBroker;
-  std::string name;           // of the broker or bookie; empty = all
-  std::string path_contains;  // empty = all
+  std::string name;           // Broker or bookie address. Empty matches every node.
+  std::string path_contains;  // Empty matches every path.
   TimeMs from_ms = 0;
   TimeMs until_ms = INT64_MAX;
   double probability = 1;
@@ -42,15 +42,15 @@ class Faults {
   void add(FaultRule rule) { rules_.push_back(std::move(rule)); }
   void clear() { rules_.clear(); }
 
-  // Answers spoiled so far.
+  // Returns the number of faults injected so far.
   std::int64_t hits() const { return hits_; }
 
-  // Spoils `reply` by the first rule that hits.
+  // Applies the first matching fault rule to `reply`.
   void apply(model::Target target, std::string_view name, std::string_view path, TimeMs now, Reply& reply);
 
  private:
   std::uint64_t seed_;
-  std::uint64_t asked_ = 0;
+  std::uint64_t requests_ = 0;
   std::int64_t hits_ = 0;
   std::vector<FaultRule> rules_;
 };

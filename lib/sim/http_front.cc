@@ -1,5 +1,3 @@
-// One server a node. All of them hand their requests to the one cluster, which catches up with its clock first; then
-// the ports follow the brokers that went down or came back.
 #include "sim/http_front.h"
 
 #include <utility>
@@ -7,13 +5,12 @@
 #include "base/log.h"
 #include "formats/text/gzip.h"
 #include "sim/http_faults.h"
-#include "sim/responses/responses.h"
 
 namespace tidemark::sim {
 namespace {
 
-constexpr std::size_t kChunk = 8192;        // Jetty's
-constexpr std::size_t kInOnePiece = 32768;  // up to here a Content-Length is sent
+constexpr std::size_t kChunkBytes = 8192;          // Jetty's chunk size in bytes.
+constexpr std::size_t kMaxUnchunkedBytes = 32768;  // Larger bodies use chunked encoding.
 
 http::ServerResponse respond(const Reply& reply, bool gzip) {
   http::ServerResponse response;
@@ -22,17 +19,9 @@ http::ServerResponse respond(const Reply& reply, bool gzip) {
   HttpFaults faults{.cut_after = reply.cut_after, .delay = reply.delay, .hang = reply.lost};
   response.gzip_body = gzip && reply.status == 200;
   response.body = std::make_shared<const std::string>(response.gzip_body ? formats::gzip(reply.body) : reply.body);
-  if (response.body->size() > kInOnePiece) faults.chunk_bytes = kChunk;
+  if (response.body->size() > kMaxUnchunkedBytes) faults.chunk_bytes = kChunkBytes;
   if (!reply.location.empty()) response.headers.emplace_back("Location", reply.location);
   return with_faults(response, faults);
-}
-
-http::ServerResponse refuse(const http::ServerRequest& request) {
-  Reply reply;
-  reply.status = 401;
-  reply.content_type = "text/html;charset=iso-8859-1";
-  reply.body = jetty_error_page(401, "Authentication required", request.path);
-  return respond(reply, false);
 }
 
 }  // namespace
@@ -76,17 +65,19 @@ Result<void> HttpFront::listen(Node& node, model::Target target, std::size_t ind
 
 http::ServerResponse HttpFront::handle(model::Target target, std::size_t index, const http::ServerRequest& request) {
   ++requests_;
-  if (options_.pace != nullptr) options_.pace->stop();
+  if (options_.clock_to_pause != nullptr) options_.clock_to_pause->pause();
   cluster_.advance_to(cluster_.clock().now());
-  if (options_.pace != nullptr) options_.pace->go_on();
-  follow_brokers(target == model::Target::kBroker ? index : brokers_.size());
+  if (options_.clock_to_pause != nullptr) options_.clock_to_pause->resume();
+  sync_broker_ports(target == model::Target::kBroker ? index : brokers_.size());
   const bool broker = target == model::Target::kBroker;
-  if (broker && !options_.token.empty() && request.authorization != "Bearer " + options_.token) return refuse(request);
+  if (broker && !options_.token.empty() && request.authorization != "Bearer " + options_.token) {
+    return respond(error_page(401, "Authentication required", request.path), false);
+  }
   const std::string path = request.query.empty() ? request.path : request.path + '?' + request.query;
   auto reply =
       cluster_.reply(target, name_of(broker ? brokers_[index] : bookies_[index]), {path, request.method, request.body});
   if (reply.status == 0) {
-    // The broker went down under this very request.
+    // The broker stopped during this request, so close the connection mid-response.
     reply.status = 200;
     reply.body = "{}";
     reply.cut_after = 0;
@@ -94,8 +85,9 @@ http::ServerResponse HttpFront::handle(model::Target target, std::size_t index, 
   return respond(reply, broker && request.accepts_gzip);
 }
 
-// A broker that is down refuses connections. `except` is answering just now and cannot be closed.
-void HttpFront::follow_brokers(std::size_t except) {
+// Closes the ports of stopped brokers and reopens those of restarted brokers. Skips broker `except`, which is handling
+// the current request.
+void HttpFront::sync_broker_ports(std::size_t except) {
   const auto& brokers = cluster_.world().brokers();
   for (std::size_t i = 0; i < brokers_.size(); ++i) {
     if (i == except) continue;

@@ -1,7 +1,6 @@
 #pragma once
-// The simulated cluster over real HTTP on loopback: a port for each broker and each bookie, with the headers, framing,
-// redirects, refusals and faults that a client meets in life. Runs on the io thread of the given executor, and so does
-// the cluster while it is fronted.
+// Serves a simulated cluster over HTTP, with one port per broker and bookie. Use the front end and the cluster only
+// from the executor's thread.
 
 #include <boost/asio/any_io_executor.hpp>
 #include <cstdint>
@@ -18,23 +17,24 @@ namespace tidemark::sim {
 
 struct FrontOptions {
   std::string address = "127.0.0.1";
-  std::string token;            // when set, brokers want "Authorization: Bearer <token>"
-  ScaledClock* pace = nullptr;  // the cluster's clock, if it is to wait for the cluster; must outlive the front
+  std::string token;                      // If set, brokers require this bearer token.
+  ScaledClock* clock_to_pause = nullptr;  // Optional clock to pause while the simulation catches up. Not owned.
 };
 
 class HttpFront {
  public:
-  // Opens the ports and names the cluster's brokers and bookies after them. `cluster` must outlive the front.
+  // Opens the ports and updates the broker and bookie addresses to match. Fails if a port cannot be opened. `cluster`
+  // must outlive the result.
   static Result<std::unique_ptr<HttpFront>> open(boost::asio::any_io_executor executor, SimulatedCluster& cluster,
                                                  FrontOptions options = {});
   HttpFront(const HttpFront&) = delete;
   HttpFront& operator=(const HttpFront&) = delete;
 
-  std::string url() const { return broker_urls().front(); }  // what one would point tidemark at
-  std::vector<std::string> broker_urls() const;              // "http://127.0.0.1:40001"
-  std::vector<std::string> bookie_urls() const;              // their metrics are at <url>/metrics
+  std::string url() const { return broker_urls().front(); }  // Admin URL of the first broker.
+  std::vector<std::string> broker_urls() const;
+  std::vector<std::string> bookie_urls() const;
 
-  // Requests so far, of all kinds.
+  // Returns the number of requests that all brokers and bookies have received.
   std::uint64_t requests() const { return requests_; }
 
   void stop();
@@ -42,13 +42,13 @@ class HttpFront {
  private:
   struct Node {
     std::uint16_t port = 0;
-    std::unique_ptr<http::Server> server;  // null while the broker is down: connections are refused
+    std::unique_ptr<http::Server> server;  // Null while the broker is down.
   };
 
   HttpFront(boost::asio::any_io_executor executor, SimulatedCluster& cluster, FrontOptions options);
   Result<void> listen(Node& node, model::Target target, std::size_t index);
   http::ServerResponse handle(model::Target target, std::size_t index, const http::ServerRequest& request);
-  void follow_brokers(std::size_t except);
+  void sync_broker_ports(std::size_t except);
   std::string name_of(const Node& node) const;
 
   boost::asio::any_io_executor executor_;

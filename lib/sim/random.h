@@ -1,6 +1,6 @@
 #pragma once
-// Numbers that look random and depend on nothing but the seed: the same on every machine and standard library, so that
-// a failing seed replays exactly. (std::uniform_* may differ between libraries.)
+// Portable pseudo-random numbers, so that a seed reproduces a failure. The std:: distributions differ between standard
+// libraries.
 
 #include <cstdint>
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace tidemark::sim {
 
-// SplitMix64's finaliser: a good hash of one number.
+// Hashes an integer with the SplitMix64 finalizer.
 constexpr std::uint64_t mix(std::uint64_t x) {
   x += 0x9e3779b97f4a7c15ULL;
   x = (x ^ (x >> 30)) * 0xbf58476d1ce4e5b9ULL;
@@ -28,15 +28,15 @@ class Random {
 
   std::uint64_t next() { return mix(state_++); }
 
-  // In [0, 1).
+  // Returns a random number in [0, 1).
   double fraction() { return static_cast<double>(next() >> 11) * 0x1.0p-53; }
 
-  // In [low, high], high >= low.
+  // Returns a random integer in [low, high]. Requires high >= low.
   std::int64_t between(std::int64_t low, std::int64_t high) {
     return low + static_cast<std::int64_t>(next() % static_cast<std::uint64_t>(high - low + 1));
   }
 
-  // `length` characters of `alphabet`, e.g. the hash in a pod's name.
+  // Returns `length` random characters from `alphabet`.
   std::string letters(std::size_t length, std::string_view alphabet) {
     std::string text;
     for (std::size_t i = 0; i < length; ++i) text += alphabet[next() % alphabet.size()];
@@ -48,6 +48,6 @@ class Random {
 };
 
 inline constexpr std::string_view kHexDigits = "0123456789abcdef";
-inline constexpr std::string_view kPodLetters = "bcdfghjklmnpqrstvwxz2456789";  // what Kubernetes draws from
+inline constexpr std::string_view kPodLetters = "bcdfghjklmnpqrstvwxz2456789";  // Used in Kubernetes pod name suffixes.
 
 }  // namespace tidemark::sim

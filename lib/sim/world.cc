@@ -1,5 +1,3 @@
-// Steps through time. In each: clients whose time has come act, then every topic lives through the step, then the disks
-// take what changed.
 #include "sim/world.h"
 
 #include <algorithm>
@@ -15,7 +13,7 @@ namespace {
 
 constexpr TimeMs kDayMs = 86'400'000;
 
-// A day's traffic from -1 at midnight to 1 at noon, in straight lines.
+// Returns the daily traffic curve: a triangle wave from -1 at midnight to 1 at noon.
 double day_shape_at(TimeMs now) {
   const TimeMs from_noon = std::abs(now % kDayMs - kDayMs / 2);
   return 1 - static_cast<double>(from_noon) * 4 / static_cast<double>(kDayMs);
@@ -38,25 +36,23 @@ World::World(const WorldOptions& options)
       storage_(weights_of(options.bookies), options.settings.write_quorum),
       bookies_(options.bookies, options.bookie_settings, options.start_ms) {
   for (int i = 0; i < options.brokers; ++i) {
-    // Brokers have run for a while, and no two render their statistics at the same second.
+    // Stagger the start times so that brokers refresh their stats at different moments.
     const auto phase = static_cast<TimeMs>(mix(options.seed + static_cast<std::uint64_t>(i)) % 50'000);
     brokers_.emplace_back("broker-" + std::to_string(i) + ":8080", options.start_ms - 3'600'000 - phase);
   }
 }
 
-World::~World() = default;
-
 Topic& World::create_topic(const std::string& name) {
-  if (auto* there = find(name)) return *there;
-  freeze_sweeps();
+  if (auto* existing = find(name)) return *existing;
+  cache_current_stats();
   Slot slot;
   const TimeMs at = now_ - static_cast<TimeMs>(mix(hash_of(name) ^ options_.seed) % 1000);
   slot.topic = std::make_unique<Topic>(name, storage_, options_.settings, at);
   slot.last_ms = at;
   slot.policies = &ns(slot.topic->ns());
-  auto& made = *slot.topic;
+  auto& created = *slot.topic;
   topics_.emplace(name, std::move(slot));
-  return made;
+  return created;
 }
 
 void World::create_partitioned(const std::string& parent, int partitions) {
@@ -65,7 +61,7 @@ void World::create_partitioned(const std::string& parent, int partitions) {
 }
 
 void World::delete_topic(const std::string& name) {
-  freeze_sweeps();
+  cache_current_stats();
   topics_.erase(name);
 }
 
@@ -91,9 +87,9 @@ std::vector<const Topic*> World::topics() const {
   return list;
 }
 
-Effective World::policies_of(const Topic& topic) const {
-  const auto own = namespaces_.find(topic.ns());
-  return effective(options_.settings, own == namespaces_.end() ? NamespacePolicies{} : own->second);
+EffectivePolicies World::policies_of(const Topic& topic) const {
+  const auto found = namespaces_.find(topic.ns());
+  return effective(options_.settings, found == namespaces_.end() ? NamespacePolicies{} : found->second);
 }
 
 TimeMs World::at(const Topic& topic) const { return at(topics_.find(topic.name())->second); }
@@ -104,12 +100,10 @@ TimeMs World::at(const Slot& slot) const {
   return std::max(now_ - static_cast<TimeMs>(early), slot.last_ms + 1);
 }
 
-std::size_t World::owner_of(const Topic& topic) {
-  return ownership_.owner_of(topic.ns(), bundle_of(topic.name(), options_.settings.bundles), brokers_);
-}
+std::size_t World::owner_of(const Topic& topic) { return ownership_.owner_of(topic.ns(), topic.bundle(), brokers_); }
 
 void World::stop_broker(std::size_t broker, bool graceful) {
-  freeze_sweeps();
+  cache_current_stats();
   for (auto& [name, slot] : topics_) {
     if (slot.topic->loaded() && owner_of(*slot.topic) == broker) slot.topic->unload(at(*slot.topic), graceful);
   }
@@ -118,28 +112,28 @@ void World::stop_broker(std::size_t broker, bool graceful) {
 }
 
 void World::start_broker(std::size_t broker) {
-  freeze_sweeps();
+  cache_current_stats();
   brokers_.at(broker).start(now_);
 }
 
 void World::unload(Topic& topic) {
-  freeze_sweeps();
+  cache_current_stats();
   topic.unload(at(topic));
 }
 
 void World::move_bundle(const Topic& topic, std::size_t broker) {
-  freeze_sweeps();
-  const std::string bundle = bundle_of(topic.name(), options_.settings.bundles);
+  cache_current_stats();
+  const std::string& bundle = topic.bundle();
   for (auto& [name, slot] : topics_) {
-    const bool inside = slot.topic->ns() == topic.ns() && bundle_of(name, options_.settings.bundles) == bundle;
+    const bool inside = slot.topic->ns() == topic.ns() && slot.topic->bundle() == bundle;
     if (inside && slot.topic->loaded()) slot.topic->unload(at(*slot.topic));
   }
-  ownership_.give(topic.ns(), bundle, broker);
+  ownership_.assign(topic.ns(), bundle, broker);
 }
 
 void World::load_for_get(Topic& topic, TimeMs now) {
   if (topic.loaded()) return;
-  freeze_sweeps();
+  cache_current_stats();
   auto* slot = slot_of(topic.name());
   slot->last_ms = std::max(slot->last_ms, now);
   topic.load(now);
@@ -148,7 +142,7 @@ void World::load_for_get(Topic& topic, TimeMs now) {
   if (now - topic.unloaded_ms() > options_.settings.stats_period.count()) ++loads_of_unlisted_;
 }
 
-void World::add_client(std::unique_ptr<Client> client) {
+void World::add_client(Client client) {
   clients_.push_back(std::move(client));
   wakes_.push({now_, clients_.size() - 1});
 }
@@ -156,7 +150,7 @@ void World::add_client(std::unique_ptr<Client> client) {
 void World::advance_to(TimeMs target) {
   const auto length = options_.step.count();
   while (last_step_ms_ + length <= target) {
-    keep_sweeps(target, last_step_ms_ + length);
+    cache_stats_before_step(target, last_step_ms_ + length);
     last_step_ms_ += length;
     now_ = std::max(now_, last_step_ms_);
     step();
@@ -175,7 +169,7 @@ void World::wake_clients() {
   while (!wakes_.empty() && wakes_.top().at <= now_) {
     const auto due = wakes_.top();
     wakes_.pop();
-    const TimeMs next = clients_[due.client]->wake(*this);
+    const TimeMs next = clients_[due.client](*this);
     if (next != kNever) wakes_.push({std::max(next, now_ + 1), due.client});
   }
 }
@@ -190,49 +184,60 @@ void World::step_topic(Slot& slot, double day_shape) {
     return;
   }
   const TimeMs now = at(slot);
-  // A client may have loaded it since the last step; before that nothing was published.
+  // If a client loaded the topic since the last step, publishing starts at the load time.
   const TimeMs from = std::clamp(topic.loaded_ms(), slot.last_ms, now - 1);
   topic.step(effective(options_.settings, *slot.policies), from, now, day_shape);
   slot.last_ms = now;
 }
 
-// Before the step at `before`: a broker whose shown statistics, as of `target`, are older than that step renders them
-// now, from the state that is about to change.
-void World::keep_sweeps(TimeMs target, TimeMs before) {
-  if (!options_.documents) return;
+// Caches the broker stats that will be served at time `target` if the broker generates them before the next step, which
+// runs at time `before`.
+void World::cache_stats_before_step(TimeMs target, TimeMs before) {
+  if (!options_.cache_broker_stats) return;
   for (std::size_t i = 0; i < brokers_.size(); ++i) {
     auto& broker = brokers_[i];
     if (!broker.up()) continue;
-    const TimeMs shown = broker.statistics_at(options_.settings, target);
-    if (shown == 0 || shown >= before || shown == broker.sweep_ms()) continue;
-    if (shown < last_step_ms_) continue;  // an earlier step's business
-    broker.keep_sweep(sweep_document(*this, i), shown);
+    const TimeMs refreshed_ms = broker.last_stats_refresh(options_.settings, target);
+    if (refreshed_ms == 0 || refreshed_ms >= before || refreshed_ms == broker.cached_stats_ms()) continue;
+    if (refreshed_ms < last_step_ms_) continue;  // An earlier step cached these stats.
+    broker.cache_stats(broker_stats_response(*this, i), refreshed_ms);
   }
 }
 
-// Before a change in the middle of a step.
-void World::freeze_sweeps() {
-  if (!options_.documents) return;
+// Caches the current broker stats. Call before changing the cluster, so the change appears only at the next refresh.
+void World::cache_current_stats() {
+  if (!options_.cache_broker_stats) return;
   for (std::size_t i = 0; i < brokers_.size(); ++i) {
     auto& broker = brokers_[i];
-    const TimeMs shown = broker.up() ? broker.statistics_at(options_.settings, now_) : 0;
-    if (shown != 0 && shown != broker.sweep_ms()) broker.keep_sweep(sweep_document(*this, i), shown);
+    const TimeMs refreshed_ms = broker.up() ? broker.last_stats_refresh(options_.settings, now_) : 0;
+    if (refreshed_ms != 0 && refreshed_ms != broker.cached_stats_ms())
+      broker.cache_stats(broker_stats_response(*this, i), refreshed_ms);
   }
 }
 
-std::string World::sweep_of(std::size_t broker) {
-  auto& one = brokers_.at(broker);
-  const TimeMs shown = one.statistics_at(options_.settings, now_);
-  if (shown == 0) return "{}";
-  if (!options_.documents) return sweep_document(*this, broker);
-  if (!one.sweep() || one.sweep_ms() != shown) one.keep_sweep(sweep_document(*this, broker), shown);
-  return *one.sweep();
+std::string World::broker_stats(std::size_t broker) {
+  auto& node = brokers_.at(broker);
+  const TimeMs refreshed_ms = node.last_stats_refresh(options_.settings, now_);
+  if (refreshed_ms == 0) return "{}";
+  if (!options_.cache_broker_stats) return broker_stats_response(*this, broker);
+  if (!node.cached_stats() || node.cached_stats_ms() != refreshed_ms)
+    node.cache_stats(broker_stats_response(*this, broker), refreshed_ms);
+  return *node.cached_stats();
 }
 
-std::string subject_of(const World& world, const Trouble& trouble) {
-  if (!trouble.node) return trouble.subject;
-  const bool broker = trouble.rule == "admin_api_stall";
-  return broker ? world.brokers().at(*trouble.node).address() : world.bookies().list().at(*trouble.node).address();
+std::vector<GroundTruth> World::ground_truth() const {
+  std::vector<GroundTruth> result;
+  result.reserve(truth_.size());
+  for (const auto& [key, recorded] : truth_) {
+    const auto* topic = find(key.first);
+    const auto* subscription = topic == nullptr ? nullptr : topic->find(key.second);
+    if (subscription == nullptr) continue;
+    auto& truth = result.emplace_back(recorded);
+    truth.topic = key.first;
+    truth.subscription = key.second;
+    truth.connected = !subscription->consumers.empty();
+  }
+  return result;
 }
 
 }  // namespace tidemark::sim

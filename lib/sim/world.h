@@ -1,9 +1,9 @@
 #pragma once
-// The simulated cluster's state and its time: namespaces, topics, brokers, bookies and the clients that act on them.
-// Time passes in whole steps, so that the state at a moment does not depend on how often somebody looked before; the
-// one thing a look can change is what it changes in life: a GET that loads a topic.
+// The state of a simulated cluster: namespaces, topics, brokers, bookies and clients. Time advances in fixed steps, so
+// results do not depend on how often advance_to() is called. Not thread-safe.
 
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <memory>
 #include <queue>
@@ -18,7 +18,6 @@
 #include "sim/broker/broker_settings.h"
 #include "sim/broker/topic.h"
 #include "sim/clients/client.h"
-#include "sim/scenarios/expected_finding.h"
 
 namespace tidemark::sim {
 
@@ -30,15 +29,13 @@ struct WorldOptions {
   int brokers = 2;
   std::vector<BookieOptions> bookies{3};
   BookieSettings bookie_settings;
-  // Off: no broker-stats documents are kept from step to step (they then show the present), which makes runs that read
-  // no documents several times faster.
-  bool documents = true;
+  // Caches broker stats for one stats period, like a real broker. Turn it off to speed up runs that send no requests.
+  bool cache_broker_stats = true;
 };
 
 class World {
  public:
   explicit World(const WorldOptions& options);
-  ~World();
   World(const World&) = delete;
   World& operator=(const World&) = delete;
 
@@ -49,20 +46,20 @@ class World {
 
   void advance_to(TimeMs now);
 
-  // Namespaces ("tenant/ns") are made when first named.
+  // Returns the policies of "tenant/namespace", creating the namespace if needed.
   NamespacePolicies& ns(const std::string& name) { return namespaces_[name]; }
   const std::map<std::string, NamespacePolicies>& namespaces() const { return namespaces_; }
 
   Topic& create_topic(const std::string& name);
-  void create_partitioned(const std::string& parent, int partitions);  // with all its partitions
+  void create_partitioned(const std::string& parent, int partitions);  // Also creates the partitions.
   void delete_topic(const std::string& name);
   Topic* find(std::string_view name);
   const Topic* find(std::string_view name) const;
-  std::vector<const Topic*> topics() const;  // by name
+  std::vector<const Topic*> topics() const;  // Sorted by name.
   const std::map<std::string, int>& partitioned() const { return partitioned_; }
-  Effective policies_of(const Topic& topic) const;
+  EffectivePolicies policies_of(const Topic& topic) const;
 
-  // The moment, within this step, at which something happens to the topic.
+  // Returns the timestamp for events on `topic` in the current step. Jitter makes it differ between topics.
   TimeMs at(const Topic& topic) const;
 
   std::vector<SimBroker>& brokers() { return brokers_; }
@@ -72,29 +69,30 @@ class World {
   void start_broker(std::size_t broker);
   void unload(Topic& topic);
   void move_bundle(const Topic& topic, std::size_t broker);
-  std::string sweep_of(std::size_t broker);
+  std::string broker_stats(std::size_t broker);
 
-  // A GET that needed the topic loaded, at `now`.
+  // Loads a topic as the side effect of a GET request and counts the load.
   void load_for_get(Topic& topic, TimeMs now);
   std::int64_t loads_by_get() const { return loads_by_get_; }
-  // Of these, those of a topic that no broker listed any more, so that whoever asked could have known.
+  // Counts avoidable loads: GET requests that loaded a topic that was no longer listed in the broker stats.
   std::int64_t loads_of_unlisted() const { return loads_of_unlisted_; }
 
   Bookies& bookies() { return bookies_; }
   const Bookies& bookies() const { return bookies_; }
   const Storage& storage() const { return storage_; }
 
-  void add_client(std::unique_ptr<Client> client);
-  const std::vector<std::unique_ptr<Client>>& clients() const { return clients_; }
+  void add_client(Client client);
 
-  void add_trouble(Trouble trouble) { troubles_.push_back(std::move(trouble)); }
-  const std::vector<Trouble>& troubles() const { return troubles_; }
+  // Returns the record that a client updates for its subscription, creating it if needed.
+  GroundTruth& truth_of(const std::string& topic, const std::string& name) { return truth_[{topic, name}]; }
+  // Returns the ground truth of every existing subscription that a simulated client created.
+  std::vector<GroundTruth> ground_truth() const;
 
  private:
   struct Slot {
     std::unique_ptr<Topic> topic;
     const NamespacePolicies* policies = nullptr;
-    TimeMs last_ms = 0;  // of its last step or load
+    TimeMs last_ms = 0;  // Time of the topic's last step or load.
   };
   struct Wake {
     TimeMs at;
@@ -106,8 +104,8 @@ class World {
   void wake_clients();
   void step_topic(Slot& slot, double day_shape);
   TimeMs at(const Slot& slot) const;
-  void keep_sweeps(TimeMs target, TimeMs before);
-  void freeze_sweeps();
+  void cache_stats_before_step(TimeMs target, TimeMs before);
+  void cache_current_stats();
   Slot* slot_of(std::string_view name);
 
   WorldOptions options_;
@@ -120,9 +118,9 @@ class World {
   std::vector<SimBroker> brokers_;
   Ownership ownership_;
   Bookies bookies_;
-  std::vector<std::unique_ptr<Client>> clients_;
+  std::deque<Client> clients_;  // A deque keeps a running client valid when it adds another.
   std::priority_queue<Wake, std::vector<Wake>, std::greater<>> wakes_;
-  std::vector<Trouble> troubles_;
+  std::map<std::pair<std::string, std::string>, GroundTruth> truth_;
   std::int64_t loads_by_get_ = 0;
   std::int64_t loads_of_unlisted_ = 0;
 };

@@ -1,4 +1,3 @@
-// Disks filled and emptied, and how long a deleted byte still occupies them.
 #include "sim/broker/bookies.h"
 
 #include <algorithm>
@@ -12,7 +11,7 @@ SimBookie::SimBookie(std::string address, const BookieOptions& options, const Bo
       options_(options),
       settings_(settings),
       started_ms_(now),
-      last_gc_ms_(now + settings.gc_wait.count()),  // the first run comes after two waits
+      last_gc_ms_(now + settings.gc_wait.count()),  // The first garbage collection runs after two intervals.
       last_minor_ms_(now),
       last_major_ms_(now),
       read_ms_(now) {}
@@ -41,16 +40,16 @@ void SimBookie::force_compaction() {
   active_seen_ = live_;
 }
 
-void SimBookie::serve_catch_up(double fills_per_second, double used_of_each) {
+void SimBookie::serve_catch_up(double fills_per_second, double hits_per_fill) {
   fills_per_second_ = fills_per_second;
-  used_of_fill_ = used_of_each;
+  hits_per_fill_ = hits_per_fill;
 }
 
 void SimBookie::read_ahead(TimeMs now) {
   const auto fills = fills_per_second_ * static_cast<double>(now - read_ms_) / 1000;
   read_ms_ = now;
   fills_ += fills;
-  cache_hits_ += fills * used_of_fill_;
+  cache_hits_ += fills * hits_per_fill_;
 }
 
 void SimBookie::replace(std::string address, TimeMs now) {
@@ -60,14 +59,15 @@ void SimBookie::replace(std::string address, TimeMs now) {
   live_ = deleted_ = garbage_ = 0;
   copied_ms_ = now;
   writable_ = true;
-  wanted_read_only_ = false;
+  manual_read_only_ = false;
 }
 
 void SimBookie::copy(TimeMs now) {
   if (to_copy_ == 0) return;
   constexpr double kDayMs = 86'400'000;
-  const auto pace = settings_.copied_a_day * static_cast<double>(options_.capacity_bytes) / kDayMs;
-  const auto copied = std::min(to_copy_, static_cast<std::int64_t>(pace * static_cast<double>(now - copied_ms_)));
+  const auto bytes_per_ms = settings_.recovery_per_day * static_cast<double>(options_.capacity_bytes) / kDayMs;
+  const auto copied =
+      std::min(to_copy_, static_cast<std::int64_t>(bytes_per_ms * static_cast<double>(now - copied_ms_)));
   copied_ms_ = now;
   to_copy_ -= copied;
   live_ += copied;
@@ -78,9 +78,9 @@ void SimBookie::copy(TimeMs now) {
 void SimBookie::add(std::int64_t written, std::int64_t deleted, std::int64_t entries) {
   if (to_copy_ > 0) {
     const auto all = static_cast<double>(to_copy_) + static_cast<double>(live_);
-    const auto never_here = std::llround(static_cast<double>(deleted) * static_cast<double>(to_copy_) / all);
-    to_copy_ = std::max<std::int64_t>(0, to_copy_ - never_here);
-    deleted -= never_here;
+    const auto not_copied = std::llround(static_cast<double>(deleted) * static_cast<double>(to_copy_) / all);
+    to_copy_ = std::max<std::int64_t>(0, to_copy_ - not_copied);
+    deleted -= not_copied;
   }
   live_ += written - deleted;
   deleted_ += deleted;
@@ -88,7 +88,7 @@ void SimBookie::add(std::int64_t written, std::int64_t deleted, std::int64_t ent
   entries_total_ += entries;
 }
 
-bool SimBookie::passed(Duration interval, TimeMs& last, TimeMs now) const {
+bool SimBookie::interval_elapsed(Duration interval, TimeMs& last, TimeMs now) const {
   if (now - last < interval.count()) return false;
   last = now;
   return true;
@@ -97,7 +97,7 @@ bool SimBookie::passed(Duration interval, TimeMs& last, TimeMs now) const {
 void SimBookie::collect(TimeMs now) {
   copy(now);
   read_ahead(now);
-  if (passed(settings_.gc_wait, last_gc_ms_, now)) {
+  if (interval_elapsed(settings_.gc_wait, last_gc_ms_, now)) {
     ++gc_runs_;
     const auto dead_logs = options_.mixed_logs ? 0 : settings_.dead_logs_share;
     const auto dead = static_cast<std::int64_t>(dead_logs * static_cast<double>(deleted_));
@@ -105,11 +105,11 @@ void SimBookie::collect(TimeMs now) {
     garbage_ += deleted_ - dead;
     deleted_ = 0;
     active_seen_ = live_;
-    if (compacts() && passed(settings_.major_compaction, last_major_ms_, now)) {
+    if (compacts() && interval_elapsed(settings_.major_compaction, last_major_ms_, now)) {
       ++major_runs_;
       reclaimed_compaction_ += garbage_;
       garbage_ = 0;
-    } else if (compacts() && passed(settings_.minor_compaction, last_minor_ms_, now)) {
+    } else if (compacts() && interval_elapsed(settings_.minor_compaction, last_minor_ms_, now)) {
       ++minor_runs_;
       const auto freed = static_cast<std::int64_t>(settings_.minor_share * static_cast<double>(garbage_));
       reclaimed_compaction_ += freed;
@@ -117,19 +117,19 @@ void SimBookie::collect(TimeMs now) {
     }
   }
   const double used = usage_percent() / 100;
-  writable_ = !wanted_read_only_ && (writable_ ? used <= settings_.threshold : used < settings_.low_water);
+  writable_ = !manual_read_only_ && (writable_ ? used <= settings_.threshold : used < settings_.low_water);
 }
 
-void SimBookie::set_read_only(bool wanted) {
-  if (wanted_read_only_ && !wanted) writable_ = usage_percent() / 100 <= settings_.threshold;
-  if (wanted) writable_ = false;
-  wanted_read_only_ = wanted;
+void SimBookie::set_read_only(bool read_only) {
+  if (manual_read_only_ && !read_only) writable_ = usage_percent() / 100 <= settings_.threshold;
+  if (read_only) writable_ = false;
+  manual_read_only_ = read_only;
 }
 
 Bookies::Bookies(const std::vector<BookieOptions>& options, const BookieSettings& settings, TimeMs now)
     : seen_(options.size()) {
   for (std::size_t i = 0; i < options.size(); ++i) {
-    // Started one after the other, as a StatefulSet does.
+    // Stagger the bookie start times, as a StatefulSet does.
     list_.emplace_back("bookie-" + std::to_string(i) + ":8000", options[i], settings,
                        now - static_cast<TimeMs>(i) * 41'000 - 600'000);
   }

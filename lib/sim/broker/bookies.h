@@ -1,6 +1,5 @@
 #pragma once
-// The disks below: what the topics' ledgers occupy on the bookies that hold them, what was deleted and waits for
-// garbage collection, and the state that a bookie takes when its disk is full.
+// Simulates bookie disk usage, garbage collection, compaction and the switch to read-only when a disk is full.
 
 #include <cstdint>
 #include <string>
@@ -13,21 +12,21 @@ namespace tidemark::sim {
 
 struct BookieOptions {
   std::int64_t capacity_bytes = std::int64_t{100} << 30;
-  double weight = 1;  // its share of new data beside the others
+  double weight = 1;  // Relative probability of receiving a new ledger.
   std::string directory = "/pulsar/data/bookkeeper/ledgers";
-  bool mixed_logs = false;  // something small and alive lies in each log, so that none is dead as a whole
+  bool mixed_logs = false;  // Every entry log contains live data, so only compaction frees space.
 };
 
 struct BookieSettings {
-  double threshold = 0.95;  // diskUsageThreshold
-  double low_water = 0.90;  // diskUsageLwmThreshold
+  double threshold = 0.95;  // BookKeeper setting diskUsageThreshold.
+  double low_water = 0.90;  // BookKeeper setting diskUsageLwmThreshold.
   Duration gc_wait{std::chrono::minutes{15}};
   Duration minor_compaction{std::chrono::hours{1}};
   Duration major_compaction{std::chrono::hours{24}};
-  double base_share = 0.04;      // index, journal, the log being written
-  double dead_logs_share = 0.5;  // of what a trim deletes: logs that are wholly dead at once
-  double minor_share = 0.5;      // of the garbage left, what a minor compaction frees
-  double copied_a_day = 0.5;     // of a disk, while autorecovery fills a new bookie
+  double base_share = 0.04;       // Fraction of the disk used by the index, journal and open entry log.
+  double dead_logs_share = 0.5;   // Fraction of deleted bytes that is freed without compaction.
+  double minor_share = 0.5;       // Fraction of the garbage that a minor compaction frees.
+  double recovery_per_day = 0.5;  // Fraction of the disk that autorecovery fills per day.
 };
 
 class SimBookie {
@@ -38,49 +37,48 @@ class SimBookie {
   void set_address(std::string address) { address_ = std::move(address); }
   const BookieOptions& options() const { return options_; }
   bool writable() const { return writable_ && registered_; }
-  // By an operator; false: writable again as soon as its disk allows.
-  void set_read_only(bool wanted);
-  // Garbage stays where it is, but for logs that are wholly dead.
+  // Sets read-only mode manually. After it is cleared, the bookie accepts writes if it has enough disk space.
+  void set_read_only(bool read_only);
+  // While compaction is suspended, only entry logs without any live data are freed.
   void suspend_compaction(bool suspended) { compaction_suspended_ = suspended; }
-  // By an operator: whatever is dead goes, also while its disk is full.
+  // Frees all garbage, even if the disk is full.
   void force_compaction();
-  // Not in the list of bookies: it runs, and no client knows it.
+  // An unregistered bookie keeps running but receives no writes.
   void set_registered(bool registered) { registered_ = registered; }
-  // Somebody reads old messages: so many batches a second come from the disk, and of each so many entries are read
-  // before they are gone from the cache.
-  void serve_catch_up(double fills_per_second, double used_of_each);
+  // Simulates backlog reads: the rate of read-ahead batches from disk, and the cache hits that each batch produces.
+  void serve_catch_up(double fills_per_second, double hits_per_fill);
   void restart(TimeMs now);
-  // Lost with its disks: another one at `address` begins empty and is given copies of what this one held.
+  // Replaces this bookie with an empty one at `address`. Autorecovery then gradually restores its ledgers.
   void replace(std::string address, TimeMs now);
   double usage_percent() const;
   TimeMs started_ms() const { return started_ms_; }
 
-  // Physical bytes of one step.
+  // Records the bytes written, bytes deleted and entries added during one step.
   void add(std::int64_t written, std::int64_t deleted, std::int64_t entries);
   void collect(TimeMs now);
 
   std::int64_t live_bytes() const { return live_; }
   std::int64_t garbage_bytes() const { return garbage_; }
   std::int64_t used_bytes() const;
-  // As its metrics tell them: of the last collection, and since its start.
+  // Metric values. Active bytes are updated by garbage collection. A restart resets all four.
   std::int64_t active_bytes() const { return active_seen_; }
   std::int64_t recovered_bytes() const { return recovered_total_; }
   std::int64_t reclaimed_bytes() const { return reclaimed_deletion_ + reclaimed_compaction_; }
   std::int64_t collections() const { return gc_runs_; }
 
-  // Its /metrics, as BookKeeper 4.17 prints it.
+  // Returns the body of /metrics in the format of BookKeeper 4.17.
   std::string metrics(TimeMs now, std::int64_t ledgers, std::int64_t ledgers_deleted) const;
-  // Its /api/v1/bookie/info: the admin API is on, as in Pulsar's Helm chart.
+  // Returns the body of /api/v1/bookie/info.
   std::string info() const;
-  // /api/v1/bookie/gc/suspend_compaction and /api/v1/config/server_config.
+  // Return the bodies of /api/v1/bookie/gc/suspend_compaction and /api/v1/config/server_config.
   std::string suspension() const;
   std::string configuration() const;
 
  private:
-  bool passed(Duration interval, TimeMs& last, TimeMs now) const;
+  bool interval_elapsed(Duration interval, TimeMs& last, TimeMs now) const;
   void copy(TimeMs now);
   void read_ahead(TimeMs now);
-  // It is suspended while the disk is full, as BookKeeper does unless told otherwise.
+  // By default, BookKeeper suspends compaction while the disk is full.
   bool compacts() const { return writable_ && !compaction_suspended_; }
 
   std::string address_;
@@ -91,25 +89,25 @@ class SimBookie {
   TimeMs last_minor_ms_;
   TimeMs last_major_ms_;
   bool writable_ = true;
-  bool wanted_read_only_ = false;
+  bool manual_read_only_ = false;
   bool compaction_suspended_ = false;
   bool registered_ = true;
   double fills_per_second_ = 0;
-  double used_of_fill_ = 0;
+  double hits_per_fill_ = 0;
   TimeMs read_ms_ = 0;
   double fills_ = 0;
   double cache_hits_ = 0;
   TimeMs copied_ms_ = 0;
-  std::int64_t to_copy_ = 0;  // held by others only, yet
-  std::int64_t live_ = 0;     // referenced by ledgers that exist
-  std::int64_t deleted_ = 0;  // ledger gone, garbage collection has not looked yet
-  std::int64_t garbage_ = 0;  // dead, in logs that still hold something live
+  std::int64_t to_copy_ = 0;  // Bytes that autorecovery still has to copy.
+  std::int64_t live_ = 0;     // Bytes of existing ledgers.
+  std::int64_t deleted_ = 0;  // Bytes deleted since the last garbage collection.
+  std::int64_t garbage_ = 0;  // Deleted bytes in entry logs that also contain live data.
   std::int64_t written_total_ = 0;
   std::int64_t recovered_total_ = 0;
   std::int64_t entries_total_ = 0;
   std::int64_t reclaimed_deletion_ = 0;
   std::int64_t reclaimed_compaction_ = 0;
-  std::int64_t active_seen_ = 0;  // as of the last collection
+  std::int64_t active_seen_ = 0;  // Live bytes at the last garbage collection.
   std::int64_t gc_runs_ = 0;
   std::int64_t minor_runs_ = 0;
   std::int64_t major_runs_ = 0;
@@ -122,7 +120,7 @@ class Bookies {
   std::vector<SimBookie>& list() { return list_; }
   const std::vector<SimBookie>& list() const { return list_; }
 
-  // Takes over what the ledgers did since the last call, and tells `storage` who takes writes.
+  // Applies the ledger writes and deletions since the last call, and updates the writable bookies in `storage`.
   void step(Storage& storage, TimeMs now);
 
  private:

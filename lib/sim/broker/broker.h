@@ -1,6 +1,5 @@
 #pragma once
-// The processes that own topics: which bundle a topic falls into, which broker owns the bundle, when a broker started,
-// and the statistics document that it renders once per period and hands out until the next.
+// Simulated broker processes, their cached broker stats, and the assignment of namespace bundles to brokers.
 
 #include <cstdint>
 #include <map>
@@ -14,44 +13,44 @@
 
 namespace tidemark::sim {
 
-// CRC-32 (IEEE), which Pulsar hashes topic names with.
+// Computes the CRC-32 (IEEE) that Pulsar uses to hash topic names.
 std::uint32_t crc32(std::string_view text);
 
-// "0x40000000_0x80000000": the bundle among `bundles` equal ones that holds `topic`.
+// Returns the bundle that contains `topic`, such as "0x40000000_0x80000000", given `bundles` equal hash ranges.
 std::string bundle_of(std::string_view topic, int bundles);
 
 class SimBroker {
  public:
   SimBroker(std::string address, TimeMs started_ms) : address_(std::move(address)), started_ms_(started_ms) {}
 
-  const std::string& address() const { return address_; }  // "host:port", its id in every document
+  const std::string& address() const { return address_; }  // Returns "host:port".
   void set_address(std::string address) { address_ = std::move(address); }
   bool up() const { return up_; }
-  // Its admin API takes calls and answers none, as in a long garbage collection.
+  // A hung broker accepts requests but never responds, as during a long GC pause.
   bool hangs() const { return hangs_; }
   void hang(bool hangs) { hangs_ = hangs; }
   TimeMs started_ms() const { return started_ms_; }
   void stop() {
     up_ = false;
-    sweep_.reset();
-    sweep_ms_ = 0;
+    cached_stats_.reset();
+    cached_stats_ms_ = 0;
   }
   void start(TimeMs now) {
     up_ = true;
     started_ms_ = now;
-    sweep_.reset();
-    sweep_ms_ = 0;
+    cached_stats_.reset();
+    cached_stats_ms_ = 0;
   }
 
-  // When the statistics that are shown at `now` were rendered; 0 = not yet, the document is `{}`.
-  TimeMs statistics_at(const BrokerSettings& settings, TimeMs now) const;
+  // Returns the time of the last broker stats refresh, or 0 before the first refresh.
+  TimeMs last_stats_refresh(const BrokerSettings& settings, TimeMs now) const;
 
-  // The rendered document and the moment it shows; empty while that moment's state still stands unchanged.
-  const std::optional<std::string>& sweep() const { return sweep_; }
-  TimeMs sweep_ms() const { return sweep_ms_; }
-  void keep_sweep(std::string document, TimeMs at) {
-    sweep_ = std::move(document);
-    sweep_ms_ = at;
+  // Return the cached broker stats response, if any, and the refresh time that it belongs to.
+  const std::optional<std::string>& cached_stats() const { return cached_stats_; }
+  TimeMs cached_stats_ms() const { return cached_stats_ms_; }
+  void cache_stats(std::string response, TimeMs at) {
+    cached_stats_ = std::move(response);
+    cached_stats_ms_ = at;
   }
 
  private:
@@ -59,15 +58,15 @@ class SimBroker {
   TimeMs started_ms_;
   bool up_ = true;
   bool hangs_ = false;
-  std::optional<std::string> sweep_;
-  TimeMs sweep_ms_ = 0;
+  std::optional<std::string> cached_stats_;
+  TimeMs cached_stats_ms_ = 0;
 };
 
-// Bundles to brokers. A bundle nobody owns is given to a broker at the first question about it.
+// Maps bundles to brokers. The first lookup of an unowned bundle assigns it to a running broker by hash.
 class Ownership {
  public:
   std::size_t owner_of(const std::string& ns, const std::string& bundle, const std::vector<SimBroker>& brokers);
-  void give(const std::string& ns, const std::string& bundle, std::size_t broker) { owners_[{ns, bundle}] = broker; }
+  void assign(const std::string& ns, const std::string& bundle, std::size_t broker) { owners_[{ns, bundle}] = broker; }
   void drop_broker(std::size_t broker);
 
  private:

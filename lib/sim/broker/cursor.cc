@@ -1,4 +1,3 @@
-// Cursor arithmetic. Durable cursors persist themselves, a reader's cursor is "Open" without a ledger.
 #include "sim/broker/cursor.h"
 
 #include <algorithm>
@@ -26,18 +25,19 @@ std::int64_t Cursor::acked_entries() const {
 }
 
 std::int64_t Cursor::backlog(const ManagedLedger& ledger) const {
-  // Entries of deleted ledgers are gone, whether this cursor saw them or not.
+  // Entries in deleted ledgers do not count as backlog.
   const std::int64_t from = std::max(index_, ledger.begin_index());
   return ledger.end_index() - from - acked_entries();
 }
 
-std::vector<PrintedRange> Cursor::printed(const ManagedLedger& ledger) const {
-  std::vector<PrintedRange> ranges;
+std::vector<PositionRange> Cursor::acked_ranges(const ManagedLedger& ledger) const {
+  std::vector<PositionRange> ranges;
   for (const auto& run : acked_) {
     for (std::int64_t at = run.from; at < run.to;) {
-      const auto& own = ledger.ledger_at(at);
-      const std::int64_t end = std::min(run.to, own.end_index());
-      ranges.push_back({{own.id, at - own.first_index - 1}, {own.id, end - own.first_index - 1}});
+      const auto& containing = ledger.ledger_at(at);
+      const std::int64_t end = std::min(run.to, containing.end_index());
+      ranges.push_back(
+          {{containing.id, at - containing.first_index - 1}, {containing.id, end - containing.first_index - 1}});
       at = end;
     }
   }
@@ -46,7 +46,7 @@ std::vector<PrintedRange> Cursor::printed(const ManagedLedger& ledger) const {
 
 void Cursor::join(std::int64_t from, std::int64_t to) {
   auto at = std::lower_bound(acked_.begin(), acked_.end(), from,
-                             [](const AckedRun& run, std::int64_t wanted) { return run.to < wanted; });
+                             [](const IndexRange& run, std::int64_t wanted) { return run.to < wanted; });
   auto last = at;
   while (last != acked_.end() && last->from <= to) {
     from = std::min(from, last->from);
@@ -78,8 +78,8 @@ bool Cursor::ack(const ManagedLedger& ledger, std::int64_t from, std::int64_t to
   return true;
 }
 
-std::vector<AckedRun> Cursor::next_unacked(const ManagedLedger& ledger, std::int64_t count) const {
-  std::vector<AckedRun> runs;
+std::vector<IndexRange> Cursor::next_unacked(const ManagedLedger& ledger, std::int64_t count) const {
+  std::vector<IndexRange> runs;
   std::int64_t at = std::max(index_, ledger.begin_index());
   auto hole = acked_.begin();
   while (count > 0 && at < ledger.end_index()) {
@@ -104,21 +104,21 @@ void Cursor::move(Position mark_delete, std::int64_t index) {
 void Cursor::persist(Storage& storage, const CursorLimits& limits, std::int64_t writes, TimeMs now) {
   if (!durable_ || writes <= 0) return;
   if (!open_) {
-    // The first entry repeats the position that the ledger starts from.
-    cursor_ledger_ = storage.take_id();
+    // The first entry of a new cursor ledger repeats the previous position.
+    cursor_ledger_ = storage.allocate_id();
     last_entry_ = writes;
     ledger_opened_ms_ = now;
     open_ = true;
     const Position from = stored_.mark_delete;
     store(cursor_ledger_, now);
-    stored_.mark_delete = from;  // the node says where the ledger began, not where its first write went
+    stored_.mark_delete = from;  // The metadata store keeps the position from before this write.
     return;
   }
   last_entry_ += writes;
   const bool old = now - ledger_opened_ms_ > limits.rollover.count();
   if (last_entry_ < limits.max_entries_per_ledger && !old) return;
   ++storage.ledgers_deleted;
-  cursor_ledger_ = storage.take_id();
+  cursor_ledger_ = storage.allocate_id();
   last_entry_ = 0;
   ledger_opened_ms_ = now;
   switched_ms_ = now;
@@ -135,9 +135,9 @@ void Cursor::store(std::int64_t cursors_ledger_id, TimeMs now) {
 
 void Cursor::close(const ManagedLedger& ledger, const CursorLimits& limits, TimeMs now) {
   if (!durable_) return;
-  auto ranges = printed(ledger);
+  auto ranges = acked_ranges(ledger);
   if (static_cast<std::int64_t>(ranges.size()) > limits.max_ranges_in_metadata) {
-    // Too many for the metadata: they stay in the cursor ledger, and the node stays as it was.
+    // The ranges exceed the metadata store limit, so they stay in the cursor ledger.
     return;
   }
   store(-1, now);

@@ -1,5 +1,4 @@
-// Ledgers of one topic. Everything that looks for a place goes by binary search over the list, everything that appends
-// or deletes touches its ends only: a topic with ten thousand pinned ledgers costs the same per step as one with two.
+// Lookups use binary search, so topics with thousands of pinned ledgers stay cheap to simulate.
 #include "sim/broker/managed_ledger.h"
 
 #include <algorithm>
@@ -11,7 +10,7 @@
 namespace tidemark::sim {
 namespace {
 
-// Publish time of entry number `n` (from 0) of a ledger.
+// Interpolates the publish time of the ledger's entry `n`, counted from 0.
 TimeMs time_in(const SimLedger& ledger, std::int64_t n) {
   if (ledger.entries <= 1) return ledger.first_ms;
   return ledger.first_ms + (ledger.last_ms - ledger.first_ms) * n / (ledger.entries - 1);
@@ -25,43 +24,43 @@ Storage::Storage(std::vector<double> weights, int write_quorum)
       writable_(weights_.size(), true),
       write_quorum_(write_quorum) {}
 
-// Bookies are drawn by weight among those that take writes. With too few of these the writes fail in life; here the
-// full ones go on.
-Storage::Place Storage::place(std::int64_t ledger_id) const {
+// Picks writable bookies at random by weight. If too few are writable, it also uses read-only ones, whereas a real
+// cluster would reject the writes.
+Storage::BookieMask Storage::placement(std::int64_t ledger_id) const {
   Random random(mix(static_cast<std::uint64_t>(ledger_id)));
   std::vector<double> left = weights_;
   if (std::count(writable_.begin(), writable_.end(), true) >= write_quorum_) {
     for (std::size_t i = 0; i < left.size(); ++i) left[i] = writable_[i] ? left[i] : 0;
   }
-  Place place = 0;
+  BookieMask placement = 0;
   for (int copy = 0; copy < write_quorum_; ++copy) {
     double at = random.fraction() * std::accumulate(left.begin(), left.end(), 0.0);
     for (std::size_t i = 0; i < left.size(); ++i) {
       if (left[i] > 0 && at < left[i]) {
-        place |= 1U << i;
+        placement |= 1U << i;
         left[i] = 0;
         break;
       }
       at -= left[i];
     }
   }
-  return place;
+  return placement;
 }
 
-void Storage::wrote(Place place, std::int64_t entries, std::int64_t bytes) {
+void Storage::record_write(BookieMask placement, std::int64_t entries, std::int64_t bytes) {
   written_bytes += bytes;
   for (std::size_t i = 0; i < on_bookie.size(); ++i) {
-    if ((place >> i & 1U) == 0) continue;
+    if ((placement >> i & 1U) == 0) continue;
     on_bookie[i].written += bytes;
     on_bookie[i].entries += entries;
   }
 }
 
-void Storage::deleted(Place place, std::int64_t bytes) {
+void Storage::deleted(BookieMask placement, std::int64_t bytes) {
   deleted_bytes += bytes;
   ++ledgers_deleted;
   for (std::size_t i = 0; i < on_bookie.size(); ++i) {
-    if ((place >> i & 1U) != 0) on_bookie[i].deleted += bytes;
+    if ((placement >> i & 1U) != 0) on_bookie[i].deleted += bytes;
   }
 }
 
@@ -121,11 +120,11 @@ Position ManagedLedger::read_position_at(std::int64_t index) const {
 }
 
 std::int64_t ManagedLedger::bytes_after(const Position& position) const {
-  const auto* own = find(position.ledger_id);
+  const auto* containing = find(position.ledger_id);
   const std::int64_t end = ledgers_.back().bytes_before + ledgers_.back().bytes;
-  if (own == nullptr) return end - ledger_at(index_of(position)).bytes_before;
-  if (position.entry_id + 1 >= own->entries) return end - own->bytes_before - own->bytes;
-  return end - own->bytes_before - own->bytes / own->entries * (position.entry_id + 1);
+  if (containing == nullptr) return end - ledger_at(index_of(position)).bytes_before;
+  if (position.entry_id + 1 >= containing->entries) return end - containing->bytes_before - containing->bytes;
+  return end - containing->bytes_before - containing->bytes / containing->entries * (position.entry_id + 1);
 }
 
 TimeMs ManagedLedger::published_ms(std::int64_t index) const {
@@ -145,44 +144,44 @@ std::int64_t ManagedLedger::index_published_until(TimeMs until_ms) const {
          (after->entries - 1) * (until_ms - after->first_ms) / (after->last_ms - after->first_ms);
 }
 
-std::int64_t ManagedLedger::room_in_last(std::int64_t bytes_each, TimeMs now) const {
+std::int64_t ManagedLedger::remaining_capacity(std::int64_t entry_bytes, TimeMs now) const {
   const auto& ledger = ledgers_.back();
   if (now - ledger.opened_ms < limits_.min_rollover.count()) return INT64_MAX;
   const std::int64_t by_entries = limits_.max_entries - ledger.entries;
   const std::int64_t by_bytes =
-      bytes_each > 0 ? (limits_.max_bytes - ledger.bytes + bytes_each - 1) / bytes_each : INT64_MAX;
+      entry_bytes > 0 ? (limits_.max_bytes - ledger.bytes + entry_bytes - 1) / entry_bytes : INT64_MAX;
   return std::max<std::int64_t>(std::min(by_entries, by_bytes), 0);
 }
 
-void ManagedLedger::publish(std::int64_t count, std::int64_t bytes_each, TimeMs from, TimeMs to) {
+void ManagedLedger::publish(std::int64_t count, std::int64_t entry_bytes, TimeMs from, TimeMs to) {
   std::int64_t done = 0;
   while (done < count) {
     const TimeMs next_ms = from + (to - from) * (done + 1) / count;
-    const std::int64_t room = room_in_last(bytes_each, next_ms);
-    if (room == 0) {
+    const std::int64_t capacity = remaining_capacity(entry_bytes, next_ms);
+    if (capacity == 0) {
       close_last(std::max(from, next_ms));
       continue;
     }
-    const std::int64_t now = std::min(room, count - done);
+    const std::int64_t batch = std::min(capacity, count - done);
     auto& ledger = ledgers_.back();
     if (ledger.entries == 0) ledger.first_ms = next_ms;
-    ledger.last_ms = from + (to - from) * (done + now) / count;
-    ledger.entries += now;
-    ledger.bytes += now * bytes_each;
-    storage_.wrote(ledger.place, now, now * bytes_each);
-    done += now;
-    // A full ledger is replaced at once, not at the next entry.
-    if (now == room) close_last(ledger.last_ms);
+    ledger.last_ms = from + (to - from) * (done + batch) / count;
+    ledger.entries += batch;
+    ledger.bytes += batch * entry_bytes;
+    storage_.record_write(ledger.placement, batch, batch * entry_bytes);
+    done += batch;
+    // The broker rolls over a full ledger immediately, without waiting for the next entry.
+    if (batch == capacity) close_last(ledger.last_ms);
   }
   lac_.reset();
   added_since_load_ += count;
-  bytes_since_load_ += count * bytes_each;
+  bytes_since_load_ += count * entry_bytes;
 }
 
 bool ManagedLedger::roll_if_old(TimeMs now) {
   const auto& ledger = ledgers_.back();
   if (ledger.entries == 0) return false;
-  // The broker draws up to 5 % on top, so that not all topics roll at once.
+  // The broker adds up to 5% of jitter so that topics do not all roll over together.
   const auto limit = limits_.max_rollover.count();
   const auto jitter = static_cast<std::int64_t>(mix(static_cast<std::uint64_t>(ledger.id)) %
                                                 static_cast<std::uint64_t>(limit / 20 + 1));
@@ -198,8 +197,8 @@ void ManagedLedger::close_last(TimeMs now) {
 
 void ManagedLedger::open_ledger(TimeMs now) {
   SimLedger ledger;
-  ledger.id = storage_.take_id();
-  ledger.place = storage_.place(ledger.id);
+  ledger.id = storage_.allocate_id();
+  ledger.placement = storage_.placement(ledger.id);
   ledger.opened_ms = now;
   if (!ledgers_.empty()) {
     const auto& before = ledgers_.back();
@@ -228,7 +227,7 @@ bool ManagedLedger::trim(const std::optional<Bound>& bound, const RetentionPolic
     if (!by_size && !by_time) break;
     if (ledgers_.back().entries == 0 && !lac_) lac_ = last_confirmed();
     last_deleted_ = {oldest.id, oldest.entries - 1};
-    if (!oldest.offloaded) storage_.deleted(oldest.place, oldest.bytes);
+    if (!oldest.offloaded) storage_.deleted(oldest.placement, oldest.bytes);
     ledgers_.pop_front();
     deleted = true;
   }
@@ -239,7 +238,7 @@ bool ManagedLedger::trim(const std::optional<Bound>& bound, const RetentionPolic
 void ManagedLedger::offload(TimeMs closed_until) {
   for (auto& ledger : ledgers_) {
     if (ledger.closed_ms == 0 || ledger.closed_ms > closed_until) break;
-    if (!ledger.offloaded) storage_.deleted(ledger.place, ledger.bytes);
+    if (!ledger.offloaded) storage_.deleted(ledger.placement, ledger.bytes);
     ledger.offloaded = true;
   }
 }
@@ -254,8 +253,8 @@ void ManagedLedger::load(TimeMs now) {
   SimLedger before = ledgers_.back();
   ledgers_.back().closed_ms = now;
   if (before.entries == 0) {
-    // An empty last ledger is dropped; the new one goes on counting where it stood.
-    storage_.deleted(before.place, 0);
+    // Delete an empty last ledger. Entry indexes continue in the new ledger.
+    storage_.deleted(before.placement, 0);
     ledgers_.pop_back();
   }
   const bool nothing_left = ledgers_.empty();

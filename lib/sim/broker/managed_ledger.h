@@ -1,10 +1,9 @@
 #pragma once
-// One topic's storage as the broker keeps it: ledgers, rollover, and what a trim may delete. Entries are not stored;
-// a ledger knows how many it has, their bytes and the span of time in which they came, and everything else is
-// interpolated, with the broker's own integer division where the broker divides.
+// Simulates the ledgers of one topic, including rollover and trimming. A ledger stores only its entry count, size and
+// time span. The sizes and times of single entries are interpolated.
 //
-// Besides positions there are indexes: the index of a position is the number of entries, since the topic began, that
-// lie at or before it. Indexes survive deletion and make every distance a subtraction.
+// The index of a position is the number of entries published up to and including it since the topic was created.
+// Indexes stay valid after ledgers are deleted.
 
 #include <cstdint>
 #include <deque>
@@ -18,31 +17,30 @@ namespace tidemark::sim {
 
 using model::Position;
 
-// Shared by all ledgers of a cluster: ids come from one counter, and every ledger has its place on some bookies, which
-// it keeps until it is deleted.
+// Allocates ledger IDs, places ledgers on bookies and counts written and deleted bytes for the whole cluster.
 class Storage {
  public:
-  // Bits of a place say which bookies hold the ledger.
-  using Place = std::uint32_t;
+  // Bit i is set if bookie i stores the ledger.
+  using BookieMask = std::uint32_t;
 
   Storage() = default;
   Storage(std::vector<double> weights, int write_quorum);
 
-  std::int64_t take_id() {
+  std::int64_t allocate_id() {
     ++ledgers_created;
     return next_id_++;
   }
-  Place place(std::int64_t ledger_id) const;
+  BookieMask placement(std::int64_t ledger_id) const;
   void set_writable(std::size_t bookie, bool writable) { writable_.at(bookie) = writable; }
-  void wrote(Place place, std::int64_t entries, std::int64_t bytes);
-  void deleted(Place place, std::int64_t bytes);
+  void record_write(BookieMask placement, std::int64_t entries, std::int64_t bytes);
+  void deleted(BookieMask placement, std::int64_t bytes);
 
-  std::int64_t written_bytes = 0;  // logical, ever
+  std::int64_t written_bytes = 0;  // Cumulative bytes, not counting replicas.
   std::int64_t deleted_bytes = 0;
   std::int64_t ledgers_created = 0;
   std::int64_t ledgers_deleted = 0;
 
-  // Physical, a bookie, ever.
+  // Cumulative bytes written, entries written and bytes deleted on one bookie.
   struct OnBookie {
     std::int64_t written = 0;
     std::int64_t entries = 0;
@@ -64,28 +62,28 @@ struct LedgerLimits {
   Duration max_rollover{std::chrono::minutes{240}};
 };
 
-// -1 = unlimited in that dimension.
+// A retention limit of -1 means unlimited.
 struct RetentionPolicy {
   std::int64_t minutes = 0;
   std::int64_t megabytes = 0;
 };
 
-// When a cursor that acknowledged all of a closed ledger stops pinning it: at once (3.0+), or when its mark-delete
-// itself moves on (2.x).
+// Determines when a cursor stops pinning a closed ledger that it has fully acknowledged: immediately (kNextLedger,
+// Pulsar 3.0+), or when its mark-delete position leaves that ledger (kOwnLedger, Pulsar 2.x).
 enum class BoundaryRule { kNextLedger, kOwnLedger };
 
 struct SimLedger {
   std::int64_t id = 0;
-  Storage::Place place = 0;
-  std::int64_t first_index = 0;   // index of the position before its first entry
-  std::int64_t bytes_before = 0;  // of all ledgers before it, deleted ones included
+  Storage::BookieMask placement = 0;
+  std::int64_t first_index = 0;   // Number of entries in all earlier ledgers, including deleted ones.
+  std::int64_t bytes_before = 0;  // Size of all earlier ledgers, including deleted ones.
   std::int64_t entries = 0;
   std::int64_t bytes = 0;
   TimeMs opened_ms = 0;
-  TimeMs first_ms = 0;  // publish time of its first and last entry
+  TimeMs first_ms = 0;  // Publish time of the first entry.
   TimeMs last_ms = 0;
-  TimeMs closed_ms = 0;    // 0 = open
-  bool offloaded = false;  // to the tiered storage; not in BookKeeper any more
+  TimeMs closed_ms = 0;    // 0 while the ledger is open.
+  bool offloaded = false;  // Moved from BookKeeper to tiered storage.
 
   std::int64_t end_index() const { return first_index + entries; }
 };
@@ -98,7 +96,7 @@ class ManagedLedger {
   const SimLedger& last() const { return ledgers_.back(); }
   const SimLedger* find(std::int64_t id) const;
 
-  // Since the topic began / still listed.
+  // The stored entries have the indexes [begin_index(), end_index()).
   std::int64_t end_index() const { return ledgers_.back().end_index(); }
   std::int64_t begin_index() const { return ledgers_.front().first_index; }
   std::int64_t total_bytes() const;
@@ -107,37 +105,38 @@ class ManagedLedger {
   std::int64_t bytes_since_load() const { return bytes_since_load_; }
   Position last_confirmed() const;
 
-  // Positions. A deleted ledger resolves to the next listed one, as everywhere in the broker.
+  // Convert between positions and indexes. A position in a deleted ledger resolves to the start of the next ledger.
   std::int64_t index_of(const Position& position) const;
-  Position position_at(std::int64_t index) const;  // of the entry before `index`, or (first listed:-1)
+  Position position_at(std::int64_t index) const;
   Position read_position_at(std::int64_t index) const;
-  const SimLedger& ledger_at(std::int64_t index) const;  // that holds the entry after `index`, or the last one
+  const SimLedger& ledger_at(std::int64_t index) const;  // Falls back to the last ledger.
   std::int64_t bytes_after(const Position& position) const;
-  TimeMs published_ms(std::int64_t index) const;              // of the entry after `index`
-  std::int64_t index_published_until(TimeMs until_ms) const;  // entries published at or before it
+  TimeMs published_ms(std::int64_t index) const;              // Publish time of the entry after `index`.
+  std::int64_t index_published_until(TimeMs until_ms) const;  // Counts entries published by `until_ms`.
 
-  // `count` entries of `bytes_each`, evenly over (from, to]. Rolls over as often as limits say.
-  void publish(std::int64_t count, std::int64_t bytes_each, TimeMs from, TimeMs to);
+  // Appends `count` entries spread evenly over the time (from, to], rolling over ledgers as needed.
+  void publish(std::int64_t count, std::int64_t entry_bytes, TimeMs from, TimeMs to);
 
-  // The timer: a ledger with entries that is older than max_rollover (jittered) is closed.
+  // Closes the current ledger if it has entries and is older than max_rollover. Returns true if it did.
   bool roll_if_old(TimeMs now);
 
-  // Deletes what `bound` (empty: no durable cursor) and `retention` allow; true when something went.
+  // The position of the slowest durable cursor, which limits trimming.
   struct Bound {
     std::int64_t index = 0;
-    std::int64_t ledger_id = 0;  // of the mark-delete as displayed, for the 2.x rule
+    std::int64_t ledger_id = 0;  // Ledger of the mark-delete position.
   };
+  // Deletes the ledgers before `bound` that exceed the retention policy. Returns true if any was deleted.
   bool trim(const std::optional<Bound>& bound, const RetentionPolicy& retention, BoundaryRule rule, TimeMs now);
   Position last_deleted() const { return last_deleted_; }
 
-  // Closed ledgers that were closed until then go to the tiered storage.
+  // Moves the ledgers that were closed by `closed_until` to tiered storage.
   void offload(TimeMs closed_until);
   std::int64_t offloaded_bytes() const;
 
-  // A load finds the size of the last ledger, closes it as of now, drops it when empty, and opens a new one.
+  // Simulates a topic load: closes the last ledger, or deletes it if it is empty, and opens a new one.
   void load(TimeMs now);
 
-  // The metadata node: each change of the ledger list is a write.
+  // Version and timestamps in the metadata store. Every change to the ledger list increments the version.
   std::int64_t version() const { return version_; }
   TimeMs created_ms() const { return created_ms_; }
   TimeMs modified_ms() const { return modified_ms_; }
@@ -146,14 +145,14 @@ class ManagedLedger {
   void open_ledger(TimeMs now);
   void close_last(TimeMs now);
   void touch(TimeMs now);
-  std::int64_t room_in_last(std::int64_t bytes_each, TimeMs now) const;
+  std::int64_t remaining_capacity(std::int64_t entry_bytes, TimeMs now) const;
 
   Storage& storage_;
   LedgerLimits limits_;
-  std::deque<SimLedger> ledgers_;  // never empty, the last one is open while the topic is loaded
+  std::deque<SimLedger> ledgers_;  // Never empty. New entries go to the last ledger.
   std::int64_t added_since_load_ = 0;
   std::int64_t bytes_since_load_ = 0;
-  std::optional<Position> lac_;  // what the load found, until something is published
+  std::optional<Position> lac_;  // Last confirmed entry while the current ledger is empty.
   Position last_deleted_;
   std::int64_t version_ = 0;
   TimeMs created_ms_ = 0;

@@ -1,6 +1,5 @@
 #pragma once
-// The broker's side of a subscription: its cursor, who is connected, and the in-memory clocks and counters that begin
-// anew with every load of the topic.
+// Broker-side state of a subscription: its cursor, consumers, and in-memory timestamps and counters.
 
 #include <cstdint>
 #include <map>
@@ -17,22 +16,22 @@ namespace tidemark::sim {
 enum class SubscriptionType { kExclusive, kShared, kFailover, kKeyShared };
 const char* name_of(SubscriptionType type);
 
-// What a connected consumer does with what it gets.
-enum class Behaviour {
-  kDrains,  // acknowledges everything, a moment behind the publishers
-  kHolds,   // takes messages and acknowledges none
-  kPaces,   // acknowledges at most `pace` entries a minute
+// How a connected consumer handles messages.
+enum class AckMode {
+  kAll,          // Acknowledges every message shortly after it is published.
+  kNone,         // Receives messages but never acknowledges them.
+  kRateLimited,  // Acknowledges at most `entries_per_minute`.
 };
 
 struct SimConsumer {
   std::string name;
   std::string address;
   std::string client_version = "Pulsar-Java-v4.0.7";
-  Behaviour behaviour = Behaviour::kDrains;
-  std::int64_t pace = 0;
+  AckMode ack_mode = AckMode::kAll;
+  std::int64_t entries_per_minute = 0;
   std::int64_t receiver_queue = 1000;
 
-  // As of this connection.
+  // These timestamps and counters are reset when the consumer reconnects.
   TimeMs connected_ms = 0;
   TimeMs flow_ms = 0;
   TimeMs consumed_ms = 0;
@@ -41,35 +40,35 @@ struct SimConsumer {
   std::int64_t bytes_out = 0;
   std::int64_t unacked = 0;
 
-  // Who holds what it got asks for no more than its queue takes.
+  // Returns availablePermits. A consumer that never acknowledges runs out of permits when its queue is full.
   std::int64_t permits() const {
-    if (behaviour == Behaviour::kHolds) return receiver_queue > unacked ? receiver_queue - unacked : 0;
+    if (ack_mode == AckMode::kNone) return receiver_queue > unacked ? receiver_queue - unacked : 0;
     return receiver_queue - messages_out % (receiver_queue / 2 + 1);
   }
 };
 
 struct SimSubscription {
   SimSubscription(Cursor cursor_in, SubscriptionType type_in, TimeMs now)
-      : cursor(std::move(cursor_in)), wanted_type(type_in), last_active_ms(now) {}
+      : cursor(std::move(cursor_in)), requested_type(type_in), last_active_ms(now) {}
 
   Cursor cursor;
-  SubscriptionType wanted_type;  // of its clients
-  bool dispatcher = false;       // a consumer attached since the load; without it `type` is "None"
+  SubscriptionType requested_type;  // The type that its consumers request.
+  bool dispatcher = false;          // Whether a consumer has connected since the topic was loaded.
   std::vector<SimConsumer> consumers;
   std::map<std::string, std::string> properties;
   bool replicated = false;
 
-  // Since the load.
+  // These timestamps and counters are reset when the topic is loaded.
   TimeMs flow_ms = 0;
   TimeMs mark_delete_advanced_ms = 0;
   TimeMs expire_ms = 0;
-  TimeMs last_active_ms;  // the clock of expiration
+  TimeMs last_active_ms;  // Start of the subscription expiration timer.
   std::int64_t expired_total = 0;
   std::int64_t messages_out = 0;
   std::int64_t bytes_out = 0;
-  std::int64_t held_back = 0;  // delayed ones, as of the last step: read, and sent to nobody yet
+  std::int64_t held_back = 0;  // Delayed entries that were read but not yet dispatched.
 
-  // Of the last statistics period.
+  // Counts for the last stats period, used to compute rates.
   std::int64_t out_in_period = 0;
   std::int64_t bytes_in_period = 0;
   std::int64_t acked_in_period = 0;
@@ -77,8 +76,8 @@ struct SimSubscription {
 
   const std::string& name() const { return cursor.name(); }
   bool durable() const { return cursor.durable(); }
-  // A replicator's or deduplication's: no document lists it among the subscriptions. What is connected to the other
-  // cluster is its consumer here.
+  // Returns true for replication and deduplication cursors, which the stats do not list as subscriptions. A
+  // replicator's connection to the remote cluster is modeled as a consumer.
   bool internal() const { return name().starts_with("pulsar."); }
   bool replicator() const { return name().starts_with(kReplicatorPrefix); }
   std::string_view remote_cluster() const { return std::string_view{name()}.substr(kReplicatorPrefix.size()); }

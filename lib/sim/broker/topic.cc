@@ -1,17 +1,19 @@
-// What clients and administrators do to a topic. What time does to it is in topic_step.cc.
+// Client and admin operations on a topic. Periodic work is in topic_step.cc.
 #include "sim/broker/topic.h"
 
 #include <algorithm>
+#include <array>
 #include <stdexcept>
 #include <utility>
 
 #include "model/names.h"
+#include "sim/broker/broker.h"
 #include "sim/random.h"
 
 namespace tidemark::sim {
 namespace {
 
-// Average size of an entry, for counters of what was sent.
+// Returns the average entry size in bytes.
 std::int64_t average_bytes(const ManagedLedger& ledger) {
   return ledger.total_entries() > 0 ? ledger.total_bytes() / ledger.total_entries() : 0;
 }
@@ -19,17 +21,8 @@ std::int64_t average_bytes(const ManagedLedger& ledger) {
 }  // namespace
 
 const char* name_of(SubscriptionType type) {
-  switch (type) {
-    case SubscriptionType::kExclusive:
-      return "Exclusive";
-    case SubscriptionType::kShared:
-      return "Shared";
-    case SubscriptionType::kFailover:
-      return "Failover";
-    case SubscriptionType::kKeyShared:
-      return "Key_Shared";
-  }
-  return "None";
+  constexpr std::array kNames{"Exclusive", "Shared", "Failover", "Key_Shared"};
+  return kNames.at(static_cast<std::size_t>(type));
 }
 
 Topic::Topic(std::string name, Storage& storage, const BrokerSettings& settings, TimeMs now)
@@ -40,8 +33,9 @@ Topic::Topic(std::string name, Storage& storage, const BrokerSettings& settings,
       ledger_(storage, settings.ledgers, now),
       loaded_ms_(now) {
   const auto parts = model::parse_topic(name_);
-  if (!parts) throw std::invalid_argument("not a topic name: " + name_);
+  if (!parts) throw std::invalid_argument("Invalid topic name: " + name_);
   ns_ = parts->ns;
+  bundle_ = bundle_of(name_, settings.bundles);
 }
 
 bool Topic::has_clients() const {
@@ -50,22 +44,23 @@ bool Topic::has_clients() const {
 }
 
 SimSubscription* Topic::find(std::string_view subscription) {
-  for (auto& one : subscriptions_) {
-    if (one->name() == subscription) return one.get();
+  for (auto& sub : subscriptions_) {
+    if (sub->name() == subscription) return sub.get();
   }
   return nullptr;
 }
 
 const SimSubscription* Topic::find(std::string_view subscription) const {
-  for (const auto& one : subscriptions_) {
-    if (one->name() == subscription) return one.get();
+  for (const auto& sub : subscriptions_) {
+    if (sub->name() == subscription) return sub.get();
   }
   return nullptr;
 }
 
 SimSubscription& Topic::must_find(std::string_view subscription) {
   auto* found = find(subscription);
-  if (found == nullptr) throw std::invalid_argument("no subscription " + std::string(subscription) + " on " + name_);
+  if (found == nullptr)
+    throw std::invalid_argument("Unknown subscription " + std::string(subscription) + " on " + name_);
   return *found;
 }
 
@@ -79,8 +74,8 @@ void Topic::load(TimeMs now) {
   in_period_ = 0;
   bytes_in_period_ = 0;
   markers_ = marker_bytes_ = 0;
-  for (auto& one : subscriptions_) {
-    auto& s = *one;
+  for (auto& sub : subscriptions_) {
+    auto& s = *sub;
     s.cursor.load(now);
     s.dispatcher = false;
     s.flow_ms = s.mark_delete_advanced_ms = s.expire_ms = 0;
@@ -88,7 +83,7 @@ void Topic::load(TimeMs now) {
     s.out_in_period = s.bytes_in_period = s.acked_in_period = s.expired_in_period = 0;
     if (!settings_.expiration_survives_load) s.last_active_ms = now;
     for (auto& consumer : s.consumers) attach(s, consumer, now);
-    trim_wanted_ = trim_wanted_ || s.durable();
+    trim_pending_ = trim_pending_ || s.durable();
   }
   for (auto& publisher : publishers_) publisher.connected_ms = now;
 }
@@ -98,71 +93,55 @@ void Topic::unload(TimeMs now, bool graceful) {
   loaded_ = false;
   unloaded_ms_ = now;
   if (graceful) {
-    for (auto& one : subscriptions_) one->cursor.close(ledger_, settings_.cursors, now);
+    for (auto& sub : subscriptions_) sub->cursor.close(ledger_, settings_.cursors, now);
   }
-  std::erase_if(subscriptions_, [](const auto& one) { return !one->durable() && one->consumers.empty(); });
+  std::erase_if(subscriptions_, [](const auto& sub) { return !sub->durable() && sub->consumers.empty(); });
 }
 
 void Topic::add_publisher(std::string name, std::string address, const PublishRate& rate, TimeMs now) {
   load(now);
-  Publisher publisher;
-  publisher.name = std::move(name);
-  publisher.address = std::move(address);
-  publisher.rate = rate;
-  publisher.id = next_producer_id_++;
-  publisher.connected_ms = now;
-  publishers_.push_back(std::move(publisher));
+  publishers_.push_back({std::move(name), std::move(address), rate, next_producer_id_++, now});
 }
 
-void Topic::remove_publisher(std::string_view name) {
-  std::erase_if(publishers_, [&](const Publisher& one) { return one.name == name; });
-}
-
-void Topic::set_rate(std::string_view publisher, const PublishRate& rate) {
-  for (auto& one : publishers_) {
-    if (one.name == publisher) one.rate = rate;
-  }
-}
-
-void Topic::publish(std::int64_t entries, std::int64_t bytes_each, TimeMs from, TimeMs now, Duration deliver_after) {
+void Topic::publish(std::int64_t entries, std::int64_t entry_bytes, TimeMs from, TimeMs now, Duration deliver_after) {
   load(now);
   if (entries <= 0) return;
   const std::int64_t begin = ledger_.end_index();
   const std::int64_t last = ledger_.last().id;
-  ledger_.publish(entries, bytes_each, from, now);
+  ledger_.publish(entries, entry_bytes, from, now);
   in_period_ += entries;
-  bytes_in_period_ += entries * bytes_each;
-  if (ledger_.last().id != last) trim_wanted_ = true;
+  bytes_in_period_ += entries * entry_bytes;
+  if (ledger_.last().id != last) trim_pending_ = true;
   if (deliver_after.count() > 0) delayed_.push_back({begin + entries, begin, now + deliver_after.count()});
 }
 
-void Topic::write_markers(std::int64_t entries, std::int64_t bytes_each, TimeMs from, TimeMs now) {
+void Topic::write_markers(std::int64_t entries, std::int64_t entry_bytes, TimeMs from, TimeMs now) {
   load(now);
   const std::int64_t last = ledger_.last().id;
-  ledger_.publish(entries, bytes_each, from, now);
+  ledger_.publish(entries, entry_bytes, from, now);
   markers_ += entries;
-  marker_bytes_ += entries * bytes_each;
-  if (ledger_.last().id != last) trim_wanted_ = true;
+  marker_bytes_ += entries * entry_bytes;
+  if (ledger_.last().id != last) trim_pending_ = true;
 }
 
 SimSubscription& Topic::subscribe(std::string_view name, SubscriptionType type, Start start, TimeMs now, CreatedBy by,
                                   bool durable) {
   load(now);
-  if (auto* there = find(name)) return *there;
+  if (auto* existing = find(name)) return *existing;
   const std::int64_t index = start == Start::kEarliest ? ledger_.begin_index() : ledger_.end_index();
   const Position position = start == Start::kEarliest ? ledger_.position_at(index) : ledger_.last_confirmed();
   subscriptions_.push_back(
       std::make_unique<SimSubscription>(Cursor(std::string(name), durable, position, index, now), type, now));
-  auto& made = *subscriptions_.back();
-  // An administrator's PUT writes a position; a client's subscribe leaves the cursor without a ledger.
-  if (by == CreatedBy::kAdmin) made.cursor.persist(storage_, settings_.cursors, 1, now);
-  return made;
+  auto& created = *subscriptions_.back();
+  // Creating a subscription through the admin API creates a cursor ledger. Subscribing from a client does not.
+  if (by == CreatedBy::kAdmin) created.cursor.persist(storage_, settings_.cursors, 1, now);
+  return created;
 }
 
 void Topic::unsubscribe(std::string_view name, TimeMs now) {
   load(now);
-  std::erase_if(subscriptions_, [&](const auto& one) { return one->name() == name; });
-  trim_wanted_ = true;
+  std::erase_if(subscriptions_, [&](const auto& sub) { return sub->name() == name; });
+  trim_pending_ = true;
 }
 
 void Topic::attach(SimSubscription& subscription, SimConsumer& consumer, TimeMs now) {
@@ -186,10 +165,10 @@ void Topic::connect(std::string_view subscription, SimConsumer consumer, TimeMs 
 void Topic::disconnect(std::string_view subscription, std::string_view consumer, TimeMs now) {
   auto* s = find(subscription);
   if (s == nullptr) return;
-  std::erase_if(s->consumers, [&](const SimConsumer& one) { return one.name == consumer; });
+  std::erase_if(s->consumers, [&](const SimConsumer& other) { return other.name == consumer; });
   s->last_active_ms = now;
   if (!s->durable() && s->consumers.empty()) {
-    std::erase_if(subscriptions_, [&](const auto& one) { return one.get() == s; });
+    std::erase_if(subscriptions_, [&](const auto& sub) { return sub.get() == s; });
   }
 }
 
@@ -203,8 +182,8 @@ void Topic::count_out(SimSubscription& subscription, std::int64_t entries, TimeM
   messages_out_ += entries;
   bytes_out_ += bytes;
   if (subscription.consumers.empty()) return;
-  const bool shared =
-      subscription.wanted_type == SubscriptionType::kShared || subscription.wanted_type == SubscriptionType::kKeyShared;
+  const bool shared = subscription.requested_type == SubscriptionType::kShared ||
+                      subscription.requested_type == SubscriptionType::kKeyShared;
   const auto sharing = shared ? static_cast<std::int64_t>(subscription.consumers.size()) : 1;
   std::int64_t left = entries;
   for (std::int64_t i = 0; i < sharing; ++i) {
@@ -212,13 +191,13 @@ void Topic::count_out(SimSubscription& subscription, std::int64_t entries, TimeM
     const std::int64_t share = left / (sharing - i);
     left -= share;
     if (share == 0) continue;
-    // Clients ask for more each time half of their queue went.
+    // A client sends a flow command each time it has consumed half of its receiver queue.
     const std::int64_t half = std::max<std::int64_t>(consumer.receiver_queue / 2, 1);
-    const bool asks = (consumer.messages_out + share) / half != consumer.messages_out / half;
+    const bool sends_flow = (consumer.messages_out + share) / half != consumer.messages_out / half;
     consumer.messages_out += share;
     consumer.bytes_out += share * average_bytes(ledger_);
     consumer.consumed_ms = now;
-    if (asks && consumer.behaviour != Behaviour::kHolds) subscription.flow_ms = consumer.flow_ms = now;
+    if (sends_flow && consumer.ack_mode != AckMode::kNone) subscription.flow_ms = consumer.flow_ms = now;
   }
 }
 
@@ -229,13 +208,13 @@ void Topic::acked(SimSubscription& subscription, std::int64_t entries, std::int6
   std::int64_t left = entries;
   for (auto& consumer : subscription.consumers) {
     consumer.acked_ms = now;
-    const std::int64_t own = std::min(consumer.unacked, left);
-    consumer.unacked -= own;
-    left -= own;
+    const std::int64_t acked_here = std::min(consumer.unacked, left);
+    consumer.unacked -= acked_here;
+    left -= acked_here;
   }
   if (moved) subscription.mark_delete_advanced_ms = now;
   subscription.cursor.persist(storage_, settings_.cursors, writes, now);
-  trim_wanted_ = trim_wanted_ || moved;
+  trim_pending_ = trim_pending_ || moved;
 }
 
 void Topic::ack(std::string_view subscription, std::int64_t entries, TimeMs now) {
@@ -252,22 +231,15 @@ void Topic::ack_range(std::string_view subscription, std::int64_t from, std::int
   acked(s, before - s.cursor.backlog(ledger_), 1, moved, now);
 }
 
-void Topic::seek(std::string_view subscription, std::int64_t index, TimeMs now) {
-  // The client's connection is dropped by the broker and made again.
-  reset(subscription, index, now);
-  auto& s = must_find(subscription);
-  for (auto& consumer : s.consumers) attach(s, consumer, now);
-}
-
 void Topic::reset(std::string_view subscription, std::int64_t index, TimeMs now) {
   load(now);
   auto& s = must_find(subscription);
-  // A place in a deleted ledger becomes the start of the first listed one.
+  // A reset into a deleted ledger moves the cursor to the start of the oldest remaining ledger.
   index = std::clamp(index, ledger_.begin_index(), ledger_.end_index());
   s.cursor.move(ledger_.position_at(index), index);
   s.held_back = delayed(s, now);
   s.cursor.persist(storage_, settings_.cursors, 1, now);
-  trim_wanted_ = true;
+  trim_pending_ = true;
 }
 
 void Topic::skip(std::string_view subscription, std::int64_t entries, TimeMs now) {
@@ -275,7 +247,7 @@ void Topic::skip(std::string_view subscription, std::int64_t entries, TimeMs now
   auto& s = must_find(subscription);
   for (const auto& run : s.cursor.next_unacked(ledger_, entries)) s.cursor.ack(ledger_, run.from, run.to);
   s.cursor.persist(storage_, settings_.cursors, 1, now);
-  trim_wanted_ = true;
+  trim_pending_ = true;
 }
 
 void Topic::expire(std::string_view subscription, std::int64_t older_than_seconds, TimeMs now) {
@@ -293,7 +265,7 @@ void Topic::expire(std::string_view subscription, std::int64_t older_than_second
   s.held_back = delayed(s, now);
   s.mark_delete_advanced_ms = now - 1;
   s.cursor.persist(storage_, settings_.cursors, 1, now);
-  trim_wanted_ = true;
+  trim_pending_ = true;
 }
 
 }  // namespace tidemark::sim

@@ -1,9 +1,6 @@
 #pragma once
-// A persistent topic on a broker: loaded or not, its managed ledger, subscriptions and publishers. Operations are what
-// clients and administrators do; step() is what the broker and connected clients do by themselves in a stretch of time.
-//
-// Attached clients want to stay: after an unload they reconnect, which loads the topic again. A topic that nobody is
-// attached to stays unloaded until somebody asks.
+// A simulated persistent topic with its ledgers, subscriptions and publishers. After an unload, connected clients
+// reconnect and load the topic again. A topic without clients stays unloaded until a request loads it.
 
 #include <cstdint>
 #include <deque>
@@ -19,12 +16,12 @@
 
 namespace tidemark::sim {
 
-// Traffic by the minute, with a day's shape: `swing` 0 is flat, 1 goes from nothing at night to double at noon.
+// `swing` is the daily traffic variation: 0 is constant, and 1 ranges from zero at midnight to double at noon.
 struct PublishRate {
   double per_minute = 0;
-  std::int64_t bytes = 1024;  // an entry
+  std::int64_t bytes = 1024;  // Size of one entry.
   double swing = 0;
-  Duration deliver_after{0};  // > 0: delayed delivery
+  Duration deliver_after{0};  // A positive value enables delayed delivery.
 };
 
 struct Publisher {
@@ -33,7 +30,7 @@ struct Publisher {
   PublishRate rate;
   std::int64_t id = 0;
   TimeMs connected_ms = 0;
-  double carry = 0;  // the part of an entry that is not due yet
+  double carry = 0;  // Fractional entry carried over to the next step.
   std::int64_t in_period = 0;
 };
 
@@ -46,10 +43,11 @@ class Topic {
 
   const std::string& name() const { return name_; }
   const std::string& ns() const { return ns_; }
-  std::uint64_t seed() const { return seed_; }  // of all that varies with the topic
+  const std::string& bundle() const { return bundle_; }
+  std::uint64_t seed() const { return seed_; }  // Seed for the topic's jitter.
   bool loaded() const { return loaded_; }
   TimeMs loaded_ms() const { return loaded_ms_; }
-  TimeMs unloaded_ms() const { return unloaded_ms_; }  // the last time; 0 = never
+  TimeMs unloaded_ms() const { return unloaded_ms_; }  // Time of the last unload, or 0.
   bool has_clients() const;
   const ManagedLedger& ledger() const { return ledger_; }
   const std::vector<std::unique_ptr<SimSubscription>>& subscriptions() const { return subscriptions_; }
@@ -57,48 +55,48 @@ class Topic {
   SimSubscription* find(std::string_view subscription);
   const SimSubscription* find(std::string_view subscription) const;
 
-  // Life on a broker. `graceful` false = the broker was killed.
+  // Load or unload the topic. Pass graceful=false to simulate a broker crash.
   void load(TimeMs now);
   void unload(TimeMs now, bool graceful = true);
 
-  // Clients. All of them load the topic.
+  // Client operations. Publishing, subscribing and connecting load the topic. Connecting to or acknowledging on an
+  // unknown subscription throws std::invalid_argument.
   void add_publisher(std::string name, std::string address, const PublishRate& rate, TimeMs now);
-  void remove_publisher(std::string_view name);
-  void set_rate(std::string_view publisher, const PublishRate& rate);
-  void publish(std::int64_t entries, std::int64_t bytes_each, TimeMs from, TimeMs now, Duration deliver_after = {});
+  void remove_publishers() { publishers_.clear(); }
+  void set_rate(const PublishRate& rate) { publishers_.at(0).rate = rate; }  // Changes the first publisher.
+  void publish(std::int64_t entries, std::int64_t entry_bytes, TimeMs from, TimeMs now, Duration deliver_after = {});
   SimSubscription& subscribe(std::string_view name, SubscriptionType type, Start start, TimeMs now,
                              CreatedBy by = CreatedBy::kClient, bool durable = true);
   void unsubscribe(std::string_view name, TimeMs now);
   void connect(std::string_view subscription, SimConsumer consumer, TimeMs now);
   void disconnect(std::string_view subscription, std::string_view consumer, TimeMs now);
-  // The next `entries` unacknowledged ones, or exactly [from, to) by index; by the first connected consumer.
+  // Acknowledge the next `entries` unacknowledged entries, or the index range [from, to).
   void ack(std::string_view subscription, std::int64_t entries, TimeMs now);
   void ack_range(std::string_view subscription, std::int64_t from, std::int64_t to, TimeMs now);
-  void seek(std::string_view subscription, std::int64_t index, TimeMs now);
 
-  // Administrators: resets and skips touch no timestamp and write one position.
+  // Admin operations. reset() and skip() persist the position without updating any activity timestamp.
   void reset(std::string_view subscription, std::int64_t index, TimeMs now);
   void skip(std::string_view subscription, std::int64_t entries, TimeMs now);
   void expire(std::string_view subscription, std::int64_t older_than_seconds, TimeMs now);
 
-  // Nobody is given an entry from the first of an open transaction on. One at a time.
+  // An open transaction blocks the dispatch of all later entries. Only one transaction can be open.
   void begin_transaction() { transaction_at_ = ledger_.end_index(); }
   void end_transaction() { transaction_at_.reset(); }
   bool open_transaction() const { return transaction_at_.has_value(); }
   void offload(TimeMs closed_until) { ledger_.offload(closed_until); }
 
-  // Of the broker itself, as for replicated subscriptions: entries that no counter of producers knows.
-  void write_markers(std::int64_t entries, std::int64_t bytes_each, TimeMs from, TimeMs now);
-  // A fault of the broker's: its check for what is beyond the TTL leaves this topic out.
-  void hold_expiry(bool held) { expiry_held_ = held; }
+  // Appends replicated-subscription markers, which use storage but are not counted as published messages.
+  void write_markers(std::int64_t entries, std::int64_t entry_bytes, TimeMs from, TimeMs now);
+  // Simulates a broker bug in which the TTL check skips this topic.
+  void suspend_expiry(bool suspended) { expiry_suspended_ = suspended; }
 
-  // The broker's and the connected clients' own doings in (from, now].
-  void step(const Effective& policies, TimeMs from, TimeMs now, double day_shape);
-  void trim(const Effective& policies, TimeMs now);
+  // Simulates publishing, consumption, expiry, rollover and trimming for the time (from, now].
+  void step(const EffectivePolicies& policies, TimeMs from, TimeMs now, double day_shape);
+  void trim(const EffectivePolicies& policies, TimeMs now);
 
-  // Figures that documents share.
-  std::int64_t backlog_bytes() const;      // of the slowest durable cursor
-  const SimSubscription* slowest() const;  // durable, by mark-delete
+  // Values that appear in admin API responses.
+  std::int64_t backlog_bytes() const;      // Backlog of the slowest durable cursor.
+  const SimSubscription* slowest() const;  // Null if the topic has no durable cursor.
   std::int64_t delayed(const SimSubscription& subscription, TimeMs now) const;
   double seconds_in_period() const { return period_seconds_; }
   std::int64_t in_period() const { return in_period_; }
@@ -110,7 +108,7 @@ class Topic {
 
  private:
   struct Delayed {
-    std::int64_t end_index;  // entries before it, from the previous one's end on
+    std::int64_t end_index;  // The delayed entries are [from_index, end_index).
     std::int64_t from_index;
     TimeMs due_ms;
   };
@@ -120,12 +118,13 @@ class Topic {
   void acked(SimSubscription& subscription, std::int64_t entries, std::int64_t writes, bool moved, TimeMs now);
   void consume(SimSubscription& subscription, std::int64_t fresh, TimeMs from, TimeMs now);
   void run_publishers(TimeMs from, TimeMs now, double day_shape);
-  void run_expiry(const Effective& policies, TimeMs from, TimeMs now);
+  void run_expiry(const EffectivePolicies& policies, TimeMs from, TimeMs now);
   void attach(SimSubscription& subscription, SimConsumer& consumer, TimeMs now);
   void begin_period(TimeMs from, TimeMs now);
 
   std::string name_;
   std::string ns_;
+  std::string bundle_;
   std::uint64_t seed_;
   Storage& storage_;
   const BrokerSettings& settings_;
@@ -135,9 +134,9 @@ class Topic {
   std::deque<Delayed> delayed_;
   std::optional<std::int64_t> transaction_at_;
   bool loaded_ = true;
-  bool trim_wanted_ = false;
-  bool expiry_held_ = false;
-  std::int64_t markers_ = 0;  // since the load
+  bool trim_pending_ = false;
+  bool expiry_suspended_ = false;
+  std::int64_t markers_ = 0;  // Markers written since the topic was loaded.
   std::int64_t marker_bytes_ = 0;
   TimeMs loaded_ms_;
   TimeMs unloaded_ms_ = 0;

@@ -1,5 +1,4 @@
-// What happens to a loaded topic in a stretch of time without anybody deciding it: publishers publish, connected
-// consumers consume, the broker expires, rolls over and trims. Written to be cheap: it runs once per topic and step.
+// Periodic work on a loaded topic. It runs for every topic in every simulation step, so it must be fast.
 #include <algorithm>
 #include <utility>
 
@@ -9,15 +8,15 @@
 namespace tidemark::sim {
 namespace {
 
-// Whether a check that runs every `interval` runs in (from, now].
+// Returns true if a task with the given interval is due in (from, now].
 bool due(Duration interval, TimeMs from, TimeMs now) {
   return interval.count() > 0 && now / interval.count() != from / interval.count();
 }
 
-// What is under way when a document is made: two seconds of a minute's traffic.
-constexpr std::int64_t kInFlightOf = 30;
+// One in this many new entries is still unacknowledged at the end of a step.
+constexpr std::int64_t kInFlightDivisor = 30;
 
-constexpr std::int64_t kFewEntries = 1000;  // MINIMUM_BACKLOG_FOR_EXPIRY_CHECK
+constexpr std::int64_t kMinExpiryBacklog = 1000;  // Pulsar's MINIMUM_BACKLOG_FOR_EXPIRY_CHECK.
 
 }  // namespace
 
@@ -25,23 +24,23 @@ void Topic::begin_period(TimeMs from, TimeMs now) {
   period_seconds_ = std::max(static_cast<double>(now - from) / 1000, 1.0);
   in_period_ = 0;
   bytes_in_period_ = 0;
-  for (auto& one : subscriptions_) {
-    one->out_in_period = one->bytes_in_period = one->acked_in_period = one->expired_in_period = 0;
+  for (auto& sub : subscriptions_) {
+    sub->out_in_period = sub->bytes_in_period = sub->acked_in_period = sub->expired_in_period = 0;
   }
 }
 
-void Topic::step(const Effective& policies, TimeMs from, TimeMs now, double day_shape) {
+void Topic::step(const EffectivePolicies& policies, TimeMs from, TimeMs now, double day_shape) {
   if (!loaded_) return;
   begin_period(from, now);
   run_publishers(from, now, day_shape);
   while (!delayed_.empty() && delayed_.front().due_ms <= now) delayed_.pop_front();
   const std::int64_t fresh = in_period_;
-  for (auto& one : subscriptions_) {
-    if (!one->consumers.empty()) consume(*one, fresh, from, now);
+  for (auto& sub : subscriptions_) {
+    if (!sub->consumers.empty()) consume(*sub, fresh, from, now);
   }
   run_expiry(policies, from, now);
-  if (ledger_.roll_if_old(now)) trim_wanted_ = true;
-  if (trim_wanted_ || due(settings_.retention_check, from, now)) trim(policies, now);
+  if (ledger_.roll_if_old(now)) trim_pending_ = true;
+  if (trim_pending_ || due(settings_.retention_check, from, now)) trim(policies, now);
 }
 
 void Topic::run_publishers(TimeMs from, TimeMs now, double day_shape) {
@@ -50,8 +49,8 @@ void Topic::run_publishers(TimeMs from, TimeMs now, double day_shape) {
     publisher.in_period = 0;
     if (publisher.rate.per_minute <= 0) continue;
     const auto noise = mix(static_cast<std::uint64_t>(now) ^ seed_) % 201;
-    const double wobble = 0.9 + static_cast<double>(noise) / 1000;
-    publisher.carry += publisher.rate.per_minute * minutes * wobble * (1 + publisher.rate.swing * day_shape);
+    const double jitter = 0.9 + static_cast<double>(noise) / 1000;
+    publisher.carry += publisher.rate.per_minute * minutes * jitter * (1 + publisher.rate.swing * day_shape);
     const auto entries = static_cast<std::int64_t>(publisher.carry);
     if (entries <= 0) continue;
     publisher.carry -= static_cast<double>(entries);
@@ -64,7 +63,7 @@ void Topic::consume(SimSubscription& subscription, std::int64_t fresh, TimeMs fr
   auto& cursor = subscription.cursor;
   const auto& first = subscription.consumers.front();
   const std::int64_t end = std::min(ledger_.end_index(), transaction_at_.value_or(INT64_MAX));
-  if (first.behaviour == Behaviour::kHolds) {
+  if (first.ack_mode == AckMode::kNone) {
     const std::int64_t until = std::min(end, cursor.index() + first.receiver_queue);
     const std::int64_t sent = until - cursor.read_index();
     cursor.read_up_to(until);
@@ -76,13 +75,13 @@ void Topic::consume(SimSubscription& subscription, std::int64_t fresh, TimeMs fr
   if (before <= 0) return;
   const std::int64_t sent = end - cursor.read_index();
   bool moved = false;
-  if (first.behaviour == Behaviour::kPaces) {
-    const std::int64_t budget = std::max<std::int64_t>(first.pace * (now - from) / 60'000, 0);
+  if (first.ack_mode == AckMode::kRateLimited) {
+    const std::int64_t budget = std::max<std::int64_t>(first.entries_per_minute * (now - from) / 60'000, 0);
     for (const auto& run : cursor.next_unacked(ledger_, budget)) {
       moved |= cursor.ack(ledger_, run.from, std::min(run.to, end));
     }
   } else {
-    const std::int64_t target = open_transaction() ? end : end - fresh / kInFlightOf;
+    const std::int64_t target = open_transaction() ? end : end - fresh / kInFlightDivisor;
     std::int64_t at = cursor.index();
     for (const auto& late : delayed_) {
       if (late.due_ms <= now) continue;
@@ -95,52 +94,52 @@ void Topic::consume(SimSubscription& subscription, std::int64_t fresh, TimeMs fr
   const std::int64_t held_before = std::exchange(subscription.held_back, delayed(subscription, now));
   count_out(subscription, sent - subscription.held_back + held_before, now);
   const std::int64_t entries = before - cursor.backlog(ledger_);
-  // Positions are written at most once a second.
+  // The broker persists a cursor position at most once per second.
   acked(subscription, entries, std::min(entries, std::max<std::int64_t>((now - from) / 1000, 1)), moved, now);
 }
 
-void Topic::run_expiry(const Effective& policies, TimeMs from, TimeMs now) {
-  if (policies.ttl_seconds > 0 && !expiry_held_ && due(settings_.ttl_check, from, now)) {
-    for (auto& one : subscriptions_) {
-      const auto& cursor = one->cursor;
+void Topic::run_expiry(const EffectivePolicies& policies, TimeMs from, TimeMs now) {
+  if (policies.ttl_seconds > 0 && !expiry_suspended_ && due(settings_.ttl_check, from, now)) {
+    for (auto& sub : subscriptions_) {
+      const auto& cursor = sub->cursor;
       const std::int64_t backlog = cursor.backlog(ledger_);
       if (backlog == 0 || !cursor.durable()) continue;
-      // Connected and almost caught up: left alone until half as long again.
+      // Pulsar does not expire a small backlog with connected consumers until it is 1.5 times as old as the TTL.
       const TimeMs oldest = ledger_.published_ms(cursor.index());
       const bool far_over = now - oldest > policies.ttl_seconds * 1500;
-      if (!one->consumers.empty() && backlog < kFewEntries && !far_over) continue;
-      expire(one->name(), policies.ttl_seconds, now);
+      if (!sub->consumers.empty() && backlog < kMinExpiryBacklog && !far_over) continue;
+      expire(sub->name(), policies.ttl_seconds, now);
     }
   }
   if (policies.expiration_minutes > 0 && due(settings_.expiration_check, from, now)) {
-    const auto expired = std::erase_if(subscriptions_, [&](const auto& one) {
-      return one->durable() && one->consumers.empty() && !one->replicated &&
-             now - one->last_active_ms > policies.expiration_minutes * 60'000;
+    const auto expired = std::erase_if(subscriptions_, [&](const auto& sub) {
+      return sub->durable() && sub->consumers.empty() && !sub->replicated &&
+             now - sub->last_active_ms > policies.expiration_minutes * 60'000;
     });
-    if (expired > 0) trim_wanted_ = true;
+    if (expired > 0) trim_pending_ = true;
   }
 }
 
-void Topic::trim(const Effective& policies, TimeMs now) {
-  trim_wanted_ = false;
+void Topic::trim(const EffectivePolicies& policies, TimeMs now) {
+  trim_pending_ = false;
   std::optional<ManagedLedger::Bound> bound;
   if (const auto* holder = slowest()) {
     bound = ManagedLedger::Bound{holder->cursor.index(), holder->cursor.mark_delete().ledger_id};
   }
   if (!ledger_.trim(bound, policies.retention, settings_.boundary, now)) return;
-  for (auto& one : subscriptions_) {
-    // A reader does not pin: its cursor is pushed along.
-    if (!one->durable() && one->cursor.index() < ledger_.begin_index()) {
-      one->cursor.move(ledger_.last_deleted(), ledger_.begin_index());
+  for (auto& sub : subscriptions_) {
+    // Readers do not pin ledgers, so trimming moves their cursors forward.
+    if (!sub->durable() && sub->cursor.index() < ledger_.begin_index()) {
+      sub->cursor.move(ledger_.last_deleted(), ledger_.begin_index());
     }
   }
 }
 
 const SimSubscription* Topic::slowest() const {
   const SimSubscription* found = nullptr;
-  for (const auto& one : subscriptions_) {
-    if (!one->durable()) continue;
-    if (found == nullptr || one->cursor.index() < found->cursor.index()) found = one.get();
+  for (const auto& sub : subscriptions_) {
+    if (!sub->durable()) continue;
+    if (found == nullptr || sub->cursor.index() < found->cursor.index()) found = sub.get();
   }
   return found;
 }

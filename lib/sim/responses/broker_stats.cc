@@ -1,4 +1,4 @@
-// The bulk statistics: written by hand in the broker, hence its own names (msgInCount, not msgInCounter) and style.
+// Renders broker-stats/topics. Some field names differ from topic stats, such as msgInCount for msgInCounter.
 #include <map>
 
 #include "sim/responses/java_json.h"
@@ -9,13 +9,12 @@ namespace tidemark::sim {
 namespace {
 
 bool shared(const SimSubscription& subscription) {
-  return subscription.dispatcher && (subscription.wanted_type == SubscriptionType::kShared ||
-                                     subscription.wanted_type == SubscriptionType::kKeyShared);
+  return subscription.dispatcher && (subscription.requested_type == SubscriptionType::kShared ||
+                                     subscription.requested_type == SubscriptionType::kKeyShared);
 }
 
 void write_publishers(JavaJson& json, const Topic& topic) {
-  json.key("publishers");
-  json.begin_array();
+  json.key("publishers").begin_array();
   for (const auto& publisher : topic.publishers()) {
     const double rate = static_cast<double>(publisher.in_period) / topic.seconds_in_period();
     json.begin_object();
@@ -60,10 +59,8 @@ void write_bulk_consumer(JavaJson& json, const Topic& topic, const SimSubscripti
 
 void write_subscription(JavaJson& json, const Topic& topic, const SimSubscription& subscription) {
   const auto& cursor = subscription.cursor;
-  json.key(subscription.name());
-  json.begin_object();
-  json.key("consumers");
-  json.begin_array();
+  json.key(subscription.name()).begin_object();
+  json.key("consumers").begin_array();
   for (const auto& consumer : subscription.consumers) write_bulk_consumer(json, topic, subscription, consumer);
   json.end_array();
   json.member("msgBacklog", cursor.backlog(topic.ledger()));
@@ -74,8 +71,8 @@ void write_subscription(JavaJson& json, const Topic& topic, const SimSubscriptio
   json.member("msgRateRedeliver", 0.0);
   json.member("numberOfEntriesSinceFirstNotAckedMessage", cursor.read_index() - cursor.index() + 1);
   json.member("totalNonContiguousDeletedMessagesRange",
-              static_cast<std::int64_t>(cursor.printed(topic.ledger()).size()));
-  json.member("type", subscription.dispatcher ? name_of(subscription.wanted_type) : "None");
+              static_cast<std::int64_t>(cursor.acked_ranges(topic.ledger()).size()));
+  json.member("type", subscription.dispatcher ? name_of(subscription.requested_type) : "None");
   if (subscription.dispatcher) {
     for (const char* key :
          {"filterProcessedMsgCount", "filterAcceptedMsgCount", "filterRejectedMsgCount", "filterRescheduledMsgCount"}) {
@@ -95,19 +92,17 @@ void write_topic(JavaJson& json, const Topic& topic) {
   const double seconds = topic.seconds_in_period();
   double out = 0;
   double bytes_out = 0;
-  for (const auto& one : topic.subscriptions()) {
-    out += static_cast<double>(one->out_in_period);
-    bytes_out += static_cast<double>(one->bytes_in_period);
+  for (const auto& sub : topic.subscriptions()) {
+    out += static_cast<double>(sub->out_in_period);
+    bytes_out += static_cast<double>(sub->bytes_in_period);
   }
   const auto& ledger = topic.ledger();
-  json.key(topic.name());
-  json.begin_object();
+  json.key(topic.name()).begin_object();
   write_publishers(json, topic);
   write_replication(json, topic);
-  json.key("subscriptions");
-  json.begin_object();
-  for (const auto& one : topic.subscriptions()) {
-    if (!one->internal()) write_subscription(json, topic, *one);
+  json.key("subscriptions").begin_object();
+  for (const auto& sub : topic.subscriptions()) {
+    if (!sub->internal()) write_subscription(json, topic, *sub);
   }
   json.end_object();
   json.member("producerCount", static_cast<std::int64_t>(topic.publishers().size()));
@@ -131,22 +126,19 @@ void write_topic(JavaJson& json, const Topic& topic) {
 
 }  // namespace
 
-std::string sweep_document(World& world, std::size_t broker) {
+std::string broker_stats_response(World& world, std::size_t broker) {
   std::map<std::string, std::map<std::string, std::vector<const Topic*>>> by_bundle;
   for (const auto* topic : world.topics()) {
     if (!topic->loaded() || world.owner_of(*topic) != broker) continue;
-    by_bundle[topic->ns()][bundle_of(topic->name(), world.settings().bundles)].push_back(topic);
+    by_bundle[topic->ns()][topic->bundle()].push_back(topic);
   }
   JavaJson json(JavaStyle::kBulk);
   json.begin_object();
   for (const auto& [ns, bundles] : by_bundle) {
-    json.key(ns);
-    json.begin_object();
+    json.key(ns).begin_object();
     for (const auto& [bundle, topics] : bundles) {
-      json.key(bundle);
-      json.begin_object();
-      json.key("persistent");
-      json.begin_object();
+      json.key(bundle).begin_object();
+      json.key("persistent").begin_object();
       for (const auto* topic : topics) write_topic(json, *topic);
       json.end_object();
       json.end_object();

@@ -1,7 +1,6 @@
-// Documents about the cluster and its namespaces, error bodies, and Java's ways with times and names.
+// Renders cluster, namespace and error responses, and formats timestamps like Java.
 #include <fmt/format.h>
 
-#include "base/url.h"
 #include "sim/random.h"
 #include "sim/responses/java_json.h"
 #include "sim/responses/responses.h"
@@ -10,14 +9,12 @@
 namespace tidemark::sim {
 namespace {
 
-void write_quota(JavaJson& json, const NamespacePolicies& own) {
-  json.key("backlog_quota_map");
-  json.begin_object();
-  if (own.quota_bytes) {
-    json.key("destination_storage");
-    json.begin_object();
-    json.member("limit", *own.quota_bytes);
-    json.member("limitSize", *own.quota_bytes);
+void write_quota(JavaJson& json, const NamespacePolicies& policies) {
+  json.key("backlog_quota_map").begin_object();
+  if (policies.quota_bytes) {
+    json.key("destination_storage").begin_object();
+    json.member("limit", *policies.quota_bytes);
+    json.member("limitSize", *policies.quota_bytes);
     json.member("limitTime", -1);
     json.member("policy", "producer_request_hold");
     json.end_object();
@@ -25,28 +22,24 @@ void write_quota(JavaJson& json, const NamespacePolicies& own) {
   json.end_object();
 }
 
-void write_policies_head(JavaJson& json, const World& world, const NamespacePolicies& own) {
-  json.key("auth_policies");
-  json.begin_object();
+void write_policies_head(JavaJson& json, const World& world, const NamespacePolicies& policies) {
+  json.key("auth_policies").begin_object();
   for (const char* key : {"namespace_auth", "destination_auth", "subscription_auth_roles"}) json.empty_object(key);
   json.end_object();
-  json.key("replication_clusters");
-  json.begin_array();
+  json.key("replication_clusters").begin_array();
   json.value(world.settings().cluster);
-  for (const auto& remote : own.remote_clusters) json.value(remote);
+  for (const auto& remote : policies.remote_clusters) json.value(remote);
   json.end_array();
   json.empty_array("allowed_clusters");
-  json.key("bundles");
-  json.begin_object();
-  json.key("boundaries");
-  json.begin_array();
+  json.key("bundles").begin_object();
+  json.key("boundaries").begin_array();
   const int bundles = world.settings().bundles;
   for (std::int64_t i = 0; i < bundles; ++i) json.value(fmt::format("0x{:08x}", (std::int64_t{1} << 32) * i / bundles));
   json.value("0xffffffff");
   json.end_array();
   json.member("numBundles", bundles);
   json.end_object();
-  write_quota(json, own);
+  write_quota(json, policies);
   for (const char* key :
        {"clusterDispatchRate", "topicDispatchRate", "subscriptionDispatchRate", "replicatorDispatchRate",
         "clusterSubscribeRate", "publishMaxMessageRate", "latency_stats_sample_rate"}) {
@@ -56,18 +49,17 @@ void write_policies_head(JavaJson& json, const World& world, const NamespacePoli
 
 }  // namespace
 
-std::string policies_document(const World& world, const std::string& ns) {
-  const auto& own = world.namespaces().at(ns);
+std::string policies_response(const World& world, const std::string& ns) {
+  const auto& policies = world.namespaces().at(ns);
   JavaJson json;
   json.begin_object();
-  write_policies_head(json, world, own);
-  if (own.ttl_seconds) json.member("message_ttl_in_seconds", *own.ttl_seconds);
-  if (own.expiration_minutes) json.member("subscription_expiration_time_minutes", *own.expiration_minutes);
-  if (own.retention) {
-    json.key("retention_policies");
-    json.begin_object();
-    json.member("retentionTimeInMinutes", own.retention->minutes);
-    json.member("retentionSizeInMB", own.retention->megabytes);
+  write_policies_head(json, world, policies);
+  if (policies.ttl_seconds) json.member("message_ttl_in_seconds", *policies.ttl_seconds);
+  if (policies.expiration_minutes) json.member("subscription_expiration_time_minutes", *policies.expiration_minutes);
+  if (policies.retention) {
+    json.key("retention_policies").begin_object();
+    json.member("retentionTimeInMinutes", policies.retention->minutes);
+    json.member("retentionSizeInMB", policies.retention->megabytes);
     json.end_object();
   }
   json.member("deleted", false);
@@ -79,17 +71,16 @@ std::string policies_document(const World& world, const std::string& ns) {
   json.member("is_allow_auto_update_schema", true);
   json.member("schema_validation_enforced", false);
   json.empty_array("subscription_types_enabled");
-  json.key("properties");
-  json.begin_object();
-  for (const auto& [name, value] : own.properties) json.member(name, value);
+  json.key("properties").begin_object();
+  for (const auto& [name, value] : policies.properties) json.member(name, value);
   json.end_object();
   json.member("migrated", false);
   json.end_object();
   return json.take();
 }
 
-// The keys that the simulator has a value for; a real broker lists more than five hundred. All values are strings.
-std::string runtime_configuration_document(const World& world) {
+// Lists only the settings that the simulator models. Like a real broker, it returns every value as a string.
+std::string runtime_configuration_response(const World& world) {
   const auto& s = world.settings();
   using std::chrono::duration_cast;
   using std::chrono::minutes;
@@ -130,22 +121,14 @@ std::string runtime_configuration_document(const World& world) {
   return json.take();
 }
 
-std::string partitions_document(int count) {
-  JavaJson json;
-  json.begin_object();
-  json.member("partitions", count);
-  json.member("deleted", false);
-  json.end_object();
-  return json.take();
-}
+std::string partitions_response(int count) { return fmt::format(R"({{"partitions":{},"deleted":false}})", count); }
 
-std::string bookies_document(const World& world) {
+std::string bookies_response(const World& world) {
   JavaJson json;
   json.begin_object();
-  json.key("bookies");
-  json.begin_array();
+  json.key("bookies").begin_array();
   for (const auto& bookie : world.bookies().list()) {
-    // Bookies are known by the port that takes entries, not by that of their metrics.
+    // A bookie ID contains the data port, not the metrics port.
     const std::string& address = bookie.address();
     json.begin_object();
     json.member("bookieId", address.substr(0, address.rfind(':')) + ":3181");
@@ -156,7 +139,7 @@ std::string bookies_document(const World& world) {
   return json.take();
 }
 
-std::string list_document(const std::vector<std::string>& items) {
+std::string list_response(const std::vector<std::string>& items) {
   JavaJson json;
   json.begin_array();
   for (const auto& item : items) json.value(item);
@@ -164,7 +147,7 @@ std::string list_document(const std::vector<std::string>& items) {
   return json.take();
 }
 
-std::string reason_document(std::string_view reason) {
+std::string reason_response(std::string_view reason) {
   JavaJson json;
   json.begin_object();
   json.member("reason", reason);
@@ -200,7 +183,5 @@ std::string java_nano_time(TimeMs at, std::string_view salt) {
   if (text.back() == '.') text.pop_back();
   return text + 'Z';
 }
-
-std::string url_encode(std::string_view text) { return urls::form_encode(text); }
 
 }  // namespace tidemark::sim

@@ -1,4 +1,5 @@
-// GET .../internalStats and internal-info: where cursors stand, in the broker's memory and in the metadata store.
+// Renders internalStats (from broker memory) and internal-info (from the metadata store).
+#include "base/url.h"
 #include "sim/broker/topic.h"
 #include "sim/responses/java_json.h"
 #include "sim/responses/responses.h"
@@ -12,20 +13,19 @@ void write_cursor(JavaJson& json, const Topic& topic, const SimSubscription& sub
   const auto& ledger = topic.ledger();
   const bool attached = !subscription.consumers.empty();
   const bool waiting = attached && cursor.read_index() >= ledger.end_index();
-  const auto ranges = cursor.printed(ledger);
+  const auto ranges = cursor.acked_ranges(ledger);
   std::string text = "[";
   for (const auto& range : ranges) {
     if (text.size() > 1) text += ',';
     text += '(' + to_string(range.after) + ".." + to_string(range.through) + ']';
   }
   text += ']';
-  json.key(url_encode(subscription.name()));
-  json.begin_object();
+  json.key(urls::form_encode(subscription.name())).begin_object();
   json.member("markDeletePosition", to_string(cursor.mark_delete()));
   json.member("readPosition", to_string(ledger.read_position_at(std::max(cursor.read_index(), ledger.begin_index()))));
   json.member("waitingReadOp", waiting);
   json.member("pendingReadOps", 0);
-  // The broker's default backlog is the difference of two counters, hence the negative ones after a load.
+  // The broker computes backlog as entries added minus entries consumed, so this counter can be negative after a load.
   json.member("messagesConsumedCounter", ledger.added_since_load() - cursor.backlog(ledger));
   json.member("cursorLedger", cursor.cursor_ledger());
   json.member("cursorLedgerLastEntry", cursor.cursor_ledger_last_entry());
@@ -53,8 +53,7 @@ void write_ledger(JavaJson& json, std::int64_t id, std::int64_t entries, std::in
 }
 
 void write_position(JavaJson& json, std::string_view name, const Position& position) {
-  json.key(name);
-  json.begin_object();
+  json.key(name).begin_object();
   json.member("ledgerId", position.ledger_id);
   json.member("entryId", position.entry_id);
   json.end_object();
@@ -62,16 +61,14 @@ void write_position(JavaJson& json, std::string_view name, const Position& posit
 
 void write_stored_cursor(JavaJson& json, const Cursor& cursor) {
   const auto& stored = cursor.stored();
-  json.key(url_encode(cursor.name()));
-  json.begin_object();
+  json.key(urls::form_encode(cursor.name())).begin_object();
   json.member("version", stored.version);
   json.member("creationDate", java_time(stored.created_ms));
   json.member("modificationDate", java_time(stored.modified_ms));
   json.member("cursorsLedgerId", stored.cursors_ledger_id);
   write_position(json, "markDelete", stored.mark_delete);
   if (!stored.acked.empty()) {
-    json.key("individualDeletedMessages");
-    json.begin_array();
+    json.key("individualDeletedMessages").begin_array();
     for (const auto& range : stored.acked) {
       json.begin_object();
       write_position(json, "from", range.after);
@@ -89,26 +86,24 @@ void write_internal_info(JavaJson& json, const Topic& topic, TimeMs now) {
   json.member("version", ledger.version());
   json.member("creationDate", java_time(ledger.created_ms()));
   json.member("modificationDate", java_time(ledger.modified_ms()));
-  json.key("ledgers");
-  json.begin_array();
-  for (const auto& one : ledger.ledgers()) {
-    const bool last = &one == &ledger.last();
+  json.key("ledgers").begin_array();
+  for (const auto& info : ledger.ledgers()) {
+    const bool last = &info == &ledger.last();
     json.begin_object();
-    json.member("ledgerId", one.id);
+    json.member("ledgerId", info.id);
     if (!last) {
-      json.member("entries", one.entries);
-      json.member("size", one.bytes);
+      json.member("entries", info.entries);
+      json.member("size", info.bytes);
     }
-    // The last ledger, loaded or not, is said to close whenever one asks.
-    json.member("timestamp", last ? now : one.closed_ms);
-    json.member("isOffloaded", one.offloaded);
+    // Pulsar reports the time of the request as the timestamp of the last ledger.
+    json.member("timestamp", last ? now : info.closed_ms);
+    json.member("isOffloaded", info.offloaded);
     json.end_object();
   }
   json.end_array();
-  json.key("cursors");
-  json.begin_object();
-  for (const auto& one : topic.subscriptions()) {
-    if (one->durable()) write_stored_cursor(json, one->cursor);
+  json.key("cursors").begin_object();
+  for (const auto& sub : topic.subscriptions()) {
+    if (sub->durable()) write_stored_cursor(json, sub->cursor);
   }
   json.end_object();
   json.end_object();
@@ -116,11 +111,11 @@ void write_internal_info(JavaJson& json, const Topic& topic, TimeMs now) {
 
 }  // namespace
 
-std::string internal_stats_document(const Topic& topic) {
+std::string internal_stats_response(const Topic& topic) {
   const auto& ledger = topic.ledger();
   std::int64_t waiting = 0;
-  for (const auto& one : topic.subscriptions()) {
-    if (!one->consumers.empty() && one->cursor.read_index() >= ledger.end_index()) ++waiting;
+  for (const auto& sub : topic.subscriptions()) {
+    if (!sub->consumers.empty() && sub->cursor.read_index() >= ledger.end_index()) ++waiting;
   }
   JavaJson json;
   json.begin_object();
@@ -134,16 +129,14 @@ std::string internal_stats_document(const Topic& topic) {
   json.member("pendingAddEntriesCount", 0);
   json.member("lastConfirmedEntry", to_string(ledger.last_confirmed()));
   json.member("state", "LedgerOpened");
-  json.key("ledgers");
-  json.begin_array();
-  for (const auto& one : ledger.ledgers()) {
-    const bool last = &one == &ledger.last();
-    write_ledger(json, one.id, last ? 0 : one.entries, last ? 0 : one.bytes, one.offloaded);
+  json.key("ledgers").begin_array();
+  for (const auto& info : ledger.ledgers()) {
+    const bool last = &info == &ledger.last();
+    write_ledger(json, info.id, last ? 0 : info.entries, last ? 0 : info.bytes, info.offloaded);
   }
   json.end_array();
-  json.key("cursors");
-  json.begin_object();
-  for (const auto& one : topic.subscriptions()) write_cursor(json, topic, *one);
+  json.key("cursors").begin_object();
+  for (const auto& sub : topic.subscriptions()) write_cursor(json, topic, *sub);
   json.end_object();
   json.empty_array("schemaLedgers");
   json.key("compactedLedger");
@@ -152,18 +145,17 @@ std::string internal_stats_document(const Topic& topic) {
   return json.take();
 }
 
-std::string internal_info_document(const Topic& topic, TimeMs now) {
+std::string internal_info_response(const Topic& topic, TimeMs now) {
   JavaJson json;
   write_internal_info(json, topic, now);
   return json.take();
 }
 
-std::string partitioned_internal_info_document(const World& world, const std::string& parent, TimeMs now) {
+std::string partitioned_internal_info_response(const World& world, const std::string& parent, TimeMs now) {
   JavaJson json;
   json.begin_object();
   json.member("version", 0);
-  json.key("partitions");
-  json.begin_object();
+  json.key("partitions").begin_object();
   const int partitions = world.partitioned().at(parent);
   for (int i = 0; i < partitions; ++i) {
     const auto* topic = world.find(parent + "-partition-" + std::to_string(i));

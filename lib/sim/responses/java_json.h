@@ -1,7 +1,6 @@
 #pragma once
-// JSON as Pulsar's brokers spell it, which the general writer does not: a double keeps its ".0", and the bulk
-// statistics (written by hand in the broker) cut doubles to three decimals and escape everything outside ASCII, while
-// all other documents come from Jackson.
+// Writes JSON in the format of a Pulsar broker. Doubles always have a decimal point. The kBulk style of broker stats
+// also truncates doubles to three decimals and escapes non-ASCII characters.
 
 #include <cstdint>
 #include <string>
@@ -16,37 +15,35 @@ class JavaJson {
  public:
   explicit JavaJson(JavaStyle style = JavaStyle::kJackson) : style_(style) {}
 
-  void begin_object();
-  void end_object();
-  void begin_array();
-  void end_array();
-  void key(std::string_view name);
+  void begin_object() { append("{"); }
+  void end_object() { text_ += '}'; }
+  void begin_array() { append("["); }
+  void end_array() { text_ += ']'; }
+  JavaJson& key(std::string_view name);
 
   void value(std::string_view text);
   void value(const std::string& text) { value(std::string_view{text}); }
   void value(const char* text) { value(std::string_view{text}); }
-  void value(bool flag);
+  void value(bool flag) { append(flag ? "true" : "false"); }
   void value(int number) { value(std::int64_t{number}); }
-  void value(std::int64_t number);
+  void value(std::int64_t number) { append(std::to_string(number)); }
   void value(double number);
 
   template <class T>
-  void member(std::string_view name, const T& its_value) {
-    key(name);
-    value(its_value);
+  void member(std::string_view name, const T& member_value) {
+    key(name).value(member_value);
   }
-  void empty_object(std::string_view name);
-  void empty_array(std::string_view name);
+  void empty_object(std::string_view name) { key(name).append("{}"); }
+  void empty_array(std::string_view name) { key(name).append("[]"); }
 
   std::string take() { return std::move(text_); }
 
  private:
-  void separate();
-  void quote(std::string_view text);
+  // Appends the start of a key or value, preceded by a comma if needed.
+  void append(std::string_view token);
 
   JavaStyle style_;
   std::string text_;
-  bool fresh_ = true;  // nothing before the next value in this object or array
 };
 
 }  // namespace tidemark::sim

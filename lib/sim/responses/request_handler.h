@@ -1,7 +1,6 @@
 #pragma once
-// From a request to an answer, as a broker or a bookie would give it: who owns the topic, what a GET loads,
-// which error comes in which form. It reads paths by itself and not with lib/pulsar's functions: a fault there must not
-// meet its own mirror image here.
+// Handles admin API requests to simulated brokers and bookies. It does not use lib/pulsar, so a path bug there cannot
+// cancel itself out in tests.
 
 #include <cstddef>
 #include <cstdint>
@@ -16,24 +15,27 @@ namespace tidemark::sim {
 class World;
 
 struct Reply {
-  int status = 0;  // 0 = nobody is there
+  int status = 0;  // HTTP status, or 0 if the node is unreachable.
   std::string content_type = "application/json";
-  std::string body;
-  std::string location;  // of a redirect
+  std::string body = {};
+  std::string location = {};  // Redirect target.
 
-  // What a fault makes of it (sim/faults.h).
+  // Injected network faults; see sim/faults.h.
   bool lost = false;
-  std::optional<std::size_t> cut_after;
+  std::optional<std::size_t> cut_after = {};
   Duration delay{0};
 };
 
-// What is asked; a path with its query, as on the request line. Of what writes only what an operator's clean-up needs
-// is understood: DELETE of a subscription, PUT of a bookie's /api/v1/bookie/state/readonly and gc.
+// An HTTP request. `path` includes the query string. The supported writes are deleting a subscription, setting a bookie
+// read-only and forcing compaction.
 struct Query {
   std::string_view path;
   std::string_view method = "GET";
   std::string_view body = {};
 };
+
+// Returns an HTML error response in the format of Jetty.
+Reply error_page(int status, std::string_view message, std::string_view path);
 
 Reply broker_reply(World& world, std::size_t broker, const Query& query);
 Reply bookie_reply(World& world, std::size_t bookie, const Query& query);

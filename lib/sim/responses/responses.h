@@ -1,6 +1,6 @@
 #pragma once
-// The simulator's answers: every document with the keys, types, order and oddities of Pulsar 4.0.7. A test holds them
-// against recorded ones. All are pure functions of the state and the time of the request.
+// Renders admin API response bodies with the fields and types of Pulsar 4.0.7. tests/unit/sim/response_schema_test.cc
+// compares them with responses from a real broker.
 
 #include <string>
 #include <string_view>
@@ -14,37 +14,33 @@ class JavaJson;
 class Topic;
 class World;
 
-// GET /admin/v2/broker-stats/topics of one broker: the loaded topics it owns, as of now.
-std::string sweep_document(World& world, std::size_t broker);
+// Renders /admin/v2/broker-stats/topics for the loaded topics that `broker` owns.
+std::string broker_stats_response(World& world, std::size_t broker);
 
-// GET .../{topic}/stats, internalStats, internal-info.
-// `earliest`: with getEarliestTimeInBacklog=true.
-std::string stats_document(const Topic& topic, const std::string& owner, TimeMs now, bool earliest = false,
+// Render the topic endpoints. `earliest` corresponds to the query parameter getEarliestTimeInBacklog.
+std::string stats_response(const Topic& topic, const std::string& owner, TimeMs now, bool earliest = false,
                            std::int64_t quota_bytes = -1);
-std::string internal_stats_document(const Topic& topic);
-std::string internal_info_document(const Topic& topic, TimeMs now);
-std::string partitioned_internal_info_document(const World& world, const std::string& parent, TimeMs now);
+std::string internal_stats_response(const Topic& topic);
+std::string internal_info_response(const Topic& topic, TimeMs now);
+std::string partitioned_internal_info_response(const World& world, const std::string& parent, TimeMs now);
 
-std::string partitions_document(int count);
-std::string policies_document(const World& world, const std::string& ns);
-std::string runtime_configuration_document(const World& world);
-std::string bookies_document(const World& world);
-std::string list_document(const std::vector<std::string>& items);
-std::string reason_document(std::string_view reason);
+std::string partitions_response(int count);
+std::string policies_response(const World& world, const std::string& ns);
+std::string runtime_configuration_response(const World& world);
+std::string bookies_response(const World& world);
+std::string list_response(const std::vector<std::string>& items);
+std::string reason_response(std::string_view reason);
 
-// The member `replication` of stats and of the bulk statistics.
+// Writes the `replication` field, which is the same in topic stats and broker stats.
 void write_replication(JavaJson& json, const Topic& topic);
 
-// Jetty's own page, for what the application did not answer itself.
+// Renders the HTML page that Jetty returns for errors that Pulsar does not handle.
 std::string jetty_error_page(int status, std::string_view message, std::string_view uri);
 
-// "2026-11-29T21:43:13.91Z": Java drops trailing zeros of the fraction.
+// Formats a timestamp without trailing zeros, for example "2026-11-29T21:43:13.91Z".
 std::string java_time(TimeMs at);
 
-// A connection's time has nanoseconds, made up from `salt`.
+// Formats a timestamp with nanoseconds. The digits below a millisecond are derived from `salt`.
 std::string java_nano_time(TimeMs at, std::string_view salt);
-
-// Java's URLEncoder, which spells cursor names.
-std::string url_encode(std::string_view text);
 
 }  // namespace tidemark::sim

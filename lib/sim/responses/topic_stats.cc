@@ -1,4 +1,5 @@
-// GET .../stats: Jackson's spelling, both names of the durable flag, doubles in full.
+// Renders the stats response of a topic.
+#include "base/url.h"
 #include "sim/broker/topic.h"
 #include "sim/responses/java_json.h"
 #include "sim/responses/responses.h"
@@ -11,8 +12,8 @@ void write_zeros(JavaJson& json, std::initializer_list<const char*> keys) {
 }
 
 std::int64_t sharing(const SimSubscription& subscription) {
-  const bool shared =
-      subscription.wanted_type == SubscriptionType::kShared || subscription.wanted_type == SubscriptionType::kKeyShared;
+  const bool shared = subscription.requested_type == SubscriptionType::kShared ||
+                      subscription.requested_type == SubscriptionType::kKeyShared;
   return shared && !subscription.consumers.empty() ? static_cast<std::int64_t>(subscription.consumers.size()) : 1;
 }
 
@@ -63,7 +64,7 @@ void write_consumer(JavaJson& json, const Topic& topic, const SimSubscription& s
   json.end_object();
 }
 
-// -1: nothing waits.
+// Returns the publish time of the oldest backlog entry, or -1 if there is no backlog.
 std::int64_t earliest_in_backlog(const Topic& topic, const SimSubscription& subscription) {
   const auto& cursor = subscription.cursor;
   return cursor.backlog(topic.ledger()) > 0 ? topic.ledger().published_ms(cursor.index()) : -1;
@@ -74,7 +75,7 @@ void write_subscription_head(JavaJson& json, const Topic& topic, const SimSubscr
   const double seconds = topic.seconds_in_period();
   const std::int64_t backlog = subscription.cursor.backlog(topic.ledger());
   const std::int64_t delayed = topic.delayed(subscription, now);
-  const bool shared = sharing(subscription) > 1 || subscription.wanted_type == SubscriptionType::kShared;
+  const bool shared = sharing(subscription) > 1 || subscription.requested_type == SubscriptionType::kShared;
   std::int64_t unacked = 0;
   TimeMs consumed = 0;
   TimeMs acked = 0;
@@ -98,7 +99,7 @@ void write_subscription_head(JavaJson& json, const Topic& topic, const SimSubscr
   json.member("msgDelayed", delayed);
   json.member("msgInReplay", 0);
   json.member("unackedMessages", unacked);
-  json.member("type", subscription.dispatcher ? name_of(subscription.wanted_type) : "None");
+  json.member("type", subscription.dispatcher ? name_of(subscription.requested_type) : "None");
   if (!shared && !subscription.consumers.empty()) {
     json.member("activeConsumerName", subscription.consumers.front().name);
   }
@@ -113,12 +114,10 @@ void write_subscription_head(JavaJson& json, const Topic& topic, const SimSubscr
 
 void write_subscription(JavaJson& json, const Topic& topic, const SimSubscription& subscription, TimeMs now,
                         bool earliest) {
-  const auto ranges = static_cast<std::int64_t>(subscription.cursor.printed(topic.ledger()).size());
-  json.key(subscription.name());
-  json.begin_object();
+  const auto ranges = static_cast<std::int64_t>(subscription.cursor.acked_ranges(topic.ledger()).size());
+  json.key(subscription.name()).begin_object();
   write_subscription_head(json, topic, subscription, now, earliest);
-  json.key("consumers");
-  json.begin_array();
+  json.key("consumers").begin_array();
   for (const auto& consumer : subscription.consumers) write_consumer(json, topic, subscription, consumer);
   json.end_array();
   json.member("isDurable", subscription.durable());
@@ -129,8 +128,7 @@ void write_subscription(JavaJson& json, const Topic& topic, const SimSubscriptio
   json.member("nonContiguousDeletedMessagesRanges", ranges);
   json.member("nonContiguousDeletedMessagesRangesSerializedSize", ranges * 14);
   json.member("delayedMessageIndexSizeInBytes", topic.delayed(subscription, now) * 38);
-  json.key("subscriptionProperties");
-  json.begin_object();
+  json.key("subscriptionProperties").begin_object();
   for (const auto& [name, value] : subscription.properties) json.member(name, value);
   json.end_object();
   write_zeros(
@@ -147,9 +145,9 @@ void write_rates(JavaJson& json, const Topic& topic) {
   const double seconds = topic.seconds_in_period();
   double out = 0;
   double bytes_out = 0;
-  for (const auto& one : topic.subscriptions()) {
-    out += static_cast<double>(one->out_in_period);
-    bytes_out += static_cast<double>(one->bytes_in_period);
+  for (const auto& sub : topic.subscriptions()) {
+    out += static_cast<double>(sub->out_in_period);
+    bytes_out += static_cast<double>(sub->bytes_in_period);
   }
   json.member("msgRateIn", static_cast<double>(topic.in_period()) / seconds);
   json.member("msgThroughputIn", static_cast<double>(topic.bytes_in_period()) / seconds);
@@ -166,27 +164,27 @@ void write_rates(JavaJson& json, const Topic& topic) {
                                                       : 0.0);
 }
 
-// By the close time of the ledger that the slowest cursor stands in; unknown while that is the open one.
+// Pulsar measures backlog age from the close time of the slowest cursor's ledger. It is -1 while that ledger is open.
 void write_oldest_backlog(JavaJson& json, const Topic& topic, TimeMs now) {
   const auto* slowest = topic.slowest();
   std::int64_t age = -1;
   if (slowest != nullptr && slowest->cursor.backlog(topic.ledger()) > 0) {
-    const auto& own = topic.ledger().ledger_at(slowest->cursor.index());
-    if (own.closed_ms != 0 && &own != &topic.ledger().last()) age = (now - own.closed_ms) / 1000;
+    const auto& containing = topic.ledger().ledger_at(slowest->cursor.index());
+    if (containing.closed_ms != 0 && &containing != &topic.ledger().last()) age = (now - containing.closed_ms) / 1000;
   }
   json.member("oldestBacklogMessageAgeSeconds", age);
-  if (age >= 0) json.member("oldestBacklogMessageSubscriptionName", url_encode(slowest->name()));
+  if (age >= 0) json.member("oldestBacklogMessageSubscriptionName", urls::form_encode(slowest->name()));
 }
 
 }  // namespace
 
-std::string stats_document(const Topic& topic, const std::string& owner, TimeMs now, bool earliest,
+std::string stats_response(const Topic& topic, const std::string& owner, TimeMs now, bool earliest,
                            std::int64_t quota_bytes) {
   std::int64_t ranges = 0;
   std::int64_t delayed = 0;
-  for (const auto& one : topic.subscriptions()) {
-    ranges += static_cast<std::int64_t>(one->cursor.printed(topic.ledger()).size());
-    delayed += topic.delayed(*one, now);
+  for (const auto& sub : topic.subscriptions()) {
+    ranges += static_cast<std::int64_t>(sub->cursor.acked_ranges(topic.ledger()).size());
+    delayed += topic.delayed(*sub, now);
   }
   JavaJson json;
   json.begin_object();
@@ -202,15 +200,13 @@ std::string stats_document(const Topic& topic, const std::string& owner, TimeMs 
   write_zeros(json, {"lastOffloadLedgerId", "lastOffloadSuccessTimeStamp", "lastOffloadFailureTimeStamp"});
   json.member("ongoingTxnCount", topic.open_transaction() ? 1 : 0);
   write_zeros(json, {"abortedTxnCount", "committedTxnCount"});
-  json.key("publishers");
-  json.begin_array();
+  json.key("publishers").begin_array();
   for (const auto& publisher : topic.publishers()) write_publisher(json, topic, publisher);
   json.end_array();
   json.member("waitingPublishers", 0);
-  json.key("subscriptions");
-  json.begin_object();
-  for (const auto& one : topic.subscriptions()) {
-    if (!one->internal()) write_subscription(json, topic, *one, now, earliest);
+  json.key("subscriptions").begin_object();
+  for (const auto& sub : topic.subscriptions()) {
+    if (!sub->internal()) write_subscription(json, topic, *sub, now, earliest);
   }
   json.end_object();
   write_replication(json, topic);
@@ -218,8 +214,7 @@ std::string stats_document(const Topic& topic, const std::string& owner, TimeMs 
   json.member("nonContiguousDeletedMessagesRanges", ranges);
   json.member("nonContiguousDeletedMessagesRangesSerializedSize", ranges * 14);
   json.member("delayedMessageIndexSizeInBytes", delayed * 38);
-  json.key("compaction");
-  json.begin_object();
+  json.key("compaction").begin_object();
   write_zeros(json, {"lastCompactionRemovedEventCount", "lastCompactionSucceedTimestamp",
                      "lastCompactionFailedTimestamp", "lastCompactionDurationTimeInMills"});
   json.end_object();

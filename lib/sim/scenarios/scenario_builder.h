@@ -1,6 +1,5 @@
 #pragma once
-// What it takes to tell a story about the simulated cluster: topics with publishers, services that are always there,
-// and one seeded sequence of numbers.
+// Base class with helpers that add topics and clients to a World. Each builder has its own random sequence.
 
 #include <chrono>
 #include <cstdint>
@@ -8,26 +7,26 @@
 #include <string>
 
 #include "sim/broker/topic.h"
-#include "sim/clients/archetypes.h"
+#include "sim/clients/clients.h"
 #include "sim/random.h"
 #include "sim/scenarios/scenarios.h"
 #include "sim/world.h"
 
 namespace tidemark::sim {
 
-// Adds the stories that Stories counts as rare. They have a sequence of their own.
-void tell_rare_stories(World& world, const Scenarios& stories);
+// Adds the workloads of Scenarios::rare.
+void add_rare_scenarios(World& world);
 
-// Likewise those that leak by number, and their twins.
-void tell_leaks_by_number(World& world, const Scenarios& stories);
+// Adds the workloads of Scenarios::subscription_leaks.
+void add_leak_scenarios(World& world);
 
-// Likewise what goes wrong with disks, bookies, brokers and policies. The world has three bookies, the third one's disk
-// the smallest, and two brokers.
-void tell_troubles(World& world, bool hung_broker);
+// Adds the incidents of Scenarios::incidents. Requires two brokers and three bookies, of which the last has the
+// smallest disk.
+void add_incident_scenarios(World& world, bool hung_broker);
 
-class Author {
+class ScenarioBuilder {
  protected:
-  Author(World& world, std::uint64_t seed) : world_(world), random_(seed) {}
+  ScenarioBuilder(World& world, std::uint64_t seed) : world_(world), random_(seed) {}
 
   static constexpr TimeMs kDay = 86'400'000;
 
@@ -37,7 +36,7 @@ class Author {
 
   TimeMs day(std::int64_t number) { return world_.now() + number * kDay + random_.between(0, kDay / 2); }
 
-  // A topic with one publisher and, for a start, a live subscription.
+  // Creates a topic with one publisher and, if `live` is true, a healthy subscription. Returns the full topic name.
   std::string busy_topic(const std::string& ns, const std::string& local, const PublishRate& rate, bool live = true) {
     const std::string name = topic_of(ns, local);
     auto& topic = world_.create_topic(name);
@@ -54,22 +53,18 @@ class Author {
         world_.at(topic));
   }
 
-  PublishRate some_rate(double least, double most) {
-    PublishRate rate;
-    rate.per_minute = least + (most - least) * random_.fraction();
-    rate.bytes = random_.between(400, 3000);
-    rate.swing = 0.2 + 0.6 * random_.fraction();
+  PublishRate random_rate(double min_per_minute, double max_per_minute) {
+    PublishRate rate{.per_minute = min_per_minute + (max_per_minute - min_per_minute) * random_.fraction(),
+                     .bytes = random_.between(400, 3000),
+                     .swing = 0.2 + 0.6 * random_.fraction()};
     return rate;
   }
 
-  void steady(Part part, int consumers, bool durable = true) {
-    add<SteadyClient>(std::move(part), consumers, std::chrono::hours{24 * 11}, random_.next(), durable);
+  void steady(const SubscriptionSpec& spec, int consumers, bool durable = true) {
+    add(steady_service(spec, consumers, std::chrono::hours{24 * 11}, random_.next(), durable));
   }
 
-  template <class Kind, class... Arguments>
-  void add(Arguments&&... arguments) {
-    world_.add_client(std::make_unique<Kind>(std::forward<Arguments>(arguments)...));
-  }
+  void add(Client client) { world_.add_client(std::move(client)); }
 
   World& world_;
   Random random_;

@@ -84,7 +84,7 @@ class Churn {
     for (const auto& one : cluster_.truth()) {
       auto* topic = world_.find(one.topic);
       const bool old = one.abandoned_since && world_.now() - *one.abandoned_since > 240 * kHour;
-      if (topic != nullptr && !one.will_return && old) drop(*topic, one.subscription);
+      if (topic != nullptr && old) drop(*topic, one.subscription);
     }
   }
 
@@ -115,7 +115,7 @@ int run_cluster(std::uint64_t seed, TimeMs start) {
   options.world.step = std::chrono::minutes{5};
   options.world.brokers = 3;
   options.world.settings.ledgers.max_rollover = std::chrono::hours{12};
-  options.stories = sim::Scenarios::everything();
+  options.scenarios = sim::Scenarios::everything();
   sim::SimulatedCluster cluster(options, clock);
   auto front = sim::HttpFront::open(io.get_executor(), cluster);
   if (!front) return daemon::fail(front.error());

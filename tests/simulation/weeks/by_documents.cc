@@ -64,7 +64,7 @@ void ByDocuments::set_faults(const InjectedFaults& weather) {
 
 void ByDocuments::ask(const inventory::Request& ask) {
   auto exchange =
-      ask.name == kService ? cluster_.answer(ask.target, ask.path) : cluster_.answer(ask.target, ask.name, ask.path);
+      ask.name == kService ? cluster_.get(ask.target, ask.path) : cluster_.get(ask.target, ask.name, ask.path);
   clock_.advance(kAnswerTakes);
   exchange.at_ms = now_;
   exchange.name = ask.name;

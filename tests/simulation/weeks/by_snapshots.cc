@@ -73,7 +73,7 @@ model::Ledgers ledgers_of(const sim::Topic& topic, const model::TopicView& befor
 
 std::vector<model::AckRange> ranges_of(const sim::Topic& topic, const sim::Cursor& cursor) {
   std::vector<model::AckRange> ranges;
-  for (const auto& one : cursor.printed(topic.ledger())) ranges.push_back({one.after, one.through});
+  for (const auto& one : cursor.acked_ranges(topic.ledger())) ranges.push_back({one.after, one.through});
   return ranges;
 }
 
@@ -169,7 +169,8 @@ void BySnapshots::look_at_brokers(const InjectedFaults& weather) {
     broker.topics = broker.reloaded = 0;
     const bool fails = weather.failing_broker == i;
     // Statistics are of a moment within the last period, or there are none yet.
-    broker.sweeps = !weather.lost && !fails && real.up() && real.statistics_at(world_.settings(), world_.now()) != 0 &&
+    broker.sweeps = !weather.lost && !fails && real.up() &&
+                    real.last_stats_refresh(world_.settings(), world_.now()) != 0 &&
                     !(weather.truncated > 0 && random_.fraction() < weather.truncated);
     if (fails) broker.quiet_polls = 2;
     if (broker.sweeps) reached_ms_ = now_;
@@ -230,7 +231,7 @@ bool BySnapshots::sweep_cursor(const sim::Topic& topic, const sim::SimSubscripti
   if (fell) cursor.position_outdated = true;
   cursor.consumers = consumers;
   cursor.consumers_at_ms = now_;
-  cursor.type = subscription.dispatcher ? sim::name_of(subscription.wanted_type) : "None";
+  cursor.type = subscription.dispatcher ? sim::name_of(subscription.requested_type) : "None";
   cursor.backlog_entries = backlog;
   cursor.backlog_at_ms = now_;
   cursor.rate_out = static_cast<double>(subscription.out_in_period) / topic.seconds_in_period();

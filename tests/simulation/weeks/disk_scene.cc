@@ -7,8 +7,7 @@
 #include <utility>
 
 #include "sim/broker/topic.h"
-#include "sim/clients/archetypes.h"
-#include "sim/clients/internal.h"
+#include "sim/clients/clients.h"
 #include "sim/scenarios/scenario_builder.h"
 
 namespace tidemark::weeks {
@@ -22,23 +21,9 @@ constexpr int kReplacedDay = 70;  // a bookie is lost
 
 TimeMs on_day(double day) { return kYearBegins + static_cast<TimeMs>(day * static_cast<double>(kDayMs)); }
 
-// Acts by a function and says when next.
-class Script final : public sim::Client {
+class Scene : private sim::ScenarioBuilder {
  public:
-  explicit Script(std::function<TimeMs(sim::World&)> act) : act_(std::move(act)) {}
-  TimeMs wake(sim::World& world) override { return act_(world); }
-  void tell(const sim::World& world, std::vector<sim::GroundTruth>& truth) const override {
-    (void)world;
-    (void)truth;
-  }
-
- private:
-  std::function<TimeMs(sim::World&)> act_;
-};
-
-class Scene : private sim::Author {
- public:
-  explicit Scene(sim::World& world) : Author(world, sim::mix(world.seed() ^ 0x9)) {}
+  explicit Scene(sim::World& world) : ScenarioBuilder(world, sim::mix(world.seed() ^ 0x9)) {}
 
   void tell(Leak leak) {
     healthy();
@@ -66,7 +51,7 @@ class Scene : private sim::Author {
         return lagging();
       case Leak::kSubscriptions:
         return at(kLeakDay, [seed = random_.next()](sim::World& world) {
-          world.add_client(std::make_unique<sim::PodDeployment>(kBusyTopic, "payments", 3, hours{12}, seed));
+          world.add_client(sim::pod_deployment(kBusyTopic, "payments", 3, hours{12}, seed));
         });
       case Leak::kLost:
         return at(kLeakDay, [](sim::World& world) { world.bookies().list()[2].set_read_only(true); });
@@ -78,23 +63,11 @@ class Scene : private sim::Author {
   }
 
  private:
-  template <class Act>
-  void at(double day, Act act) {
-    auto begun = std::make_shared<bool>(false);
-    world_.add_client(std::make_unique<Script>([=](sim::World& world) {
-      if (!*begun && world.now() < on_day(day)) return on_day(day);
-      if (!*begun) act(world);
-      *begun = true;
-      return sim::kNever;
-    }));
-  }
+  void at(double day, const std::function<void(sim::World&)>& action) { add(sim::run_once(on_day(day), action)); }
 
   std::string topic(const std::string& ns, const std::string& local, double a_minute, std::int64_t bytes,
                     bool live = true) {
-    sim::PublishRate rate;
-    rate.per_minute = a_minute;
-    rate.bytes = bytes;
-    rate.swing = 0.5;
+    sim::PublishRate rate{.per_minute = a_minute, .bytes = bytes, .swing = 0.5};
     const auto name = busy_topic(ns, local, rate, live);
     rates_[name] = rate;
     return name;
@@ -113,7 +86,7 @@ class Scene : private sim::Author {
     job("nightly-1", hours{24}, 60);
     job("weekly", hours{24 * 7}, 100);
     fresh();
-    world_.add_client(std::make_unique<sim::Operators>(hours{24 * 20}, hours{24 * 4}, random_.next()));
+    add(sim::cluster_operator(hours{24 * 20}, hours{24 * 4}, random_.next()));
     weekends();
     bursts();
     bookies();
@@ -121,8 +94,7 @@ class Scene : private sim::Author {
 
   // `at_once` a minute are not delayed.
   void delayed(const std::string& local, double at_once, Duration later, double from) {
-    sim::PublishRate rate;
-    rate.per_minute = at_once;
+    sim::PublishRate rate{.per_minute = at_once};
     const auto name = busy_topic("shop/reminders", local, rate);
     rate.per_minute = 3;
     rate.deliver_after = later;
@@ -134,8 +106,8 @@ class Scene : private sim::Author {
 
   void job(const std::string& name, Duration period, double a_minute) {
     const auto feed = topic("analytics/batch", name + "-feed", a_minute, 2048);
-    add<sim::PeriodicJob>(sim::Part{feed, name + "-export", name, sim::SubscriptionType::kFailover}, period, hours{3},
-                          minutes{60}, std::nullopt, random_.next());
+    add(sim::periodic_job({feed, name + "-export", name, sim::SubscriptionType::kFailover}, period, hours{3},
+                          minutes{60}, std::nullopt, random_.next()));
   }
 
   // Nothing is published there until it begins.
@@ -146,10 +118,7 @@ class Scene : private sim::Author {
       world_.create_topic(name);
       at(kFreshDay, [name](sim::World& world) {
         auto& topic = *world.find(name);
-        sim::PublishRate rate;
-        rate.per_minute = 40;
-        rate.bytes = 2048;
-        rate.swing = 0.5;
+        sim::PublishRate rate{.per_minute = 40, .bytes = 2048, .swing = 0.5};
         topic.add_publisher("fresh", "/10.10.9.9:41000", rate, world.at(topic));
       });
     }
@@ -158,7 +127,7 @@ class Scene : private sim::Author {
   // Less on Saturdays and Sundays, and half as much again after a year.
   void weekends() {
     auto rates = std::make_shared<std::map<std::string, sim::PublishRate>>(rates_);
-    world_.add_client(std::make_unique<Script>([rates](sim::World& world) {
+    add([rates](sim::World& world) {
       const auto weekday = (world.now() / kDayMs + 4) % 7;  // 0 is Sunday
       const double years = static_cast<double>(world.now() - kYearBegins) / (365.0 * static_cast<double>(kDayMs));
       const double factor = (weekday == 0 || weekday == 6 ? 0.4 : 1) * (1 + years / 2);
@@ -166,23 +135,23 @@ class Scene : private sim::Author {
         auto* topic = world.find(name);
         auto rate = base;
         rate.per_minute *= factor;
-        if (!topic->publishers().empty()) topic->set_rate(std::string(topic->publishers().front().name), rate);
+        if (!topic->publishers().empty()) topic->set_rate(rate);
       }
       return (world.now() / kDayMs + 1) * kDayMs;
-    }));
+    });
   }
 
   // A night's work at once, on some topic, every twelve days or so.
   void bursts() {
     auto random = std::make_shared<sim::Random>(random_.next());
-    world_.add_client(std::make_unique<Script>([random](sim::World& world) {
+    add([random](sim::World& world) {
       if (world.now() > on_day(1)) {
         const auto name = topic_of("iot/ingest", "sensors-" + std::to_string(random->between(0, 5)));
         auto& topic = *world.find(name);
         if (topic.loaded()) topic.publish(120'000, 2048, world.at(topic) - 1, world.at(topic));
       }
       return world.now() + random->between(10 * kDayMs, 14 * kDayMs);
-    }));
+    });
   }
 
   void bookies() {
@@ -198,15 +167,14 @@ class Scene : private sim::Author {
   // Somebody subscribes, leaves for good, and the topic goes on.
   void pinned(double a_minute) {
     const auto name = topic(kLeakingNamespace, "orders", a_minute, 2048);
-    sim::OneShot::Plan plan;
-    plan.at = on_day(kLeakDay);
-    add<sim::OneShot>(sim::Part{name, "debug-anna", "test", sim::SubscriptionType::kExclusive}, plan, random_.next());
+    const sim::OneShotPlan plan{.at = on_day(kLeakDay)};
+    add(sim::one_shot_consumer({name, "debug-anna", "test"}, plan, random_.next()));
   }
 
   // Some hours after fewer bookies take writes than a ledger needs.
   void removed_when_full() {
     auto since = std::make_shared<TimeMs>(0);
-    world_.add_client(std::make_unique<Script>([since](sim::World& world) {
+    add([since](sim::World& world) {
       const auto& bookies = world.bookies().list();
       const auto writable =
           std::count_if(bookies.begin(), bookies.end(), [](const auto& one) { return one.writable(); });
@@ -215,7 +183,7 @@ class Scene : private sim::Author {
       auto& topic = *world.find(kLeakingTopic);
       topic.unsubscribe("debug-anna", world.at(topic));
       return sim::kNever;
-    }));
+    });
   }
 
   // From then on the consumers do less than is published even at weekends.
@@ -228,29 +196,27 @@ class Scene : private sim::Author {
     topic.connect("billing", consumer, world_.at(topic));
     at(kLeakDay, [name](sim::World& world) {
       for (auto& slow : world.find(name)->find("billing")->consumers) {
-        slow.behaviour = sim::Behaviour::kPaces;
-        slow.pace = 100;
+        slow.ack_mode = sim::AckMode::kRateLimited;
+        slow.entries_per_minute = 100;
       }
     });
   }
 
   void unexplained() {
-    world_.add_client(std::make_unique<Script>([](sim::World& world) {
+    add([](sim::World& world) {
       if (world.now() < on_day(kLeakDay)) return on_day(kLeakDay);
       for (auto& bookie : world.bookies().list()) bookie.add(kUnknownPerHour, 0, kUnknownPerHour / 1024);
       return world.now() + Duration{hours{1}}.count();
-    }));
+    });
   }
 
   // Six of a job at once, none of which comes back.
   void burst() {
     for (int i = 0; i < 6; ++i) {
-      sim::OneShot::Plan plan;
-      plan.at = on_day(kLeakDay);
-      plan.stays = minutes{30};
-      add<sim::OneShot>(sim::Part{topic_of("shop/core", "payments-1"), std::string("load-7f9c4d5b6-x2x4") + "bcdfgh"[i],
-                                  "test", sim::SubscriptionType::kExclusive},
-                        plan, random_.next());
+      const sim::OneShotPlan plan{.at = on_day(kLeakDay), .duration = minutes{30}};
+      add(sim::one_shot_consumer(
+          {topic_of("shop/core", "payments-1"), std::string("load-7f9c4d5b6-x2x4") + "bcdfgh"[i], "test"}, plan,
+          random_.next()));
     }
   }
 
@@ -265,7 +231,7 @@ class Scene : private sim::Author {
   void replication() {
     const auto name = topic(kLeakingNamespace, "orders", 500, 2048);
     auto up = std::make_shared<bool>(false);
-    world_.add_client(std::make_unique<Script>([=](sim::World& world) {
+    add([=](sim::World& world) {
       auto& topic = *world.find(name);
       const std::string cursor = std::string(sim::SimSubscription::kReplicatorPrefix) + "west";
       if (!*up) {
@@ -278,7 +244,7 @@ class Scene : private sim::Author {
       }
       topic.disconnect(cursor, "remote", world.at(topic));
       return sim::kNever;
-    }));
+    });
   }
 
   std::map<std::string, sim::PublishRate> rates_;
@@ -351,7 +317,7 @@ sim::WorldOptions scene_options(std::uint64_t seed, Leak leak) {
   made.start_ms = kYearBegins;
   made.step = kLook;
   made.brokers = 3;
-  made.documents = false;
+  made.cache_broker_stats = false;
   sim::BookieOptions bookie;
   bookie.capacity_bytes = std::int64_t{20} << 30;
   made.bookies.assign(4, bookie);

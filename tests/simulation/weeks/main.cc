@@ -71,9 +71,9 @@ sim::ClusterOptions cluster_options(const Options& options, std::uint64_t seed) 
   made.world.start_ms = kStart;
   made.world.step = kInterval;
   made.world.brokers = 3;
-  made.world.documents = options.documents;
+  made.world.cache_broker_stats = options.documents;
   made.world.settings.ledgers.max_rollover = std::chrono::hours{12};
-  made.stories = sim::Scenarios::everything();
+  made.scenarios = sim::Scenarios::everything();
   return made;
 }
 
@@ -118,8 +118,8 @@ class Run {
   }
 
   void add_to(Totals& totals) const {
-    for (const auto& [story, one] : referee_.archetypes()) {
-      auto& sum = totals.archetypes[story];
+    for (const auto& [scenario, one] : referee_.archetypes()) {
+      auto& sum = totals.archetypes[scenario];
       sum.cursors += one.cursors;
       sum.accused += one.accused;
       sum.returned += one.returned;
@@ -199,13 +199,13 @@ class Run {
     const auto& truth = wrong.truth;
     std::string plan;
     if (truth.abandoned_since) plan += fmt::format(" left={}", *truth.abandoned_since);
-    if (truth.next_act_ms) plan += fmt::format(" next_act={}", *truth.next_act_ms);
-    if (truth.visits > 0)
-      plan += fmt::format(" visits={} longest_pause={}", truth.visits, format_duration(truth.longest_pause));
+    if (truth.next_run_ms) plan += fmt::format(" next_act={}", *truth.next_run_ms);
+    if (truth.runs > 0)
+      plan += fmt::format(" visits={} longest_pause={}", truth.runs, format_duration(truth.longest_pause));
     std::cout << fmt::format("WRONG seed {} day {:.3f} at {}: {}: {} [{}] {}: connected={} will_return={}{}: {}\n",
                              wrong.seed, static_cast<double>(wrong.at - kStart) / 86'400'000, wrong.at, wrong.reason,
-                             truth.topic, truth.subscription, truth.story.empty() ? "-" : truth.story, truth.connected,
-                             truth.will_return, plan, wrong.verdict)
+                             truth.topic, truth.subscription, truth.scenario.empty() ? "-" : truth.scenario,
+                             truth.connected, !truth.abandoned_since, plan, wrong.verdict)
               << std::flush;
   }
 
@@ -269,8 +269,8 @@ void print(const Options& options, const Totals& totals) {
   std::cout << fmt::format("clusters of at least {} topics and {} cursors; {} polls, {} verdicts on cursors\n",
                            totals.fewest_topics, totals.fewest_cursors, totals.polls, totals.judged);
   std::cout << "archetype (cursors, ever abandoned, of these by a job whose rhythm was not known yet):\n";
-  for (const auto& [story, one] : totals.archetypes)
-    std::cout << fmt::format("  {:18} {:6} {:6} {:4}\n", story, one.cursors, one.accused, one.returned);
+  for (const auto& [scenario, one] : totals.archetypes)
+    std::cout << fmt::format("  {:18} {:6} {:6} {:4}\n", scenario, one.cursors, one.accused, one.returned);
   std::cout << "faults:";
   for (std::size_t i = 0; i < kFaults; ++i)
     std::cout << fmt::format(" {} {}", name_of(static_cast<Fault>(i)), totals.faults.at(i));

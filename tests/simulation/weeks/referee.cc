@@ -74,14 +74,13 @@ void Oracle::look(const model::Snapshot& snapshot, const model::Evaluation& eval
   for (const auto& verdict : evaluation.cursors) ++states_.at(static_cast<std::size_t>(verdict.state));
   for (const auto& finding : evaluation.findings) watch_comings(finding);
 
-  std::vector<sim::GroundTruth> truths;
-  for (const auto& client : world_.clients()) client->tell(world_, truths);
+  const auto truths = world_.ground_truth();
   std::set<const model::CursorVerdict*> explained;
   for (const auto& truth : truths) {
     auto [at, fresh] = memos_[truth.topic].try_emplace(truth.subscription);
     at->second.seen_ms = now_;
-    if (fresh || at->second.story != truth.story) ++archetypes_[truth.story].cursors;
-    at->second.story = truth.story;
+    if (fresh || at->second.scenario != truth.scenario) ++archetypes_[truth.scenario].cursors;
+    at->second.scenario = truth.scenario;
     const auto* view = model::find_topic(snapshot, truth.topic);
     if (view == nullptr) continue;
     Case c{truth, *view, verdict_of(evaluation, truth), at->second};
@@ -128,7 +127,7 @@ void Oracle::look_at(Case& c) {
 
 void Oracle::accused(Case& c) {
   auto& memo = c.memo;
-  if (!std::exchange(memo.accused, true)) ++archetypes_[c.truth.story].accused;
+  if (!std::exchange(memo.accused, true)) ++archetypes_[c.truth.scenario].accused;
   if (c.truth.abandoned_since) {
     const auto silent = Duration{now_ - *c.truth.abandoned_since};
     if (silent + interval_ + kClocks < abandoned_after_) note(c, "too early");
@@ -136,10 +135,9 @@ void Oracle::accused(Case& c) {
   }
   // Whoever came back within the last poll can not be known to be there.
   if (c.truth.connected && memo.polls_attended <= 1) return;
-  const bool no_rhythm_yet =
-      c.truth.period > abandoned_after_ && c.truth.visits < kVisitsOfRhythm && !c.truth.connected;
+  const bool no_rhythm_yet = c.truth.period > abandoned_after_ && c.truth.runs < kVisitsOfRhythm && !c.truth.connected;
   if (!no_rhythm_yet) return note(c, "alive");
-  if (!std::exchange(memo.returned, true)) ++archetypes_[c.truth.story].returned;
+  if (!std::exchange(memo.returned, true)) ++archetypes_[c.truth.scenario].returned;
 }
 
 bool Oracle::pins(const sim::GroundTruth& truth) const {
@@ -165,7 +163,7 @@ void Oracle::expected(Case& c) {
 
   auto silence = abandoned_after_;
   // A pause, and then its own end, are known to one re-ask interval.
-  if (c.truth.visits >= kVisitsOfRhythm)
+  if (c.truth.runs >= kVisitsOfRhythm)
     silence = std::max(silence, (c.truth.longest_pause + kLongestReask) * 3 / 2 + kLongestReask);
   const TimeMs due = std::max(act, memo.first_documents_ms) + silence.count() + kClocks.count();
   if (now_ < due) return;

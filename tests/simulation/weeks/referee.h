@@ -60,7 +60,7 @@ class Oracle {
 
  private:
   struct Memo {
-    std::string story;              // a pod's changes when it is replaced
+    std::string scenario;           // a pod's changes when it is replaced
     TimeMs first_documents_ms = 0;  // good ones after its last act
     TimeMs last_documents_ms = 0;
     TimeMs last_act_ms = 0;

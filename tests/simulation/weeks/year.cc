@@ -165,9 +165,9 @@ class Judge {
     }
   }
 
-  void wrong(TimeMs at, std::string_view story, const std::string& text) {
+  void wrong(TimeMs at, std::string_view scenario, const std::string& text) {
     ++count_;
-    std::cout << fmt::format("WRONG {} on day {:.2f}: {}\n", story, day_of(at), text) << std::flush;
+    std::cout << fmt::format("WRONG {} on day {:.2f}: {}\n", scenario, day_of(at), text) << std::flush;
   }
 
   int count() const { return count_; }
@@ -208,7 +208,7 @@ void run_year(const Options& options, Judge& evaluate, Table& table) {
 }
 
 // Of the newest growth that the leak alone made.
-void check_shares(const DiskWatch& watch, Judge& evaluate, const Scenario& story, TimeMs at,
+void check_shares(const DiskWatch& watch, Judge& evaluate, const Scenario& scenario, TimeMs at,
                   const model::DiskGrowth& growth) {
   const auto of = [&](model::GrowthCause cause) { return growth.by_cause.at(static_cast<std::size_t>(cause)); };
   std::int64_t attributed = 0;
@@ -221,32 +221,32 @@ void check_shares(const DiskWatch& watch, Judge& evaluate, const Scenario& story
   };
   const auto whole = share(named, growth.bytes);
   const auto part = share(of(growth.cause), real);
-  std::cout << fmt::format("{}: disks grew by {}, {:.1f} % of it attributed; {} {}, of {} really\n", story.name,
+  std::cout << fmt::format("{}: disks grew by {}, {:.1f} % of it attributed; {} {}, of {} really\n", scenario.name,
                            format_bytes(growth.bytes), 100 * whole, model::name_of(growth.cause),
                            format_bytes(of(growth.cause)), format_bytes(real));
-  if (std::abs(whole - 1) > kWithin) evaluate.wrong(at, story.name, "the shares do not add up to the growth");
-  if (std::abs(part - 1) > kWithin) evaluate.wrong(at, story.name, "the share of the leak is not what it took");
+  if (std::abs(whole - 1) > kWithin) evaluate.wrong(at, scenario.name, "the shares do not add up to the growth");
+  if (std::abs(part - 1) > kWithin) evaluate.wrong(at, scenario.name, "the share of the leak is not what it took");
 }
 
-void run_leak(const Options& options, const Scenario& story, Judge& evaluate, Table& table) {
-  DiskWatch watch(options.seed, story.leak);
-  std::vector<Alerts> alerts(story.expected.size());
+void run_leak(const Options& options, const Scenario& scenario, Judge& evaluate, Table& table) {
+  DiskWatch watch(options.seed, scenario.leak);
+  std::vector<Alerts> alerts(scenario.expected.size());
   // When each spoke first, by the polls since the leak began: while the daemon is away nobody can.
-  std::vector<std::optional<Duration>> after(story.expected.size());
+  std::vector<std::optional<Duration>> after(scenario.expected.size());
   Duration watched{0};
   std::map<std::pair<std::string, model::Severity>, Alerts> all;
   std::optional<model::DiskGrowth> newest;
   Pages pages;
   TimeMs last = 0;
-  watch.run(kLeakDay + story.days, [&](TimeMs at, const model::Evaluation& evaluation) {
+  watch.run(kLeakDay + scenario.days, [&](TimeMs at, const model::Evaluation& evaluation) {
     evaluate.healthy(at, evaluation, kLeakBegins);
     const auto before = std::exchange(last, at);
     if (!evaluation.growths.empty() && evaluation.growths.front().bookie.empty()) newest = evaluation.growths.front();
     if (at < kLeakBegins) return;
-    for (const auto& line : pages.take(watched, evaluation)) evaluate.wrong(at, story.name, line);
+    for (const auto& line : pages.take(watched, evaluation)) evaluate.wrong(at, scenario.name, line);
     for (const auto& finding : evaluation.findings) {
       for (std::size_t i = 0; i < alerts.size(); ++i) {
-        if (!fulfils(finding, story.expected[i])) continue;
+        if (!fulfils(finding, scenario.expected[i])) continue;
         alerts[i].spoke(finding, at, before);
         after[i] = after[i].value_or(watched);
       }
@@ -256,13 +256,13 @@ void run_leak(const Options& options, const Scenario& story, Judge& evaluate, Ta
     watched += kLook;
   });
   for (std::size_t i = 0; i < alerts.size(); ++i) {
-    const auto& expected = story.expected[i];
+    const auto& expected = scenario.expected[i];
     const auto spoke = after[i] ? format_duration(*after[i]) : "never";
-    table.fired[expected.rule].push_back(fmt::format("{} {}: {} after {}, due within {}; {}", story.name,
+    table.fired[expected.rule].push_back(fmt::format("{} {}: {} after {}, due within {}; {}", scenario.name,
                                                      expected.cause, model::name_of(expected.severity), spoke,
                                                      format_duration(expected.within), text_of(alerts[i].worst())));
     if (after[i].value_or(Duration::max()) > expected.within) {
-      evaluate.wrong(last, story.name,
+      evaluate.wrong(last, scenario.name,
                      fmt::format("{} {} did not speak within {}: {}", expected.rule, model::name_of(expected.severity),
                                  format_duration(expected.within), spoke));
     }
@@ -272,21 +272,21 @@ void run_leak(const Options& options, const Scenario& story, Judge& evaluate, Ta
     // The poll at which it was silent first is a look after that at which it spoke last.
     if (spoke == all.end() || spoke->second.worst().longest_gap - kLook <= one.length) continue;
     evaluate.wrong(
-        last, story.name,
+        last, scenario.name,
         fmt::format("{} {} falls silent for {}, its alert resolves after {}", one.rule, model::name_of(one.severity),
                     format_duration(spoke->second.worst().longest_gap - kLook), format_duration(one.length)));
   }
   if (const auto lead = pages.least_lead()) {
     table.fired["disk_full_forecast"].push_back(
-        fmt::format("{}: each full disk paged {} before at least", story.name, format_duration(*lead)));
+        fmt::format("{}: each full disk paged {} before at least", scenario.name, format_duration(*lead)));
   }
   for (const auto& [rule, one] : all) {
     auto& paused = table.paused[rule];
     if (one.worst().longest_gap >= paused.longest_gap) paused = one.worst();
   }
-  const bool of_disks = story.expected.front().rule == "disk_growth_flat_traffic";
-  if (of_disks && newest) check_shares(watch, evaluate, story, last, *newest);
-  if (of_disks && !newest) evaluate.wrong(last, story.name, "the disks do not grow");
+  const bool of_disks = scenario.expected.front().rule == "disk_growth_flat_traffic";
+  if (of_disks && newest) check_shares(watch, evaluate, scenario, last, *newest);
+  if (of_disks && !newest) evaluate.wrong(last, scenario.name, "the disks do not grow");
 }
 
 void print(const Table& table, const Options& options, Judge& evaluate) {
@@ -350,8 +350,8 @@ int main(int count, char** words) {
   Judge evaluate;
   Table table;
   run_year(*options, evaluate, table);
-  for (const auto& story : leaks()) {
-    if (options->leak == "all" || options->leak == story.name) run_leak(*options, story, evaluate, table);
+  for (const auto& scenario : leaks()) {
+    if (options->leak == "all" || options->leak == scenario.name) run_leak(*options, scenario, evaluate, table);
   }
   print(table, *options, evaluate);
   std::cout << fmt::format("wrong: {}\n", evaluate.count());

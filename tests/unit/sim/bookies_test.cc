@@ -1,4 +1,4 @@
-// A bookie that is restarted, replaced, or does not compact; how disks fill is in world_test.cc.
+// Tests bookie restarts, replacement and compaction. Disk growth is tested in world_test.cc.
 #include "sim/broker/bookies.h"
 
 #include "support/catch.h"
@@ -14,7 +14,7 @@ constexpr TimeMs kStart = 1'700'000'000'000;
 constexpr TimeMs kMinute = 60'000;
 constexpr TimeMs kHour = 60 * kMinute;
 
-SimBookie a_bookie() {
+SimBookie make_bookie() {
   BookieOptions options;
   options.capacity_bytes = 1'000'000;
   BookieSettings settings;
@@ -28,9 +28,9 @@ void collect_until(SimBookie& bookie, TimeMs from, TimeMs until) {
 
 }  // namespace
 
-TEST_CASE("suspended compaction leaves what shares a log with something live") {
+TEST_CASE("suspended compaction keeps garbage in entry logs that contain live data") {
   for (const bool suspended : {false, true}) {
-    auto bookie = a_bookie();
+    auto bookie = make_bookie();
     bookie.suspend_compaction(suspended);
     bookie.add(600'000, 0, 10);
     bookie.add(0, 400'000, 0);
@@ -40,8 +40,8 @@ TEST_CASE("suspended compaction leaves what shares a log with something live") {
   }
 }
 
-TEST_CASE("a restarted bookie knows nothing of its garbage until it has collected") {
-  auto bookie = a_bookie();
+TEST_CASE("a restarted bookie reports no active bytes until its first garbage collection") {
+  auto bookie = make_bookie();
   bookie.add(600'000, 0, 10);
   collect_until(bookie, kStart, kStart + 2 * kHour);
   REQUIRE(bookie.active_bytes() == 600'000);
@@ -52,13 +52,13 @@ TEST_CASE("a restarted bookie knows nothing of its garbage until it has collecte
   CHECK(bookie.active_bytes() == 600'000);
 }
 
-TEST_CASE("a bookie in the place of a lost one is given its copies, less what was deleted meanwhile") {
-  auto bookie = a_bookie();
+TEST_CASE("a replacement bookie recovers all ledgers except those deleted in the meantime") {
+  auto bookie = make_bookie();
   bookie.add(600'000, 0, 10);
   bookie.replace("other:8000", kStart);
   CHECK(bookie.address() == "other:8000");
   CHECK(bookie.used_bytes() == 0);
-  collect_until(bookie, kStart, kStart + 12 * kHour);  // half a disk a day
+  collect_until(bookie, kStart, kStart + 12 * kHour);  // Autorecovery copies half a disk per day.
   CHECK(bookie.recovered_bytes() > 240'000);
   CHECK(bookie.recovered_bytes() < 260'000);
   bookie.add(0, 300'000, 0);
@@ -69,7 +69,7 @@ TEST_CASE("a bookie in the place of a lost one is given its copies, less what wa
   CHECK(text.find("bookie_BOOKIE_RECOVERY_ADD_ENTRY_count{success=\"true\"} 0") == std::string::npos);
 }
 
-TEST_CASE("a full disk with something alive in each log gets nothing back until compaction is forced") {
+TEST_CASE("a full disk with live data in every entry log frees space only after forced compaction") {
   BookieOptions options;
   options.capacity_bytes = 1'000'000;
   options.mixed_logs = true;
@@ -90,8 +90,8 @@ TEST_CASE("a full disk with something alive in each log gets nothing back until 
   CHECK(bookie.suspension().find("true") == std::string::npos);
 }
 
-TEST_CASE("a bookie that is not registered says so, and takes no writes") {
-  auto bookie = a_bookie();
+TEST_CASE("an unregistered bookie reports status -1 and is not writable") {
+  auto bookie = make_bookie();
   bookie.set_registered(false);
   CHECK_FALSE(bookie.writable());
   CHECK(bookie.metrics(kStart + kHour, 1, 0).find("bookie_SERVER_STATUS -1\n") != std::string::npos);
@@ -99,8 +99,8 @@ TEST_CASE("a bookie that is not registered says so, and takes no writes") {
   CHECK(bookie.writable());
 }
 
-TEST_CASE("who catches up reads from the disk, and from the cache what was read ahead") {
-  auto bookie = a_bookie();
+TEST_CASE("backlog reads count as cache misses and read-ahead batches") {
+  auto bookie = make_bookie();
   bookie.serve_catch_up(10, 3);
   bookie.collect(kStart + kMinute);
   const auto text = bookie.metrics(kStart + kMinute, 1, 0);

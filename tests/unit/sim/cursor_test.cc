@@ -1,4 +1,4 @@
-// Mark-delete and ranges against what brokers printed, and the two places where a cursor is kept.
+// Compares simulated cursor positions and persistence with recordings from real brokers.
 
 #include "sim/broker/cursor.h"
 
@@ -21,9 +21,10 @@ struct Fixture {
     ledger = std::make_unique<ManagedLedger>(storage, twenty, kStart);
     ledger->publish(100, 200, kStart, kStart + 60'000);
   }
-  std::string printed(const Cursor& cursor) const {
+  std::string acked_ranges(const Cursor& cursor) const {
     std::string text;
-    for (const auto& r : cursor.printed(*ledger)) text += '(' + to_string(r.after) + ".." + to_string(r.through) + ']';
+    for (const auto& r : cursor.acked_ranges(*ledger))
+      text += '(' + to_string(r.after) + ".." + to_string(r.through) + ']';
     return text;
   }
   Storage storage;
@@ -33,17 +34,17 @@ struct Fixture {
 
 }  // namespace
 
-TEST_CASE_METHOD(Fixture, "ranges are cut at ledger borders") {
-  // 04-ack-hole single: 3 unacknowledged entries in 2 holes of 100 entries are 6 ranges.
+TEST_CASE_METHOD(Fixture, "acknowledged ranges are split at ledger boundaries") {
+  // In recording 04-ack-hole, two holes in 100 entries produce six acknowledged ranges.
   Cursor cursor("workers", true, {1, -1}, 0, kStart);
   CHECK(cursor.ack(*ledger, 0, 7));
   CHECK_FALSE(cursor.ack(*ledger, 9, 15));
   CHECK_FALSE(cursor.ack(*ledger, 16, 100));
   CHECK(cursor.mark_delete() == Position{1, 6});
   CHECK(cursor.backlog(*ledger) == 3);
-  CHECK(printed(cursor) == "(1:8..1:14](1:15..1:19](2:-1..2:19](3:-1..3:19](4:-1..4:19](5:-1..5:19]");
+  CHECK(acked_ranges(cursor) == "(1:8..1:14](1:15..1:19](2:-1..2:19](3:-1..3:19](4:-1..4:19](5:-1..5:19]");
 
-  SECTION("closing a hole joins what lies behind it") {
+  SECTION("acknowledging a hole advances the mark-delete position past the next range") {
     CHECK(cursor.ack(*ledger, 7, 9));
     CHECK(cursor.mark_delete() == Position{1, 14});
     CHECK(cursor.ack(*ledger, 15, 16));
@@ -51,7 +52,7 @@ TEST_CASE_METHOD(Fixture, "ranges are cut at ledger borders") {
     CHECK(cursor.backlog(*ledger) == 0);
     CHECK(cursor.acked().empty());
   }
-  SECTION("the next unacknowledged entries are found between the ranges") {
+  SECTION("next_unacked returns the gaps between acknowledged ranges") {
     const auto runs = cursor.next_unacked(*ledger, 10);
     REQUIRE(runs.size() == 2);
     CHECK(runs[0].from == 7);
@@ -59,25 +60,25 @@ TEST_CASE_METHOD(Fixture, "ranges are cut at ledger borders") {
     CHECK(runs[1].from == 15);
     CHECK(runs[1].to == 16);
   }
-  SECTION("acknowledging twice counts once") {
+  SECTION("a repeated acknowledgment has no effect") {
     CHECK_FALSE(cursor.ack(*ledger, 9, 12));
     CHECK(cursor.backlog(*ledger) == 3);
     CHECK_FALSE(cursor.ack(*ledger, 0, 5));
   }
-  SECTION("a reset forgets the ranges") {
+  SECTION("a reset discards the acknowledged ranges") {
     cursor.move({1, 2}, 3);
     CHECK(cursor.backlog(*ledger) == 97);
-    CHECK(printed(cursor).empty());
+    CHECK(acked_ranges(cursor).empty());
   }
 }
 
-TEST_CASE_METHOD(Fixture, "the cursor ledger appears with the first write and rolls over") {
+TEST_CASE_METHOD(Fixture, "the cursor ledger is created by the first write and rolls over") {
   Cursor cursor("sub", true, {1, -1}, 0, kStart);
   CHECK_FALSE(cursor.open());
   CHECK(cursor.cursor_ledger() == -1);
   cursor.ack(*ledger, 0, 10);
   cursor.persist(storage, limits, 1, kStart + 1000);
-  // 15-unloaded: cursor ledger 93, last entry 1, Open; the node still says 37:-1.
+  // In recording 15-unloaded, the cursor ledger is open while the metadata store still has the initial position.
   CHECK(cursor.open());
   CHECK(cursor.cursor_ledger_last_entry() == 1);
   CHECK(cursor.stored().cursors_ledger_id == cursor.cursor_ledger());
@@ -93,13 +94,13 @@ TEST_CASE_METHOD(Fixture, "the cursor ledger appears with the first write and ro
   CHECK(cursor.stored().mark_delete == Position{1, 9});
 }
 
-TEST_CASE_METHOD(Fixture, "a graceful unload stores the exact position, a crash does not") {
+TEST_CASE_METHOD(Fixture, "only a graceful unload stores the exact position") {
   Cursor cursor("sub", true, {1, -1}, 0, kStart);
   cursor.ack(*ledger, 0, 30);
   cursor.ack(*ledger, 40, 45);
   cursor.persist(storage, limits, 1, kStart + 1000);
-  const auto own = cursor.cursor_ledger();
-  SECTION("graceful") {
+  const auto ledger_id = cursor.cursor_ledger();
+  SECTION("graceful unload") {
     cursor.close(*ledger, limits, kStart + 2000);
     CHECK(cursor.stored().cursors_ledger_id == -1);
     CHECK(cursor.stored().mark_delete == Position{2, 9});
@@ -108,17 +109,17 @@ TEST_CASE_METHOD(Fixture, "a graceful unload stores the exact position, a crash 
     cursor.load(kStart + 3000);
     CHECK(cursor.cursor_ledger() == -1);
   }
-  SECTION("more ranges than the metadata takes") {
+  SECTION("too many ranges for the metadata store") {
     limits.max_ranges_in_metadata = 0;
     cursor.close(*ledger, limits, kStart + 2000);
-    CHECK(cursor.stored().cursors_ledger_id == own);
+    CHECK(cursor.stored().cursors_ledger_id == ledger_id);
     CHECK(cursor.stored().acked.empty());
   }
-  SECTION("crash: the load finds the position in the cursor ledger") {
+  SECTION("after a crash, the position is recovered from the cursor ledger") {
     cursor.load(kStart + 3000);
     CHECK(cursor.stored().mark_delete == Position{1, -1});
     CHECK(cursor.mark_delete() == Position{2, 9});
-    CHECK(cursor.cursor_ledger() == own);  // 21-unclean-after: NoLedger does not imply -1
+    CHECK(cursor.cursor_ledger() == ledger_id);  // A NoLedger cursor can have a ledger ID (recording 21-unclean-after).
   }
   CHECK((cursor.open() == (cursor.cursor_ledger_last_entry() >= 0)));
 }

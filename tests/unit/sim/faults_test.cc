@@ -1,4 +1,3 @@
-// Each kind of fault, and that the same seed spoils the same requests.
 
 #include "sim/faults.h"
 
@@ -11,7 +10,7 @@ using namespace tidemark::sim;
 
 namespace {
 
-Reply fine() {
+Reply ok_reply() {
   Reply reply;
   reply.status = 200;
   reply.body = "0123456789";
@@ -20,7 +19,7 @@ Reply fine() {
 
 }  // namespace
 
-TEST_CASE("a rule hits what it names, while it lasts") {
+TEST_CASE("a fault rule applies only to its node, path and time range") {
   Faults faults(1);
   FaultRule rule;
   rule.name = "broker-0:8080";
@@ -29,7 +28,7 @@ TEST_CASE("a rule hits what it names, while it lasts") {
   rule.until_ms = 2000;
   faults.add(rule);
   const auto status = [&](std::string_view name, std::string_view path, TimeMs now) {
-    auto reply = fine();
+    auto reply = ok_reply();
     faults.apply(model::Target::kBroker, name, path, now, reply);
     return reply.status;
   };
@@ -38,36 +37,36 @@ TEST_CASE("a rule hits what it names, while it lasts") {
   CHECK(status("broker-0:8080", "/a/internal-info", 1000) == 200);
   CHECK(status("broker-0:8080", "/a/stats", 999) == 200);
   CHECK(status("broker-0:8080", "/a/stats", 2000) == 200);
-  auto bookie = fine();
+  auto bookie = ok_reply();
   faults.apply(model::Target::kBookie, "broker-0:8080", "/a/stats", 1000, bookie);
   CHECK(bookie.status == 200);
 }
 
-TEST_CASE("kinds of faults") {
+TEST_CASE("each fault kind modifies the response") {
   Faults faults(1);
   FaultRule rule;
-  Reply reply = fine();
-  SECTION("lost") {
+  Reply reply = ok_reply();
+  SECTION("lost response") {
     rule.kind = FaultKind::kLost;
     faults.add(rule);
     faults.apply(model::Target::kBroker, "b", "/", 0, reply);
     CHECK(reply.lost);
   }
-  SECTION("too many requests, with Jetty's page") {
+  SECTION("HTTP 429 with a Jetty error page") {
     rule.status = 429;
     faults.add(rule);
     faults.apply(model::Target::kBroker, "b", "/", 0, reply);
     CHECK(reply.status == 429);
     CHECK(reply.body.find("Too Many Requests") != std::string::npos);
   }
-  SECTION("truncated") {
+  SECTION("truncated response") {
     rule.kind = FaultKind::kTruncated;
     rule.bytes = 4;
     faults.add(rule);
     faults.apply(model::Target::kBroker, "b", "/", 0, reply);
     CHECK(reply.cut_after == 4);
   }
-  SECTION("slow") {
+  SECTION("delayed response") {
     rule.kind = FaultKind::kSlow;
     faults.add(rule);
     faults.apply(model::Target::kBroker, "b", "/", 0, reply);
@@ -75,7 +74,7 @@ TEST_CASE("kinds of faults") {
   }
 }
 
-TEST_CASE("chance repeats with the seed") {
+TEST_CASE("the same seed injects the same faults") {
   const auto hits = [](std::uint64_t seed) {
     Faults faults(seed);
     FaultRule rule;
@@ -83,7 +82,7 @@ TEST_CASE("chance repeats with the seed") {
     faults.add(rule);
     std::string text;
     for (int i = 0; i < 200; ++i) {
-      auto reply = fine();
+      auto reply = ok_reply();
       faults.apply(model::Target::kBroker, "b", "/", i, reply);
       text += reply.status == 200 ? '.' : 'x';
     }

@@ -1,5 +1,4 @@
-// Rollover, interpolation and the trim walk, on tables small enough to check by hand. Figures marked with a case were
-// answered by real brokers.
+// Tests ledger rollover, interpolation and trimming. Values that cite a recording come from a real broker.
 
 #include "sim/broker/managed_ledger.h"
 
@@ -25,7 +24,7 @@ LedgerLimits twenty_entries() {
 
 std::vector<std::int64_t> ids(const ManagedLedger& ledger) {
   std::vector<std::int64_t> list;
-  for (const auto& one : ledger.ledgers()) list.push_back(one.id);
+  for (const auto& info : ledger.ledgers()) list.push_back(info.id);
   return list;
 }
 
@@ -37,11 +36,11 @@ const RetentionPolicy kNoRetention{0, 0};
 
 }  // namespace
 
-TEST_CASE("a full ledger is replaced at once") {
+TEST_CASE("a full ledger rolls over immediately") {
   Storage storage;
   ManagedLedger ledger(storage, twenty_entries(), kStart);
   ledger.publish(40, 100, kStart, kStart + kMinute);
-  // 3.0.7 18-boundary: the last ledger is the new, empty one.
+  // The last ledger is new and empty, as in recording 18-boundary of Pulsar 3.0.7.
   CHECK(ids(ledger) == std::vector<std::int64_t>{1, 2, 3});
   CHECK(ledger.last().entries == 0);
   CHECK(ledger.last_confirmed() == Position{2, 19});
@@ -50,7 +49,7 @@ TEST_CASE("a full ledger is replaced at once") {
   CHECK(ledger.ledgers()[0].closed_ms == kStart + kMinute / 2);
 }
 
-TEST_CASE("no rollover by entries before the least time, none by time without entries") {
+TEST_CASE("a ledger does not roll over before the minimum time or while it is empty") {
   Storage storage;
   LedgerLimits limits = twenty_entries();
   limits.min_rollover = Duration{10 * kMinute};
@@ -68,21 +67,21 @@ TEST_CASE("no rollover by entries before the least time, none by time without en
   CHECK_FALSE(ledger.roll_if_old(later + 300 * kMinute));
 }
 
-TEST_CASE("rollover by size") {
+TEST_CASE("a ledger rolls over at the size limit") {
   Storage storage;
   LedgerLimits limits = twenty_entries();
   limits.max_bytes = 1000;
   ManagedLedger ledger(storage, limits, kStart);
   ledger.publish(7, 300, kStart, kStart + kMinute);
-  CHECK(ledger.ledgers()[0].entries == 4);  // the entry that crosses the limit still fits
+  CHECK(ledger.ledgers()[0].entries == 4);  // Includes the entry that exceeds the size limit.
   CHECK(ledger.last().entries == 3);
 }
 
-TEST_CASE("bytes behind a position use the broker's integer division") {
+TEST_CASE("bytes_after uses the same integer division as the broker") {
   Storage storage;
   ManagedLedger ledger(storage, twenty_entries(), kStart);
-  // 15-unloaded with-backlog: [37: 20/5089, 65: 20/4764, 79: 10/2282], mark-delete 37:9 -> backlogSize 9595.
-  // Sizes that do not divide: 19 entries of 254 and one more of 263.
+  // In recording 15-unloaded, ledgers of 5089, 4764 and 2282 bytes give backlogSize 9595 after ten acknowledgments. The
+  // sizes are not multiples of the entry counts, so rounding matters.
   ledger.publish(19, 254, kStart, kStart + 1);
   ledger.publish(1, 263, kStart + 1, kStart + 2);
   ledger.publish(19, 238, kStart + 2, kStart + 3);
@@ -99,22 +98,25 @@ TEST_CASE("bytes behind a position use the broker's integer division") {
   CHECK(ledger.bytes_after({3, 9}) == 0);
 }
 
-TEST_CASE("what a trim deletes") {
+TEST_CASE("trimming deletes the ledgers before the slowest cursor") {
   struct Row {
-    const char* what;
+    const char* description;
     std::optional<Position> slowest;
     BoundaryRule rule;
     std::vector<std::int64_t> left;
   };
   const auto row = GENERATE(
-      Row{"behind everything", Position{1, -1}, BoundaryRule::kNextLedger, {1, 2, 3, 4}},
+      Row{"before the first entry", Position{1, -1}, BoundaryRule::kNextLedger, {1, 2, 3, 4}},
       Row{"inside the second", Position{2, 4}, BoundaryRule::kNextLedger, {2, 3, 4}},
-      Row{"last entry of the second, 3.0+: used up at once", Position{2, 19}, BoundaryRule::kNextLedger, {3, 4}},
+      Row{"last entry of the second, 3.0+: released immediately", Position{2, 19}, BoundaryRule::kNextLedger, {3, 4}},
       Row{"last entry of the second, 2.x: still pinned", Position{2, 19}, BoundaryRule::kOwnLedger, {2, 3, 4}},
-      Row{"a deleted ledger means the first listed one", Position{0, 7}, BoundaryRule::kNextLedger, {1, 2, 3, 4}},
+      Row{"a deleted ledger resolves to the oldest remaining ledger",
+          Position{0, 7},
+          BoundaryRule::kNextLedger,
+          {1, 2, 3, 4}},
       Row{"caught up", Position{4, 9}, BoundaryRule::kNextLedger, {4}},
       Row{"no durable cursor", std::nullopt, BoundaryRule::kNextLedger, {4}});
-  INFO(row.what);
+  INFO(row.description);
   Storage storage;
   ManagedLedger ledger(storage, twenty_entries(), kStart);
   ledger.publish(70, 100, kStart, kStart + kMinute);
@@ -126,20 +128,20 @@ TEST_CASE("what a trim deletes") {
   CHECK(storage.deleted_bytes == static_cast<std::int64_t>(4 - row.left.size()) * 2000);
 }
 
-TEST_CASE("retention keeps the oldest ledgers, by size or by time, whichever lets go first") {
+TEST_CASE("a ledger is deleted when it exceeds either the size or the time retention") {
   struct Row {
     RetentionPolicy retention;
-    TimeMs after;  // the publishing
+    TimeMs after;  // Time between publishing and trimming.
     std::size_t left;
   };
-  // Five closed ledgers of 20 x 20 KiB = 400 KiB and an open one of 200 KiB: 2200 KiB in all.
-  const auto row = GENERATE(Row{{0, 0}, 1, 1},                // at once
-                            Row{{-1, -1}, 900 * kMinute, 6},  // never
-                            Row{{-1, 1}, kMinute, 4},         // 2200 -> 1800 -> 1400, and not below 1024
-                            Row{{60, 1}, kMinute, 4},         // size lets go before time does
-                            Row{{60, 1}, 70 * kMinute, 1},    // time lets go of the rest
-                            Row{{1, -1}, kMinute / 2, 6},     // too young
-                            Row{{1, -1}, 2 * kMinute, 1}, Row{{0, 10}, kMinute, 1});  // a zero of time keeps nothing
+  // The topic stores 2200 KiB: five closed ledgers of 400 KiB and an open ledger of 200 KiB.
+  const auto row = GENERATE(Row{{0, 0}, 1, 1},                // No retention.
+                            Row{{-1, -1}, 900 * kMinute, 6},  // Unlimited retention.
+                            Row{{-1, 1}, kMinute, 4},         // At least 1024 KiB must remain.
+                            Row{{60, 1}, kMinute, 4},         // The size limit applies first.
+                            Row{{60, 1}, 70 * kMinute, 1},    // The time limit deletes the rest.
+                            Row{{1, -1}, kMinute / 2, 6},     // The time limit is not reached.
+                            Row{{1, -1}, 2 * kMinute, 1}, Row{{0, 10}, kMinute, 1});  // Zero minutes retains nothing.
   Storage storage;
   ManagedLedger ledger(storage, twenty_entries(), kStart);
   ledger.publish(110, 20 * 1024, kStart, kStart + 1000);
@@ -150,7 +152,7 @@ TEST_CASE("retention keeps the oldest ledgers, by size or by time, whichever let
   if (row.left == 4) CHECK(ledger.total_bytes() >= kMegabyte);
 }
 
-TEST_CASE("a load closes the last ledger, drops it when empty, and keeps naming the last entry") {
+TEST_CASE("a load closes the last ledger, deletes it if empty and keeps the last confirmed entry") {
   Storage storage;
   ManagedLedger ledger(storage, twenty_entries(), kStart);
   ledger.publish(50, 100, kStart, kStart + kMinute);
@@ -160,13 +162,13 @@ TEST_CASE("a load closes the last ledger, drops it when empty, and keeps naming 
   CHECK(ledger.last_confirmed() == Position{3, 9});
   CHECK(ledger.added_since_load() == 0);
 
-  // Caught up: everything goes, 138:9 is still the last confirmed entry (15-unloaded caught-up).
+  // The last confirmed entry can refer to a deleted ledger (recording 15-unloaded).
   ledger.trim(bound_at(ledger, {3, 9}), kNoRetention, BoundaryRule::kNextLedger, kStart + 6 * kMinute);
   CHECK(ids(ledger) == std::vector<std::int64_t>{4});
   CHECK(ledger.last_confirmed() == Position{3, 9});
   CHECK(ledger.end_index() == 50);
 
-  // Loaded again while empty: a new ledger, and nothing confirmed in it (18-boundary end-of-closed).
+  // Loading an empty topic again resets the last confirmed entry ID to -1 (recording 18-boundary).
   ledger.load(kStart + 7 * kMinute);
   CHECK(ids(ledger) == std::vector<std::int64_t>{5});
   CHECK(ledger.last_confirmed() == Position{5, -1});
@@ -176,7 +178,7 @@ TEST_CASE("a load closes the last ledger, drops it when empty, and keeps naming 
   CHECK(ledger.index_of({5, 0}) == 51);
 }
 
-TEST_CASE("positions and indexes are each other's inverse") {
+TEST_CASE("positions and indexes convert in both directions") {
   Storage storage;
   ManagedLedger ledger(storage, twenty_entries(), kStart);
   ledger.publish(50, 100, kStart, kStart + kMinute);
@@ -189,7 +191,7 @@ TEST_CASE("positions and indexes are each other's inverse") {
   CHECK(ledger.index_of({99, 0}) == 50);
 }
 
-TEST_CASE("publish times are spread over a ledger") {
+TEST_CASE("publish times are interpolated within a ledger") {
   Storage storage;
   ManagedLedger ledger(storage, twenty_entries(), kStart);
   ledger.publish(40, 100, kStart, kStart + 40'000);
@@ -202,7 +204,7 @@ TEST_CASE("publish times are spread over a ledger") {
   CHECK(ledger.index_published_until(kStart + 90'000) == 40);
 }
 
-TEST_CASE("ledgers lie on as many bookies as the quorum says, and leave them when deleted") {
+TEST_CASE("ledger writes and deletions apply to every bookie of the write quorum") {
   Storage storage({1, 1, 1}, 2);
   ManagedLedger ledger(storage, twenty_entries(), kStart);
   ledger.publish(200, 100, kStart, kStart + kMinute);
@@ -215,9 +217,9 @@ TEST_CASE("ledgers lie on as many bookies as the quorum says, and leave them whe
   ledger.trim(std::nullopt, kNoRetention, BoundaryRule::kNextLedger, kStart + kMinute);
   for (const auto& bookie : storage.on_bookie) CHECK(bookie.written == bookie.deleted);
 
-  SECTION("a read-only bookie gets no new ledger") {
+  SECTION("a read-only bookie receives no new ledgers") {
     storage.set_writable(1, false);
-    for (std::int64_t id = 100; id < 150; ++id) CHECK(storage.place(id) == 0b101U);
+    for (std::int64_t id = 100; id < 150; ++id) CHECK(storage.placement(id) == 0b101U);
   }
 }
 

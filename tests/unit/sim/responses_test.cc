@@ -1,7 +1,8 @@
-// How Java spells what we print, and the answers to questions about what does not exist.
+// Tests the formatting and routing of simulated admin API responses.
 
 #include "sim/responses/responses.h"
 
+#include "base/url.h"
 #include "sim/broker/broker.h"
 #include "sim/responses/java_json.h"
 #include "sim/responses/request_handler.h"
@@ -13,41 +14,41 @@ namespace responses_test {
 using namespace tidemark;
 using namespace tidemark::sim;
 
-TEST_CASE("numbers as Jackson and the bulk statistics write them") {
-  const auto spelled = [](JavaStyle style, double number) {
+TEST_CASE("numbers are formatted like Jackson or broker stats") {
+  const auto render = [](JavaStyle style, double number) {
     JavaJson json(style);
     json.value(number);
     return json.take();
   };
-  CHECK(spelled(JavaStyle::kJackson, 0) == "0.0");
-  CHECK(spelled(JavaStyle::kJackson, 2) == "2.0");
-  CHECK(spelled(JavaStyle::kJackson, 0.0625) == "0.0625");
-  CHECK(spelled(JavaStyle::kBulk, 0.0625) == "0.062");
-  CHECK(spelled(JavaStyle::kBulk, 6.0248) == "6.024");
+  CHECK(render(JavaStyle::kJackson, 0) == "0.0");
+  CHECK(render(JavaStyle::kJackson, 2) == "2.0");
+  CHECK(render(JavaStyle::kJackson, 0.0625) == "0.0625");
+  CHECK(render(JavaStyle::kBulk, 0.0625) == "0.062");
+  CHECK(render(JavaStyle::kBulk, 6.0248) == "6.024");
 }
 
-TEST_CASE("names as the two writers escape them") {
-  const auto spelled = [](JavaStyle style, std::string_view text) {
+TEST_CASE("strings are escaped like Jackson or broker stats") {
+  const auto render = [](JavaStyle style, std::string_view text) {
     JavaJson json(style);
     json.value(text);
     return json.take();
   };
-  CHECK(spelled(JavaStyle::kJackson, "a\"b\\\xc3\xa9") == "\"a\\\"b\\\\\xc3\xa9\"");
-  CHECK(spelled(JavaStyle::kBulk, "\xc3\xa9\n") == "\"\\u00e9\\u000a\"");
-  CHECK(spelled(JavaStyle::kBulk, "\xf0\x9f\x8c\x8a") == "\"\\ud83c\\udf0a\"");
-  CHECK(url_encode("team/a%b+c d \xc3\xa9") == "team%2Fa%25b%2Bc+d+%C3%A9");  // 04-ack-hole oddname
+  CHECK(render(JavaStyle::kJackson, "a\"b\\\xc3\xa9") == "\"a\\\"b\\\\\xc3\xa9\"");
+  CHECK(render(JavaStyle::kBulk, "\xc3\xa9\n") == "\"\\u00e9\\u000a\"");
+  CHECK(render(JavaStyle::kBulk, "\xf0\x9f\x8c\x8a") == "\"\\ud83c\\udf0a\"");
+  CHECK(urls::form_encode("team/a%b+c d \xc3\xa9") == "team%2Fa%25b%2Bc+d+%C3%A9");  // Recorded from a real broker.
 }
 
-TEST_CASE("times drop trailing zeros") {
+TEST_CASE("timestamps omit trailing zeros") {
   CHECK(java_time(0) == "1970-01-01T00:00:00Z");
   CHECK(java_time(1'795'988'593'910) == "2026-11-29T21:43:13.91Z");
   CHECK(java_time(1'795'988'593'000) == "2026-11-29T21:43:13Z");
   CHECK(java_nano_time(1'795'988'593'910, "x").substr(0, 23) == "2026-11-29T21:43:13.910");
 }
 
-TEST_CASE("topics fall into the bundles that Pulsar puts them in") {
+TEST_CASE("topics hash to the same bundles as in Pulsar") {
   CHECK(crc32("123456789") == 0xcbf43926U);
-  // 00-everything of 4.0.7.
+  // The expected bundles were recorded from Pulsar 4.0.7.
   CHECK(bundle_of("persistent://acme/s01-abandoned/orders", 4) == "0x40000000_0x80000000");
   CHECK(bundle_of("persistent://acme/s13-ret-size/orders", 4) == "0xc0000000_0xffffffff");
   CHECK(bundle_of("persistent://acme/s13-ret-size/__change_events", 4) == "0x80000000_0xc0000000");
@@ -57,36 +58,36 @@ namespace {
 
 struct Fixture {
   static WorldOptions options() {
-    WorldOptions made;
-    made.start_ms = 1'700'000'000'000;
-    made.brokers = 2;
-    return made;
+    WorldOptions result;
+    result.start_ms = 1'700'000'000'000;
+    result.brokers = 2;
+    return result;
   }
-  Reply ask(std::string_view path, std::size_t broker = 0) { return broker_reply(world, broker, {path}); }
+  Reply get(std::string_view path, std::size_t broker = 0) { return broker_reply(world, broker, {path}); }
   World world{options()};
 };
 
 }  // namespace
 
-TEST_CASE_METHOD(Fixture, "what does not exist") {
+TEST_CASE_METHOD(Fixture, "missing objects return the same errors as in Pulsar") {
   world.create_topic("persistent://acme/ns/orders");
-  CHECK(ask("/admin/v2/persistent/acme/ns/nothing/internal-info").status == 500);
-  CHECK(ask("/admin/v2/persistent/acme/ns/nothing/internal-info").body.find("Request failed.") != std::string::npos);
-  CHECK(ask("/admin/v2/persistent/acme/nons/x/internal-info").body == R"({"reason":"Namespace not found"})");
-  CHECK(ask("/admin/v2/persistent/acme/ns/nothing/stats").body ==
+  CHECK(get("/admin/v2/persistent/acme/ns/nothing/internal-info").status == 500);
+  CHECK(get("/admin/v2/persistent/acme/ns/nothing/internal-info").body.find("Request failed.") != std::string::npos);
+  CHECK(get("/admin/v2/persistent/acme/nons/x/internal-info").body == R"({"reason":"Namespace not found"})");
+  CHECK(get("/admin/v2/persistent/acme/ns/nothing/stats").body ==
         R"({"reason":"Topic persistent://acme/ns/nothing not found"})");
-  CHECK(ask("/admin/v2/namespaces/acme/nons").status == 404);
-  CHECK(ask("/admin/v2/nonsense").status == 404);
-  CHECK(ask("/admin/v2/brokers/any-cluster").status == 200);
+  CHECK(get("/admin/v2/namespaces/acme/nons").status == 404);
+  CHECK(get("/admin/v2/nonsense").status == 404);
+  CHECK(get("/admin/v2/brokers/any-cluster").status == 200);
 }
 
-TEST_CASE_METHOD(Fixture, "names are decoded from paths as Java does") {
+TEST_CASE_METHOD(Fixture, "names in paths are URL-decoded like in Java") {
   world.create_topic("persistent://acme/ns/a b/c%d");
-  CHECK(ask("/admin/v2/persistent/acme/ns/a+b%2Fc%25d/internal-info").status == 200);
-  CHECK(ask("/admin/v2/persistent/acme/ns/a%20b%2Fc%25d/internal-info?x=1").status == 200);
+  CHECK(get("/admin/v2/persistent/acme/ns/a+b%2Fc%25d/internal-info").status == 200);
+  CHECK(get("/admin/v2/persistent/acme/ns/a%20b%2Fc%25d/internal-info?x=1").status == 200);
 }
 
-TEST_CASE_METHOD(Fixture, "the owner answers, others redirect, and asking loads") {
+TEST_CASE_METHOD(Fixture, "a stats request is redirected to the owner and loads the topic") {
   auto& topic = world.create_topic("persistent://acme/ns/orders");
   topic.subscribe("gone", SubscriptionType::kExclusive, Start::kEarliest, world.now());
   topic.publish(100, 1000, world.now(), world.now() + 1000);
@@ -95,50 +96,50 @@ TEST_CASE_METHOD(Fixture, "the owner answers, others redirect, and asking loads"
   const std::size_t owner = world.owner_of(topic);
   const std::string stats = "/admin/v2/persistent/acme/ns/orders/stats";
 
-  const auto elsewhere = ask(stats, 1 - owner);
+  const auto elsewhere = get(stats, 1 - owner);
   CHECK(elsewhere.status == 307);
   CHECK(elsewhere.location == "http://" + world.brokers()[owner].address() + stats + "?authoritative=true");
   const std::string earliest = "?getEarliestTimeInBacklog=true";
-  CHECK(ask(stats + earliest, 1 - owner).location ==
+  CHECK(get(stats + earliest, 1 - owner).location ==
         "http://" + world.brokers()[owner].address() + stats + earliest + "&authoritative=true");
-  CHECK(ask("/admin/v2/persistent/acme/ns/orders/internal-info", 1 - owner).status == 200);
+  CHECK(get("/admin/v2/persistent/acme/ns/orders/internal-info", 1 - owner).status == 200);
   CHECK_FALSE(topic.loaded());
   CHECK(world.loads_by_get() == 0);
 
-  CHECK(ask(stats, owner).status == 200);
+  CHECK(get(stats, owner).status == 200);
   CHECK(topic.loaded());
   CHECK(world.loads_by_get() == 1);
   CHECK(world.loads_of_unlisted() == 1);
-  CHECK(ask(stats, owner).status == 200);
+  CHECK(get(stats, owner).status == 200);
   CHECK(world.loads_by_get() == 1);
-  CHECK(topic.ledger().ledgers().size() == 2);  // and it made a ledger
+  CHECK(topic.ledger().ledgers().size() == 2);  // The load created a second ledger.
 }
 
-TEST_CASE_METHOD(Fixture, "internal-info: the last ledger has no figures and closes whenever one asks") {
+TEST_CASE_METHOD(Fixture, "internal-info reports the last ledger without an entry count and with the request time") {
   auto& topic = world.create_topic("persistent://acme/ns/orders");
   topic.publish(10, 1000, world.now(), world.now() + 1000);
   const std::string path = "/admin/v2/persistent/acme/ns/orders/internal-info";
-  const auto first = ask(path).body;
+  const auto first = get(path).body;
   CHECK(first.find("\"entries\"") == std::string::npos);
   CHECK(first.find("\"timestamp\":" + std::to_string(world.now())) != std::string::npos);
   world.advance_to(world.now() + 5000);
-  CHECK(ask(path).body != first);
+  CHECK(get(path).body != first);
 }
 
-TEST_CASE_METHOD(Fixture, "the oldest message that waits is told where it is asked for") {
+TEST_CASE_METHOD(Fixture, "the earliest backlog publish time is returned only on request") {
   auto& topic = world.create_topic("persistent://acme/ns/orders");
   topic.subscribe("gone", SubscriptionType::kExclusive, Start::kEarliest, world.now());
   const std::string stats = "/admin/v2/persistent/acme/ns/orders/stats";
   const std::size_t owner = world.owner_of(topic);
-  const auto told = [&](std::int64_t time, const std::string& query) {
-    return ask(stats + query, owner).body.find("\"earliestMsgPublishTimeInBacklog\":" + std::to_string(time) + ",") !=
+  const auto reports_time = [&](std::int64_t time, const std::string& query) {
+    return get(stats + query, owner).body.find("\"earliestMsgPublishTimeInBacklog\":" + std::to_string(time) + ",") !=
            std::string::npos;
   };
-  CHECK(told(-1, "?getEarliestTimeInBacklog=true"));
+  CHECK(reports_time(-1, "?getEarliestTimeInBacklog=true"));
   const auto published = world.now() + 60'000;
   topic.publish(1, 1000, world.now(), published);
-  CHECK(told(0, ""));
-  CHECK(told(published, "?getEarliestTimeInBacklog=true"));
+  CHECK(reports_time(0, ""));
+  CHECK(reports_time(published, "?getEarliestTimeInBacklog=true"));
 }
 
 }  // namespace responses_test

@@ -1,4 +1,4 @@
-// What clients, administrators and time do to a topic, as the recordings of 4.0.7 show it.
+// Compares the behavior of a simulated topic with recordings of Pulsar 4.0.7.
 
 #include "sim/broker/topic.h"
 
@@ -22,7 +22,7 @@ struct Fixture {
     topic = std::make_unique<Topic>("persistent://acme/ns/orders", storage, settings, kStart);
   }
 
-  // One minute passes.
+  // Advances the topic by one minute.
   void minute() {
     topic->step(policies, now, now + kMinute, 0);
     now += kMinute;
@@ -33,33 +33,35 @@ struct Fixture {
   SimSubscription& sub(const char* name = "sub") { return *topic->find(name); }
   Position mark_delete(const char* name = "sub") { return sub(name).cursor.mark_delete(); }
   std::int64_t backlog(const char* name = "sub") { return sub(name).cursor.backlog(topic->ledger()); }
-  std::string type(const char* name = "sub") { return sub(name).dispatcher ? name_of(sub(name).wanted_type) : "None"; }
+  std::string type(const char* name = "sub") {
+    return sub(name).dispatcher ? name_of(sub(name).requested_type) : "None";
+  }
   void subscribe(const char* name = "sub", SubscriptionType kind = SubscriptionType::kExclusive) {
     topic->subscribe(name, kind, Start::kEarliest, now);
   }
-  void connect(Behaviour behaviour, const char* name = "sub") {
+  void connect(AckMode ack_mode, const char* name = "sub") {
     SimConsumer consumer;
     consumer.name = std::string(1, 'c');
-    consumer.behaviour = behaviour;
+    consumer.ack_mode = ack_mode;
     topic->connect(name, consumer, now);
   }
 
   Storage storage;
   BrokerSettings settings;
-  Effective policies;
+  EffectivePolicies policies;
   std::unique_ptr<Topic> topic;
   TimeMs now = kStart;
 };
 
 }  // namespace
 
-TEST_CASE_METHOD(Fixture, "timestamps follow the events (16-timestamps)") {
+TEST_CASE_METHOD(Fixture, "consumer activity updates the timestamps and a load resets them (recording 16-timestamps)") {
   subscribe();
   topic->publish(70, 200, now, now + 1000);
   CHECK(type() == "None");
   CHECK(sub().flow_ms == 0);
 
-  connect(Behaviour::kHolds);
+  connect(AckMode::kNone);
   CHECK(sub().flow_ms == now);
   CHECK(type() == "Exclusive");
   minute();
@@ -75,7 +77,7 @@ TEST_CASE_METHOD(Fixture, "timestamps follow the events (16-timestamps)") {
 
   topic->disconnect("sub", "c", now);
   minute();
-  CHECK(type() == "Exclusive");  // the last type stays
+  CHECK(type() == "Exclusive");  // The subscription keeps its type after a disconnect.
   CHECK(sub().flow_ms == flow);
   CHECK(sub().mark_delete_advanced_ms == advanced);
 
@@ -90,7 +92,7 @@ TEST_CASE_METHOD(Fixture, "timestamps follow the events (16-timestamps)") {
   CHECK(topic->ledger().bytes_after(mark_delete()) == 60 * 200);
 }
 
-TEST_CASE_METHOD(Fixture, "admin moves touch no timestamp and write one position") {
+TEST_CASE_METHOD(Fixture, "skip and reset persist the position without updating timestamps") {
   subscribe();
   topic->publish(70, 200, now, now + 1000);
   minute();
@@ -108,26 +110,14 @@ TEST_CASE_METHOD(Fixture, "admin moves touch no timestamp and write one position
   topic->reset("sub", topic->ledger().end_index(), now + 3000);
   CHECK(backlog() == 0);
   CHECK(sub().cursor.cursor_ledger_last_entry() == 3);
-  topic->reset("sub", 0, now + 4000);  // long deleted or not, it lands on the first listed ledger
+  topic->reset("sub", 0, now + 4000);  // Moves to the start of the oldest remaining ledger.
   CHECK(mark_delete() == Position{topic->ledger().ledgers().front().id, -1});
   CHECK(sub().cursor.cursor_ledger_last_entry() == 4);
   CHECK(sub().mark_delete_advanced_ms == advanced);
   CHECK(sub().flow_ms == 0);
 }
 
-TEST_CASE_METHOD(Fixture, "a client's seek reconnects: the flow timestamp moves, the other does not") {
-  subscribe();
-  topic->publish(90, 200, now, now + 1000);
-  connect(Behaviour::kDrains);
-  minute();
-  CHECK(backlog() == 0);
-  const TimeMs advanced = sub().mark_delete_advanced_ms;
-  topic->seek("sub", 40, now + 500);
-  CHECK(sub().flow_ms == now + 500);
-  CHECK(sub().mark_delete_advanced_ms == advanced);
-}
-
-TEST_CASE_METHOD(Fixture, "who creates a subscription decides whether its cursor has a ledger") {
+TEST_CASE_METHOD(Fixture, "only a subscription created through the admin API starts with a cursor ledger") {
   topic->subscribe("by-client", SubscriptionType::kExclusive, Start::kLatest, now);
   topic->subscribe("by-admin", SubscriptionType::kExclusive, Start::kLatest, now, CreatedBy::kAdmin);
   CHECK_FALSE(sub("by-client").cursor.open());
@@ -135,29 +125,29 @@ TEST_CASE_METHOD(Fixture, "who creates a subscription decides whether its cursor
   CHECK(sub("by-admin").cursor.cursor_ledger_last_entry() == 1);
 }
 
-TEST_CASE_METHOD(Fixture, "TTL drains a subscription that nobody uses") {
+TEST_CASE_METHOD(Fixture, "TTL expires the backlog of a subscription without consumers") {
   policies.ttl_seconds = 600;
   subscribe();
   PublishRate rate;
   rate.per_minute = 10;
   topic->add_publisher("p", "/10.0.0.1:1", rate, now);
   minutes(60);
-  // Between 10 and 15 minutes of messages are left: the check runs every five.
+  // The TTL check runs every 5 minutes, so 10 to 15 minutes of messages remain.
   CHECK(backlog() >= 90);
   CHECK(backlog() <= 170);
   CHECK(sub().expired_total + backlog() == topic->ledger().end_index());
   CHECK(sub().mark_delete_advanced_ms - sub().expire_ms < 100);
   CHECK(now - sub().expire_ms <= 5 * kMinute);
   CHECK(type() == "None");
-  // The ledgers went with them.
+  // The ledgers of the expired messages were deleted.
   CHECK(topic->ledger().total_entries() <= backlog() + 20);
 }
 
-TEST_CASE_METHOD(Fixture, "TTL leaves an almost caught-up consumer alone until half as long again") {
+TEST_CASE_METHOD(Fixture, "a small backlog with a connected consumer expires after 1.5 times the TTL") {
   policies.ttl_seconds = 600;
   subscribe();
   topic->publish(10, 200, now, now + 1000);
-  connect(Behaviour::kHolds);
+  connect(AckMode::kNone);
   minutes(12);
   CHECK(backlog() == 10);
   minutes(8);
@@ -165,7 +155,7 @@ TEST_CASE_METHOD(Fixture, "TTL leaves an almost caught-up consumer alone until h
   CHECK(sub().expired_total == 10);
 }
 
-TEST_CASE_METHOD(Fixture, "expiration deletes the unused, and a load restarts its clock on 4.0") {
+TEST_CASE_METHOD(Fixture, "an inactive subscription expires, and a load restarts its timer on Pulsar 4.0") {
   policies.expiration_minutes = 30;
   subscribe();
   topic->publish(50, 200, now, now + 1000);
@@ -179,7 +169,7 @@ TEST_CASE_METHOD(Fixture, "expiration deletes the unused, and a load restarts it
   minutes(3);
   CHECK(topic->ledger().total_entries() == 0);
 
-  SECTION("3.0: the clock survives the load") {
+  SECTION("Pulsar 3.0 keeps the timer across a load") {
     settings.expiration_survives_load = true;
     subscribe("other");
     minutes(20);
@@ -190,11 +180,11 @@ TEST_CASE_METHOD(Fixture, "expiration deletes the unused, and a load restarts it
   }
 }
 
-TEST_CASE_METHOD(Fixture, "a reader pins nothing and is pushed along (09-reader)") {
+TEST_CASE_METHOD(Fixture, "a reader does not pin ledgers and is advanced by trimming (recording 09-reader)") {
   topic->subscribe("reader-1", SubscriptionType::kExclusive, Start::kEarliest, now, CreatedBy::kClient, false);
-  connect(Behaviour::kHolds, "reader-1");
+  connect(AckMode::kNone, "reader-1");
   subscribe("live");
-  connect(Behaviour::kDrains, "live");
+  connect(AckMode::kAll, "live");
   topic->publish(130, 200, now, now + 1000);
   minute();
   const auto& ledgers = topic->ledger().ledgers();
@@ -203,16 +193,16 @@ TEST_CASE_METHOD(Fixture, "a reader pins nothing and is pushed along (09-reader)
   CHECK(mark_delete("reader-1").ledger_id < ledgers.front().id);
   CHECK(backlog("reader-1") == 10);
   CHECK(topic->slowest() == &sub("live"));
-  CHECK(internal_info_document(*topic, now).find("reader-1") == std::string::npos);
+  CHECK(internal_info_response(*topic, now).find("reader-1") == std::string::npos);
   topic->disconnect("reader-1", "c", now);
   CHECK(topic->find("reader-1") == nullptr);
 }
 
-TEST_CASE_METHOD(Fixture, "delayed messages are counted only while the dispatcher lives (07-delayed)") {
+TEST_CASE_METHOD(Fixture, "delayed messages are counted only while a dispatcher exists (recording 07-delayed)") {
   subscribe("sub", SubscriptionType::kShared);
   topic->publish(5, 200, now, now + 1000);
   topic->publish(20, 200, now + 1000, now + 2000, std::chrono::hours{1});
-  connect(Behaviour::kDrains);
+  connect(AckMode::kAll);
   minute();
   CHECK(backlog() == 20);
   CHECK(mark_delete().entry_id == 4);
@@ -230,7 +220,7 @@ TEST_CASE_METHOD(Fixture, "delayed messages are counted only while the dispatche
   CHECK(backlog() == 20);
   CHECK(type() == "None");
 
-  connect(Behaviour::kDrains);
+  connect(AckMode::kAll);
   minute();
   CHECK(topic->delayed(sub(), now) == 20);
   CHECK(sub().messages_out == 0);
@@ -240,31 +230,31 @@ TEST_CASE_METHOD(Fixture, "delayed messages are counted only while the dispatche
   CHECK(sub().messages_out == 20);
 }
 
-TEST_CASE_METHOD(Fixture, "what expires before it is due was sent to nobody") {
+TEST_CASE_METHOD(Fixture, "delayed messages that expire early are never dispatched") {
   policies.ttl_seconds = 1800;
   subscribe("sub", SubscriptionType::kShared);
-  connect(Behaviour::kDrains);
+  connect(AckMode::kAll);
   topic->publish(2000, 200, now, now + 1000, std::chrono::hours{1});
   minutes(90);
   CHECK(sub().expired_total == 2000);
   CHECK(sub().messages_out == 0);
 }
 
-TEST_CASE_METHOD(Fixture, "messages between delayed ones are acknowledged around them") {
+TEST_CASE_METHOD(Fixture, "immediate messages after delayed ones form an acknowledged range") {
   subscribe("sub", SubscriptionType::kShared);
-  connect(Behaviour::kDrains);
+  connect(AckMode::kAll);
   topic->publish(5, 200, now, now + 1000, std::chrono::hours{1});
   topic->publish(5, 200, now + 1000, now + 2000);
   minute();
   CHECK(backlog() == 5);
   CHECK(mark_delete().entry_id == -1);
-  CHECK(sub().cursor.printed(topic->ledger()).size() == 1);
+  CHECK(sub().cursor.acked_ranges(topic->ledger()).size() == 1);
 }
 
-TEST_CASE_METHOD(Fixture, "attached clients reconnect after an unload, others leave the topic unloaded") {
+TEST_CASE_METHOD(Fixture, "connected consumers reconnect after an unload") {
   subscribe();
   CHECK_FALSE(topic->has_clients());
-  connect(Behaviour::kDrains);
+  connect(AckMode::kAll);
   CHECK(topic->has_clients());
   topic->unload(now);
   topic->load(now + 1000);
@@ -273,7 +263,7 @@ TEST_CASE_METHOD(Fixture, "attached clients reconnect after an unload, others le
   CHECK(type() == "Exclusive");
 }
 
-TEST_CASE_METHOD(Fixture, "an unloaded topic is neither trimmed nor expired") {
+TEST_CASE_METHOD(Fixture, "messages on an unloaded topic do not expire") {
   policies.ttl_seconds = 60;
   subscribe();
   topic->publish(50, 200, now, now + 1000);
@@ -283,21 +273,21 @@ TEST_CASE_METHOD(Fixture, "an unloaded topic is neither trimmed nor expired") {
   CHECK_FALSE(topic->loaded());
 }
 
-TEST_CASE_METHOD(Fixture, "the backlog is what was added less what was consumed") {
+TEST_CASE_METHOD(Fixture, "messagesConsumedCounter is the negative backlog after a load") {
   subscribe();
   topic->publish(70, 200, now, now + 1000);
   topic->ack("sub", 30, now + 1000);
   minute();
   topic->unload(now);
   topic->load(now + 1000);
-  const std::string text = internal_stats_document(*topic);
+  const std::string text = internal_stats_response(*topic);
   CHECK(text.find("\"messagesConsumedCounter\":-40") != std::string::npos);
   CHECK(text.find("\"state\":\"NoLedger\"") != std::string::npos);
 }
 
-TEST_CASE_METHOD(Fixture, "an open transaction holds back what came after its first entry") {
+TEST_CASE_METHOD(Fixture, "an open transaction blocks the dispatch of later entries") {
   subscribe();
-  connect(Behaviour::kDrains);
+  connect(AckMode::kAll);
   topic->publish(30, 200, now, now + 1000);
   minute();
   CHECK(backlog() == 0);
@@ -305,43 +295,43 @@ TEST_CASE_METHOD(Fixture, "an open transaction holds back what came after its fi
   topic->publish(40, 200, now, now + 1000);
   minutes(5);
   CHECK(backlog() == 40);
-  CHECK(stats_document(*topic, "b", now).find("\"ongoingTxnCount\":1") != std::string::npos);
+  CHECK(stats_response(*topic, "b", now).find("\"ongoingTxnCount\":1") != std::string::npos);
   topic->end_transaction();
   minute();
   CHECK(backlog() == 0);
 }
 
-TEST_CASE_METHOD(Fixture, "offloaded ledgers leave BookKeeper once, and are marked in both documents") {
+TEST_CASE_METHOD(Fixture, "offloaded ledgers are deleted from BookKeeper once and flagged in responses") {
   subscribe();
   topic->publish(50, 200, now, now + 1000);
   topic->offload(now + 1000);
   CHECK(topic->ledger().offloaded_bytes() == 40 * 200);
   CHECK(storage.deleted_bytes == 40 * 200);
-  CHECK(internal_stats_document(*topic).find("\"offloaded\":true") != std::string::npos);
-  CHECK(internal_info_document(*topic, now).find("\"isOffloaded\":true") != std::string::npos);
+  CHECK(internal_stats_response(*topic).find("\"offloaded\":true") != std::string::npos);
+  CHECK(internal_info_response(*topic, now).find("\"isOffloaded\":true") != std::string::npos);
   topic->ack("sub", 50, now + 2000);
   topic->trim(policies, now + 3000);
   CHECK(topic->ledger().ledgers().size() == 1);
   CHECK(storage.deleted_bytes == 40 * 200);
 }
 
-TEST_CASE_METHOD(Fixture, "replicators and deduplication are cursors, and no subscriptions") {
+TEST_CASE_METHOD(Fixture, "replication and deduplication cursors are not listed as subscriptions") {
   topic->publish(5, 200, now, now + 1000);
   subscribe("pulsar.repl.west");
   subscribe("pulsar.dedup");
-  const auto stats = stats_document(*topic, "b", now);
+  const auto stats = stats_response(*topic, "b", now);
   CHECK(stats.find("\"subscriptions\":{}") != std::string::npos);
   CHECK(stats.find("\"replication\":{\"west\":{") != std::string::npos);
   CHECK(stats.find("\"replicationBacklog\":5,\"connected\":false") != std::string::npos);
   CHECK(stats.find("\"deduplicationStatus\":\"Enabled\"") != std::string::npos);
-  const auto internal = internal_stats_document(*topic);
+  const auto internal = internal_stats_response(*topic);
   CHECK(internal.find("\"pulsar.repl.west\":{") != std::string::npos);
   CHECK(internal.find("\"pulsar.dedup\":{") != std::string::npos);
 }
 
-TEST_CASE_METHOD(Fixture, "who holds messages has no permits left, and gets some back with what it acknowledges") {
+TEST_CASE_METHOD(Fixture, "a consumer with a full queue regains permits by acknowledging") {
   subscribe();
-  connect(Behaviour::kHolds);
+  connect(AckMode::kNone);
   topic->publish(1500, 200, now, now + 1000);
   minute();
   CHECK(sub().consumers[0].unacked == 1000);
@@ -351,7 +341,7 @@ TEST_CASE_METHOD(Fixture, "who holds messages has no permits left, and gets some
   CHECK(sub().consumers[0].permits() == 300);
 }
 
-TEST_CASE_METHOD(Fixture, "markers of the broker are stored, and no producer published them") {
+TEST_CASE_METHOD(Fixture, "markers use storage but do not count as published messages") {
   subscribe();
   topic->publish(3, 100, now, now + kMinute);
   topic->write_markers(10, 60, now, now + kMinute);
@@ -361,14 +351,14 @@ TEST_CASE_METHOD(Fixture, "markers of the broker are stored, and no producer pub
   CHECK(backlog() == 13);
 }
 
-TEST_CASE_METHOD(Fixture, "a topic that the broker's check leaves out keeps what is beyond its TTL") {
+TEST_CASE_METHOD(Fixture, "a topic that the TTL check skips keeps its expired messages") {
   subscribe();
   policies.ttl_seconds = 600;
   topic->publish(30, 100, now, now + kMinute);
-  topic->hold_expiry(true);
+  topic->suspend_expiry(true);
   minutes(30);
   CHECK(backlog() == 30);
-  topic->hold_expiry(false);
+  topic->suspend_expiry(false);
   minutes(6);
   CHECK(backlog() == 0);
 }

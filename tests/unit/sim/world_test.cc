@@ -1,4 +1,4 @@
-// Time, brokers and the age of their statistics.
+// Tests simulated time, broker restarts, broker stats caching and disk usage.
 
 #include "sim/world.h"
 
@@ -17,9 +17,9 @@ constexpr TimeMs kMinute = 60'000;
 
 struct Fixture {
   static WorldOptions options() {
-    WorldOptions made;
-    made.start_ms = kStart;
-    return made;
+    WorldOptions result;
+    result.start_ms = kStart;
+    return result;
   }
   Topic& busy(const std::string& name) {
     auto& topic = world.create_topic(name);
@@ -28,46 +28,48 @@ struct Fixture {
     topic.add_publisher("p", "/10.0.0.1:1", rate, world.at(topic));
     return topic;
   }
-  std::string sweep(std::size_t broker) { return broker_reply(world, broker, {"/admin/v2/broker-stats/topics"}).body; }
+  std::string broker_stats(std::size_t broker) {
+    return broker_reply(world, broker, {"/admin/v2/broker-stats/topics"}).body;
+  }
   World world{options()};
 };
 
 }  // namespace
 
-TEST_CASE_METHOD(Fixture, "the sweep is up to one period old") {
+TEST_CASE_METHOD(Fixture, "broker stats are cached for one stats period") {
   auto& topic = busy("persistent://acme/ns/orders");
   const auto owner = world.owner_of(topic);
   world.advance_to(kStart + 10 * kMinute);
-  const auto before = sweep(owner);
+  const auto before = broker_stats(owner);
   CHECK(before.find("persistent://acme/ns/orders") != std::string::npos);
 
-  // Unloaded by somebody else's hand, it stays listed until the next rendering.
-  topic.remove_publisher("p");
+  // An unloaded topic stays in the broker stats until their next refresh.
+  topic.remove_publishers();
   world.unload(topic);
-  CHECK(sweep(owner) == before);
+  CHECK(broker_stats(owner) == before);
   world.advance_to(kStart + 11 * kMinute + 59'000);
-  CHECK(sweep(owner) == "{}");
+  CHECK(broker_stats(owner) == "{}");
 }
 
-TEST_CASE_METHOD(Fixture, "one sees the same statistics however often one looked before") {
+TEST_CASE_METHOD(Fixture, "broker stats do not depend on earlier requests") {
   World other(options());
   PublishRate rate;
   rate.per_minute = 30;
-  auto& mine = busy("persistent://acme/ns/orders");
-  auto& theirs = other.create_topic("persistent://acme/ns/orders");
-  theirs.add_publisher("p", "/10.0.0.1:1", rate, other.at(theirs));
-  const auto owner = world.owner_of(mine);
+  auto& polled_topic = busy("persistent://acme/ns/orders");
+  auto& unpolled_topic = other.create_topic("persistent://acme/ns/orders");
+  unpolled_topic.add_publisher("p", "/10.0.0.1:1", rate, other.at(unpolled_topic));
+  const auto owner = world.owner_of(polled_topic);
   const TimeMs end = kStart + 100 * kMinute + 13'000;
   for (TimeMs at = kStart; at <= end; at += 7'000) {
     world.advance_to(at);
-    sweep(owner);
+    broker_stats(owner);
   }
   world.advance_to(end);
   other.advance_to(end);
-  CHECK(sweep(owner) == broker_reply(other, owner, {"/admin/v2/broker-stats/topics"}).body);
+  CHECK(broker_stats(owner) == broker_reply(other, owner, {"/admin/v2/broker-stats/topics"}).body);
 }
 
-TEST_CASE_METHOD(Fixture, "after a broker's start its statistics are empty for a minute") {
+TEST_CASE_METHOD(Fixture, "broker stats are empty for a minute after a broker starts") {
   auto& topic = busy("persistent://acme/ns/orders");
   world.advance_to(kStart + 5 * kMinute);
   const auto owner = world.owner_of(topic);
@@ -82,15 +84,15 @@ TEST_CASE_METHOD(Fixture, "after a broker's start its statistics are empty for a
   CHECK(topic.loaded_ms() > kStart + 5 * kMinute);
 
   world.start_broker(owner);
-  CHECK(sweep(owner) == "{}");
+  CHECK(broker_stats(owner) == "{}");
   world.move_bundle(topic, owner);
   world.advance_to(kStart + 7 * kMinute + 50'000);
-  CHECK(sweep(owner) == "{}");
+  CHECK(broker_stats(owner) == "{}");
   world.advance_to(kStart + 9 * kMinute + 1000);
-  CHECK(sweep(owner).find("persistent://acme/ns/orders") != std::string::npos);
+  CHECK(broker_stats(owner).find("persistent://acme/ns/orders") != std::string::npos);
 }
 
-TEST_CASE_METHOD(Fixture, "a stopped broker's topics without clients stay unloaded, and their bundle finds an owner") {
+TEST_CASE_METHOD(Fixture, "after a broker stops, its topics without clients get a new owner but stay unloaded") {
   auto& topic = world.create_topic("persistent://acme/ns/old");
   topic.subscribe("gone", SubscriptionType::kExclusive, Start::kEarliest, world.now());
   world.advance_to(kStart + 5 * kMinute);
@@ -101,7 +103,7 @@ TEST_CASE_METHOD(Fixture, "a stopped broker's topics without clients stay unload
   CHECK(world.owner_of(topic) != owner);
 }
 
-TEST_CASE_METHOD(Fixture, "publishers keep their rate, consumers keep up") {
+TEST_CASE_METHOD(Fixture, "publishers reach their configured rate and consumers keep up") {
   auto& topic = busy("persistent://acme/ns/orders");
   topic.subscribe("live", SubscriptionType::kShared, Start::kEarliest, world.now());
   SimConsumer consumer;
@@ -113,11 +115,11 @@ TEST_CASE_METHOD(Fixture, "publishers keep their rate, consumers keep up") {
   CHECK(published < 30 * 60 * 24 * 105 / 100);
   CHECK(topic.find("live")->cursor.backlog(topic.ledger()) <= 2);
   CHECK(topic.ledger().ledgers().size() <= 2);
-  // A flow timestamp moves each time half of the receiver queue went: here every 17 minutes.
+  // The consumer sends a flow command after half of its receiver queue, which takes 17 minutes at this rate.
   CHECK(world.now() - topic.find("live")->flow_ms < 20 * kMinute);
 }
 
-TEST_CASE_METHOD(Fixture, "disks fill with what is pinned and give back what is deleted") {
+TEST_CASE_METHOD(Fixture, "disk usage grows with pinned data and falls after the subscription is deleted") {
   auto& topic = world.create_topic("persistent://acme/ns/orders");
   PublishRate rate;
   rate.per_minute = 600;
@@ -131,18 +133,18 @@ TEST_CASE_METHOD(Fixture, "disks fill with what is pinned and give back what is 
   };
   const double empty = used();
   world.advance_to(kStart + 24 * 60 * kMinute);
-  // 86 GB twice on three disks of 107 GB.
+  // Two replicas of 86 GB are spread over three disks of 107 GB.
   CHECK(used() - empty > 140);
   CHECK(used() - empty < 180);
   topic.unsubscribe("gone", world.now());
-  topic.remove_publisher("p");
+  topic.remove_publishers();
   world.advance_to(kStart + 25 * 60 * kMinute);
   CHECK(used() - empty < 140);
   world.advance_to(kStart + 50 * 60 * kMinute);
   CHECK(used() - empty < 10);
 }
 
-TEST_CASE("a full bookie turns read-only and returns below the low water mark") {
+TEST_CASE("a full bookie is read-only until its usage falls below the low water mark") {
   BookieOptions options;
   options.capacity_bytes = 1'000'000;
   SimBookie bookie("b:8000", options, {}, kStart);
@@ -155,12 +157,12 @@ TEST_CASE("a full bookie turns read-only and returns below the low water mark") 
   CHECK(bookie.metrics(kStart + 60'000, 10, 0).find("bookie_SERVER_STATUS 0\n") != std::string::npos);
   bookie.add(0, 200'000, 0);
   bookie.collect(kStart + 3000);
-  CHECK_FALSE(bookie.writable());  // deleted, but not collected yet
+  CHECK_FALSE(bookie.writable());  // Garbage collection has not run yet.
   bookie.collect(kStart + 40 * kMinute);
   CHECK(bookie.writable());
 }
 
-TEST_CASE("a bookie's metrics are spelled as BookKeeper spells them") {
+TEST_CASE("bookie metrics use BookKeeper's format") {
   BookieOptions options;
   SimBookie bookie("b:8000", options, {}, kStart);
   const auto text = bookie.metrics(kStart + 60'000, 10, 3);
@@ -171,7 +173,7 @@ TEST_CASE("a bookie's metrics are spelled as BookKeeper spells them") {
   CHECK(text.find("quantile=\"1.0\", indexDir=") != std::string::npos);
   CHECK(text.find("-Infinity") != std::string::npos);
   CHECK(text.find("# HELP") == std::string::npos);
-  // Usage is 0.0 until the first disk check.
+  // Disk usage is 0.0 until the first disk check.
   CHECK(bookie.metrics(kStart + 1000, 10, 3).find("ledgers_usage 0.0\n") != std::string::npos);
 }
 

@@ -1,5 +1,4 @@
-// The simulator's documents against recorded ones of a real 4.0.7 (tests/data/sim): every key that either has, the
-// other has too, with the same JSON types. What is left out on purpose is listed here.
+// Checks that simulated responses have the same JSON fields and types as the Pulsar 4.0.7 responses in tests/data/sim.
 
 #include <rapidjson/document.h>
 
@@ -20,10 +19,10 @@ using namespace tidemark::sim;
 
 namespace {
 
-// Objects whose keys are names; their values share one shape.
+// JSON objects that are maps with arbitrary keys.
 const std::set<std::string> kMaps{"subscriptions", "cursors", "partitions", "properties", "subscriptionProperties"};
 
-using Shape = std::map<std::string, std::set<std::string>>;  // path -> types seen
+using Shape = std::map<std::string, std::set<std::string>>;  // Maps each JSON path to its types.
 
 std::string type_of(const rapidjson::Value& value) {
   if (value.IsObject()) return "object";
@@ -33,7 +32,7 @@ std::string type_of(const rapidjson::Value& value) {
   return value.IsDouble() ? "double" : "integer";
 }
 
-// `maps`: how many levels from here on are named by data (namespace, bundle, domain, topic of the bulk document).
+// Adds the paths and types of `value` to `shape`. The next `maps` levels have arbitrary keys, such as topic names.
 void collect(const rapidjson::Value& value, const std::string& path, int maps, Shape& shape) {
   shape[path].insert(type_of(value));
   if (value.IsArray()) {
@@ -41,8 +40,8 @@ void collect(const rapidjson::Value& value, const std::string& path, int maps, S
   }
   if (!value.IsObject()) return;
   const auto slash = path.rfind('/');
-  const std::string own = slash == std::string::npos ? path : path.substr(slash + 1);
-  const bool named = maps > 0 || kMaps.count(own) > 0;
+  const std::string field = slash == std::string::npos ? path : path.substr(slash + 1);
+  const bool named = maps > 0 || kMaps.count(field) > 0;
   for (const auto& member : value.GetObject()) {
     const std::string key = named ? "*" : member.name.GetString();
     collect(member.value, path + '/' + key, maps - 1, shape);
@@ -50,11 +49,11 @@ void collect(const rapidjson::Value& value, const std::string& path, int maps, S
 }
 
 Shape shape_of(const std::string& text, int maps) {
-  rapidjson::Document document;
-  document.Parse(text);
-  REQUIRE_FALSE(document.HasParseError());
+  rapidjson::Document json;
+  json.Parse(text);
+  REQUIRE_FALSE(json.HasParseError());
   Shape shape;
-  collect(document, "", maps, shape);
+  collect(json, "", maps, shape);
   return shape;
 }
 
@@ -70,33 +69,33 @@ Shape recorded(std::initializer_list<const char*> files, int maps = 0) {
   return all;
 }
 
-void require_same(const Shape& real, const Shape& ours, const std::set<std::string>& left_out = {}) {
+void require_same(const Shape& real, const Shape& simulated, const std::set<std::string>& ignored = {}) {
   for (const auto& [path, types] : real) {
-    if (left_out.count(path) > 0) continue;
+    if (ignored.count(path) > 0) continue;
     INFO("a real broker has " << path);
-    CHECK(ours.count(path) == 1);
+    CHECK(simulated.count(path) == 1);
   }
-  for (const auto& [path, types] : ours) {
+  for (const auto& [path, types] : simulated) {
     INFO("the simulator has " << path);
-    const auto there = real.find(path);
-    REQUIRE(there != real.end());
+    const auto found = real.find(path);
+    REQUIRE(found != real.end());
     for (const auto& type : types) {
       INFO("as " << type);
-      CHECK(there->second.count(type) == 1);
+      CHECK(found->second.count(type) == 1);
     }
   }
 }
 
-// A topic in the situations that the recordings show.
+// Creates a topic with the same kinds of subscriptions as the recorded responses.
 struct Fixture {
   static ClusterOptions options() {
-    ClusterOptions made;
-    made.stories = Scenarios::none();
-    made.world.start_ms = 1'700'000'040'000;
-    made.world.brokers = 1;
-    made.world.settings.ledgers.max_entries = 20;
-    made.world.settings.ledgers.min_rollover = Duration{0};
-    return made;
+    ClusterOptions result;
+    result.scenarios = Scenarios::none();
+    result.world.start_ms = 1'700'000'040'000;
+    result.world.brokers = 1;
+    result.world.settings.ledgers.max_entries = 20;
+    result.world.settings.ledgers.min_rollover = Duration{0};
+    return result;
   }
 
   Fixture() {
@@ -111,7 +110,7 @@ struct Fixture {
       SimConsumer consumer;
       consumer.name = "cf981a278f";
       consumer.address = "/127.0.0.1:55322";
-      consumer.behaviour = Behaviour::kHolds;
+      consumer.ack_mode = AckMode::kNone;
       topic.connect(name, consumer, world.now());
     }
     topic.subscribe("never-used", SubscriptionType::kExclusive, Start::kEarliest, world.now());
@@ -121,7 +120,7 @@ struct Fixture {
     cluster.advance_to(clock.now());
   }
 
-  std::string get(const std::string& path) { return cluster.answer(model::Target::kBroker, path).body; }
+  std::string get(const std::string& path) { return cluster.get(model::Target::kBroker, path).body; }
 
   VirtualClock clock{options().world.start_ms};
   SimulatedCluster cluster{options(), clock};
@@ -131,21 +130,20 @@ const std::string kTopic = "/admin/v2/persistent/acme/ns/orders/";
 
 }  // namespace
 
-TEST_CASE_METHOD(Fixture, "broker-stats/topics") {
-  // Clients of C++ and Java differ in nothing else; metadata is what clients say of themselves.
+TEST_CASE_METHOD(Fixture, "broker stats match the recorded schema") {
   require_same(recorded({"broker-stats.json"}, 4), shape_of(get("/admin/v2/broker-stats/topics"), 4));
 }
 
-TEST_CASE_METHOD(Fixture, "stats") {
+TEST_CASE_METHOD(Fixture, "topic stats match the recorded schema") {
   require_same(recorded({"stats-exclusive.json", "stats-shared.json"}), shape_of(get(kTopic + "stats"), 0));
 }
 
-TEST_CASE_METHOD(Fixture, "internalStats") {
+TEST_CASE_METHOD(Fixture, "internalStats matches the recorded schema") {
   require_same(recorded({"internal-stats.json", "internal-stats-hole.json"}),
                shape_of(get(kTopic + "internalStats"), 0));
 }
 
-TEST_CASE_METHOD(Fixture, "internal-info, loaded and unloaded") {
+TEST_CASE_METHOD(Fixture, "internal-info of loaded and unloaded topics matches the recorded schema") {
   auto shape = shape_of(get(kTopic + "internal-info"), 0);
   auto& topic = *cluster.world().find("persistent://acme/ns/orders");
   cluster.world().unload(topic);
@@ -153,7 +151,7 @@ TEST_CASE_METHOD(Fixture, "internal-info, loaded and unloaded") {
   require_same(recorded({"internal-info-loaded.json", "internal-info-unloaded.json"}), shape);
 }
 
-TEST_CASE_METHOD(Fixture, "internal-info of a partitioned topic") {
+TEST_CASE_METHOD(Fixture, "internal-info of a partitioned topic matches the recorded schema") {
   cluster.world().create_partitioned("persistent://acme/ns/parts", 2);
   for (int i = 0; i < 2; ++i) {
     auto& part = *cluster.world().find("persistent://acme/ns/parts-partition-" + std::to_string(i));
@@ -164,7 +162,7 @@ TEST_CASE_METHOD(Fixture, "internal-info of a partitioned topic") {
                shape_of(get("/admin/v2/persistent/acme/ns/parts/internal-info"), 0));
 }
 
-TEST_CASE_METHOD(Fixture, "namespace policies") {
+TEST_CASE_METHOD(Fixture, "namespace policies match the recorded schema") {
   auto shape = shape_of(get("/admin/v2/namespaces/acme/ns"), 0);
   require_same(recorded({"policies.json"}), shape);
   auto& policies = cluster.world().ns("acme/ns");
@@ -175,7 +173,7 @@ TEST_CASE_METHOD(Fixture, "namespace policies") {
                shape_of(get("/admin/v2/namespaces/acme/ns"), 0));
 }
 
-TEST_CASE_METHOD(Fixture, "lists and texts") {
+TEST_CASE_METHOD(Fixture, "list, version and configuration endpoints use Pulsar's format") {
   CHECK(get("/admin/v2/clusters") == R"(["demo"])");
   CHECK(get("/admin/v2/brokers/demo") == R"(["broker-0:8080"])");
   CHECK(get("/admin/v2/brokers") == R"(["broker-0:8080"])");
@@ -186,7 +184,7 @@ TEST_CASE_METHOD(Fixture, "lists and texts") {
   CHECK(get("/admin/v2/persistent/acme/ns/partitioned") == "[]");
   CHECK(get("/admin/v2/bookies/all") ==
         R"({"bookies":[{"bookieId":"bookie-0:3181"},{"bookieId":"bookie-1:3181"},{"bookieId":"bookie-2:3181"}]})");
-  // All values of the runtime configuration are strings. Most of a real one's 536 keys are left out.
+  // Every runtime configuration value must be a string.
   const auto shape = shape_of(get("/admin/v2/brokers/configuration/runtime"), 0);
   for (const auto& [path, types] : shape) {
     if (!path.empty()) CHECK(types == std::set<std::string>{"string"});

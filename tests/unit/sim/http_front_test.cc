@@ -1,9 +1,9 @@
-// The cluster over real HTTP, asked by our own client: discovery from one URL, redirects, framing, faults, a token, and
-// a broker that goes away.
+// Tests the simulated cluster over HTTP on loopback.
+
+#include "sim/http_front.h"
 
 #include "http/client/client.h"
 #include "sim/clock.h"
-#include "sim/http_front.h"
 #include "support/catch.h"
 #include "unit/http/io_run.h"
 
@@ -18,10 +18,10 @@ constexpr TimeMs kStart = 1'767'225'600'000;
 
 struct Fixture {
   static ClusterOptions options() {
-    ClusterOptions made = demo(kStart, 5);
-    made.world.step = std::chrono::minutes{5};
-    made.stories.troubles = false;
-    return made;
+    ClusterOptions result = demo(kStart, 5);
+    result.world.step = std::chrono::minutes{5};
+    result.scenarios.incidents = false;
+    return result;
   }
   explicit Fixture(FrontOptions front_options = {}) : cluster(options(), clock) {
     front = HttpFront::open(io.executor(), cluster, std::move(front_options)).value();
@@ -49,7 +49,7 @@ struct WithToken : Fixture {
 
 }  // namespace
 
-TEST_CASE_METHOD(Fixture, "everything is found from one URL") {
+TEST_CASE_METHOD(Fixture, "the whole cluster can be discovered from one URL") {
   CHECK(body(front->url(), "/admin/v2/clusters") == R"(["demo"])");
   const auto brokers = body(front->url(), "/admin/v2/brokers/demo");
   for (const auto& url : front->broker_urls()) CHECK(brokers.find(url.substr(7)) != std::string::npos);
@@ -57,16 +57,16 @@ TEST_CASE_METHOD(Fixture, "everything is found from one URL") {
   CHECK(body(front->url(), "/admin/v2/namespaces/shop").find("shop/orders") != std::string::npos);
   CHECK(body(front->url(), "/admin/v2/persistent/shop/orders").find("orders-events-0") != std::string::npos);
   CHECK(body(front->url(), "/admin/v2/persistent/iot/ingest/partitioned").find("telemetry-0") != std::string::npos);
-  std::string sweeps;
-  for (const auto& url : front->broker_urls()) sweeps += body(url, "/admin/v2/broker-stats/topics");
-  CHECK(sweeps.find("persistent://shop/core/payments-0") != std::string::npos);
+  std::string broker_stats;
+  for (const auto& url : front->broker_urls()) broker_stats += body(url, "/admin/v2/broker-stats/topics");
+  CHECK(broker_stats.find("persistent://shop/core/payments-0") != std::string::npos);
   CHECK(front->bookie_urls().size() == 3);
   for (const auto& url : front->bookie_urls()) {
     CHECK(body(url, "/metrics").find("bookie_SERVER_STATUS 1") != std::string::npos);
   }
 }
 
-TEST_CASE_METHOD(Fixture, "a large document comes in chunks, and gzip is honoured") {
+TEST_CASE_METHOD(Fixture, "a large response has the same body with and without gzip") {
   http::GetOptions zipped;
   zipped.accept_gzip = true;
   const std::string url = front->url();
@@ -75,14 +75,14 @@ TEST_CASE_METHOD(Fixture, "a large document comes in chunks, and gzip is honoure
   CHECK(get(url, "/admin/v2/broker-stats/topics", zipped).value().body == plain.body);
 }
 
-TEST_CASE_METHOD(Fixture, "the other broker redirects to the owner") {
+TEST_CASE_METHOD(Fixture, "a broker redirects to the topic owner") {
   const std::string path = "/admin/v2/persistent/shop/core/payments-0/stats";
   int redirects = 0;
   for (const auto& url : front->broker_urls()) {
-    const auto answer = get(url, path).value();
-    if (answer.head.status == 200) continue;
-    CHECK(answer.head.status == 307);
-    CHECK(answer.head.location ==
+    const auto response = get(url, path).value();
+    if (response.head.status == 200) continue;
+    CHECK(response.head.status == 307);
+    CHECK(response.head.location ==
           "http://" + cluster.owner_of("persistent://shop/core/payments-0") + path + "?authoritative=true");
     ++redirects;
   }
@@ -90,7 +90,7 @@ TEST_CASE_METHOD(Fixture, "the other broker redirects to the owner") {
   CHECK(cluster.loads_by_get() == 0);
 }
 
-TEST_CASE_METHOD(WithToken, "a wrong token is refused") {
+TEST_CASE_METHOD(WithToken, "a wrong or missing token is rejected") {
   http::GetOptions right;
   right.authorization = "Bearer s3cret";
   http::GetOptions wrong;
@@ -99,32 +99,32 @@ TEST_CASE_METHOD(WithToken, "a wrong token is refused") {
   CHECK(get(front->url(), "/admin/v2/clusters", wrong).value().head.status == 401);
   CHECK(get(front->url(), "/admin/v2/clusters").value().head.status == 401);
   CHECK(get(front->bookie_urls()[0], "/metrics").value().head.status == 200);
-  // Its time is not ours: a Date would be taken for a clock that is years off.
+  // A Date header with simulated time would look like years of clock skew.
   CHECK_FALSE(get(front->bookie_urls()[0], "/metrics").value().head.date);
 }
 
-TEST_CASE_METHOD(Fixture, "faults on the wire") {
+TEST_CASE_METHOD(Fixture, "injected faults reach the HTTP client") {
   FaultRule rule;
-  SECTION("an error") {
+  SECTION("error status") {
     rule.status = 429;
     cluster.faults().add(rule);
     CHECK(get(front->url(), "/admin/v2/clusters").value().head.status == 429);
   }
-  SECTION("a truncated document") {
+  SECTION("truncated response") {
     rule.kind = FaultKind::kTruncated;
     cluster.faults().add(rule);
     CHECK(get(front->url(), "/admin/v2/broker-stats/topics").error().code() == Errc::kTruncated);
   }
-  SECTION("an answer that never comes") {
+  SECTION("lost response") {
     rule.kind = FaultKind::kLost;
     cluster.faults().add(rule);
-    http::GetOptions hasty;
-    hasty.total = Duration{200};
-    CHECK(get(front->url(), "/admin/v2/clusters", hasty).error().code() == Errc::kTimeout);
+    http::GetOptions short_timeout;
+    short_timeout.total = Duration{200};
+    CHECK(get(front->url(), "/admin/v2/clusters", short_timeout).error().code() == Errc::kTimeout);
   }
 }
 
-TEST_CASE_METHOD(Fixture, "a broker that is down refuses connections until it is back") {
+TEST_CASE_METHOD(Fixture, "a stopped broker refuses connections until it restarts") {
   cluster.advance_to(clock.now());
   const auto urls = front->broker_urls();
   CHECK(get(urls[0], "/admin/v2/clusters").value().head.status == 200);
@@ -136,24 +136,24 @@ TEST_CASE_METHOD(Fixture, "a broker that is down refuses connections until it is
   CHECK(body(urls[0], "/admin/v2/broker-stats/topics") == "{}");
 }
 
-TEST_CASE_METHOD(Fixture, "under its own request a broker that went down breaks off") {
+TEST_CASE_METHOD(Fixture, "a request fails if its broker has just stopped") {
   cluster.advance_to(clock.now());
   cluster.world().stop_broker(0);
   CHECK(get(front->url(), "/admin/v2/clusters").has_error());
 }
 
-TEST_CASE("a clock that is faster than the simulation waits for it") {
+TEST_CASE("a clock that outruns the simulation is paused so that requests complete", "[slow]") {
   test::Io io;
-  ScaledClock clock(kStart, 86'400'000);  // a day in a millisecond
+  ScaledClock clock(kStart, 86'400'000);  // One simulated day per millisecond.
   SimulatedCluster cluster(Fixture::options(), clock);
   FrontOptions options;
-  options.pace = &clock;
+  options.clock_to_pause = &clock;
   const auto front = HttpFront::open(io.executor(), cluster, options).value();
   const auto client = http::Client::create(io.executor(), {}).value();
   const http::Origin origin(false, "127.0.0.1", static_cast<std::uint16_t>(std::stoi(front->url().substr(17))));
   for (int i = 0; i < 20; ++i) {
-    const auto answer = io.run(client->get(origin, "/admin/v2/clusters", {}));
-    REQUIRE(answer.has_value());
+    const auto response = io.run(client->get(origin, "/admin/v2/clusters", {}));
+    REQUIRE(response.has_value());
   }
 }
 

@@ -1,0 +1,315 @@
+#include "sim/clients/clients.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "sim/random.h"
+#include "sim/world.h"
+
+namespace tidemark::sim {
+namespace {
+
+// Second octets of consumer IP addresses.
+constexpr int kServiceSubnet = 20;
+constexpr int kTemporarySubnet = 30;
+constexpr int kRemoteSubnet = 40;
+constexpr int kFaultySubnet = 50;
+
+// The context of one run of a client. Changes to `spec` and `random` carry over to the next run.
+struct ClientContext {
+  World& world;
+  Topic& topic;
+  SubscriptionSpec& spec;
+  Random& random;
+  TimeMs now = world.now();     // Time of the simulation step, used for scheduling.
+  TimeMs at = world.at(topic);  // Timestamp for operations on the topic.
+
+  SimSubscription* subscription() const { return topic.find(spec.subscription); }
+  GroundTruth& truth() const { return world.truth_of(spec.topic, spec.subscription); }
+  bool connected() const { return subscription() != nullptr && !subscription()->consumers.empty(); }
+
+  // Returns a random time between 0.5 and 1.5 intervals from now.
+  TimeMs after_about(Duration interval) const {
+    return now + interval.count() / 2 + random.between(0, interval.count());
+  }
+
+  void subscribe(Start start = Start::kLatest, CreatedBy by = CreatedBy::kClient, bool durable = true) const {
+    topic.subscribe(spec.subscription, spec.type, start, at, by, durable);
+    truth().scenario = spec.scenario;
+  }
+
+  // Connects a consumer with a random address, creating the subscription if needed.
+  void connect(const std::string& name, int subnet, AckMode mode = AckMode::kAll, std::int64_t per_minute = 0) const {
+    subscribe();
+    const auto block = random.between(0, 31);
+    const auto host = random.between(1, 254);
+    const auto address = fmt::format("/10.{}.{}.{}:{}", subnet, block, host, random.between(32'768, 60'999));
+    topic.connect(spec.subscription,
+                  {.name = name, .address = address, .ack_mode = mode, .entries_per_minute = per_minute}, at);
+    truth().next_run_ms.reset();
+  }
+
+  void connect_many(int consumers, int subnet, AckMode mode = AckMode::kAll) const {
+    for (int i = 0; i < consumers; ++i) connect(random.letters(5, kHexDigits), subnet, mode);
+  }
+
+  void disconnect() const {
+    while (connected()) topic.disconnect(spec.subscription, std::string(subscription()->consumers.front().name), at);
+  }
+
+  // Disconnects permanently and returns kNever.
+  TimeMs abandon() const {
+    disconnect();
+    truth().abandoned_since = at;
+    truth().next_run_ms.reset();
+    return kNever;
+  }
+
+  // Disconnects and returns `next`. Abandons the subscription instead if the client stops by then.
+  TimeMs return_at(TimeMs next, std::optional<TimeMs> stops = {}) const {
+    if (next >= stops.value_or(kNever)) return abandon();
+    disconnect();
+    truth().next_run_ms = next;
+    return next;
+  }
+};
+
+// Returns a client that calls `run` for as long as its topic exists.
+Client on_topic(SubscriptionSpec spec, std::uint64_t seed, const std::function<TimeMs(const ClientContext&)>& run) {
+  return [run, current = std::move(spec), random = Random(seed)](World& world) mutable {
+    auto* topic = world.find(current.topic);
+    return topic == nullptr ? kNever : run({world, *topic, current, random});
+  };
+}
+
+}  // namespace
+
+Client run_once(TimeMs at, const std::function<void(World&)>& action) {
+  return [=](World& world) {
+    if (world.now() < at) return at;
+    action(world);
+    return kNever;
+  };
+}
+
+Client steady_service(const SubscriptionSpec& spec, int consumers, Duration restart_every, std::uint64_t seed,
+                      bool durable) {
+  return on_topic(spec, seed, [=](const ClientContext& c) {
+    if (c.connected()) return c.return_at(c.now + c.random.between(60'000, 300'000));
+    if (!durable) c.spec.subscription = spec.subscription + c.random.letters(10, kHexDigits);
+    c.subscribe(Start::kLatest, CreatedBy::kClient, durable);
+    c.connect_many(consumers, kServiceSubnet);
+    return c.now + restart_every.count() + c.random.between(0, restart_every.count() / 2);
+  });
+}
+
+Client pod_deployment(const std::string& topic, const std::string& app, int replicas, Duration deploy_every,
+                      std::uint64_t seed) {
+  return on_topic({topic, "", "pod_live"}, seed,
+                  [=, pods = std::vector<std::string>()](const ClientContext& c) mutable {
+                    for (const auto& pod : std::exchange(pods, {})) {
+                      c.spec.subscription = pod;
+                      c.truth().scenario = "pod_leftover";
+                      c.abandon();
+                    }
+                    const std::string prefix = app + '-' + c.random.letters(10, kPodLetters) + '-';
+                    for (int i = 0; i < replicas; ++i) {
+                      c.spec.subscription = pods.emplace_back(prefix + c.random.letters(5, kPodLetters));
+                      c.connect(pods.back(), kTemporarySubnet);
+                    }
+                    return c.after_about(deploy_every);
+                  });
+}
+
+Client reset_committer(const SubscriptionSpec& spec, Duration every, std::optional<TimeMs> stops, std::uint64_t seed) {
+  return on_topic(spec, seed, [=](const ClientContext& c) {
+    if (const auto* subscription = c.subscription()) {
+      // The job commits a position slightly before the end of the topic and never moves backwards.
+      const std::int64_t read = c.topic.ledger().end_index() - c.random.between(0, 20);
+      c.topic.reset(c.spec.subscription, std::max(subscription->cursor.index(), read), c.at);
+    }
+    c.subscribe(Start::kLatest, CreatedBy::kAdmin);
+    return c.return_at(c.now + every.count(), stops);
+  });
+}
+
+Client periodic_job(const SubscriptionSpec& spec, Duration period, Duration offset, Duration duration,
+                    std::optional<TimeMs> stops, std::uint64_t seed) {
+  return on_topic(spec, seed, [=, last_end = TimeMs{0}](const ClientContext& c) mutable {
+    auto& truth = c.truth();
+    truth.period = period;
+    if (c.subscription() == nullptr) {
+      c.subscribe();
+    } else if (!c.connected()) {
+      c.connect(c.spec.subscription, kServiceSubnet);
+      return c.now + duration.count();
+    } else if (truth.runs++ > 0) {
+      truth.longest_pause = std::max(truth.longest_pause, Duration{c.at - last_end});
+    }
+    last_end = c.at;
+    const Duration next = ((Duration{c.now} - offset) / period + 1) * period + offset;
+    return c.return_at(next.count() + c.random.between(0, std::min<TimeMs>(period.count() / 48, 1'800'000)), stops);
+  });
+}
+
+Client one_shot_consumer(const SubscriptionSpec& spec, const OneShotPlan& plan, std::uint64_t seed) {
+  return on_topic(spec, seed, [=](const ClientContext& c) {
+    if (c.now < plan.at) return plan.at;
+    if (c.connected()) {
+      c.abandon();
+      if (plan.unsubscribes) c.topic.unsubscribe(c.spec.subscription, c.at);
+      return plan.repeat_every ? c.now + plan.repeat_every->count() : kNever;
+    }
+    if (plan.repeat_every) c.spec.subscription = spec.subscription + '-' + c.random.letters(8, kHexDigits);
+    const auto mode = plan.entries_per_minute > 0 ? AckMode::kRateLimited : AckMode::kAll;
+    c.connect(spec.subscription, kTemporarySubnet, mode, plan.entries_per_minute);
+    return c.now + plan.duration.count();
+  });
+}
+
+Client pausing_service(const SubscriptionSpec& spec, int consumers, Duration works_for, Duration pauses_for,
+                       std::uint64_t seed) {
+  return on_topic(spec, seed, [=, working = false](const ClientContext& c) mutable {
+    if (!c.connected()) c.connect_many(consumers, kFaultySubnet);
+    working = !working;
+    for (auto& consumer : c.subscription()->consumers) consumer.ack_mode = working ? AckMode::kAll : AckMode::kNone;
+    const auto half = (working ? works_for : pauses_for).count() / 2;
+    return c.now + half + c.random.between(0, half);
+  });
+}
+
+Client slow_key_service(const SubscriptionSpec& spec, int consumers, Duration slow_for, std::uint64_t seed) {
+  return on_topic(spec, seed, [=, caught_up_ms = TimeMs{0}](const ClientContext& c) mutable {
+    constexpr std::int64_t kSlowEntries = 5;
+    if (!c.connected()) {
+      c.connect_many(consumers, kFaultySubnet, AckMode::kNone);
+      caught_up_ms = c.now;
+    } else if (c.topic.loaded()) {
+      const auto& cursor = c.subscription()->cursor;
+      const bool done = c.now - caught_up_ms >= slow_for.count();
+      if (done) caught_up_ms = c.now;
+      c.topic.ack_range(c.spec.subscription, cursor.index() + (done ? 0 : kSlowEntries), cursor.read_index(), c.at);
+    }
+    return c.now + 300'000;
+  });
+}
+
+Client retired_service(const SubscriptionSpec& spec, const RetirementPlan& plan, std::uint64_t seed) {
+  return on_topic(spec, seed, [=](const ClientContext& c) {
+    if (!c.connected()) {
+      c.connect_many(plan.consumers, kFaultySubnet);
+      return plan.at;
+    }
+    const std::int64_t from = c.subscription()->cursor.index() + 1;
+    if (plan.leaves_ack_hole && c.topic.loaded()) c.topic.ack_range(c.spec.subscription, from, from + 3, c.at);
+    return c.abandon();
+  });
+}
+
+Client unused_subscription(const SubscriptionSpec& spec, TimeMs at) {
+  return on_topic(spec, 0, [=](const ClientContext& c) {
+    if (c.now < at) return at;
+    c.subscribe(Start::kEarliest, CreatedBy::kAdmin);
+    return c.abandon();
+  });
+}
+
+Client geo_replicator(const std::string& topic, const std::string& remote_cluster, Duration up_for, Duration down_for,
+                      std::uint64_t seed) {
+  const auto cursor = std::string(SimSubscription::kReplicatorPrefix) + remote_cluster;
+  return on_topic({topic, cursor, "replicator"}, seed, [=](const ClientContext& c) {
+    c.subscribe();
+    if (c.connected()) return c.return_at(c.now + down_for.count());
+    c.connect("remote", kRemoteSubnet);
+    return c.after_about(up_for);
+  });
+}
+
+Client system_cursor(const SubscriptionSpec& spec, Duration every, std::int64_t min_entries) {
+  return on_topic(spec, 0, [=](const ClientContext& c) {
+    if (c.topic.loaded()) {
+      c.subscribe(Start::kEarliest);
+      const bool due = c.subscription()->cursor.backlog(c.topic.ledger()) >= min_entries;
+      if (due) c.topic.ack_range(c.spec.subscription, 0, c.topic.ledger().end_index(), c.at);
+    }
+    return c.now + every.count();
+  });
+}
+
+Client stop_publishers(const std::string& topic, TimeMs at, std::optional<Duration> unload_after) {
+  return on_topic({topic}, 0, [=](const ClientContext& c) {
+    if (c.now < at) return at;
+    if (c.topic.publishers().empty()) {
+      c.world.unload(c.topic);
+      return kNever;
+    }
+    c.topic.remove_publishers();
+    return unload_after ? c.now + unload_after->count() : kNever;
+  });
+}
+
+Client offloader(const std::string& topic, Duration every, Duration min_age) {
+  return on_topic({topic}, 0, [=](const ClientContext& c) {
+    if (c.topic.loaded()) c.topic.offload(c.now - min_age.count());
+    return c.now + every.count();
+  });
+}
+
+Client marker_writer(const std::string& topic, const std::string& subscription, TimeMs begins, TimeMs ends) {
+  return on_topic({topic, subscription}, 0, [=, written_ms = TimeMs{0}](const ClientContext& c) mutable {
+    constexpr std::int64_t kMarkerBytes = 60;
+    if (c.now < begins) return begins;
+    if (c.now >= ends) return kNever;
+    if (auto* found = c.subscription()) found->replicated = true;
+    if (written_ms != 0) c.topic.write_markers((c.now - written_ms) / 1000, kMarkerBytes, written_ms, c.at);
+    written_ms = c.now;
+    return c.now + c.world.step_length().count();
+  });
+}
+
+Client transaction_owner(const std::string& topic, Duration every, Duration duration, std::uint64_t seed) {
+  return on_topic({topic}, seed, [=](const ClientContext& c) {
+    if (c.topic.open_transaction()) {
+      c.topic.end_transaction();
+      return c.after_about(every);
+    }
+    c.topic.begin_transaction();
+    return c.now + duration.count();
+  });
+}
+
+Client cluster_operator(Duration restart_every, Duration unload_every, std::uint64_t seed) {
+  return [=, random = Random(seed), next_restart = TimeMs{0}, next_unload = TimeMs{0}, broker = std::size_t{0},
+          stopped = false](World& world) mutable {
+    const TimeMs now = world.now();
+    if (next_restart == 0) {
+      next_restart = restart_every.count() > 0 ? now + restart_every.count() : kNever;
+      next_unload = unload_every.count() > 0 ? now + unload_every.count() : kNever;
+    }
+    if (now >= next_unload) {
+      if (const auto topics = world.topics(); !topics.empty()) {
+        const auto& chosen = *topics[random.next() % topics.size()];
+        world.move_bundle(chosen, world.owner_of(chosen));
+      }
+      next_unload = now + unload_every.count() + random.between(0, unload_every.count() / 2);
+    }
+    if (now < next_restart) return std::min(next_restart, next_unload);
+    if (std::exchange(stopped, false)) {
+      world.start_broker(broker++);
+      next_restart = now + 300'000;  // Wait five minutes before stopping the next broker.
+    } else if (broker >= world.brokers().size()) {
+      broker = 0;
+      next_restart = now + restart_every.count();
+    } else {
+      world.stop_broker(broker);
+      stopped = true;
+      next_restart = now + 120'000;
+    }
+    return std::min(next_restart, next_unload);
+  };
+}
+
+}  // namespace tidemark::sim

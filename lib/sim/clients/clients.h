@@ -1,0 +1,88 @@
+#pragma once
+// Factories for simulated clients. Pass the result to World::add_client(). A client keeps the ground truth of its
+// subscriptions up to date, and stops if its topic is deleted. `seed` determines its generated names and jitter.
+
+#include "sim/broker/subscription.h"
+#include "sim/clients/client.h"
+
+namespace tidemark::sim {
+
+struct SubscriptionSpec {
+  std::string topic;
+  std::string subscription = {};
+  std::string scenario = {};  // Copied to GroundTruth::scenario.
+  SubscriptionType type = SubscriptionType::kExclusive;
+};
+
+struct OneShotPlan {
+  TimeMs at = 0;  // Time of the first connection.
+  Duration duration{std::chrono::minutes{10}};
+  std::int64_t entries_per_minute = 5;  // 0 means unlimited.
+  bool unsubscribes = false;
+  std::optional<Duration> repeat_every = {};  // If set, runs repeatedly with a new subscription each time.
+};
+
+struct RetirementPlan {
+  TimeMs at = 0;  // Time at which the consumers disconnect.
+  int consumers = 1;
+  bool leaves_ack_hole = false;
+};
+
+// Runs `action` once at the given time.
+Client run_once(TimeMs at, const std::function<void(World&)>& action);
+
+// A service that is always connected except during short restarts. If `durable` is false, it is a reader whose
+// subscription gets a new random suffix on every connection.
+Client steady_service(const SubscriptionSpec& spec, int consumers, Duration restart_every, std::uint64_t seed,
+                      bool durable);
+
+// A Deployment with one subscription per pod. Each rollout abandons the subscriptions of the old pods.
+Client pod_deployment(const std::string& topic, const std::string& app, int replicas, Duration deploy_every,
+                      std::uint64_t seed);
+
+// A Spark or Flink job that never connects a consumer and commits by resetting the cursor, until the time `stops`.
+Client reset_committer(const SubscriptionSpec& spec, Duration every, std::optional<TimeMs> stops, std::uint64_t seed);
+
+// A batch job that connects for `duration` once per period and consumes the backlog, until the time `stops`.
+Client periodic_job(const SubscriptionSpec& spec, Duration period, Duration offset, Duration duration,
+                    std::optional<TimeMs> stops, std::uint64_t seed);
+
+// A consumer that subscribes, reads for a while and never uses that subscription again.
+Client one_shot_consumer(const SubscriptionSpec& spec, const OneShotPlan& plan, std::uint64_t seed);
+
+// A connected service that alternates between consuming normally and acknowledging nothing.
+Client pausing_service(const SubscriptionSpec& spec, int consumers, Duration works_for, Duration pauses_for,
+                       std::uint64_t seed);
+
+// A service that leaves the messages of one key unacknowledged for `slow_for` and acknowledges all others.
+Client slow_key_service(const SubscriptionSpec& spec, int consumers, Duration slow_for, std::uint64_t seed);
+
+// A service that is shut down permanently without unsubscribing.
+Client retired_service(const SubscriptionSpec& spec, const RetirementPlan& plan, std::uint64_t seed);
+
+// A subscription that is created through the admin API at time `at` and never used.
+Client unused_subscription(const SubscriptionSpec& spec, TimeMs at);
+
+// A geo-replicator whose connection to the remote cluster fails periodically.
+Client geo_replicator(const std::string& topic, const std::string& remote_cluster, Duration up_for, Duration down_for,
+                      std::uint64_t seed);
+
+// A compaction or deduplication cursor that catches up periodically if its backlog has reached `min_entries`.
+Client system_cursor(const SubscriptionSpec& spec, Duration every, std::int64_t min_entries);
+
+// Removes the topic's publishers at time `at`, and optionally unloads the topic later.
+Client stop_publishers(const std::string& topic, TimeMs at, std::optional<Duration> unload_after);
+
+// Periodically moves ledgers older than `min_age` to tiered storage.
+Client offloader(const std::string& topic, Duration every, Duration min_age);
+
+// Marks a subscription as replicated and writes one marker per second between the times `begins` and `ends`.
+Client marker_writer(const std::string& topic, const std::string& subscription, TimeMs begins, TimeMs ends);
+
+// Periodically opens a transaction and keeps it open for `duration`.
+Client transaction_owner(const std::string& topic, Duration every, Duration duration, std::uint64_t seed);
+
+// Performs rolling broker restarts and unloads random bundles. An interval of 0 disables that operation.
+Client cluster_operator(Duration restart_every, Duration unload_every, std::uint64_t seed);
+
+}  // namespace tidemark::sim

@@ -1,0 +1,195 @@
+// Temporary incidents that trigger the disk, bookie, broker and policy rules in the demo. Most have a healthy
+// counterpart that must not produce a finding.
+
+#include <functional>
+#include <string>
+#include <utility>
+
+#include "sim/clients/clients.h"
+#include "sim/scenarios/scenario_builder.h"
+
+namespace tidemark::sim {
+namespace {
+
+using std::chrono::hours;
+
+constexpr std::size_t kFirst = 0;
+constexpr std::size_t kSecond = 1;
+constexpr std::size_t kSmall = 2;  // Index of the bookie with the smallest disk.
+
+class IncidentScenarios : private ScenarioBuilder {
+ public:
+  explicit IncidentScenarios(World& world) : ScenarioBuilder(world, mix(world.seed() + 3)) {}
+
+  void build(bool hung_broker) {
+    full_disk();
+    bookies();
+    if (hung_broker) broker();
+    quota();
+    skipped_expiry();
+    delay_beyond_ttl();
+    markers();
+    replicator();
+    slow_clients();
+    lost_partition();
+  }
+
+ private:
+  TimeMs day_to_time(double day) const { return world_.now() + static_cast<TimeMs>(day * static_cast<double>(kDay)); }
+  void at(double day, std::function<void(World&)> action) { add(run_once(day_to_time(day), std::move(action))); }
+
+  static PublishRate rate(double per_minute, std::int64_t bytes) { return {per_minute, bytes, 0.3}; }
+
+  // Adds a consumer that connects once on day 1. It unsubscribes only if `clean` is true.
+  void one_time_consumer(const std::string& topic, const std::string& name, const std::string& scenario, bool clean) {
+    const OneShotPlan plan{.at = day_to_time(1), .unsubscribes = clean};
+    add(one_shot_consumer({topic, name, clean ? scenario + "_clean" : scenario}, plan, random_.next()));
+  }
+
+  void unsubscribe_on(double day, const std::string& topic, const std::string& name) {
+    at(day, [=](World& world) {
+      if (auto* found = world.find(topic)) found->unsubscribe(name, world.at(*found));
+    });
+  }
+
+  // An abandoned subscription fills the smallest disk. It is deleted on day 27, but no space is freed until compaction
+  // is forced on day 34.
+  void full_disk() {
+    for (const bool clean : {false, true}) {
+      const auto topic = busy_topic("shop/clicks", clean ? "raw-clean-0" : "raw-0", rate(500, 2048));
+      one_time_consumer(topic, "dashboard-trial", "full_disk", clean);
+      if (!clean) unsubscribe_on(27, topic, "dashboard-trial");
+    }
+    at(34, [](World& world) { world.bookies().list()[kSmall].force_compaction(); });
+  }
+
+  // Bookie 1 loses its registration while bookie 0 only restarts. Later both serve backlog reads, and the read cache of
+  // bookie 0 thrashes.
+  void bookies() {
+    at(10, [](World& world) {
+      world.bookies().list()[kSecond].set_registered(false);
+      world.bookies().list()[kFirst].restart(world.now());
+    });
+    at(12, [](World& world) { world.bookies().list()[kSecond].set_registered(true); });
+    at(14, [](World& world) {
+      world.bookies().list()[kFirst].serve_catch_up(400, 0.8);
+      world.bookies().list()[kSecond].serve_catch_up(400, 97);
+    });
+    at(17, [](World& world) {
+      for (const auto bookie : {kFirst, kSecond}) world.bookies().list()[bookie].serve_catch_up(0, 0);
+    });
+  }
+
+  // The admin API of one broker hangs for eight days.
+  void broker() {
+    at(0.5, [](World& world) { world.brokers()[kSecond].hang(true); });
+    at(8.5, [](World& world) { world.brokers()[kSecond].hang(false); });
+  }
+
+  void quota() {
+    world_.ns("shop/limited").quota_bytes = std::int64_t{5} << 30;
+    for (const bool clean : {false, true}) {
+      const auto topic = busy_topic("shop/limited", clean ? "orders-clean-0" : "orders-0", rate(60, 2048));
+      one_time_consumer(topic, "audit", "quota", clean);
+      if (!clean) {
+        unsubscribe_on(26, topic, "audit");
+      }
+    }
+  }
+
+  // The broker's TTL check skips one of two topics until day 30.
+  void skipped_expiry() {
+    const std::string ns = "iot/gps";
+    world_.ns(ns).ttl_seconds = 2 * 86'400;
+    for (const bool clean : {false, true}) {
+      const auto topic = busy_topic(ns, clean ? "tracks-clean-0" : "tracks-0", rate(20, 1024));
+      one_time_consumer(topic, "map", "ttl_dead", false);
+      if (clean) continue;
+      world_.find(topic)->suspend_expiry(true);
+      at(30, [topic](World& world) { world.find(topic)->suspend_expiry(false); });
+    }
+  }
+
+  // The delivery delay exceeds the TTL on one of two topics.
+  void delay_beyond_ttl() {
+    world_.ns("shop/invitations").ttl_seconds = 3 * 86'400;
+    for (const bool clean : {false, true}) {
+      auto late = rate(2, 1024);
+      late.deliver_after = clean ? hours{12} : hours{24 * 5};
+      const auto topic = busy_topic("shop/invitations", clean ? "sent-clean-0" : "sent-0", late, false);
+      steady({topic, "sender", "invitations", SubscriptionType::kShared}, 1);
+      add(stop_publishers(topic, day_to_time(12), std::nullopt));
+    }
+  }
+
+  // Replicated-subscription markers accumulate on a topic that has no publishers or consumers.
+  void markers() {
+    for (const bool clean : {false, true}) {
+      const auto topic = topic_of("shop/geo", clean ? "mirrored-clean-0" : "mirrored-0");
+      world_.create_topic(topic);
+      if (clean) {
+        publisher(*world_.find(topic), rate(30, 2048));
+        steady({topic, "mirror", "live", SubscriptionType::kShared}, 2);
+      } else {
+        one_time_consumer(topic, "mirror", "markers", false);
+      }
+      add(marker_writer(topic, "mirror", day_to_time(1), day_to_time(40)));
+    }
+  }
+
+  // Adds consumers that lag, pause for days or leave acknowledgment holes. They stay connected, so their subscriptions
+  // must not be reported as abandoned.
+  void slow_clients() {
+    const auto topic = busy_topic("shop/events", "mails-0", rate(20, 1024));
+    at(3, [topic](World& world) {
+      auto& mails = *world.find(topic);
+      mails.subscribe("mailer", SubscriptionType::kShared, Start::kLatest, world.at(mails));
+      SimConsumer consumer;
+      consumer.name = "mailer-1";
+      consumer.address = "/10.50.0.1:41000";
+      consumer.ack_mode = AckMode::kRateLimited;
+      consumer.entries_per_minute = 10;
+      mails.connect("mailer", std::move(consumer), world.at(mails));
+    });
+    at(16, [topic](World& world) {
+      for (auto& consumer : world.find(topic)->find("mailer")->consumers) consumer.ack_mode = AckMode::kAll;
+    });
+    add(pausing_service(
+        {busy_topic("shop/events", "letters-0", rate(5, 1024)), "printer", "paused", SubscriptionType::kShared}, 1,
+        hours{24 * 3}, hours{24 * 4}, random_.next()));
+    add(slow_key_service({busy_topic("shop/events", "parcels-0", rate(10, 1024)), "by-customer", "key_shared_slow",
+                          SubscriptionType::kKeyShared},
+                         3, hours{24 * 10}, random_.next()));
+  }
+
+  // One partition of a topic is deleted on day 5 and recreated on day 18.
+  void lost_partition() {
+    const std::string ns = "shop/imports";
+    const auto topic = topic_of(ns, "feed");
+    for (const auto& parent : {topic, topic_of(ns, "feed-clean")}) world_.create_partitioned(parent, 3);
+    at(5, [topic](World& world) { world.delete_topic(topic + "-partition-2"); });
+    at(18, [topic](World& world) { world.create_partitioned(topic, 3); });
+  }
+
+  // A cluster is removed from the replication policy on day 8, but its replicator cursor remains until day 25.
+  void replicator() {
+    world_.ns("shop/geo").remote_clusters = {"east", "west"};
+    for (const char* remote : {"east", "west"}) {
+      const auto topic = busy_topic("shop/geo", std::string("orders-") + remote + "-0", rate(10, 1024));
+      add(geo_replicator(topic, remote, hours{24 * 1000}, hours{1}, random_.next()));
+      if (std::string_view{remote} != "west") continue;
+      const auto cursor = std::string(SimSubscription::kReplicatorPrefix) + remote;
+      at(8, [=](World& world) {
+        world.ns("shop/geo").remote_clusters = {"east"};
+        world.find(topic)->disconnect(cursor, "remote", world.now());
+      });
+      unsubscribe_on(25, topic, cursor);
+    }
+  }
+};
+
+}  // namespace
+
+void add_incident_scenarios(World& world, bool hung_broker) { IncidentScenarios(world).build(hung_broker); }
+
+}  // namespace tidemark::sim
