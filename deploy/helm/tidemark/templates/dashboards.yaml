@@ -8,8 +8,9 @@ metadata:
     {{- toYaml . | nindent 4 }}
   {{- end }}
 data:
-  {{- /* Grafana's sidecar writes the dashboards of all applications to one folder, so the file names need a prefix. */}}
   {{- range $path, $_ := .Files.Glob "files/dashboards/*.json" }}
-  tidemark-{{ base $path | trimPrefix "tidemark-" }}: {{ $.Files.Get $path | mustFromJson | toJson | quote }}
+  {{ base $path }}: {{ $.Files.Get $path | mustFromJson | toJson | quote }}
+  {{- else }}
+  {{- fail "files/dashboards has no dashboards. Clone the repository with core.symlinks=true." }}
   {{- end }}
 {{- end }}

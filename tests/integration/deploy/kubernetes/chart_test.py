@@ -1,4 +1,5 @@
 """Renders the Helm chart without a cluster."""
+import json
 import runpy
 
 import pytest
@@ -49,6 +50,11 @@ def test_rules_equal_the_rule_file_with_the_runbook_url_replaced(api, scrape, ru
     assert spec == yaml.safe_load(source.replace("https://runbooks.example.com/tidemark", "https://wiki.test/books"))
     urls = [item["annotations"]["runbook_url"] for group in spec["groups"] for item in group["rules"] if "alert" in item]
     assert {url.rpartition("/")[0] for url in urls} == {"https://wiki.test/books"}
+
+
+def test_dashboards_equal_the_dashboard_files():
+    rendered = {name: json.loads(text) for name, text in render()["ConfigMap/tidemark-dashboards"]["data"].items()}
+    assert rendered == {path.name: json.loads(path.read_text()) for path in (ROOT / "deploy/grafana").glob("*.json")}
 
 
 def test_alerts_have_no_runbook_url_without_a_base_url():
