@@ -119,6 +119,8 @@ silences:
 metrics:
   # Maximum number of cursors exported as individual series. Totals always include every cursor.
   max_cursor_series: 5000
+  # Maximum number of findings per rule that get their own series and alert.
+  max_finding_series: 500
 
 # Limits on the in-memory history of each cluster.
 history:

@@ -55,10 +55,10 @@ report::HistoryUse history_usage(history::History& history) {
   const auto overflow = history.release_overflow();
   report::HistoryUse use;
   use.bytes = static_cast<std::int64_t>(history.bytes() + history.series().bytes());
-  use.refused_topics = static_cast<std::int64_t>(overflow.topics);
-  use.refused_cursors = static_cast<std::int64_t>(overflow.cursors);
-  use.refused_figures = static_cast<std::int64_t>(overflow.series);
-  use.forgotten = static_cast<std::int64_t>(overflow.evicted);
+  use.untracked_topics = static_cast<std::int64_t>(overflow.topics);
+  use.untracked_cursors = static_cast<std::int64_t>(overflow.cursors);
+  use.untracked_series = static_cast<std::int64_t>(overflow.series);
+  use.evicted = static_cast<std::int64_t>(overflow.evicted);
   return use;
 }
 

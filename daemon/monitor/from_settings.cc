@@ -99,6 +99,7 @@ history::HistoryOptions history_options_of(const settings::Settings& settings) {
 report::MetricLimits metric_limits_of(const settings::Settings& settings) {
   report::MetricLimits limits;
   limits.max_cursor_series = static_cast<std::size_t>(settings.metrics.max_cursor_series);
+  limits.max_finding_series = static_cast<std::size_t>(settings.metrics.max_finding_series);
   return limits;
 }
 

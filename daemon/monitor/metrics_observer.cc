@@ -36,8 +36,7 @@ void MetricsObserver::on_failure(pulsar::Endpoint endpoint, const Error& error, 
 }
 
 void MetricsObserver::on_decode_error(pulsar::Endpoint endpoint, const Error& error, std::int64_t items) {
-  apply(
-      [=, this, code = error.code()] { metrics_.document_rejected(cluster_, pulsar::name_of(endpoint), code, items); });
+  apply([=, this, code = error.code()] { metrics_.decode_failed(cluster_, pulsar::name_of(endpoint), code, items); });
   if (next_ != nullptr) next_->on_decode_error(endpoint, error, items);
 }
 

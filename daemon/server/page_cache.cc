@@ -13,10 +13,9 @@ namespace asio = boost::asio;
 asio::awaitable<std::shared_ptr<const Pages>> render(std::vector<PublishedCluster> clusters,
                                                      report::MetricLimits limits) {
   if (clusters.empty()) co_return nullptr;
-  const model::Evaluation no_findings;
   std::vector<report::ClusterPart> parts;
   for (const auto& cluster : clusters) {
-    const auto* evaluation = cluster.expired ? &no_findings : cluster.result.evaluation.get();
+    const auto* evaluation = cluster.expired ? nullptr : cluster.result.evaluation.get();
     parts.push_back({cluster.result.snapshot.get(), evaluation, cluster.limiter.get()});
   }
   auto pages = std::make_shared<Pages>();

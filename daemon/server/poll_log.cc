@@ -36,12 +36,12 @@ void PollLog::log_limits(const report::HistoryUse& use, const model::Snapshot& s
       limits_reached_.erase(reached);
     }
   };
-  log_limit("history.max_bytes", settings.history.max_bytes, use.refused_cursors + use.refused_topics,
+  log_limit("history.max_bytes", settings.history.max_bytes, use.untracked_cursors + use.untracked_topics,
             "new subscriptions and topics are evaluated without history");
   // Reaching history.max_bytes also evicts deleted subscriptions. Raising history.max_removed would not help then.
-  const auto evicted = limits_reached_.contains("history.max_bytes") ? 0 : use.forgotten;
+  const auto evicted = limits_reached_.contains("history.max_bytes") ? 0 : use.evicted;
   log_limit("history.max_removed", settings.history.max_removed, evicted, "evicting the oldest deleted subscriptions");
-  log_limit("history.max_series", settings.history.max_series, use.refused_figures,
+  log_limit("history.max_series", settings.history.max_series, use.untracked_series,
             "trends of new topics, namespaces and disks are not tracked");
   std::int64_t topics = 0;
   for (const auto& [name, ns] : snapshot.namespaces) topics += ns.refused + ns.oversized_topics;

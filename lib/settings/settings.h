@@ -117,6 +117,7 @@ struct Silence {
 
 struct Metrics {
   int max_cursor_series = 5000;
+  int max_finding_series = 500;
 };
 
 // Restores idle times from metrics previously exported to Prometheus. Disabled if the URL is empty.

@@ -29,9 +29,9 @@ const Histogram::BucketBoundaries kRequestBounds{0.005, 0.01, 0.025, 0.05, 0.1, 
 double to_seconds(Duration length) { return static_cast<double>(length.count()) / 1000; }
 double to_seconds(TimeMs at) { return static_cast<double>(at) / 1000; }
 
-Labels of_cluster(const std::string& cluster) { return {{"pulsar_cluster", formats::escape_name(cluster)}}; }
+Labels cluster_labels(const std::string& cluster) { return {{"pulsar_cluster", formats::escape_name(cluster)}}; }
 
-Labels of_endpoint(const std::string& cluster, const std::string& endpoint) {
+Labels endpoint_labels(const std::string& cluster, const std::string& endpoint) {
   return {{"pulsar_cluster", formats::escape_name(cluster)}, {"endpoint", formats::escape_name(endpoint)}};
 }
 
@@ -80,17 +80,17 @@ struct SelfMetrics::Impl {
   Family<Histogram>& request_duration =
       family(registry, prometheus::BuildHistogram(), "tidemark_request_duration_seconds",
              "Duration of requests to the cluster, including the response body.");
-  Family<Counter>& rejected =
+  Family<Counter>& decode_errors =
       family(registry, prometheus::BuildCounter(), "tidemark_decode_errors_total",
              "Responses, or topics within a response, that were malformed, truncated or too large.");
   Family<Gauge>& brokers_partial = family(registry, prometheus::BuildGauge(), "tidemark_brokers_partial",
                                           "Brokers whose topic stats were missing or incomplete in the last poll.");
   Family<Gauge>& history_bytes =
       family(registry, prometheus::BuildGauge(), "tidemark_history_bytes", "Memory used by the cursor history.");
-  Family<Gauge>& refused =
+  Family<Gauge>& untracked =
       family(registry, prometheus::BuildGauge(), "tidemark_history_untracked",
              "Cursors, topics and series that have no history because of history.max_bytes or history.max_series.");
-  Family<Counter>& forgotten =
+  Family<Counter>& evicted =
       family(registry, prometheus::BuildCounter(), "tidemark_history_evictions_total",
              "Deleted cursors and topics evicted early from the history because of history.max_removed.");
   Family<Gauge>& state_bytes =
@@ -99,15 +99,15 @@ struct SelfMetrics::Impl {
                                      "Time of the last successful write of the state file.");
   Family<Counter>& state_errors = family(registry, prometheus::BuildCounter(), "tidemark_state_write_errors_total",
                                          "Failed writes of the state file.");
-  Family<Gauge>& reload_good = family(registry, prometheus::BuildGauge(), "tidemark_config_reload_success",
-                                      "1 if the last configuration load succeeded, 0 if it failed.");
+  Family<Gauge>& reload_success = family(registry, prometheus::BuildGauge(), "tidemark_config_reload_success",
+                                         "1 if the last configuration load succeeded, 0 if it failed.");
   Family<Gauge>& reload_time =
       family(registry, prometheus::BuildGauge(), "tidemark_config_last_reload_success_timestamp_seconds",
              "Time of the last successful configuration load.");
 
-  void count_request(const std::string& cluster, const std::string& endpoint, std::string code, Duration took) {
-    auto labels = of_endpoint(cluster, endpoint);
-    request_duration.Add(labels, kRequestBounds).Observe(to_seconds(took));
+  void count_request(const std::string& cluster, const std::string& endpoint, std::string code, Duration duration) {
+    auto labels = endpoint_labels(cluster, endpoint);
+    request_duration.Add(labels, kRequestBounds).Observe(to_seconds(duration));
     labels.emplace("code", std::move(code));
     requests.Add(labels).Increment();
   }
@@ -122,7 +122,7 @@ SelfMetrics::SelfMetrics(const std::string& version, const std::string& revision
 SelfMetrics::~SelfMetrics() = default;
 
 void SelfMetrics::add_cluster(const std::string& cluster) {
-  const auto labels = of_cluster(cluster);
+  const auto labels = cluster_labels(cluster);
   impl_->up.Add(labels);
   impl_->brokers_partial.Add(labels);
   impl_->poll_duration.Add(labels, kPollBounds);
@@ -130,7 +130,7 @@ void SelfMetrics::add_cluster(const std::string& cluster) {
 
 void SelfMetrics::retain_clusters(const std::set<std::string>& clusters) {
   std::set<std::string> retained;
-  for (const auto& cluster : clusters) retained.insert(of_cluster(cluster).at("pulsar_cluster"));
+  for (const auto& cluster : clusters) retained.insert(cluster_labels(cluster).at("pulsar_cluster"));
   const auto prune = [&](auto& metrics, const auto&... buckets) {
     for (const auto& collected : metrics.Collect()) {
       for (const auto& series : collected.metric) {
@@ -142,70 +142,73 @@ void SelfMetrics::retain_clusters(const std::set<std::string>& clusters) {
   };
   auto& m = *impl_;
   for (auto* gauges :
-       {&m.up, &m.last_success, &m.brokers_partial, &m.history_bytes, &m.refused, &m.state_bytes, &m.state_time})
+       {&m.up, &m.last_success, &m.brokers_partial, &m.history_bytes, &m.untracked, &m.state_bytes, &m.state_time})
     prune(*gauges);
-  for (auto* counters : {&m.requests, &m.rejected, &m.forgotten, &m.state_errors}) prune(*counters);
+  for (auto* counters : {&m.requests, &m.decode_errors, &m.evicted, &m.state_errors}) prune(*counters);
   prune(m.poll_duration, kPollBounds);
   prune(m.request_duration, kRequestBounds);
 }
 
-void SelfMetrics::poll_done(const std::string& cluster, Duration took, bool reached, TimeMs now) {
-  const auto labels = of_cluster(cluster);
+void SelfMetrics::poll_done(const std::string& cluster, Duration duration, bool reached, TimeMs now) {
+  const auto labels = cluster_labels(cluster);
   impl_->up.Add(labels).Set(reached ? 1 : 0);
-  impl_->poll_duration.Add(labels, kPollBounds).Observe(to_seconds(took));
+  impl_->poll_duration.Add(labels, kPollBounds).Observe(to_seconds(duration));
   if (reached) impl_->last_success.Add(labels).Set(to_seconds(now));
 }
 
-void SelfMetrics::request_done(const std::string& cluster, const std::string& endpoint, int status, Duration took) {
-  impl_->count_request(cluster, endpoint, std::to_string(status), took);
+void SelfMetrics::request_done(const std::string& cluster, const std::string& endpoint, int status, Duration duration) {
+  impl_->count_request(cluster, endpoint, std::to_string(status), duration);
 }
 
-void SelfMetrics::request_failed(const std::string& cluster, const std::string& endpoint, Errc why, Duration took) {
-  impl_->count_request(cluster, endpoint, name_of(why), took);
+void SelfMetrics::request_failed(const std::string& cluster, const std::string& endpoint, Errc error,
+                                 Duration duration) {
+  impl_->count_request(cluster, endpoint, name_of(error), duration);
 }
 
-void SelfMetrics::document_rejected(const std::string& cluster, const std::string& endpoint, Errc why,
-                                    std::int64_t count) {
-  auto labels = of_endpoint(cluster, endpoint);
-  labels.emplace("reason", name_of(why));
-  impl_->rejected.Add(labels).Increment(static_cast<double>(count));
+void SelfMetrics::decode_failed(const std::string& cluster, const std::string& endpoint, Errc error,
+                                std::int64_t count) {
+  auto labels = endpoint_labels(cluster, endpoint);
+  labels.emplace("reason", name_of(error));
+  impl_->decode_errors.Add(labels).Increment(static_cast<double>(count));
 }
 
 void SelfMetrics::set_brokers_partial(const std::string& cluster, std::int64_t brokers) {
-  impl_->brokers_partial.Add(of_cluster(cluster)).Set(static_cast<double>(brokers));
+  impl_->brokers_partial.Add(cluster_labels(cluster)).Set(static_cast<double>(brokers));
 }
 
 void SelfMetrics::history_used(const std::string& cluster, const HistoryUse& use) {
-  const auto labels = of_cluster(cluster);
+  const auto labels = cluster_labels(cluster);
   impl_->history_bytes.Add(labels).Set(static_cast<double>(use.bytes));
-  const auto set_refused = [&](const char* kind, std::int64_t count) {
-    auto of_kind = labels;
-    of_kind.emplace("kind", kind);
-    impl_->refused.Add(of_kind).Set(static_cast<double>(count));
+  const auto set_untracked = [&](const char* kind, std::int64_t count) {
+    auto kind_labels = labels;
+    kind_labels.emplace("kind", kind);
+    impl_->untracked.Add(kind_labels).Set(static_cast<double>(count));
   };
-  set_refused("cursors", use.refused_cursors);
-  set_refused("topics", use.refused_topics);
-  set_refused("series", use.refused_figures);
-  impl_->forgotten.Add(labels).Increment(static_cast<double>(use.forgotten));
+  set_untracked("cursors", use.untracked_cursors);
+  set_untracked("topics", use.untracked_topics);
+  set_untracked("series", use.untracked_series);
+  impl_->evicted.Add(labels).Increment(static_cast<double>(use.evicted));
 }
 
 void SelfMetrics::state_written(const std::string& cluster, std::int64_t bytes, TimeMs now) {
-  const auto labels = of_cluster(cluster);
+  const auto labels = cluster_labels(cluster);
   impl_->state_bytes.Add(labels).Set(static_cast<double>(bytes));
   impl_->state_time.Add(labels).Set(to_seconds(now));
   impl_->state_errors.Add(labels);
 }
 
-void SelfMetrics::state_failed(const std::string& cluster) { impl_->state_errors.Add(of_cluster(cluster)).Increment(); }
+void SelfMetrics::state_failed(const std::string& cluster) {
+  impl_->state_errors.Add(cluster_labels(cluster)).Increment();
+}
 
-void SelfMetrics::config_loaded(bool good, TimeMs now) {
-  impl_->reload_good.Add({}).Set(good ? 1 : 0);
-  if (good) impl_->reload_time.Add({}).Set(to_seconds(now));
+void SelfMetrics::config_loaded(bool succeeded, TimeMs now) {
+  impl_->reload_success.Add({}).Set(succeeded ? 1 : 0);
+  if (succeeded) impl_->reload_time.Add({}).Set(to_seconds(now));
 }
 
 std::string SelfMetrics::serialize() const {
   auto families = impl_->registry.Collect();
-  std::erase_if(families, [](const prometheus::MetricFamily& each) { return each.metric.empty(); });
+  std::erase_if(families, [](const prometheus::MetricFamily& entry) { return entry.metric.empty(); });
   add_process_metrics(families);
   return prometheus::TextSerializer{}.Serialize(families);
 }

@@ -15,10 +15,10 @@ namespace tidemark::report {
 // Memory used by a cluster's history, and the number of objects that exceeded its limits in the last poll.
 struct HistoryUse {
   std::int64_t bytes = 0;
-  std::int64_t refused_topics = 0;
-  std::int64_t refused_cursors = 0;
-  std::int64_t refused_figures = 0;
-  std::int64_t forgotten = 0;  // Deleted cursors and topics evicted early since the previous poll.
+  std::int64_t untracked_topics = 0;
+  std::int64_t untracked_cursors = 0;
+  std::int64_t untracked_series = 0;
+  std::int64_t evicted = 0;  // Deleted cursors and topics evicted early since the previous poll.
 };
 
 class SelfMetrics {
@@ -33,15 +33,15 @@ class SelfMetrics {
   void add_cluster(const std::string& cluster);
 
   // Records a completed poll. `reached` is true if at least one broker responded.
-  void poll_done(const std::string& cluster, Duration took, bool reached, TimeMs now);
+  void poll_done(const std::string& cluster, Duration duration, bool reached, TimeMs now);
 
   // Record a request with its HTTP status or its error. To limit cardinality, `endpoint` must be an endpoint name such
   // as "internalStats", never a full path.
-  void request_done(const std::string& cluster, const std::string& endpoint, int status, Duration took);
-  void request_failed(const std::string& cluster, const std::string& endpoint, Errc why, Duration took);
+  void request_done(const std::string& cluster, const std::string& endpoint, int status, Duration duration);
+  void request_failed(const std::string& cluster, const std::string& endpoint, Errc error, Duration duration);
 
   // Counts responses, or topics within a response, that could not be decoded.
-  void document_rejected(const std::string& cluster, const std::string& endpoint, Errc why, std::int64_t count = 1);
+  void decode_failed(const std::string& cluster, const std::string& endpoint, Errc error, std::int64_t count = 1);
 
   // Removes the series of all clusters that are not in `clusters`. Must not run concurrently with updates.
   void retain_clusters(const std::set<std::string>& clusters);
@@ -54,7 +54,7 @@ class SelfMetrics {
   void state_failed(const std::string& cluster);
 
   // Records the result of loading the configuration, at startup and on every reload.
-  void config_loaded(bool good, TimeMs now);
+  void config_loaded(bool succeeded, TimeMs now);
 
   // Returns all metrics in the Prometheus text format. Reads /proc for the process_* metrics.
   std::string serialize() const;

@@ -76,7 +76,8 @@ std::string section(const std::string& name, const TableHeader& header, const It
   for (std::size_t i = 0; i < std::min(items.size(), options.rows); ++i) rows.push_back(make_row(items[i]));
   auto text = title(name, options) + lay_out(header, std::move(rows), options.width, options.color);
   if (items.size() > options.rows) {
-    text += wrap(fmt::format("... and {} more; --format json lists all.", items.size() - options.rows), options.width);
+    text +=
+        wrap(fmt::format("... and {} more; the JSON report lists all.", items.size() - options.rows), options.width);
   }
   return text;
 }

@@ -250,7 +250,7 @@ std::string self_metrics() {
   metrics.add_cluster(cluster);
   metrics.poll_done(cluster, Duration{1500}, true, kNow);
   metrics.request_done(cluster, "stats", 200, Duration{30});
-  metrics.document_rejected(cluster, "stats", Errc::kMalformed);
+  metrics.decode_failed(cluster, "stats", Errc::kMalformed);
   metrics.history_used(cluster, {4096, 1, 2, 3, 4});
   metrics.state_written(cluster, 900, kNow);
   metrics.config_loaded(true, kNow);

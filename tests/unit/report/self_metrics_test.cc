@@ -27,8 +27,8 @@ TEST_CASE("self metrics record polls, requests, decode errors, state writes and 
   metrics.request_done("c", "stats", 200, Duration{30});
   metrics.request_done("c", "stats", 200, Duration{300});
   metrics.request_failed("c", "stats", Errc::kTimeout, Duration{30000});
-  metrics.document_rejected("c", "broker-stats/topics", Errc::kTooLarge, 3);
-  metrics.document_rejected("c", "broker-stats/topics", Errc::kMalformed);
+  metrics.decode_failed("c", "broker-stats/topics", Errc::kTooLarge, 3);
+  metrics.decode_failed("c", "broker-stats/topics", Errc::kMalformed);
   metrics.set_brokers_partial("c", 2);
   metrics.history_used("c", {4000, 7, 8, 9, 10});
   metrics.history_used("c", {4096, 2, 3, 0, 5});

@@ -136,7 +136,7 @@ TEST_CASE("a truncated section shows the number of omitted rows") {
   TableOptions options;
   options.rows = 5;
   const auto text = findings_table(evaluation, options);
-  CHECK(contains(text, "... and 25 more; --format json lists all."));
+  CHECK(contains(text, "... and 25 more; the JSON report lists all."));
   CHECK(contains(text, " s29 "));
   CHECK_FALSE(contains(text, " s24 "));
 }
