@@ -1,5 +1,4 @@
-# How Alertmanager may treat Tidemark's alerts: what belongs to a tenant goes to its people, one message for each group of names and owner; disks and
-# bookies go to who runs the cluster, and only what threatens writes wakes somebody. Put your receivers in. Tried by tests/integration/deploy/alertmanager_test.sh.
+# Example routing for Tidemark's alerts. Replace the tenants and receivers with your own.
 route:
   receiver: platform
   group_by: [alertname, pulsar_cluster]
@@ -7,26 +6,28 @@ route:
   group_interval: 10m
   repeat_interval: 1d
   routes:
+    # Critical alerts threaten writes. They page, and also follow the tenant routes.
     - matchers: ['severity="critical"']
       receiver: pager
       group_wait: 10s
       repeat_interval: 4h
+      continue: true
     - matchers: ['severity="info"']
-      receiver: nobody
-    # Leftovers grow for weeks: a message in some days is enough, and the same leak in ten namespaces is one message. Alertmanager remembers what it
-    # sent for five days (--data.retention): a repeat_interval must be shorter.
+      receiver: discard
+    # Alerts about a subscription, topic or namespace go to the tenant's team. Subscriptions with the same name, or with
+    # generated names such as worker-1 and worker-2, have the same `group` label and share one notification.
     - matchers: ['tenant!=""']
       receiver: platform
-      group_by: [alertname, pulsar_cluster, group, subscription_owner]
-      repeat_interval: 4d
+      group_by: [alertname, pulsar_cluster, tenant, group, subscription_owner]
+      repeat_interval: 4d # Must be shorter than Alertmanager's --data.retention, five days by default.
       routes:
         - matchers: ['tenant="shop"']
           receiver: team-shop
         - matchers: ['tenant=~"iot|analytics"']
           receiver: team-data
 
+# Suppress an early warning while the more urgent alert for the same object is firing.
 inhibit_rules:
-  # What is there needs no forecast, and what comes today none for next week.
   - source_matchers: ['alertname="TidemarkBookieReadOnly"']
     target_matchers: ['alertname=~"TidemarkDiskFull(Forecast|Soon)"']
     equal: [pulsar_cluster, bookie]
@@ -46,4 +47,4 @@ receivers:
     webhook_configs: [{url: 'http://localhost:8060/team-shop'}]
   - name: team-data
     webhook_configs: [{url: 'http://localhost:8060/team-data'}]
-  - name: nobody
+  - name: discard

@@ -1,4 +1,4 @@
-# How Prometheus scrapes Tidemark. The alert rules count on the job's name; 30 s suits the default poll of 60 s.
+# Example scrape configuration. A 30-second scrape interval suits the default poll interval of 60 seconds.
 global:
   scrape_interval: 30s
   evaluation_interval: 30s

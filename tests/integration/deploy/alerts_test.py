@@ -1,257 +1,228 @@
-#!/usr/bin/env python3
-"""The whole way of each alert, with nothing between that is not real but the clusters: a daemon, Prometheus, Alertmanager, a webhook.
+"""Fires and resolves every alert through real Tidemark, Prometheus and Alertmanager processes. Only Pulsar is simulated.
 
-    alerts_test.py --tidemark build/dev/daemon/tidemark
-
-What an operator does goes to the demo's simulated brokers and bookies as it would to real ones; what never goes wrong there does in faulty_cluster.py.
-Ends with `N passed, M failed, K skipped`; exit code 1 when a check failed.
+The tests share one stack in which the demo scenario keeps playing, so they must run in order and in one process.
 """
-import argparse
 import contextlib
 import json
-import pathlib
 import re
-import shutil
 import signal
-import sys
 import urllib.error
 import urllib.parse
-import urllib.request
 
-from alerts_stack import DEADLINE, DEPLOY, ROOT, Stack, Webhook, request
+import pytest
+
+from alert_rules import ALERTS
+from alerts_stack import Stack, request
 from faulty_cluster import FaultyCluster
+from support.program import options, parse_metrics
 
-sys.path.insert(0, str(ROOT / "tests" / "e2e"))
-from checks import Checks  # noqa: E402
-from waiting import wait_until  # noqa: E402
+pytestmark = pytest.mark.slow
 
-# What the demo's own stories bring, one after the other.
-STORIES = {  # alert: where it arrives
-    "TidemarkAckHole": "team-shop",
-    "TidemarkUnackedBlocked": "team-shop",
-    "TidemarkLagging": "team-shop",
-    "TidemarkStalled": "platform",
-    "TidemarkReplicationFillsDisk": "pager",
-    "TidemarkLeftoverReplicator": "platform",
-    "TidemarkTtlOverdue": "platform",
-    "TidemarkDelayedOutlivesTtl": "platform",
-    "TidemarkTtlRetention": "nobody",
-    "TidemarkGrowthWithoutPublishers": "nobody",
-    "TidemarkStaleTopicMetadata": "nobody",
-    "TidemarkAdminApiStall": "platform",  # first of all: it is over after half a minute
-    "TidemarkBrokersPartial": "platform",  # the same broker
-    "TidemarkBookieUnregistered": "pager",
-    "TidemarkReadCacheThrash": "platform",
-    "TidemarkQuotaForecast": "platform",
-    "TidemarkDiskGrowthFlatTraffic": "platform",
-    "TidemarkDiskFullForecast": "platform",
-    "TidemarkReclaimStuck": "platform",
-    "TidemarkSubscriptionCountGrowth": "platform",
+# At a higher speed, polls on a busy machine could be over a simulated day apart, which is too coarse to detect a creation burst.
+DEMO_COMMAND = ["demo", "--days-per-second", "0.3", *options({
+    "poll.interval": "1600ms", "poll.request_timeout": "1100ms", "poll.broker_stats_idle_timeout": "1100ms", "detect.growth_window": "30d"})]
+
+# Alerts that the demo scenario fires and resolves without intervention, with the label that identifies their object.
+DEMO_ALERTS = {
+    "TidemarkAckHole": "subscription",
+    "TidemarkUnackedBlocked": "subscription",
+    "TidemarkLagging": "subscription",
+    "TidemarkStalled": "subscription",
+    "TidemarkReplicationFillsDisk": "subscription",
+    "TidemarkLeftoverReplicator": "subscription",
+    "TidemarkTtlOverdue": "subscription",
+    "TidemarkDelayedOutlivesTtl": "subscription",
+    "TidemarkTtlRetention": "pulsar_namespace",
+    "TidemarkGrowthWithoutPublishers": "topic",
+    "TidemarkStaleTopicMetadata": "pulsar_namespace",
+    "TidemarkAdminApiStall": "broker",
+    "TidemarkBrokersPartial": "broker",
+    "TidemarkBookieUnregistered": "bookie",
+    "TidemarkReadCacheThrash": "bookie",
+    "TidemarkQuotaForecast": "topic",
+    "TidemarkDiskGrowthFlatTraffic": "pulsar_cluster",
+    "TidemarkDiskFullForecast": "bookie",
+    "TidemarkReclaimStuck": "bookie",
 }
-FAULTS = {  # of the faulty cluster, all at once
-    "TidemarkDanglingPosition": "platform",
-    "TidemarkPositionNotPersisted": "platform",
-    "TidemarkHeldWithoutCursor": "platform",
-    "TidemarkExpirationIneffective": "platform",
-    "TidemarkTopicsLoaded": "nobody",
-    "TidemarkBookiesUnreadable": "platform",
-    "TidemarkDiskFullSoon": "pager",
-    "TidemarkExpirationAtRisk": "platform",  # last of all: pauses are learnt for a minute and a half
+# Alerts of the faulty cluster, with their receiver and object.
+FAULT_ALERTS = {
+    "TidemarkDanglingPosition": ("platform", {"subscription": "audit"}),
+    "TidemarkPositionNotPersisted": ("platform", {"subscription": "billing"}),
+    "TidemarkHeldWithoutCursor": ("platform", {"topic": "persistent://acme/archive/year-2019"}),
+    "TidemarkExpirationIneffective": ("platform", {"pulsar_namespace": "acme/archive"}),
+    "TidemarkTopicsLoaded": ("discard", {}),
+    "TidemarkBookiesUnreadable": ("platform", {}),
+    "TidemarkDiskFullSoon": ("pager", {}),
+    "TidemarkExpirationAtRisk": ("platform", {"subscription": "forecast"}),
 }
-GROUP = {"tenant": "analytics", "pulsar_namespace": "analytics/archive", "group": "loader", "subscription_owner": "team-archive"}
 
 
-class Demo:
-    """The simulated cluster and its daemon, as operators see them and what they do there."""
-
-    def __init__(self, stack):
-        self.address = stack.addresses["demo"]
-        self.brokers = re.search(r"simulated cluster at (http://\S+?),", stack.log("demo"))[1]
-
-    @staticmethod
-    def command():
-        # A poll waits twice for a broker that hangs, and series are shown for three polls: two polls that wait must fit in, as they do by default.
-        pace = ("poll.interval=1600ms", "poll.request_timeout=1100ms", "poll.broker_stats_idle_timeout=1100ms", "detect.growth_window=30d")
-        # No faster: between two polls of a busy machine must be no day, else nobody can tell that a burst was used for no more than a day.
-        return ["demo", "--days-per-second", "0.3", *(f"--set={one}" for one in pace)]
-
-    def api(self, path):
-        return json.loads(request(f"http://{self.address}/api/v1/{path}"))
-
-    def bookies(self):
-        """The addresses of the simulated bookies, as the daemon's metrics name them; the one with the smallest disk, which fills by itself, last."""
-        return [name for name, _ in sorted(re.findall(r'tidemark_bookie_dir_usage_ratio\{[^}]*bookie="([^"]*)"[^}]*\} (\S+)',
-                                                      request(f"http://{self.address}/metrics")), key=lambda one: float(one[1]))]
-
-    @staticmethod
-    def set_read_only(bookie, wanted):
-        request(f"http://{bookie}/api/v1/bookie/state/readonly", "PUT", json.dumps({"readOnly": wanted}).encode())
-
-    def unsubscribe(self, namespace, begin=""):
-        """Subscriptions without a consumer whose names begin so; how many there were."""
-        left = [one for one in self.api(f"cursors?namespace={namespace}")["cursors"] if one["cursor"].startswith(begin) and not one["consumers"]]
-        for one in left:
-            twice = urllib.parse.quote(urllib.parse.quote(one["cursor"], safe=""), safe="")
-            with contextlib.suppress(urllib.error.HTTPError):  # gone since
-                request(f"{self.brokers}/admin/v2/{one['topic'].replace('://', '/')}/subscription/{twice}", "DELETE")
-        return len(left)
+@pytest.fixture(scope="module")
+def clusters():
+    with FaultyCluster() as running:
+        yield running
 
 
-class Run:
-    """What the checks share."""
-
-    def __init__(self, checks, hook, stack, clusters):
-        self.checks, self.hook, self.stack, self.clusters = checks, hook, stack, clusters
-        self.demo = Demo(stack)
-
-    def came(self, receiver, name, **labels):
-        """It did, and may be over."""
-        wait_until(lambda: self.hook.receivers(name, **labels), DEADLINE, lambda: f"{name} at {receiver}; came: {sorted(self.hook.names())}")
-        self.checks.equal(self.hook.receivers(name, **labels), {receiver}, f"{name} arrives at {receiver} and nowhere else")
-
-    def comes(self, receiver, name, **labels):
-        wait_until(lambda: self.hook.status(receiver, name, **labels) == "firing", DEADLINE,
-                   lambda: f"{name} at {receiver}; came: {list(self.hook.alerts.items())}")
-        self.came(receiver, name, **labels)
-
-    def resolves(self, receiver, name, **labels):
-        wait_until(lambda: self.hook.status(receiver, name, **labels) == "resolved", DEADLINE, f"{name} is resolved at {receiver}")
-        self.checks.that(True, f"{name} is resolved at {receiver}")
+@pytest.fixture(scope="module")
+def stack(tidemark, clusters, tmp_path_factory):
+    daemons = {**clusters.daemons(), "demo": DEMO_COMMAND}
+    with Stack(tmp_path_factory.mktemp("alerts"), list(daemons)) as running:
+        running.start_alertmanager()
+        running.start_prometheus()
+        running.wait_firing("platform", "TidemarkAbsent")
+        for name, arguments in daemons.items():
+            running.start(name, [tidemark, *arguments, f"--set=listen={running.addresses[name]}"])
+        yield running
 
 
-def main():
-    parser = argparse.ArgumentParser()
-    parser.add_argument("--tidemark", required=True)
-    binary = str(pathlib.Path(parser.parse_args().tidemark).resolve())
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
-    checks = Checks("alerts")
-    missing = [tool for tool in ("prometheus", "prometheus-alertmanager") if not shutil.which(tool)]
-    if missing:
-        checks.skip("end to end", f"{missing[0]} is not installed (deploy/install.sh test)")
-    else:
-        hook = Webhook()
-        with checks.section("end to end"), FaultyCluster() as clusters, Stack(binary, hook, {"demo": Demo.command(), **clusters.daemons()}) as stack:
-            run = Run(checks, hook, stack, clusters)
-            # While one waits for its alerts the stories of the others go on.
-            for check in (check_bookies, check_inhibition, check_clean_up, check_burst, check_lost_ledgers, check_daemons, check_faults, check_stories):
-                with checks.section(check.__name__):
-                    check(run)
-        there = set(re.findall(r"- alert: (\w+)", (DEPLOY / "tidemark.rules.yml").read_text()))
-        checks.equal(there - {name for name, _ in hook.resolved}, set(), "every alert arrived and was resolved")
-    print(f"{checks.passed} passed, {checks.failed} failed, {checks.skipped} skipped")
-    return 1 if checks.failed else 0
+def demo_bookies(stack):
+    """Returns the addresses of the demo's bookies, emptiest first."""
+    return [bookie for _, bookie in sorted((value, labels["bookie"]) for name, labels, value in parse_metrics(stack.get("demo", "/metrics"))
+                                           if name == "tidemark_bookie_dir_usage_ratio")]
 
 
-def check_bookies(run):
-    """One bookie takes no writes, then a second one; both come back."""
-    demo = run.demo
-    wait_until(lambda: len(demo.bookies()) == 3, DEADLINE, "three bookies in the metrics")
-    first, second, _ = demo.bookies()
-    demo.set_read_only(first, True)
-    run.comes("pager", "TidemarkBookieReadOnly", bookie=first)
-    run.comes("platform", "TidemarkWritableBookiesLow")
-    demo.set_read_only(second, True)
-    run.comes("pager", "TidemarkWritesFail")
+def set_read_only(bookie, read_only):
+    request(f"http://{bookie}/api/v1/bookie/state/readonly", "PUT", {"readOnly": read_only})
+
+
+def unsubscribe(stack, namespace, prefix=""):
+    """Deletes the demo's subscriptions that start with `prefix` and have no consumer. Returns their number."""
+    broker = re.search(r"simulated cluster at (http://\S+?),", stack.log("demo"))[1]
+    cursors = json.loads(stack.get("demo", f"/api/v1/cursors?namespace={namespace}"))["cursors"]
+    unused = [cursor for cursor in cursors if cursor["cursor"].startswith(prefix) and not cursor["consumers"]]
+    for cursor in unused:
+        name = urllib.parse.quote(urllib.parse.quote(cursor["cursor"], safe=""), safe="")  # Brokers decode the name twice.
+        with contextlib.suppress(urllib.error.HTTPError):  # The subscription may have been deleted since the last poll.
+            request(f"{broker}/admin/v2/{cursor['topic'].replace('://', '/')}/subscription/{name}", "DELETE")
+    return len(unused)
+
+
+def test_read_only_bookies_page(stack):
+    stack.wait(lambda: len(demo_bookies(stack)) == 3, "the demo exports three bookies")
+    first, second, _ = demo_bookies(stack)
+    set_read_only(first, True)
+    stack.wait_firing("pager", "TidemarkBookieReadOnly", bookie=first)
+    stack.wait_firing("platform", "TidemarkWritableBookiesLow", pulsar_cluster="demo")
+    set_read_only(second, True)
+    stack.wait_firing("pager", "TidemarkWritesFail", pulsar_cluster="demo")
     for bookie in (first, second):
-        demo.set_read_only(bookie, False)
-    for name in ("TidemarkBookieReadOnly", "TidemarkWritesFail"):
-        run.resolves("pager", name)
-    run.resolves("platform", "TidemarkWritableBookiesLow")
+        set_read_only(bookie, False)
+    for name in ("TidemarkBookieReadOnly", "TidemarkWritesFail", "TidemarkWritableBookiesLow"):
+        stack.wait_resolved(name, pulsar_cluster="demo")
 
 
-def check_inhibition(run):
-    """Of two disks that will be full the one is silent whose bookie is read-only already. Whether the rules find both is promtool's part."""
-    bookie = run.demo.bookies()[0]
-    run.demo.set_read_only(bookie, True)
-    wait_until(lambda: run.hook.status("pager", "TidemarkBookieReadOnly", bookie=bookie) == "firing", DEADLINE, "it is read-only")
-    forecast = {"alertname": "TidemarkDiskFullForecast", "severity": "warning", "pulsar_cluster": "demo"}
-    for name in (bookie, "another:8000"):
-        alert = {"labels": {**forecast, "bookie": name}, "annotations": {}}
-        post = urllib.request.Request(f"http://{run.stack.addresses['alertmanager']}/api/v2/alerts", json.dumps([alert]).encode(),
-                                      {"Content-Type": "application/json"})
-        urllib.request.urlopen(post, timeout=30).close()
-    run.comes("platform", "TidemarkDiskFullForecast", bookie="another:8000")
-    run.checks.equal(run.hook.status("platform", "TidemarkDiskFullForecast", bookie=bookie), None, "a read-only bookie silences its own forecast")
-    run.demo.set_read_only(bookie, False)
-    run.resolves("pager", "TidemarkBookieReadOnly")
+def test_read_only_bookie_inhibits_only_its_own_forecast(stack):
+    bookie = demo_bookies(stack)[0]
+    set_read_only(bookie, True)
+    stack.wait_firing("pager", "TidemarkBookieReadOnly", bookie=bookie)
+    labels = {"alertname": "TidemarkDiskFullForecast", "severity": "warning", "pulsar_cluster": "demo", "injected": "true"}
+    request(f"http://{stack.addresses['alertmanager']}/api/v2/alerts", "POST", [{"labels": labels | {"bookie": name}} for name in (bookie, "other")])
+    stack.wait_firing("platform", "TidemarkDiskFullForecast", bookie="other")
+    assert not stack.alerts("TidemarkDiskFullForecast", bookie=bookie, injected="true")
+    set_read_only(bookie, False)
+    stack.wait_resolved("TidemarkBookieReadOnly", bookie=bookie)
 
 
-def check_clean_up(run):
-    """Leftovers of a group, which nobody makes anew: removed, they are over."""
-    run.comes("team-data", "TidemarkSubscriptionAbandoned", **GROUP)
-    annotations = run.hook.one("TidemarkSubscriptionAbandoned", **GROUP)
-    run.checks.that("loader in analytics/archive" in annotations["summary"], "the summary says whose they are", annotations["summary"])
-    run.checks.that("would free" in annotations["description"] and "Worst topic" in annotations["description"], "the description says what it costs",
-                    annotations["description"])
-    page, _, anchor = annotations["runbook_url"].partition("#")
-    run.checks.that(anchor in (ROOT / page).read_text().lower().replace(" ", "-"), "the runbook is there", annotations["runbook_url"])
-    wait_until(lambda: run.demo.unsubscribe("analytics/archive", "loader") == 0, DEADLINE, "no loader is left")
-    run.resolves("team-data", "TidemarkSubscriptionAbandoned", **GROUP)
+def test_findings_for_generated_names_share_one_notification(stack):
+    labels = {"alertname": "TidemarkTtlOverdue", "severity": "warning", "pulsar_cluster": "injected", "injected": "true", "tenant": "shop"}
+    names = {f"pod-{index}": "pod-*" for index in range(143)} | {"billing": "billing"}
+    request(f"http://{stack.addresses['alertmanager']}/api/v2/alerts", "POST",
+            [{"labels": labels | {"subscription": name, "group": group}} for name, group in names.items()])
+
+    def group_keys():
+        return {alert["labels"]["subscription"]: alert["group_key"] for alert in stack.alerts("TidemarkTtlOverdue", injected="true")}
+    stack.wait(lambda: len(group_keys()) == len(names), "all injected alerts are delivered")
+    assert len(set(group_keys().values())) == 2
 
 
-def check_burst(run):
-    """A load test's subscriptions, made at once; the twin that unsubscribes is in no alert."""
-    run.comes("platform", "TidemarkCreationBurst")
-    found = [one for one in run.demo.api("findings")["findings"] if one["rule"] == "creation_burst"]
-    run.checks.equal({one["topic"] for one in found}, {"persistent://shop/loadtest/checkout-0"}, "the burst is on its topic and on no other one")
-    run.demo.unsubscribe("shop/loadtest", "load-test-")
-    run.resolves("platform", "TidemarkCreationBurst")
+def test_abandoned_subscriptions_resolve_after_cleanup(stack):
+    group = {"tenant": "analytics", "pulsar_namespace": "analytics/archive", "group": "loader", "subscription_owner": "team-archive"}
+    stack.wait_firing("team-data", "TidemarkSubscriptionAbandoned", **group)
+    annotations = stack.alerts("TidemarkSubscriptionAbandoned", **group)[-1]["annotations"]
+    assert "loader in analytics/archive" in annotations["summary"]
+    assert "would free" in annotations["description"] and "Worst topic" in annotations["description"]
+    stack.wait(lambda: unsubscribe(stack, "analytics/archive", "loader") == 0, "all loader subscriptions are deleted")
+    stack.wait_resolved("TidemarkSubscriptionAbandoned", **group)
 
 
-def check_lost_ledgers(run):
-    """Nothing refers to a ledger, until somebody deletes it."""
-    run.comes("platform", "TidemarkOrphanLedgers")
-    run.clusters.lost_ledgers.clear()
-    run.resolves("platform", "TidemarkOrphanLedgers")
+def test_creation_burst_names_its_topic(stack):
+    stack.wait_firing("team-shop", "TidemarkCreationBurst")
+    assert {alert["labels"]["topic"] for alert in stack.alerts("TidemarkCreationBurst")} == {"persistent://shop/loadtest/checkout-0"}
+    unsubscribe(stack, "shop/loadtest", "load-test-")
+    stack.wait_resolved("TidemarkCreationBurst")
 
 
-def check_daemons(run):
-    """Two daemons share a healthy cluster. One hangs, the other has no room for more names and cannot write down what it knows; then nobody answers it."""
-    stack, clusters, healthy = run.stack, run.clusters, {"pulsar_cluster": "healthy"}
-    names = ("TidemarkHistoryFull", "TidemarkStateNotWritten", "TidemarkShardsIncomplete")
-    away = clusters.state.rename(clusters.folder.path / "away")
-    stack.freeze("second half")
+def test_orphan_ledgers_resolve_after_deletion(stack, clusters):
+    stack.wait_firing("platform", "TidemarkOrphanLedgers")
+    clusters.orphan_ledgers.clear()
+    stack.wait_resolved("TidemarkOrphanLedgers")
+
+
+def test_degraded_shards_raise_health_alerts(stack, clusters):
+    """Shard 1 freezes. Shard 0 exceeds its limits and loses its state directory."""
+    names = ("TidemarkHistoryFull", "TidemarkFindingsOverflow", "TidemarkStateNotWritten", "TidemarkShardsIncomplete")
+    moved = clusters.state.rename(clusters.folder.path / "moved")
+    stack.processes["shard-1"].send_signal(signal.SIGSTOP)
     for name in names:
-        run.comes("platform", name, **healthy)
-    run.comes("platform", "TidemarkDown", instance=stack.addresses["second half"])
-    clusters.configure_half(0)  # with room
-    request(f"http://{stack.addresses['first half']}/-/reload", "POST")
-    away.rename(clusters.state)
-    stack.resume("second half")
+        stack.wait_firing("platform", name, pulsar_cluster="healthy")
+    stack.wait_firing("platform", "TidemarkDown", instance=stack.addresses["shard-1"])
+    clusters.configure_shard(0)
+    stack.processes["shard-0"].send_signal(signal.SIGHUP)
+    moved.rename(clusters.state)
+    stack.processes["shard-1"].send_signal(signal.SIGCONT)
     for name in names:
-        run.resolves("platform", name, **healthy)
-    run.resolves("platform", "TidemarkDown")
+        stack.wait_resolved(name, pulsar_cluster="healthy")
+    stack.wait_resolved("TidemarkDown")
+
+
+def test_unresponsive_brokers_make_the_snapshot_stale(stack, clusters):
+    """The shards' requests time out. The poll of the daemon with long timeouts hangs, so its tidemark_up stays 1."""
+    names = ("healthy", "long-timeouts")
     clusters.healthy.override(".*", hang=True)
-    run.comes("platform", "TidemarkSnapshotStale", **healthy)
-    clusters.healthy.behave()
-    run.resolves("platform", "TidemarkSnapshotStale", **healthy)
+    for name in names:
+        stack.wait_firing("platform", "TidemarkSnapshotStale", pulsar_cluster=name)
+    assert ("tidemark_up", {"pulsar_cluster": "long-timeouts"}, 1) in parse_metrics(stack.get("long-timeouts", "/metrics"))
+    clusters.healthy.clear_overrides()
+    stack.wait_resolved("TidemarkSnapshotStale", pulsar_cluster="healthy")
 
 
-def check_faults(run):
-    """What is wrong in the faulty cluster is mended once all of it was told."""
-    for name, receiver in FAULTS.items():
-        run.came(receiver, name, pulsar_cluster="faulty")
-    run.clusters.mend()
-    for name, receiver in FAULTS.items():
-        run.resolves(receiver, name, pulsar_cluster="faulty")
+def test_faults_fire_and_resolve_after_repair(stack, clusters):
+    for name, (receiver, labels) in FAULT_ALERTS.items():
+        stack.wait_delivered(receiver, name, pulsar_cluster="faulty", **labels)
+    clusters.repair()
+    for name in FAULT_ALERTS:
+        stack.wait_resolved(name, pulsar_cluster="faulty")
 
 
-def clean_up_behind_jobs(run):
-    """Nobody stops the jobs that leave subscriptions behind. Whether these are no alert any more."""
-    for namespace in ("analytics/reports", "shop/orders"):
-        run.demo.unsubscribe(namespace)
-    return run.hook.status("platform", "TidemarkSubscriptionCountGrowth") == "resolved"
+@pytest.mark.parametrize("name", DEMO_ALERTS)
+def test_demo_alert_names_its_object(stack, name):
+    alerts = stack.wait(lambda: [alert for alert in stack.alerts(name, pulsar_cluster="demo") if "injected" not in alert["labels"]], f"{name} fires")
+    for alert in alerts:
+        assert alert["labels"][DEMO_ALERTS[name]] in alert["annotations"]["summary"]
+        assert ("tenant" in alert["labels"]) == (DEMO_ALERTS[name] in ("subscription", "topic", "pulsar_namespace"))
 
 
-def check_stories(run):
-    """What goes wrong in the demo, and is mended there, came and went meanwhile or will. Of its healthy twins nobody was told."""
-    for name, receiver in STORIES.items():
-        run.came(receiver, name, pulsar_cluster="demo")
-    wait_until(lambda: clean_up_behind_jobs(run), DEADLINE, "TidemarkSubscriptionCountGrowth is resolved", every=1)
-    for name in STORIES:
-        wait_until(lambda name=name: (name, "demo") in run.hook.resolved, DEADLINE, lambda name=name: f"{name} is resolved; {run.hook.alerts}")
-        run.checks.that(True, f"{name} is resolved")
+def test_subscription_growth_resolves_with_regular_cleanup(stack):
+    def clean_up():
+        for namespace in ("analytics/reports", "shop/orders"):
+            unsubscribe(stack, namespace)
+        return stack.status("TidemarkSubscriptionCountGrowth") == "resolved"
+    stack.wait(lambda: stack.alerts("TidemarkSubscriptionCountGrowth"), "TidemarkSubscriptionCountGrowth fires")
+    stack.wait(clean_up, "TidemarkSubscriptionCountGrowth resolves")
 
 
-if __name__ == "__main__":
-    sys.exit(main())
+def test_every_alert_resolves(stack):
+    for name in ALERTS:
+        labels = {"pulsar_cluster": "demo"} if name in DEMO_ALERTS else {}
+        stack.wait(lambda: any(alert["status"] == "resolved" and "injected" not in alert["labels"] for alert in stack.alerts(name, **labels)),
+                   f"{name} resolves")
+
+
+def test_every_notification_was_routed_and_rendered_correctly(stack):
+    teams = {"shop": "team-shop", "iot": "team-data", "analytics": "team-data"}
+    for alert in stack.received:
+        team = teams.get(alert["labels"].get("tenant"), "platform")
+        critical = {"pager", team} if "tenant" in alert["labels"] else {"pager"}
+        assert alert["receiver"] in {"info": {"discard"}, "warning": {team}, "critical": critical}[alert["labels"]["severity"]], alert
+        assert not re.search("<error|<no value>|  ", "|".join(alert["annotations"].values())), alert
+    assert "Evaluating rule failed" not in stack.log("prometheus")

@@ -1,167 +1,161 @@
-"""What the demo's simulated cluster never does, for alerts_test.py: a scripted cluster with a fault for each rule that has no story in the demo, and
-a healthy one whose daemons are at fault themselves.
-
-Each faulty topic is a class: it differs from an ordinary one in the document that gives it away. Mended, it is an ordinary one.
-"""
+"""Fake brokers and bookies for alerts_test.py, with the faults that the demo scenario does not cover."""
 import base64
 import contextlib
 import json
-import os
-import pathlib
-import sys
 import time
 
-os.environ.setdefault("TIDEMARK", "")  # the harness could start the program, too; here the alerts' stack does
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "daemon"))
-from harness import DAY, NAMESPACE, Broker, Folder, Subscription, Topic, iso  # noqa: E402
+from support.fake_broker import DAY, NAMESPACE, Broker, Subscription, Topic, iso
+from support.program import Folder, dotted, options
 
-SELDOM = "acme/seldom"  # its subscriptions expire after a minute, the shortest time there is
-ARCHIVE = "acme/archive"  # after a day
+PERIODIC = "acme/periodic"  # Subscriptions expire after topic minute.
+ARCHIVE = "acme/archive"  # Subscriptions expire after topic day.
 
 
-class WentBack(Topic):
-    """From the second look on its subscriptions stand before the first ledger that is left, as after a reset to a time long past."""
-    looks = 0
+class RewoundTopic(Topic):
+    """After the first request, the cursors point to a ledger that has been deleted."""
+    requests = 0
 
     def internal_stats(self):
-        document = super().internal_stats()
-        self.looks += 1
-        if self.looks > 1:
-            for cursor in document["cursors"].values():
+        response = super().internal_stats()
+        self.requests += 1
+        if self.requests > 1:
+            for cursor in response["cursors"].values():
                 cursor["markDeletePosition"] = f"{self.first - 5}:3"
-        return document
+        return response
 
 
-class NotSaved(Topic):
-    """At each look its subscriptions are one message further, and no bookie takes their new positions."""
-    loaded = iso(time.time() - DAY)  # once: a load that is not the same at two looks is another one, after which nobody can compare
+class UnpersistedTopic(Topic):
+    """The cursors advance with every request, but have no ledger in which to save their positions."""
+    loaded = iso(time.time() - DAY)  # Constant, because a changed timestamp would look like a topic reload.
 
     def internal_stats(self):
-        for one in self.subscriptions:
-            one.backlog = max(1, one.backlog - 1)
-        document = super().internal_stats()
-        for cursor in document["cursors"].values():
+        for subscription in self.subscriptions:
+            subscription.backlog = max(1, subscription.backlog - 1)
+        response = super().internal_stats()
+        for cursor in response["cursors"].values():
             cursor.update(state="NoLedger", cursorLedger=-1, cursorLedgerLastEntry=-1, lastLedgerSwitchTimestamp=self.loaded)
-        return document
+        return response
 
 
-class JustLoaded(Topic):
-    """Its broker loads it whenever it is asked for it."""
+class ReloadedTopic(Topic):
+    """The topic appears to have been loaded by every request."""
 
     def internal_stats(self):
-        document = super().internal_stats()
-        for cursor in document["cursors"].values():
+        response = super().internal_stats()
+        for cursor in response["cursors"].values():
             cursor["lastLedgerSwitchTimestamp"] = iso(time.time())
-        return document
+        return response
 
 
-class NotLoaded(Topic):
-    """Unloaded a month ago: nobody trims what its subscriptions have read, nor do they expire."""
+class UnloadedTopic(Topic):
+    """The topic was unloaded a month ago, so it is not trimmed and its subscriptions do not expire."""
 
     def internal_info(self):
-        document = super().internal_info()
-        for cursor in document["cursors"].values():
+        response = super().internal_info()
+        for cursor in response["cursors"].values():
             cursor["modificationDate"] = iso(time.time() - 30 * DAY)
-        return document
+        return response
 
 
-class NowAndThen(Subscription):
-    """Somebody comes every 45 seconds and stays for two. It may take half as long again, which is longer than a minute."""
-    first = None  # visit: when somebody looks first
+class PeriodicSubscription(Subscription):
+    """A consumer connects for 2 of every 45 seconds, which is too close to the expiration time of topic minute."""
+    first = None  # Time of the first request.
 
-    def follow(self):
+    def update(self):
         self.first = self.first or time.time()
         since = (time.time() - self.first) % 45
         self.consumers, self.connected, self.idle_days = int(since < 2), time.time() - since, max(0, since - 2) / DAY
 
     def broker_stats(self):
-        self.follow()
+        self.update()
         return super().broker_stats()
 
     def stats(self):
-        self.follow()
+        self.update()
         return super().stats()
 
 
 def faulty_topics():
     return [
-        WentBack("orders", Subscription("audit", backlog=120), first_ledger=110),
-        NotSaved("payments", Subscription("billing", backlog=150), first_ledger=120),
-        JustLoaded("mails", Subscription("mailer", backlog=120), first_ledger=130),
-        Topic("weather", NowAndThen("forecast", backlog=120), first_ledger=140, ns=SELDOM),
-        NotLoaded("year-2019", Subscription("loader", backlog=50), first_ledger=150, ns=ARCHIVE, parked=True),
+        RewoundTopic("orders", Subscription("audit", backlog=120), first_ledger=110),
+        UnpersistedTopic("payments", Subscription("billing", backlog=150), first_ledger=120),
+        ReloadedTopic("mails", Subscription("mailer", backlog=120), first_ledger=130),
+        Topic("weather", PeriodicSubscription("forecast", backlog=120), first_ledger=140, ns=PERIODIC),
+        UnloadedTopic("year-2019", Subscription("loader", backlog=50), first_ledger=150, ns=ARCHIVE, parked=True),
     ]
 
 
-def mended(topic):
-    """Loaded, and somebody is connected to each subscription."""
-    return Topic(topic.local, *(Subscription(one.name, consumers=1, backlog=1) for one in topic.subscriptions), first_ledger=topic.first, ns=topic.ns)
+def repaired(topic):
+    """Returns a loaded copy of the topic with a consumer on every subscription."""
+    return Topic(topic.local, *(Subscription(old.name, consumers=1, backlog=1) for old in topic.subscriptions), first_ledger=topic.first, ns=topic.ns)
 
 
-def metadata_of_ledger(topic):
-    """As bookies list it: an old one, closed, made for the data of `topic`."""
+def ledger_metadata(topic):
+    """Returns the bookie API metadata of an old, closed data ledger of `topic`."""
     tags = {"application": "pulsar", "component": "managed-ledger", "pulsar/managed-ledger": topic}
     return {"state": "CLOSED", "length": 5000, "writeQuorumSize": 2, "ctime": 1,
             "customMetadata": {name: base64.b64encode(value.encode()).decode() for name, value in tags.items()}}
 
 
-def options(**settings):
-    """Settings for the command line; their names have __ for the dot."""
-    return [f"--set={key.replace('__', '.')}={value}" for key, value in settings.items()]
+def overrides(**settings):
+    return options(dotted(settings))
 
 
 class FaultyCluster(contextlib.ExitStack):
-    """`faulty`, whose topics and disk are at fault until `mend`, and `healthy`, for daemons that are. A bookie of both."""
+    """Runs two clusters: `faulty` has topic and disk faults until repair(), and `healthy` is for testing faults of the daemon itself."""
 
     def __enter__(self):
         self.folder = self.enter_context(Folder())
         self.state = self.folder.path / "state-0"
         self.faulty = self.enter_context(Broker(faulty_topics(), cluster="faulty"))
-        self.faulty.loaded = [one.local for one in self.faulty.topics if not one.parked]
-        for ns, minutes in ((SELDOM, 1), (ARCHIVE, 1440)):
+        self.faulty.loaded = [topic.local for topic in self.faulty.topics if not topic.parked]
+        for ns, minutes in ((PERIODIC, 1), (ARCHIVE, 1440)):
             self.faulty.override(f"/admin/v2/namespaces/{ns}", body=json.dumps({"subscription_expiration_time_minutes": minutes}))
         self.healthy = self.enter_context(Broker([Topic("orders", Subscription("live", consumers=1))], cluster="healthy"))
         self.bookie = self.enter_context(Broker([]))
-        self.unreadable = self.enter_context(Broker([]))  # another bookie of `faulty`
+        self.unreadable = self.enter_context(Broker([]))  # A bookie without a metrics endpoint.
+        self.read_only = self.enter_context(Broker([]))  # Gives shard 0 a finding that exceeds its series limit.
+        self.read_only.override("/metrics", content_type="text/plain", body="bookie_SERVER_STATUS 0\n")
         self.fills_since = time.time()
-        self.lost_ledgers = {"7": metadata_of_ledger(f"{NAMESPACE}/persistent/orders")}  # which that topic does not list
+        self.orphan_ledgers = {"7": ledger_metadata(f"{NAMESPACE}/persistent/orders")}
         self.bookie.override("/metrics", content_type="text/plain", pieces=lambda _: [self.metrics().encode()])
         self.bookie.override("/api/v1/ledger/list", pieces=lambda bookie: [json.dumps(self.ledgers(bookie.requests[-1][0])).encode()])
         return self
 
     def metrics(self):
-        """Of a disk that is full within minutes, until somebody makes room."""
+        """Returns the metrics of a bookie whose disk fills up within minutes, unless repair() is called."""
         usage = min(100, 88 + (time.time() - self.fills_since) / 20) if self.fills_since else 20
         return f"bookie_SERVER_STATUS 1\nbookie_ledger_dir__data_usage {usage}\n"
 
     def ledgers(self, path):
-        return self.lost_ledgers if path.endswith("page=1") else {}
+        return self.orphan_ledgers if path.endswith("page=1") else {}
 
-    def mend(self):
-        self.faulty.topics = [mended(one) for one in self.faulty.topics]
+    def repair(self):
+        self.faulty.topics = [repaired(topic) for topic in self.faulty.topics]
         self.faulty.loaded = None
         self.fills_since = None
         self.unreadable.override("/metrics", content_type="text/plain", body=self.metrics())
 
-    def configure_half(self, shard, **history):
-        """One of two daemons that share `healthy`; the file's name."""
-        return str(self.folder.write(f"half-{shard}.yml", json.dumps({  # which is YAML, too
-            "clusters": [{"url": self.healthy.url, "name": "healthy", "shards": 2, "shard": shard}],
+    def configure_shard(self, shard, **sections):
+        """Writes the configuration of topic of the two shards that monitor `healthy`, and returns its path."""
+        return str(self.folder.write(f"shard-{shard}.yml", json.dumps({  # JSON is valid YAML.
+            "clusters": [{"url": self.healthy.url, "name": "healthy", "shards": 2, "shard": shard, "bookies": {"urls": [self.read_only.url]}}],
             "poll": {"interval": "2s", "topology_interval": "2s", "request_timeout": "1s", "broker_stats_idle_timeout": "1s"},
-            "history": history, "state": {"path": str(self.folder.path / f"state-{shard}")}})))
+            **sections, "state": {"path": str(self.folder.path / f"state-{shard}")}})))
 
     def daemons(self):
-        """Those that watch them: their command lines, by name."""
-        # Two looks through all ledgers are an hour apart at least. For the daemon of the demo that is two seconds, whatever it watches; only its first three
-        # bookies are always the demo's own.
-        ledgers = ["demo", "--days-per-second", "0.02", *options(clusters__0__url=self.healthy.url, clusters__0__name="ledgers",
+        """Returns the command-line arguments of the daemons that monitor these clusters, by name."""
+        # Ledger scans are at least an hour apart, so this daemon uses the demo's fast clock. All the demo's bookie URLs are overridden.
+        ledgers = ["demo", "--days-per-second", "0.02", *overrides(clusters__0__url=self.healthy.url, clusters__0__name="ledgers",
                                                                  poll__ledger_list_interval="1h")]
         return {
-            "faulty": ["serve", self.faulty.url, *options(
+            "faulty": ["serve", self.faulty.url, *overrides(
                 clusters__0__bookies__urls__0=self.bookie.url, clusters__0__bookies__urls__1=self.unreadable.url,
                 poll__interval="300ms", poll__topology_interval="1s", poll__topic_requests_per_second=1000,
                 detect__abandoned_after="1m", detect__rhythm_merge="1s", detect__disk_window="2m", detect__disk_min_history="15s", detect__held_min_bytes=1)],
-            "first half": ["serve", "--enable-reload", "--config", self.configure_half(0, max_series=1)],
-            "second half": ["serve", "--config", self.configure_half(1)],
+            "shard-0": ["serve", "--config", self.configure_shard(0, history={"max_series": 1}, metrics={"max_finding_series": 0})],
+            "long-timeouts": ["serve", self.healthy.url, *overrides(
+                clusters__0__name="long-timeouts", poll__interval="1s", poll__request_timeout="5m", poll__broker_stats_idle_timeout="5m")],
+            "shard-1": ["serve", "--config", self.configure_shard(1)],
             "ledgers": [*ledgers, *(f"--set=clusters.0.bookies.urls.{i}={self.bookie.url}" for i in range(4))],
         }

@@ -1,0 +1,58 @@
+"""Loads the shipped Prometheus rules and runs promtool unit tests against them."""
+import json
+import re
+import subprocess
+
+import yaml
+
+from support.program import ROOT
+
+DEPLOY = ROOT / "deploy/prometheus"
+RULES_FILE = DEPLOY / "tidemark.rules.yml"
+RULES = [rule for group in yaml.safe_load(RULES_FILE.read_text())["groups"] for rule in group["rules"]]
+ALERTS = {rule["alert"]: rule for rule in RULES if "alert" in rule}
+
+# The labels of each metric, from the reference page that a unit test generates from the daemon's output.
+METRICS = {name: set(re.findall(r"\w+", labels)) for name, labels in
+           re.findall(r"^\| `(\w+)` \| (?:gauge|counter|histogram) \|(.*?)\|", (ROOT / "docs/reference/metrics.md").read_text(), re.M)}
+
+TARGET = {"job": "monitoring/any-name", "instance": "a"}
+CLUSTER = {"pulsar_cluster": "prod"}
+
+
+def selector(labels):
+    return "{" + ",".join(f"{name}={json.dumps(value)}" for name, value in labels.items()) + "}"
+
+
+def series(name, values, **labels):
+    """Returns a promtool input series with one value per minute. Fails if the daemon does not export the metric or a label."""
+    assert labels.keys() <= {*TARGET, *CLUSTER, *(() if name == "up" else METRICS[name])}
+    common = TARGET if name in ("up", "tidemark_build_info") else TARGET | CLUSTER
+    return {"series": name + selector(common | labels), "values": values}
+
+
+def query(expression, minute, *samples):
+    """Expects `expression` to return exactly the given (labels, value) pairs."""
+    return {"expr": f"({expression}) + 0", "eval_time": f"{minute}m",
+            "exp_samples": [{"labels": selector(labels), "value": value} for labels, value in samples]}
+
+
+def firing(alert, minute, *label_sets):
+    """Expects exactly one firing alert for each label set. Without label sets, expects none."""
+    return query(f'sum without (alertname, alertstate, severity) (ALERTS{{alertname="{alert}",alertstate="firing"}})', minute,
+                 *((labels, 1) for labels in label_sets))
+
+
+def check(folder, inputs, expectations):
+    """Runs promtool. To save time, it evaluates only the rules that the expectations depend on."""
+    needed, rules = json.dumps(expectations), []
+    for rule in reversed(RULES):
+        if rule.get("alert", rule.get("record")) in needed:
+            rules.insert(0, rule)
+            needed += rule["expr"]
+    assert rules
+    (folder / "rules.yml").write_text(json.dumps({"groups": [{"name": "test", "rules": rules}]}))
+    test = {"interval": "1m", "input_series": inputs, "promql_expr_test": [item for item in expectations if "expr" in item],
+            "alert_rule_test": [item for item in expectations if "alertname" in item]}
+    (folder / "test.yml").write_text(json.dumps({"rule_files": ["rules.yml"], "tests": [test]}))
+    subprocess.run(["promtool", "test", "rules", folder / "test.yml"], check=True)

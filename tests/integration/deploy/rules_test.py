@@ -1,0 +1,234 @@
+"""Unit tests of the Prometheus rules. In promtool's notation, "1x9" is ten samples of 1 and "_x3" is three missing samples."""
+import re
+import subprocess
+
+import pytest
+
+from alert_rules import ALERTS, CLUSTER, DEPLOY, METRICS, RULES_FILE, TARGET, check, firing, query, series
+from support.program import ROOT
+
+RUNBOOKS = ROOT / "docs/runbooks"
+RUNBOOK_BASE = "https://runbooks.example.com/tidemark/"
+
+NAMESPACE = CLUSTER | {"tenant": "shop", "pulsar_namespace": "shop/eu"}
+TOPIC = NAMESPACE | {"topic": "persistent://shop/eu/orders"}
+CURSOR = TOPIC | {"subscription": "billing", "group": "billing", "subscription_owner": "payments"}
+GROUP = NAMESPACE | {"group": "pod-*"}
+BOOKIE = CLUSTER | {"bookie": "bookie-0:8000"}
+BROKER = CLUSTER | {"broker": "broker-0:8080"}
+INSTANCE = CLUSTER | TARGET
+DAY = 1440
+
+# Alert: rule, severity, object, minutes until the alert fires, minutes that it outlasts the finding.
+FINDING_ALERTS = {
+    "TidemarkSubscriptionCountGrowth": ("subscription_count_growth", "warning", TOPIC, 60, DAY + 5),
+    "TidemarkCreationBurst": ("creation_burst", "warning", TOPIC | GROUP, 15, 35),
+    "TidemarkAckHole": ("ack_hole", "warning", CURSOR, 15, 15),
+    "TidemarkUnackedBlocked": ("unacked_blocked", "warning", CURSOR, 15, 15),
+    "TidemarkLagging": ("lagging", "warning", CURSOR, 30, 20),
+    "TidemarkStalled": ("stalled", "warning", CURSOR, 15, 15),
+    "TidemarkReplicationFillsDisk": ("stalled", "critical", CURSOR, 15, 365),
+    "TidemarkLeftoverReplicator": ("leftover_replicator", "warning", CURSOR, 15, 15),
+    "TidemarkGrowthWithoutPublishers": ("growth_without_publishers", "info", TOPIC, 60, 20),
+    "TidemarkHeldWithoutCursor": ("held_without_cursor", "warning", TOPIC | {"cause": "unloaded"}, 60, 20),
+    "TidemarkDanglingPosition": ("dangling_position", "warning", CURSOR, 30, 20),
+    "TidemarkPositionNotPersisted": ("position_not_persisted", "warning", CURSOR, 15, 15),
+    "TidemarkStaleTopicMetadata": ("stale_topic_metadata", "info", NAMESPACE | {"cause": "not_listed"}, 60, 65),
+    "TidemarkQuotaForecast": ("quota_forecast", "warning", TOPIC, 30, 125),
+    "TidemarkOrphanLedgers": ("orphan_ledgers", "warning", CLUSTER, 60, 365),
+    "TidemarkExpirationIneffective": ("expiration_ineffective", "warning", NAMESPACE | {"cause": "unloaded"}, 30, 20),
+    "TidemarkExpirationAtRisk": ("expiration_at_risk", "warning", CURSOR, 15, 15),
+    "TidemarkTtlOverdue": ("ttl_overdue", "warning", CURSOR, 15, 15),
+    "TidemarkDelayedOutlivesTtl": ("delayed_outlives_ttl", "warning", CURSOR, 1, 15),
+    "TidemarkTtlRetention": ("ttl_retention", "info", NAMESPACE | {"cause": "acknowledged"}, 60, 20),
+    "TidemarkDiskGrowthFlatTraffic": ("disk_growth_flat_traffic", "warning", BOOKIE, 30, 4 * DAY + 5),
+    "TidemarkDiskFullForecast": ("disk_full_forecast", "warning", BOOKIE, 30, 4 * DAY + 5),
+    "TidemarkDiskFullSoon": ("disk_full_forecast", "critical", BOOKIE, 10, 365),
+    "TidemarkReclaimStuck": ("reclaim_stuck", "warning", BOOKIE, 15, 20),
+    "TidemarkReadCacheThrash": ("read_cache_thrash", "warning", BOOKIE, 15, 35),
+    "TidemarkWritableBookiesLow": ("writable_bookies_low", "warning", CLUSTER, 15, 365),
+    "TidemarkWritesFail": ("writable_bookies_low", "critical", CLUSTER, 1, 10),
+    "TidemarkBookieReadOnly": ("bookie_read_only", "critical", BOOKIE, 1, 10),
+    "TidemarkBookieUnregistered": ("bookie_unregistered", "critical", BOOKIE, 3, 10),
+    "TidemarkAdminApiStall": ("admin_api_stall", "warning", BROKER, 3, 10),
+}
+
+
+def with_gaps(value):
+    """Returns values for minutes 0 to 80 in which three of every nine scrapes fail."""
+    return f"{value}x5 stale _x2 " * 8 + f"{value}x8 stale"
+
+
+def steps(minutes, *values):
+    return " ".join(f"{value}x{minutes - 1}" for value in values)
+
+
+@pytest.mark.parametrize("alert", FINDING_ALERTS)
+def test_finding_alert_fires_per_object_and_survives_failed_scrapes(tmp_path, alert):
+    rule, severity, labels, delay, hold = FINDING_ALERTS[alert]
+    name = next(name for name in ("subscription", "topic", "pulsar_namespace", "bookie", "broker", "pulsar_cluster") if name in labels)
+    assert f"$labels.{name}" in ALERTS[alert]["annotations"]["summary"]
+    assert ALERTS[alert]["labels"] == {"severity": severity}
+    first = labels | {"rule": rule}
+    second = first | {name: "second"}
+    inputs = [series("tidemark_finding", with_gaps(1), severity=severity, **finding)
+              for finding in (first, second, first | {"instance": "b"}, first | {"rule": "other"})]
+    for lower in {"info": [], "warning": ["info"], "critical": ["info", "warning"]}[severity]:
+        inputs.append(series("tidemark_finding", "1x80", severity=lower, **first | {name: "less-severe"}))
+    check(tmp_path, inputs, [firing(alert, delay - 1), *(firing(alert, minute, first, second) for minute in (delay, 71, 79 + hold)),
+                             firing(alert, 82 + hold)])
+
+
+@pytest.mark.parametrize("alert", ["TidemarkStalled", "TidemarkDelayedOutlivesTtl"])
+def test_alert_continues_when_its_finding_becomes_critical(tmp_path, alert):
+    labels = CURSOR | {"rule": FINDING_ALERTS[alert][0]}
+    check(tmp_path, [series("tidemark_finding", "1x19 stale", severity="warning", **labels),
+                     series("tidemark_finding", "_x20 1x40", severity="critical", **labels)],
+          [firing(alert, minute, labels) for minute in (19, 22, 60)])
+
+
+SNAPSHOT, INTERVAL = "tidemark_snapshot_timestamp_seconds", "tidemark_poll_interval_seconds"
+WRITTEN, WRITE_ERRORS = "tidemark_state_last_write_timestamp_seconds", "tidemark_state_write_errors_total"
+SCRAPED = [series("up", "1x200"), series("tidemark_build_info", "1x200")]
+RUNNING = [*SCRAPED, series("tidemark_up", "1x200")]
+
+# Description: alert, its labels, minutes at which it fires, minutes at which it does not, input series.
+SCENARIOS = {
+    "abandoned group": ("TidemarkSubscriptionAbandoned", GROUP, [15, 71, 94], [14, 97], [
+        series("tidemark_group_subscriptions", with_gaps(3), state="abandoned", **GROUP)]),
+    "unused or briefly abandoned group": ("TidemarkSubscriptionAbandoned", GROUP, [], range(30), [
+        series("tidemark_group_subscriptions", "3x7 stale", state="abandoned", **GROUP),
+        series("tidemark_group_subscriptions", "3x30", state="unused", **GROUP)]),
+    "bookie starts": ("TidemarkBookieUnregistered", BOOKIE, [], range(10), [
+        series("tidemark_finding", "1x1 stale", rule="bookie_unregistered", severity="critical", **BOOKIE)]),
+    "target is down in a job shared with other programs": ("TidemarkDown", TARGET, [17], [10, 15, 38], [
+        series("up", "1x10 0x20 1x10"), series("tidemark_build_info", "1x10 stale _x20 1x10"),
+        series("up", "1x40", instance="web-1"), series("up", "0x40", instance="web-2"), series("up", "0x40", job="other")]),
+    "one sidecar never starts": ("TidemarkDown", TARGET | {"instance": "b"}, [5], [4], [*SCRAPED, series("up", "0x10", instance="b")]),
+    "short restart": ("TidemarkDown", TARGET, [], range(15), [
+        series("up", "1x5 0x2 1x9"), series("tidemark_build_info", "1x5 stale _x2 1x9")]),
+    "never scraped": ("TidemarkAbsent", {}, [5], [4, 20], [series("up", "0x9 1x20"), series("tidemark_build_info", "_x10 1x20")]),
+    "target disappears": ("TidemarkAbsent", {"job": TARGET["job"]}, [17], [10, 15], [
+        series("up", "1x10 stale"), series("tidemark_build_info", "1x10 stale")]),
+    "poll hangs while tidemark_up is 1": ("TidemarkSnapshotStale", INSTANCE, [21, 25], [12, 20, 38], [
+        *RUNNING, series(SNAPSHOT, "0+60x10 600x20 1860+60x30"), series(INTERVAL, "60x60")]),
+    "snapshot time disappears while tidemark_up is 1": ("TidemarkSnapshotStale", INSTANCE, [17], [10], [
+        *RUNNING, series(SNAPSHOT, "0+60x10 stale"), series(INTERVAL, "60x10 stale")]),
+    "long poll interval": ("TidemarkSnapshotStale", INSTANCE, [95], [*range(87), 115], [
+        *RUNNING, series(SNAPSHOT, steps(15, 0, 900, 1800) + " 2700x60 6300x30"), series(INTERVAL, "900x140")]),
+    "no cluster is exported": ("TidemarkSnapshotStale", TARGET, [5], [4], SCRAPED),
+    "second cluster was never reached": ("TidemarkSnapshotStale", TARGET | {"pulsar_cluster": "other"}, [10], [4, 25], [
+        *RUNNING, series(SNAPSHOT, "0+60x30"), series("tidemark_up", "0x14 1x16", pulsar_cluster="other"),
+        series(SNAPSHOT, "_x14 840+60x16", pulsar_cluster="other")]),
+    "one broker fails, then all": ("TidemarkBrokersPartial", BROKER, [30, 71], [29, 100, 170], [
+        series("tidemark_broker_up", with_gaps(0) + " 1x39 0x60", **BROKER), series("tidemark_up", with_gaps(1) + " 1x39 0x60")]),
+    "bookie is unreadable, then unregistered": ("TidemarkBookiesUnreadable", BOOKIE, [30, 71], [29, 90, 140], [
+        series("tidemark_bookie_up", with_gaps(0) + " 1x15 0x50", **BOOKIE), series("tidemark_bookie_state", "1x97 -1x50", **BOOKIE)]),
+    "too many findings": ("TidemarkFindingsOverflow", CLUSTER | {"rule": "lagging"}, [15, 71], [14, 100], [
+        series("tidemark_findings_overflow", with_gaps(count), rule=rule, severity=severity) for rule, severity, count in
+        [("lagging", "warning", 9), ("stalled", "warning", 0), ("idle", "info", 9), ("abandoned", "warning", 9)]]),
+    "history limit": ("TidemarkHistoryFull", INSTANCE | {"kind": "cursors"}, [60, 71], [59, 100], [
+        series("tidemark_history_untracked", with_gaps(7) + " 0x30", kind="cursors")]),
+    "topic limit": ("TidemarkHistoryFull", INSTANCE, [60, 71], [59, 105], [
+        series("tidemark_topics", with_gaps(7), state="untracked", **NAMESPACE), series("tidemark_topics", "7x110", state="listed", **NAMESPACE)]),
+    "state writes start failing": ("TidemarkStateNotWritten", INSTANCE, [90], [60, 150], [
+        series(WRITE_ERRORS, "0x10 1+1x120 121x90"), series(WRITTEN, "0+60x10 600x120 7860+60x90"), series(SNAPSHOT, "0+60x221"),
+        series(INTERVAL, "60x221")]),
+    "state was never written": ("TidemarkStateNotWritten", INSTANCE, [30, 55], [29], [series(WRITE_ERRORS, steps(15, 1, 2, 3, 4))]),
+    "state was never written across restarts": ("TidemarkStateNotWritten", INSTANCE, [20, 71], [14], [series(WRITE_ERRORS, with_gaps("1+1"))]),
+    "every second state write fails": ("TidemarkStateNotWritten", INSTANCE, [], range(150), [
+        series(WRITE_ERRORS, "0x14 " + steps(30, 1, 2, 3, 4, 5)), series(WRITTEN, steps(30, *range(0, 9000, 1800))),
+        series(SNAPSHOT, steps(15, *range(0, 9000, 900))), series(INTERVAL, "900x150")]),
+    "state writes fail with a two-hour poll interval": ("TidemarkStateNotWritten", INSTANCE, range(375, 615, 10), [374, 616], [
+        series(WRITTEN, "0x119 7200x479 36000x120"), series(SNAPSHOT, steps(120, *range(0, 36001, 7200))), series(INTERVAL, "7200x720")]),
+    "topic load": ("TidemarkTopicsLoaded", INSTANCE, [12], [10, 60], [series("tidemark_topics_loaded_total", "0x10 1x60")]),
+    "single instance": ("TidemarkShardsIncomplete", CLUSTER, [], [60], [series("tidemark_shards", "1x60", shard="0")]),
+    "shard is missing, duplicated, then misconfigured": ("TidemarkShardsIncomplete", CLUSTER, [40, 118, 190], [20, 34, 90], [
+        series("tidemark_shards", values, shard=shard, instance=instance) for instance, shard, values in
+        [("a", "0", "3x200"), ("b", "1", "3x200"), ("c", "2", "3x20 stale _x28 3x70 stale"), ("d", "1", "_x100 3x19 stale"), ("e", "2", "_x121 4x79")]]),
+}
+
+
+@pytest.mark.parametrize("scenario", SCENARIOS)
+def test_alert_scenario(tmp_path, scenario):
+    alert, labels, active, inactive, inputs = SCENARIOS[scenario]
+    check(tmp_path, inputs, [firing(alert, minute, labels) for minute in active] + [firing(alert, minute) for minute in inactive])
+
+
+def test_every_alert_is_tested():
+    assert {*FINDING_ALERTS, *(alert for alert, _, active, *_ in SCENARIOS.values() if active)} == set(ALERTS)
+
+
+def test_annotations_name_the_object_and_the_cost(tmp_path):
+    def text(alert, labels, **annotations):
+        return {"alertname": alert, "eval_time": "30m", "exp_alerts": [
+            {"exp_labels": labels | {"severity": "warning"}, "exp_annotations": ALERTS[alert]["annotations"] | annotations}]}
+
+    stalled, delayed, disk = CURSOR | {"rule": "stalled"}, CURSOR | {"rule": "delayed_outlives_ttl"}, BOOKIE | {"rule": "disk_full_forecast"}
+    check(tmp_path, [
+        series("tidemark_group_subscriptions", "100x30", state="abandoned", **GROUP),
+        series("tidemark_group_subscriptions", "43x30", state="abandoned", instance="b", **GROUP),
+        series("tidemark_group_reclaimable_bytes", "3145728x30", **GROUP),
+        series("tidemark_topic_reclaimable_bytes", "2097152x30", **TOPIC),
+        series("tidemark_topic_reclaimable_bytes", "1048576x30", topic="smaller", **NAMESPACE),
+        series("tidemark_cursor_pinned_bytes", "5242880x30", subscription="billing", **TOPIC),
+        series("tidemark_bookie_full_timestamp_seconds", "174600x30", bound="expected", **BOOKIE),
+        series("tidemark_finding", "1x30", severity="warning", **stalled),
+        series("tidemark_finding", "1x30", severity="critical", **delayed),
+        series("tidemark_finding", "1x30", severity="warning", **disk),
+    ], [
+        text("TidemarkSubscriptionAbandoned", GROUP, summary="143 abandoned subscriptions named pod-* in shop/eu.",
+             description="No consumer has been active for longer than detect.abandoned_after, and the backlog uses bookie disk space. "
+                         "Unsubscribing would free 3MiB. Worst topic in the namespace: persistent://shop/eu/orders (2MiB)."),
+        text("TidemarkStalled", stalled, summary="Cursor billing on persistent://shop/eu/orders has backlog and is not advancing.",
+             pinned_storage="5MiB"),
+        text("TidemarkDelayedOutlivesTtl", delayed, summary="Delayed messages for billing on persistent://shop/eu/orders may expire before delivery.",
+             description="Raise the message TTL above the longest delivery delay. Some messages have already been lost."),
+        text("TidemarkDiskFullForecast", disk, summary="Bookie bookie-0:8000 in cluster prod is forecast to run out of disk space.",
+             description="When the disk is full, the bookie becomes read-only and the other bookies fill faster. Estimated time left: 2d 0h 0m 0s."),
+    ])
+
+
+@pytest.mark.parametrize("record, labels, expected", [
+    ("namespace:tidemark_subscriptions:sum", NAMESPACE | {"state": "abandoned"}, 5),
+    ("namespace:tidemark_topics:sum", NAMESPACE | {"state": "listed"}, 5),
+    ("namespace:tidemark_namespace_reclaimable_bytes:sum", NAMESPACE, 5),
+    ("tenant:tidemark_namespace_reclaimable_bytes:sum", CLUSTER | {"tenant": "shop"}, 5),
+    ("namespace:tidemark_oldest_abandoned_timestamp_seconds:min", NAMESPACE, 2),
+    ("topic:tidemark_topic_reclaimable_bytes:max", TOPIC, 3),
+    ("cluster:tidemark_findings:sum", CLUSTER | {"rule": "abandoned", "severity": "warning"}, 5),
+])
+def test_recording_rule_combines_instances(tmp_path, record, labels, expected):
+    source = NAMESPACE | labels if "tenant" in labels else labels
+    check(tmp_path, [series(record.split(":")[1], f"{value}x5", instance=str(value), **source) for value in (2, 3)],
+          [query(record, 5, (labels, expected))])
+
+
+def test_partitions_and_moving_topics_count_once_across_sidecars(tmp_path):
+    topics = [("a", "p-partition-0"), ("b", "p-partition-1"), ("a", "moving"), ("b", "moving"), ("b", "other")]
+    check(tmp_path, [series("tidemark_cursor_state_since_timestamp_seconds", "1x5", state="abandoned", subscription="s", instance=instance,
+                            topic=topic, **NAMESPACE) for instance, topic in topics],
+          [query("namespace:tidemark_subscriptions:abandoned", 5, (NAMESPACE, 3))])
+
+
+def test_rules_and_example_configuration_pass_promtool_lint():
+    subprocess.run(["promtool", "check", "rules", "--lint=all", "--lint-fatal", RULES_FILE], check=True)
+    subprocess.run(["promtool", "check", "config", DEPLOY / "prometheus.example.yml"], check=True)
+
+
+def test_every_alert_links_to_a_complete_runbook_entry():
+    entries = {f"{page.name}#{entry.split()[0].lower()}": entry for page in RUNBOOKS.glob("*.md") for entry in page.read_text().split("\n## ")[1:]}
+    for name, entry in entries.items():
+        assert re.findall(r"^\*\*(\w+)\.\*\*", entry, re.M) == ["Meaning", "Impact", "Diagnosis", "Mitigation"], name
+    for alert, rule in ALERTS.items():
+        _, link = rule["annotations"]["runbook_url"].split(RUNBOOK_BASE)
+        assert alert in entries[link]
+        assert f"[`{alert}`]({link}) | {rule['labels']['severity']}" in (RUNBOOKS / "README.md").read_text()
+
+
+def test_rules_and_runbooks_use_only_existing_metrics_and_rule_names():
+    rule_reference = (ROOT / "docs/reference/rules.md").read_text()
+    for path in (RULES_FILE, *RUNBOOKS.glob("*.md")):
+        assert set(re.findall(r"(?<![\w:])tidemark_\w+", path.read_text())) <= set(METRICS), path
+        for rule in re.findall(r'rule ?=+ ?"([a-z_]+)"', path.read_text()):
+            assert f"`{rule}`" in rule_reference
