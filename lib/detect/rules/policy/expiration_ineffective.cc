@@ -112,8 +112,8 @@ void collect_survivors(const ClusterContext& c, const model::TopicView& topic,
 std::string summary_of(std::string_view cause, const Group& group, std::int64_t minutes) {
   const auto count = counted(group.subscriptions, "subscription");
   const auto limit = format_duration(std::chrono::minutes{minutes});
-  if (cause == "{} did not expire after {} because replicated subscriptions never expire.")
-    return fmt::format("{} outlived {}: replicated ones never expire", count, limit);
+  if (cause == "replicated")
+    return fmt::format("{} did not expire after {} because replicated subscriptions never expire.", count, limit);
   if (cause == "unloaded")
     return fmt::format("{} did not expire after {} because brokers do not check unloaded topics.", count, limit);
   return fmt::format(

@@ -105,6 +105,7 @@ TEST_CASE("unloaded topics and replicated subscriptions never expire, on any ver
     found = replicated.watch(25);
     REQUIRE(found.size() == 1);
     CHECK(fact<std::string>(found[0], "cause") == "replicated");
+    CHECK(found[0].summary.ends_with("because replicated subscriptions never expire."));
   }
 }
 
