@@ -117,7 +117,9 @@ int run(const PlanArguments& command) {
         write(json ? cleanup::what_if_json(result) + "\n" : cleanup::what_if_text(result), command.out);
     return written ? static_cast<int>(kClean) : fail(written.error());
   }
-  const auto plan = cleanup::make_plan(*input->snapshot, *input->evaluation, json || command.via == "curl");
+  auto plan = cleanup::make_plan(*input->snapshot, *input->evaluation, json || command.via == "curl", !recorded);
+  // Suggest no expiration time, because the other topics of the namespace may have protected subscriptions.
+  if (!filter->topic.empty()) plan.namespaces.clear();
   cleanup::ScriptOptions options;
   options.use_curl = command.via == "curl";
   options.url = recorded ? std::string() : web_service(command, *settings);

@@ -9,6 +9,7 @@
 #include "cleanup/shell_text.h"
 #include "cleanup/topic_trim.h"
 #include "formats/json/json_writer.h"
+#include "model/lookup.h"
 #include "model/names.h"
 #include "report/logical.h"
 #include "report/summaries.h"
@@ -134,7 +135,8 @@ void add_namespaces(Plan& plan, const model::Snapshot& snapshot, const model::Ev
 
 }  // namespace
 
-Plan make_plan(const model::Snapshot& snapshot, const model::Evaluation& evaluation, bool use_curl) {
+Plan make_plan(const model::Snapshot& snapshot, const model::Evaluation& evaluation, bool use_curl,
+               bool require_metadata) {
   Plan plan;
   plan.at_ms = evaluation.at_ms;
   plan.broker_at_ms = evaluation.at_ms + snapshot.clock_offset.count();
@@ -151,6 +153,9 @@ Plan make_plan(const model::Snapshot& snapshot, const model::Evaluation& evaluat
       if (!candidate->exception) namespaces.emplace(subscription.location.ns);
       auto reason = skip_reason(*candidate, use_curl);
       if (reason.empty()) reason = partition_reason;
+      const auto* topic = model::find_topic(snapshot, candidate->topic);
+      if (reason.empty() && require_metadata && (topic == nullptr || topic->info_at_ms == 0))
+        reason = "the topic's internal-info could not be read, so it may be a shadow topic";
       if (reason.empty()) {
         candidates.push_back(candidate);
       } else {

@@ -65,8 +65,10 @@ struct Plan {
 };
 
 // Plans the removal of abandoned and unused subscriptions. Silenced subscriptions, which include protected ones, are
-// skipped. Unless `use_curl` is set, names that pulsar-admin would misinterpret are skipped too.
-Plan make_plan(const model::Snapshot& snapshot, const model::Evaluation& evaluation, bool use_curl);
+// skipped. Unless `use_curl` is set, names that pulsar-admin would misinterpret are skipped too. With
+// `require_metadata`, so are topics whose internal-info was not read, because they could be shadow topics.
+Plan make_plan(const model::Snapshot& snapshot, const model::Evaluation& evaluation, bool use_curl,
+               bool require_metadata = false);
 
 // Renders the plan as a JSON object with the arrays `remove` and `skipped`.
 std::string plan_json(const Plan& plan);

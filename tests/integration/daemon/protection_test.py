@@ -5,7 +5,7 @@ import subprocess
 
 import pytest
 
-from support.fake_broker import Broker, Subscription, Topic, topic_name, topic_path
+from support.fake_broker import TOPIC_PATHS, Broker, Subscription, Topic, topic_name, topic_path
 from support.program import run
 
 CASES = pathlib.Path(__file__).resolve().parents[1] / "cases"
@@ -163,6 +163,21 @@ def test_shadow_topic_is_recognized_by_its_partitioned_metadata(record, tmp_path
     for actual in scanned, plan(record(map(json.loads, live.read_text().splitlines()))):
         assert len(actual["remove"]) == 1
         assert ["shadow" in row["reason"] for row in actual["skipped"]] == [True, True]
+
+
+def test_expiration_is_not_advised_when_a_filter_hides_dead_letters(record):
+    recording = record(with_second_topic(unloaded(dead_letters_in("failed-DLQ")), "failed-DLQ", "ordinary"))
+    topic = plan(recording)["remove"][0]["topic"]
+    script = output("plan", "--from", recording, "--topic", topic)
+    assert f"unsubscribe '{topic}'" in script
+    assert "set-subscription-expiration-time" not in script
+
+
+def test_topic_with_unreadable_metadata_is_skipped(broker):
+    broker.override(TOPIC_PATHS["internal_info"], status=500)
+    actual = json.loads(output("plan", broker.url, "--format", "json"))
+    assert actual["remove"] == []
+    assert [row["subscription"] for row in actual["skipped"] if "may be a shadow topic" in row["reason"]] == ["gone"]
 
 
 def test_what_if_warns_about_protected_subscriptions(record):
