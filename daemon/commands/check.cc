@@ -153,8 +153,10 @@ Result<std::unique_ptr<ClusterCheck>> prepare(const settings::Settings& settings
 int check_cluster(const settings::Cluster& cluster, ClusterCheck& check) {
   auto* running = check.monitor.get();
   const auto result = run_blocking(check.io, running->poll(SystemClock{}.now()), [running] { running->stop(); });
-  std::cout << cluster.url << " is cluster " << result.snapshot->cluster << ", Pulsar "
-            << (result.snapshot->version.empty() ? "of unknown version" : result.snapshot->version) << "\n";
+  std::cout << cluster.url;
+  if (const auto& version = result.snapshot->version; !version.empty())
+    std::cout << " is cluster " << result.snapshot->cluster << ", Pulsar " << version;
+  std::cout << "\n";
   Tally tally;
   const bool uses_broker_stats = running->inventory().options().scope.sees_loaded_topics();
   const auto unused_endpoint = uses_broker_stats ? Endpoint::kLoadedTopics : Endpoint::kBrokerStats;

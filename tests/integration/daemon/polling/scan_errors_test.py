@@ -138,3 +138,9 @@ class Scan(unittest.TestCase):
         self.broker.override(TOPIC_PATHS["internal_stats"], status=403)
         result = run("scan", self.broker.url)
         self.assertIn(self.broker.url + TOPIC_PATHS["internal_stats"] + ": 403", result.out)
+
+
+def test_check_does_not_name_an_unreachable_cluster(broker):
+    assert " is cluster fake, Pulsar " in run("check", broker.url).out
+    result = run("check", refusing_url())
+    assert result.code == 3 and " is cluster " not in result.out, result
