@@ -98,7 +98,7 @@ std::string findings_table(const model::Evaluation& evaluation, const TableOptio
   const auto overview = overview_of(evaluation);
   std::string text =
       wrap(fmt::format("{}  {}", format_iso8601(evaluation.at_ms), summary_text(overview)), options.width);
-  text += section("Groups of subscriptions with generated names",
+  text += section("Groups of subscriptions with similar names",
                   {"STATE", {"GROUP", "NAMESPACE"}, {"COUNT", "AGE", "PINNED", "RECLAIMABLE", "ORIGIN"}},
                   overview.groups, options, [](const GroupRow& group) { return row_of(group); });
   text += section(

@@ -73,7 +73,7 @@ std::string cluster_part(const PagePart& part) {
   const auto overview = overview_of(evaluation);
   text += fmt::format("<p>{}<br><span class=\"note\">As of {}. {}</span></p>\n", html(summary_text(overview)),
                       format_iso8601(evaluation.at_ms), html(coverage_text(evaluation)));
-  text += section("Groups of subscriptions with generated names", overview.groups, group_cells);
+  text += section("Groups of subscriptions with similar names", overview.groups, group_cells);
   text += section("Subscriptions", overview.rows,
                   [&](const auto& row) { return subscription_cells(row, evaluation.at_ms); });
   text += section("Other findings", overview.findings, finding_cells);
