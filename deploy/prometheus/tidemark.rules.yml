@@ -76,9 +76,9 @@ groups:
           description: >-
             No consumer has been active for longer than detect.abandoned_after, and the backlog uses bookie disk
             space.
-            {{ with printf `sum(tidemark_group_reclaimable_bytes{pulsar_cluster=%q,pulsar_namespace=%q,group=%q})` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query -}}
+            {{- with printf `sum(tidemark_group_reclaimable_bytes{pulsar_cluster=%q,pulsar_namespace=%q,group=%q})` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query }}
             Unsubscribing would free {{ . | first | value | humanize1024 }}B.{{ end }}
-            {{ with printf `topk(1, tidemark_topic_reclaimable_bytes{pulsar_cluster=%q,pulsar_namespace=%q} > 0)` $labels.pulsar_cluster $labels.pulsar_namespace | query -}}
+            {{- with printf `topk(1, tidemark_topic_reclaimable_bytes{pulsar_cluster=%q,pulsar_namespace=%q} > 0)` $labels.pulsar_cluster $labels.pulsar_namespace | query }}
             Worst topic in the namespace: {{ . | first | label "topic" }} ({{ . | first | value | humanize1024 }}B).{{ end }}
           runbook_url: https://runbooks.example.com/tidemark/abandoned.md#abandoned
 
@@ -394,7 +394,7 @@ groups:
             Bookie {{ $labels.bookie }} in cluster {{ $labels.pulsar_cluster }} is forecast to run out of disk space.
           description: >-
             When the disk is full, the bookie becomes read-only and the other bookies fill faster.
-            {{ with printf `max(tidemark_bookie_full_timestamp_seconds{bound="expected",pulsar_cluster=%q,bookie=%q}) - time() > 0` $labels.pulsar_cluster $labels.bookie | query -}}
+            {{- with printf `max(tidemark_bookie_full_timestamp_seconds{bound="expected",pulsar_cluster=%q,bookie=%q}) - time() > 0` $labels.pulsar_cluster $labels.bookie | query }}
             Estimated time left: {{ . | first | value | humanizeDuration }}.{{ end }}
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_full_forecast
 
@@ -409,7 +409,7 @@ groups:
             Bookie {{ $labels.bookie }} in cluster {{ $labels.pulsar_cluster }} will run out of disk space within 24 hours.
           description: >-
             When the disk is full, the bookie becomes read-only and the other bookies fill faster.
-            {{ with printf `max(tidemark_bookie_full_timestamp_seconds{bound="expected",pulsar_cluster=%q,bookie=%q}) - time() > 0` $labels.pulsar_cluster $labels.bookie | query -}}
+            {{- with printf `max(tidemark_bookie_full_timestamp_seconds{bound="expected",pulsar_cluster=%q,bookie=%q}) - time() > 0` $labels.pulsar_cluster $labels.bookie | query }}
             Estimated time left: {{ . | first | value | humanizeDuration }}.{{ end }}
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_full_forecast
 

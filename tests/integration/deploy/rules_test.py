@@ -187,6 +187,10 @@ def test_annotations_name_the_object_and_the_cost(tmp_path):
         text("TidemarkDiskFullForecast", disk, summary="Bookie bookie-0:8000 in cluster prod is forecast to run out of disk space.",
              description="When the disk is full, the bookie becomes read-only and the other bookies fill faster. Estimated time left: 2d 0h 0m 0s."),
     ])
+    # Without the byte metrics, the sentences about cost are omitted.
+    check(tmp_path, [series("tidemark_group_subscriptions", "1x30", state="abandoned", **GROUP)], [
+        text("TidemarkSubscriptionAbandoned", GROUP, summary="1 abandoned subscription named pod-* in shop/eu.",
+             description="No consumer has been active for longer than detect.abandoned_after, and the backlog uses bookie disk space.")])
 
 
 @pytest.mark.parametrize("record, labels, expected", [
