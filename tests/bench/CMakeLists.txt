@@ -1,23 +1,21 @@
-# Not measured in ctest, only tried: measure with a release build,
-#   make_broker_stats --mb 220 --out FILE && sweep_bench FILE
+# ctest only checks that the benchmarks run. To measure, use an optimized build, for example:
+#   make_broker_stats --mb 220 --out FILE && broker_stats_bench FILE
 function(bench_program name)
   tidemark_test_program(${name} SRCS ${name}.cc ${ARGN})
 endfunction()
 
 bench_program(make_broker_stats)
-bench_program(sweep_bench DEPS pulsar)
-bench_program(judge_bench DEPS detect)
+bench_program(broker_stats_bench DEPS pulsar)
+bench_program(evaluate_bench DEPS detect)
 bench_program(history_bench DEPS detect)
 
-find_package(SQLite3 REQUIRED)
 bench_program(state_bench DEPS storage)
-target_link_libraries(state_bench PRIVATE SQLite::SQLite3)
 
-set(document ${CMAKE_CURRENT_BINARY_DIR}/smoke.json)
-add_test(NAME bench_document COMMAND make_broker_stats --mb 2 --seed 1 --out ${document})
-add_test(NAME bench_smoke COMMAND sweep_bench --no-jq ${document})
-set_tests_properties(bench_document PROPERTIES FIXTURES_SETUP bench_document)
-set_tests_properties(bench_smoke PROPERTIES FIXTURES_REQUIRED bench_document)
+set(input ${CMAKE_CURRENT_BINARY_DIR}/smoke.json)
+add_test(NAME bench_input COMMAND make_broker_stats --mb 2 --seed 1 --out ${input})
+add_test(NAME bench_smoke COMMAND broker_stats_bench --no-jq ${input})
+set_tests_properties(bench_input PROPERTIES FIXTURES_SETUP bench_input)
+set_tests_properties(bench_smoke PROPERTIES FIXTURES_REQUIRED bench_input)
 add_test(NAME bench_state COMMAND state_bench ${CMAKE_CURRENT_BINARY_DIR} --cursors 1000 --polls 2)
-add_test(NAME bench_judge COMMAND judge_bench --cursors 1000 --polls 2)
+add_test(NAME bench_evaluate COMMAND evaluate_bench --cursors 1000 --polls 2)
 add_test(NAME bench_history COMMAND history_bench --cursors 1000 --polls 4)

@@ -1,7 +1,6 @@
-// How much memory the history of a cluster takes, resident, beside a plain std::unordered_map from every cursor's name
-// to a number: what others would need for the names alone. Frozen cursors must cost no more after many polls.
+// Measures the resident memory of the history. The baseline is a std::unordered_map from cursor names to integers.
 //
-//   history_bench [--cursors N] [--polls N]
+// Usage: history_bench [--cursors N] [--polls N]
 
 #include <malloc.h>
 
@@ -23,7 +22,7 @@ using namespace tidemark;
 using bench::kCursorsPerTopic;
 
 double resident_bytes() {
-  malloc_trim(0);  // what a poll took and gave back is not what is kept
+  malloc_trim(0);  // Return freed memory to the OS so that only retained memory is measured.
   std::ifstream in("/proc/self/statm");
   double all = 0;
   double resident = 0;
@@ -31,7 +30,7 @@ double resident_bytes() {
   return resident * 4096;
 }
 
-// One poll over the whole cluster, judged; the snapshot and the verdicts go when it ends.
+// Evaluates one snapshot. Only the history stays in memory afterwards.
 void poll_once(history::History& history, std::size_t topics, std::size_t poll) {
   static const detect::Patterns patterns(detect::OriginPatterns::compile({}).value());
   const auto snapshot = bench::snapshot_of(topics, poll, 5);
@@ -40,7 +39,7 @@ void poll_once(history::History& history, std::size_t topics, std::size_t poll) 
 }
 
 void print(const char* what, double bytes, std::size_t cursors, double names) {
-  std::printf("%-34s %6.1f bytes a cursor, %7.1f MB, %.2f times the map of names\n", what,
+  std::printf("%-34s %6.1f bytes per cursor, %7.1f MB, %.2f times the map of names\n", what,
               bytes / static_cast<double>(cursors), bytes / 1e6, bytes / names);
 }
 
@@ -75,6 +74,6 @@ int main(int argc, char** argv) {
   const auto late = resident_bytes() - before;
   std::string when = "history after " + std::to_string(polls) + " polls";
   print(when.c_str(), late, cursors, names);
-  print("by its own count", static_cast<double>(history.bytes()), cursors, names);
+  print("History::bytes()", static_cast<double>(history.bytes()), cursors, names);
   return history.cursors() == topics * kCursorsPerTopic ? 0 : 1;
 }

@@ -1,8 +1,6 @@
-// Writes a broker-stats/topics document of a given size, as a busy broker's looks: namespaces of some hundred topics in
-// bundles, three quarters of them with a publisher, one or two subscriptions each, some consumers, about 2.7 KB a
-// topic. The same seed gives the same bytes on every machine.
+// Generates a realistic broker-stats/topics response of a given size, with about 2.7 KB per topic.
 //
-//   make_broker_stats [--mb N] [--seed S] [--out FILE]
+// Usage: make_broker_stats [--mb N] [--seed S] [--out FILE]
 
 #include <cstdarg>
 #include <cstdint>
@@ -13,7 +11,7 @@
 
 namespace {
 
-// Not std's distributions: their results differ between standard libraries.
+// A xorshift generator. The std:: distributions give different results in different standard libraries.
 class Random {
  public:
   explicit Random(std::uint64_t seed) : state_(seed * 2 + 1) {}
@@ -34,10 +32,10 @@ class Writer {
  public:
   Writer(std::FILE* out, std::uint64_t seed) : out_(out), random_(seed) {}
 
-  // Whole namespaces until the size is reached.
-  void document(std::uint64_t bytes) {
+  // Writes complete namespaces until the output has at least `bytes` bytes.
+  void write_response(std::uint64_t bytes) {
     put("{");
-    for (int ns = 0; written_ < bytes; ++ns) name_space(ns);
+    for (int ns = 0; written_ < bytes; ++ns) write_namespace(ns);
     put("}");
     std::fflush(out_);
   }
@@ -63,7 +61,7 @@ class Writer {
   unsigned number(std::uint64_t limit) { return static_cast<unsigned>(random_.below(limit)); }
   const char* comma(int i) { return i == 0 ? "" : ","; }
 
-  void name_space(int ns) {
+  void write_namespace(int ns) {
     put("%s\"tenant-%d/ns-%d\":{", comma(ns), ns % 40, ns);
     constexpr int kBundles = 4;
     for (int bundle = 0; bundle < kBundles; ++bundle) {
@@ -179,7 +177,7 @@ int main(int argc, char** argv) {
     return 1;
   }
   Writer writer(out, seed);
-  writer.document(megabytes * 1000 * 1000);
+  writer.write_response(megabytes * 1000 * 1000);
   std::fprintf(stderr, "%llu bytes, %llu topics\n", static_cast<unsigned long long>(writer.written()),
                static_cast<unsigned long long>(writer.topics()));
   return std::fclose(out) == 0 ? 0 : 1;

@@ -1,11 +1,7 @@
-// What keeping the state on disk costs (docs/adr/0005-state.md): the state file, which appends what changed; the same
-// written as a whole at every poll; and SQLite with a row a topic. Topic names of 60 bytes, 5 cursors a topic, 30 % of
-// the cursor names unique, numbers and times as random as they are. Between two polls 10 % of the cursors change, by
-// topics that are busy (`--spread 0`), or one on each second topic (`--spread 1`).
+// Measures the time and disk I/O of saving the state file, both incrementally and as a full rewrite. Between polls, 10%
+// of the topics change, or 50% with --spread 1.
 //
-//   state_bench FOLDER [--cursors N] [--polls N] [--spread 0|1]
-
-#include <sqlite3.h>
+// Usage: state_bench FOLDER [--cursors N] [--polls N] [--spread 0|1]
 
 #include <chrono>
 #include <cstdint>
@@ -40,8 +36,10 @@ struct Arguments {
   bool spread = false;
 };
 
-std::mt19937_64 dice(1);
-std::int64_t roll(std::int64_t most) { return static_cast<std::int64_t>(dice() % static_cast<std::uint64_t>(most)); }
+std::mt19937_64 generator(1);
+std::int64_t random_below(std::int64_t limit) {
+  return static_cast<std::int64_t>(generator() % static_cast<std::uint64_t>(limit));
+}
 
 std::string topic_name(std::size_t index) {
   char name[80];
@@ -52,18 +50,18 @@ std::string topic_name(std::size_t index) {
   return text;
 }
 
-// What a topic's memory looks like after some days of watching.
-struct Made {
+// The packed history of a topic after several days of monitoring.
+struct GeneratedTopic {
   std::string packed;
   std::size_t cursors = 0;
 };
-Made make_topic(std::size_t index, TimeMs now) {
+GeneratedTopic make_topic(std::size_t index, TimeMs now) {
   model::Snapshot snapshot;
   auto topic = std::make_shared<model::TopicView>();
   topic->name = topic_name(index);
   topic->loaded = model::Loaded::kYes;
   topic->publishers = 1;
-  const auto ledger = roll(1 << 22);
+  const auto ledger = random_below(1 << 22);
   topic->ledgers = model::Ledgers{{{ledger, 50000, 1 << 26, {}, false},
                                    {ledger + 900, 50000, 1 << 26, {}, false},
                                    {ledger + 2000, 50, 5000, {}, false}}};
@@ -77,48 +75,49 @@ Made make_topic(std::size_t index, TimeMs now) {
     topic->cursors.push_back(std::move(cursor));
   }
   history::History history;
-  for (const auto at : {now - 3 * kDay - roll(kDay), now - kDay - roll(kDay), now}) {
+  for (const auto at : {now - 3 * kDay - random_below(kDay), now - kDay - random_below(kDay), now}) {
     snapshot.at_ms = at;
     auto view = std::make_shared<model::TopicView>(*topic);
     view->broker_stats_at_ms = at;
-    view->messages_in = roll(1 << 30);
+    view->messages_in = random_below(1 << 30);
     for (std::size_t c = 0; c < kCursorsPerTopic; ++c) {
       auto& cursor = view->cursors[c];
       cursor.consumers = c == 0 ? 0 : 1;
       cursor.consumers_at_ms = cursor.backlog_at_ms = at;
-      cursor.backlog_entries = roll(500);
+      cursor.backlog_entries = random_below(500);
       if (at == now && c > 1) continue;
       cursor.position_at_ms = cursor.stats_at_ms = at;
-      cursor.mark_delete = model::Position{ledger, roll(50000)};
-      cursor.flow_ms = at - roll(kDay);
+      cursor.mark_delete = model::Position{ledger, random_below(50000)};
+      cursor.flow_ms = at - random_below(kDay);
     }
     snapshot.topics = {view};
     history.observe(snapshot);
   }
-  Made made;
-  history.for_each_packed([&](history::PackedTopic& of) { made = {std::string(of.packed()), of.cursors()}; });
-  return made;
+  GeneratedTopic generated;
+  history.for_each_packed(
+      [&](history::PackedTopic& packed) { generated = {std::string(packed.packed()), packed.cursors()}; });
+  return generated;
 }
 
-// The next poll: some topics as they are now, the others seen again.
+// Simulates a poll that changes the history of some topics.
 void change(history::History& history, const Arguments& arguments, TimeMs now) {
   history.for_each_packed([&](history::PackedTopic& topic) {
-    const bool change = arguments.spread ? dice() % 2 == 0 : dice() % 10 == 0;
+    const bool change = arguments.spread ? generator() % 2 == 0 : generator() % 10 == 0;
     if (!change) return topic.seen_again(now);
-    const auto made = make_topic(static_cast<std::size_t>(dice() % 1000000), now);
-    topic = {history.pool(), topic.name(), now, made.cursors, made.packed};
+    const auto generated = make_topic(static_cast<std::size_t>(generator() % 1000000), now);
+    topic = {history.pool(), topic.name(), now, generated.cursors, generated.packed};
   });
 }
 
-// By the clock, and of that by our own work: the rest is the disk's and whoever else is on the machine.
+// Wall-clock time and CPU time in seconds.
 struct Seconds {
-  double all = 0;
+  double wall = 0;
   double cpu = 0;
 };
 
 struct Measured {
   Seconds first;
-  Seconds poll;  // on average
+  Seconds poll;  // Average time to save after one poll.
   Seconds restore;
   double file_mb = 0;
   double hour_gb = 0;
@@ -132,7 +131,7 @@ Seconds seconds(const std::function<void()>& work) {
           static_cast<double>(std::clock() - cpu) / CLOCKS_PER_SEC};
 }
 
-// Bytes that this process handed to the kernel so far.
+// Returns the total bytes that this process has written.
 double written() {
   std::ifstream in("/proc/self/io");
   std::string word;
@@ -149,118 +148,66 @@ double size_of(const fs::path& folder) {
   return bytes;
 }
 
-struct Way {
+struct Strategy {
   const char* name;
   std::function<void(history::History&, TimeMs)> save;
   std::function<void(history::History&)> restore;
 };
 
-Measured measure(const Way& way, const Arguments& arguments) {
-  dice.seed(1);
+Measured measure(const Strategy& strategy, const Arguments& arguments) {
+  generator.seed(1);
   history::History history;
   for (std::size_t i = 0; i < arguments.cursors / kCursorsPerTopic; ++i) {
-    const auto made = make_topic(i, kStart);
-    history.put_packed({history.pool(), topic_name(i), kStart, made.cursors, made.packed});
+    const auto generated = make_topic(i, kStart);
+    history.put_packed({history.pool(), topic_name(i), kStart, generated.cursors, generated.packed});
   }
   Measured measured;
-  measured.first = seconds([&] { way.save(history, kStart); });
+  measured.first = seconds([&] { strategy.save(history, kStart); });
   const auto before = written();
   for (std::size_t poll = 1; poll <= arguments.polls; ++poll) {
     const auto now = kStart + static_cast<TimeMs>(poll) * kInterval;
     change(history, arguments, now);
-    const auto spent = seconds([&] { way.save(history, now); });
-    measured.poll.all += spent.all / static_cast<double>(arguments.polls);
+    const auto spent = seconds([&] { strategy.save(history, now); });
+    measured.poll.wall += spent.wall / static_cast<double>(arguments.polls);
     measured.poll.cpu += spent.cpu / static_cast<double>(arguments.polls);
     measured.file_mb = std::max(measured.file_mb, size_of(arguments.folder) / 1e6);
   }
   measured.hour_gb = (written() - before) / static_cast<double>(arguments.polls) * 60 / 1e9;
-  history::History again;
-  measured.restore = seconds([&] { way.restore(again); });
-  if (again.cursors() != history.cursors())
-    std::printf("%s: read %zu of %zu cursors\n", way.name, again.cursors(), history.cursors());
+  history::History restored;
+  measured.restore = seconds([&] { strategy.restore(restored); });
+  if (restored.cursors() != history.cursors()) {
+    std::fprintf(stderr, "%s: restored only %zu of %zu cursors\n", strategy.name, restored.cursors(),
+                 history.cursors());
+    std::exit(1);
+  }
   return measured;
 }
 
-void check(int code, sqlite3* database) {
-  if (code == SQLITE_OK || code == SQLITE_ROW || code == SQLITE_DONE) return;
-  std::fprintf(stderr, "sqlite: %s\n", sqlite3_errmsg(database));
-  std::exit(1);
-}
-
-sqlite3_stmt* prepare(sqlite3* database, const char* sql) {
-  sqlite3_stmt* statement = nullptr;
-  check(sqlite3_prepare_v2(database, sql, -1, &statement, nullptr), database);
-  return statement;
-}
-
-void save_rows(sqlite3* database, history::History& history) {
-  check(sqlite3_exec(database, "BEGIN", nullptr, nullptr, nullptr), database);
-  auto* put = prepare(database, "INSERT OR REPLACE INTO topics VALUES (?, ?, ?)");
-  history.for_each_packed([&](history::PackedTopic& topic) {
-    if (topic.saved() == history::PackedTopic::Saved::kSeen) return;
-    topic.mark(history::PackedTopic::Saved::kSeen);
-    sqlite3_bind_text(put, 1, topic.name().data(), static_cast<int>(topic.name().size()), SQLITE_STATIC);
-    sqlite3_bind_int64(put, 2, static_cast<std::int64_t>(topic.cursors()));
-    sqlite3_bind_blob(put, 3, topic.packed().data(), static_cast<int>(topic.packed().size()), SQLITE_STATIC);
-    check(sqlite3_step(put), database);
-    sqlite3_reset(put);
-  });
-  sqlite3_finalize(put);
-  check(sqlite3_exec(database, "COMMIT", nullptr, nullptr, nullptr), database);
-}
-
-void restore_rows(sqlite3* database, history::History& history) {
-  auto* get = prepare(database, "SELECT * FROM topics ORDER BY name");
-  while (sqlite3_step(get) == SQLITE_ROW) {
-    const auto text = [get](int column) {
-      return std::string_view(static_cast<const char*>(sqlite3_column_blob(get, column)),
-                              static_cast<std::size_t>(sqlite3_column_bytes(get, column)));
-    };
-    history.put_packed(
-        {history.pool(), text(0), kStart, static_cast<std::size_t>(sqlite3_column_int64(get, 1)), text(2)});
-  }
-  sqlite3_finalize(get);
-}
-
-std::string fresh(const Arguments& arguments, const char* name) {
+std::string clean_path(const Arguments& arguments, const char* name) {
   fs::remove_all(arguments.folder);
   fs::create_directories(arguments.folder);
   return (arguments.folder / name).string();
 }
 
-void must(const Result<void>& done) {
+void exit_on_error(const Result<void>& done) {
   if (done) return;
   std::fprintf(stderr, "%s\n", done.error().text().c_str());
   std::exit(1);
 }
 
-Measured state_file(const Arguments& arguments, bool whole) {
-  const storage::StateFile::Options options{fresh(arguments, "x.state"), "bench", "0", 1LL << 40};
+Measured state_file(const Arguments& arguments, bool full_rewrite) {
+  const storage::StateFile::Options options{clean_path(arguments, "x.state"), "bench", "0", 1LL << 40};
   storage::StateFile file(options);
-  const Way way{"state file",
-                [&](history::History& history, TimeMs at) {
-                  if (whole) fs::remove(options.path);  // then everything is written anew
-                  must(storage::save(file, history, at));
-                },
-                [&](history::History& history) {
-                  storage::StateFile reader(options);
-                  if (!storage::restore(reader, history)) std::exit(1);
-                }};
-  return measure(way, arguments);
-}
-
-Measured sqlite(const Arguments& arguments) {
-  sqlite3* database = nullptr;
-  check(sqlite3_open(fresh(arguments, "x.db").c_str(), &database), database);
-  const char* setup =
-      "PRAGMA journal_mode=WAL; PRAGMA synchronous=FULL; "
-      "CREATE TABLE topics (name TEXT PRIMARY KEY, cursors INTEGER, packed BLOB) WITHOUT ROWID";
-  check(sqlite3_exec(database, setup, nullptr, nullptr, nullptr), database);
-  const Way way{"sqlite", [&](history::History& history, TimeMs) { save_rows(database, history); },
-                [&](history::History& history) { restore_rows(database, history); }};
-  const auto measured = measure(way, arguments);
-  sqlite3_close(database);
-  return measured;
+  const Strategy strategy{"state file",
+                          [&](history::History& history, TimeMs at) {
+                            if (full_rewrite) fs::remove(options.path);  // A missing file forces a full rewrite.
+                            exit_on_error(storage::save(file, history, at));
+                          },
+                          [&](history::History& history) {
+                            storage::StateFile reader(options);
+                            if (!storage::restore(reader, history)) std::exit(1);
+                          }};
+  return measure(strategy, arguments);
 }
 
 Arguments read(int argc, char** argv) {
@@ -278,8 +225,8 @@ Arguments read(int argc, char** argv) {
 
 void print(const char* name, const Measured& a, const Measured& base) {
   std::printf("%-20s", name);
-  for (const auto& spent : {a.first, a.poll, a.restore}) std::printf(" %6.2f s (%5.2f)", spent.all, spent.cpu);
-  std::printf(" %6.0f MB %7.2f GB/h   %5.2fx %5.2fx %5.2fx\n", a.file_mb, a.hour_gb, a.poll.all / base.poll.all,
+  for (const auto& spent : {a.first, a.poll, a.restore}) std::printf(" %6.2f s (%5.2f)", spent.wall, spent.cpu);
+  std::printf(" %6.0f MB %7.2f GB/h   %5.2fx %5.2fx %5.2fx\n", a.file_mb, a.hour_gb, a.poll.wall / base.poll.wall,
               a.file_mb / base.file_mb, a.hour_gb / base.hour_gb);
 }
 
@@ -289,13 +236,12 @@ int main(int argc, char** argv) {
   if (argc < 2) return 2;
   const auto arguments = read(argc, argv);
   std::printf("%zu cursors, %zu polls, changes %s\n", arguments.cursors, arguments.polls,
-              arguments.spread ? "on each second topic" : "on a tenth of the topics");
-  std::printf("%-20s %16s %16s %16s %9s %12s   %s\n", "", "first (CPU)", "a poll (CPU)", "restore (CPU)", "on disk",
-              "written", "poll, disk, written beside the state file");
-  const auto own = state_file(arguments, false);
-  print("state file", own, own);
-  print("whole at every poll", state_file(arguments, true), own);
-  print("SQLite", sqlite(arguments), own);
+              arguments.spread ? "in 50% of the topics" : "in 10% of the topics");
+  std::printf("%-20s %16s %16s %16s %9s %12s   %s\n", "", "first (CPU)", "per poll (CPU)", "restore (CPU)", "on disk",
+              "written", "poll, disk, written relative to incremental");
+  const auto incremental = state_file(arguments, false);
+  print("incremental", incremental, incremental);
+  print("full rewrite", state_file(arguments, true), incremental);
   fs::remove_all(arguments.folder);
   return 0;
 }

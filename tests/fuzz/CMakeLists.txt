@@ -1,6 +1,6 @@
-# Each target twice: against libFuzzer (TIDEMARK_FUZZ, clang), and as a test that runs its corpus with any compiler.
+# Every target has a test that replays its corpus. With TIDEMARK_FUZZ (clang only) it is also built for libFuzzer:
 #   cmake --preset fuzz && cmake --build --preset fuzz --target fuzz_splitter
-#   build/fuzz/tests/fuzz/fuzz_splitter -max_total_time=300 tests/fuzz/corpus/splitter
+#   build/fuzz/bin/fuzz_splitter -max_total_time=300 tests/fuzz/corpus/splitter
 function(fuzz_target name)
   tidemark_test_program(${name}_corpus SRCS ${name}_fuzz.cc run_corpus.cc ${ARGN})
   if(TIDEMARK_FUZZ)
@@ -11,13 +11,13 @@ function(fuzz_target name)
 endfunction()
 
 if(TIDEMARK_FUZZ)
-  # Coverage in the rooms, too.
+  # Instrument the libraries for coverage as well.
   target_compile_options(tidemark_flags INTERFACE -fsanitize=fuzzer-no-link)
   target_link_options(tidemark_flags INTERFACE -fsanitize=fuzzer-no-link)
 endif()
 
 fuzz_target(splitter DEPS formats)
-fuzz_target(sweep_topic DEPS pulsar)
+fuzz_target(broker_stats DEPS pulsar)
 fuzz_target(internal_stats DEPS pulsar)
 fuzz_target(metrics_text DEPS bookie)
 fuzz_target(paths DEPS pulsar)

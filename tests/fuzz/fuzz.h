@@ -1,5 +1,5 @@
 #pragma once
-// What every fuzz target needs: its entry point's name, the input as text, and a way to fail.
+// The libFuzzer entry point and helpers shared by all fuzz targets.
 
 #include <cstddef>
 #include <cstdint>
@@ -15,9 +15,9 @@ inline std::string_view text_of(const std::uint8_t* data, std::size_t size) {
   return {reinterpret_cast<const char*>(data), size};
 }
 
-inline void require(bool holds, const char* what) {
-  if (holds) return;
-  std::fprintf(stderr, "fuzz: %s\n", what);
+inline void require(bool condition, const char* message) {
+  if (condition) return;
+  std::fprintf(stderr, "fuzz: %s\n", message);
   std::abort();
 }
 

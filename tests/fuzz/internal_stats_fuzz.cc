@@ -1,4 +1,4 @@
-// internalStats and internal-info; whatever ranges come out are no more than asked for.
+// Fuzzes the internalStats and internal-info decoders and checks the limit on acknowledged ranges.
 #include "fuzz/fuzz.h"
 #include "pulsar/internal_info.h"
 #include "pulsar/internal_stats.h"
@@ -13,9 +13,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       tidemark::fuzz::require(cursor.acked.size() <= pulsar::kMaxAckRanges, "too many ranges");
     }
   } else {
-    tidemark::fuzz::require(!stats.error().text().empty(), "an error without a text");
+    tidemark::fuzz::require(!stats.error().text().empty(), "error message is empty");
   }
   static_cast<void>(pulsar::decode_internal_info(text).has_error());
-  tidemark::fuzz::require(pulsar::parse_ack_ranges(text, 3).size() <= 3, "more ranges than asked for");
+  tidemark::fuzz::require(pulsar::parse_ack_ranges(text, 3).size() <= 3, "range limit exceeded");
   return 0;
 }

@@ -1,4 +1,4 @@
-// Every line is a sample, a bad line, a comment or blank; samples are views into the text.
+// Fuzzes the Prometheus text parser and the bookie metrics decoder.
 #include <algorithm>
 
 #include "bookie/metrics.h"
@@ -12,7 +12,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   while (const auto sample = reader.next()) {
     ++samples;
     const bool inside = sample->name.data() >= text.data() && sample->name.data() < text.data() + text.size();
-    tidemark::fuzz::require(inside && !sample->name.empty(), "a name from elsewhere");
+    tidemark::fuzz::require(inside && !sample->name.empty(), "sample name is empty or outside the input");
     static_cast<void>(tidemark::formats::label_of(sample->labels, "success"));
   }
   const auto lines = 1 + std::count(text.begin(), text.end(), '\n');

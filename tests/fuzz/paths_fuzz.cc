@@ -1,5 +1,5 @@
-// The input as a path: reading is harmless, and what was read as a topic's document is read again from our own path.
-// The input as a topic name: our path says the same name.
+// Checks that topic names survive a round trip through admin API paths. The input is used as a path and as a topic
+// name.
 #include "fuzz/fuzz.h"
 #include "model/names.h"
 #include "pulsar/paths.h"
@@ -12,12 +12,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (!route.topic.empty()) {
     const auto again = pulsar::parse_path(pulsar::stats_path(route.topic));
     tidemark::fuzz::require(again.topic == route.topic && again.ns == route.ns,
-                            "a topic that its own path does not say");
+                            "topic name changed in a round trip through the stats path");
   }
   if (tidemark::model::parse_topic(text)) {
-    const auto made = pulsar::parse_path(pulsar::internal_info_path(text));
-    tidemark::fuzz::require(made.topic == text, "a topic name that its path does not say");
-    tidemark::fuzz::require(made.endpoint == pulsar::Endpoint::kInternalInfo, "another document");
+    const auto parsed = pulsar::parse_path(pulsar::internal_info_path(text));
+    tidemark::fuzz::require(parsed.topic == text, "topic name changed in a round trip through the internal-info path");
+    tidemark::fuzz::require(parsed.endpoint == pulsar::Endpoint::kInternalInfo,
+                            "internal-info path was parsed as another endpoint");
   }
   static_cast<void>(pulsar::policies_path(text));
   static_cast<void>(pulsar::namespaces_path(text));

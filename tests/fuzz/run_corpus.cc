@@ -1,4 +1,4 @@
-// Stands in for libFuzzer: runs every file of a folder, whole and cut short, through the target.
+// Runs a fuzz target without libFuzzer on every file in a directory and on truncated copies of each file.
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
@@ -20,6 +20,6 @@ int main(int argc, char** argv) {
     LLVMFuzzerTestOneInput(data, bytes.size());
     ++files;
   }
-  std::printf("%d files of %s\n", files, argv[1]);
+  std::printf("Ran %d files from %s\n", files, argv[1]);
   return files > 0 ? 0 : 1;
 }

@@ -1,5 +1,5 @@
-// Any cutting gives the same items, the same count of lost ones and the same error. The first three bytes of the input
-// choose depth, resync, cap and cutting.
+// Checks that the JSON splitter's result does not depend on chunk boundaries. The first three input bytes select the
+// depth, resynchronization, item size limit and chunk sizes.
 #include "fuzz/fuzz.h"
 #include "unit/formats/split.h"
 
@@ -13,11 +13,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   std::uint32_t state = data[2];
   const auto text = tidemark::fuzz::text_of(data + 3, size - 3);
   const auto whole = formats::testing::split_whole(text, depth, cap, resync);
-  const auto pieces = formats::testing::split_by(text, depth, cap, resync, [&state]() -> std::size_t {
+  const auto chunked = formats::testing::split_by(text, depth, cap, resync, [&state]() -> std::size_t {
     state = state * 1664525U + 1013904223U;
     return (state >> 24U) % 23U;
   });
   const auto bytes = formats::testing::split_in(1, text, depth, cap, resync);
-  tidemark::fuzz::require(whole == pieces && whole == bytes, "another cutting gives other items");
+  tidemark::fuzz::require(whole == chunked && whole == bytes, "result depends on chunk boundaries");
   return 0;
 }

@@ -1,8 +1,7 @@
-// Decodes a broker-stats document as the daemon does (64 KiB reads, splitter, one topic at a time, only sums kept) and
-// says how fast and in how much memory; then lets jq read the same file, as a measure of the machine.
+// Measures the speed and memory use of streaming broker stats decoding, with jq as the baseline. Fails if a topic
+// cannot be decoded or if decoding needs more than --max-extra-mb (default 16) of memory.
 //
-//   sweep_bench [--no-jq] [--max-extra-mb N] FILE
-// Fails when a topic was lost, or when it took more memory than N (default 16) MB.
+// Usage: broker_stats_bench [--no-jq] [--max-extra-mb N] FILE
 
 #include <fcntl.h>
 #include <sys/resource.h>
@@ -31,7 +30,7 @@ double seconds_since(std::chrono::steady_clock::time_point start) {
   return std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
 }
 
-// A line of /proc/self/status, in kB.
+// Returns a field of /proc/self/status in kB, or -1 if it is unavailable.
 long status_kb(const char* key) {
   long value = -1;
   std::FILE* status = std::fopen("/proc/self/status", "r");
@@ -66,10 +65,10 @@ Result<Totals> decode(std::FILE* in) {
         }
         return {};
       });
-  static std::array<char, kReadBytes> piece;
-  while (const auto got = std::fread(piece.data(), 1, piece.size(), in)) {
-    totals.bytes += got;
-    if (auto fed = splitter.feed({piece.data(), got}); fed.has_error()) return fed.error();
+  static std::array<char, kReadBytes> buffer;
+  while (const auto length = std::fread(buffer.data(), 1, buffer.size(), in)) {
+    totals.bytes += length;
+    if (auto fed = splitter.feed({buffer.data(), length}); fed.has_error()) return fed.error();
   }
   if (auto ended = splitter.finish(); ended.has_error()) return ended.error();
   totals.lost += splitter.skipped_items();
@@ -87,8 +86,8 @@ Jq run_jq(const char* file) {
   const auto start = std::chrono::steady_clock::now();
   const pid_t child = fork();
   if (child == 0) {
-    const int nothing = open("/dev/null", O_WRONLY);
-    dup2(nothing, STDOUT_FILENO);
+    const int null_fd = open("/dev/null", O_WRONLY);
+    dup2(null_fd, STDOUT_FILENO);
     execlp("jq", "jq", "-n", "inputs|length", file, static_cast<char*>(nullptr));
     _exit(127);
   }
@@ -124,14 +123,14 @@ int measure(const char* file, bool with_jq, double max_extra_mb) {
   std::printf("%.1f MB, %lld topics, %lld subscriptions, %lld consumers, %lld lost\n", megabytes,
               static_cast<long long>(decoded->topics), static_cast<long long>(decoded->subscriptions),
               static_cast<long long>(decoded->consumers), static_cast<long long>(decoded->lost));
-  std::printf("tidemark: %.3f s (%.3f s of processor), %.0f MB/s, peak extra memory %.1f MiB\n", seconds, cpu,
+  std::printf("tidemark: %.3f s (%.3f s CPU), %.0f MB/s, peak extra memory %.1f MiB\n", seconds, cpu,
               megabytes / seconds, extra_mb);
   if (with_jq) {
     const Jq jq = run_jq(file);
     if (jq.ran) {
-      std::printf("jq:       %.3f s (%.3f s of processor), %.0f MB/s, peak memory %.0f MiB\n", jq.seconds, jq.cpu,
+      std::printf("jq:       %.3f s (%.3f s CPU), %.0f MB/s, peak memory %.0f MiB\n", jq.seconds, jq.cpu,
                   megabytes / jq.seconds, jq.peak_mb);
-      std::printf("tidemark is %.1f times as fast, %.1f times by processor\n", jq.seconds / seconds, jq.cpu / cpu);
+      std::printf("tidemark is %.1f times as fast, %.1f times by CPU time\n", jq.seconds / seconds, jq.cpu / cpu);
     } else {
       std::printf("jq: not installed, or it failed\n");
     }
@@ -155,7 +154,7 @@ int main(int argc, char** argv) {
     }
   }
   if (file == nullptr) {
-    std::fprintf(stderr, "usage: sweep_bench [--no-jq] [--max-extra-mb N] FILE\n");
+    std::fprintf(stderr, "usage: broker_stats_bench [--no-jq] [--max-extra-mb N] FILE\n");
     return 2;
   }
   return measure(file, with_jq, max_extra_mb);

@@ -1,4 +1,4 @@
-// A topic of a sweep, name and object: the input up to the first line feed is the raw name. Also as a whole document.
+// Fuzzes broker stats decoding. The input is used as one topic (name, newline, JSON object) and as a complete response.
 #include "fuzz/fuzz.h"
 #include "pulsar/broker_stats.h"
 
@@ -9,7 +9,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto end = text.find('\n');
   const auto object = end == std::string_view::npos ? text : text.substr(end + 1);
   const auto topic = pulsar::decode_broker_stats_topic(text.substr(0, end), object);
-  if (topic.has_error()) tidemark::fuzz::require(!topic.error().text().empty(), "an error without a text");
+  if (topic.has_error()) tidemark::fuzz::require(!topic.error().text().empty(), "error message is empty");
 
   std::int64_t items = 0;
   auto splitter =
@@ -19,7 +19,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
         return {};
       });
   const auto fed = splitter.feed(text);
-  tidemark::fuzz::require(fed.has_value(), "a splitter that can resync gave up");
+  tidemark::fuzz::require(fed.has_value(), "splitter failed to resynchronize");
   static_cast<void>(splitter.finish().has_error());
   tidemark::fuzz::require(items == splitter.items(), "items were miscounted");
   return 0;

@@ -1,7 +1,6 @@
-// How many cursors a second are judged on one core, beside a pass that only copies and hashes the same data (names,
-// positions, times), as a measure of the machine; bench/cluster.h says of what cluster.
+// Measures cursors evaluated per second on one core. The baseline copies and hashes the same data.
 //
-//   judge_bench [--cursors N] [--polls N] [--left PERCENT]
+// Usage: evaluate_bench [--cursors N] [--polls N] [--idle PERCENT]
 
 #include <chrono>
 #include <cstdint>
@@ -29,10 +28,10 @@ double seconds_since(std::chrono::steady_clock::time_point start) {
 struct Arguments {
   std::size_t cursors = 500000;
   std::size_t polls = 4;
-  std::size_t left_percent = 5;
+  std::size_t idle_percent = 5;
 };
 
-// Every byte that a verdict is made of is copied once and hashed once.
+// Copies and hashes the main inputs of the evaluation once.
 std::size_t copy_and_hash(const model::Snapshot& snapshot) {
   std::size_t sum = 0;
   std::string copy;
@@ -60,7 +59,7 @@ Arguments read(int argc, char** argv) {
     const auto value = std::strtoull(argv[i + 1], nullptr, 10);
     if (name == "--cursors") read.cursors = value;
     if (name == "--polls") read.polls = value;
-    if (name == "--left") read.left_percent = value;
+    if (name == "--idle") read.idle_percent = value;
   }
   return read;
 }
@@ -72,31 +71,31 @@ int main(int argc, char** argv) {
   const auto topics = arguments.cursors / kCursorsPerTopic;
   history::History history;
   const detect::Patterns patterns(detect::OriginPatterns::compile({}).value());
-  const detect::Thresholds limits;
-  double judging = 0;
+  const detect::Thresholds thresholds;
+  double evaluating = 0;
   double copying = 0;
-  std::size_t judged = 0;
+  std::size_t evaluated = 0;
   std::size_t findings = 0;
   std::size_t hash = 0;
   for (std::size_t poll = 0; poll <= arguments.polls; ++poll) {
-    const auto snapshot = bench::snapshot_of(topics, poll, arguments.left_percent);
+    const auto snapshot = bench::snapshot_of(topics, poll, arguments.idle_percent);
     auto start = std::chrono::steady_clock::now();
     hash += copy_and_hash(*snapshot);
     const auto copied = seconds_since(start);
     start = std::chrono::steady_clock::now();
-    const auto evaluation = detect::evaluate(*snapshot, history, patterns, limits);
-    if (poll == 0) continue;  // makes the history
-    judging += seconds_since(start);
+    const auto evaluation = detect::evaluate(*snapshot, history, patterns, thresholds);
+    if (poll == 0) continue;  // The first poll creates the history and is not measured.
+    evaluating += seconds_since(start);
     copying += copied;
-    judged += evaluation.cursors.size();
+    evaluated += evaluation.cursors.size();
     findings += evaluation.findings.size();
   }
-  const auto count = static_cast<double>(judged);
-  std::printf("judged        %.2f million cursors/s (%zu in %zu polls, %.1f %% with findings)\n", count / judging / 1e6,
-              judged, arguments.polls, 100 * static_cast<double>(findings) / count);
+  const auto count = static_cast<double>(evaluated);
+  std::printf("evaluated     %.2f million cursors/s (%zu in %zu polls, %.1f %% with findings)\n",
+              count / evaluating / 1e6, evaluated, arguments.polls, 100 * static_cast<double>(findings) / count);
   std::printf("copy and hash %.2f million cursors/s (%zx)\n", count / copying / 1e6, hash);
-  std::printf("ratio         %.1f times the time of copy and hash\n", judging / copying);
-  std::printf("history       %.0f bytes a cursor\n",
+  std::printf("ratio         %.1f times the time of copy and hash\n", evaluating / copying);
+  std::printf("history       %.0f bytes per cursor\n",
               static_cast<double>(history.bytes()) / static_cast<double>(history.cursors()));
-  return judged == topics * kCursorsPerTopic * arguments.polls ? 0 : 1;
+  return evaluated == topics * kCursorsPerTopic * arguments.polls ? 0 : 1;
 }
