@@ -1,10 +1,8 @@
-// One process of the soak (run.py): the simulated cluster, or a daemon that watches it. Both run on a clock that stands
-// still until a line on standard input sets it, so that two daemons see one cluster at the very same moments, as fast
-// as the machine can.
+// A process of the soak test: the simulated cluster or a daemon. Each line on stdin sets the simulated time in
+// milliseconds, so that two daemons can poll the cluster at identical times. runner.py parses the output.
 //
-//   soak_node cluster --seed S --start MS        says its URLs; for each time on stdin: how large it is
-//   soak_node daemon --start MS --set KEY=VALUE  polls; says what that came to and took; the next time on stdin, or
-//   "end"
+// Usage: soak_node cluster --seed S --start MS
+// Usage: soak_node daemon URL --start MS [--set KEY=VALUE]...
 #include <fmt/format.h>
 #include <malloc.h>
 #include <sys/resource.h>
@@ -44,47 +42,44 @@ TimeMs time_of(std::string_view text) {
   return at;
 }
 
-// --- The cluster ---
-
-// Names that come and go beside the stories: an hourly topic that lives for half a day, and hourly subscriptions on one
-// that stays, some removed after three hours, some left to lie for a day. And somebody removes what the stories leave
-// behind after ten days, else what the cluster lists would grow, and the daemons with it.
+// Creates and deletes topics and subscriptions every hour. Also deletes abandoned subscriptions after ten days, so that
+// the size of the cluster stays constant.
 class Churn {
  public:
   explicit Churn(sim::SimulatedCluster& cluster) : cluster_(cluster), world_(cluster.world()) {
     world_.ns("churn/names");
-    world_.create_topic(kStays);
+    world_.create_topic(kPermanentTopic);
   }
 
-  void go_on() {
+  void advance() {
     for (const auto hour = world_.now() / kHour; next_ <= hour; ++next_) {
       if (next_ == 0) next_ = hour;
-      turn(next_);
+      run_hour(next_);
     }
   }
 
  private:
-  void turn(std::int64_t hour) {
+  void run_hour(std::int64_t hour) {
     const auto now = world_.now();
     auto& topic = world_.create_topic(topic_name(hour));
     topic.subscribe("reader", sim::SubscriptionType::kShared, sim::Start::kEarliest, now);
     topic.publish(100, 1024, now - 1, now);
     if (world_.find(topic_name(hour - 12)) != nullptr) world_.delete_topic(topic_name(hour - 12));
-    auto& stays = *world_.find(kStays);
-    if (!stays.loaded()) stays.load(now);  // whoever subscribes loads it
-    for (const auto* front : {"tidy-", "left-"})
-      stays.subscribe(front + std::to_string(hour), sim::SubscriptionType::kShared, sim::Start::kLatest, now);
-    stays.publish(10, 1024, now - 1, now);
-    drop(stays, "tidy-" + std::to_string(hour - 3));
-    drop(stays, "left-" + std::to_string(hour - 24));
+    auto& permanent = *world_.find(kPermanentTopic);
+    if (!permanent.loaded()) permanent.load(now);
+    for (const auto* prefix : {"tidy-", "left-"})
+      permanent.subscribe(prefix + std::to_string(hour), sim::SubscriptionType::kShared, sim::Start::kLatest, now);
+    permanent.publish(10, 1024, now - 1, now);
+    drop(permanent, "tidy-" + std::to_string(hour - 3));
+    drop(permanent, "left-" + std::to_string(hour - 24));
     if (hour % 24 == 0) clean_up();
   }
 
   void clean_up() const {
-    for (const auto& one : cluster_.truth()) {
-      auto* topic = world_.find(one.topic);
-      const bool old = one.abandoned_since && world_.now() - *one.abandoned_since > 240 * kHour;
-      if (topic != nullptr && old) drop(*topic, one.subscription);
+    for (const auto& truth : cluster_.truth()) {
+      auto* topic = world_.find(truth.topic);
+      const bool old = truth.abandoned_since && world_.now() - *truth.abandoned_since > 240 * kHour;
+      if (topic != nullptr && old) drop(*topic, truth.subscription);
     }
   }
 
@@ -94,7 +89,7 @@ class Churn {
 
   static std::string topic_name(std::int64_t hour) { return "persistent://churn/names/hour-" + std::to_string(hour); }
 
-  static constexpr const char* kStays = "persistent://churn/names/stays";
+  static constexpr const char* kPermanentTopic = "persistent://churn/names/stays";
   sim::SimulatedCluster& cluster_;
   sim::World& world_;
   std::int64_t next_ = 0;
@@ -132,7 +127,7 @@ int run_cluster(std::uint64_t seed, TimeMs start) {
       clock.set(time_of(std::string_view(text).substr(0, size)));
       text.erase(0, size);
       cluster.advance_to(clock.now());
-      churn.go_on();
+      churn.advance();
       std::cout << fmt::format("{} {} {} {} {}\n", cluster.world().topics().size(), subscriptions_in(cluster.world()),
                                (*front)->requests(), cluster.loads_by_get(), cluster.loads_of_unlisted())
                 << std::flush;
@@ -144,8 +139,6 @@ int run_cluster(std::uint64_t seed, TimeMs start) {
   return 0;
 }
 
-// --- A daemon ---
-
 std::int64_t cpu_us() {
   rusage used{};
   getrusage(RUSAGE_SELF, &used);
@@ -153,35 +146,35 @@ std::int64_t cpu_us() {
   return us(used.ru_utime) + us(used.ru_stime);
 }
 
-struct Said {
+struct PollOutput {
   std::string findings;
-  std::int64_t waiting = 0;  // topics that were to be asked and were not: their broker is left alone
+  std::int64_t pending_topics = 0;  // Topics whose inspection is still pending after the poll.
 };
 
-// What the last poll came to, once its state is written: how it stands with this process, and all verdicts.
-void say(const Said& said, std::int64_t cpu) {
+// Prints one line of resource usage, followed by the findings JSON of the last poll.
+void print_poll(const PollOutput& output, std::int64_t cpu) {
   const auto stats = report::read_process_stats();
   std::cout << fmt::format("{} {} {} {} {} {}\n", cpu, mallinfo2().uordblks, stats.resident_bytes.value_or(0),
-                           stats.open_fds.value_or(0), said.waiting, said.findings.size())
-            << said.findings << std::flush;
+                           stats.open_fds.value_or(0), output.pending_topics, output.findings.size())
+            << output.findings << std::flush;
 }
 
-int run_daemon(TimeMs start, const daemon::ConfigArguments& common) {
-  mallopt(M_ARENA_MAX, 1);  // so that all that is allocated is counted
-  auto settings = daemon::load_settings(common);
+int run_daemon(TimeMs start, const daemon::ConfigArguments& arguments) {
+  mallopt(M_ARENA_MAX, 1);  // Use one malloc arena so that mallinfo2() counts every allocation.
+  auto settings = daemon::load_settings(arguments);
   if (!settings) return daemon::fail(settings.error());
   log::set_level(settings->log.level);
   boost::asio::io_context io(1);
   sim::VirtualClock clock(start);
   daemon::ServiceOptions options;
   std::unique_ptr<daemon::Service> service;
-  Said said;
+  PollOutput output;
   auto cpu_before = cpu_us();
-  options.on_poll = [&](const std::string&, const daemon::PollResult& outcome) {
-    said = {report::findings_json(*outcome.evaluation), outcome.snapshot->inspection_queue_length};
+  options.on_poll = [&](const std::string&, const daemon::PollResult& result) {
+    output = {report::findings_json(*result.evaluation), result.snapshot->inspection_queue_length};
   };
   options.pause = [&](Duration) {
-    say(said, cpu_us() - cpu_before);
+    print_poll(output, cpu_us() - cpu_before);
     std::string line;
     if (std::getline(std::cin, line) && line != "end") {
       clock.set(time_of(line));
@@ -199,23 +192,23 @@ int run_daemon(TimeMs start, const daemon::ConfigArguments& common) {
 
 }  // namespace
 
-int main(int count, char** words) {
-  CLI::App app("one process of the soak");
+int main(int count, char** argv) {
+  CLI::App app("Runs the simulated cluster or a daemon for the soak test");
   std::uint64_t seed = 1;
   TimeMs start = 0;
-  daemon::ConfigArguments common;
+  daemon::ConfigArguments arguments;
   int status = 0;
   auto* cluster = app.add_subcommand("cluster");
   cluster->add_option("--seed", seed);
   cluster->add_option("--start", start)->required();
   cluster->callback([&] { status = run_cluster(seed, start); });
-  auto* watch = app.add_subcommand("daemon");
-  watch->add_option("--start", start)->required();
-  watch->add_option("--set", common.sets)->allow_extra_args(false)->take_all();
-  watch->add_option("--config", common.config);
-  watch->add_option("url", common.url);
-  watch->callback([&] { status = run_daemon(start, common); });
+  auto* daemon_command = app.add_subcommand("daemon");
+  daemon_command->add_option("--start", start)->required();
+  daemon_command->add_option("--set", arguments.sets)->allow_extra_args(false)->take_all();
+  daemon_command->add_option("--config", arguments.config);
+  daemon_command->add_option("url", arguments.url);
+  daemon_command->callback([&] { status = run_daemon(start, arguments); });
   app.require_subcommand(1);
-  CLI11_PARSE(app, count, words);
+  CLI11_PARSE(app, count, argv);
   return status;
 }
