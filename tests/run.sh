@@ -19,7 +19,7 @@ Added by .ci/run and --all:
 
 Added by --all:
   slow         slow case and daemon tests
-  simulation   100 simulated cluster-weeks, and disk forecasts
+  simulation   26 simulated cluster-weeks, and disk forecasts
   soak         11 simulated days with daily restarts
   alerts       alerts through a real Prometheus and Alertmanager
   versions     all real-broker tests on every supported Pulsar version

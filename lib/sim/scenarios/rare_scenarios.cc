@@ -15,8 +15,8 @@ class RareScenarios : private ScenarioBuilder {
  public:
   explicit RareScenarios(World& world) : ScenarioBuilder(world, mix(world.seed() + 1)) {}
 
-  void build() {
-    repeat(8, &RareScenarios::fanout);
+  void build(int fanouts) {
+    repeat(fanouts, &RareScenarios::fanout);
     repeat(4, &RareScenarios::failover);
     repeat(2, &RareScenarios::key_shared_slow);
     repeat(2, &RareScenarios::paused);
@@ -159,6 +159,6 @@ class RareScenarios : private ScenarioBuilder {
 
 }  // namespace
 
-void add_rare_scenarios(World& world) { RareScenarios(world).build(); }
+void add_rare_scenarios(World& world, int fanouts) { RareScenarios(world).build(fanouts); }
 
 }  // namespace tidemark::sim

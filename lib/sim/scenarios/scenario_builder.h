@@ -15,7 +15,7 @@
 namespace tidemark::sim {
 
 // Adds the workloads of Scenarios::rare.
-void add_rare_scenarios(World& world);
+void add_rare_scenarios(World& world, int fanouts);
 
 // Adds the workloads of Scenarios::subscription_leaks.
 void add_leak_scenarios(World& world);

@@ -34,7 +34,7 @@ class CommonScenarios : private ScenarioBuilder {
     for (int i = 0; i < scenarios_.archives; ++i) archive(i);
     for (int i = 0; i < scenarios_.unused; ++i) unused(i);
     for (int i = 0; i < scenarios_.ci_jobs; ++i) ci_job(i);
-    if (scenarios_.rare) add_rare_scenarios(world_);
+    if (scenarios_.rare) add_rare_scenarios(world_, scenarios_.fanouts);
     if (scenarios_.subscription_leaks) add_leak_scenarios(world_);
     if (scenarios_.incidents) add_incident_scenarios(world_, scenarios_.hung_broker);
     policies();

@@ -28,6 +28,7 @@ struct Scenarios {
 
   bool enabled = true;              // If false, the cluster has no topics or clients.
   bool rare = false;                // Adds replication, transactions, offloading and other less common workloads.
+  int fanouts = 8;                  // Topics with 30 active subscriptions. Used only if `rare` is set.
   bool subscription_leaks = false;  // Adds clients that create many subscriptions.
   bool incidents = false;           // Adds disk, bookie, broker and policy incidents.
   bool hung_broker = true;          // Whether the fault scenarios include a broker whose admin API hangs.

@@ -1,4 +1,4 @@
-#include "disk_watch.h"
+#include "disk_simulation.h"
 
 #include <iterator>
 #include <utility>
@@ -9,61 +9,61 @@ namespace tidemark::weeks {
 namespace {
 
 constexpr TimeMs kHourMs = 3'600'000;
-constexpr Duration kFirstCheck{std::chrono::minutes{10}};  // of a bookie's disks, and of its garbage
-constexpr std::size_t kOddBookie = 0;                      // of Leak::kThrash
+constexpr Duration kFirstCheck{std::chrono::minutes{10}};  // Delay until a started bookie reports disk usage.
+constexpr std::size_t kThrashingBookie = 0;
 constexpr std::size_t kLostBookie = 2;
 constexpr std::size_t kSlowBroker = 1;
 
 }  // namespace
 
-DiskWatch::DiskWatch(std::uint64_t seed, Leak leak)
+DiskSimulation::DiskSimulation(std::uint64_t seed, Leak leak)
     : seed_(seed),
       leak_(leak),
-      world_(scene_options(seed, leak)),
-      sky_(seed),
+      world_(world_options(seed, leak)),
+      injector_(seed),
       patterns_(*detect::OriginPatterns::compile({})),
       caches_(world_.bookies().list().size(), model::ReadCache{0, 0, 0, 0}) {
-  tell_scene(world_, leak);
-  watcher_ = std::make_unique<BySnapshots>(world_, kLook);
+  add_disk_scenario(world_, leak);
+  source_ = std::make_unique<DirectSource>(world_, kPollInterval);
 }
 
-bool DiskWatch::leaks() const { return world_.now() >= kYearBegins + kLeakDay * kDayMs; }
+bool DiskSimulation::leak_started() const { return world_.now() >= kYearBegins + kLeakDay * kDayMs; }
 
-void DiskWatch::run(int days, const Sample& look) {
-  for (std::int64_t i = 1; i <= days * (kDayMs / kLook.count()); ++i) {
-    const TimeMs at = kYearBegins + i * kLook.count();
-    const auto weather = sky_.next(world_);
-    if (weather.away) {
+void DiskSimulation::run(int days, const PollCallback& on_poll) {
+  for (std::int64_t i = 1; i <= days * (kDayMs / kPollInterval.count()); ++i) {
+    const TimeMs at = kYearBegins + i * kPollInterval.count();
+    const auto injected = injector_.next(world_);
+    if (injected.outage) {
       world_.advance_to(at);
       continue;
     }
     ++polls_;
-    const auto seen = watcher_->poll(at, weather, sky_);
+    const auto seen = source_->poll(at, injected, injector_);
     model::Snapshot snapshot = *seen;
     add_policies(snapshot);
     add_bookies(snapshot);
-    add_calls(snapshot);
-    if (leak_ == Leak::kMarkers && leaks()) add_markers(snapshot);
-    const auto evaluation = detect::evaluate(snapshot, history_, patterns_, limits_);
+    add_latencies(snapshot);
+    if (leak_ == Leak::kMarkers && leak_started()) add_markers(snapshot);
+    const auto evaluation = detect::evaluate(snapshot, history_, patterns_, thresholds_);
     history_.evict_expired(snapshot.at_ms);
     leaked_[snapshot.at_ms] = leaked_bytes();
-    look(at, evaluation);
+    on_poll(at, evaluation);
   }
 }
 
-std::int64_t DiskWatch::leaked(TimeMs from, TimeMs to) const {
+std::int64_t DiskSimulation::leaked(TimeMs from, TimeMs to) const {
   const auto first = leaked_.lower_bound(from);
   const auto last = leaked_.upper_bound(to);
   return first == leaked_.end() || last == leaked_.begin() ? 0 : std::prev(last)->second - first->second;
 }
 
-std::int64_t DiskWatch::leaked_bytes() const {
+std::int64_t DiskSimulation::leaked_bytes() const {
   const auto& bookies = world_.bookies().list();
   std::int64_t sum = 0;
   if (leak_ == Leak::kGarbage) {
     for (const auto& bookie : bookies) sum += bookie.garbage_bytes();
   }
-  if (leak_ == Leak::kUnexplained && leaks()) {
+  if (leak_ == Leak::kUnexplained && leak_started()) {
     const auto hours = (world_.now() - kYearBegins - kLeakDay * kDayMs) / kHourMs;
     sum += hours * kUnknownPerHour * static_cast<std::int64_t>(bookies.size());
   }
@@ -71,13 +71,13 @@ std::int64_t DiskWatch::leaked_bytes() const {
   return topic == nullptr ? sum : sum + world_.settings().write_quorum * topic->backlog_bytes();
 }
 
-void DiskWatch::add_policies(model::Snapshot& snapshot) const {
+void DiskSimulation::add_policies(model::Snapshot& snapshot) const {
   snapshot.namespaces[kQuotaNamespace].quota =
       model::BacklogQuota{kQuotaBytes, false, std::nullopt, false, true, false};
   const auto leaking = snapshot.namespaces.find(kLeakingNamespace);
   if (leaking == snapshot.namespaces.end()) return;
   auto& ns = leaking->second;
-  // The broker of the simulator does not know of it, and so expires nothing.
+  // The TTL exists only in the snapshot, so the simulated broker expires nothing.
   if (leak_ == Leak::kExpiry) ns.ttl_seconds = kTtlSeconds;
   if (leak_ == Leak::kPinned) {
     ns.quota = model::BacklogQuota{std::nullopt, false, kAgeQuotaSeconds, false, false, true};
@@ -88,14 +88,14 @@ void DiskWatch::add_policies(model::Snapshot& snapshot) const {
   if (world_.now() < kYearBegins + kUnlistedDay * kDayMs) ns.replication_clusters.emplace_back("west");
 }
 
-// What their metrics and the admin API would say.
-void DiskWatch::add_bookies(model::Snapshot& snapshot) {
+// Adds the data that Tidemark would read from the bookies' metrics and admin API.
+void DiskSimulation::add_bookies(model::Snapshot& snapshot) {
   const auto& bookies = world_.bookies().list();
   for (std::size_t i = 0; i < bookies.size(); ++i) {
     auto view = view_of(bookies[i], snapshot.at_ms);
-    read(i, caches_[i]);
+    advance_read_cache(i, caches_[i]);
     view.read_cache = caches_[i];
-    if (leak_ == Leak::kLost && leaks() && i == kLostBookie) {
+    if (leak_ == Leak::kLost && leak_started() && i == kLostBookie) {
       view.reachable = false;
       view.status = -1;
     }
@@ -103,7 +103,7 @@ void DiskWatch::add_bookies(model::Snapshot& snapshot) {
   }
 }
 
-model::BookieView DiskWatch::view_of(const sim::SimBookie& bookie, TimeMs now) const {
+model::BookieView DiskSimulation::view_of(const sim::SimBookie& bookie, TimeMs now) const {
   model::BookieView view;
   view.name = bookie.address();
   view.reachable = true;
@@ -120,11 +120,11 @@ model::BookieView DiskWatch::view_of(const sim::SimBookie& bookie, TimeMs now) c
   return view;
 }
 
-// Since the look before. Each night somebody catches up, and uses what is read ahead.
-void DiskWatch::read(std::size_t bookie, model::ReadCache& cache) const {
-  constexpr std::int64_t kSeconds = kLook.count() / 1000;
-  constexpr std::int64_t kAhead = 100;  // entries that each read from the disk brings
-  const bool thrashes = leak_ == Leak::kThrash && leaks() && bookie == kOddBookie;
+// Advances the read cache counters by one poll. A nightly catch-up read causes many misses but is healthy.
+void DiskSimulation::advance_read_cache(std::size_t bookie, model::ReadCache& cache) const {
+  constexpr std::int64_t kSeconds = kPollInterval.count() / 1000;
+  constexpr std::int64_t kAhead = 100;  // Entries per read-ahead batch.
+  const bool thrashes = leak_ == Leak::kThrash && leak_started() && bookie == kThrashingBookie;
   const bool night = world_.now() / kHourMs % 24 == 3;
   const std::int64_t misses = kSeconds * (thrashes ? 500 : night ? 300 : 2);
   *cache.misses += misses;
@@ -133,23 +133,23 @@ void DiskWatch::read(std::size_t bookie, model::ReadCache& cache) const {
   *cache.hits += thrashes ? misses / 2 : misses * kAhead * 9 / 10;
 }
 
-// One hour in 25 has a poll that meets a pause; three in a row would be none.
-void DiskWatch::add_calls(model::Snapshot& snapshot) const {
+// Sets admin API latencies. Healthy brokers have a single slow poll in one of every 25 hours.
+void DiskSimulation::add_latencies(model::Snapshot& snapshot) const {
   const auto hour = snapshot.at_ms / kHourMs;
-  const auto quarter = static_cast<std::uint64_t>(snapshot.at_ms % kHourMs / kLook.count());
+  const auto quarter = static_cast<std::uint64_t>(snapshot.at_ms % kHourMs / kPollInterval.count());
   for (std::size_t i = 0; i < snapshot.brokers.size(); ++i) {
     auto& broker = snapshot.brokers[i];
     if (!broker.reachable) continue;
-    const auto luck = sim::mix(seed_ ^ static_cast<std::uint64_t>(hour) ^ i << 7);
-    const bool pause = luck % 25 == 0 && luck / 25 % 4 == quarter;
-    const bool slow = leak_ == Leak::kSlowBroker && leaks() && i == kSlowBroker;
-    const auto usual = sim::mix(luck ^ quarter) % 40;
+    const auto hash = sim::mix(seed_ ^ static_cast<std::uint64_t>(hour) ^ i << 7);
+    const bool pause = hash % 25 == 0 && hash / 25 % 4 == quarter;
+    const bool slow = leak_ == Leak::kSlowBroker && leak_started() && i == kSlowBroker;
+    const auto usual = sim::mix(hash ^ quarter) % 40;
     broker.calls_p90_ms = slow || pause ? 1500 : 20 + static_cast<std::int64_t>(usual);
   }
 }
 
-// Half of what comes to it nobody published.
-void DiskWatch::add_markers(model::Snapshot& snapshot) {
+// Halves a topic's published bytes so that the rest of its growth looks like broker markers.
+void DiskSimulation::add_markers(model::Snapshot& snapshot) {
   for (auto& topic : snapshot.topics) {
     if (topic->name != kBusyTopic) continue;
     auto marked = std::make_shared<model::TopicView>(*topic);

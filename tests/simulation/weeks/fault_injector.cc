@@ -1,39 +1,39 @@
-#include "weather.h"
+#include "fault_injector.h"
 
 namespace tidemark::weeks {
 namespace {
 
 constexpr std::array<std::string_view, kFaults> kNames{
     "outage", "lost_poll", "broker_error", "errors", "truncated", "clock_jump", "unload_storm", "bundle_move", "crash"};
-constexpr std::int64_t kMostSkewMs = 90'000;
-constexpr std::int64_t kMostPhaseMs = 240'000;
+constexpr std::int64_t kMaxSkewMs = 90'000;
+constexpr std::int64_t kMaxPhaseMs = 240'000;
 
 }  // namespace
 
 std::string_view name_of(Fault fault) { return kNames.at(static_cast<std::size_t>(fault)); }
 
-Sky::Sky(std::uint64_t seed) : random_(sim::mix(seed ^ 0x5)), moves_(sim::mix(seed ^ 0x6)) {
-  skew_ = Duration{random_.between(-kMostSkewMs, kMostSkewMs)};
+FaultInjector::FaultInjector(std::uint64_t seed) : random_(sim::mix(seed ^ 0x5)), moves_(sim::mix(seed ^ 0x6)) {
+  skew_ = Duration{random_.between(-kMaxSkewMs, kMaxSkewMs)};
 }
 
-bool Sky::happens(double probability, Fault fault) {
+bool FaultInjector::happens(double probability, Fault fault) {
   if (random_.fraction() >= probability) return false;
   ++counts_.at(static_cast<std::size_t>(fault));
   return true;
 }
 
-InjectedFaults Sky::next(sim::World& world) {
-  InjectedFaults weather;
-  weather.phase = Duration{random_.between(0, kMostPhaseMs)};
+InjectedFaults FaultInjector::next(sim::World& world) {
+  InjectedFaults injected;
+  injected.phase = Duration{random_.between(0, kMaxPhaseMs)};
   restart_crashed(world);
-  if (happens(0.0003, Fault::kOutage)) away_for_ = static_cast<int>(random_.between(6, 150));
-  weather.lost = happens(0.01, Fault::kLostPoll);
-  if (happens(0.005, Fault::kBrokerError)) weather.failing_broker = random_.next() % world.brokers().size();
-  if (happens(0.02, Fault::kErrors)) weather.errors = 0.3;
-  if (happens(0.01, Fault::kTruncated)) weather.truncated = 0.2;
-  if (happens(0.0005, Fault::kClockJump)) skew_ = Duration{random_.between(-kMostSkewMs, kMostSkewMs)};
-  weather.skew = skew_;
-  weather.moves_a_bundle = happens(0.01, Fault::kBundleMove);
+  if (happens(0.0003, Fault::kOutage)) outage_polls_ = static_cast<int>(random_.between(6, 150));
+  injected.lost = happens(0.01, Fault::kLostPoll);
+  if (happens(0.005, Fault::kBrokerError)) injected.failing_broker = random_.next() % world.brokers().size();
+  if (happens(0.02, Fault::kErrors)) injected.errors = 0.3;
+  if (happens(0.01, Fault::kTruncated)) injected.truncated = 0.2;
+  if (happens(0.0005, Fault::kClockJump)) skew_ = Duration{random_.between(-kMaxSkewMs, kMaxSkewMs)};
+  injected.skew = skew_;
+  injected.moves_bundle = happens(0.01, Fault::kBundleMove);
   if (happens(0.001, Fault::kUnloadStorm)) {
     const auto broker = random_.next() % world.brokers().size();
     for (const auto* topic : world.topics()) {
@@ -47,18 +47,18 @@ InjectedFaults Sky::next(sim::World& world) {
       world.stop_broker(broker, false);
     }
   }
-  weather.away = away_for_ > 0;
-  if (weather.away) --away_for_;
-  return weather;
+  injected.outage = outage_polls_ > 0;
+  if (injected.outage) --outage_polls_;
+  return injected;
 }
 
-void Sky::restart_crashed(sim::World& world) {
+void FaultInjector::restart_crashed(sim::World& world) {
   if (!crashed_) return;
   if (!world.brokers()[*crashed_].up()) world.start_broker(*crashed_);
   crashed_.reset();
 }
 
-void Sky::move_a_bundle(sim::World& world) {
+void FaultInjector::move_random_bundle(sim::World& world) {
   const auto topics = world.topics();
   if (topics.empty()) return;
   const auto& topic = *topics[moves_.next() % topics.size()];

@@ -1,4 +1,4 @@
-#include "disk_scene.h"
+#include "disk_scenarios.h"
 
 #include <algorithm>
 #include <functional>
@@ -16,16 +16,16 @@ namespace {
 using std::chrono::hours;
 using std::chrono::minutes;
 
-constexpr int kFreshDay = 40;     // a new namespace begins
-constexpr int kReplacedDay = 70;  // a bookie is lost
+constexpr int kFreshDay = 40;     // The day on which a new namespace starts receiving traffic.
+constexpr int kReplacedDay = 70;  // The day on which a bookie is replaced.
 
 TimeMs on_day(double day) { return kYearBegins + static_cast<TimeMs>(day * static_cast<double>(kDayMs)); }
 
-class Scene : private sim::ScenarioBuilder {
+class DiskScenarioBuilder : private sim::ScenarioBuilder {
  public:
-  explicit Scene(sim::World& world) : ScenarioBuilder(world, sim::mix(world.seed() ^ 0x9)) {}
+  explicit DiskScenarioBuilder(sim::World& world) : ScenarioBuilder(world, sim::mix(world.seed() ^ 0x9)) {}
 
-  void tell(Leak leak) {
+  void build(Leak leak) {
     healthy();
     switch (leak) {
       case Leak::kNone:
@@ -58,23 +58,23 @@ class Scene : private sim::ScenarioBuilder {
       case Leak::kMarkers:
       case Leak::kSlowBroker:
       case Leak::kThrash:
-        return;  // what the simulator does not know, see disk_watch.h
+        return;  // DiskSimulation adds these faults directly to the snapshots.
     }
   }
 
  private:
   void at(double day, const std::function<void(sim::World&)>& action) { add(sim::run_once(on_day(day), action)); }
 
-  std::string topic(const std::string& ns, const std::string& local, double a_minute, std::int64_t bytes,
+  std::string topic(const std::string& ns, const std::string& local, double per_minute, std::int64_t bytes,
                     bool live = true) {
-    sim::PublishRate rate{.per_minute = a_minute, .bytes = bytes, .swing = 0.5};
+    sim::PublishRate rate{.per_minute = per_minute, .bytes = bytes, .swing = 0.5};
     const auto name = busy_topic(ns, local, rate, live);
     rates_[name] = rate;
     return name;
   }
 
   void healthy() {
-    // Three days of it are most of what the disks hold.
+    // Three days of retention in iot/ingest account for most of the disk usage.
     world_.ns("iot/ingest").retention = sim::RetentionPolicy{3 * 1440, -1};
     for (int i = 0; i < 6; ++i) topic("iot/ingest", "sensors-" + std::to_string(i), 250, 2048);
     for (int i = 0; i < 5; ++i) topic("shop/core", "payments-" + std::to_string(i), 100, 1024);
@@ -92,25 +92,25 @@ class Scene : private sim::ScenarioBuilder {
     bookies();
   }
 
-  // `at_once` a minute are not delayed.
-  void delayed(const std::string& local, double at_once, Duration later, double from) {
-    sim::PublishRate rate{.per_minute = at_once};
+  // Adds a topic with `immediate_per_minute` normal messages. Delayed messages start on day `from`.
+  void delayed(const std::string& local, double immediate_per_minute, Duration delay, double from) {
+    sim::PublishRate rate{.per_minute = immediate_per_minute};
     const auto name = busy_topic("shop/reminders", local, rate);
     rate.per_minute = 3;
-    rate.deliver_after = later;
+    rate.deliver_after = delay;
     at(from, [name, rate](sim::World& world) {
       auto& topic = *world.find(name);
       topic.add_publisher("reminders", "/10.10.9.8:41000", rate, world.at(topic));
     });
   }
 
-  void job(const std::string& name, Duration period, double a_minute) {
-    const auto feed = topic("analytics/batch", name + "-feed", a_minute, 2048);
+  void job(const std::string& name, Duration period, double per_minute) {
+    const auto feed = topic("analytics/batch", name + "-feed", per_minute, 2048);
     add(sim::periodic_job({feed, name + "-export", name, sim::SubscriptionType::kFailover}, period, hours{3},
                           minutes{60}, std::nullopt, random_.next()));
   }
 
-  // Nothing is published there until it begins.
+  // Adds a namespace with 14 days of retention that has no traffic before kFreshDay.
   void fresh() {
     world_.ns("fresh/feed").retention = sim::RetentionPolicy{14 * 1440, -1};
     for (int i = 0; i < 3; ++i) {
@@ -124,11 +124,11 @@ class Scene : private sim::ScenarioBuilder {
     }
   }
 
-  // Less on Saturdays and Sundays, and half as much again after a year.
+  // Reduces traffic on weekends and increases it by 50% per year.
   void weekends() {
     auto rates = std::make_shared<std::map<std::string, sim::PublishRate>>(rates_);
     add([rates](sim::World& world) {
-      const auto weekday = (world.now() / kDayMs + 4) % 7;  // 0 is Sunday
+      const auto weekday = (world.now() / kDayMs + 4) % 7;  // Day 0 of the week is Sunday.
       const double years = static_cast<double>(world.now() - kYearBegins) / (365.0 * static_cast<double>(kDayMs));
       const double factor = (weekday == 0 || weekday == 6 ? 0.4 : 1) * (1 + years / 2);
       for (const auto& [name, base] : *rates) {
@@ -141,7 +141,7 @@ class Scene : private sim::ScenarioBuilder {
     });
   }
 
-  // A night's work at once, on some topic, every twelve days or so.
+  // Publishes a large batch to a random topic about every twelve days.
   void bursts() {
     auto random = std::make_shared<sim::Random>(random_.next());
     add([random](sim::World& world) {
@@ -164,29 +164,29 @@ class Scene : private sim::ScenarioBuilder {
     at(kReplacedDay, [](sim::World& world) { world.bookies().list()[1].replace("bookie-9:8000", world.now()); });
   }
 
-  // Somebody subscribes, leaves for good, and the topic goes on.
-  void pinned(double a_minute) {
-    const auto name = topic(kLeakingNamespace, "orders", a_minute, 2048);
+  // Adds a busy topic with a subscription that is abandoned on kLeakDay.
+  void pinned(double per_minute) {
+    const auto name = topic(kLeakingNamespace, "orders", per_minute, 2048);
     const sim::OneShotPlan plan{.at = on_day(kLeakDay)};
     add(sim::one_shot_consumer({name, "debug-anna", "test"}, plan, random_.next()));
   }
 
-  // Some hours after fewer bookies take writes than a ledger needs.
+  // Deletes the abandoned subscription six hours after too few bookies remain writable for an ensemble.
   void removed_when_full() {
     auto since = std::make_shared<TimeMs>(0);
     add([since](sim::World& world) {
       const auto& bookies = world.bookies().list();
       const auto writable =
-          std::count_if(bookies.begin(), bookies.end(), [](const auto& one) { return one.writable(); });
+          std::count_if(bookies.begin(), bookies.end(), [](const auto& bookie) { return bookie.writable(); });
       if (*since == 0 && writable < world.settings().ensemble) *since = world.now();
-      if (*since == 0 || world.now() - *since < Duration{hours{6}}.count()) return world.now() + kLook.count();
+      if (*since == 0 || world.now() - *since < Duration{hours{6}}.count()) return world.now() + kPollInterval.count();
       auto& topic = *world.find(kLeakingTopic);
       topic.unsubscribe("debug-anna", world.at(topic));
       return sim::kNever;
     });
   }
 
-  // From then on the consumers do less than is published even at weekends.
+  // From kLeakDay on, the consumer is slower than the publisher.
   void lagging() {
     const auto name = topic(kLeakingNamespace, "orders", 500, 2048, false);
     auto& topic = *world_.find(name);
@@ -210,7 +210,7 @@ class Scene : private sim::ScenarioBuilder {
     });
   }
 
-  // Six of a job at once, none of which comes back.
+  // Creates six subscriptions at once and abandons them.
   void burst() {
     for (int i = 0; i < 6; ++i) {
       const sim::OneShotPlan plan{.at = on_day(kLeakDay), .duration = minutes{30}};
@@ -220,7 +220,7 @@ class Scene : private sim::ScenarioBuilder {
     }
   }
 
-  // The consumers of a queue are switched off.
+  // Adds a subscription without consumers to a topic that has a backlog quota.
   void quota() {
     at(kLeakDay, [](sim::World& world) {
       auto& mail = *world.find(topic_of(kQuotaNamespace, "mail"));
@@ -261,7 +261,7 @@ std::vector<Scenario> leaks() {
   const Duration day = hours{24};
   const Duration hour = hours{1};
   return {
-      // Nobody knows before detect.abandoned_after that it is one.
+      // Growth cannot be attributed to an abandoned subscription until detect.abandoned_after has passed.
       {Leak::kPinned,
        "pinned",
        15,
@@ -297,7 +297,7 @@ std::vector<Scenario> leaks() {
         {"reclaim_pending", "", kInfo, 11 * day},
         {"reclaim_stuck", "", kWarning, 11 * day}}},
       {Leak::kLost, "lost", 2, {{"bookie_unregistered", "", kCritical, hour}}},
-      // The newest that may be old is in the ledger that was open then.
+      // The extra hours allow for ledger rollover, because message age is known only per closed ledger.
       {Leak::kExpiry,
        "expiry",
        4,
@@ -311,21 +311,21 @@ std::vector<Scenario> leaks() {
   };
 }
 
-sim::WorldOptions scene_options(std::uint64_t seed, Leak leak) {
-  sim::WorldOptions made;
-  made.seed = seed;
-  made.start_ms = kYearBegins;
-  made.step = kLook;
-  made.brokers = 3;
-  made.cache_broker_stats = false;
+sim::WorldOptions world_options(std::uint64_t seed, Leak leak) {
+  sim::WorldOptions result;
+  result.seed = seed;
+  result.start_ms = kYearBegins;
+  result.step = kPollInterval;
+  result.brokers = 3;
+  result.cache_broker_stats = false;
   sim::BookieOptions bookie;
   bookie.capacity_bytes = std::int64_t{20} << 30;
-  made.bookies.assign(4, bookie);
-  // Where small live cursors sit in every entry log next to nothing is dead as a whole.
-  made.bookie_settings.dead_logs_share = leak == Leak::kFull ? 0.02 : 0.9;
-  return made;
+  result.bookies.assign(4, bookie);
+  // With Leak::kFull, nearly every entry log contains live data, so deleting ledgers frees little space.
+  result.bookie_settings.dead_logs_share = leak == Leak::kFull ? 0.02 : 0.9;
+  return result;
 }
 
-void tell_scene(sim::World& world, Leak leak) { Scene(world).tell(leak); }
+void add_disk_scenario(sim::World& world, Leak leak) { DiskScenarioBuilder(world).build(leak); }
 
 }  // namespace tidemark::weeks

@@ -1,4 +1,4 @@
-#include "by_snapshots.h"
+#include "direct_source.h"
 
 #include <algorithm>
 #include <utility>
@@ -11,7 +11,7 @@ namespace {
 constexpr Duration kHour{3'600'000};
 constexpr std::int64_t kStatsPeriodMs = 60'000;
 
-std::optional<TimeMs> told(TimeMs at) { return at == 0 ? std::nullopt : std::optional(at); }
+std::optional<TimeMs> nonzero(TimeMs at) { return at == 0 ? std::nullopt : std::optional(at); }
 
 model::CursorView* find(model::TopicView& view, const std::string& name) {
   const auto at = std::lower_bound(view.cursors.begin(), view.cursors.end(), name,
@@ -21,29 +21,30 @@ model::CursorView* find(model::TopicView& view, const std::string& name) {
 
 model::CursorView& cursor_of(model::TopicView& view, const sim::SimSubscription& subscription) {
   if (auto* known = find(view, subscription.name())) return *known;
-  model::CursorView made;
-  made.name = subscription.name();
-  made.kind = subscription.durable() ? model::kind_of_cursor(made.name, view.system, {}) : model::CursorKind::kReader;
-  const auto at = std::lower_bound(view.cursors.begin(), view.cursors.end(), made.name,
+  model::CursorView result;
+  result.name = subscription.name();
+  result.kind =
+      subscription.durable() ? model::kind_of_cursor(result.name, view.system, {}) : model::CursorKind::kReader;
+  const auto at = std::lower_bound(view.cursors.begin(), view.cursors.end(), result.name,
                                    [](const auto& cursor, const auto& wanted) { return cursor.name < wanted; });
-  return *view.cursors.insert(at, std::move(made));
+  return *view.cursors.insert(at, std::move(result));
 }
 
-// How long the answers of a topic's own documents are good for.
-Duration reask_of(const model::TopicView& view, Duration before, bool moved) {
-  bool deviates = false;
+// Returns the interval until the next inspection of the topic.
+Duration next_refresh_interval(const model::TopicView& view, Duration before, bool moved) {
+  bool anomalous = false;
   bool frozen = false;
   for (const auto& cursor : view.cursors) {
-    const bool waits = cursor.backlog_entries.value_or(0) > 0;
+    const bool has_backlog = cursor.backlog_entries.value_or(0) > 0;
     const bool replicator = cursor.kind == model::CursorKind::kReplicator;
-    if (!replicator && cursor.consumers == 0 && waits) frozen = true;
-    if (cursor.acked_ranges > 0 || (replicator && waits)) deviates = true;
+    if (!replicator && cursor.consumers == 0 && has_backlog) frozen = true;
+    if (cursor.acked_ranges > 0 || (replicator && has_backlog)) anomalous = true;
   }
   if (frozen) return moved ? kHour : std::min(std::max(2 * before, kHour), 6 * kHour);
-  return deviates ? Duration{600'000} : 24 * kHour;
+  return anomalous ? Duration{600'000} : 24 * kHour;
 }
 
-bool suspicious(const model::TopicView& view) {
+bool needs_inspection(const model::TopicView& view) {
   return std::any_of(view.cursors.begin(), view.cursors.end(), [](const auto& cursor) {
     return cursor.consumers == 0 || cursor.acked_ranges > 0 || (cursor.connected == false);
   });
@@ -53,16 +54,16 @@ model::Ledgers ledgers_of(const sim::Topic& topic, const model::TopicView& befor
   std::vector<model::Ledger> list;
   const auto& all = topic.ledger().ledgers();
   list.reserve(all.size());
-  for (const auto& one : all) {
+  for (const auto& item : all) {
     model::Ledger ledger;
-    ledger.id = one.id;
-    ledger.entries = one.entries;
-    ledger.bytes = one.bytes;
-    if (one.closed_ms != 0 && &one != &all.back()) ledger.closed_ms = one.closed_ms;
-    ledger.offloaded = one.offloaded;
+    ledger.id = item.id;
+    ledger.entries = item.entries;
+    ledger.bytes = item.bytes;
+    if (item.closed_ms != 0 && &item != &all.back()) ledger.closed_ms = item.closed_ms;
+    ledger.offloaded = item.offloaded;
     list.push_back(ledger);
   }
-  // The metadata does not tell the size of the last ledger; what its last load told still holds.
+  // The metadata store lacks the size of the last ledger, so keep the size seen while the topic was loaded.
   if (!loaded && !list.empty()) {
     const auto* known = before.ledgers.find(list.back().id);
     list.back().entries = known != nullptr ? known->entries : std::nullopt;
@@ -73,25 +74,25 @@ model::Ledgers ledgers_of(const sim::Topic& topic, const model::TopicView& befor
 
 std::vector<model::AckRange> ranges_of(const sim::Topic& topic, const sim::Cursor& cursor) {
   std::vector<model::AckRange> ranges;
-  for (const auto& one : cursor.acked_ranges(topic.ledger())) ranges.push_back({one.after, one.through});
+  for (const auto& item : cursor.acked_ranges(topic.ledger())) ranges.push_back({item.after, item.through});
   return ranges;
 }
 
 }  // namespace
 
-BySnapshots::BySnapshots(sim::World& world, Duration interval)
+DirectSource::DirectSource(sim::World& world, Duration interval)
     : world_(world), interval_(interval), random_(sim::mix(world.seed() ^ 0x7)), brokers_(world.brokers().size()) {
   for (const auto* topic : world.topics()) {
-    Watched watched;
-    watched.view = std::make_shared<model::TopicView>();
-    auto& view = *watched.view;
+    TrackedTopic tracked;
+    tracked.view = std::make_shared<model::TopicView>();
+    auto& view = *tracked.view;
     const auto name = model::parse_topic(topic->name());
     view.name = topic->name();
     view.ns = name->ns;
     view.tenant = name->tenant;
     view.system = model::is_system_topic(*name);
     view.listed = true;
-    topics_.push_back(std::move(watched));
+    topics_.push_back(std::move(tracked));
   }
   for (const auto& [name, policies] : world.namespaces()) {
     auto& view = namespaces_[name];
@@ -105,33 +106,34 @@ BySnapshots::BySnapshots(sim::World& world, Duration interval)
   }
 }
 
-std::shared_ptr<const model::Snapshot> BySnapshots::poll(TimeMs at, const InjectedFaults& weather, Sky& sky) {
+std::shared_ptr<const model::Snapshot> DirectSource::poll(TimeMs at, const InjectedFaults& injected,
+                                                          FaultInjector& injector) {
   world_.advance_to(at);
-  weather_ = weather;
-  now_ = at + weather.skew.count();
-  look_at_brokers(weather);
-  // What moves while it is swept is in neither sweep: it is unloaded until its clients come back, at the next step.
-  if (weather.moves_a_bundle) sky.move_a_bundle(world_);
+  injected_ = injected;
+  now_ = at + injected.skew.count();
+  update_brokers(injected);
+  // The topics of a moving bundle are missing from all broker stats until their clients reconnect in the next step.
+  if (injected.moves_bundle) injector.move_random_bundle(world_);
 
   const auto topics = world_.topics();
   for (std::size_t i = 0; i < topics.size(); ++i) {
     const auto& topic = *topics[i];
     auto& broker = brokers_[world_.owner_of(*world_.find(topic.name()))];
-    if (topic.loaded() && broker.sweeps) {
-      sweep(topic, topics_[i], broker);
+    if (topic.loaded() && broker.has_stats) {
+      update_topic(topic, topics_[i], broker);
     } else {
-      miss(topic, topics_[i]);
+      update_missing_topic(topic, topics_[i]);
     }
   }
   for (std::size_t i = 0; i < topics.size(); ++i) {
-    auto& watched = topics_[i];
+    auto& tracked = topics_[i];
     auto& broker = brokers_[world_.owner_of(*world_.find(topics[i]->name()))];
-    if (broker.reloaded > std::max<std::int64_t>(1, broker.topics / 100)) broker.quiet_polls = 2;
-    const bool due =
-        watched.asked_ms == 0 ? suspicious(*watched.view) : now_ - watched.asked_ms >= watched.reask.count();
+    if (broker.reloaded > std::max<std::int64_t>(1, broker.topics / 100)) broker.backoff_polls = 2;
+    const bool due = tracked.inspected_ms == 0 ? needs_inspection(*tracked.view)
+                                               : now_ - tracked.inspected_ms >= tracked.refresh_interval.count();
     const bool audited = i == audit_ % topics.size();
-    if (watched.view->broker_stats_at_ms == now_ && broker.quiet_polls == 0 && (due || audited))
-      ask(*topics[i], watched);
+    if (tracked.view->broker_stats_at_ms == now_ && broker.backoff_polls == 0 && (due || audited))
+      inspect(*topics[i], tracked);
   }
   ++audit_;
 
@@ -149,54 +151,54 @@ std::shared_ptr<const model::Snapshot> BySnapshots::poll(TimeMs at, const Inject
   for (std::size_t i = 0; i < brokers_.size(); ++i) {
     const auto& broker = brokers_[i];
     snapshot->brokers.push_back({.name = world_.brokers()[i].address(),
-                                 .reachable = broker.sweeps,
-                                 .partial = !broker.sweeps,
+                                 .reachable = broker.has_stats,
+                                 .partial = !broker.has_stats,
                                  .problem = {},
                                  .topics = broker.topics,
-                                 .degraded_since_ms = broker.sweeps ? 0 : now_});
+                                 .degraded_since_ms = broker.has_stats ? 0 : now_});
   }
   snapshot->topics.reserve(topics_.size());
-  for (const auto& watched : topics_) snapshot->topics.push_back(watched.view);
+  for (const auto& tracked : topics_) snapshot->topics.push_back(tracked.view);
   return snapshot;
 }
 
-void BySnapshots::look_at_brokers(const InjectedFaults& weather) {
-  conclusive_ = !weather.lost;
+void DirectSource::update_brokers(const InjectedFaults& injected) {
+  conclusive_ = !injected.lost;
   for (std::size_t i = 0; i < brokers_.size(); ++i) {
     auto& broker = brokers_[i];
     const auto& real = world_.brokers()[i];
-    if (broker.quiet_polls > 0) --broker.quiet_polls;
+    if (broker.backoff_polls > 0) --broker.backoff_polls;
     broker.topics = broker.reloaded = 0;
-    const bool fails = weather.failing_broker == i;
-    // Statistics are of a moment within the last period, or there are none yet.
-    broker.sweeps = !weather.lost && !fails && real.up() &&
-                    real.last_stats_refresh(world_.settings(), world_.now()) != 0 &&
-                    !(weather.truncated > 0 && random_.fraction() < weather.truncated);
-    if (fails) broker.quiet_polls = 2;
-    if (broker.sweeps) reached_ms_ = now_;
-    conclusive_ = conclusive_ && broker.sweeps;
+    const bool fails = injected.failing_broker == i;
+    // A broker that has just started has no stats yet.
+    broker.has_stats = !injected.lost && !fails && real.up() &&
+                       real.last_stats_refresh(world_.settings(), world_.now()) != 0 &&
+                       !(injected.truncated > 0 && random_.fraction() < injected.truncated);
+    if (fails) broker.backoff_polls = 2;
+    if (broker.has_stats) reached_ms_ = now_;
+    conclusive_ = conclusive_ && broker.has_stats;
   }
 }
 
-bool BySnapshots::spoiled_now() {
-  const bool spoiled = random_.fraction() < weather_.errors + weather_.truncated;
-  if (spoiled) ++spoiled_;
-  return spoiled;
+bool DirectSource::request_fails() {
+  const bool failed = random_.fraction() < injected_.errors + injected_.truncated;
+  if (failed) ++failed_requests_;
+  return failed;
 }
 
-void BySnapshots::sweep(const sim::Topic& topic, Watched& watched, Broker& broker) {
-  auto& view = *watched.view;
+void DirectSource::update_topic(const sim::Topic& topic, TrackedTopic& tracked, Broker& broker) {
+  auto& view = *tracked.view;
   ++broker.topics;
-  const bool reloaded = watched.loaded_ms != 0 && watched.loaded_ms != topic.loaded_ms();
+  const bool reloaded = tracked.loaded_ms != 0 && tracked.loaded_ms != topic.loaded_ms();
   if (reloaded) {
     ++view.epoch;
     ++broker.reloaded;
   }
-  watched.loaded_ms = topic.loaded_ms();
-  watched.missing_since.reset();
+  tracked.loaded_ms = topic.loaded_ms();
+  tracked.missing_since.reset();
   view.loaded = model::Loaded::kYes;
   view.broker_stats_at_ms = now_;
-  view.refresh_interval = watched.reask;
+  view.refresh_interval = tracked.refresh_interval;
   view.read_since_absent = false;
   view.total_bytes = topic.ledger().total_bytes();
   view.backlog_bytes = topic.backlog_bytes();
@@ -207,13 +209,13 @@ void BySnapshots::sweep(const sim::Topic& topic, Watched& watched, Broker& broke
 
   std::erase_if(view.cursors, [&](const auto& cursor) { return topic.find(cursor.name) == nullptr; });
   bool moved = reloaded;
-  for (const auto& one : topic.subscriptions()) moved |= sweep_cursor(topic, *one, view, reloaded);
-  if (moved) watched.asked_ms = 0;
+  for (const auto& item : topic.subscriptions()) moved |= update_cursor(topic, *item, view, reloaded);
+  if (moved) tracked.inspected_ms = 0;
 }
 
-// Whether the topic's own documents deserve a question.
-bool BySnapshots::sweep_cursor(const sim::Topic& topic, const sim::SimSubscription& subscription,
-                               model::TopicView& view, bool reloaded) const {
+// Updates a cursor from broker stats. Returns true if it changed enough to inspect the topic again.
+bool DirectSource::update_cursor(const sim::Topic& topic, const sim::SimSubscription& subscription,
+                                 model::TopicView& view, bool reloaded) const {
   const auto backlog = subscription.cursor.backlog(topic.ledger());
   if (subscription.internal()) {
     if (!subscription.replicator()) return false;
@@ -239,89 +241,89 @@ bool BySnapshots::sweep_cursor(const sim::Topic& topic, const sim::SimSubscripti
   return moved;
 }
 
-void BySnapshots::ask(const sim::Topic& topic, Watched& watched) {
-  auto& view = *watched.view;
+void DirectSource::inspect(const sim::Topic& topic, TrackedTopic& tracked) {
+  auto& view = *tracked.view;
   const auto before_ms = view.internal_at_ms;
-  if (!spoiled_now()) read_positions(topic, watched);
+  if (!request_fails()) read_positions(topic, tracked);
   const bool positions = view.internal_at_ms == now_;
-  if (!spoiled_now()) {
-    read_clocks(topic, view);
+  if (!request_fails()) {
+    read_stats(topic, view);
     view.stats_at_ms = now_;
   }
-  // What was no good is asked for again at the next poll.
-  watched.asked_ms = positions && view.stats_at_ms == now_ ? now_ : 0;
-  const bool moved = watched.reask.count() == 0 || before_ms == 0 || view.read_since_absent;
-  watched.reask = reask_of(view, watched.reask, moved);
-  view.refresh_interval = watched.reask;
+  // Retry a failed inspection in the next poll.
+  tracked.inspected_ms = positions && view.stats_at_ms == now_ ? now_ : 0;
+  const bool moved = tracked.refresh_interval.count() == 0 || before_ms == 0 || view.read_since_absent;
+  tracked.refresh_interval = next_refresh_interval(view, tracked.refresh_interval, moved);
+  view.refresh_interval = tracked.refresh_interval;
 }
 
-void BySnapshots::read_positions(const sim::Topic& topic, Watched& watched) {
-  auto& view = *watched.view;
+void DirectSource::read_positions(const sim::Topic& topic, TrackedTopic& tracked) {
+  auto& view = *tracked.view;
   view.ledgers = ledgers_of(topic, view, true);
   view.last_confirmed = topic.ledger().last_confirmed();
   view.ledger_open = true;
   view.internal_at_ms = now_;
   view.epoch_started_ms.reset();
-  for (const auto& one : topic.subscriptions()) {
-    auto& cursor = cursor_of(view, *one);
-    if (cursor.mark_delete && *cursor.mark_delete != one->cursor.mark_delete()) watched.reask = Duration{0};
-    cursor.mark_delete = one->cursor.mark_delete();
-    cursor.read_position = topic.ledger().read_position_at(one->cursor.read_index());
+  for (const auto& item : topic.subscriptions()) {
+    auto& cursor = cursor_of(view, *item);
+    if (cursor.mark_delete && *cursor.mark_delete != item->cursor.mark_delete()) tracked.refresh_interval = Duration{0};
+    cursor.mark_delete = item->cursor.mark_delete();
+    cursor.read_position = topic.ledger().read_position_at(item->cursor.read_index());
     cursor.position_at_ms = now_;
     cursor.position_is_lower_bound = cursor.position_outdated = false;
-    cursor.acked = ranges_of(topic, one->cursor);
-    cursor.cursor_ledger = one->cursor.cursor_ledger();
-    cursor.cursor_ledger_last_entry = one->cursor.cursor_ledger_last_entry();
-    cursor.cursor_state = one->cursor.open() ? "Open" : "NoLedger";
-    cursor.ledger_switched_ms = one->cursor.ledger_switched_ms();
+    cursor.acked = ranges_of(topic, item->cursor);
+    cursor.cursor_ledger = item->cursor.cursor_ledger();
+    cursor.cursor_ledger_last_entry = item->cursor.cursor_ledger_last_entry();
+    cursor.cursor_state = item->cursor.open() ? "Open" : "NoLedger";
+    cursor.ledger_switched_ms = item->cursor.ledger_switched_ms();
     if (!view.epoch_started_ms || *cursor.ledger_switched_ms < *view.epoch_started_ms)
       view.epoch_started_ms = cursor.ledger_switched_ms;
-    // Once, of the stored one.
-    if (one->durable() && !cursor.created_ms) cursor.created_ms = one->cursor.stored().created_ms;
+    // The creation time comes from the metadata store and is read only once.
+    if (item->durable() && !cursor.created_ms) cursor.created_ms = item->cursor.stored().created_ms;
   }
 }
 
-void BySnapshots::read_clocks(const sim::Topic& topic, model::TopicView& view) const {
+void DirectSource::read_stats(const sim::Topic& topic, model::TopicView& view) const {
   view.open_transactions = topic.open_transaction() ? 1 : 0;
-  for (const auto& one : topic.subscriptions()) {
-    if (one->internal()) continue;
-    auto& cursor = cursor_of(view, *one);
+  for (const auto& item : topic.subscriptions()) {
+    if (item->internal()) continue;
+    auto& cursor = cursor_of(view, *item);
     cursor.consumer_list.clear();
     cursor.unacked_messages = 0;
-    for (const auto& consumer : one->consumers) {
+    for (const auto& consumer : item->consumers) {
       cursor.consumer_list.push_back({consumer.name, consumer.permits(), consumer.unacked, false});
       cursor.unacked_messages += consumer.unacked;
     }
-    cursor.messages_out = one->messages_out;
-    cursor.delayed_entries = topic.delayed(*one, world_.now());
-    cursor.flow_ms = told(one->flow_ms);
-    cursor.mark_delete_advanced_ms = told(one->mark_delete_advanced_ms);
-    cursor.expired_ms = told(one->expire_ms);
-    cursor.expired_total = one->expired_total;
+    cursor.messages_out = item->messages_out;
+    cursor.delayed_entries = topic.delayed(*item, world_.now());
+    cursor.flow_ms = nonzero(item->flow_ms);
+    cursor.mark_delete_advanced_ms = nonzero(item->mark_delete_advanced_ms);
+    cursor.expired_ms = nonzero(item->expire_ms);
+    cursor.expired_total = item->expired_total;
     cursor.stats_at_ms = now_;
-    cursor.properties = one->properties;
+    cursor.properties = item->properties;
   }
 }
 
-// In no sweep: unloaded when every sweep is there and it stays away.
-void BySnapshots::miss(const sim::Topic& topic, Watched& watched) {
-  auto& view = *watched.view;
+// Handles a topic that no broker lists. It counts as unloaded once it stays missing while all brokers respond.
+void DirectSource::update_missing_topic(const sim::Topic& topic, TrackedTopic& tracked) {
+  auto& view = *tracked.view;
   if (conclusive_) {
-    if (!watched.missing_since) watched.missing_since = now_;
+    if (!tracked.missing_since) tracked.missing_since = now_;
     view.absent_at_ms = now_;
   }
-  if (!watched.missing_since) {
+  if (!tracked.missing_since) {
     view.loaded = model::Loaded::kUnknown;
     return;
   }
-  const bool read = watched.info_ms >= *watched.missing_since;
-  if (conclusive_ && !topic.loaded() && (!read || now_ - watched.info_ms >= kHour.count()) && !spoiled_now()) {
-    watched.info_ms = view.info_at_ms = now_;
-    read_stored(topic, watched);
+  const bool read = tracked.info_ms >= *tracked.missing_since;
+  if (conclusive_ && !topic.loaded() && (!read || now_ - tracked.info_ms >= kHour.count()) && !request_fails()) {
+    tracked.info_ms = view.info_at_ms = now_;
+    read_stored(topic, tracked);
   }
-  const bool long_missing = now_ - *watched.missing_since >= kStatsPeriodMs;
+  const bool long_missing = now_ - *tracked.missing_since >= kStatsPeriodMs;
   view.loaded = conclusive_ && long_missing ? model::Loaded::kNo : model::Loaded::kUnknown;
-  view.read_since_absent = watched.info_ms >= *watched.missing_since;
+  view.read_since_absent = tracked.info_ms >= *tracked.missing_since;
   view.refresh_interval = kHour;
   if (view.loaded != model::Loaded::kNo) return;
   for (auto& cursor : view.cursors) {
@@ -330,17 +332,17 @@ void BySnapshots::miss(const sim::Topic& topic, Watched& watched) {
   }
 }
 
-void BySnapshots::read_stored(const sim::Topic& topic, Watched& watched) const {
-  auto& view = *watched.view;
+void DirectSource::read_stored(const sim::Topic& topic, TrackedTopic& tracked) const {
+  auto& view = *tracked.view;
   view.ledgers = ledgers_of(topic, view, false);
   std::erase_if(view.cursors, [&](const auto& cursor) {
-    const auto* there = topic.find(cursor.name);
-    return there == nullptr || !there->durable();
+    const auto* found = topic.find(cursor.name);
+    return found == nullptr || !found->durable();
   });
-  for (const auto& one : topic.subscriptions()) {
-    if (!one->durable()) continue;
-    const auto& stored = one->cursor.stored();
-    auto& cursor = cursor_of(view, *one);
+  for (const auto& item : topic.subscriptions()) {
+    if (!item->durable()) continue;
+    const auto& stored = item->cursor.stored();
+    auto& cursor = cursor_of(view, *item);
     cursor.created_ms = stored.created_ms;
     cursor.modified_ms = stored.modified_ms;
     const bool exact = stored.cursors_ledger_id == -1;

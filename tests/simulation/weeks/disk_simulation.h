@@ -1,0 +1,57 @@
+#pragma once
+// Polls and evaluates one cluster of the `year` simulation. Admin API latency, read cache counters, quotas and bookie
+// loss are added directly to the snapshots.
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <vector>
+
+#include "detect/evaluate.h"
+#include "direct_source.h"
+#include "disk_scenarios.h"
+#include "fault_injector.h"
+#include "history/history.h"
+
+namespace tidemark::weeks {
+
+inline constexpr TimeMs kDayMs = 86'400'000;
+
+class DiskSimulation {
+ public:
+  DiskSimulation(std::uint64_t seed, Leak leak);
+
+  // Receives the time and the results of each poll.
+  using PollCallback = std::function<void(TimeMs at, const model::Evaluation& evaluation)>;
+  void run(int days, const PollCallback& on_poll);
+
+  std::int64_t polls() const { return polls_; }
+
+  // Returns the disk space in bytes that the leak actually consumed between two polls.
+  std::int64_t leaked(TimeMs from, TimeMs to) const;
+
+ private:
+  bool leak_started() const;
+  std::int64_t leaked_bytes() const;
+  void add_policies(model::Snapshot& snapshot) const;
+  void add_bookies(model::Snapshot& snapshot);
+  model::BookieView view_of(const sim::SimBookie& bookie, TimeMs now) const;
+  void advance_read_cache(std::size_t bookie, model::ReadCache& cache) const;
+  void add_latencies(model::Snapshot& snapshot) const;
+  static void add_markers(model::Snapshot& snapshot);
+
+  std::uint64_t seed_;
+  Leak leak_;
+  sim::World world_;
+  FaultInjector injector_;
+  history::History history_;
+  detect::Thresholds thresholds_;
+  detect::Patterns patterns_;
+  std::unique_ptr<DirectSource> source_;
+  std::vector<model::ReadCache> caches_;  // One entry per bookie.
+  std::map<TimeMs, std::int64_t> leaked_;
+  std::int64_t polls_ = 0;
+};
+
+}  // namespace tidemark::weeks

@@ -1,0 +1,33 @@
+#pragma once
+// Polls the simulated cluster through the production Inventory, using its request scheduler and JSON decoders but no
+// HTTP.
+
+#include "inventory/inventory.h"
+#include "sim/clock.h"
+#include "sim/cluster.h"
+#include "snapshot_source.h"
+
+namespace tidemark::weeks {
+
+class InventorySource final : public SnapshotSource {
+ public:
+  // `cluster` and its `clock` must outlive the source. poll() advances the clock.
+  InventorySource(sim::SimulatedCluster& cluster, sim::VirtualClock& clock, Duration interval);
+  std::shared_ptr<const model::Snapshot> poll(TimeMs at, const InjectedFaults& injected,
+                                              FaultInjector& injector) override;
+
+ private:
+  void set_faults(const InjectedFaults& injected);
+  void send(const inventory::Request& request);
+  void fetch_topology();
+  void fetch_broker_stats(const InjectedFaults& injected, FaultInjector& injector);
+  void inspect_topics();
+
+  sim::SimulatedCluster& cluster_;
+  sim::VirtualClock& clock_;
+  inventory::Inventory inventory_;
+  TimeMs now_ = 0;  // Poll time on Tidemark's skewed clock.
+  bool lost_ = false;
+};
+
+}  // namespace tidemark::weeks

@@ -1,0 +1,114 @@
+#pragma once
+// Compares Tidemark's results with the simulator's ground truth. It checks that:
+// - Every topic appears in the snapshot soon after startup and stays in it.
+// - A subscription whose client will return is never `abandoned`. A job whose period exceeds detect.abandoned_after is
+// exempt until its third run, when Tidemark has learned the period.
+// - An abandoned subscription that pins data is reported one poll after its idle threshold, or within a day if topic
+// details are unavailable. The threshold is detect.abandoned_after, or 1.5 times a periodic job's longest pause.
+// - Warnings do not flap between polls, which would keep their alerts from firing.
+
+#include <array>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/time.h"
+#include "model/finding.h"
+#include "model/snapshot.h"
+#include "sim/clients/client.h"
+#include "sim/world.h"
+
+namespace tidemark::weeks {
+
+struct Violation {
+  std::uint64_t seed = 0;
+  TimeMs at = 0;
+  std::string reason;
+  sim::GroundTruth truth;
+  std::string verdict;  // The state and evidence that Tidemark reported.
+};
+
+// Formats a cursor's state, position and evidence on one line.
+std::string text_of(const model::CursorVerdict& verdict);
+
+class Oracle {
+ public:
+  Oracle(const sim::World& world, Duration interval, Duration abandoned_after);
+
+  // Checks the results of one poll and appends any errors to violations().
+  void check(const model::Snapshot& snapshot, const model::Evaluation& evaluation);
+
+  struct ScenarioCounts {
+    std::int64_t cursors = 0;
+    std::int64_t reported = 0;        // Cursors that were reported as abandoned at least once.
+    std::int64_t reported_early = 0;  // Periodic jobs that were reported before their period was known.
+  };
+  const std::map<std::string, ScenarioCounts>& scenarios() const { return scenarios_; }
+  const std::array<std::int64_t, model::kStates.size()>& states() const { return states_; }
+  const std::vector<Violation>& violations() const { return violations_; }
+  std::int64_t cursors_evaluated() const { return cursors_evaluated_; }
+  std::size_t max_cursors() const { return max_cursors_; }
+  std::size_t max_topics() const { return max_topics_; }
+  Duration slowest_detection() const { return slowest_; }
+  // Returns the number of cursors that existed at any time during the last `keep`.
+  std::size_t cursors_seen_within(Duration keep) const;
+
+ private:
+  struct CursorRecord {
+    std::string scenario;            // Changes to pod_leftover when a pod is replaced.
+    TimeMs first_inspection_ms = 0;  // First successful topic inspection after the client's last activity.
+    TimeMs last_inspection_ms = 0;
+    TimeMs last_activity_ms = 0;
+    TimeMs seen_ms = 0;
+    int polls_connected = 0;  // Polls with fresh broker stats since the consumer connected.
+    int polls_due = 0;        // Successful polls since the idle threshold passed.
+    TimeMs unconfirmed_since_ms = 0;
+    bool reported = false;
+    bool reported_early = false;
+    bool has_violation = false;  // Whether a violation was already recorded.
+  };
+  struct CursorCheck {
+    const sim::GroundTruth& truth;
+    const model::TopicView& view;
+    const model::CursorVerdict* verdict;
+    CursorRecord& record;
+    bool fresh = false;  // Whether this poll confirmed that the topic is loaded or unloaded.
+  };
+
+  // The recent times at which a warning appeared after being absent.
+  struct Appearances {
+    TimeMs seen_ms = 0;  // Time of the last poll that contained the warning.
+    std::deque<TimeMs> at = {};
+  };
+
+  void check_topics(const model::Snapshot& snapshot);
+  void check_flapping(const model::Finding& finding);
+  void check_cursor(CursorCheck& c);
+  void check_false_positive(CursorCheck& c);
+  void check_false_negative(CursorCheck& c);
+  bool pins(const sim::GroundTruth& truth) const;
+  void add_violation(CursorCheck& c, const std::string& reason);
+
+  const sim::World& world_;
+  Duration interval_;
+  Duration abandoned_after_;
+  TimeMs now_ = 0;  // Time on the cluster's clock.
+  int polls_ = 0;
+  std::map<std::string, bool> present_;  // Whether each discovered topic was in the previous snapshot.
+  TimeMs poll_ms_ = 0;
+  TimeMs poll_before_ms_ = 0;
+  std::map<std::string, std::map<std::string, CursorRecord>> records_;
+  std::map<std::pair<std::string, std::string>, Appearances> appearances_;  // Keyed by rule and subject.
+  std::map<std::string, ScenarioCounts> scenarios_;
+  std::array<std::int64_t, model::kStates.size()> states_{};
+  std::vector<Violation> violations_;
+  std::int64_t cursors_evaluated_ = 0;
+  std::size_t max_cursors_ = 0;
+  std::size_t max_topics_ = 0;
+  Duration slowest_{0};
+};
+
+}  // namespace tidemark::weeks

@@ -1,0 +1,20 @@
+#pragma once
+// Interface for polling a simulated cluster.
+
+#include <memory>
+
+#include "fault_injector.h"
+#include "model/snapshot.h"
+
+namespace tidemark::weeks {
+
+class SnapshotSource {
+ public:
+  virtual ~SnapshotSource() = default;
+
+  // Advances the cluster to the time `at` and returns its snapshot. `at` must increase with every call.
+  virtual std::shared_ptr<const model::Snapshot> poll(TimeMs at, const InjectedFaults& injected,
+                                                      FaultInjector& injector) = 0;
+};
+
+}  // namespace tidemark::weeks
