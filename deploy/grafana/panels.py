@@ -1,6 +1,6 @@
 """Panel, variable and layout helpers on top of Grafana's foundation SDK."""
 import itertools
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from string import ascii_uppercase
 
 from grafana_foundation_sdk.builders import common, dashboard, prometheus, stat, table, timeseries
@@ -24,10 +24,21 @@ class Query:
     unit: str = "short"
 
 
+@dataclass
+class DataLink:
+    """The SDK has a builder only for dashboard links, whose fields are not valid in a data link."""
+
+    title: str
+    url: str
+
+    def build(self):
+        return asdict(self)
+
+
 def link(title, uid, variables="${tenant:queryparam}&${namespace:queryparam}"):
     """Returns a link to another dashboard that keeps the time range, data source and cluster."""
     parameters = ["${__url_time_range}", "${datasource:queryparam}", "${cluster:queryparam}", variables]
-    return dashboard.DashboardLink(title).url(f"/d/{uid}?" + "&".join(filter(None, parameters)))
+    return DataLink(title, f"/d/{uid}?" + "&".join(filter(None, parameters)))
 
 
 def namespace_link(field):
@@ -79,9 +90,11 @@ def table_panel(title, description, labels, *queries):
         panel.override_by_name(labels["pulsar_namespace"], [Property("links", [namespace_link("__value.raw").build()])])
     organize = {"excludeByName": {"Time": True}, "renameByName": columns,
                 "indexByName": {name: index for index, name in enumerate(columns)}}
-    return (panel.with_transformation(model.DataTransformerConfig("merge", options={}))
-            .with_transformation(model.DataTransformerConfig("organize", options=organize))
-            .sort_by([common.TableSortByFieldState().display_name(queries[0].name).desc(True)]))
+    panel.with_transformation(model.DataTransformerConfig("merge", options={}))
+    panel.with_transformation(model.DataTransformerConfig("organize", options=organize))
+    panel.sort_by([common.TableSortByFieldState().display_name(queries[0].name).desc(True)])
+    panel.build().options.footer = None  # The SDK sets this option, but Grafana's schema does not have it.
+    return panel
 
 
 def value_names(names):
@@ -92,7 +105,7 @@ def value_names(names):
 def variable(name, selector, label, multi=True):
     """Returns a variable that lists the values of `label`. A multi-value variable defaults to All."""
     query = f"label_values({selector}, {label})"
-    result = (dashboard.QueryVariable(name).label(name.capitalize()).datasource(DATASOURCE).query(query).definition(query)
+    result = (dashboard.QueryVariable(name).label(name.capitalize()).datasource(DATASOURCE).query(query)
               .refresh(model.VariableRefresh.ON_TIME_RANGE_CHANGED).sort(model.VariableSort.ALPHABETICAL_ASC))
     if multi:
         result.multi(True).include_all(True).all_value(".*").current(model.VariableOption(text="All", value="$__all"))
@@ -104,7 +117,7 @@ def build_dashboard(name, description, variables, *rows, time_range="7d"):
     navigation = dashboard.DashboardLink("Tidemark").type(model.DashboardLinkType.DASHBOARDS).tags([TAG])
     result = (dashboard.Dashboard(f"Tidemark / {name}").uid(f"tidemark-{name.lower()}").description(description)
               .tags([TAG, "pulsar"]).time(f"now-{time_range}", "now").refresh("1m").tooltip(model.DashboardCursorSync.CROSSHAIR)
-              .link(navigation.include_vars(True).keep_time(True))
+              .link(navigation.include_vars(True).keep_time(True).placement(None))  # The default placement hides the links in a menu.
               .variables([dashboard.DatasourceVariable("datasource").label("Data source").type("prometheus"), *variables]))
     ids = itertools.count(1)
     for row in rows:
@@ -113,4 +126,7 @@ def build_dashboard(name, description, variables, *rows, time_range="7d"):
         else:
             for panel in row:
                 result.with_panel(panel.id(next(ids)).span(GRID_WIDTH // len(row)))
-    return result.build()
+    built = result.build()
+    for item in built.templating.list_val:
+        item.auto = item.auto_count = item.auto_min = None  # The SDK sets these, but they apply only to interval variables.
+    return built
