@@ -32,6 +32,7 @@ class IncidentScenarios : private ScenarioBuilder {
     replicator();
     slow_clients();
     lost_partition();
+    cleanup();
   }
 
  private:
@@ -160,6 +161,13 @@ class IncidentScenarios : private ScenarioBuilder {
     add(slow_key_service({busy_topic("shop/events", "parcels-0", rate(10, 1024)), "by-customer", "key_shared_slow",
                           SubscriptionType::kKeyShared},
                          3, hours{24 * 10}, random_.next()));
+  }
+
+  // An abandoned subscription is deleted shortly before the demo's fast-forward ends, so the demo shows freed storage.
+  void cleanup() {
+    const auto topic = busy_topic("shop/events", "returns-0", rate(20, 1024));
+    one_time_consumer(topic, "migration", "cleanup", false);
+    unsubscribe_on(14.5, topic, "migration");
   }
 
   // One partition of a topic is deleted on day 5 and recreated on day 18.
