@@ -6,6 +6,7 @@
 #   test    test frameworks, Prometheus and Alertmanager
 #   pulsar  Java and Maven, to run real Pulsar brokers
 #   lint    formatter and static analyzers
+#   node    Node.js and npm, to validate the Grafana dashboards
 #   image   tools that build the container image without a Docker engine
 set -euo pipefail
 
@@ -22,6 +23,7 @@ declare -A groups=(
     python3-yaml"
   [pulsar]="openjdk-21-jre-headless|openjdk-17-jre-headless maven"
   [lint]="clang-format-19 clang-tidy-19 git pyflakes3 shellcheck"
+  [node]="nodejs npm"
   [image]="buildah debootstrap"
 )
 

@@ -22,6 +22,7 @@ Added by --all:
   simulation   26 simulated cluster-weeks, and disk forecasts
   soak         11 simulated days with daily restarts
   alerts       alerts through a real Prometheus and Alertmanager
+  dashboards   the dashboard files against their generator and Grafana's schema (needs PyPI and npm)
   versions     all real-broker tests on every supported Pulsar version
   cluster      a real cluster with several brokers and bookies
   tls          a real two-broker cluster with TLS and JWT
@@ -67,6 +68,10 @@ stage_slow() { build default && run_pytest tests/integration/{cases,daemon} -m s
 stage_simulation() { build default && run_ctest -L simulation; }
 stage_soak() { build default soak_node && run_pytest tests/simulation/soak; }
 stage_alerts() { build default tidemark && run_pytest tests/integration/deploy/alerts_test.py; }
+stage_dashboards() {
+  command -v npm >/dev/null || deploy/install.sh node || return
+  build default tidemark && run_pytest tests/integration/deploy/dashboard_*_test.py -m slow
+}
 stage_versions() { run_e2e versions; }
 stage_cluster() { run_e2e cluster; }
 stage_tls() { run_e2e tls; }

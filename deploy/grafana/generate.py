@@ -63,7 +63,10 @@ def seconds_until_full(bound):
 
 def leftover_count(by):
     """Counts abandoned and unused subscriptions that are not silenced."""
-    return count_once(selected("group_subscriptions"), selected("finding", 'rule=~"abandoned|unused"'), by)
+    findings = selected("finding", 'rule=~"abandoned|unused"')
+    # Silenced findings have no label of their own, but their severity is always info.
+    info, silenced = selected("finding", 'severity="info"'), selected("subscriptions_silenced", 'state=~"abandoned|unused"')
+    return count_once(selected("group_subscriptions"), f"{findings} unless ({info} and on ({BY_NAMESPACE}) {silenced} > 0)", by)
 
 
 # A monitored namespace without abandoned subscriptions counts 0. If monitoring stops, the result is empty instead.
@@ -77,8 +80,8 @@ VARIABLES = [CLUSTER_VARIABLE, variable("tenant", cluster("topics"), "tenant"),
 
 
 def reclaimable_storage():
-    return stat_panel("Reclaimable storage", "Storage freed by deleting all abandoned and unused subscriptions. Replicas are not counted.",
-                      total("namespace_reclaimable_bytes"), "bytes")
+    return stat_panel("Reclaimable storage", "Storage freed by deleting all abandoned and unused subscriptions that are not silenced. "
+                      "Replicas are not counted.", total("namespace_reclaimable_bytes"), "bytes")
 
 
 def abandoned_subscriptions():

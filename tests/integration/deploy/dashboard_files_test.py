@@ -1,0 +1,110 @@
+"""Checks the committed dashboard files. The slow tests install packages from PyPI and npm into the build directory."""
+import json
+import os
+import pathlib
+import re
+import subprocess
+import sys
+
+import pytest
+
+from dashboards import DASHBOARDS, FOLDER, PANELS, View, eventually, scraped_demo
+from support.program import ROOT
+
+NPM_PACKAGES = ["@grafana/schema@13.2.3", "@grafana/data@13.2.3", "typescript@5", "jsdom@24"]
+
+
+def test_folder_contains_only_the_four_dashboards():
+    """Compose and the Helm chart load every JSON file in the folder."""
+    assert set(DASHBOARDS) == {f"tidemark-{name}" for name in ("overview", "namespace", "bookies", "health")}
+    assert all(dashboard["uid"] == name for name, dashboard in DASHBOARDS.items())
+
+
+def test_panels_are_core_types_with_a_description_and_units():
+    for name, panel in PANELS.items():
+        assert panel["type"] in ("stat", "table", "timeseries") and panel["description"], name
+        assert {item["datasource"]["uid"] for item in (panel, *panel["targets"])} == {"${datasource}"}, name
+        column_units = [item for override in panel["fieldConfig"]["overrides"] for item in override["properties"] if item["id"] == "unit"]
+        assert "unit" in panel["fieldConfig"]["defaults"] or len(column_units) == len(panel["targets"]), name
+
+
+def test_queries_use_only_documented_metrics():
+    """Finds a misspelled metric behind an `or` fallback, where the query would still return data."""
+    documented = set(re.findall(r"^\| `(\w+)` \|", (ROOT / "docs/reference/metrics.md").read_text(), re.M))
+    assert set(re.findall(r"((?:tidemark|process)_\w+?)(?:_sum|_count|_bucket)?\b", json.dumps(DASHBOARDS))) <= documented
+
+
+@pytest.mark.parametrize("uid", DASHBOARDS)
+def test_variables_and_links_resolve(uid):
+    def variables(name):
+        return {variable["name"] for variable in DASHBOARDS[name]["templating"]["list"]}
+
+    text = json.dumps(DASHBOARDS[uid])
+    assert set(re.findall(r"\$\{?([a-z]\w*)", text)) == variables(uid)
+    for destination, query in re.findall(r'"/d/([^?"]+)([^"]*)"', text):
+        assert {"datasource", "cluster"} <= set(re.findall(r"(?:\$\{|var-)([a-z]\w*)", query)) <= variables(destination)
+
+
+@pytest.mark.parametrize("uid", DASHBOARDS)
+def test_panels_are_unique_and_do_not_overlap(uid):
+    panels = DASHBOARDS[uid]["panels"]
+    assert len({panel["id"] for panel in panels}) == len({panel["title"] for panel in panels}) == len(panels)
+    boxes = [panel["gridPos"] for panel in panels]
+    cells = [(box["x"] + x, box["y"] + y) for box in boxes for x in range(box["w"]) for y in range(box["h"])]
+    assert len(cells) == len(set(cells)) and max(x for x, _ in cells) < 24
+
+
+@pytest.mark.slow
+def test_committed_files_match_the_generator(tmp_path, build_dir):
+    venv = build_dir / "grafana-venv"
+    subprocess.run([sys.executable, "-m", "venv", venv], check=True)
+    subprocess.run([venv / "bin/pip", "install", "-q", "--no-compile", "-r", FOLDER / "requirements.txt"], check=True)
+    subprocess.run([venv / "bin/python", "-B", FOLDER / "generate.py", "--output", tmp_path], check=True)
+    assert {path.stem: json.loads(path.read_text()) for path in tmp_path.iterdir()} == DASHBOARDS, "Run deploy/grafana/generate.py."
+
+
+@pytest.fixture(scope="module")
+def grafana(build_dir):
+    """A function that runs a command of grafana_packages.cjs and returns its result."""
+    folder = build_dir / "grafana-npm"
+    subprocess.run(["npm", "install", "--prefix", folder, "--ignore-scripts", "--no-audit", "--prefer-offline", *NPM_PACKAGES], check=True)
+
+    def run(command, argument):
+        script = pathlib.Path(__file__).with_name("grafana_packages.cjs")
+        return json.loads(subprocess.check_output(["node", script, command], input=json.dumps(argument), text=True, cwd=folder,
+                                                  env={**os.environ, "NODE_PATH": str(folder / "node_modules")}))
+    return run
+
+
+@pytest.mark.slow
+def test_files_match_grafana_schema_and_units(grafana):
+    errors = grafana("validate", list(DASHBOARDS.values()))
+    assert not errors, "\n".join(errors)
+
+
+@pytest.mark.slow
+def test_validation_rejects_mistakes(grafana):
+    text = json.dumps(DASHBOARDS["tidemark-overview"])
+    words = ["gridPos", "showLegend", "axisSoftMin", "absolute", "bottom", "bytes", "binBps", "right", "byName", "lastNotNull", "url"]
+    errors = "\n".join(grafana("validate", [json.loads(text.replace(f'"{word}"', f'"{word}Typo"')) for word in words]))
+    assert [word for word in words if f"{word}Typo" not in errors] == []
+
+
+@pytest.mark.slow
+def test_grafana_transformations_join_each_table(grafana, tmp_path):
+    tables = {name: panel for name, panel in PANELS.items() if panel["type"] == "table"}
+    results = {}
+
+    def query_tables():
+        for name, panel in tables.items():
+            results[name] = {target["refId"]: View(prometheus, "demo").run(target) for target in panel["targets"]}
+            assert all(results[name].values()), name
+
+    with scraped_demo(tmp_path) as (prometheus, _):
+        eventually(query_tables)
+    transformed = grafana("transform", [[panel["transformations"], results[name]] for name, panel in tables.items()])
+    for (name, panel), frames in zip(tables.items(), transformed, strict=True):
+        options = panel["transformations"][-1]["options"]
+        columns = [options["renameByName"][field] for field in sorted(options["indexByName"], key=options["indexByName"].get)]
+        assert frames == [{"columns": columns, "rows": max(map(len, results[name].values()))}], name
+        assert {override["matcher"]["options"] for override in panel["fieldConfig"]["overrides"]} <= set(columns), name

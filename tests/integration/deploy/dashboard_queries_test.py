@@ -1,0 +1,138 @@
+"""Runs the dashboard queries against a real Prometheus that has no recording rules."""
+import json
+import math
+import re
+import subprocess
+import time
+from collections import Counter
+
+import pytest
+
+from dashboards import DASHBOARDS, JOB, PANELS, View, eventually, get_json, scraped_demo
+from support.fake_cluster import Cluster
+from support.prometheus import Prometheus
+
+
+def namespace_of(cursor):
+    return "/".join(cursor["topic"].split("/")[2:4])
+
+
+def subscriptions(cursors, *states):
+    """Returns one cursor for each subscription in the given states, merging partitions."""
+    return list({(re.sub(r"-partition-\d+$", "", cursor["topic"]), cursor["cursor"]): cursor
+                 for cursor in cursors if cursor["state"] in states}.values())
+
+
+def assert_headlines(view, cursors):
+    reclaimable = {cursor["topic"]: cursor["topic_reclaimable_bytes"] for cursor in cursors if cursor["state"] in ("abandoned", "unused")}
+    for dashboard in ("overview", "namespace"):
+        assert view.value(f"{dashboard}/Reclaimable storage") == sum(reclaimable.values())
+        assert view.value(f"{dashboard}/Abandoned subscriptions") == len(subscriptions(cursors, "abandoned"))
+
+
+def test_demo_fills_every_panel_and_matches_the_json_api(tmp_path):
+    def every_query_has_data():
+        empty = []
+        for name, panel in PANELS.items():
+            for target in panel["targets"]:
+                result = view.run(target)
+                if not result:
+                    empty.append(f"{name} {target['refId']}")
+                for labels, value in result:
+                    assert math.isfinite(value), name
+                    assert set(re.findall(r"{{(\w+)}}", target.get("legendFormat", ""))) <= set(labels), name
+        assert not empty, ", ".join(empty)
+
+    def variables_list_the_cluster():
+        namespaces = set(get_json(url)["coverage"]["by_namespace"])
+        expected = {"cluster": {"demo"}, "tenant": {name.split("/")[0] for name in namespaces}, "namespace": namespaces}
+        in_shop = {**expected, "namespace": {name for name in namespaces if name.startswith("shop/")}}
+        for dashboard in DASHBOARDS.values():
+            for variable in dashboard["templating"]["list"]:
+                if variable["type"] == "query":
+                    assert view.options(variable) == expected[variable["name"]]
+                    assert View(prometheus, "demo", tenant="shop").options(variable) == in_shop[variable["name"]]
+
+    def numbers_match_the_api():
+        report = get_json(url)
+        cursors = report["cursors"]
+        assert subscriptions(cursors, "abandoned")
+        assert_headlines(view, cursors)
+        assert_headlines(View(prometheus, "demo", tenant="iot"), [cursor for cursor in cursors if namespace_of(cursor).startswith("iot/")])
+        for names in (["shop/clicks", "iot/gps"], ["shop/core"]):  # shop/core is healthy and must show 0.
+            assert_headlines(View(prometheus, "demo", namespace=f"({'|'.join(names)})"),
+                             [cursor for cursor in cursors if namespace_of(cursor) in names])
+        assert view.values("namespace/Owners") == Counter(
+            tuple(filter(None, (cursor["group"], namespace_of(cursor), cursor["owner"])))
+            for cursor in subscriptions(cursors, "abandoned", "unused") if not cursor["exception"])
+        forecasts = [finding["evidence"] for finding in report["findings"] if finding["rule"] == "disk_full_forecast"]
+        first_full = min(forecast["full_ms"] for forecast in forecasts) / 1000
+        for dashboard in ("overview", "bookies"):
+            assert view.value(f"{dashboard}/First bookie read-only in") == pytest.approx(first_full - time.time(), abs=5)
+        assert view.value("bookies/Fullest disk") == pytest.approx(max(forecast["usage_percent"] for forecast in forecasts) / 100)
+        for index, field in enumerate(("removed_reclaimable_bytes", "freed_bytes")):
+            assert view.value("namespace/Effect of a cleanup", index) == sum(removed[field] for removed in report["removed"]) > 0
+
+    with scraped_demo(tmp_path) as (prometheus, url):
+        view = View(prometheus, "demo")
+        for check in (variables_list_the_cluster, numbers_match_the_api, every_query_has_data):
+            eventually(check)
+        # An unmonitored cluster must show neither zeros nor the data of another cluster.
+        unmonitored = View(prometheus, "other")
+        assert [name for name, panel in PANELS.items() if any(map(unmonitored.run, panel["targets"]))] == []
+
+
+def test_shards_and_sidecars_show_the_same_totals_as_one_daemon(tmp_path, serve):
+    def start(name, *lines, broker=0, **settings):
+        return serve(cluster.brokers[broker].url, url_settings="\n".join(f"    {line}" for line in (f"name: {name}", *lines)),
+                     detect__abandoned_after="5d", poll__interval="2s", poll__topology_interval="2s",
+                     silences="[{pattern: '.*/events-0.*', reason: test}]", **settings)
+
+    def totals_match():
+        cursors = daemons[0].findings()["cursors"]
+        assert len(subscriptions(cursors, "abandoned")) == 20
+        single, shards, sidecars, limited = (View(prometheus, name) for name in ("single", "shards", "sidecars", "limited"))
+        for view, instances in ((single, 1), (shards, 2), (sidecars, 3), (limited, 1)):
+            assert_headlines(view, cursors)
+            assert sum(view.values("namespace/Owners").values()) == 19  # One subscription is silenced.
+            assert view.value("health/Instances polling") == instances
+            assert view.value("health/Brokers not responding") == 0
+        for name, panel in PANELS.items():
+            for index, target in enumerate(panel["targets"]):
+                results = [view.values(name, index) for view in (single, shards, sidecars)]
+                if name.startswith("health/"):
+                    continue
+                if re.search(r"_(age|timestamp)_seconds", target["expr"]):  # Ages depend on when each daemon polled.
+                    results = [set(result) for result in results]
+                assert results[0] == results[1] == results[2], f"{name} {target['refId']}"
+
+    with Cluster() as cluster:
+        daemons = [start("single"), start("limited", metrics__max_cursor_series=3), start("sidecars", "mode: sidecar_companion")]
+        for index in range(2):
+            daemons += [start("shards", "shards: 2", f"shard: {index}"), start("sidecars", "mode: sidecar", broker=index)]
+        with Prometheus(tmp_path, [daemon.address for daemon in daemons], JOB) as prometheus:
+            # A plain sum counts the subscriptions of the 8 partitioned topics twice.
+            prometheus.wait_for('sum(tidemark_subscriptions{pulsar_cluster="sidecars", state="abandoned"}) == 28')
+            eventually(totals_match)
+
+
+@pytest.mark.parametrize("state, directories, expected", [
+    pytest.param(1, [(0.5, 100), (0.5, 300)], 300, id="last directory decides"),
+    pytest.param(1, [(0.5, 100), (0.5, None)], 900, id="one directory never fills"),
+    pytest.param(1, [(0.5, 100), (0.96, None)], 100, id="one directory is already full"),
+    pytest.param(1, [(0.9, -50)], 0, id="forecast has passed"),
+    pytest.param(0, [(0.96, None)], 0, id="already read-only"),
+])
+def test_time_until_the_first_bookie_is_read_only(tmp_path, state, directories, expected):
+    """`directories` holds (usage, seconds until full) for one bookie. A second bookie is full in 900 seconds."""
+    series = {'state{bookie="a"': state, 'full_timestamp_seconds{bookie="b", dir="0", bound="expected"': 900}
+    for index, (usage, full) in enumerate(directories):
+        labels = f'{{bookie="a", dir="{index}"'
+        series |= {f"dir_usage_ratio{labels}": usage, f"dir_usage_limit_ratio{labels}": 0.95,
+                   f'full_timestamp_seconds{labels}, bound="expected"': full}
+    inputs = [{"series": f'tidemark_bookie_{name}, pulsar_cluster="$cluster"}}', "values": str(value)}
+              for name, value in series.items() if value is not None]
+    query = {"expr": PANELS["overview/First bookie read-only in"]["targets"][0]["expr"], "exp_samples": [{"labels": "{}", "value": expected}]}
+    path = tmp_path / "test.yml"
+    path.write_text(json.dumps({"tests": [{"interval": "1m", "input_series": inputs, "promql_expr_test": [query]}]}))
+    subprocess.run(["promtool", "test", "rules", path], check=True)

@@ -1,0 +1,96 @@
+"""Loads the committed Grafana dashboards and runs their queries against Prometheus."""
+import contextlib
+import json
+import re
+import time
+import urllib.error
+import urllib.parse
+import urllib.request
+
+from support.processes import free_ports, kill_group, start_process
+from support.program import BINARY, ROOT
+from support.prometheus import Prometheus
+from support.waiting import TIMEOUT, wait_until
+
+FOLDER = ROOT / "deploy" / "grafana"
+DASHBOARDS = {path.stem: json.loads(path.read_text()) for path in sorted(FOLDER.rglob("*.json"))}
+PANELS = {f"{uid.removeprefix('tidemark-')}/{panel['title']}": panel
+          for uid, dashboard in DASHBOARDS.items() for panel in dashboard["panels"] if panel["type"] != "row"}
+JOB = "monitoring/any-name"
+
+
+def get_json(url):
+    try:
+        with urllib.request.urlopen(url, timeout=TIMEOUT) as response:
+            return json.load(response)
+    except urllib.error.HTTPError as error:
+        raise AssertionError(f"{urllib.parse.unquote_plus(url)}: {error.read().decode()}") from error
+
+
+class View:
+    """The dashboards with one choice of variables. Tenant and namespace are regular expressions and default to All."""
+
+    def __init__(self, prometheus, cluster, **variables):
+        self.prometheus = prometheus
+        defaults = {variable["name"]: variable.get("allValue") for variable in DASHBOARDS["tidemark-overview"]["templating"]["list"]}
+        self.variables = {**defaults, "cluster": cluster, "__rate_interval": "8m", **variables}
+
+    def _interpolate(self, text):
+        return re.sub(r"\$([a-z_]+)", lambda match: self.variables[match[1]], text)
+
+    def _request(self, path, **parameters):
+        return get_json(f"{self.prometheus.url}/api/v1/{path}?{urllib.parse.urlencode(parameters)}")["data"]
+
+    def options(self, variable):
+        selector, label = re.fullmatch(r"label_values\((.+), (\w+)\)", variable["query"]).groups()
+        return set(self._request(f"label/{label}/values", **{"match[]": self._interpolate(selector)}))
+
+    def run(self, target):
+        """Returns the current (labels, value) pairs of a panel query."""
+        query, now = self._interpolate(target["expr"]), int(time.time())
+        if target["instant"]:
+            return [(series["metric"], float(series["value"][1])) for series in self._request("query", query=query, time=now)["result"]]
+        result = self._request("query_range", query=query, start=now - 60, end=now, step=5)["result"]
+        return [(series["metric"], float(series["values"][-1][1])) for series in result if series["values"][-1][0] == now]
+
+    def values(self, panel, index=0):
+        """Returns {label values, ordered by label name: value} for one query of a panel."""
+        return {tuple(labels[name] for name in sorted(labels)): value for labels, value in self.run(PANELS[panel]["targets"][index])}
+
+    def value(self, panel, index=0):
+        """Returns the result of a query without labels, or None if it is empty."""
+        values = self.values(panel, index)
+        assert set(values) <= {()}, f"{panel} has labels: {values}"
+        return values.get(())
+
+
+def eventually(check):
+    """Repeats `check` until its assertions pass, because Prometheus lags behind the daemons and a scrape can time out."""
+    failures = []
+
+    def passes():
+        try:
+            check()
+        except AssertionError as error:
+            failures.append(error)
+            return False
+        return True
+    wait_until(passes, lambda: f"{check.__name__}: {failures[-1]}", every=1)
+
+
+@contextlib.contextmanager
+def scraped_demo(folder):
+    """Yields a Prometheus that scrapes the demo, and the URL of the demo's JSON report."""
+    address, log = f"127.0.0.1:{free_ports(1)[0]}", folder / "demo.log"
+    demo = start_process([BINARY, "demo", "--serve", "--set", f"listen={address}"], folder, log)
+
+    def is_serving():
+        assert demo.poll() is None, log.read_text()
+        return "Serving" in log.read_text()
+    try:
+        with Prometheus(folder, [address], JOB) as prometheus:
+            wait_until(is_serving, "the demo finishes fast-forwarding", 300)
+            prometheus.wait_for("time() - tidemark_snapshot_timestamp_seconds < 300")
+            yield prometheus, f"http://{address}/api/v1/findings"
+    finally:
+        kill_group(demo)
