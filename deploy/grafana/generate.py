@@ -74,8 +74,10 @@ ABANDONED = count_once(selected("subscriptions", 'state="abandoned"'),
                        selected("cursor_state_since_timestamp_seconds", 'state="abandoned"'),
                        BY_NAMESPACE) + f"\nor 0 * {total('topics', BY_NAMESPACE)}"
 
-CLUSTER_VARIABLE = variable("cluster", "tidemark_up", "pulsar_cluster", multi=False)
-VARIABLES = [CLUSTER_VARIABLE, variable("tenant", cluster("topics"), "tenant"),
+# Until it reaches a broker, Tidemark uses the broker's address as the cluster name. Only the Health dashboard lists such names.
+HEALTH_VARIABLES = [variable("cluster", "tidemark_up", "pulsar_cluster", multi=False)]
+VARIABLES = [variable("cluster", "tidemark_snapshot_timestamp_seconds", "pulsar_cluster", multi=False),
+             variable("tenant", cluster("topics"), "tenant"),
              variable("namespace", cluster("topics", 'tenant=~"$tenant"'), "pulsar_namespace")]
 
 
@@ -129,7 +131,7 @@ def overview():
         [reclaimable_storage().data_links(to_namespace), abandoned_subscriptions().data_links(to_namespace),
          time_until_read_only().data_links(to_bookies), data_age().data_links([link("Show Tidemark health", "tidemark-health", "")])],
         "Signs of a subscription leak",
-        [graph_panel("Oldest cursor age", "Proven inactivity of the oldest cursor with a finding, for the top ten namespaces. "
+        [graph_panel("Oldest cursor age", "Longest confirmed inactivity of any cursor with a finding, for the top ten namespaces. "
                      "A line that keeps rising indicates a backlog that is not being consumed.",
                      Query("{{pulsar_namespace}}", f"topk(10, {cursor_age})", "s")),
          subscriptions_and_consumers().data_links(to_namespace), disk_and_traffic().data_links(to_bookies)],
@@ -236,9 +238,10 @@ def health():
     untracked_topics = cluster("topics", 'state="untracked"')
     yes_no = [value_names({1: "Yes", 0: "No"})]
     return build_dashboard(
-        "Health", "Freshness, completeness and resource usage of the Tidemark instances that monitor a cluster.", [CLUSTER_VARIABLE],
+        "Health", "Freshness, completeness and resource usage of the Tidemark instances that monitor a cluster.", HEALTH_VARIABLES,
         [stat_panel("Instances polling", "Instances that reached a broker in their last poll. If this is below the number that you "
-                    "deployed, totals on the other dashboards are incomplete.", summed("up"), color="red", steps={1: "text"}).no_value("0"),
+                    "deployed, totals on the other dashboards are incomplete.", summed("up"), color="red", steps={1: "text"},
+                    empty_color="red").no_value("0"),
          data_age(),
          stat_panel("Brokers not responding", "Brokers whose topic stats were missing or incomplete in the last poll.",
                     f"sum(1 - min by (broker) ({cluster('broker_up')}))", color="green", steps={1: "red"}),

@@ -53,9 +53,10 @@ def _target(ref_id, expr):
     return prometheus.Dataquery().datasource(DATASOURCE).ref_id(ref_id).expr(expr)
 
 
-def stat_panel(title, description, expr, unit="short", color="text", steps=None):
-    """Shows the current value. It has `color` until it reaches a threshold in `steps`, which maps values to colors."""
-    thresholds = [model.Threshold(value=value, color=name) for value, name in {None: color, **(steps or {})}.items()]
+def stat_panel(title, description, expr, unit="short", color="text", steps=None, empty_color="text"):
+    """Shows the current value. It has `color` from 0 until it reaches a threshold in `steps`, which maps values to colors."""
+    # Grafana shows an empty result in the color of the base threshold.
+    thresholds = [model.Threshold(value=value, color=name) for value, name in {None: empty_color, 0: color, **(steps or {})}.items()]
     return (_panel(stat, title, description, 4).with_target(_target("A", expr).instant()).unit(unit)
             .graph_mode(style.BigValueGraphMode.NONE)
             .reduce_options(common.ReduceDataOptions().calcs(["lastNotNull"]))

@@ -108,3 +108,12 @@ def test_grafana_transformations_join_each_table(grafana, tmp_path):
         columns = [options["renameByName"][field] for field in sorted(options["indexByName"], key=options["indexByName"].get)]
         assert frames == [{"columns": columns, "rows": max(map(len, results[name].values()))}], name
         assert {override["matcher"]["options"] for override in panel["fieldConfig"]["overrides"]} <= set(columns), name
+
+
+@pytest.mark.slow
+def test_missing_data_looks_neither_healthy_nor_critical(grafana):
+    stats = {name: panel for name, panel in PANELS.items() if panel["type"] == "stat"}
+    colors = dict(zip(stats, grafana("colors", [[panel, []] for panel in stats.values()])))
+    assert colors == dict.fromkeys(stats, "text") | {"health/Instances polling": "red"}
+    forecast = stats["overview/First bookie read-only in"]
+    assert grafana("colors", [[forecast, [days * 86400]] for days in (0, 2, 20)]) == ["red", "orange", "green"]

@@ -9,6 +9,7 @@ from collections import Counter
 import pytest
 
 from dashboards import DASHBOARDS, JOB, PANELS, View, eventually, get_json, scraped_demo
+from support.fake_broker import refusing_url
 from support.fake_cluster import Cluster
 from support.prometheus import Prometheus
 
@@ -114,6 +115,21 @@ def test_shards_and_sidecars_show_the_same_totals_as_one_daemon(tmp_path, serve)
             # A plain sum counts the subscriptions of the 8 partitioned topics twice.
             prometheus.wait_for('sum(tidemark_subscriptions{pulsar_cluster="sidecars", state="abandoned"}) == 28')
             eventually(totals_match)
+
+
+def test_only_the_health_dashboard_lists_a_cluster_that_was_never_reached(tmp_path, serve, broker):
+    """A sidecar starts before its broker and uses the broker's address as the cluster name until it connects."""
+    def variables_match():
+        for uid, dashboard in DASHBOARDS.items():
+            variable = next(item for item in dashboard["templating"]["list"] if item["name"] == "cluster")
+            assert View(prometheus, "").options(variable) == ({"prod", address} if uid == "tidemark-health" else {"prod"})
+
+    url = refusing_url()
+    address = url.removeprefix("http://")
+    daemons = [serve(url), serve(broker.url, url_settings="    name: prod")]
+    with Prometheus(tmp_path, [daemon.address for daemon in daemons], JOB) as prometheus:
+        prometheus.wait_for("count(tidemark_up) == 2")
+        eventually(variables_match)
 
 
 @pytest.mark.parametrize("state, directories, expected", [

@@ -1,5 +1,5 @@
 // Checks dashboards with Grafana's npm packages. Run it in the folder that contains node_modules.
-// Usage: node grafana_packages.cjs validate|transform <argument.json >result.json
+// Usage: node grafana_packages.cjs validate|transform|colors <argument.json >result.json
 const fs = require('fs');
 const {JSDOM} = require('jsdom');
 
@@ -82,5 +82,15 @@ function transform(tables) {
   }));
 }
 
-const command = {validate, transform}[process.argv[2]];
+// Returns the name of the color that each stat panel shows for a list of values, which is empty if the query has no result.
+function colors(cases) {
+  const theme = data.createTheme();
+  return cases.map(([{fieldConfig, options}, values]) => {
+    const frames = values.map((value) => data.toDataFrame({fields: [{name: 'Value', type: 'number', config: fieldConfig.defaults, values: [value]}]}));
+    const [{display}] = data.getFieldDisplayValues({data: frames, fieldConfig, reduceOptions: options.reduceOptions, theme, replaceVariables: String});
+    return ['text', 'green', 'orange', 'red'].find((name) => theme.visualization.getColorByName(name) === display.color);
+  });
+}
+
+const command = {validate, transform, colors}[process.argv[2]];
 Promise.resolve(command(JSON.parse(fs.readFileSync(0, 'utf8')))).then((result) => console.log(JSON.stringify(result)));
