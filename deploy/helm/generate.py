@@ -42,7 +42,10 @@ BASE_URL = r"https?://[^\s@?#]+"
 NAME = matching(r"([a-z0-9]([a-z0-9.-]*[a-z0-9])?)?")
 DURATION = matching("([0-9]+(ms|s|m|h|d|w))+")
 SIZE = {**matching("[0-9]+(B|[KMGT](i?B)?)?"), "type": ["string", "integer"]}
-QUANTITY = {**matching(r"[0-9]+(\.[0-9]+)?([mkMGT]|[KMGT]i)?"), "type": ["string", "number"]}
+CORES = {**matching(r"[0-9]+(\.[0-9]+)?m?"), "type": ["string", "number"]}
+BYTES = {**matching(r"[0-9]+(\.[0-9]+)?([kMGT]|[KMGT]i)?"), "type": ["string", "number"]}  # Kubernetes would read 512m as 0.512 bytes.
+IMAGE_TAG = {**matching(r"|[\w.-]+(@sha256:[0-9a-f]{64})?"), "type": ["string", "integer"]}
+PULSAR_URL = matching(rf"|{ORIGIN}|pulsar(\+ssl)?://.*")  # validate.yaml rejects pulsar:// with a clearer message.
 STRING_KEYS = {"pattern": {**STRING, "format": "regex"}, "until": {**STRING, "format": "date"}, "prometheus_url": matching(BASE_URL)}
 
 
@@ -77,19 +80,19 @@ def config_schema():
 
 def values_schema():
     secret_key = record(name=NAME, key=matching(r"[\w.-]+"))
-    resources = record(**dict.fromkeys(["cpu", "memory", "ephemeral-storage"], QUANTITY))
+    resources = record(cpu=CORES, memory=BYTES, **{"ephemeral-storage": BYTES})
     security = "appArmorProfile runAsGroup runAsNonRoot runAsUser seLinuxOptions seccompProfile"
     return {"$schema": "http://json-schema.org/draft-07/schema#", "$comment": NOTICE, **record(
-        image=record(repository=matching(r"([\w.:-]+/)*[a-z0-9._-]*"), tag={**matching(r"[\w.@:-]*"), "type": ["string", "integer"]},
+        image=record(repository=matching(r"([\w.:-]+/)*[a-z0-9._-]*"), tag=IMAGE_TAG,
                      pullPolicy={"enum": ["Always", "IfNotPresent", "Never"]}),
         imagePullSecrets=array(record(name=NAME)),
-        pulsar=record(url=matching(f"|{ORIGIN}"), clusterName=STRING, tokenSecret=secret_key, caSecret=secret_key,
+        pulsar=record(url=PULSAR_URL, clusterName=STRING, tokenSecret=secret_key, caSecret=secret_key,
                       bookies=record(metricsPort=integer(1, 65535), urls=array(matching(ORIGIN)))),
         mode={"enum": MODES},
         shards=integer(2, 1000),
         sidecar=record(brokerPort=integer(1, 65535), podLabels={**STRING_MAP, "minProperties": 1}),
         config=config_schema(),
-        persistence=record(enabled=BOOLEAN, size=QUANTITY, storageClass=NAME),
+        persistence=record(enabled=BOOLEAN, size=BYTES, storageClass=NAME),
         monitoring=record(operator={"enum": ["auto", "prometheus", "victoriametrics", "none"]}, interval=DURATION, labels=STRING_MAP),
         rules=record(enabled=BOOLEAN, runbookBaseUrl=matching(f"|{BASE_URL}")),
         dashboards=record(enabled=BOOLEAN, labels=STRING_MAP, annotations=STRING_MAP),
@@ -98,7 +101,7 @@ def values_schema():
         resources=record(requests=resources, limits=resources),
         podSecurityContext=fields(f"{security} fsGroup fsGroupChangePolicy supplementalGroups sysctls"),
         securityContext=fields(f"{security} allowPrivilegeEscalation capabilities privileged readOnlyRootFilesystem"),
-        fullnameOverride=NAME,
+        fullnameOverride=matching("|[a-z]([a-z0-9-]*[a-z0-9])?"),
         podLabels=STRING_MAP,
         podAnnotations=STRING_MAP,
         priorityClassName=NAME,

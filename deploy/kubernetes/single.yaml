@@ -5,9 +5,9 @@ kind: ConfigMap
 metadata:
   name: tidemark
   labels:
+    app.kubernetes.io/instance: tidemark
     app.kubernetes.io/name: tidemark
-    app.kubernetes.io/instance: "tidemark"
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: 0.1.0
 data:
   tidemark.yml: |
     clusters:
@@ -27,9 +27,9 @@ kind: Service
 metadata:
   name: tidemark
   labels:
+    app.kubernetes.io/instance: tidemark
     app.kubernetes.io/name: tidemark
-    app.kubernetes.io/instance: "tidemark"
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: 0.1.0
 spec:
   clusterIP: None
   selector:
@@ -46,9 +46,9 @@ kind: StatefulSet
 metadata:
   name: tidemark
   labels:
+    app.kubernetes.io/instance: tidemark
     app.kubernetes.io/name: tidemark
-    app.kubernetes.io/instance: "tidemark"
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: 0.1.0
 spec:
   serviceName: tidemark
   replicas: 1

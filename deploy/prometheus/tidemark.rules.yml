@@ -104,7 +104,7 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            A burst of subscriptions named {{ $labels.group }} on {{ $labels.topic }} is no longer used.
+            Subscriptions named {{ $labels.group }} on {{ $labels.topic }} were created in a burst and are now inactive.
           description: >-
             At least five subscriptions were created within ten minutes and then left without a consumer. They
             retain every new message on the topic.
@@ -322,7 +322,7 @@ groups:
           summary: >-
             Subscription {{ $labels.subscription }} on {{ $labels.topic }} may expire while it is still needed.
           description: >-
-            Its consumer connects periodically, and the expiration time is too short for its pauses. If the
+            Its consumer connects periodically and may stay disconnected for longer than the expiration time. If the
             subscription expires, its unread messages are lost.
           runbook_url: https://runbooks.example.com/tidemark/expiration.md#expiration_at_risk
 
@@ -510,8 +510,8 @@ groups:
 
   - name: tidemark-health
     rules:
-      # Prometheus's `up` series for Tidemark's targets, identified without a job name: targets that have exported
-      # tidemark_build_info, and all targets of a job that scrapes nothing but Tidemark.
+      # The `up` series of Tidemark's targets. The first clause selects targets that have exported tidemark_build_info.
+      # The second adds targets that never started, if their job scrapes only Tidemark.
       - record: instance:tidemark_target:up
         expr: |
           up and on (job, instance) last_over_time(tidemark_build_info[1d])
@@ -532,20 +532,24 @@ groups:
             remains.
           runbook_url: https://runbooks.example.com/tidemark/daemon.md#tidemarkdown
 
+      # The last clause detects sidecars without a companion, and the reverse. The Helm chart sets the sidecar_role label.
       - alert: TidemarkAbsent
         expr: |
           absent_over_time(tidemark_build_info[1d])
           or
           group by (job) (last_over_time(tidemark_build_info[1d])) unless on (job) instance:tidemark_target:up
+          or
+          count by (job) (group by (job, sidecar_role) (instance:tidemark_target:up{sidecar_role!=""})) == 1
         for: 5m
         keep_firing_for: 5m
         labels:
           severity: warning
         annotations:
           summary: >-
-            Prometheus has no working Tidemark target{{ with $labels.job }} in job {{ . }}{{ end }}.
+            Prometheus is missing a Tidemark target{{ with $labels.job }} in job {{ . }}{{ end }}.
           description: >-
-            Tidemark is not running or is missing from the scrape configuration. Its other alerts cannot fire.
+            Tidemark is not running or is not scraped, so its alerts cannot fire. In sidecar mode, both the sidecars and
+            the companion are required.
           runbook_url: https://runbooks.example.com/tidemark/daemon.md#tidemarkabsent
 
       # The last successful poll is old, or there has been none. The value of tidemark_up is ignored: it stays 1 while a poll hangs.

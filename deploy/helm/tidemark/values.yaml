@@ -1,7 +1,7 @@
 image:
   # Required. No image is published; docs/kubernetes.md shows how to build and push one.
   repository: ""
-  # Defaults to the chart's appVersion.
+  # Defaults to the chart's appVersion. To pin a digest, use TAG@sha256:DIGEST.
   tag: ""
   pullPolicy: IfNotPresent
 imagePullSecrets: []
@@ -34,7 +34,7 @@ shards: 3
 sidecar:
   # The broker's plain HTTP port, to which the sidecar connects on localhost.
   brokerPort: 8080
-  # Labels that select the broker pods.
+  # Labels that select the broker pods. Helm adds yours to the default; set `component: null` to remove it.
   podLabels:
     component: broker
 
@@ -68,6 +68,7 @@ monitoring:
   # auto:            use the operator whose CRDs are installed, or VictoriaMetrics if both are.
   # none:            create no scrape or rule objects.
   operator: auto
+  # Scrape interval, at most 2m.
   interval: 30s
   # Labels for the scrape and rule objects. kube-prometheus-stack selects them by `release: ITS_RELEASE_NAME`.
   labels: {}

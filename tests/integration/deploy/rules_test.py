@@ -110,6 +110,10 @@ SCENARIOS = {
     "never scraped": ("TidemarkAbsent", {}, [5], [4, 20], [series("up", "0x9 1x20"), series("tidemark_build_info", "_x10 1x20")]),
     "target disappears": ("TidemarkAbsent", {"job": TARGET["job"]}, [17], [10, 15], [
         series("up", "1x10 stale"), series("tidemark_build_info", "1x10 stale")]),
+    **{f"{missing} has no target": ("TidemarkAbsent", {"job": TARGET["job"]}, [5, 19], [4, 30], [
+        series("up", "1x30", sidecar_role=present), series("tidemark_build_info", "1x30"),
+        series("up", "_x20 1x10", sidecar_role=missing, instance="b"), series("tidemark_build_info", "_x20 1x10", instance="b")])
+       for missing, present in [("companion", "sidecar"), ("sidecar", "companion")]},
     "poll hangs while tidemark_up is 1": ("TidemarkSnapshotStale", INSTANCE, [21, 25], [12, 20, 38], [
         *RUNNING, series(SNAPSHOT, "0+60x10 600x20 1860+60x30"), series(INTERVAL, "60x60")]),
     "snapshot time disappears while tidemark_up is 1": ("TidemarkSnapshotStale", INSTANCE, [17], [10], [

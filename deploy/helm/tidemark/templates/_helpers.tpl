@@ -16,18 +16,20 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/component: server
 {{- end }}
 
+{{/* Default labels of every object. */}}
+{{- define "tidemark.labels" -}}
+{{ include "tidemark.releaseLabels" . }}
+app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+helm.sh/chart: tidemark-{{ .Chart.Version | replace "+" "_" | trunc 54 }}
+{{- end }}
+
 {{/* Object metadata. Arguments: root, and optionally suffix (of the name) and labels. */}}
 {{- define "tidemark.metadata" -}}
 name: {{ include "tidemark.fullname" .root }}{{ .suffix }}
 namespace: {{ .root.Release.Namespace | quote }}
 labels:
-  {{- include "tidemark.releaseLabels" .root | nindent 2 }}
-  app.kubernetes.io/version: {{ .root.Chart.AppVersion | quote }}
-  app.kubernetes.io/managed-by: {{ .root.Release.Service }}
-  helm.sh/chart: tidemark-{{ .root.Chart.Version | replace "+" "_" | trunc 54 }}
-  {{- with .labels }}
-  {{- toYaml . | nindent 2 }}
-  {{- end }}
+  {{- merge (dict) (.labels | default dict) (include "tidemark.labels" .root | fromYaml) | toYaml | nindent 2 }}
 {{- end }}
 
 {{/* The value of monitoring.operator with "auto" resolved. */}}

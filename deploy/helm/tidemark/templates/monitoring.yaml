@@ -29,6 +29,12 @@ spec:
         - action: replace
           replacement: {{ $.Release.Namespace }}/{{ include "tidemark.fullname" $ }}
           targetLabel: job
+        {{- if eq $.Values.mode "sidecar-companion" }}
+        # TidemarkAbsent fires if one of the two roles has no target.
+        - action: replace
+          replacement: {{ empty $suffix | ternary "companion" "sidecar" }}
+          targetLabel: sidecar_role
+        {{- end }}
 {{- end }}
 {{- if .Values.rules.enabled }}
 {{- $rules := .Files.Get "files/tidemark.rules.yml" }}

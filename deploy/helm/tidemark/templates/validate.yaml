@@ -13,8 +13,24 @@
 
 {{- $_ := required "pulsar.url is required, for example http://pulsar-broker:8080" .Values.pulsar.url -}}
 {{- $_ := required "image.repository is required. Build and push the image as described in docs/kubernetes.md." .Values.image.repository -}}
+{{- if hasPrefix "pulsar" .Values.pulsar.url -}}
+  {{- fail "pulsar.url must be the web service URL, for example http://pulsar-broker:8080 or https://pulsar-broker:8443" -}}
+{{- end -}}
+{{- range $key, $urls := dict "pulsar.url" (list .Values.pulsar.url) "pulsar.bookies.urls" .Values.pulsar.bookies.urls -}}
+  {{- range $urls -}}
+    {{- $port := regexFind ":[0-9]+/?$" . | trimAll ":/" | default "80" | atoi -}}
+    {{- if or (lt $port 1) (gt $port 65535) -}}
+      {{- fail (printf "%s needs a port between 1 and 65535, got %s" $key .) -}}
+    {{- end -}}
+  {{- end -}}
+{{- end -}}
 {{- if and .Values.pulsar.caSecret.name (hasPrefix "http://" .Values.pulsar.url) -}}
   {{- fail "pulsar.caSecret is set, but pulsar.url does not use TLS. Use an https:// URL." -}}
+{{- end -}}
+
+{{- $interval := include "tidemark.baseUnits" .Values.monitoring.interval | float64 -}}
+{{- if or (lt $interval 1000.0) (gt $interval 120000.0) -}}
+  {{- fail "monitoring.interval must be between 1s and 2m. The alert rules need at least two scrapes every five minutes." -}}
 {{- end -}}
 
 {{- $amounts := dict -}}

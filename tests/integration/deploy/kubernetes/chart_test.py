@@ -73,6 +73,42 @@ def test_scrape_objects_select_the_server_and_the_sidecars(api, scrape, rule):
         assert spec["podMetricsEndpoints"][0]["port"] == container["ports"][0]["name"]
 
 
+@pytest.mark.parametrize("mode, expected", [("sharded", {}), ("sidecar-companion", {"tidemark": "companion", "tidemark-sidecar": "sidecar"})])
+def test_only_sidecar_mode_sets_the_role_label(mode, expected):
+    monitors = [item for item in render(mode=mode, monitoring={"operator": "prometheus"}).values() if item["kind"] == "PodMonitor"]
+    assert {item["metadata"]["name"]: rule["replacement"] for item in monitors
+            for rule in item["spec"]["podMetricsEndpoints"][0]["relabelings"] if rule["targetLabel"] == "sidecar_role"} == expected
+
+
+@pytest.mark.parametrize("setting, message", [
+    ("pulsar.url=pulsar+ssl://broker:6651", "pulsar.url must be the web service URL"),
+    ("pulsar.url=http://broker:65536", "pulsar.url"),
+    ("pulsar.bookies.urls[0]=http://bookie:0", "pulsar.bookies.urls"),
+    ("image.tag=sha256:abc", "image.tag"),
+    ("monitoring.interval=0s", "monitoring.interval"),
+    ("monitoring.interval=5m", "monitoring.interval"),
+    ("resources.limits.memory=512m", "resources.limits.memory"),
+    ("persistence.size=500m", "persistence.size"),
+    ("fullnameOverride=a.b", "fullnameOverride"),
+])
+def test_values_that_cannot_work_are_rejected(setting, message):
+    result = run_tool("helm", "template", CHART, *REQUIRED, "--set", setting, check=False)
+    assert message in result.stderr.partition("Error:")[2].replace("/", ".")
+
+
+def test_unusual_valid_values_are_accepted():
+    tag = "1.0@sha256:" + "a" * 64
+    objects = render("--set", f"pulsar.url=http://[::1]:65535/,monitoring.interval=2m,image.tag={tag}")
+    assert objects["Pod/tidemark-test"]["spec"]["containers"][0]["image"].endswith(f":{tag}")
+
+
+def test_pod_labels_neither_duplicate_nor_replace_the_release_labels():
+    text = run_tool("helm", "template", CHART, *REQUIRED, "--show-only", "templates/tests/check.yaml", "--values", "-",
+                    stdin={"podLabels": {"app.kubernetes.io/name": "other", "app.kubernetes.io/version": "custom"}}).stdout
+    assert text.count("app.kubernetes.io/name:") == text.count("app.kubernetes.io/version:") == 1
+    assert yaml.safe_load(text)["metadata"]["labels"]["app.kubernetes.io/name"] == "tidemark"
+
+
 def test_the_private_key_of_the_ca_is_not_mounted(tmp_path):
     objects = render(*TLS_EXAMPLE)
     pod = objects["StatefulSet/tidemark"]["spec"]["template"]["spec"]

@@ -1,7 +1,8 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  {{- include "tidemark.metadata" (dict "root" . "suffix" "-test" "labels" .Values.podLabels) | nindent 2 }}
+  {{- $labels := merge (include "tidemark.releaseLabels" . | fromYaml) .Values.podLabels }}
+  {{- include "tidemark.metadata" (dict "root" . "suffix" "-test" "labels" $labels) | nindent 2 }}
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
