@@ -11,6 +11,7 @@
 #include <iostream>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -20,7 +21,10 @@
 #include "daemon/cli/output.h"
 #include "daemon/commands/commands.h"
 #include "daemon/server/service.h"
-#include "report/text/tables.h"
+#include "report/overview.h"
+#include "report/overview_text.h"
+#include "report/text/display_text.h"
+#include "report/text/table_layout.h"
 #include "sim/clock.h"
 #include "sim/http_front.h"
 #include "sim/scenarios/scenarios.h"
@@ -148,12 +152,24 @@ class Demo {
     });
   }
 
+  // Prints the totals, the worst subscriptions and the main trends, which together fit an 80x24 terminal.
   void print_summary() const {
-    auto evaluation = *evaluation_;
-    evaluation.removed.clear();
-    auto options = terminal_options();
-    options.rows = 2;
-    std::cout << "\n" << report::findings_table(evaluation, options) << std::endl;
+    const auto overview = report::overview_of(*evaluation_);
+    const auto width = terminal_options().width;
+    const auto print = [&](std::string_view rule, std::string_view subject, const std::string& summary) {
+      std::cout << fmt::format("{}: {}\n", rule, subject) << report::wrap(summary, width, 4);
+    };
+    std::cout << "\n" << report::wrap(report::summary_text(overview), width) << "\n";
+    for (const auto& row : std::span(overview.rows).first(std::min<std::size_t>(overview.rows.size(), 2))) {
+      const auto& cursor = *row.subscription.worst;
+      print(model::name_of(cursor.state), cursor.topic.str() + " [" + cursor.cursor.str() + "]", row.reason);
+    }
+    for (const std::string_view rule :
+         {"subscription_count_growth", "disk_growth_flat_traffic", "disk_full_forecast"}) {
+      const auto found = std::ranges::find(evaluation_->findings, rule, &model::Finding::rule);
+      if (found != evaluation_->findings.end()) print(rule, found->subject, found->summary);
+    }
+    std::cout << std::endl;
   }
 
   const DemoArguments& arguments_;

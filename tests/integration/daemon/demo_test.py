@@ -18,7 +18,8 @@ DEADLINE = 300
 def test_prints_one_screen_and_exits_without_a_terminal():
     result = run("demo", timeout=DEADLINE)
     assert (result.code, result.err) == (0, "")
-    assert len(result.out.splitlines()) <= 40
+    assert sum(len(line) // 80 + 1 for line in result.out.splitlines()) <= 24, "the output fits an 80x24 terminal"
+    assert {"abandoned", "subscription_count_growth", "disk_growth_flat_traffic"} <= set(re.findall(r"^(\w+): ", result.out, re.M))
     assert re.search(r"[1-9]\d* abandoned", result.out)
     assert re.search(r"--serve .* http://127.0.0.1:\d+/", result.out)
 
