@@ -164,9 +164,8 @@ std::string what_if_text(const WhatIf& result) {
   text += lines_of("Resumed: a consumer returned after a longer pause", result.resumed);
   text += lines_of("Inactive: no consumer for longer than the expiration time", result.deleted);
   text += lines_of("At risk: 1.5 times the longest pause exceeds the expiration time", result.at_risk);
-  text +=
-      fmt::format("\nPause lengths are known for {} that resumed at least twice. The risk to the others is unknown.\n",
-                  counted(result.with_known_pauses, "subscription"));
+  text += fmt::format("\nThe risk can be estimated only after a subscription has resumed twice. This applies to {}.\n",
+                      counted(result.with_known_pauses, "subscription"));
   if (result.unloaded > 0)
     text += counted(result.unloaded, "subscription") + " would not expire while the topic is unloaded.\n";
   if (result.replicated > 0) text += counted(result.replicated, "replicated subscription") + " would not expire.\n";
