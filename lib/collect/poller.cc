@@ -271,7 +271,9 @@ void Poller::report(const Request& request, const std::optional<Error>& error, s
   // response is, and so is a failure of the ledger list, which the operator enabled explicitly.
   const bool guessed_port = request.target == model::Target::kBookie && inventory_.options().bookies.empty();
   if (guessed_port && request.endpoint != Endpoint::kLedgerList && !is_decode_error(*error)) return;
-  const bool unreachable = error->code() == Errc::kNetwork || error->code() == Errc::kTls;
+  // These errors, including an unreadable credentials file, affect every request to the server.
+  const bool unreachable =
+      error->code() == Errc::kNetwork || error->code() == Errc::kTls || error->code() == Errc::kConfig;
   new_problems_.try_emplace(problem_key(request, unreachable), one_line(error->text()));
 }
 

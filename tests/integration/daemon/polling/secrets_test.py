@@ -67,6 +67,14 @@ class Secrets(unittest.TestCase):
             daemon.wait_states(gone="abandoned", live="ok")
             self.assertEqual(self.broker.requests[-1][1], f"Bearer {SECOND}")
 
+    def test_missing_token_file_is_logged_once(self):
+        self.file.unlink()
+        with Daemon(self.broker.url, url_settings=self.auth) as daemon:
+            daemon.wait_ready()
+            self.folder.write("token", FIRST)
+            daemon.wait_states(gone="abandoned", live="ok")
+            self.assertEqual(len(daemon.log_lines(str(self.file))), 1)
+
     def test_token_file_deleted_while_serving(self):
         with Daemon(self.broker.url, url_settings=self.auth) as daemon:
             daemon.wait_states(gone="abandoned", live="ok")
