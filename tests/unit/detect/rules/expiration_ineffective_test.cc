@@ -100,6 +100,7 @@ TEST_CASE("unloaded topics and replicated subscriptions never expire, on any ver
     auto found = unloaded.watch(25);
     REQUIRE(found.size() == 1);
     CHECK(fact<std::string>(found[0], "cause") == "unloaded");
+    CHECK(found[0].summary.ends_with("because brokers do not check unloaded topics."));
     ExpirationBench replicated(version);
     replicated.cursor.replicated = true;
     found = replicated.watch(25);
