@@ -4,12 +4,13 @@
 #include <unistd.h>
 
 #include <array>
-#include <charconv>
 #include <chrono>
 #include <cstdlib>
 #include <optional>
 #include <string>
 #include <utility>
+
+#include "base/text.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -23,10 +24,8 @@ http::Credentials credentials_of(const settings::Auth& auth) {
 http::TlsOptions tls_of(const settings::Tls& tls) { return {tls.ca_file, tls.verify, tls.cert_file, tls.key_file}; }
 
 std::optional<int> parse_index(std::string_view text) {
-  int number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  const bool valid = error == std::errc{} && end == text.data() + text.size() && number >= 0;
-  return valid ? std::optional(number) : std::nullopt;
+  const auto number = parse_number<int>(text);
+  return number >= 0 ? number : std::nullopt;
 }
 
 // Returns a unique name for the broker of a sidecar. A loopback address is replaced with the host name.

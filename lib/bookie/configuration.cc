@@ -1,7 +1,6 @@
 #include "bookie/configuration.h"
 
-#include <charconv>
-
+#include "base/text.h"
 #include "bookie/flag.h"
 #include "formats/json/shape.h"
 
@@ -14,12 +13,8 @@ using formats::Shape;
 // Sets a disk usage ratio from a value such as "0.90". Values outside (0, 1) are treated as unset.
 template <auto Member>
 void set_ratio(Configuration& self, const Scalar& value) {
-  auto ratio = value.as_real();
-  if (const auto text = value.as_text()) {
-    double number = 0;
-    const auto parsed = std::from_chars(text->data(), text->data() + text->size(), number);
-    if (parsed.ec == std::errc{} && parsed.ptr == text->data() + text->size()) ratio = number;
-  }
+  const auto text = value.as_text();
+  const auto ratio = text ? parse_number<double>(*text) : value.as_real();
   self.*Member = ratio && *ratio > 0 && *ratio < 1 ? ratio : std::nullopt;
 }
 

@@ -1,11 +1,11 @@
 #include "bookie/ledger_list.h"
 
-#include <charconv>
 #include <limits>
 #include <map>
 #include <string>
 #include <utility>
 
+#include "base/text.h"
 #include "formats/json/member_splitter.h"
 #include "formats/json/shape.h"
 #include "formats/text/base64.h"
@@ -108,11 +108,8 @@ Result<std::vector<StoredLedger>> decode_ledger_list(std::string_view body) {
   std::vector<StoredLedger> ledgers;
   formats::MemberSplitter splitter(1, std::numeric_limits<std::size_t>::max(),
                                    [&](formats::MemberSplitter::Path path, std::string_view item) -> Result<void> {
-                                     const auto& key = path.back();
-                                     std::int64_t id = -1;
-                                     const auto parsed = std::from_chars(key.data(), key.data() + key.size(), id);
-                                     if (parsed.ec == std::errc{} && parsed.ptr == key.data() + key.size())
-                                       ledgers.push_back(ledger_of(id, item));
+                                     if (const auto id = parse_number<std::int64_t>(path.back()))
+                                       ledgers.push_back(ledger_of(*id, item));
                                      return {};
                                    });
   auto done = splitter.feed(body);

@@ -1,8 +1,8 @@
 #include "model/names.h"
 
 #include <algorithm>
-#include <charconv>
 
+#include "base/text.h"
 #include "base/url.h"
 
 namespace tidemark::model {
@@ -18,9 +18,8 @@ void split_partition(std::string_view text, TopicName& name) {
   if (at == std::string_view::npos || at + kPartition.size() == text.size()) return;
   const auto digits = text.substr(at + kPartition.size());
   if (digits.size() > 1 && digits.front() == '0') return;  // Pulsar never pads partition numbers with zeros
-  int number = 0;
-  const auto got = std::from_chars(digits.data(), digits.data() + digits.size(), number);
-  if (got.ec != std::errc{} || got.ptr != digits.data() + digits.size() || number < 0) return;
+  const auto number = parse_number<int>(digits);
+  if (!number || *number < 0) return;
   name.partition = number;
   name.parent = text.substr(0, at);
 }

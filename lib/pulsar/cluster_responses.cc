@@ -1,8 +1,8 @@
 #include "pulsar/cluster_responses.h"
 
 #include <algorithm>
-#include <charconv>
 
+#include "base/text.h"
 #include "formats/json/sax_reader.h"
 #include "formats/json/shape.h"
 
@@ -142,20 +142,13 @@ std::optional<model::BacklogQuota> quota_of(const RuntimeConfiguration& read) {
 template <auto Member>
 void set_number(RuntimeConfiguration& self, const Scalar& value) {
   self.*Member = value.as_integer();
-  const auto text = value.as_text();
-  if (!text) return;
-  std::int64_t number = 0;
-  const auto parsed = std::from_chars(text->data(), text->data() + text->size(), number);
-  if (parsed.ec != std::errc{} || parsed.ptr != text->data() + text->size()) return;
-  self.*Member = Scalar{.kind = Scalar::Kind::kInteger, .integer = number}.as_integer();
+  const auto number = parse_number<std::int64_t>(value.as_text().value_or(""));
+  if (number) self.*Member = Scalar{.kind = Scalar::Kind::kInteger, .integer = *number}.as_integer();
 }
 
 // backlogQuotaDefaultLimitGB is an integer before Pulsar 2.9 and can be fractional in later versions.
 void set_quota_gigabytes(RuntimeConfiguration& self, const Scalar& value) {
-  const auto text = value.as_text().value_or("");
-  double number = 0;
-  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (parsed.ec == std::errc{} && parsed.ptr == text.data() + text.size()) self.quota_gigabytes = number;
+  if (const auto number = parse_number<double>(value.as_text().value_or(""))) self.quota_gigabytes = *number;
 }
 
 void set_replicator_prefix(RuntimeConfiguration& self, const Scalar& value) {
@@ -263,12 +256,9 @@ Result<void> decode_topic_policy(Endpoint endpoint, std::string_view body, model
   const auto number = [&](std::optional<std::int64_t>& field) -> Result<void> {
     field.reset();
     if (none) return {};
-    std::int64_t value = 0;
-    const auto parsed = std::from_chars(body.data(), body.data() + body.size(), value);
-    if (parsed.ec != std::errc{} || parsed.ptr != body.data() + body.size()) {
-      return Error{Errc::kMalformed, std::string(name_of(endpoint)) + ": expected an integer"};
-    }
-    field = Scalar{.kind = Scalar::Kind::kInteger, .integer = value}.as_integer();
+    const auto value = parse_number<std::int64_t>(body);
+    if (!value) return Error{Errc::kMalformed, std::string(name_of(endpoint)) + ": expected an integer"};
+    field = Scalar{.kind = Scalar::Kind::kInteger, .integer = *value}.as_integer();
     return {};
   };
   if (endpoint == Endpoint::kTopicTtl) return number(policies.ttl_seconds);

@@ -1,9 +1,9 @@
 #include "recording/anonymous_json.h"
 
-#include <charconv>
 #include <optional>
 #include <vector>
 
+#include "base/text.h"
 #include "formats/json/json_writer.h"
 #include "formats/json/sax_reader.h"
 #include "recording/anonymous_members.h"
@@ -99,9 +99,7 @@ FieldRule rule_for_response(Endpoint endpoint) {
 
 // True if the whole text is a number or a boolean. An IP address does not qualify.
 bool is_number_or_boolean(std::string_view text) {
-  double number = 0;
-  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
-  return text == "true" || text == "false" || (parsed.ec == std::errc{} && parsed.ptr == text.data() + text.size());
+  return text == "true" || text == "false" || parse_number<double>(text).has_value();
 }
 
 class Renamer final : public formats::SaxHandler {

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <cerrno>
-#include <charconv>
 #include <filesystem>
 #include <fstream>
 #include <limits>
@@ -13,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/text.h"
 #include "formats/json/json_writer.h"
 #include "formats/json/member_splitter.h"
 #include "formats/json/sax_reader.h"
@@ -52,14 +52,6 @@ Result<std::string> text_of(std::string_view raw) {
 std::string text_or_empty(std::string_view raw) {
   auto text = text_of(raw);
   return text ? std::move(*text) : std::string{};
-}
-
-// Parses `raw` as an integer. Trailing characters are an error.
-std::optional<std::int64_t> number_of(const std::string& raw) {
-  std::int64_t number = 0;
-  const auto* end = raw.data() + raw.size();
-  const auto parsed = std::from_chars(raw.data(), end, number);
-  return parsed.ec == std::errc{} && parsed.ptr == end ? std::optional(number) : std::nullopt;
 }
 
 // Marks a parse error in an unterminated last line, which an interrupted writer leaves behind.
@@ -188,8 +180,8 @@ Result<model::Exchange> RecordingReader::parse_line(std::string_view line, const
     if (!members->contains(wanted)) return Error{Errc::kMalformed, where + ": missing field " + wanted};
   }
   model::Exchange exchange;
-  const auto at = number_of((*members)["at_ms"]);
-  const auto status = number_of((*members)["status"]);
+  const auto at = parse_number<std::int64_t>((*members)["at_ms"]);
+  const auto status = parse_number<std::int64_t>((*members)["status"]);
   if (!at || *at < 0 || !status || *status < 0 || *status > 999) {
     return Error{Errc::kMalformed,
                  where + ": at_ms must be a non-negative integer and status must be between 0 and 999"};
@@ -200,7 +192,8 @@ Result<model::Exchange> RecordingReader::parse_line(std::string_view line, const
   if (target != "broker" && target != "bookie")
     return Error{Errc::kMalformed, where + ": target must be 'broker' or 'bookie'"};
   exchange.target = target == "bookie" ? model::Target::kBookie : model::Target::kBroker;
-  if (const auto took = number_of((*members)["took_ms"]); took && *took >= 0) exchange.took = Duration{*took};
+  if (const auto took = parse_number<std::int64_t>((*members)["took_ms"]); took && *took >= 0)
+    exchange.took = Duration{*took};
   exchange.timed_out = (*members)["timed_out"] == "true";
   exchange.name = text_or_empty((*members)["name"]);
   exchange.path = text_or_empty((*members)["path"]);

@@ -1,7 +1,6 @@
 #include "restore/history_query.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <functional>
 #include <optional>
@@ -10,6 +9,7 @@
 #include <vector>
 
 #include "base/rounded.h"
+#include "base/text.h"
 #include "formats/json/shape.h"
 #include "formats/text/escape.h"
 
@@ -83,12 +83,9 @@ std::string in_seconds(Duration length) {
 
 std::optional<double> number(const Row& row) {
   if (row.value.size() != 1) return std::nullopt;
-  const auto& text = row.value.front();
-  double value = 0;
-  const auto [end, bad] = std::from_chars(text.data(), text.data() + text.size(), value);
-  const bool whole = bad == std::errc{} && end == text.data() + text.size();
+  const auto value = parse_number<double>(row.value.front());
   constexpr double kMaxExactInteger = 9e15;  // doubles represent integers exactly up to about this value
-  return whole && std::abs(value) < kMaxExactInteger ? std::optional(value) : std::nullopt;
+  return value && std::abs(*value) < kMaxExactInteger ? value : std::nullopt;
 }
 
 // Subquery step for finding exporters. It equals Prometheus' default lookback delta, so no exporter is missed.

@@ -2,9 +2,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 
+#include "base/text.h"
 #include "settings/keys.h"
 #include "settings/load.h"
 #include "settings/suggest.h"
@@ -22,10 +22,8 @@ struct Target {
 Error set_error(const std::string& text) { return {Errc::kConfig, "--set: " + text}; }
 
 std::optional<std::size_t> as_number(std::string_view text) {
-  std::size_t number = 0;
-  const auto got = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (got.ec != std::errc{} || got.ptr != text.data() + text.size() || number >= kMaxEntries) return std::nullopt;
-  return number;
+  const auto number = parse_number<std::size_t>(text);
+  return number && *number < kMaxEntries ? number : std::nullopt;
 }
 
 // Appends one component of a dotted key to `target`. `depth` counts the list indexes seen so far.

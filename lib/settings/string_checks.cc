@@ -6,6 +6,7 @@
 #include <string>
 
 #include "base/pattern.h"
+#include "base/text.h"
 #include "base/time.h"
 #include "base/url.h"
 #include "settings/suggest.h"
@@ -28,9 +29,7 @@ bool looks_like_content(std::string_view text) {
 }  // namespace
 
 Result<void> is_any_text(std::string_view text) {
-  const auto is_control = [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; };
-  if (std::any_of(text.begin(), text.end(), is_control))
-    return invalid_string("must be a single line without control characters");
+  if (has_control_character(text)) return invalid_string("must be a single line without control characters");
   return {};
 }
 

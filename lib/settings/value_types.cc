@@ -1,8 +1,8 @@
 #include "settings/value_types.h"
 
 #include <array>
-#include <charconv>
 
+#include "base/text.h"
 #include "base/units.h"
 #include "settings/suggest.h"
 
@@ -19,12 +19,6 @@ constexpr std::array<Unit, 4> kSizes{{{"TiB", 1LL << 40}, {"GiB", 1LL << 30}, {"
 
 // parse_duration() and parse_size() quote their input in errors, so long or multi-line text is rejected first.
 bool is_short_and_plain(std::string_view text) { return in_quotes(text) == fmt::format("'{}'", text); }
-
-template <class T>
-bool read_number(std::string_view text, T& value) {
-  const auto got = std::from_chars(text.data(), text.data() + text.size(), value);
-  return got.ec == std::errc{} && got.ptr == text.data() + text.size();
-}
 
 Error invalid_value(std::string_view text, const char* what) {
   return {Errc::kConfig, fmt::format("{} is not a valid {}", in_quotes(text), what)};
@@ -79,17 +73,15 @@ std::string SizeTraits::print(std::int64_t value) {
 }
 
 Result<int> IntegerTraits::parse(std::string_view text) {
-  int value = 0;
-  if (!read_number(text, value)) return invalid_value(text, kTypeName);
-  return value;
+  if (const auto value = parse_number<int>(text)) return *value;
+  return invalid_value(text, kTypeName);
 }
 
 std::string IntegerTraits::print(int value) { return fmt::format("{}", value); }
 
 Result<double> RealTraits::parse(std::string_view text) {
-  double value = 0;
-  if (!read_number(text, value)) return invalid_value(text, kTypeName);
-  return value;
+  if (const auto value = parse_number<double>(text)) return *value;
+  return invalid_value(text, kTypeName);
 }
 
 std::string RealTraits::print(double value) { return fmt::format("{}", value); }

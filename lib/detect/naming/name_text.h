@@ -7,6 +7,8 @@
 #include <optional>
 #include <string_view>
 
+#include "base/text.h"
+
 namespace tidemark::detect {
 
 inline bool is_digit(char c) { return c >= '0' && c <= '9'; }
@@ -38,9 +40,7 @@ bool is_one_of(std::string_view text, const Words& words) {
 // Parses a number of up to nine digits. Returns nullopt for any other text.
 inline std::optional<int> number_of(std::string_view text) {
   if (!all<is_digit>(text) || text.size() > 9) return std::nullopt;
-  int value = 0;
-  for (const char c : text) value = value * 10 + (c - '0');
-  return value;
+  return parse_number<int>(text);
 }
 
 inline bool is_year(std::string_view digits) {

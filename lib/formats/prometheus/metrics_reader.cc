@@ -1,6 +1,6 @@
 #include "formats/prometheus/metrics_reader.h"
 
-#include <charconv>
+#include "base/text.h"
 
 namespace tidemark::formats {
 namespace {
@@ -24,10 +24,7 @@ bool is_name(std::string_view text) {
 
 std::optional<double> number(std::string_view text) {
   if (text.starts_with('+')) text.remove_prefix(1);
-  double value = 0;
-  const auto got = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (text.empty() || got.ec != std::errc{} || got.ptr != text.data() + text.size()) return std::nullopt;
-  return value;
+  return parse_number<double>(text);
 }
 
 // Parses a trimmed line of the form "name{labels} value [timestamp]". Label values may contain braces and quotes.

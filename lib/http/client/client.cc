@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/log.h"
+#include "base/text.h"
 #include "base/units.h"
 #include "http/client/connection.h"
 #include "http/client/connection_pool.h"
@@ -34,10 +35,6 @@ bool printable(std::string_view text) {
   return std::all_of(text.begin(), text.end(), [](char c) { return c > ' ' && c < 0x7f; });
 }
 
-bool has_control(std::string_view text) {
-  return std::any_of(text.begin(), text.end(), [](char c) { return static_cast<unsigned char>(c) < ' ' || c == 0x7f; });
-}
-
 struct Call {
   Call(Origin origin_in, std::string path_in, GetOptions options_in, BodySink sink_in)
       : origin(std::move(origin_in)),
@@ -62,7 +59,7 @@ struct Call {
     if (path.empty() || path.front() != '/' || !printable(path)) {
       return Error{Errc::kMalformed, "GET " + origin.url() + ": invalid request path"};
     }
-    if (has_control(options.authorization))
+    if (has_control_character(options.authorization))
       return Error{Errc::kConfig, where() + ": credentials contain a line break or control character"};
     return {};
   }

@@ -7,6 +7,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/text.h"
 #include "formats/text/base64.h"
 
 namespace tidemark::http {
@@ -14,11 +15,6 @@ namespace {
 
 void trim_line_end(std::string& text) {
   while (!text.empty() && (text.back() == '\n' || text.back() == '\r' || text.back() == ' ')) text.pop_back();
-}
-
-// A line break in a secret would inject extra HTTP headers.
-bool has_control_character(std::string_view text) {
-  return std::any_of(text.begin(), text.end(), [](char c) { return static_cast<unsigned char>(c) < ' ' || c == 0x7f; });
 }
 
 }  // namespace
@@ -51,6 +47,7 @@ Result<void> Credentials::refresh() {
     return Error{Errc::kConfig, file_.string() + ": cannot read the credentials file; check its permissions"};
   trim_line_end(content);
   if (content.empty()) return Error{Errc::kConfig, file_.string() + ": the credentials file is empty"};
+  // A line break in a secret would inject extra HTTP headers.
   if (has_control_character(content))
     return Error{Errc::kConfig, file_.string() + ": the credentials file must contain a single line"};
   secret_ = std::move(content);

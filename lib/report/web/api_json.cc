@@ -1,10 +1,10 @@
 #include "report/web/api_json.h"
 
-#include <charconv>
 #include <string_view>
 #include <type_traits>
 #include <variant>
 
+#include "base/text.h"
 #include "formats/json/json_writer.h"
 #include "model/names.h"
 #include "report/logical.h"
@@ -182,10 +182,9 @@ void write_removed(JsonWriter& json, const std::vector<model::RemovedCursor>& re
 }
 
 bool read_count(std::string_view text, std::size_t& out) {
-  std::int64_t number = -1;
-  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (parsed.ec != std::errc{} || parsed.ptr != text.data() + text.size() || number < 0) return false;
-  out = static_cast<std::size_t>(number);
+  const auto number = parse_number<std::int64_t>(text);
+  if (!number || *number < 0) return false;
+  out = static_cast<std::size_t>(*number);
   return true;
 }
 
