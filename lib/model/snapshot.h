@@ -135,8 +135,7 @@ struct TopicView {
 
   Ledgers ledgers;                      // the open ledger is included with its confirmed size
   std::vector<Ledger> deleted_ledgers;  // ledgers that disappeared between the last two ledger lists
-  bool from_internal_info = false;
-  bool ledger_open = false;  // the last ledger is open for writing
+  bool ledger_open = false;             // the last ledger is open for writing
   std::optional<Position> last_confirmed;
   std::optional<std::int64_t> total_bytes;    // storageSize, counting one replica
   std::optional<std::int64_t> backlog_bytes;  // backlogSize of the slowest durable cursor

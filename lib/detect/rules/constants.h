@@ -1,11 +1,17 @@
 #pragma once
 // Constants that several rules share.
 
+#include <cstdint>
+
+#include "base/time.h"
+
 namespace tidemark::detect {
 
 inline constexpr double kPercent = 100;
 inline constexpr double kMillion = 1e6;  // time series store ratios in millionths
 inline constexpr double kDayMs = 86'400'000;
+inline constexpr Duration kOneDay = std::chrono::days{1};
+inline constexpr std::int64_t kDefaultRolloverMinutes = 240;  // default of managedLedgerMaxLedgerRolloverTimeMinutes
 
 // Values of BookKeeper's bookie_SERVER_STATUS metric.
 inline constexpr int kReadOnly = 0;

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/units.h"
+#include "detect/rules/constants.h"
 #include "detect/rules/rule.h"
 
 namespace tidemark::detect::rules::admin_api_stall {
@@ -14,7 +15,6 @@ namespace {
 constexpr std::int64_t kMinSlowPolls = 3;  // a single slow poll may be a JVM garbage collection pause
 constexpr std::int64_t kMinLatencyMs = 1000;
 constexpr std::int64_t kSlowdownFactor = 3;
-constexpr Duration kDay{86400000};
 
 struct State : RuleState {
   std::optional<std::int64_t> baseline_ms;  // normal p90 latency, kept across monitoring gaps
@@ -29,13 +29,13 @@ constexpr SeriesTable kLatency{"calls p90"};
 
 // Returns the median latency of the last day, or nullopt if the samples cover less than half of the day.
 std::optional<std::int64_t> daily_median(std::vector<history::Point> points, const model::Snapshot& snapshot) {
-  const auto max_gap = std::max<Duration>(2 * snapshot.interval, kDay / history::Series::kSlots);
+  const auto max_gap = std::max<Duration>(2 * snapshot.interval, kOneDay / history::Series::kSlots);
   Duration covered{0};
   for (std::size_t i = 0; i < points.size(); ++i) {
     const auto next = i + 1 < points.size() ? points[i + 1].at : snapshot.at_ms;
     covered += std::min(Duration{next - points[i].at}, max_gap);
   }
-  if (covered < kDay / 2) return std::nullopt;
+  if (covered < kOneDay / 2) return std::nullopt;
   const auto median = points.begin() + std::ssize(points) / 2;
   std::nth_element(points.begin(), median, points.end(),
                    [](const auto& a, const auto& b) { return a.value < b.value; });
@@ -49,7 +49,7 @@ void update(const UpdateContext& c) {
     const auto& p90 = broker.calls_p90_ms;
     if (const auto median = daily_median(points_in(c.store, kLatency.name(broker.name)), c.snapshot))
       state.baseline_ms = median;
-    if (p90) c.store.add(kLatency.name(broker.name), now, *p90, kDay);
+    if (p90) c.store.add(kLatency.name(broker.name), now, *p90, kOneDay);
     // A poll without latency samples changes nothing, unless a broker that had timed out is reachable again.
     if (p90 || broker.calls_timed_out > 0 || (state.timeouts > 0 && broker.reachable)) {
       state.timeouts = broker.calls_timed_out;

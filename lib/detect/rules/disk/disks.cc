@@ -194,8 +194,7 @@ bool is_within_horizon(const model::DiskForecast& forecast) {
 
 void update_filling_state(std::vector<model::DiskForecast>& forecasts, const model::Snapshot& snapshot,
                           const Thresholds& thresholds, history::TimeSeriesStore& store) {
-  constexpr Duration kDay{86400000};
-  const auto hold_time = thresholds.disk_min_history + kDay;
+  const auto hold_time = thresholds.disk_min_history + kOneDay;
   for (auto& forecast : forecasts) {
     const auto key = forecast.bookie + " " + forecast.dir;
     const auto last = kFilling.load(store, key);

@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "detect/rules/constants.h"
 #include "detect/rules/disk/stored.h"
 #include "detect/rules/rule_state.h"
 #include "model/policies.h"
@@ -35,13 +36,12 @@ TimeMs began_at(const Points& points) {
 // Returns the maximum lifetime of acknowledged or unacknowledged data, or nullopt if it is unlimited or unknown.
 std::optional<TimeMs> lifetime_ms(const model::Snapshot& snapshot, const model::NamespaceView& ns, bool acknowledged) {
   constexpr std::int64_t kMinute = 60000;
-  constexpr std::int64_t kDefaultRollover = 240;  // default of managedLedgerMaxLedgerRolloverTimeMinutes
   const auto retention = model::retention_of(ns, snapshot.defaults).value;
   const auto ttl = model::ttl_seconds_of(ns, snapshot.defaults).value.value_or(0) / 60;
   if (!retention || retention->minutes < 0 || (!acknowledged && ttl == 0)) return std::nullopt;
   const auto minutes = acknowledged ? retention->minutes : std::max(retention->minutes, ttl);
   if (minutes == 0) return std::nullopt;
-  return (minutes + snapshot.defaults.max_rollover_minutes.value_or(kDefaultRollover)) * kMinute;
+  return (minutes + snapshot.defaults.max_rollover_minutes.value_or(kDefaultRolloverMinutes)) * kMinute;
 }
 
 }  // namespace

@@ -8,13 +8,12 @@
 
 #include "base/units.h"
 #include "detect/cursor/message_age.h"
+#include "detect/rules/constants.h"
 #include "detect/rules/rule.h"
 #include "model/policies.h"
 
 namespace tidemark::detect::rules::ttl_retention {
 namespace {
-
-constexpr std::int64_t kRolloverMinutes = 240;  // default of managedLedgerMaxLedgerRolloverTimeMinutes
 
 // The maximum age that a topic's policies allow for its data. An empty value means unlimited or unknown.
 struct Lifetime {
@@ -33,7 +32,7 @@ std::optional<Duration> retained_for(const std::optional<model::Retention>& rete
 
 Lifetime lifetime_of(const model::Snapshot& snapshot, const model::TopicView& topic) {
   const auto retention = retained_for(model::retention_of(snapshot, topic).value);
-  const auto rollover = std::chrono::minutes{snapshot.defaults.max_rollover_minutes.value_or(kRolloverMinutes)};
+  const auto rollover = std::chrono::minutes{snapshot.defaults.max_rollover_minutes.value_or(kDefaultRolloverMinutes)};
   if (!retention || rollover.count() <= 0) return {};
   Lifetime lifetime;
   lifetime.acknowledged = *retention + rollover + std::chrono::seconds{retention_check_seconds(snapshot)};

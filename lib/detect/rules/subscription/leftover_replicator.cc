@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "detect/rules/constants.h"
 #include "detect/rules/rule.h"
 
 namespace tidemark::detect::rules::leftover_replicator {
@@ -18,10 +19,9 @@ std::string_view cluster_of(std::string_view cursor, std::string_view prefix) {
 
 // Returns true if the broker still runs the replicator and it was connected within the last day.
 bool may_reconnect(const CursorContext& context) {
-  constexpr Duration kDay{86400000};
   if (!context.cursor.connected) return false;
   const auto since = context.history.disconnected_since_ms;
-  return *context.cursor.connected || !since || context.now - *since < kDay.count();
+  return *context.cursor.connected || !since || context.now - *since < kOneDay.count();
 }
 
 void check(const TopicContext& c, RuleOutput& out) {

@@ -132,9 +132,8 @@ ClusterCounts count_all(const model::Snapshot& snapshot, const history::TimeSeri
 // Returns true if an outage is disconnecting consumers. A bookie that has been unregistered for a day is considered
 // decommissioned.
 bool is_outage(const model::Snapshot& snapshot, const ClusterCounts& all, const history::TimeSeriesStore& store) {
-  constexpr Duration kDay{86400000};
   const auto missing = [&](const model::BookieView& bookie) {
-    if (bookie.status == kUnregistered) return snapshot.at_ms - bookie.status_since_ms < kDay.count();
+    if (bookie.status == kUnregistered) return snapshot.at_ms - bookie.status_since_ms < kOneDay.count();
     return bookie.status && !bookie.reachable;
   };
   if (is_broker_unavailable(snapshot)) return true;
