@@ -3,8 +3,8 @@
 #include <iostream>
 #include <utility>
 
+#include "base/url.h"
 #include "daemon/monitor/from_settings.h"
-#include "http/url.h"
 #include "model/names.h"
 #include "settings/load.h"
 #include "settings/validation_errors.h"
@@ -17,8 +17,8 @@ namespace {
 Result<void> override_url(settings::Cluster& cluster, const std::string& url) {
   auto url_only = settings::Cluster{};
   url_only.url = cluster.url;
-  const auto configured = http::parse_url(cluster.url);
-  const auto given = http::parse_url(url);  // Validation reports an invalid URL later.
+  const auto configured = urls::parse_url(cluster.url);
+  const auto given = urls::parse_url(url);  // Validation reports an invalid URL later.
   if (cluster != url_only && configured && given && configured->origin != given->origin) {
     return Error{Errc::kConfig, "the configured name, auth, tls and bookies settings belong to " + cluster.url +
                                     ". Omit the URL, or use --set clusters.0.url=URL to apply them to another server"};

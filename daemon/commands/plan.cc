@@ -10,6 +10,7 @@
 
 #include "base/log.h"
 #include "base/units.h"
+#include "base/url.h"
 #include "cleanup/plan_script.h"
 #include "cleanup/what_if.h"
 #include "daemon/cli/options.h"
@@ -19,7 +20,6 @@
 #include "daemon/cli/single_scan.h"
 #include "daemon/commands/commands.h"
 #include "daemon/monitor/from_settings.h"
-#include "http/url.h"
 #include "report/text/display_text.h"
 
 namespace tidemark::daemon {
@@ -53,7 +53,7 @@ Result<PlanInput> replay_recording(const PlanArguments& command, const settings:
 std::string web_service(const PlanArguments& command, const settings::Settings& settings) {
   const auto cluster = chosen_cluster(settings, command.common);
   if (!cluster) return {};
-  const auto url = http::parse_url(cluster->url);
+  const auto url = urls::parse_url(cluster->url);
   return url ? url->origin.url() : std::string();
 }
 

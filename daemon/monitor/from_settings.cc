@@ -29,13 +29,13 @@ std::optional<int> parse_index(std::string_view text) {
 }
 
 // Returns a unique name for the broker of a sidecar. A loopback address is replaced with the host name.
-std::string sidecar_broker_name(const http::Origin& seed) {
+std::string sidecar_broker_name(const urls::Origin& seed) {
   const bool loopback = seed.host == "localhost" || seed.host == "::1" || seed.host.starts_with("127.");
   const auto host = loopback ? host_name() : std::string();
-  return host.empty() ? seed.authority() : http::Origin(seed.tls, host, seed.port).authority();
+  return host.empty() ? seed.authority() : urls::Origin(seed.tls, host, seed.port).authority();
 }
 
-Result<model::MonitoringScope> scope_of(const settings::Cluster& cluster, const http::Origin& seed) {
+Result<model::MonitoringScope> scope_of(const settings::Cluster& cluster, const urls::Origin& seed) {
   model::MonitoringScope scope;
   auto shard = shard_of(cluster, host_name());
   if (!shard) return shard.error().at(cluster.url);
@@ -126,14 +126,14 @@ Result<model::Shard> shard_of(const settings::Cluster& cluster, std::string_view
 
 Result<Connection> connection_of(const settings::Settings& settings, const settings::Cluster& cluster) {
   Connection connection;
-  auto url = http::parse_url(cluster.url);
+  auto url = urls::parse_url(cluster.url);
   if (!url) return url.error();
   connection.seed = url->origin;
   auto scope = scope_of(cluster, connection.seed);
   if (!scope) return scope.error();
   connection.scope = std::move(*scope);
   for (const auto& text : cluster.bookies.urls) {
-    auto bookie = http::parse_url(text);
+    auto bookie = urls::parse_url(text);
     if (!bookie) return bookie.error();
     connection.bookies[bookie->origin.authority()] = bookie->origin;
   }
@@ -150,7 +150,7 @@ Result<Connection> connection_of(const settings::Settings& settings, const setti
 Result<std::unique_ptr<restore::PrometheusHistoryClient>> history_client_of(boost::asio::any_io_executor io,
                                                                             const settings::Restore& restore) {
   if (restore.prometheus_url.empty()) return std::unique_ptr<restore::PrometheusHistoryClient>{};
-  auto base = http::parse_url(restore.prometheus_url);
+  auto base = urls::parse_url(restore.prometheus_url);
   if (!base) return base.error().at("restore.prometheus_url");
   restore::ExportOptions options;
   options.base = *base;

@@ -22,9 +22,9 @@ report::MetricLimits metric_limits_of(const settings::Settings& settings);
 
 // The addresses, credentials and request limits for one cluster.
 struct Connection {
-  http::Origin seed;
+  urls::Origin seed;
   model::MonitoringScope scope;                 // The part of the cluster that this process monitors.
-  std::map<std::string, http::Origin> bookies;  // Keyed by host:port.
+  std::map<std::string, urls::Origin> bookies;  // Keyed by host:port.
   http::Credentials credentials;
   http::TlsOptions tls;
   collect::FetchOptions fetch;

@@ -12,7 +12,7 @@ namespace asio = boost::asio;
 void BrokerDirectory::set_brokers(const std::vector<std::string>& ids) {
   std::erase_if(brokers_, [&](const auto& item) { return std::find(ids.begin(), ids.end(), item.first) == ids.end(); });
   for (const auto& id : ids) {
-    const auto url = http::parse_url((seed_.tls ? "https://" : "http://") + id);
+    const auto url = urls::parse_url((seed_.tls ? "https://" : "http://") + id);
     if (url) brokers_.try_emplace(id, Broker{url->origin, url->origin.port, url->origin != seed_});
   }
 }
@@ -21,13 +21,13 @@ void BrokerDirectory::invalidate(const std::string& id) {
   if (const auto broker = brokers_.find(id); broker != brokers_.end()) broker->second.needs_lookup = true;
 }
 
-http::Origin BrokerDirectory::origin_of(const std::string& id) const {
+urls::Origin BrokerDirectory::origin_of(const std::string& id) const {
   // A single broker is reached through the configured URL, because its advertised name may not resolve from here.
   const auto broker = brokers_.find(id);
   return brokers_.size() <= 1 || broker == brokers_.end() ? seed_ : broker->second.origin;
 }
 
-bool BrokerDirectory::contains(const http::Origin& origin) const {
+bool BrokerDirectory::contains(const urls::Origin& origin) const {
   const auto matches = [&](const auto& item) { return item.second.origin.authority() == origin.authority(); };
   return origin == seed_ || std::any_of(brokers_.begin(), brokers_.end(), matches);
 }
@@ -49,14 +49,14 @@ asio::awaitable<void> BrokerDirectory::discover_tls_ports(std::string cluster, h
 
 // A broker redirects a request for another broker's ownedNamespaces to that broker's TLS URL. Only the port is taken
 // from the redirect, so it cannot divert credentials to another host. Returns false if `server` does not respond.
-asio::awaitable<bool> BrokerDirectory::look_up_by_redirect(http::Origin server, std::string cluster,
+asio::awaitable<bool> BrokerDirectory::look_up_by_redirect(urls::Origin server, std::string cluster,
                                                            http::GetOptions options) {
   for (auto& item : brokers_) {
     auto& broker = item.second;
     if (!broker.needs_lookup) continue;
     const auto response = co_await client_.get(server, pulsar::owned_namespaces_path(cluster, item.first), options);
     if (!response) co_return false;
-    const auto url = http::parse_url(response->head.location);
+    const auto url = urls::parse_url(response->head.location);
     if (!url || !url->origin.tls || url->origin.host != broker.origin.host) continue;
     // A redirect that merely repeats the broker ID does not prove that this port accepts TLS.
     if (url->origin.port == broker.id_port) continue;

@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/url.h"
 #include "http/client/client.h"
-#include "http/url.h"
 
 namespace tidemark::collect {
 
@@ -19,7 +19,7 @@ namespace tidemark::collect {
 class BrokerDirectory {
  public:
   // `seed` is the configured URL. `client` must outlive the directory.
-  BrokerDirectory(http::Client& client, http::Origin seed) : client_(client), seed_(std::move(seed)) {}
+  BrokerDirectory(http::Client& client, urls::Origin seed) : client_(client), seed_(std::move(seed)) {}
 
   // Replaces the broker list. Brokers that remain keep their discovered ports.
   void set_brokers(const std::vector<std::string>& ids);
@@ -30,24 +30,24 @@ class BrokerDirectory {
   // Makes the next discovery look up this broker again. Call it after a connection to the broker fails.
   void invalidate(const std::string& id);
 
-  http::Origin origin_of(const std::string& id) const;
+  urls::Origin origin_of(const std::string& id) const;
 
   // Whether the host and port are those of the configured URL or of a listed broker.
-  bool contains(const http::Origin& origin) const;
+  bool contains(const urls::Origin& origin) const;
 
  private:
   struct Broker {
-    http::Origin origin;
+    urls::Origin origin;
     std::uint16_t id_port = 0;  // the port in the broker ID
     bool needs_lookup = false;
   };
 
   bool needs_lookup() const;
-  boost::asio::awaitable<bool> look_up_by_redirect(http::Origin server, std::string cluster, http::GetOptions options);
+  boost::asio::awaitable<bool> look_up_by_redirect(urls::Origin server, std::string cluster, http::GetOptions options);
   boost::asio::awaitable<void> look_up_in_configuration(http::GetOptions options);
 
   http::Client& client_;
-  http::Origin seed_;
+  urls::Origin seed_;
   std::map<std::string, Broker> brokers_;
 };
 

@@ -13,7 +13,7 @@ constexpr std::size_t kMaxStreamedBytes = std::size_t{1} << 40;  // effectively 
 
 bool is_redirect(int status) { return status == 301 || status == 302 || status == 307 || status == 308; }
 
-std::string url_without_query(const http::Origin& origin, const inventory::Request& request) {
+std::string url_without_query(const urls::Origin& origin, const inventory::Request& request) {
   return origin.url() + request.path.substr(0, request.path.find('?'));
 }
 
@@ -37,8 +37,8 @@ http::BodySink append_to(std::string& body) {
   };
 }
 
-Fetcher::Fetcher(http::Client& client, http::Credentials credentials, http::Origin seed,
-                 std::map<std::string, http::Origin> bookies, FetchOptions options)
+Fetcher::Fetcher(http::Client& client, http::Credentials credentials, urls::Origin seed,
+                 std::map<std::string, urls::Origin> bookies, FetchOptions options)
     : client_(client),
       credentials_(std::move(credentials)),
       brokers_(client, std::move(seed)),
@@ -52,21 +52,21 @@ asio::awaitable<void> Fetcher::update_brokers(std::string cluster, std::vector<s
   if (options) co_await brokers_.discover_tls_ports(std::move(cluster), *options);
 }
 
-http::Origin Fetcher::origin_of(const inventory::Request& request) const {
+urls::Origin Fetcher::origin_of(const inventory::Request& request) const {
   if (request.target == model::Target::kBroker) return brokers_.origin_of(request.name);
   if (const auto configured = bookies_.find(request.name); configured != bookies_.end()) return configured->second;
-  const auto url = http::parse_url("http://" + request.name);
-  return url ? url->origin : http::Origin{};
+  const auto url = urls::parse_url("http://" + request.name);
+  return url ? url->origin : urls::Origin{};
 }
 
 std::string Fetcher::url_of(const inventory::Request& request) const {
   return url_without_query(origin_of(request), request);
 }
 
-Result<http::Url> Fetcher::redirect_target(const inventory::Request& request, const http::Origin& from,
+Result<urls::Url> Fetcher::redirect_target(const inventory::Request& request, const urls::Origin& from,
                                            const std::string& location) const {
-  if (location.starts_with('/') && !location.starts_with("//")) return http::Url{from, location};
-  auto url = http::parse_url(location);
+  if (location.starts_with('/') && !location.starts_with("//")) return urls::Url{from, location};
+  auto url = urls::parse_url(location);
   if (!url) return Error{Errc::kMalformed, "redirect has an invalid Location header"};
   const auto reject = [&](const char* reason) {
     return Error{Errc::kHttpStatus, "redirect to " + url->origin.url() + " not followed: " + reason};
@@ -111,7 +111,7 @@ asio::awaitable<Result<http::Response>> Fetcher::get(inventory::Request request)
 asio::awaitable<Result<http::Head>> Fetcher::stream(inventory::Request request, http::BodySink sink) {
   const auto options = options_for(request);
   if (!options) co_return options.error();
-  http::Url url(origin_of(request), request.path);
+  urls::Url url(origin_of(request), request.path);
   for (int hop = 0; hop <= kMaxRedirects; ++hop) {
     auto head = co_await client_.stream(url.origin, url.path, *options, sink);
     if (!head) {

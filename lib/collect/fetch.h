@@ -6,10 +6,10 @@
 #include <vector>
 
 #include "base/result.h"
+#include "base/url.h"
 #include "collect/broker_directory.h"
 #include "http/client/client.h"
 #include "http/client/credentials.h"
-#include "http/url.h"
 #include "inventory/schedule/request.h"
 
 namespace tidemark::collect {
@@ -31,8 +31,8 @@ http::BodySink append_to(std::string& body);
 class Fetcher {
  public:
   // `client` must outlive the fetcher. `seed` is the configured URL. `bookies` maps "host:port" to configured URLs.
-  Fetcher(http::Client& client, http::Credentials credentials, http::Origin seed,
-          std::map<std::string, http::Origin> bookies, FetchOptions options);
+  Fetcher(http::Client& client, http::Credentials credentials, urls::Origin seed,
+          std::map<std::string, urls::Origin> bookies, FetchOptions options);
 
   // Sets the broker IDs of the Pulsar cluster and discovers their TLS ports if needed. Calls must not overlap.
   boost::asio::awaitable<void> update_brokers(std::string cluster, std::vector<std::string> brokers);
@@ -46,15 +46,15 @@ class Fetcher {
   boost::asio::awaitable<Result<http::Head>> stream(inventory::Request request, http::BodySink sink);
 
  private:
-  http::Origin origin_of(const inventory::Request& request) const;
-  Result<http::Url> redirect_target(const inventory::Request& request, const http::Origin& from,
+  urls::Origin origin_of(const inventory::Request& request) const;
+  Result<urls::Url> redirect_target(const inventory::Request& request, const urls::Origin& from,
                                     const std::string& location) const;
   Result<http::GetOptions> options_for(const inventory::Request& request);
 
   http::Client& client_;
   http::Credentials credentials_;
   BrokerDirectory brokers_;
-  std::map<std::string, http::Origin> bookies_;
+  std::map<std::string, urls::Origin> bookies_;
   FetchOptions options_;
 };
 

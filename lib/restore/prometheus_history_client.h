@@ -10,15 +10,15 @@
 
 #include "base/result.h"
 #include "base/time.h"
+#include "base/url.h"
 #include "history/cursor/exported.h"
 #include "http/client/client.h"
 #include "http/client/credentials.h"
-#include "http/url.h"
 
 namespace tidemark::restore {
 
 struct ExportOptions {
-  http::Url base;  // Prometheus base URL, without "/api/v1/query"
+  urls::Url base;  // Prometheus base URL, without "/api/v1/query"
   http::Credentials credentials;
   http::TlsOptions tls;
   Duration lookback{0};

@@ -23,7 +23,7 @@ namespace asio = boost::asio;
 using Clock = std::chrono::steady_clock;
 
 // Warns, once per process, if credentials for `origin` leave this host without TLS.
-void warn_if_unencrypted(const Origin& origin) {
+void warn_if_unencrypted(const urls::Origin& origin) {
   static std::atomic_flag warned;
   boost::system::error_code ignored;
   if (origin.tls || origin.host == "localhost" || asio::ip::make_address(origin.host, ignored).is_loopback()) return;
@@ -36,7 +36,7 @@ bool printable(std::string_view text) {
 }
 
 struct Call {
-  Call(Origin origin_in, std::string path_in, GetOptions options_in, BodySink sink_in)
+  Call(urls::Origin origin_in, std::string path_in, GetOptions options_in, BodySink sink_in)
       : origin(std::move(origin_in)),
         path(std::move(path_in)),
         options(std::move(options_in)),
@@ -44,7 +44,7 @@ struct Call {
         connect_by(started + std::min(options.connect, options.total)),
         done_by(started + options.total) {}
 
-  Origin origin;
+  urls::Origin origin;
   std::string path;
   GetOptions options;
   BodySink sink;
@@ -232,12 +232,12 @@ Result<std::unique_ptr<Client>> Client::create(asio::any_io_executor executor, c
 Client::Client(std::shared_ptr<State> state) : state_(std::move(state)) {}
 Client::~Client() { close(); }
 
-asio::awaitable<Result<Response>> Client::get(Origin origin, std::string path, GetOptions options) {
+asio::awaitable<Result<Response>> Client::get(urls::Origin origin, std::string path, GetOptions options) {
   return State::collect(state_,
                         std::make_shared<Call>(std::move(origin), std::move(path), std::move(options), nullptr));
 }
 
-asio::awaitable<Result<Head>> Client::stream(Origin origin, std::string path, GetOptions options, BodySink sink) {
+asio::awaitable<Result<Head>> Client::stream(urls::Origin origin, std::string path, GetOptions options, BodySink sink) {
   return State::run(state_,
                     std::make_shared<Call>(std::move(origin), std::move(path), std::move(options), std::move(sink)));
 }

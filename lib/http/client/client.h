@@ -15,7 +15,7 @@
 
 #include "base/result.h"
 #include "base/time.h"
-#include "http/url.h"
+#include "base/url.h"
 
 namespace tidemark::http {
 
@@ -76,8 +76,8 @@ class Client {
   Client& operator=(const Client&) = delete;
 
   // get() buffers the body and stream() passes it to `sink`. `path` must be percent-encoded and may include a query.
-  boost::asio::awaitable<Result<Response>> get(Origin origin, std::string path, GetOptions options);
-  boost::asio::awaitable<Result<Head>> stream(Origin origin, std::string path, GetOptions options, BodySink sink);
+  boost::asio::awaitable<Result<Response>> get(urls::Origin origin, std::string path, GetOptions options);
+  boost::asio::awaitable<Result<Head>> stream(urls::Origin origin, std::string path, GetOptions options, BodySink sink);
 
   void close();
 

@@ -50,7 +50,7 @@ struct Connection::Streams {
   }
 };
 
-Connection::Connection(asio::any_io_executor executor, Origin origin)
+Connection::Connection(asio::any_io_executor executor, urls::Origin origin)
     : origin_(std::move(origin)), streams_(std::make_unique<Streams>(std::move(executor))) {}
 Connection::~Connection() = default;
 

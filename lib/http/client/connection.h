@@ -9,10 +9,10 @@
 #include <string_view>
 
 #include "base/result.h"
+#include "base/url.h"
 #include "http/client/resolver.h"
 #include "http/client/tls.h"
 #include "http/read_buffer.h"
-#include "http/url.h"
 
 namespace tidemark::http {
 
@@ -22,7 +22,7 @@ using Deadline = std::chrono::steady_clock::time_point;
 // any string_view argument must outlive the operation.
 class Connection {
  public:
-  Connection(boost::asio::any_io_executor executor, Origin origin);
+  Connection(boost::asio::any_io_executor executor, urls::Origin origin);
   ~Connection();
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
@@ -33,7 +33,7 @@ class Connection {
   // Reads into buffer() and returns the byte count. Returns 0 if the server closed the connection cleanly.
   boost::asio::awaitable<Result<std::size_t>> read(Deadline deadline);
 
-  const Origin& origin() const { return origin_; }
+  const urls::Origin& origin() const { return origin_; }
   ReadBuffer& buffer() { return buffer_; }
   void close();
 
@@ -43,7 +43,7 @@ class Connection {
   boost::asio::awaitable<Result<void>> connect_to(std::string address, Deadline deadline);
   boost::asio::awaitable<Result<void>> handshake(TlsContext tls, Deadline deadline);
 
-  Origin origin_;
+  urls::Origin origin_;
   ReadBuffer buffer_{std::size_t{64} * 1024};
   std::unique_ptr<Streams> streams_;
 };

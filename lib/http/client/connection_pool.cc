@@ -31,7 +31,7 @@ struct ConnectionPool::State : std::enable_shared_from_this<ConnectionPool::Stat
   asio::steady_timer timer;
   bool eviction_scheduled = false;
   bool closed = false;
-  std::map<Origin, std::vector<Idle>> idle;  // Idle connections per server, oldest first.
+  std::map<urls::Origin, std::vector<Idle>> idle;  // Idle connections per server, oldest first.
   std::vector<std::weak_ptr<Connection>> all;
 
   static void drop_old(std::vector<Idle>& list) {
@@ -60,7 +60,7 @@ struct ConnectionPool::State : std::enable_shared_from_this<ConnectionPool::Stat
 ConnectionPool::ConnectionPool(asio::any_io_executor executor) : state_(std::make_shared<State>(std::move(executor))) {}
 ConnectionPool::~ConnectionPool() { close(); }
 
-std::shared_ptr<Connection> ConnectionPool::take(const Origin& origin) {
+std::shared_ptr<Connection> ConnectionPool::take(const urls::Origin& origin) {
   const auto found = state_->idle.find(origin);
   if (found == state_->idle.end()) return nullptr;
   State::drop_old(found->second);
@@ -70,7 +70,7 @@ std::shared_ptr<Connection> ConnectionPool::take(const Origin& origin) {
   return connection;
 }
 
-std::shared_ptr<Connection> ConnectionPool::create(const Origin& origin) {
+std::shared_ptr<Connection> ConnectionPool::create(const urls::Origin& origin) {
   std::erase_if(state_->all, [](const auto& weak) { return weak.expired(); });
   auto connection = std::make_shared<Connection>(state_->executor, origin);
   if (state_->closed) connection->close();

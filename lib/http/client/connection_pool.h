@@ -14,10 +14,10 @@ class ConnectionPool {
   ~ConnectionPool();  // Calls close().
 
   // Removes and returns the most recently used idle connection to `origin`, or null. The server may have closed it.
-  std::shared_ptr<Connection> take(const Origin& origin);
+  std::shared_ptr<Connection> take(const urls::Origin& origin);
 
   // Creates a connection that is not yet connected.
-  std::shared_ptr<Connection> create(const Origin& origin);
+  std::shared_ptr<Connection> create(const urls::Origin& origin);
 
   // Returns a connection to the pool, which keeps up to 4 per server for 25 s. Pulsar closes idle connections after 30
   // s.

@@ -124,7 +124,7 @@ class PollDriver {
     if (!client) {
       findings_ = client.error();
     } else {
-      http::Origin origin;
+      urls::Origin origin;
       origin.host = kLoopback;
       origin.port = port_;
       http::GetOptions options;

@@ -101,7 +101,7 @@ awaitable<std::tuple<Tracked, std::string>> two() {
   co_return std::tuple<Tracked, std::string>(Tracked(3), kLong);
 }
 
-awaitable<std::size_t> uses_http_types(http::Origin origin, std::string path, http::GetOptions options,
+awaitable<std::size_t> uses_http_types(urls::Origin origin, std::string path, http::GetOptions options,
                                        http::BodySink sink) {
   co_await suspend();
   const auto taken = sink("x");
@@ -160,7 +160,7 @@ awaitable<void> temporary_with_constructor() {
 awaitable<void> own_types_as_temporaries() {
   http::BodySink sink = [](std::string_view) -> Result<void> { return {}; };
   const auto size =
-      co_await uses_http_types(http::Origin(false, kLong, 80), "/" + kLong, http::GetOptions{}, std::move(sink));
+      co_await uses_http_types(urls::Origin(false, kLong, 80), "/" + kLong, http::GetOptions{}, std::move(sink));
   CHECK(size == 202);
 }
 

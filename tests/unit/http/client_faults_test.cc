@@ -27,7 +27,7 @@ struct Pair {
                    .value()),
         client(Client::create(io.executor(), TlsOptions{}).value()) {}
 
-  Origin origin() const { return {false, "127.0.0.1", server->port()}; }
+  urls::Origin origin() const { return {false, "127.0.0.1", server->port()}; }
   Error failure(const GetOptions& options = {}, const std::string& path = "/") {
     const auto got = io.run(client->get(origin(), path, options));
     REQUIRE(got.has_error());
@@ -79,7 +79,7 @@ TEST_CASE("a request times out if the server never accepts the connection") {
   Io io;
   boost::asio::ip::tcp::acceptor silent(io.context(), {boost::asio::ip::make_address("127.0.0.1"), 0});
   auto client = Client::create(io.executor(), TlsOptions{}).value();
-  Origin origin(false, "127.0.0.1", silent.local_endpoint().port());
+  urls::Origin origin(false, "127.0.0.1", silent.local_endpoint().port());
   CHECK(io.run(client->get(origin, "/", within(5000, 60, 5000))).error().code() == Errc::kTimeout);
   origin.tls = true;  // The client now blocks in the TLS handshake.
   CHECK(io.run(client->get(origin, "/", within(60, 5000, 5000))).error().code() == Errc::kTimeout);
@@ -101,7 +101,7 @@ TEST_CASE("the total timeout stops a slowly arriving body") {
   };
   async::spawn(io.executor(), "trickle", trickle());
   auto client = Client::create(io.executor(), TlsOptions{}).value();
-  const Origin origin(false, "127.0.0.1", acceptor.local_endpoint().port());
+  const urls::Origin origin(false, "127.0.0.1", acceptor.local_endpoint().port());
   const auto got = io.run(client->get(origin, "/", within(5000, 5000, 150)));
   REQUIRE(got.has_error());
   CHECK(got.error().code() == Errc::kTimeout);
@@ -264,7 +264,7 @@ TEST_CASE("close cancels running and future requests") {
 TEST_CASE("suspended requests are destroyed safely with the io_context") {
   auto pair = std::make_unique<Pair>();
   pair->faults.hang = true;
-  const auto send_request = [](Client& client, Origin origin) -> boost::asio::awaitable<void> {
+  const auto send_request = [](Client& client, urls::Origin origin) -> boost::asio::awaitable<void> {
     auto path = std::string("/");
     co_await client.get(std::move(origin), std::move(path), GetOptions{});
   };

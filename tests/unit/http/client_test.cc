@@ -32,7 +32,7 @@ struct Pair {
                    .value()),
         client(Client::create(io.executor(), TlsOptions{}).value()) {}
 
-  Origin origin() const { return {false, "127.0.0.1", server->port()}; }
+  urls::Origin origin() const { return {false, "127.0.0.1", server->port()}; }
   Result<Response> get(const std::string& path = "/", const GetOptions& options = {}) {
     return io.run(client->get(origin(), path, options));
   }

@@ -68,7 +68,9 @@ class TlsServer {
     async::spawn(io.executor(), "tls server", accept());
   }
 
-  Origin origin(const std::string& host = "localhost") const { return {true, host, acceptor_.local_endpoint().port()}; }
+  urls::Origin origin(const std::string& host = "localhost") const {
+    return {true, host, acceptor_.local_endpoint().port()};
+  }
   int connections() const { return connections_; }
   std::string server_name() const { return server_name_; }
   void set_response(std::string text) { response_ = std::move(text); }
@@ -114,7 +116,7 @@ TlsOptions trusting(const std::string& ca) {
   return options;
 }
 
-Result<Response> get(Io& io, const TlsOptions& options, const Origin& origin) {
+Result<Response> get(Io& io, const TlsOptions& options, const urls::Origin& origin) {
   auto client = Client::create(io.executor(), options).value();
   return io.run(client->get(origin, "/", GetOptions{}));
 }

@@ -31,7 +31,7 @@ struct Fixture {
 
   Result<http::Response> get(const std::string& base, const std::string& path, http::GetOptions get_options = {}) {
     const auto colon = base.rfind(':');
-    const http::Origin origin(false, "127.0.0.1", static_cast<std::uint16_t>(std::stoi(base.substr(colon + 1))));
+    const urls::Origin origin(false, "127.0.0.1", static_cast<std::uint16_t>(std::stoi(base.substr(colon + 1))));
     return io.run(client->get(origin, path, std::move(get_options)));
   }
   std::string body(const std::string& base, const std::string& path) { return get(base, path).value().body; }
@@ -150,7 +150,7 @@ TEST_CASE("a clock that outruns the simulation is paused so that requests comple
   options.clock_to_pause = &clock;
   const auto front = HttpFront::open(io.executor(), cluster, options).value();
   const auto client = http::Client::create(io.executor(), {}).value();
-  const http::Origin origin(false, "127.0.0.1", static_cast<std::uint16_t>(std::stoi(front->url().substr(17))));
+  const urls::Origin origin(false, "127.0.0.1", static_cast<std::uint16_t>(std::stoi(front->url().substr(17))));
   for (int i = 0; i < 20; ++i) {
     const auto response = io.run(client->get(origin, "/admin/v2/clusters", {}));
     REQUIRE(response.has_value());
