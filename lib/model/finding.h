@@ -13,12 +13,12 @@
 #include <vector>
 
 #include "base/time.h"
+#include "model/compact/optional_int64.h"
+#include "model/compact/shared_name.h"
+#include "model/compact/shared_optional.h"
 #include "model/evidence.h"
 #include "model/names.h"
-#include "model/optional_int64.h"
 #include "model/position.h"
-#include "model/shared_name.h"
-#include "model/shared_optional.h"
 #include "model/snapshot.h"
 #include "model/states.h"
 
