@@ -24,7 +24,7 @@ bool is_dot_segment(std::string_view part) { return part == "." || part == "..";
 
 // Returns why an abandoned or unused subscription must be skipped, or an empty string if it can be removed.
 std::string skip_reason(const CursorVerdict& verdict, bool use_curl) {
-  if (verdict.exception) return "silenced: " + verdict.exception->reason;
+  if (verdict.silence) return "silenced: " + verdict.silence->reason;
   if (!is_leftover(verdict.state)) return "no recent broker response confirms that the subscription is still inactive";
   if (verdict.stale || !verdict.mark_delete) return "the current mark-delete position is unknown";
   const auto name = model::parse_topic(verdict.topic);
@@ -114,10 +114,10 @@ void add_namespaces(Plan& plan, const model::Snapshot& snapshot, const model::Ev
   }
   std::map<std::string_view, std::vector<SkippedSubscription>> kept;
   for (const auto& candidate : evaluation.cursors) {
-    if (candidate.kind != model::CursorKind::kSubscription || !candidate.exception) continue;
-    if (candidate.exception->reason == retention::kReplicatedReason) continue;  // replicated subscriptions never expire
+    if (candidate.kind != model::CursorKind::kSubscription || !candidate.silence) continue;
+    if (candidate.silence->reason == retention::kReplicatedReason) continue;  // replicated subscriptions never expire
     kept[report::location_of(candidate.topic).ns].push_back(
-        {candidate.topic.str(), candidate.cursor.str(), candidate.exception->reason});
+        {candidate.topic.str(), candidate.cursor.str(), candidate.silence->reason});
   }
   const retention::Protections protections(snapshot);
   for (const auto& name : names) {
@@ -150,7 +150,7 @@ Plan make_plan(const model::Snapshot& snapshot, const model::Evaluation& evaluat
     const auto partition_reason = active_partition_reason(subscription);
     for (const auto* candidate : subscription.partitions) {
       if (candidate->kind != model::CursorKind::kSubscription || !is_leftover(counted_state(*candidate))) continue;
-      if (!candidate->exception) namespaces.emplace(subscription.location.ns);
+      if (!candidate->silence) namespaces.emplace(subscription.location.ns);
       auto reason = skip_reason(*candidate, use_curl);
       if (reason.empty()) reason = partition_reason;
       const auto* topic = model::find_topic(snapshot, candidate->topic);

@@ -42,7 +42,7 @@ Expired expired_of(const model::CursorVerdict& verdict, std::string_view protect
   entry.frees_bytes = 0;
   entry.is_protected = !protection.empty();
   if (entry.is_protected) entry.keep_reason = protection;
-  if (verdict.exception) entry.keep_reason = verdict.exception->reason;
+  if (verdict.silence) entry.keep_reason = verdict.silence->reason;
   return entry;
 }
 
@@ -137,7 +137,7 @@ WhatIf what_if(const model::Snapshot& snapshot, const model::Evaluation& evaluat
     if (outcome.missed) result.resumed.back().inactive_again = outcome.gone;
     if (outcome.gone) result.deleted.push_back(expired_of(verdict, protection, *absence.present));
     if (outcome.missed && outcome.gone) ++result.inactive_again;
-    if ((outcome.missed || outcome.gone) && (verdict.exception || !protection.empty())) ++result.silenced;
+    if ((outcome.missed || outcome.gone) && (verdict.silence || !protection.empty())) ++result.silenced;
   }
   result.expiring = result.resumed.size() + result.deleted.size() - result.inactive_again;
   fill_freed_bytes(result, snapshot);

@@ -25,7 +25,7 @@ struct OwnerPattern {
 // Silences findings. The pattern is matched in the same way as OwnerPattern.
 struct SilencePattern {
   std::string pattern;
-  model::Silence exception;
+  model::Silence silence;
 };
 
 // Detection settings. Most members correspond to the `detect.*` configuration key of the same name.

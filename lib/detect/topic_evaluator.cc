@@ -171,7 +171,7 @@ void TopicEvaluator::run_rules(const history::Topic& topic_history) {
     if (!model::descriptor_of(state).is_finding) continue;
     add_storage_evidence(verdict);
     out_.findings.push_back(finding_of(verdict, *topic_, state));
-    if (verdict.exception) silence(out_.findings.back(), *verdict.exception);
+    if (verdict.silence) apply_silence(out_.findings.back(), *verdict.silence);
   }
   const auto* trim = slowest_ ? &trim_ : nullptr;
   const TopicContext context{snapshot_,  *topic_, thresholds_,   patterns_, cursors_,
@@ -247,8 +247,8 @@ void TopicEvaluator::annotate(const model::CursorView& cursor, const history::Su
   if (!model::descriptor_of(counted_state(verdict)).is_finding) return;
   const Subject subject(topic_->name, cursor.name);
   if (!verdict.owner) verdict.owner = patterns_.owners.by_pattern(subject);
-  verdict.exception = patterns_.silences.find(annotations.keep_reason, subject, snapshot_.at_ms);
-  if (verdict.exception) verdict.severity = model::Severity::kInfo;
+  verdict.silence = patterns_.silences.find(annotations.keep_reason, subject, snapshot_.at_ms);
+  if (verdict.silence) verdict.severity = model::Severity::kInfo;
 }
 
 // Applies the owner and silence of the topic or cursor to a rule's finding.
@@ -260,8 +260,8 @@ void TopicEvaluator::annotate(const history::Topic& topic_history, model::Findin
                                              : annotations_of(kNoCursor, nullptr);
   auto owner = annotations.owner.empty() ? patterns_.owners.by_pattern(subject) : annotations.owner;
   if (owner) finding.evidence.emplace_back("owner", std::move(*owner));
-  if (const auto exception = patterns_.silences.find(annotations.keep_reason, subject, snapshot_.at_ms)) {
-    silence(finding, *exception);
+  if (const auto silence = patterns_.silences.find(annotations.keep_reason, subject, snapshot_.at_ms)) {
+    apply_silence(finding, *silence);
   }
 }
 
@@ -273,7 +273,7 @@ void TopicEvaluator::fill_reclaimable() {
     if (verdict.mark_delete) verdict.reclaimable_bytes = 0;
     if (!is_leftover(counted_state(verdict))) continue;
     leftovers_.push_back(i);
-    if (!verdict.exception) removable.push_back(i);
+    if (!verdict.silence) removable.push_back(i);
   }
   const auto tie = tie_of(trim_, slowest_->cursors, verdicts());
   for (const auto i : slowest_->cursors) {

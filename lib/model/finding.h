@@ -62,9 +62,9 @@ struct CursorVerdict {
   std::optional<int> consumers;
   std::string group;  // groups subscriptions with similar generated names; empty if the state is `ok`
   SharedOptional<std::string> owner;
-  SharedOptional<Silence> exception;  // set if the cursor's finding is silenced
-  OptionalInt64 since_ms;             // time of the last activity, or an upper bound for it
-  OptionalInt64 state_since_ms;       // when the cursor entered its current state
+  SharedOptional<Silence> silence;  // set if the finding is silenced; named "exception" in JSON and CSV
+  OptionalInt64 since_ms;           // time of the last activity, or an upper bound for it
+  OptionalInt64 state_since_ms;     // when the cursor entered its current state
   OptionalInt64 created_ms;
   OptionalInt64 age_low_ms;
   OptionalInt64 age_high_ms;

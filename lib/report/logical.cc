@@ -31,7 +31,7 @@ int rank_of(model::State state) {
 void add_partition(LogicalSubscription& merged, const model::CursorVerdict& verdict) {
   const auto state = counted_state(verdict);
   // Among partitions in the same state, prefer one that is not silenced, then the one that pins the most bytes.
-  const auto weight = [](const model::CursorVerdict& item) { return std::pair{!item.exception, item.pinned_bytes}; };
+  const auto weight = [](const model::CursorVerdict& item) { return std::pair{!item.silence, item.pinned_bytes}; };
   const bool preferred = merged.worst != nullptr && state == merged.state && weight(verdict) > weight(*merged.worst);
   if (merged.worst == nullptr || is_worse(state, merged.state) || preferred) {
     merged.worst = &verdict;

@@ -70,7 +70,7 @@ std::string bytes_text(std::optional<std::int64_t> bytes) { return bytes ? forma
 std::string state_text(const LogicalSubscription& subscription) {
   std::string text{model::name_of(subscription.state)};
   if (subscription.worst->state == model::State::kUnknown) text += " (last known)";
-  if (subscription.worst->exception) text += " (silenced)";
+  if (subscription.worst->silence) text += " (silenced)";
   return text;
 }
 

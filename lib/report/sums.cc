@@ -22,7 +22,7 @@ TopicSum sum_of_topic(Cursors cursors) {
     if (cursor.kind == model::CursorKind::kReader) continue;
     if (cursor.stale) sum.stale = true;
     if (cursor.kind == model::CursorKind::kSubscription) ++sum.subscriptions;
-    if (is_leftover(counted_state(cursor)) && !cursor.exception) sum.has_leftovers = true;
+    if (is_leftover(counted_state(cursor)) && !cursor.silence) sum.has_leftovers = true;
     if (!cursor.pinned_bytes && cursor.state != model::State::kOk) sum.pinned_complete = false;
     sum.pinned_bytes = larger(sum.pinned_bytes, cursor.pinned_bytes);
     sum.reclaimable_bytes = larger(sum.reclaimable_bytes, cursor.topic_reclaimable_bytes);
@@ -52,7 +52,7 @@ void add_groups(Sums& sums, Cursors cursors, const TopicSum& topic) {
     const auto state = counted_state(cursor);
     if (cursor.kind != model::CursorKind::kSubscription || !is_consumerless(state)) continue;
     if (!cursor.group.empty()) groups[cursor.group].push_back(&cursor);
-    if (!is_leftover(state) || cursor.exception) continue;
+    if (!is_leftover(state) || cursor.silence) continue;
     ++all_leftovers;
     if (!cursor.group.empty()) leftovers[cursor.group].push_back(&cursor);
   }
@@ -71,7 +71,7 @@ void add_groups(Sums& sums, Cursors cursors, const TopicSum& topic) {
 
 void add_oldest(NamespaceSum& sum, Cursors cursors) {
   for (const auto& cursor : cursors) {
-    if (counted_state(cursor) != model::State::kAbandoned || !cursor.since_ms || cursor.exception) continue;
+    if (counted_state(cursor) != model::State::kAbandoned || !cursor.since_ms || cursor.silence) continue;
     sum.oldest_abandoned_ms = std::min(sum.oldest_abandoned_ms.value_or(*cursor.since_ms), *cursor.since_ms);
   }
 }

@@ -15,10 +15,10 @@ std::string day_text(TimeMs end) { return format_iso8601(end - 1).substr(0, 10);
 
 Result<Silences> Silences::compile(const std::vector<SilencePattern>& patterns) {
   Silences silences;
-  for (const auto& [text, exception] : patterns) {
+  for (const auto& [text, silence] : patterns) {
     auto pattern = CursorPattern::compile(text);
     if (!pattern) return pattern.error().at("silences");
-    silences.patterns_.emplace_back(std::move(*pattern), exception);
+    silences.patterns_.emplace_back(std::move(*pattern), silence);
   }
   return silences;
 }
@@ -36,30 +36,30 @@ std::optional<model::Silence> Silences::find(std::string keep_reason, const Subj
 }
 
 std::optional<model::Silence> Silences::find(const Subject& subject, TimeMs now) const {
-  for (const auto& [pattern, exception] : patterns_) {
-    const bool ended = exception.until_ms && *exception.until_ms <= now;
-    if (!ended && pattern.matches(subject)) return exception;
+  for (const auto& [pattern, silence] : patterns_) {
+    const bool ended = silence.until_ms && *silence.until_ms <= now;
+    if (!ended && pattern.matches(subject)) return silence;
   }
   return std::nullopt;
 }
 
 std::vector<std::string> Silences::ended(TimeMs now) const {
   std::vector<std::string> lines;
-  for (const auto& [pattern, exception] : patterns_) {
-    if (!exception.until_ms || *exception.until_ms > now) continue;
+  for (const auto& [pattern, silence] : patterns_) {
+    if (!silence.until_ms || *silence.until_ms > now) continue;
     lines.push_back(fmt::format("silence expired; its findings are reported again pattern='{}' until={} reason='{}'",
-                                pattern.text(), day_text(*exception.until_ms), exception.reason));
+                                pattern.text(), day_text(*silence.until_ms), silence.reason));
   }
   return lines;
 }
 
-void silence(model::Finding& finding, const model::Silence& exception) {
+void apply_silence(model::Finding& finding, const model::Silence& silence) {
   finding.severity = model::Severity::kInfo;
   finding.summary += " Silenced";
-  if (exception.until_ms) finding.summary += " until " + day_text(*exception.until_ms);
-  finding.summary += ": " + exception.reason;
-  finding.evidence.emplace_back("exception", exception.reason);
-  if (exception.until_ms) finding.evidence.emplace_back("exception_until_ms", *exception.until_ms);
+  if (silence.until_ms) finding.summary += " until " + day_text(*silence.until_ms);
+  finding.summary += ": " + silence.reason;
+  finding.evidence.emplace_back("exception", silence.reason);
+  if (silence.until_ms) finding.evidence.emplace_back("exception_until_ms", *silence.until_ms);
 }
 
 }  // namespace tidemark::detect

@@ -36,6 +36,6 @@ class Silences {
 };
 
 // Lowers the finding's severity to `info` and adds the silence reason to its summary and evidence.
-void silence(model::Finding& finding, const model::Silence& exception);
+void apply_silence(model::Finding& finding, const model::Silence& silence);
 
 }  // namespace tidemark::detect

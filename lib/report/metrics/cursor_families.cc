@@ -62,7 +62,7 @@ void group_subscriptions(Samples& out, const MetricSource& source) {
   std::map<std::tuple<GroupKey, std::string_view, model::State>, int> counts;
   for (const auto& subscription : source.subscriptions) {
     const auto& worst = *subscription.worst;
-    if (worst.kind != model::CursorKind::kSubscription || !is_leftover(subscription.state) || worst.exception) continue;
+    if (worst.kind != model::CursorKind::kSubscription || !is_leftover(subscription.state) || worst.silence) continue;
     GroupKey group{subscription.location.ns, worst.group};
     if (!source.groups.contains(group)) group.second = {};
     ++counts[{group, worst.owner ? std::string_view(*worst.owner) : std::string_view{}, subscription.state}];

@@ -20,7 +20,7 @@ void subscription_counts(Samples& out, const MetricSource& source) {
   StateCounts counts;
   for (const auto& subscription : source.subscriptions) {
     if (subscription.worst->kind != model::CursorKind::kSubscription) continue;
-    const bool included = !only_silenced || subscription.worst->exception.has_value();
+    const bool included = !only_silenced || subscription.worst->silence.has_value();
     counts[{subscription.location.ns, model::name_of(subscription.state)}] += included ? 1 : 0;
   }
   add_state_counts(out, source, counts);

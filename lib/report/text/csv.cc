@@ -73,8 +73,8 @@ void write_row(std::string& out, TimeMs at, const model::CursorVerdict& cursor, 
   row.position(hole ? std::optional(hole->first) : std::nullopt);
   row.number(hole ? std::optional(hole->entries) : std::nullopt).maybe_text(hole ? hole->holder : std::nullopt);
   row.raw(cursor.stale ? "true" : "false").text(summary);
-  row.text(cursor.exception ? cursor.exception->reason : std::string_view{});
-  row.number(cursor.exception ? cursor.exception->until_ms : std::nullopt);
+  row.text(cursor.silence ? cursor.silence->reason : std::string_view{});
+  row.number(cursor.silence ? cursor.silence->until_ms : std::nullopt);
   out += kLineEnd;
 }
 

@@ -67,15 +67,15 @@ void write_bytes(JsonWriter& json, const model::CursorVerdict& cursor) {
   json.end_array();
 }
 
-void write_silence(JsonWriter& json, const model::SharedOptional<model::Silence>& exception) {
+void write_silence(JsonWriter& json, const model::SharedOptional<model::Silence>& silence) {
   json.key("exception");
-  if (!exception) {
+  if (!silence) {
     json.null();
     return;
   }
   json.begin_object();
-  json.member("reason", exception->reason);
-  json.member("until_ms", exception->until_ms);
+  json.member("reason", silence->reason);
+  json.member("until_ms", silence->until_ms);
   json.end_object();
 }
 
@@ -92,7 +92,7 @@ void write_cursor(JsonWriter& json, const model::CursorVerdict& cursor) {
   json.member("origin", model::name_of(cursor.origin));
   json.member("group", cursor.group.empty() ? cursor.cursor.view() : cursor.group);
   json.member("owner", cursor.owner.get());
-  write_silence(json, cursor.exception);
+  write_silence(json, cursor.silence);
   json.member("since_ms", cursor.since_ms.get());
   json.member("created_ms", cursor.created_ms.get());
   json.key("age_seconds");

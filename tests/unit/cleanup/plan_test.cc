@@ -106,7 +106,7 @@ TEST_CASE("only subscriptions confirmed as abandoned or unused are removed") {
     cursors.push_back(candidate);
   }
   auto kept = leftover(kTopic, "kept", 1);
-  kept.exception = model::Silence{"read once a year", std::nullopt};
+  kept.silence = model::Silence{"read once a year", std::nullopt};
   auto stale = leftover(kTopic, "stale", 1);
   stale.stale = true;
   auto no_position = leftover(kTopic, "placeless", 1);
@@ -188,7 +188,7 @@ TEST_CASE("untrusted text cannot inject lines into the script") {
   candidate.group = evil;
   candidate.owner = evil;
   auto kept = leftover(kTopic, evil + "2", 1);
-  kept.exception = model::Silence{evil, std::nullopt};
+  kept.silence = model::Silence{evil, std::nullopt};
   cluster.topic(kTopic, {candidate, kept});
   cluster.snapshot.cluster = evil;
   model::Finding finding;
@@ -225,7 +225,7 @@ TEST_CASE("no expiration time is recommended for a namespace with silenced subsc
   std::vector<model::CursorVerdict> cursors{leftover(kTopic, "gone", 1)};
   for (const auto* name : {"yearly", "quarterly\nx", "monthly", "weekly"}) {
     cursors.push_back(leftover(kTopic, name, 2));
-    cursors.back().exception = model::Silence{"read now and then", {}};
+    cursors.back().silence = model::Silence{"read now and then", {}};
   }
   cluster.topic(kTopic, cursors);
   for (const bool use_curl : {false, true}) {

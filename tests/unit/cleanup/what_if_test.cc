@@ -120,7 +120,7 @@ TEST_CASE("a subscription whose longest pause is close to the expiration time is
 TEST_CASE("silenced subscriptions are marked in the result") {
   Cluster cluster;
   cluster.add("yearly", State::kAbandoned, 30);
-  cluster.evaluation.cursors[0].exception = model::Silence{"read once a year", {}};
+  cluster.evaluation.cursors[0].silence = model::Silence{"read once a year", {}};
   const auto result = cluster.simulate(7);
   REQUIRE(result.deleted.size() == 1);
   CHECK(result.deleted[0].keep_reason == "read once a year");

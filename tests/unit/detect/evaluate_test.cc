@@ -170,7 +170,7 @@ TEST_CASE("silences, owners and positions survive a restart") {
   bench.seen.cursor.properties = {{"tidemark.keep", "audit of 2026"}, {"owner", "team-a"}};
   bench.poll(kStart, {101, 19});
   const auto before = bench.poll(kStart + 9 * kDay, {101, 19}).cursors.at(0);
-  REQUIRE(before.exception);
+  REQUIRE(before.silence);
   REQUIRE(before.severity == model::Severity::kInfo);
 
   const auto name = bench.seen.cursor.name;
@@ -182,8 +182,8 @@ TEST_CASE("silences, owners and positions survive a restart") {
   const auto& cursor = after.cursors.at(0);
   CHECK(cursor.last_state == State::kAbandoned);
   CHECK(cursor.owner == "team-a");
-  REQUIRE(cursor.exception);
-  CHECK(cursor.exception->reason == "audit of 2026");
+  REQUIRE(cursor.silence);
+  CHECK(cursor.silence->reason == "audit of 2026");
   CHECK(cursor.severity == model::Severity::kInfo);
   CHECK(cursor.mark_delete == before.mark_delete);
   CHECK(cursor.pinned_bytes == before.pinned_bytes);
@@ -192,7 +192,7 @@ TEST_CASE("silences, owners and positions survive a restart") {
   // New topic stats without the properties take effect immediately.
   bench.seen.cursor.stats_at_ms = kStart + 9 * kDay + 2 * kMinute;
   const auto refreshed = bench.poll(kStart + 9 * kDay + 2 * kMinute, {}, 0, false).cursors.at(0);
-  CHECK_FALSE(refreshed.exception);
+  CHECK_FALSE(refreshed.silence);
   CHECK_FALSE(refreshed.owner);
 }
 

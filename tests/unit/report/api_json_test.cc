@@ -97,11 +97,11 @@ TEST_CASE("unknown values are null instead of being omitted") {
 
 TEST_CASE("the JSON contains the reason and expiry of a silence") {
   auto evaluation = report_samples::evaluation();
-  evaluation.cursors.front().exception = model::Silence{"read once a year", 1767225600000};
+  evaluation.cursors.front().silence = model::Silence{"read once a year", 1767225600000};
   const auto document = parsed(findings_json(evaluation));
   CHECK(document["cursors"][0]["exception"]["reason"] == "read once a year");
   CHECK(document["cursors"][0]["exception"]["until_ms"].GetInt64() == 1767225600000);
-  evaluation.cursors.front().exception = model::Silence{"read once a year", std::nullopt};
+  evaluation.cursors.front().silence = model::Silence{"read once a year", std::nullopt};
   CHECK(parsed(findings_json(evaluation))["cursors"][0]["exception"]["until_ms"].IsNull());
 }
 

@@ -282,7 +282,7 @@ TEST_CASE("every family has a sample and no family uses a reserved label") {
 TEST_CASE("silenced subscriptions keep their state but do not count as the oldest abandoned") {
   auto evaluation = report_samples::evaluation();
   for (auto& cursor : evaluation.cursors) {
-    if (cursor.cursor == "nightly" || cursor.cursor == "billing") cursor.exception = model::Silence{"kept", {}};
+    if (cursor.cursor == "nightly" || cursor.cursor == "billing") cursor.silence = model::Silence{"kept", {}};
   }
   const MetricsText metrics(rendered(report_samples::snapshot(), evaluation));
   const auto of = [](const std::string& family, const std::string& ns) {
@@ -333,7 +333,7 @@ TEST_CASE("groups beyond the limit are counted without a group label, excluding 
   const auto of = [&evaluation](const std::string& name) {
     return std::ranges::find_if(evaluation.cursors, [&](const auto& item) { return item.cursor == name; });
   };
-  of("nightly")->exception = model::Silence{"read once a year", std::nullopt};
+  of("nightly")->silence = model::Silence{"read once a year", std::nullopt};
   const MetricsText metrics(rendered(report_samples::snapshot(), evaluation, 1));
   const std::string ns = R"(tidemark_group_subscriptions{pulsar_cluster="prod \"eu\"",tenant="acme",)"
                          R"(pulsar_namespace="acme/orders",)";

@@ -51,7 +51,7 @@ TEST_CASE("CSV has one CRLF-terminated row per cursor") {
   cursor.hole = model::Hole{{100, 15}, {100, 19}, 5, 1, 90, std::string("-consumer")};
   cursor.tie = report_samples::tie({"a", "b", "s"});
   cursor.created_ms = std::nullopt;
-  cursor.exception = model::Silence{"kept, by law", 1767225600000};
+  cursor.silence = model::Silence{"kept, by law", 1767225600000};
   evaluation.cursors.push_back(cursor);
   model::Finding finding;
   finding.rule = "ack_hole";

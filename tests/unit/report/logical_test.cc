@@ -90,14 +90,14 @@ TEST_CASE("totals count bytes that several cursors pin only once") {
 TEST_CASE("a subscription is silenced when each of its worst partitions is") {
   auto first = report_samples::cursor(kTopic + "-partition-0", "s", State::kAbandoned);
   auto second = report_samples::cursor(kTopic + "-partition-1", "s", State::kAbandoned);
-  first.exception = model::Silence{"kept", {}};
+  first.silence = model::Silence{"kept", {}};
   first.pinned_bytes = 900;
   second.pinned_bytes = 1;
-  CHECK_FALSE(logical_subscriptions(of({first, second})).at(0).worst->exception);
-  CHECK_FALSE(logical_subscriptions(of({second, first})).at(0).worst->exception);
-  second.exception = first.exception;
+  CHECK_FALSE(logical_subscriptions(of({first, second})).at(0).worst->silence);
+  CHECK_FALSE(logical_subscriptions(of({second, first})).at(0).worst->silence);
+  second.silence = first.silence;
   const auto evaluation = of({first, second});
-  CHECK(logical_subscriptions(evaluation).at(0).worst->exception);
+  CHECK(logical_subscriptions(evaluation).at(0).worst->silence);
   CHECK(logical_subscriptions(evaluation).at(0).worst->pinned_bytes == 900);
 }
 
@@ -110,7 +110,7 @@ TEST_CASE("a group's reclaimable bytes exclude bytes that other groups still pin
   auto idle = leftover("c", "g", 0);
   idle.state = State::kIdle;
   auto silenced = leftover("a", "g", 500);
-  silenced.exception = model::Silence{"kept", {}};
+  silenced.silence = model::Silence{"kept", {}};
   auto unsized = leftover("c", "g", 0);
   unsized.reclaimable_bytes = std::nullopt;
   const std::vector<Row> rows{

@@ -71,7 +71,7 @@ TEST_CASE("the table shows groups, subscriptions, other findings and coverage") 
 TEST_CASE("silenced subscriptions are marked and listed last") {
   auto evaluation = report_samples::evaluation();
   for (auto& cursor : evaluation.cursors) {
-    if (cursor.cursor == "billing" || cursor.cursor == "worker-4") cursor.exception = model::Silence{"kept", {}};
+    if (cursor.cursor == "billing" || cursor.cursor == "worker-4") cursor.silence = model::Silence{"kept", {}};
   }
   const auto text = findings_table(evaluation, {});
   CHECK(contains(line_with(text, {"billing"}), "abandoned (silenced)"));

@@ -67,7 +67,7 @@ bool is_inactive(const model::CursorVerdict& verdict) {
   const bool inactive =
       state == model::State::kAbandoned || state == model::State::kIdle || state == model::State::kUnused;
   return inactive && verdict.kind == model::CursorKind::kSubscription && verdict.since_ms &&
-         (!verdict.exception || verdict.exception->reason == retention::kReplicatedReason);
+         (!verdict.silence || verdict.silence->reason == retention::kReplicatedReason);
 }
 
 struct Group {

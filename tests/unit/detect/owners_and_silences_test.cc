@@ -4,7 +4,7 @@
 #include "support/catch.h"
 #include "unit/history/topics.h"
 
-namespace contract_test {
+namespace owners_and_silences_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
@@ -100,7 +100,7 @@ TEST_CASE("healthy cursors get an owner from properties but not from patterns") 
   bench.add("alive", {103, 49}, 1);
   CHECK(bench.evaluate().cursors.at(0).state == State::kOk);
   CHECK_FALSE(bench.evaluate().cursors.at(0).owner);
-  CHECK_FALSE(bench.evaluate().cursors.at(0).exception);
+  CHECK_FALSE(bench.evaluate().cursors.at(0).silence);
   bench.cursors.at(0).properties["owner"] = "anna";
   CHECK(bench.evaluate().cursors.at(0).owner == "anna");
 }
@@ -114,7 +114,7 @@ TEST_CASE("a cursor that has never been classified is not silenced") {
   bench.cursors.at(0).consumers_at_ms = 0;
   const auto evaluation = bench.evaluate();
   CHECK(evaluation.cursors.at(0).state == State::kUnknown);
-  CHECK_FALSE(evaluation.cursors.at(0).exception);
+  CHECK_FALSE(evaluation.cursors.at(0).silence);
   CHECK(evaluation.findings.empty());
 }
 
@@ -133,9 +133,9 @@ TEST_CASE("a silence lowers the severity but keeps the state and byte counts") {
   CHECK(slow.severity == Severity::kInfo);
   CHECK(slow.pinned_bytes == before.cursors.at(0).pinned_bytes);
   CHECK(slow.reclaimable_bytes == before.cursors.at(0).reclaimable_bytes);
-  REQUIRE(slow.exception);
-  CHECK(slow.exception->reason == "read once a year");
-  CHECK(slow.exception->until_ms == kNow + kDay);
+  REQUIRE(slow.silence);
+  CHECK(slow.silence->reason == "read once a year");
+  CHECK(slow.silence->until_ms == kNow + kDay);
   // The silenced subscription is the slowest, so deleting the other one frees nothing.
   CHECK(slow.topic_reclaimable_bytes == 0);
   CHECK(evaluation.cursors.at(1).topic_reclaimable_bytes == 0);
@@ -178,12 +178,12 @@ TEST_CASE("the tidemark.keep property silences a subscription unless it is false
     INFO(value);
     slow.properties["tidemark.keep"] = value;
     const auto evaluation = bench.evaluate();
-    const auto& exception = evaluation.cursors.at(0).exception;
-    CHECK((exception ? std::optional(exception->reason) : std::nullopt) == reason);
+    const auto& silence = evaluation.cursors.at(0).silence;
+    CHECK((silence ? std::optional(silence->reason) : std::nullopt) == reason);
     CHECK(finding_on(evaluation, "slow").severity == (reason ? Severity::kInfo : Severity::kWarning));
   }
   slow.properties["tidemark.keep"] = std::string(5000, 'x');
-  CHECK(bench.evaluate().cursors.at(0).exception->reason.size() == 200);
+  CHECK(bench.evaluate().cursors.at(0).silence->reason.size() == 200);
 }
 
 TEST_CASE("the next matching silence applies when one expires") {
@@ -237,7 +237,7 @@ TEST_CASE("patterns handle very long names") {
   Leftovers bench;
   bench.thresholds.silences = {{R"(\[(a|b)*c)", {"why", {}}}};
   bench.add(std::string(1 << 20, 'a'), {101, 19});
-  CHECK_FALSE(bench.evaluate().cursors.at(0).exception);
+  CHECK_FALSE(bench.evaluate().cursors.at(0).silence);
 }
 
-}  // namespace contract_test
+}  // namespace owners_and_silences_test
