@@ -12,7 +12,7 @@
 namespace tidemark::daemon {
 namespace {
 
-storage::Wanted topic_predicate(const inventory::Filter& filter) {
+storage::TopicFilter topic_predicate(const inventory::Filter& filter) {
   if (filter.tenant.empty() && filter.ns.empty() && filter.topic.empty()) return {};
   return [&filter](std::string_view topic) { return filter.matches_topic(std::string(topic)); };
 }

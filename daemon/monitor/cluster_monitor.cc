@@ -39,9 +39,9 @@ asio::awaitable<std::vector<inventory::RestoredTopic>> recent_topics(history::Hi
     auto& restored = topics.emplace_back();
     restored.name = topic.name();
     restored.seen_ms = topic.seen_ms();
-    restored.epoch = unpacked.whole.epoch();
-    restored.messages_in = unpacked.whole.messages_in();
-    restored.last_ledger = unpacked.whole.last_ledger();
+    restored.epoch = unpacked.topic_level.epoch();
+    restored.messages_in = unpacked.topic_level.messages_in();
+    restored.last_ledger = unpacked.topic_level.last_ledger();
     for (auto& [name, cursor] : unpacked.cursors) {
       if (cursor.removed_ms) continue;
       restored.has_delayed_messages = restored.has_delayed_messages || cursor.delayed_entries.value_or(0) > 0;

@@ -54,7 +54,7 @@ asio::awaitable<ReadResult> read_job(File file, history::HistoryOptions options)
     read.restored = std::move(*restored);
   } else {
     read.error = restored.error();
-    read.backup_path = file->set_aside("unreadable");
+    read.backup_path = file->create_backup("unreadable");
   }
   if (!read.error && read.restored.written_ms == 0) read.other_file = find_sibling_state_file(file->path());
   co_return read;
@@ -83,7 +83,7 @@ void log_restore(const std::string& path, bool named, const ReadResult& read, Ti
   if (restored.problem) {
     log::warning("state",
                  fmt::format("State file could not be fully restored. {} lost_topics={} error=\"{}\" backup={}", fields,
-                             restored.lost, *restored.problem, backup(restored.set_aside)));
+                             restored.lost, *restored.problem, backup(restored.backup_path)));
   } else if (restored.torn) {
     log::warning("state", "Ignoring an incomplete write at the end of the state file. " + fields);
   } else if (restored.written_ms != 0) {

@@ -52,8 +52,8 @@ void track_leftovers(const Leftovers& c, std::span<history::CursorHistory* const
 }
 
 void account_for_removals(history::Topic& topic_history, TimeMs now) {
-  if (!topic_history.whole.reclaim) return;
-  auto& tracker = *topic_history.whole.reclaim;
+  if (!topic_history.topic_level.reclaim) return;
+  auto& tracker = *topic_history.topic_level.reclaim;
   bool any = false;
   auto due = tracker.all_bytes();
   for (const auto& [name, history] : topic_history.cursors) {
@@ -76,8 +76,8 @@ void account_for_removals(history::Topic& topic_history, TimeMs now) {
 }
 
 void stop_reclaim_tracking(history::Topic& topic_history) {
-  if (!topic_history.whole.reclaim) return;
-  topic_history.whole.reclaim.reset();
+  if (!topic_history.topic_level.reclaim) return;
+  topic_history.topic_level.reclaim.reset();
   for (auto& [name, history] : topic_history.cursors) history.leftover.reset();
 }
 
@@ -94,8 +94,8 @@ bool add_removed(std::string_view topic, const history::Topic& topic_history, Ti
     removed.removed_ms = *history.removed_ms;
     removed.since_ms = history.activity ? std::optional(history.activity->latest) : history.no_activity_since_ms;
     removed.pinned_bytes = history.pin_bytes;
-    if (history.leftover && topic_history.whole.reclaim)
-      add_reclaim_progress(*history.leftover, *topic_history.whole.reclaim, removed);
+    if (history.leftover && topic_history.topic_level.reclaim)
+      add_reclaim_progress(*history.leftover, *topic_history.topic_level.reclaim, removed);
     out.removed.push_back(std::move(removed));
   }
   return any;
@@ -106,7 +106,7 @@ void mark_removed(history::Topic& topic_history, TimeMs now) {
     if (!history.removed_ms) history.removed_ms = now;
   }
   account_for_removals(topic_history, now);
-  if (topic_history.whole.reclaim) topic_history.whole.reclaim->record_topic_deletion();
+  if (topic_history.topic_level.reclaim) topic_history.topic_level.reclaim->record_topic_deletion();
 }
 
 }  // namespace tidemark::detect

@@ -35,19 +35,19 @@ void add_retained_findings(const TopicContext& c, std::vector<model::Finding>& f
     ++unknown;
     retain(c.cursors[i].history.last_findings, &c.topic.cursors[i]);
   }
-  if (unknown > 0 && unknown == c.verdicts.size()) retain(c.history.whole.last_findings, nullptr);
+  if (unknown > 0 && unknown == c.verdicts.size()) retain(c.history.topic_level.last_findings, nullptr);
 }
 
 void store_findings(const model::TopicView& topic, std::span<const model::Finding> findings,
-                    const history::History::Seen& unpacked) {
-  unpacked.topic.whole.last_findings.clear();
+                    const history::History::OpenTopic& unpacked) {
+  unpacked.topic.topic_level.last_findings.clear();
   for (auto* history : unpacked.cursors) {
     if (history != nullptr) history->last_findings.clear();
   }
   for (const auto& finding : findings) {
     const history::LastFinding last{finding.rule, finding.severity, finding.since_ms.value_or(0)};
     if (!finding.cursor) {
-      unpacked.topic.whole.last_findings.push_back(last);
+      unpacked.topic.topic_level.last_findings.push_back(last);
     } else if (const auto* cursor = model::find_cursor(topic, *finding.cursor)) {
       auto* history = unpacked.cursors[static_cast<std::size_t>(cursor - topic.cursors.data())];
       if (history != nullptr) history->last_findings.push_back(last);

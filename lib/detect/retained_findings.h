@@ -17,6 +17,6 @@ void add_retained_findings(const TopicContext& c, std::vector<model::Finding>& f
 
 // Replaces the findings stored in the history of `topic` and its cursors.
 void store_findings(const model::TopicView& topic, std::span<const model::Finding> findings,
-                    const history::History::Seen& unpacked);
+                    const history::History::OpenTopic& unpacked);
 
 }  // namespace tidemark::detect

@@ -139,7 +139,7 @@ TopicEvaluator::TopicEvaluator(const model::Snapshot& snapshot, const history::T
 }
 
 void TopicEvaluator::update_history(std::shared_ptr<const model::TopicView> topic,
-                                    const history::History::Seen& unpacked) {
+                                    const history::History::OpenTopic& unpacked) {
   topic_ = std::move(topic);
   const auto ns = snapshot_.namespaces.find(topic_->ns);
   ns_properties_ = ns != snapshot_.namespaces.end() ? &ns->second.properties : nullptr;
@@ -154,10 +154,11 @@ void TopicEvaluator::update_history(std::shared_ptr<const model::TopicView> topi
   }
   account_for_removals(unpacked.topic, snapshot_.at_ms);
   slowest_.reset();
-  if (protections_.is_shadow(*topic_) || !build_trim_view(snapshot_, *topic_, unpacked.topic.whole, trim_)) return;
+  if (protections_.is_shadow(*topic_) || !build_trim_view(snapshot_, *topic_, unpacked.topic.topic_level, trim_))
+    return;
   slowest_ = retention::slowest(trim_.topic);
   const Duration two_checks{2000 * retention_check_seconds(snapshot_)};
-  unpacked.topic.whole.bound.add({snapshot_.at_ms, slowest_->bound}, two_checks);
+  unpacked.topic.topic_level.bound.add({snapshot_.at_ms, slowest_->bound}, two_checks);
 }
 
 void TopicEvaluator::run_rules(const history::Topic& topic_history) {
@@ -183,7 +184,7 @@ void TopicEvaluator::run_rules(const history::Topic& topic_history) {
   add_retained_findings(context, findings_, out_);
 }
 
-void TopicEvaluator::commit(const history::History::Seen& unpacked) {
+void TopicEvaluator::commit(const history::History::OpenTopic& unpacked) {
   for (std::size_t i = 0; i < cursors_.size(); ++i) {
     auto* history = unpacked.cursors[i];
     if (history == nullptr) continue;
@@ -191,7 +192,7 @@ void TopicEvaluator::commit(const history::History::Seen& unpacked) {
     store_annotations(pending_[i].annotations, *history);
   }
   if (slowest_)
-    track_leftovers({*topic_, trim_, leftovers_, cursors_, verdicts()}, unpacked.cursors, unpacked.topic.whole);
+    track_leftovers({*topic_, trim_, leftovers_, cursors_, verdicts()}, unpacked.cursors, unpacked.topic.topic_level);
   const bool removed = add_removed(topic_->name, unpacked.topic, snapshot_.at_ms, out_);
   if (slowest_ && !removed && leftovers_.empty()) stop_reclaim_tracking(unpacked.topic);
   // Findings are stored before silences are applied, so a retained finding regains its severity when a silence ends.

@@ -18,11 +18,11 @@ class TopicEvaluator {
                  const Thresholds& thresholds, model::Evaluation& out);
 
   // Step 1: starts a topic and records the values derived from its statistics.
-  void update_history(std::shared_ptr<const model::TopicView> topic, const history::History::Seen& unpacked);
+  void update_history(std::shared_ptr<const model::TopicView> topic, const history::History::OpenTopic& unpacked);
   // Step 2: classifies the cursors and runs the topic rules without changing the history.
   void run_rules(const history::Topic& topic_history);
   // Step 3: stores the states and findings for the next poll, then publishes the rule findings.
-  void commit(const history::History::Seen& unpacked);
+  void commit(const history::History::OpenTopic& unpacked);
 
   // Returns true if the current topic has been read and none of its cursors is in the unknown state.
   bool is_fully_known() const;

@@ -8,12 +8,12 @@ namespace tidemark::history {
 Duration clock_shift(const ClockSample& then, const ClockSample& now) {
   constexpr Duration kMinShift = std::chrono::minutes(1);
   if (then.at_ms == 0) return Duration{0};
-  const Duration passed{now.at_ms - then.at_ms};
-  const auto by_brokers = then.ahead - now.ahead;
-  if (passed > -kMinShift && by_brokers < Duration{0}) return Duration{0};
-  const bool possible =
-      by_brokers <= passed + kMinShift;  // allow for the one-second resolution of the HTTP Date header
-  const auto shift = possible ? std::min(by_brokers, passed) : std::min(passed, Duration{0});
+  const Duration elapsed{now.at_ms - then.at_ms};
+  const auto offset_change = then.ahead - now.ahead;
+  if (elapsed > -kMinShift && offset_change < Duration{0}) return Duration{0};
+  const bool plausible =
+      offset_change <= elapsed + kMinShift;  // allow for the one-second resolution of the HTTP Date header
+  const auto shift = plausible ? std::min(offset_change, elapsed) : std::min(elapsed, Duration{0});
   return std::chrono::abs(shift) < kMinShift ? Duration{0} : shift;
 }
 

@@ -102,8 +102,8 @@ void History::Walk::add_missing(const model::TopicView& topic) {
     if (cursor.kind == model::CursorKind::kReader) continue;
     auto* history = seen_[i];
     // A recreated subscription starts with empty history. The old entry is kept if it still tracks reclaimed bytes.
-    const bool again = history != nullptr && history->removed_ms;
-    if (again && !history->leftover) *history = CursorHistory{};
+    const bool recreated = history != nullptr && history->removed_ms;
+    if (recreated && !history->leftover) *history = CursorHistory{};
     if (history == nullptr || history->removed_ms) fresh.push_back(cursor.name);
   }
   for (const auto name : fresh) open_.cursors.emplace_back(name, CursorHistory{});
@@ -157,18 +157,19 @@ void History::Walk::apply_exported(const model::TopicView& topic, const model::C
   if (cursors.empty()) topics.erase(of_topic);
 }
 
-History::Seen History::Walk::observe(const model::TopicView& topic) {
+History::OpenTopic History::Walk::observe(const model::TopicView& topic) {
   store_current();
   open(topic);
-  auto& [cursors, whole] = open_;
+  auto& [cursors, topic_level] = open_;
   add_missing(topic);
-  const auto monitored_ms = whole.monitored_ms();
-  whole.observe(topic, history_.options_.lag_window, 2 * snapshot_.interval);
-  whole.seen_ms = snapshot_.at_ms;
+  const auto monitored_ms = topic_level.monitored_ms();
+  topic_level.observe(topic, history_.options_.lag_window, 2 * snapshot_.interval);
+  topic_level.seen_ms = snapshot_.at_ms;
   const auto drains = drains_of(snapshot_, topic);
   const auto max_gap = std::max(kExportGap, 2 * snapshot_.interval).count();
   // Polls in which the topic's broker did not respond count as a monitoring gap.
-  const bool had_gap = monitored_ms != 0 && whole.monitored_ms() - monitored_ms > max_gap + snapshot_.interval.count();
+  const bool had_gap =
+      monitored_ms != 0 && topic_level.monitored_ms() - monitored_ms > max_gap + snapshot_.interval.count();
   for (std::size_t i = 0; i < topic.cursors.size(); ++i) {
     if (seen_[i] == nullptr) continue;
     auto& history = *seen_[i];
@@ -204,7 +205,7 @@ void History::shift(Duration by) {
   for (auto& topic : store_->topics) {
     topic.unpack(open, by);
     repack(topic, open);
-    topic.mark(PackedTopic::Saved::kNot);  // the poll time changed even if the encoded bytes did not
+    topic.mark(PackedTopic::Saved::kDirty);  // the poll time changed even if the encoded bytes did not
   }
 }
 
@@ -242,7 +243,7 @@ std::optional<CursorHistory> History::find(std::string_view topic, std::string_v
 std::optional<TopicHistory> History::topic(std::string_view topic) const {
   auto known = all_of(topic);
   if (!known) return std::nullopt;
-  return std::move(known->whole);
+  return std::move(known->topic_level);
 }
 
 void History::drop_cursors(std::vector<Named>& cursors, TimeMs now) {

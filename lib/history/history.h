@@ -37,7 +37,7 @@ class History {
 
   // Mutable history of a topic and its cursors, in the order of TopicView::cursors. Entries for readers are null. Valid
   // until the next Walk::observe() call or the end of the walk.
-  struct Seen {
+  struct OpenTopic {
     Topic& topic;
     std::span<CursorHistory* const> cursors;
   };
@@ -60,7 +60,7 @@ class History {
     Walk& operator=(const Walk&) = delete;
 
     // Updates and returns the history of `topic`. Call once per topic; ascending name order is fastest.
-    Seen observe(const model::TopicView& topic);
+    OpenTopic observe(const model::TopicView& topic);
 
    private:
     void open(const model::TopicView& topic);
@@ -120,7 +120,7 @@ class History {
   void put_packed(PackedTopic topic);
   // Inserts topics that are not yet in the history. Faster than calling put_packed() for each.
   void add_packed(std::vector<PackedTopic> topics);
-  bool knows(std::string_view topic) const { return packed(topic) != nullptr; }
+  bool contains(std::string_view topic) const { return packed(topic) != nullptr; }
   SizeClassPool& pool() { return store_->pool; }
 
   std::size_t topics() const { return store_->topics.size(); }

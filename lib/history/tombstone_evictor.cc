@@ -13,9 +13,9 @@ TombstoneEvictor::Rank TombstoneEvictor::rank_of(const CursorHistory& removed, T
 }
 
 bool TombstoneEvictor::retain(Rank rank, std::size_t weight) {
-  const bool evict = cut_ && (rank < cut_->rank || (rank == cut_->rank && cut_->weight > 0));
+  const bool evict = cutoff_ && (rank < cutoff_->rank || (rank == cutoff_->rank && cutoff_->weight > 0));
   if (evict) {
-    if (rank == cut_->rank) cut_->weight -= std::min(cut_->weight, weight);
+    if (rank == cutoff_->rank) cutoff_->weight -= std::min(cutoff_->weight, weight);
     ++evicted_;
     return false;
   }
@@ -25,7 +25,7 @@ bool TombstoneEvictor::retain(Rank rank, std::size_t weight) {
 }
 
 void TombstoneEvictor::end_poll(std::size_t capacity, bool memory_full) {
-  cut_.reset();
+  cutoff_.reset();
   if (memory_full) {
     std::size_t reclaim_weight = 0;
     for (const auto& [rank, weight] : retained_)
@@ -36,9 +36,9 @@ void TombstoneEvictor::end_poll(std::size_t capacity, bool memory_full) {
     std::sort(retained_.begin(), retained_.end());
     auto over = weight_ - capacity;
     for (auto first = retained_.begin(); over > 0; ++first) {
-      if (!cut_ || cut_->rank != first->first) cut_ = Cut{first->first, 0};
+      if (!cutoff_ || cutoff_->rank != first->first) cutoff_ = Cutoff{first->first, 0};
       const auto part = std::min(over, first->second);
-      cut_->weight += part;
+      cutoff_->weight += part;
       over -= part;
     }
   }

@@ -43,7 +43,7 @@ class TombstoneEvictor {
 
  private:
   // The highest rank to evict, and the total weight to evict at exactly that rank.
-  struct Cut {
+  struct Cutoff {
     Rank rank;
     std::size_t weight = 0;
   };
@@ -51,7 +51,7 @@ class TombstoneEvictor {
   using WeightedRank = std::pair<Rank, std::size_t>;
   std::vector<WeightedRank> retained_;  // tombstones retained in the current poll
   std::size_t weight_ = 0;              // total weight of the retained tombstones
-  std::optional<Cut> cut_;
+  std::optional<Cutoff> cutoff_;
   std::size_t evicted_ = 0;
 };
 

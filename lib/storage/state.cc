@@ -30,7 +30,7 @@ history::PackedTopic::Saved as_of(const history::PackedTopic& topic, TimeMs at) 
 
 class Restorer final : public StateVisitor {
  public:
-  Restorer(history::History& history, const Wanted& wanted) : history_(history), wanted_(wanted) {}
+  Restorer(history::History& history, const TopicFilter& wanted) : history_(history), wanted_(wanted) {}
 
   void record(const FrameInfo& info, const Record& record) override {
     if (record.kind == Record::kSeries && !wanted_) put_series(record);
@@ -43,7 +43,7 @@ class Restorer final : public StateVisitor {
   // A lost frame may have changed any topic, so topics read so far must not be assumed unchanged in later polls.
   void gap() override {
     settle();
-    history_.for_each_packed([](history::PackedTopic& topic) { topic.mark(history::PackedTopic::Saved::kNot); });
+    history_.for_each_packed([](history::PackedTopic& topic) { topic.mark(history::PackedTopic::Saved::kDirty); });
   }
 
   std::size_t unreadable() const { return unreadable_; }
@@ -56,7 +56,7 @@ class Restorer final : public StateVisitor {
     history_.for_each_packed([this](history::PackedTopic& topic) {
       if (topic.saved() != history::PackedTopic::Saved::kSeen) return;
       // The record belongs to an incompletely written poll.
-      if (topic.seen_ms() > last_ms_) topic.mark(history::PackedTopic::Saved::kNot);
+      if (topic.seen_ms() > last_ms_) topic.mark(history::PackedTopic::Saved::kDirty);
       if (topic.seen_ms() < last_ms_) topic.seen_again(last_ms_);
     });
   }
@@ -73,7 +73,7 @@ class Restorer final : public StateVisitor {
       return;
     }
     if (head.seen_ms == info.at_ms) topic.mark(history::PackedTopic::Saved::kSeen);
-    if (last_ms_ == 0 || history_.knows(record.key)) return history_.put_packed(std::move(topic));
+    if (last_ms_ == 0 || history_.contains(record.key)) return history_.put_packed(std::move(topic));
     later_.insert_or_assign(std::string(record.key), std::move(topic));
   }
 
@@ -90,7 +90,7 @@ class Restorer final : public StateVisitor {
   }
 
   history::History& history_;
-  const Wanted& wanted_;
+  const TopicFilter& wanted_;
   std::map<std::string, history::PackedTopic> later_;  // new topics from later polls, buffered for bulk insertion
   history::Topic open_;
   TimeMs last_ms_ = 0;
@@ -115,7 +115,7 @@ void put_clock(history::ClockSample clock, StateSink& sink) {
 // All time series are written in every poll, because every poll adds a sample to them.
 void put_all_series(const history::TimeSeriesStore& store, StateSink& sink) {
   std::string value;
-  store.each([&](std::string_view name, const history::Series& series) {
+  store.for_each([&](std::string_view name, const history::Series& series) {
     value.clear();
     series.pack(value);
     sink.put({Record::kSeries, name, value});
@@ -124,7 +124,7 @@ void put_all_series(const history::TimeSeriesStore& store, StateSink& sink) {
 
 }  // namespace
 
-Result<Restored> restore(StateFile& file, history::History& history, const Wanted& wanted) {
+Result<Restored> restore(StateFile& file, history::History& history, const TopicFilter& wanted) {
   Restorer restorer(history, wanted);
   auto found = file.read(restorer);
   if (!found) return found.error();
@@ -136,10 +136,10 @@ Result<Restored> restore(StateFile& file, history::History& history, const Wante
   restored.written_ms = found->any ? found->written_ms : 0;
   restored.torn = found->torn;
   restored.problem = std::move(found->problem);
-  restored.set_aside = std::move(found->set_aside);
+  restored.backup_path = std::move(found->backup_path);
   if (!restored.problem && restorer.unreadable() != 0) {
     restored.problem = fmt::format("has {} that cannot be read", counted(restorer.unreadable(), "record"));
-    restored.set_aside = file.set_aside("damaged");
+    restored.backup_path = file.create_backup("damaged");
   }
   return restored;
 }
@@ -162,7 +162,7 @@ Result<void> pack(StateFile& file, history::History& history, TimeMs at) {
 }
 
 Result<void> save(StateFile& file, history::History& history, TimeMs at) {
-  if (auto ours = file.check_ownership(); !ours) return ours;
+  if (auto ownership = file.check_ownership(); !ownership) return ownership;
   auto packed = pack(file, history, at);
   return packed ? file.flush() : packed;
 }

@@ -21,16 +21,16 @@ struct Restored {
   std::size_t lost = 0;                // estimated number of topics lost to corruption
   TimeMs written_ms = 0;               // time of the last saved poll; 0 if nothing was restored
   bool torn = false;                   // the last write was incomplete
-  std::optional<std::string> problem;  // why the file was not fully usable; `set_aside` is its backup path
-  std::string set_aside;
+  std::optional<std::string> problem;  // why the file was not fully usable; `backup_path` is its backup path
+  std::string backup_path;
 };
 
 // Selects the topics to restore. An empty function selects all topics.
-using Wanted = std::function<bool(std::string_view topic)>;
+using TopicFilter = std::function<bool(std::string_view topic)>;
 
 // Loads the file into an empty `history`. Time series are skipped if a topic filter is given, because they aggregate
 // over topics. Returns kIo if the file exists but cannot be read.
-Result<Restored> restore(StateFile& file, history::History& history, const Wanted& wanted = {});
+Result<Restored> restore(StateFile& file, history::History& history, const TopicFilter& wanted = {});
 
 // Encodes the changes of the poll at `at` into the file's write buffer. Performs no I/O.
 Result<void> pack(StateFile& file, history::History& history, TimeMs at);

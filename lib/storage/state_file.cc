@@ -15,8 +15,9 @@
 namespace tidemark::storage {
 namespace {
 
-constexpr std::size_t kFrameRecords = 2 << 20;  // record bytes per frame; limits the data lost with one corrupt frame
-constexpr std::size_t kStride = 1 << 20;        // read size when searching for the next frame
+constexpr std::size_t kRecordBytesPerFrame =
+    2 << 20;                              // record bytes per frame; limits the data lost with one corrupt frame
+constexpr std::size_t kStride = 1 << 20;  // read size when searching for the next frame
 constexpr std::int64_t kMinAppendedBytes = 1 << 20;
 
 std::string last_error() { return std::generic_category().message(errno); }
@@ -83,13 +84,13 @@ struct StateFile::Reader {
   // Returns false on an I/O error.
   bool run() {
     while (at < size && newer == 0) {
-      const auto bytes = read(at, kFrameHead);
+      const auto bytes = read(at, kFrameHeaderBytes);
       if (!bytes) return false;
-      const auto head = read_frame_head(*bytes);
+      const auto head = read_frame_header(*bytes);
       if (head && head->format > kStateFormat) newer = head->format;
       if (newer != 0) break;
       if (!head || head->format == 0) {
-        if (!skip(bytes->size() < kFrameHead && kFrameMark.starts_with(bytes->substr(0, kFrameMark.size()))))
+        if (!skip(bytes->size() < kFrameHeaderBytes && kFrameMark.starts_with(bytes->substr(0, kFrameMark.size()))))
           return false;
         continue;
       }
@@ -143,8 +144,8 @@ struct StateFile::Reader {
     return true;
   }
 
-  bool read_frame(const FrameHead& head) {
-    const auto body = read(at + static_cast<std::int64_t>(kFrameHead), head.size);
+  bool read_frame(const FrameHeader& head) {
+    const auto body = read(at + static_cast<std::int64_t>(kFrameHeaderBytes), head.size);
     if (!body) return false;
     const auto info = frames.read(*body, [this](const FrameInfo& of, const Record& record) {
       found.any = true;
@@ -153,7 +154,7 @@ struct StateFile::Reader {
     if (!info) return skip(body->size() < head.size);
     if (!std::exchange(skipped_, false) && info->number != next) note_gap();
     next = info->number + 1;
-    at += static_cast<std::int64_t>(kFrameHead + head.size);
+    at += static_cast<std::int64_t>(kFrameHeaderBytes + head.size);
     found.written_ms = std::max(found.written_ms, info->at_ms);
     if (info->last) end_poll(*info);
     return true;
@@ -198,11 +199,11 @@ Result<StateFile::ReadResult> StateFile::read(StateVisitor& visitor) {
   found.torn = reader.newer == 0 && reader.good != 0 && reader.good != info.st_size &&
                (reader.damaged == 0 || (reader.damaged == 1 && reader.torn));
   if (reader.newer != 0) {
-    found.set_aside = set_aside("newer");
+    found.backup_path = create_backup("newer");
     found.problem = fmt::format("has format version {}, but Tidemark {} supports only {} and older", reader.newer,
                                 options_.version, kStateFormat);
   } else if (!found.torn && (reader.damaged != 0 || reader.good == 0)) {
-    found.set_aside = set_aside("damaged");
+    found.backup_path = create_backup("damaged");
     found.problem = reader.damaged != 0 ? "is damaged in " + counted(reader.damaged, "place") : "is truncated";
   } else {
     backup_reason_.clear();
@@ -223,7 +224,7 @@ void StateFile::follow(StateFile& before) {
   needs_rewrite_ = before.needs_rewrite_ || before.replace_;
 }
 
-std::string StateFile::set_aside(const char* reason) {
+std::string StateFile::create_backup(const char* reason) {
   if (options_.read_only) return {};
   close();
   end_ = 0;
@@ -265,7 +266,7 @@ class StateFile::FrameSink final : public StateSink {
 
   void put(const Record& record) override {
     put_record(record, records_);
-    if (records_.size() >= kFrameRecords) end_frame();
+    if (records_.size() >= kRecordBytesPerFrame) end_frame();
   }
 
   // Writes the last frame of the poll. Returns false if the size limit is exceeded.
@@ -295,11 +296,11 @@ class StateFile::FrameSink final : public StateSink {
 // A changed inode or a larger file reveals a second writer, which is possible on file systems without locking.
 Result<void> StateFile::check_ownership() {
   struct stat on_disk{};
-  struct stat ours{};
+  struct stat open_file{};
   const bool exists = ::stat(path().c_str(), &on_disk) == 0;
-  const bool is_open = file_ >= 0 && ::fstat(file_, &ours) == 0;
+  const bool is_open = file_ >= 0 && ::fstat(file_, &open_file) == 0;
   const bool appending = !replace_ && !needs_rewrite_;
-  if (exists && is_open && (on_disk.st_ino != ours.st_ino || (appending && on_disk.st_size > file_size_)))
+  if (exists && is_open && (on_disk.st_ino != open_file.st_ino || (appending && on_disk.st_size > file_size_)))
     return Error{Errc::kIo, path() +
                                 ": was modified by another process, so saving is suspended. "
                                 "Give each Tidemark instance its own state.path and restart"};

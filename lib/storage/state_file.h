@@ -51,7 +51,7 @@ class StateFile {
     std::uint64_t topics = 0;            // topic count recorded by the last complete poll
     std::optional<std::string> problem;  // set if the file is corrupt or has a newer format
     bool torn = false;                   // the last write was incomplete, as after a crash
-    std::string set_aside;               // path of the backup made because of `problem`
+    std::string backup_path;             // path of the backup made because of `problem`
   };
 
   explicit StateFile(Options options) : options_(std::move(options)) {}
@@ -69,7 +69,7 @@ class StateFile {
 
   // Backs up the file as `PATH.REASON-TIME` and returns that path, or an empty string on failure. The file is never
   // replaced until a backup has succeeded.
-  std::string set_aside(const char* reason);
+  std::string create_backup(const char* reason);
 
   // Produces the records of one poll. To write a poll, call check_ownership(), pack() and flush() in that order.
   using Fill = std::function<void(StateSink&)>;

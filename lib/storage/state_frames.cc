@@ -34,11 +34,11 @@ void put_info(FrameInfo info, std::string& out) {
 
 }  // namespace
 
-std::optional<FrameHead> read_frame_head(std::string_view bytes) {
-  if (bytes.size() < kFrameHead || !bytes.starts_with(kFrameMark)) return std::nullopt;
-  const FrameHead head{number_at(bytes, 16), number_at(bytes, 20)};
-  const bool whole = number_at(bytes, 24) == checksum_of(head.format, head.size);
-  if (!whole || head.size == 0 || head.size > kLargestFrame) return std::nullopt;
+std::optional<FrameHeader> read_frame_header(std::string_view bytes) {
+  if (bytes.size() < kFrameHeaderBytes || !bytes.starts_with(kFrameMark)) return std::nullopt;
+  const FrameHeader head{number_at(bytes, 16), number_at(bytes, 20)};
+  const bool checksum_matches = number_at(bytes, 24) == checksum_of(head.format, head.size);
+  if (!checksum_matches || head.size == 0 || head.size > kMaxFrameBytes) return std::nullopt;
   return head;
 }
 
@@ -60,17 +60,17 @@ void FrameWriter::add(const FrameInfo& info, std::string_view records, std::stri
   put_info(info, plain_);
   plain_ += records;
   const auto begin = out.size();
-  out.resize(begin + kFrameHead + ZSTD_compressBound(plain_.size()));
-  const auto capacity = out.size() - begin - kFrameHead;
-  const auto size = ZSTD_compress2(static_cast<ZSTD_CCtx*>(context_.get()), out.data() + begin + kFrameHead, capacity,
-                                   plain_.data(), plain_.size());
+  out.resize(begin + kFrameHeaderBytes + ZSTD_compressBound(plain_.size()));
+  const auto capacity = out.size() - begin - kFrameHeaderBytes;
+  const auto size = ZSTD_compress2(static_cast<ZSTD_CCtx*>(context_.get()), out.data() + begin + kFrameHeaderBytes,
+                                   capacity, plain_.data(), plain_.size());
   if (ZSTD_isError(size) != 0) throw std::logic_error("zstd failed to compress a state file frame");
   std::string head(kFrameMark);
   put_number(kStateFormat, head);
   put_number(static_cast<std::uint32_t>(size), head);
   put_number(checksum_of(kStateFormat, static_cast<std::uint32_t>(size)), head);
-  out.replace(begin, kFrameHead, head);
-  out.resize(begin + kFrameHead + size);
+  out.replace(begin, kFrameHeaderBytes, head);
+  out.resize(begin + kFrameHeaderBytes + size);
 }
 
 FrameReader::FrameReader() : context_(ZSTD_createDCtx(), ZSTD_freeDCtx) {
@@ -80,7 +80,7 @@ FrameReader::FrameReader() : context_(ZSTD_createDCtx(), ZSTD_freeDCtx) {
 std::optional<FrameInfo> FrameReader::read(std::string_view body,
                                            const std::function<void(const FrameInfo&, const Record&)>& visit) {
   const auto size = ZSTD_getFrameContentSize(body.data(), body.size());
-  if (size > kLargestFrame) return std::nullopt;  // also rejects ZSTD_CONTENTSIZE_UNKNOWN and ZSTD_CONTENTSIZE_ERROR
+  if (size > kMaxFrameBytes) return std::nullopt;  // also rejects ZSTD_CONTENTSIZE_UNKNOWN and ZSTD_CONTENTSIZE_ERROR
   plain_.resize(size);
   const auto got =
       ZSTD_decompressDCtx(static_cast<ZSTD_DCtx*>(context_.get()), plain_.data(), size, body.data(), body.size());

@@ -43,17 +43,17 @@ struct Record {
   std::string_view value;
 };
 
-constexpr std::size_t kFrameHead = 28;
-constexpr std::size_t kLargestFrame = 64 << 20;  // applies to both the compressed and the uncompressed size
+constexpr std::size_t kFrameHeaderBytes = 28;
+constexpr std::size_t kMaxFrameBytes = 64 << 20;  // applies to both the compressed and the uncompressed size
 constexpr std::string_view kFrameMark{"\x50\x2a\x4d\x18\x14\0\0\0TIDEMARK", 16};
 
-struct FrameHead {
+struct FrameHeader {
   std::uint32_t format = 0;
   std::uint32_t size = 0;  // compressed size of the frame body in bytes
 };
 
 // Parses a frame header. Returns nullopt if it is truncated or corrupt.
-std::optional<FrameHead> read_frame_head(std::string_view bytes);
+std::optional<FrameHeader> read_frame_header(std::string_view bytes);
 
 void put_record(const Record& record, std::string& records);
 

@@ -26,7 +26,7 @@ struct SeriesTable {
   std::set<std::string_view> keys(const history::TimeSeriesStore& store) const {
     const auto start = name("");
     std::set<std::string_view> found;
-    store.each([&](std::string_view series, const history::Series&) {
+    store.for_each([&](std::string_view series, const history::Series&) {
       if (series.starts_with(start)) found.insert(found.end(), series.substr(start.size()));
     });
     return found;

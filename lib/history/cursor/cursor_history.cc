@@ -66,7 +66,7 @@ void CursorHistory::observe(const model::TopicView& topic, const model::CursorVi
   seen_ms = now;
   observe_presence(cursor, options);
   observe_dispatch(topic, cursor);
-  observe_saving(topic, cursor);
+  observe_persistence(topic, cursor);
   observe_position(topic, cursor, options, drains);
   observe_consumers(cursor, options);
   observe_clocks(topic, cursor, options);
@@ -115,38 +115,38 @@ void CursorHistory::moved_forward(const model::TopicView& topic, const model::Cu
   rewound_ms.reset();
   rewound_from.reset();
   recovered_from.reset();
-  back_ms.reset();
+  moved_back_ms.reset();
 }
 
 // Detects advances that the broker has not persisted: the cursor moved while not in state Open and its cursor ledger
 // did not change. Must run before observe_position().
-void CursorHistory::observe_saving(const model::TopicView& topic, const model::CursorView& cursor) {
+void CursorHistory::observe_persistence(const model::TopicView& topic, const model::CursorView& cursor) {
   const bool reported = !cursor.cursor_state.empty() && cursor.mark_delete && !cursor.position_is_lower_bound;
-  if (!reported || topic.loaded == model::Loaded::kNo || cursor.position_at_ms <= saving_ms_) return;
-  const bool first = saving_ms_ == 0 || topic.epoch != saving_epoch_ || !mark_delete;
+  if (!reported || topic.loaded == model::Loaded::kNo || cursor.position_at_ms <= persistence_ms_) return;
+  const bool first = persistence_ms_ == 0 || topic.epoch != persistence_epoch_ || !mark_delete;
   const bool open = cursor.cursor_state == "Open";
   const bool written =
       cursor.cursor_ledger != cursor_ledger_ || cursor.cursor_ledger_last_entry != cursor_ledger_last_entry_;
-  if (first || open || saving_ || written) {
+  if (first || open || persisting_ || written) {
     unsaved_from.reset();
   } else if (!unsaved_from && model::entries_between(topic.ledgers, *mark_delete, at_end, *cursor.mark_delete) > 0) {
     unsaved_from = mark_delete;
   }
-  saving_ms_ = cursor.position_at_ms;
-  saving_epoch_ = topic.epoch;
-  saving_ = open;
+  persistence_ms_ = cursor.position_at_ms;
+  persistence_epoch_ = topic.epoch;
+  persisting_ = open;
   cursor_ledger_ = cursor.cursor_ledger;
   cursor_ledger_last_entry_ = cursor.cursor_ledger_last_entry;
 }
 
 void CursorHistory::compare_counter(const CounterCheck& check) {
   if (check.at <= counter.at) return;
-  counter_off_by = 0;
+  counter_error = 0;
   const bool comparable = counter.at != 0 && counter.at >= frozen_since_ms && check.acked == counter.acked;
   if (comparable && (check.excess > 0) == (counter.excess > 0)) {
     const auto smallest = std::min(std::llabs(check.excess), std::llabs(counter.excess));
     const auto published = std::llabs(check.behind - counter.behind);
-    if (smallest > published) counter_off_by = check.excess;
+    if (smallest > published) counter_error = check.excess;
   }
   counter = check;
 }
@@ -170,7 +170,7 @@ void CursorHistory::observe_position(const model::TopicView& topic, const model:
       delayed_entries.reset();
       backlog_at_stop.reset();
     }
-    if (moved < 0) back_ms = position_ms;
+    if (moved < 0) moved_back_ms = position_ms;
     if (moved > 0) moved_forward(topic, cursor, moved, before_ms, options, drains);
     // Moving back is a seek or reset, unless the topic was reloaded: then the broker lost an unpersisted position.
     if (moved < 0 && topic.epoch == position_epoch) {
@@ -200,8 +200,8 @@ void CursorHistory::observe_backlog(const model::TopicView& topic, const model::
     else if (!disconnected_since_ms)
       disconnected_since_ms = backlog_ms;
   }
-  const bool attended = cursor.kind == model::CursorKind::kReplicator || cursor.consumers.value_or(0) > 0;
-  if (!attended) return backlog.clear();
+  const bool has_consumer = cursor.kind == model::CursorKind::kReplicator || cursor.consumers.value_or(0) > 0;
+  if (!has_consumer) return backlog.clear();
   // Skip the sample unless the delayed count and the backlog count come from the same response.
   const bool some_delayed = delayed_entries.value_or(0) > 0 || cursor.delayed_entries.value_or(0) > 0;
   if (some_delayed && cursor.stats_at_ms != cursor.backlog_at_ms) return;
@@ -238,8 +238,8 @@ void CursorHistory::observe_clocks(const model::TopicView& topic, const model::C
   }
   flow_ms = cursor.flow_ms;
   // A reloaded topic reports 0 delayed messages until a consumer connects, so accept a lower count only with consumers.
-  const bool attended = cursor.consumers.value_or(0) > 0;
-  if (cursor.delayed_entries && (attended || *cursor.delayed_entries >= delayed_entries.value_or(0)))
+  const bool has_consumer = cursor.consumers.value_or(0) > 0;
+  if (cursor.delayed_entries && (has_consumer || *cursor.delayed_entries >= delayed_entries.value_or(0)))
     delayed_entries = cursor.delayed_entries;
   stats_epoch = topic.epoch;
 }

@@ -144,7 +144,7 @@ struct CursorHistory {
   std::uint64_t position_epoch = 0;  // TopicView::epoch at position_ms
 
   // Backward moves, cleared when the cursor advances.
-  std::optional<TimeMs> back_ms;                  // last backward move of any kind
+  std::optional<TimeMs> moved_back_ms;            // last backward move of any kind
   std::optional<TimeMs> rewound_ms;               // last seek or reset
   std::optional<model::Position> rewound_from;    // position before the seek or reset
   std::optional<model::Position> recovered_from;  // position that was lost in a topic reload
@@ -186,7 +186,7 @@ struct CursorHistory {
   // Broker consistency checks.
   std::optional<model::Position> unsaved_from;  // last persisted position, if later advances were not persisted
   CounterCheck counter;
-  std::int64_t counter_off_by = 0;  // error of the broker's backlog counter, in entries
+  std::int64_t counter_error = 0;  // error of the broker's backlog counter, in entries
 
   // Results of the last evaluation.
   bool evaluated = false;
@@ -200,7 +200,7 @@ struct CursorHistory {
   std::optional<SubscriptionAnnotations> annotations;
   std::vector<LastFinding> last_findings;  // findings of cursor-level rules
 
-  // Updates counter_off_by if two consecutive checks show a discrepancy larger than the number of entries published
+  // Updates counter_error if two consecutive checks show a discrepancy larger than the number of entries published
   // between them.
   void compare_counter(const CounterCheck& check);
 
@@ -224,7 +224,7 @@ struct CursorHistory {
     archive.time(stats_ms);
     archive.time(backlog_ms);
     archive.time(dispatch_ms);
-    archive.time(saving_ms_);
+    archive.time(persistence_ms_);
     counter.fields(archive);
     archive.time(consumer_seen_ms);
     archive.part(activity);
@@ -243,13 +243,13 @@ struct CursorHistory {
     archive.enumeration(state, model::State::kOk);
     archive.enumeration(severity, model::Severity::kCritical);
     archive.enumeration(drain, model::Drain::kEviction);
-    archive.flag(saving_);
+    archive.flag(persisting_);
     archive.number(cursor_ledger_, -1);
     archive.number(cursor_ledger_last_entry_, -1);
     archive.count(position_epoch);
     archive.near_count(stats_epoch, position_epoch);
     archive.near_count(active_epoch, position_epoch);
-    archive.near_count(saving_epoch_, position_epoch);
+    archive.near_count(persistence_epoch_, position_epoch);
     pinned_bytes.fields(archive);
     archive.near(pin_bytes, pinned_bytes.newest().value_or(Sample{}).value);
     archive.number(messages_out);
@@ -264,9 +264,9 @@ struct CursorHistory {
     archive.time(rewound_ms);
     archive.position(rewound_from);
     archive.position(recovered_from);
-    archive.time(back_ms);
+    archive.time(moved_back_ms);
     archive.position(unsaved_from);
-    archive.number(counter_off_by);
+    archive.number(counter_error);
     archive.time(removed_ms);
     archive.part(leftover);
     archive.part(expiry);
@@ -284,15 +284,15 @@ struct CursorHistory {
                         const DrainPolicies& drains);
   void moved_forward(const model::TopicView& topic, const model::CursorView& cursor, std::int64_t entries,
                      TimeMs before_ms, const HistoryOptions& options, const DrainPolicies& drains);
-  void observe_saving(const model::TopicView& topic, const model::CursorView& cursor);
+  void observe_persistence(const model::TopicView& topic, const model::CursorView& cursor);
   void observe_consumers(const model::CursorView& cursor, const HistoryOptions& options);
   void observe_clocks(const model::TopicView& topic, const model::CursorView& cursor, const HistoryOptions& options);
 
-  TimeMs saving_ms_ = 0;
-  std::uint64_t saving_epoch_ = 0;
+  TimeMs persistence_ms_ = 0;
+  std::uint64_t persistence_epoch_ = 0;
   std::int64_t cursor_ledger_ = -1;
   std::int64_t cursor_ledger_last_entry_ = -1;
-  bool saving_ = false;  // the cursor state was Open, in which the broker persists every advance
+  bool persisting_ = false;  // the cursor state was Open, in which the broker persists every advance
 
   void clear_bounds();
   void record_activity(Interval when, const HistoryOptions& options);

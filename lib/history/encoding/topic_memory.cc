@@ -54,8 +54,8 @@ void PackedTopic::seen_again(TimeMs now) {
 // Layout: the topic record, followed by a name and a record for each cursor.
 void PackedTopic::pack(Topic& topic, Packer& packer, std::string& scratch) {
   scratch.clear();
-  const auto poll_ms = topic.whole.seen_ms;
-  packer.first_record(topic.whole, scratch, poll_ms);
+  const auto poll_ms = topic.topic_level.seen_ms;
+  packer.first_record(topic.topic_level, scratch, poll_ms);
   for (auto& [name, history] : topic.cursors) {
     packer.begin();
     history.fields(packer, poll_ms);
@@ -63,20 +63,20 @@ void PackedTopic::pack(Topic& topic, Packer& packer, std::string& scratch) {
     packer.end(scratch);
   }
   auto saved = head().saved;
-  if (scratch != packed() || (saved == Saved::kMissed && poll_ms != seen_ms())) saved = Saved::kNot;
+  if (scratch != packed() || (saved == Saved::kMissed && poll_ms != seen_ms())) saved = Saved::kDirty;
   assign(name(), {poll_ms, 0, 0, static_cast<std::uint32_t>(topic.cursors.size()), saved}, scratch);
 }
 
 bool PackedTopic::unpack(Topic& topic, Duration shift) const {
   const auto header = head();
-  topic.whole = {};
+  topic.topic_level = {};
   const auto seen_ms = header.seen_ms + shift.count();
-  topic.whole.seen_ms = seen_ms;
+  topic.topic_level.seen_ms = seen_ms;
   const bool plausible = header.packed != 0 && header.cursors <= header.packed;
   topic.cursors.resize(plausible ? header.cursors : 0);  // reuses existing elements to avoid allocations
   if (!plausible) return header.cursors == 0;
   Unpacker unpacker(packed());
-  unpacker.first_record(topic.whole, header.seen_ms, shift);
+  unpacker.first_record(topic.topic_level, header.seen_ms, shift);
   for (auto& [name, history] : topic.cursors) {
     name.assign(unpacker.text());
     unpacker.begin();

@@ -20,7 +20,7 @@ namespace tidemark::history {
 struct Topic {
   // Sorted by name. Includes deleted cursors; a deleted cursor sorts after a live cursor with the same name.
   std::vector<std::pair<std::string, CursorHistory>> cursors;
-  TopicHistory whole;
+  TopicHistory topic_level;
 
   // Returns nullptr if the cursor has no history.
   const CursorHistory* find(std::string_view cursor) const;
@@ -43,9 +43,9 @@ class PackedTopic {
 
   std::string_view packed() const { return {buffer_.get() + sizeof(Head) + head().name, head().packed}; }
 
-  // Whether the state file has the current bytes. kNot: it does not. kSeen and kMissed: it does, and the topic was
+  // Whether the state file has the current bytes. kDirty: it does not. kSeen and kMissed: it does, and the topic was
   // present in or missing from the last saved poll, respectively.
-  enum class Saved : std::uint8_t { kNot, kSeen, kMissed };
+  enum class Saved : std::uint8_t { kDirty, kSeen, kMissed };
   Saved saved() const { return head().saved; }
   void mark(Saved saved);
   // Marks the topic as present and unchanged in the poll at `now`.
@@ -62,7 +62,7 @@ class PackedTopic {
     std::uint32_t name = 0;
     std::uint32_t packed = 0;
     std::uint32_t cursors = 0;
-    Saved saved = Saved::kNot;
+    Saved saved = Saved::kDirty;
   };
 
   struct Deleter {

@@ -52,7 +52,7 @@ std::size_t TimeSeriesStore::bytes() const {
   return sum;
 }
 
-void TimeSeriesStore::each(const std::function<void(std::string_view, const Series&)>& visit) const {
+void TimeSeriesStore::for_each(const std::function<void(std::string_view, const Series&)>& visit) const {
   for (const auto& [name, series] : all_) visit(name, series);
 }
 

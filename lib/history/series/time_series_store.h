@@ -42,7 +42,7 @@ class TimeSeriesStore {
   bool operator==(const TimeSeriesStore& other) const { return all_ == other.all_; }
 
   // Access to all series for the state file.
-  void each(const std::function<void(std::string_view name, const Series&)>& visit) const;
+  void for_each(const std::function<void(std::string_view name, const Series&)>& visit) const;
   void put(std::string_view name, Series series);
 
  private:

@@ -33,11 +33,11 @@ void TopicHistory::observe_producers(const model::TopicView& topic) {
   const auto at = std::max(topic.broker_stats_at_ms, topic.stats_at_ms);
   if (!topic.publishers || at <= producers_ms_) return;
   const auto published = topic.messages_in.value_or(0);
-  const bool silent = topic.epoch == epoch_ ? published == messages_in_ : published == 0;
+  const bool no_new_messages = topic.epoch == epoch_ ? published == messages_in_ : published == 0;
   const bool no_producers = *topic.publishers == 0;
   if (!no_producers) {
     no_producer_since_ms_.reset();
-  } else if (!no_producer_since_ms_ || !silent) {
+  } else if (!no_producer_since_ms_ || !no_new_messages) {
     no_producer_since_ms_ = at;
   }
   producers_ms_ = at;

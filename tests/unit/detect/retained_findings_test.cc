@@ -120,7 +120,7 @@ TEST_CASE("findings based only on broker stats are not retained") {
   history::LastFinding grew{"growth_without_publishers", model::Severity::kInfo, kStart};
   {
     history::History::Walk walk(bench.history, bench.snapshot);
-    walk.observe(bench.topic).topic.whole.last_findings = {grew};
+    walk.observe(bench.topic).topic.topic_level.last_findings = {grew};
   }
   CHECK(findings_of(bench.poll_without_data(kStart + kDay), grew.rule).empty());
 }

@@ -74,8 +74,8 @@ TEST_CASE("all stored timestamps are shifted when the local clock jumps forward"
     REQUIRE(topic.unpack(expected));
     const auto other = set.all_of(topic.name());
     REQUIRE(other.has_value());
-    CHECK(other->whole.seen_ms == expected.whole.seen_ms);
-    CHECK(other->whole == expected.whole);
+    CHECK(other->topic_level.seen_ms == expected.topic_level.seen_ms);
+    CHECK(other->topic_level == expected.topic_level);
     CHECK(other->cursors == expected.cursors);
   });
   CHECK(topics == 1);

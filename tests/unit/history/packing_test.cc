@@ -19,11 +19,11 @@ namespace {
 // Reference implementation that never packs its history.
 struct Unpacked {
   std::map<std::string, CursorHistory> cursors;
-  history::TopicHistory whole;
+  history::TopicHistory topic_level;
 
   void observe(const model::TopicView& topic, TimeMs now, const history::DrainPolicies& drains) {
-    whole.observe(topic, history::HistoryOptions{}.lag_window, 2 * model::Snapshot{}.interval);
-    whole.seen_ms = now;
+    topic_level.observe(topic, history::HistoryOptions{}.lag_window, 2 * model::Snapshot{}.interval);
+    topic_level.seen_ms = now;
     for (const auto& cursor : topic.cursors) {
       if (cursor.kind == model::CursorKind::kReader) continue;
       auto& known = cursors[cursor.name];
@@ -73,7 +73,7 @@ TEST_CASE("packing after every poll loses no history") {
         }
       }
       REQUIRE(history.cursors() == plain.cursors.size());
-      REQUIRE(history.topic(topic->name) == plain.whole);
+      REQUIRE(history.topic(topic->name) == plain.topic_level);
       for (const auto& [name, known] : plain.cursors) {
         INFO(name);
         REQUIRE(history.find(topic->name, name) == known);

@@ -62,7 +62,7 @@ TEST_CASE("a time series store survives a packing round trip") {
     store.add("count", kStart + i * kMinute, 3, Duration{kDay});
   }
   history::TimeSeriesStore read(10);
-  store.each([&](std::string_view name, const history::Series& series) {
+  store.for_each([&](std::string_view name, const history::Series& series) {
     std::string bytes;
     series.pack(bytes);
     history::Series back;

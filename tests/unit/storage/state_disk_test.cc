@@ -113,7 +113,7 @@ TEST_CASE("a corrupt file is not replaced until it has been backed up") {
   const auto restored = storage::restore(file, history);
   REQUIRE(restored.has_value());
   CHECK(restored->problem.has_value());
-  CHECK(restored->set_aside.empty());
+  CHECK(restored->backup_path.empty());
   history.observe(frozen(5, kStart));
   storage::StateFile next(options(path));  // simulates a configuration reload
   next.follow(file);
@@ -172,7 +172,7 @@ TEST_CASE("read-only mode never modifies or backs up the file") {
     const auto restored = storage::restore(file, history);
     REQUIRE(restored.has_value());
     CHECK(restored->problem.has_value());
-    CHECK(restored->set_aside.empty());
+    CHECK(restored->backup_path.empty());
     CHECK(bytes_of(path) == bytes);
     CHECK(folder.files() == std::set<std::string>{"blue.state"});
   }

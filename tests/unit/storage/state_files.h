@@ -66,8 +66,8 @@ inline void check_same(history::History& a, history::History& b) {
   for (const auto& [name, topic] : expected) {
     INFO(name);
     const auto& again = other.at(name);
-    REQUIRE(again.whole == topic.whole);
-    REQUIRE(again.whole.seen_ms == topic.whole.seen_ms);
+    REQUIRE(again.topic_level == topic.topic_level);
+    REQUIRE(again.topic_level.seen_ms == topic.topic_level.seen_ms);
     REQUIRE(again.cursors == topic.cursors);
   }
   CHECK(a.cursors() == b.cursors());
@@ -142,8 +142,8 @@ inline void check_is_past(const std::vector<history::History>& after, history::H
     bool found = false;
     for (const auto& then : after) {
       const auto known = then.all_of(name);
-      found = found || (known && known->cursors == topic.cursors && known->whole == topic.whole &&
-                        known->whole.seen_ms == topic.whole.seen_ms);
+      found = found || (known && known->cursors == topic.cursors && known->topic_level == topic.topic_level &&
+                        known->topic_level.seen_ms == topic.topic_level.seen_ms);
     }
     INFO(name);
     CHECK(found);

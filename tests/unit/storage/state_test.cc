@@ -108,10 +108,10 @@ TEST_CASE("a flipped bit never restores incorrect history") {
     const auto restored = check_recovery(recorded, at % 16 == 0);
     if (!restored.torn && !restored.problem) ++meaningless;
     if (!restored.problem) continue;
-    REQUIRE_FALSE(restored.set_aside.empty());
-    CHECK(bytes_of(restored.set_aside) == bad);
-    CHECK(restored.set_aside.find("blue.state.damaged-20") != std::string::npos);
-    fs::remove(restored.set_aside);
+    REQUIRE_FALSE(restored.backup_path.empty());
+    CHECK(bytes_of(restored.backup_path) == bad);
+    CHECK(restored.backup_path.find("blue.state.damaged-20") != std::string::npos);
+    fs::remove(restored.backup_path);
   }
   // Each zstd frame has a few unused bits, where a flip has no effect.
   CHECK(meaningless <= 3 * frames);
@@ -131,7 +131,7 @@ TEST_CASE("a truncated file keeps all complete polls") {
     const bool whole = std::find(ends.begin(), ends.end(), size) != ends.end();
     CHECK(restored.problem.has_value() == (size < ends.back()));
     CHECK(restored.torn == (!whole && size > ends.back()));
-    if (restored.problem) fs::remove(restored.set_aside);
+    if (restored.problem) fs::remove(restored.backup_path);
     if (size >= ends.back()) {
       const auto polls = std::count_if(ends.begin(), ends.end(), [&](std::size_t end) { return end <= size; });
       CHECK(restored.written_ms == kStart + (polls - 1) * kMinute);
@@ -150,7 +150,7 @@ TEST_CASE("corruption at the end of the file is distinguished from truncation") 
     const char* name;
     std::string bytes;
     bool damaged;
-    int whole;  // number of complete polls
+    int complete_polls;  // number of complete polls
   };
   const Row rows[] = {
       {"flipped bit in the last poll", flipped, true, 3},
@@ -167,8 +167,8 @@ TEST_CASE("corruption at the end of the file is distinguished from truncation") 
     const auto restored = check_recovery(recorded);
     CHECK(restored.problem.has_value() == row.damaged);
     CHECK(restored.torn == !row.damaged);
-    CHECK(restored.written_ms == kStart + (row.whole - 1) * kMinute);
-    if (row.damaged) CHECK(bytes_of(restored.set_aside) == row.bytes);
+    CHECK(restored.written_ms == kStart + (row.complete_polls - 1) * kMinute);
+    if (row.damaged) CHECK(bytes_of(restored.backup_path) == row.bytes);
   }
 }
 
@@ -216,8 +216,8 @@ TEST_CASE("corrupt files with the same modification time get separate backups") 
     storage::StateFile file(options(recorded.path));
     const auto restored = storage::restore(file, history);
     REQUIRE(restored.has_value());
-    CHECK(bytes_of(restored->set_aside) == bytes);
-    kept.insert(restored->set_aside);
+    CHECK(bytes_of(restored->backup_path) == bytes);
+    kept.insert(restored->backup_path);
   }
   CHECK(kept.size() == 2);
 }
@@ -247,7 +247,7 @@ TEST_CASE("last-seen times do not advance past a corrupt frame") {
   history::History again;
   storage::StateFile reader(options(path));
   REQUIRE(storage::restore(reader, again)->problem.has_value());
-  for (const auto& [name, topic] : all_of(again)) CHECK(topic.whole.seen_ms == kStart);
+  for (const auto& [name, topic] : all_of(again)) CHECK(topic.topic_level.seen_ms == kStart);
 }
 
 TEST_CASE("a file with a newer format is backed up and reported") {
@@ -266,8 +266,8 @@ TEST_CASE("a file with a newer format is backed up and reported") {
   CHECK(*restored.problem == fmt::format("has format version {}, but Tidemark 1.2.3 supports only {} and older", kNewer,
                                          storage::kStateFormat));
   CHECK(restored.topics == 0);
-  CHECK(restored.set_aside.find("blue.state.newer-20") != std::string::npos);
-  CHECK(bytes_of(restored.set_aside) == newer);
+  CHECK(restored.backup_path.find("blue.state.newer-20") != std::string::npos);
+  CHECK(bytes_of(restored.backup_path) == newer);
 }
 
 namespace {
@@ -294,7 +294,7 @@ void write_sample_file(const std::string& path) {
     {
       history::History::Walk walk(history, snapshot);
       const auto walked = walk.observe(*topic);
-      walked.topic.whole.last_findings = {{"held_without_cursor", model::Severity::kInfo, 0}};
+      walked.topic.topic_level.last_findings = {{"held_without_cursor", model::Severity::kInfo, 0}};
       auto& abandoned = *walked.cursors[0];
       abandoned.last_findings = {{"dangling_position", model::Severity::kWarning, kStart + kMinute}};
       abandoned.evaluated = true;
@@ -323,13 +323,13 @@ TEST_CASE("files of all formats are read") {
     REQUIRE(restored->cursors == 2);
     const auto topic = history.all_of("persistent://acme/shop/orders");
     REQUIRE(topic.has_value());
-    CHECK(topic->whole.seen_ms == kStart + 3 * kDay);
-    CHECK(topic->whole.no_producer_since() == kStart);
-    REQUIRE(topic->whole.last_ledger().has_value() == (format >= 2));
-    if (format >= 2) CHECK(topic->whole.last_ledger()->bytes == 500);
+    CHECK(topic->topic_level.seen_ms == kStart + 3 * kDay);
+    CHECK(topic->topic_level.no_producer_since() == kStart);
+    REQUIRE(topic->topic_level.last_ledger().has_value() == (format >= 2));
+    if (format >= 2) CHECK(topic->topic_level.last_ledger()->bytes == 500);
     const auto& abandoned = *topic->find("gone");
     const bool has_findings = format >= 3;
-    CHECK(topic->whole.last_findings.size() == static_cast<std::size_t>(has_findings));
+    CHECK(topic->topic_level.last_findings.size() == static_cast<std::size_t>(has_findings));
     REQUIRE(abandoned.last_findings.size() == static_cast<std::size_t>(has_findings));
     if (has_findings)
       CHECK(abandoned.last_findings[0] ==
@@ -366,7 +366,7 @@ TEST_CASE("undecodable records in a valid frame are reported") {
   const auto restored = storage::restore(file, history);
   REQUIRE(restored.has_value());
   CHECK(restored->problem == "has 1 record that cannot be read");
-  CHECK(bytes_of(restored->set_aside) == bytes);
+  CHECK(bytes_of(restored->backup_path) == bytes);
   CHECK(restored->lost == 1);
 }
 

@@ -48,7 +48,7 @@ void check_cursor(const CursorContext& c, const history::TopicHistory& topic_his
 void check(const TopicContext& c, RuleOutput& out) {
   const auto ttl = model::ttl_seconds_of(c.snapshot, c.topic).value.value_or(0);
   if (c.topic.system || ttl == 0) return;
-  for (const auto& cursor : c.cursors) check_cursor(cursor, c.history.whole, std::chrono::seconds{ttl}, out);
+  for (const auto& cursor : c.cursors) check_cursor(cursor, c.history.topic_level, std::chrono::seconds{ttl}, out);
 }
 
 }  // namespace

@@ -59,7 +59,7 @@ std::optional<OverdueData> oldest_unacknowledged_of(const ClusterContext& c, con
     const auto* known = topic_history.find(cursor.name);
     if (known == nullptr) continue;
     const auto context = make_cursor_context(c.snapshot, topic, cursor, *known, c.thresholds);
-    const auto oldest = oldest_unacknowledged(context, topic_history.whole);
+    const auto oldest = oldest_unacknowledged(context, topic_history.topic_level);
     if (!oldest) continue;
     const auto allowed = *lifetime.unacknowledged + expiry_grace(context, lifetime.ttl, oldest->seen_ms);
     if (oldest->seen_ms - oldest->at <= allowed.count() || (worst && worst->at <= oldest->at)) continue;
@@ -133,7 +133,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
     }
     if (lifetime.acknowledged) {
       add_overdue(by_cause, "acknowledged",
-                  oldest_acknowledged_of(c, *topic, topic_history->whole, *lifetime.acknowledged));
+                  oldest_acknowledged_of(c, *topic, topic_history->topic_level, *lifetime.acknowledged));
     }
   }
   for (const auto& [key, worst] : by_cause) report(key.first, key.second, worst, out);

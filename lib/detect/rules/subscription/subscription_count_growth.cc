@@ -224,7 +224,7 @@ std::vector<model::CountGrowth> count_growths(const model::Snapshot& snapshot, c
                                               const Thresholds& thresholds) {
   constexpr std::array kLevels{model::Level::kTenant, model::Level::kNamespace, model::Level::kTopic};
   std::vector<model::CountGrowth> growths;
-  store.each([&](std::string_view key, const history::Series& series) {
+  store.for_each([&](std::string_view key, const history::Series& series) {
     if (!key.starts_with(kIdle.prefix) || snapshot.at_ms - series.last_ms() > 2 * snapshot.interval.count()) return;
     for (const auto level : kLevels) {
       const auto front = series_name(kIdle, level, "");

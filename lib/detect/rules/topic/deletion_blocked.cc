@@ -53,7 +53,7 @@ std::optional<Since> inactive_since(const TopicContext& c) {
   const auto consider = [&](std::optional<TimeMs> at, std::string_view source) {
     if (at && (!since || *at < since->at)) since = Since{*at, source};
   };
-  consider(c.history.whole.no_producer_since(), history::kObserved);
+  consider(c.history.topic_level.no_producer_since(), history::kObserved);
   for (const auto& context : c.cursors) consider(caught_up_since(context), "a caught-up subscription");
   const bool loaded = c.topic.loaded != model::Loaded::kNo;
   if (loaded && c.topic.messages_in == 0 && c.topic.publishers)

@@ -121,7 +121,7 @@ const model::CursorView* reader_behind(const TopicContext& c, std::int64_t ledge
 // available, otherwise cursor removal times and broker timestamps.
 bool released_recently(const TopicContext& c, std::int64_t ledger) {
   const auto since = c.snapshot.at_ms - 2000 * retention_check_seconds(c.snapshot);
-  const auto& bound = c.history.whole.bound;
+  const auto& bound = c.history.topic_level.bound;
   const auto before = bound.before(since);
   if (before && before->value > ledger) return false;
   const auto oldest = bound.oldest();

@@ -78,7 +78,7 @@ Holder oldest_of(const TopicContext& c) {
   Holder holder;
   for (const auto& candidate : c.cursors) {
     if (candidate.cursor.kind == model::CursorKind::kReader) continue;
-    const auto oldest = oldest_unacknowledged(candidate, c.history.whole);
+    const auto oldest = oldest_unacknowledged(candidate, c.history.topic_level);
     if (oldest && (holder.cursor == nullptr || oldest->at < holder.oldest.at)) holder = {&candidate, *oldest};
   }
   return holder;
