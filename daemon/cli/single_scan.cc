@@ -23,7 +23,7 @@ namespace {
 // Shows the remaining time and the oldest pending request on one line of stderr, if stderr is a terminal.
 class Progress final : public collect::Observer {
  public:
-  explicit Progress(double calls_per_second) : rate_(calls_per_second), enabled_(isatty(STDERR_FILENO) != 0) {}
+  explicit Progress(double requests_per_second) : rate_(requests_per_second), enabled_(isatty(STDERR_FILENO) != 0) {}
 
   void on_request_start(pulsar::Endpoint endpoint, const std::string& name) override {
     pending_.emplace_back(endpoint, name);
@@ -116,7 +116,7 @@ Result<PollResult> scan_once(const settings::Settings& settings, const settings:
   report::SelfMetrics metrics(TIDEMARK_VERSION, "");
   Progress progress(settings.poll.topic_requests_per_second);
   MonitorOptions options;
-  options.one_pass = true;
+  options.single_scan = true;
   options.filter = filter;
   options.observer = &progress;
   auto monitor = ClusterMonitor::create(io.get_executor(), pool, settings, cluster, metrics, options);

@@ -159,7 +159,7 @@ int run(const RecordArguments& arguments) {
   MonitorOptions options;
   options.filter = *filter;
   options.observer = &observer;
-  options.one_pass = duration->count() == 0;
+  options.single_scan = duration->count() == 0;
   auto monitor = ClusterMonitor::create(io.get_executor(), pool, *settings, *cluster, metrics, options);
   if (!monitor) return fail(monitor.error());
   observer.writer().head(identity.name, identity.version);

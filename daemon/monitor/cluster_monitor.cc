@@ -51,9 +51,9 @@ asio::awaitable<std::vector<inventory::RestoredTopic>> recent_topics(history::Hi
   co_return topics;
 }
 
-report::HistoryUse history_usage(history::History& history) {
+report::HistoryUsage history_usage(history::History& history) {
   const auto overflow = history.release_overflow();
-  report::HistoryUse use;
+  report::HistoryUsage use;
   use.bytes = static_cast<std::int64_t>(history.bytes() + history.series().bytes());
   use.untracked_topics = static_cast<std::int64_t>(overflow.topics);
   use.untracked_cursors = static_cast<std::int64_t>(overflow.cursors);
@@ -63,7 +63,7 @@ report::HistoryUse history_usage(history::History& history) {
 }
 
 inventory::Options with_overrides(inventory::Options options, const MonitorOptions& overrides) {
-  options.one_pass = overrides.one_pass;
+  options.single_scan = overrides.single_scan;
   options.filter = overrides.filter;
   const auto scale = [&](Duration length) {
     return Duration{static_cast<std::int64_t>(static_cast<double>(length.count()) * overrides.time_scale)};

@@ -41,7 +41,7 @@ struct PollResult {
 
 // Monitor options that depend on the command instead of the configuration.
 struct MonitorOptions {
-  bool one_pass = false;
+  bool single_scan = false;
   inventory::Filter filter;
   collect::Observer* observer = nullptr;
   // If true, create() fails when the token file is unreadable. The daemon retries in each poll instead.
@@ -85,7 +85,7 @@ class ClusterMonitor {
   // Returns one message for each configured silence that has expired.
   std::vector<std::string> expired_silences(TimeMs now) const { return patterns_.silences.ended(now); }
   // The memory usage and overflow counts of the history after the latest poll.
-  const report::HistoryUse& history_use() const { return history_use_; }
+  const report::HistoryUsage& history_use() const { return history_use_; }
 
  private:
   struct Clients {
@@ -106,7 +106,7 @@ class ClusterMonitor {
   history::HistoryOptions history_options_;
   detect::Patterns patterns_;
   history::History history_;
-  report::HistoryUse history_use_;
+  report::HistoryUsage history_use_;
   std::unique_ptr<http::Client> client_;
   std::unique_ptr<restore::PrometheusHistoryClient> prometheus_;
   Duration restore_interval_;

@@ -21,7 +21,7 @@ void PollLog::update(const ClusterMonitor& monitor, const PollResult& result, co
   }
 }
 
-void PollLog::log_limits(const report::HistoryUse& use, const model::Snapshot& snapshot,
+void PollLog::log_limits(const report::HistoryUsage& use, const model::Snapshot& snapshot,
                          const settings::Settings& settings) {
   const auto log_limit = [&](const char* key, std::int64_t limit, std::int64_t affected, const char* effect) {
     const auto reached = limits_reached_.find(key);
@@ -44,7 +44,7 @@ void PollLog::log_limits(const report::HistoryUse& use, const model::Snapshot& s
   log_limit("history.max_series", settings.history.max_series, use.untracked_series,
             "trends of new topics, namespaces and disks are not tracked");
   std::int64_t topics = 0;
-  for (const auto& [name, ns] : snapshot.namespaces) topics += ns.refused + ns.oversized_topics;
+  for (const auto& [name, ns] : snapshot.namespaces) topics += ns.untracked_topics + ns.oversized_topics;
   log_limit("poll.max_tracked_objects", settings.poll.max_tracked_objects, topics,
             "new topics and topics with new subscriptions are not monitored");
 }

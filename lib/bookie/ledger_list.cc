@@ -64,7 +64,7 @@ std::string topic_of_schema(std::string_view id) {
   return checked("persistent://" + std::string(id.substr(0, at + 1)) + model::decode_cursor_name(id.substr(at + 1)));
 }
 
-std::string topic_of_either(const std::string& name) {
+std::string topic_of_ledger_name(const std::string& name) {
   return name.find("://") == std::string::npos ? topic_of_managed_ledger(name) : checked(name);
 }
 
@@ -80,10 +80,10 @@ void read_tags(const Tags& tags, StoredLedger& ledger) {
     ledger.topic = topic_of_schema(tag(tags, "pulsar/schemaId"));
   } else if (component == "compacted-ledger") {
     ledger.use = LedgerUse::kCompacted;
-    ledger.topic = topic_of_either(tag(tags, "pulsar/compactedTopic"));
+    ledger.topic = topic_of_ledger_name(tag(tags, "pulsar/compactedTopic"));
   } else if (component == "delayed-index-bucket") {
     ledger.use = LedgerUse::kDelayedIndex;
-    ledger.topic = topic_of_either(tag(tags, "pulsar/delayedIndexTopic"));
+    ledger.topic = topic_of_ledger_name(tag(tags, "pulsar/delayedIndexTopic"));
     ledger.cursor = model::decode_cursor_name(tag(tags, "pulsar/delayedIndexCursor"));
   }
   if (ledger.topic.empty()) ledger.use = LedgerUse::kUnknown;

@@ -142,7 +142,7 @@ asio::awaitable<void> Poller::drain_queue(std::string queue) {
   auto& scheduler = inventory_.scheduler();
   auto& limiter = limiter_of(queue);
   // A single scan has no time budget, so it must give up on a broker that stopped responding.
-  while (!should_stop() && !(inventory_.options().one_pass && limiter.is_unresponsive())) {
+  while (!should_stop() && !(inventory_.options().single_scan && limiter.is_unresponsive())) {
     auto requests = next_requests(scheduler, queue);
     if (requests.empty()) co_return;
     for (auto& request : requests) {
@@ -253,7 +253,9 @@ asio::awaitable<void> Poller::stream_broker_stats(Request request) {
   inventory_.end_broker_stats(outcome.exchange, outcome.error, reader.skipped());
 }
 
-bool Poller::should_stop() const { return stopped_ || (!inventory_.options().one_pass && steady_ms() >= deadline_ms_); }
+bool Poller::should_stop() const {
+  return stopped_ || (!inventory_.options().single_scan && steady_ms() >= deadline_ms_);
+}
 
 AdaptiveRateLimiter& Poller::limiter_of(const std::string& queue) {
   auto rate = queue == kMetadataQueue ? options_.metadata_requests_per_second : options_.topic_requests_per_second;

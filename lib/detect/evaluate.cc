@@ -43,7 +43,7 @@ void evaluate_topics(const model::Snapshot& snapshot, history::History& history,
     evaluation.coverage_by_namespace[ns] += coverage;
   };
   for (const auto& [name, ns] : snapshot.namespaces) {
-    if (ns.refused != 0) add_coverage(name, {ns.refused, 0, ns.refused});
+    if (ns.untracked_topics != 0) add_coverage(name, {ns.untracked_topics, 0, ns.untracked_topics});
   }
   std::size_t cursors = 0;
   for (const auto& topic : snapshot.topics) cursors += topic->cursors.size();

@@ -34,9 +34,9 @@ struct ClusterState {
 
   TimeMs now = 0;  // start of the current poll
   TimeMs previous_poll_ms = 0;
-  TimeMs metadata_read_ms = 0;           // last poll in which the metadata store was readable
-  std::int64_t topics_loaded_by_us = 0;  // topic loads caused by Tidemark's requests
-  std::size_t new_topics = 0;            // see Inventory::release_new_topic_count()
+  TimeMs metadata_read_ms = 0;             // last poll in which the metadata store was readable
+  std::int64_t triggered_topic_loads = 0;  // topic loads caused by Tidemark's requests
+  std::size_t new_topics = 0;              // see Inventory::release_new_topic_count()
 };
 
 }  // namespace tidemark::inventory

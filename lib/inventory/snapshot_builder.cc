@@ -27,7 +27,7 @@ void add_topics(ClusterState& state, model::Snapshot& snapshot) {
     if (!entry.view || entry.view->loaded != loaded_state(entry, context)) entry.view = assemble(entry, context);
     snapshot.topics.push_back(entry.view);
   }
-  for (auto& [name, ns] : snapshot.namespaces) ns.refused = ns.deleted ? 0 : state.topics.rejected_in(name);
+  for (auto& [name, ns] : snapshot.namespaces) ns.untracked_topics = ns.deleted ? 0 : state.topics.rejected_in(name);
 }
 
 }  // namespace
@@ -52,7 +52,7 @@ std::shared_ptr<model::Snapshot> build_snapshot(ClusterState& state) {
   snapshot->bookies = state.bookies.views();
   snapshot->ledgers = state.ledger_scan.result();
   snapshot->ledgers_before = state.ledger_scan.previous_result();
-  snapshot->topics_loaded_by_us = state.topics_loaded_by_us;
+  snapshot->triggered_topic_loads = state.triggered_topic_loads;
   state.list_check.add_results(snapshot->namespaces);
   add_topics(state, *snapshot);
   return snapshot;

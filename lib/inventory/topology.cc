@@ -37,14 +37,14 @@ Topology::Topology(const Options& options) : options_(options), brokers_{options
 void Topology::begin_poll(TimeMs now) {
   const auto seconds = static_cast<double>(options_.interval.count()) / 1000;
   const auto per_poll = static_cast<std::size_t>(options_.metadata_requests_per_second * seconds);
-  budget_ = options_.one_pass ? std::numeric_limits<std::size_t>::max() : std::max(kMinRequestsPerPoll, per_poll);
+  budget_ = options_.single_scan ? std::numeric_limits<std::size_t>::max() : std::max(kMinRequestsPerPoll, per_poll);
   probing_ = false;
   if (in_round_) return;
   if (now >= next_round_ms_) {
     in_round_ = true;
     next_round_ms_ = now + options_.topology_interval.count();
     // A single scan skips partitioned topics, because a list mismatch is reported only after two rounds.
-    with_partitioned_ = !options_.one_pass && options_.scope.discovers() && now >= next_partitioned_ms_;
+    with_partitioned_ = !options_.single_scan && options_.scope.discovers() && now >= next_partitioned_ms_;
     if (with_partitioned_) next_partitioned_ms_ = now + kPartitionedListInterval.count();
     requested_.clear();
     failed_.clear();

@@ -23,7 +23,7 @@ inline constexpr std::array<std::string_view, 5> kListFaults{"no_partitions", "m
                                                              "no_partitioned_topic", "no_metadata", "not_listed"};
 
 // Result of one consistency check of a namespace's topic lists.
-struct ListPass {
+struct ListCheckResult {
   static constexpr std::size_t kMaxNames = 1000;  // limit on the topic names stored per fault
 
   TimeMs at_ms = 0;

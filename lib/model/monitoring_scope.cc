@@ -27,12 +27,12 @@ std::uint64_t mixed(std::uint64_t x) {
 bool Shard::owns(std::string_view ns) const {
   if (count <= 1) return true;
   const auto name = hash_of(ns);
-  const auto draw = [&](int shard) {
+  const auto score_of = [&](int shard) {
     return mixed(name + 0x9e3779b97f4a7c15 * (static_cast<std::uint64_t>(shard) + 1));
   };
-  const auto mine = draw(index);
+  const auto own_score = score_of(index);
   for (int other = 0; other < count; ++other) {
-    if (other != index && draw(other) > mine) return false;
+    if (other != index && score_of(other) > own_score) return false;
   }
   return true;
 }

@@ -176,7 +176,7 @@ struct NamespaceView {
   bool deleted = false;
   std::int32_t oversized_topics = 0;     // topics whose subscriptions exceed poll.max_tracked_objects
   std::int64_t evaluated_elsewhere = 0;  // listed topics that other Tidemark instances monitor
-  std::int64_t refused = 0;              // topics not monitored because poll.max_tracked_objects is reached
+  std::int64_t untracked_topics = 0;     // topics not monitored because poll.max_tracked_objects is reached
   std::optional<Retention> retention;    // policy fields are empty unless set at namespace level
   std::optional<std::int64_t> ttl_seconds;
   std::optional<std::int64_t> expiration_minutes;
@@ -187,8 +187,8 @@ struct NamespaceView {
   std::optional<std::int64_t> write_quorum;
   std::vector<std::string> replication_clusters;  // empty if not reported
   std::map<std::string, std::string> properties;
-  std::shared_ptr<const ListPass> lists;         // latest topic list consistency check; may be null
-  std::shared_ptr<const ListPass> lists_before;  // previous topic list consistency check; may be null
+  std::shared_ptr<const ListCheckResult> lists;         // latest topic list consistency check; may be null
+  std::shared_ptr<const ListCheckResult> lists_before;  // previous topic list consistency check; may be null
 };
 
 // Settings from the broker configuration. Values are empty if the configuration could not be read.
@@ -223,10 +223,10 @@ struct BrokerView {
   std::string problem;      // one-line error message; empty if the broker is healthy
   std::int64_t topics = 0;  // topic count in the last complete broker stats
   // 90th percentile latency of per-object requests over the last five minutes. Empty if there are too few samples.
-  std::optional<std::int64_t> calls_p90_ms = {};
-  std::int64_t calls_timed_out = 0;  // requests of any kind that timed out in this poll
-  Duration clock_offset{0};          // broker clock minus local clock
-  TimeMs degraded_since_ms = 0;      // since when the broker's stats are missing or partial; 0 if healthy
+  std::optional<std::int64_t> latency_p90_ms = {};
+  std::int64_t request_timeouts = 0;  // requests of any kind that timed out in this poll
+  Duration clock_offset{0};           // broker clock minus local clock
+  TimeMs degraded_since_ms = 0;       // since when the broker's stats are missing or partial; 0 if healthy
 };
 
 // Entry log statistics from a bookie's garbage collector, summed over its ledger directories. Excludes open entry logs.
@@ -297,14 +297,14 @@ struct Snapshot {
   BrokerDefaults defaults;
   std::vector<BrokerView> brokers;
   std::vector<BookieView> bookies;
-  std::shared_ptr<const LedgerPass> ledgers;         // latest scan of all BookKeeper ledgers; may be null
-  std::shared_ptr<const LedgerPass> ledgers_before;  // previous ledger scan; may be null
+  std::shared_ptr<const LedgerScanResult> ledgers;         // latest scan of all BookKeeper ledgers; may be null
+  std::shared_ptr<const LedgerScanResult> ledgers_before;  // previous ledger scan; may be null
 
   Duration clock_offset{0};     // median broker clock minus local clock
   bool clock_measured = false;  // clock_offset was measured since this process started
 
   // Values for Tidemark's self-monitoring metrics.
-  std::int64_t topics_loaded_by_us = 0;  // topics that Tidemark caused to load since it started
+  std::int64_t triggered_topic_loads = 0;  // topics that Tidemark caused to load since it started
   std::int64_t inspection_queue_length = 0;
   std::optional<TimeMs> oldest_queued_ms;
 };

@@ -43,7 +43,7 @@ struct UnreferencedLedger {
 };
 
 // Result of one scan of all ledgers.
-struct LedgerPass {
+struct LedgerScanResult {
   TimeMs at_ms = 0;                              // start time of the scan
   std::int64_t ledgers = 0;                      // total number of ledgers found
   std::vector<UnreferencedLedger> unreferenced;  // sorted by ledger ID

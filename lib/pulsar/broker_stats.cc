@@ -101,7 +101,7 @@ formats::MemberSplitter split_broker_stats(std::size_t max_topic_bytes, formats:
   return {kTopicDepth,
           max_topic_bytes,
           std::move(sink),
-          {.key_prefixes = {"persistent://", "non-persistent://"}, .free_member = "subscriptions"}};
+          {.key_prefixes = {"persistent://", "non-persistent://"}, .name_map_member = "subscriptions"}};
 }
 
 formats::MemberSplitter split_loaded_topics(formats::MemberSplitter::Sink sink) {

@@ -41,9 +41,9 @@ std::string metric_name(std::string_view name, AnonymousNames& names) {
 }
 
 std::string metric_labels(std::string_view labels) {
-  constexpr std::array<std::string_view, 4> kHarmless{"quantile", "success", "le", "journalIndex"};
+  constexpr std::array<std::string_view, 4> kAllowedLabels{"quantile", "success", "le", "journalIndex"};
   std::string kept;
-  for (const auto name : kHarmless) {
+  for (const auto name : kAllowedLabels) {
     const auto value = formats::label_of(labels, name);
     if (value) kept += fmt::format("{}{}=\"{}\"", kept.empty() ? "" : ",", name, *value);
   }

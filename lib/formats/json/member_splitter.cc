@@ -178,8 +178,8 @@ void MemberSplitter::begin_item(std::size_t i, Action action) {
   action_ = action;
   scalar_ = false;
   nest_ = 0;
-  last_is_free_ = false;
-  below_free_ = false;
+  last_key_is_name_map_ = false;
+  in_name_map_ = false;
   carry_.clear();
   from_ = i;
   key_end_ = -1;
@@ -252,7 +252,7 @@ void MemberSplitter::open(bool array) {
     action_ = Action::kDiscard;
     ++skipped_;
   }
-  if (++nest_ == 2) below_free_ = last_is_free_;
+  if (++nest_ == 2) in_name_map_ = last_key_is_name_map_;
 }
 
 bool MemberSplitter::close(bool array, std::size_t i) {
@@ -272,7 +272,7 @@ void MemberSplitter::report_skipped() {
 void MemberSplitter::note_string(std::string_view chunk, std::size_t end) {
   if (resync_.key_prefixes.empty()) return;
   const auto text = string_text(chunk, end);
-  if (nest_ == 1) last_is_free_ = text == resync_.free_member;
+  if (nest_ == 1) last_key_is_name_map_ = text == resync_.name_map_member;
   if (text.size() >= kMaxKeyBytes || !has_prefix(text)) return;
   if (!string_split_) key_.assign(text);
   key_end_ = offset_ + static_cast<std::int64_t>(end);
@@ -282,8 +282,8 @@ void MemberSplitter::note_string(std::string_view chunk, std::size_t end) {
 bool MemberSplitter::starts_member(std::string_view chunk, std::size_t i) const {
   if (key_end_ < 0 || key_end_ + 2 != offset_ + static_cast<std::int64_t>(i)) return false;
   if ((i > 0 ? chunk[i - 1] : last_byte_) != ':') return false;
-  const bool users_key = state_ == State::kItem && nest_ == 2 && below_free_ && has_prefix(path_.back());
-  return !users_key;
+  const bool is_user_chosen_key = state_ == State::kItem && nest_ == 2 && in_name_map_ && has_prefix(path_.back());
+  return !is_user_chosen_key;
 }
 
 bool MemberSplitter::has_prefix(std::string_view text) const {

@@ -23,7 +23,7 @@ struct Resync {
   // After a syntax error, splitting resumes at the next `"key":{` whose key starts with one of these prefixes.
   std::vector<std::string> key_prefixes;
   // Name of an item's member that has user-chosen keys, e.g. "subscriptions". Those keys never trigger recovery.
-  std::string free_member;
+  std::string name_map_member;
 };
 
 class MemberSplitter {
@@ -100,11 +100,11 @@ class MemberSplitter {
   Action action_ = Action::kDeliver;
   bool scalar_ = false;
   int nest_ = 0;
-  std::uint64_t arrays_ = 0;   // Bit N is set if nesting level N is an array.
-  bool last_is_free_ = false;  // The item's latest top-level string equals Resync::free_member.
-  bool below_free_ = false;    // The splitter is inside the value of Resync::free_member.
-  std::string carry_;          // Bytes of the current item from earlier chunks.
-  std::size_t from_ = 0;       // Offset of the current item in this chunk.
+  std::uint64_t arrays_ = 0;           // Bit N is set if nesting level N is an array.
+  bool last_key_is_name_map_ = false;  // The item's latest top-level string equals Resync::name_map_member.
+  bool in_name_map_ = false;           // The splitter is inside the value of Resync::name_map_member.
+  std::string carry_;                  // Bytes of the current item from earlier chunks.
+  std::size_t from_ = 0;               // Offset of the current item in this chunk.
 
   // State of the string being read, which may be a key or a value.
   bool in_string_ = false;

@@ -41,16 +41,16 @@ struct Call {
         path(std::move(path_in)),
         options(std::move(options_in)),
         sink(std::move(sink_in)),
-        connect_by(started + std::min(options.connect, options.total)),
-        done_by(started + options.total) {}
+        connect_deadline(started + std::min(options.connect, options.total)),
+        total_deadline(started + options.total) {}
 
   urls::Origin origin;
   std::string path;
   GetOptions options;
   BodySink sink;
   Clock::time_point started = Clock::now();
-  Deadline connect_by;
-  Deadline done_by;
+  Deadline connect_deadline;
+  Deadline total_deadline;
 
   // Describes the request for error messages. Omits the query, which may contain secrets.
   std::string where() const { return "GET " + origin.url() + path.substr(0, path.find('?')); }
@@ -75,10 +75,11 @@ struct Call {
   }
 
   // Returns the deadline for the next read or write.
-  Deadline next_by() const { return std::min(Clock::now() + options.idle, done_by); }
+  Deadline next_deadline() const { return std::min(Clock::now() + options.idle, total_deadline); }
 
   Error timeout() const {
-    if (Clock::now() >= done_by) return {Errc::kTimeout, "request timed out after " + format_duration(options.total)};
+    if (Clock::now() >= total_deadline)
+      return {Errc::kTimeout, "request timed out after " + format_duration(options.total)};
     return {Errc::kTimeout, "timed out: no data received for " + format_duration(options.idle)};
   }
 };
@@ -105,7 +106,7 @@ asio::awaitable<Result<void>> read_response(std::shared_ptr<Connection> connecti
   Result<void> complete;  // With ASan, g++ 12 wrongly reports a temporary in co_return as uninitialized.
   auto& buffer = connection->buffer();
   while (!reader->done()) {
-    const auto got = co_await connection->read(call->next_by());
+    const auto got = co_await connection->read(call->next_deadline());
     if (!got) co_return interrupted(got.error(), *call, *reader);
     if (*got == 0) co_return reader->end_of_stream();
     const auto used = reader->feed(buffer.data());
@@ -139,10 +140,10 @@ struct Client::State {
 asio::awaitable<Result<std::shared_ptr<Connection>>> Client::State::connect(CallPointer call) {
   for (;;) {
     const bool cached = resolver.is_cached(call->origin.host);
-    const auto addresses = co_await resolver.find(call->origin.host, call->connect_by);
+    const auto addresses = co_await resolver.find(call->origin.host, call->connect_deadline);
     if (!addresses) co_return addresses.error();
     const auto now = Clock::now();
-    const auto deadline = cached ? now + (call->connect_by - now) / 2 : call->connect_by;
+    const auto deadline = cached ? now + (call->connect_deadline - now) / 2 : call->connect_deadline;
     auto connection = pool.create(call->origin);
     const auto connected = co_await connection->connect(*addresses, tls, deadline);
     if (connected) co_return connection;
@@ -165,7 +166,7 @@ asio::awaitable<AttemptResult> Client::State::exchange(std::shared_ptr<Connectio
   if (!call->options.mask_credentials) sink = with_echo_guard(authorization, call->sink);
   const auto reader = std::make_shared<ResponseReader>(call->options.max_body, std::move(sink));
   const auto request = call->request();
-  auto ok = co_await connection->write(request, call->next_by());
+  auto ok = co_await connection->write(request, call->next_deadline());
   if (!ok) {
     ok = interrupted(ok.error(), *call, *reader);
   } else {

@@ -45,7 +45,7 @@ class ResponseReader::Parser final : public beast::http::basic_parser<false> {
                                            "); check the port and whether it requires https://"};
     }
     if (is_done()) {
-      if (auto whole = check_complete(); !whole) return whole.error();
+      if (auto completion = check_complete(); !completion) return completion.error();
     }
     return used;
   }
@@ -130,14 +130,14 @@ class ResponseReader::Parser final : public beast::http::basic_parser<false> {
         head_.date = parse_http_date({value.data(), value.size()});
         break;
       case beast::http::field::content_encoding:
-        use_coding(text_of(value), ec);
+        set_content_encoding(text_of(value), ec);
         break;
       default:
         break;
     }
   }
 
-  void use_coding(const std::string& name, beast::error_code& ec) {
+  void set_content_encoding(const std::string& name, beast::error_code& ec) {
     if (name == "gzip" || name == "x-gzip") {
       inflater_ = std::make_unique<formats::Inflater>();
     } else if (name != "identity" && !name.empty()) {

@@ -4,7 +4,7 @@
 #include <memory>
 #include <utility>
 
-#include "inventory/topics/named.h"
+#include "inventory/topics/name_lookup.h"
 #include "model/names.h"
 #include "model/version.h"
 
@@ -117,7 +117,7 @@ void begin_ledger_audit(ClusterState& state) {
 
 void finish_ledger_audit(ClusterState& state) {
   if (!state.ledger_scan.is_complete()) return;
-  auto pass = std::make_shared<model::LedgerPass>();
+  auto pass = std::make_shared<model::LedgerScanResult>();
   pass->at_ms = state.ledger_scan.began_ms();
   std::map<std::int64_t, model::UnreferencedLedger> by_id;  // a ledger can appear on two pages of the list
   for (const auto& [topic, ledgers] : state.ledger_scan.ledgers()) {

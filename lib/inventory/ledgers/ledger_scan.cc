@@ -26,10 +26,10 @@ void LedgerScan::begin_poll(TimeMs now) {
   if (!running_) drop_before(now);
   const auto seconds = static_cast<double>(options_.interval.count()) / 1000;
   const auto pages = static_cast<std::size_t>(options_.metadata_requests_per_second * seconds / kLedgersPerPage);
-  budget_ = options_.one_pass ? std::numeric_limits<std::size_t>::max() : std::max<std::size_t>(1, pages);
+  budget_ = options_.single_scan ? std::numeric_limits<std::size_t>::max() : std::max<std::size_t>(1, pages);
   // A shard or sidecar does not know all topics.
-  const bool sees_all = options_.scope == model::MonitoringScope{};
-  const bool wanted = options_.ledger_list_interval.count() > 0 && sees_all && !options_.replay;
+  const bool monitors_all_topics = options_.scope == model::MonitoringScope{};
+  const bool wanted = options_.ledger_list_interval.count() > 0 && monitors_all_topics && !options_.replay;
   if (!wanted || running_) return;
   if (started_ms_ != 0 && now - started_ms_ < options_.ledger_list_interval.count()) return;
   started_ms_ = now;

@@ -58,14 +58,14 @@ class LedgerScan {
 
   // Whether all pending responses have arrived or timed out.
   bool is_complete() const;
-  void finish(std::shared_ptr<const model::LedgerPass> pass) {
+  void finish(std::shared_ptr<const model::LedgerScanResult> pass) {
     previous_result_ = std::exchange(result_, std::move(pass));
     running_ = false;
   }
 
   // The results of the last two finished scans, or nullptr.
-  std::shared_ptr<const model::LedgerPass> result() const { return result_; }
-  std::shared_ptr<const model::LedgerPass> previous_result() const { return previous_result_; }
+  std::shared_ptr<const model::LedgerScanResult> result() const { return result_; }
+  std::shared_ptr<const model::LedgerScanResult> previous_result() const { return previous_result_; }
 
  private:
   struct Pass {
@@ -100,8 +100,8 @@ class LedgerScan {
   int failures_ = 0;        // consecutive failed page requests
   std::size_t bookie_ = 0;  // index of the bookie that serves the ledger list
   Pass pass_;
-  std::shared_ptr<const model::LedgerPass> result_;
-  std::shared_ptr<const model::LedgerPass> previous_result_;
+  std::shared_ptr<const model::LedgerScanResult> result_;
+  std::shared_ptr<const model::LedgerScanResult> previous_result_;
   // Stored outside `pass_`, because in a recording these responses can precede the first page of the ledger list.
   std::map<std::string, TimeMs> not_found_;
   std::map<std::string, SchemaLedgers> schema_ledgers_;

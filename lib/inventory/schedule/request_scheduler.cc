@@ -28,7 +28,7 @@ void RequestScheduler::rebuild_queues() {
   queue_candidates();
   queue_infos();
   // Healthy samples and partition counts are only useful for comparison with later polls.
-  if (!state_.options.one_pass) {
+  if (!state_.options.single_scan) {
     queue_healthy_samples();
     for (auto& topic : state_.list_check.uncounted(state_.now)) partitions_.push_back(std::move(topic));
   } else {

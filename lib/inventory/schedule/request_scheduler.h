@@ -47,7 +47,7 @@ class RequestScheduler {
   void queue_healthy_samples();
   void queue_infos();
   bool is_paused(const std::string& broker) const {
-    return !state_.options.one_pass && state_.brokers.is_backing_off(broker);
+    return !state_.options.single_scan && state_.brokers.is_backing_off(broker);
   }
   bool needs_backlog_age(const TopicCacheEntry& entry) const;
 

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-#include "inventory/topics/named.h"
+#include "inventory/topics/name_lookup.h"
 
 namespace tidemark::inventory {
 namespace {

@@ -12,14 +12,14 @@
 namespace tidemark::inventory {
 namespace {
 
+using model::ListCheckResult;
 using model::ListFault;
-using model::ListPass;
 
 constexpr Duration kPartitionCountInterval{24LL * 3600000};
 
-void add(ListPass& pass, ListFault fault, std::string name) {
+void add(ListCheckResult& pass, ListFault fault, std::string name) {
   auto& names = pass.of(fault);
-  if (names.size() < ListPass::kMaxNames) names.push_back(std::move(name));
+  if (names.size() < ListCheckResult::kMaxNames) names.push_back(std::move(name));
 }
 
 bool is_system(const std::string& topic) {
@@ -28,10 +28,10 @@ bool is_system(const std::string& topic) {
 }
 
 // Reports partitions that are not listed. If `count` is unknown (0), only gaps below the highest partition are found.
-void add_missing(ListPass& pass, const std::string& topic, const std::set<int>& listed, int count) {
+void add_missing(ListCheckResult& pass, const std::string& topic, const std::set<int>& listed, int count) {
   if (listed.empty()) return add(pass, ListFault::kNoPartitions, topic);
   const auto last = std::max(count - 1, *listed.rbegin());
-  for (int i = 0; i <= last && pass.of(ListFault::kMissingPartition).size() < ListPass::kMaxNames; ++i) {
+  for (int i = 0; i <= last && pass.of(ListFault::kMissingPartition).size() < ListCheckResult::kMaxNames; ++i) {
     if (!listed.contains(i)) add(pass, ListFault::kMissingPartition, fmt::format("{}-partition-{}", topic, i));
   }
 }
@@ -80,7 +80,7 @@ std::vector<std::string> ListCheck::due() const {
 void ListCheck::compare(const std::string& ns, const std::vector<TopicCacheEntry*>& topics, TimeMs at,
                         TimeMs metadata_read_ms) {
   auto& known = namespaces_[ns];
-  auto pass = std::make_shared<ListPass>();
+  auto pass = std::make_shared<ListCheckResult>();
   pass->at_ms = at;
   std::map<std::string_view, std::set<int>> listed;
   for (const auto* topic : topics) {

@@ -48,8 +48,8 @@ class ListCheck {
     std::set<std::string, std::less<>> partitioned;
     // A partition count can arrive before the list that contains its topic.
     std::map<std::string, Count, std::less<>> counts;
-    std::shared_ptr<const model::ListPass> now;
-    std::shared_ptr<const model::ListPass> before;
+    std::shared_ptr<const model::ListCheckResult> now;
+    std::shared_ptr<const model::ListCheckResult> before;
   };
 
   std::map<std::string, Namespace> namespaces_;

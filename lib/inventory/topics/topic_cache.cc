@@ -115,7 +115,7 @@ std::size_t TopicCache::hand_over() {
   std::size_t adopted = 0;
   for (auto& [name, entry] : entries_) {
     if (entry.missing_since_ms) {
-      const bool confirmed = options_.one_pass || now_ - *entry.missing_since_ms >= options_.interval.count();
+      const bool confirmed = options_.single_scan || now_ - *entry.missing_since_ms >= options_.interval.count();
       if (confirmed && !std::exchange(entry.evaluated_here, true)) ++adopted;
     } else if (entry.seen_loaded_ms == now_ && hand_over_elapsed(entry.loaded_since_ms)) {
       entry.evaluated_here = false;

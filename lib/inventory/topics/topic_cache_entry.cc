@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "inventory/topics/known_ledgers.h"
-#include "inventory/topics/named.h"
+#include "inventory/topics/name_lookup.h"
 #include "model/names.h"
 
 namespace tidemark::inventory {

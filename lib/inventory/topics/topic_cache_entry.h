@@ -93,8 +93,8 @@ struct TopicCacheEntry {
 
   std::uint64_t epoch = 0;  // increases with every observed load of the topic
   RestoredTopic restored;
-  TimeMs requested_ms = 0;                // when the first request of the latest inspection was sent
-  std::optional<TimeMs> loaded_by_us_ms;  // broker time of the last topic load that Tidemark caused
+  TimeMs requested_ms = 0;                  // when the first request of the latest inspection was sent
+  std::optional<TimeMs> triggered_load_ms;  // broker time of the last topic load that Tidemark caused
   // For each subscription with consumers and a backlog, a level that the backlog has not dropped below.
   std::map<std::string, BacklogFloor> backlog_floors;
   Schedule schedule;

@@ -4,7 +4,7 @@
 #include <optional>
 #include <utility>
 
-#include "inventory/topics/named.h"
+#include "inventory/topics/name_lookup.h"
 
 namespace tidemark::inventory {
 namespace {
@@ -96,9 +96,9 @@ Result<void> TopicIngester::ingest_internal(TopicCacheEntry& entry, const model:
   // If the topic was loaded after the request was sent, the request caused the load. Count each load once.
   const auto sent_ms = std::max(state_.now, entry.requested_ms - kClockToleranceMs);
   const auto load_ms = last_load_ms(entry);
-  if (load_ms >= sent_ms + state_.clocks.of(exchange.name).count() && load_ms > entry.loaded_by_us_ms) {
-    entry.loaded_by_us_ms = load_ms;
-    ++state_.topics_loaded_by_us;
+  if (load_ms >= sent_ms + state_.clocks.of(exchange.name).count() && load_ms > entry.triggered_load_ms) {
+    entry.triggered_load_ms = load_ms;
+    ++state_.triggered_topic_loads;
   }
   return {};
 }

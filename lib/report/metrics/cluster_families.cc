@@ -126,7 +126,7 @@ constexpr auto kPollFamilies = std::to_array<FamilyDefinition>({
      "Cursors with a finding that have no tidemark_cursor series because of metrics.max_cursor_series.",
      [](auto& out, const auto& source) { out.add(source.cluster, source.suppressed_cursors); }},
     {"tidemark_topics_loaded_total", "Topic loads that Tidemark's requests may have caused.",
-     [](auto& out, const auto& source) { out.add(source.cluster, source.snapshot->topics_loaded_by_us); }},
+     [](auto& out, const auto& source) { out.add(source.cluster, source.snapshot->triggered_topic_loads); }},
 });
 
 constexpr auto kFreshnessFamilies = std::to_array<FamilyDefinition>({

@@ -50,8 +50,8 @@ void topic_counts(Samples& out, const MetricSource& source) {
     counts[{topic->ns, "empty"}] += is_known_empty(*topic) ? 1 : 0;
   }
   for (const auto& [name, ns] : source.snapshot->namespaces) {
-    if (const auto listed = ns.evaluated_elsewhere + ns.refused) counts[{name, "listed"}] += listed;
-    if (const auto untracked = ns.refused + ns.oversized_topics) counts[{name, "untracked"}] = untracked;
+    if (const auto listed = ns.evaluated_elsewhere + ns.untracked_topics) counts[{name, "listed"}] += listed;
+    if (const auto untracked = ns.untracked_topics + ns.oversized_topics) counts[{name, "untracked"}] = untracked;
   }
   add_state_counts(out, source, counts);
 }

@@ -176,7 +176,7 @@ void SelfMetrics::set_brokers_partial(const std::string& cluster, std::int64_t b
   impl_->brokers_partial.Add(cluster_labels(cluster)).Set(static_cast<double>(brokers));
 }
 
-void SelfMetrics::history_used(const std::string& cluster, const HistoryUse& use) {
+void SelfMetrics::history_used(const std::string& cluster, const HistoryUsage& use) {
   const auto labels = cluster_labels(cluster);
   impl_->history_bytes.Add(labels).Set(static_cast<double>(use.bytes));
   const auto set_untracked = [&](const char* kind, std::int64_t count) {

@@ -13,7 +13,7 @@
 namespace tidemark::report {
 
 // Memory used by a cluster's history, and the number of objects that exceeded its limits in the last poll.
-struct HistoryUse {
+struct HistoryUsage {
   std::int64_t bytes = 0;
   std::int64_t untracked_topics = 0;
   std::int64_t untracked_cursors = 0;
@@ -47,7 +47,7 @@ class SelfMetrics {
   void retain_clusters(const std::set<std::string>& clusters);
 
   void set_brokers_partial(const std::string& cluster, std::int64_t brokers);
-  void history_used(const std::string& cluster, const HistoryUse& use);
+  void history_used(const std::string& cluster, const HistoryUsage& use);
 
   // Record a successful or a failed write of the state file.
   void state_written(const std::string& cluster, std::int64_t bytes, TimeMs now);

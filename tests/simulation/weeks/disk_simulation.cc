@@ -144,7 +144,7 @@ void DiskSimulation::add_latencies(model::Snapshot& snapshot) const {
     const bool pause = hash % 25 == 0 && hash / 25 % 4 == quarter;
     const bool slow = leak_ == Leak::kSlowBroker && leak_started() && i == kSlowBroker;
     const auto usual = sim::mix(hash ^ quarter) % 40;
-    broker.calls_p90_ms = slow || pause ? 1500 : 20 + static_cast<std::int64_t>(usual);
+    broker.latency_p90_ms = slow || pause ? 1500 : 20 + static_cast<std::int64_t>(usual);
   }
 }
 

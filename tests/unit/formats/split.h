@@ -11,7 +11,7 @@
 namespace tidemark::formats::testing {
 
 inline Resync topic_resync() {
-  return {.key_prefixes = {"persistent://", "non-persistent://"}, .free_member = "subscriptions"};
+  return {.key_prefixes = {"persistent://", "non-persistent://"}, .name_map_member = "subscriptions"};
 }
 
 struct SplitResult {

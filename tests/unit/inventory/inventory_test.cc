@@ -146,7 +146,7 @@ TEST_CASE("only topic loads caused by Tidemark's requests are counted") {
                 .ingest(from_broker(kStart, pulsar::internal_stats_path(kOrders),
                                     internal_of("7:19", "2025-01-01T00:00:00Z")))
                 .has_value());
-    CHECK(inventory.end_poll()->topics_loaded_by_us == 0);
+    CHECK(inventory.end_poll()->triggered_topic_loads == 0);
   }
   // The two-second clock tolerance must not include loads from before the poll.
   SECTION("the topic was loaded just before the poll") {
@@ -157,7 +157,7 @@ TEST_CASE("only topic loads caused by Tidemark's requests are counted") {
                 .ingest(from_broker(kStart, pulsar::internal_stats_path(kOrders),
                                     internal_of("7:19", "2025-01-01T23:59:59.500Z")))
                 .has_value());
-    CHECK(inventory.end_poll()->topics_loaded_by_us == 0);
+    CHECK(inventory.end_poll()->triggered_topic_loads == 0);
   }
   // In a long poll, a client can load the topic before Tidemark's request is sent.
   SECTION("the load counts only if it follows the request") {
@@ -170,7 +170,7 @@ TEST_CASE("only topic loads caused by Tidemark's requests are counted") {
                 .ingest(from_broker(kStart, pulsar::internal_stats_path(kOrders),
                                     internal_of("7:19", "2025-01-02T00:00:30Z")))
                 .has_value());
-    CHECK(inventory.end_poll()->topics_loaded_by_us == (caused_by_request ? 1 : 0));
+    CHECK(inventory.end_poll()->triggered_topic_loads == (caused_by_request ? 1 : 0));
   }
   SECTION("a load counts once even if polls are one second apart") {
     const inventory::Request request{pulsar::Endpoint::kStats, model::Target::kBroker, "broker-0:8080",
@@ -184,7 +184,7 @@ TEST_CASE("only topic loads caused by Tidemark's requests are counted") {
                   .ingest(from_broker(now, pulsar::internal_stats_path(kOrders),
                                       internal_of("7:19", "2025-01-02T00:00:00.500Z")))
                   .has_value());
-      CHECK(inventory.end_poll()->topics_loaded_by_us == 1);
+      CHECK(inventory.end_poll()->triggered_topic_loads == 1);
     }
   }
   SECTION("the topic was loaded during the poll") {
@@ -192,7 +192,7 @@ TEST_CASE("only topic loads caused by Tidemark's requests are counted") {
                 .ingest(from_broker(kStart, pulsar::internal_stats_path(kOrders),
                                     internal_of("7:19", "2025-01-02T00:00:01Z")))
                 .has_value());
-    CHECK(inventory.end_poll()->topics_loaded_by_us == 1);
+    CHECK(inventory.end_poll()->triggered_topic_loads == 1);
   }
 }
 

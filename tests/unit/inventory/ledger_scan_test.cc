@@ -123,7 +123,7 @@ inventory::Options options(Duration interval = Duration{kDay}) {
 }
 
 // Returns why ledger `id` is unreferenced, or nullopt if it is referenced.
-std::optional<Unreferenced> why(const model::LedgerPass& pass, std::int64_t id) {
+std::optional<Unreferenced> why(const model::LedgerScanResult& pass, std::int64_t id) {
   for (const auto& unreferenced : pass.unreferenced) {
     if (unreferenced.ledger.id == id) return unreferenced.why;
   }

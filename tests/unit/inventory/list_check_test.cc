@@ -114,7 +114,7 @@ TEST_CASE("inconsistencies between a namespace's topic lists are detected") {
 
 TEST_CASE("the number of reported missing partitions is limited") {
   const auto found = faults({{"p-partition-0"}, {"p-partition-999999"}}, {{"p", 0}});
-  CHECK(found.at(static_cast<std::size_t>(ListFault::kMissingPartition)).size() == model::ListPass::kMaxNames);
+  CHECK(found.at(static_cast<std::size_t>(ListFault::kMissingPartition)).size() == model::ListCheckResult::kMaxNames);
 }
 
 TEST_CASE("a namespace is compared after both of its lists are refreshed") {

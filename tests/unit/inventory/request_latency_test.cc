@@ -42,17 +42,17 @@ TEST_CASE("streamed responses count for timeouts but not for latency") {
   ingest(pulsar::stats_path(kOrders), {});
   auto brokers = inventory.end_poll()->brokers;
   REQUIRE(brokers.size() == 1);
-  CHECK(brokers.front().calls_p90_ms == 20);
-  CHECK(brokers.front().calls_timed_out == 0);
+  CHECK(brokers.front().latency_p90_ms == 20);
+  CHECK(brokers.front().request_timeouts == 0);
 
   inventory.begin_poll(kStart + kMinute);
   ingest(pulsar::stats_path(kOrders), Duration{30000}, true);
   ingest(pulsar::broker_stats_path(), Duration{30000}, true);
   brokers = inventory.end_poll()->brokers;
-  CHECK(brokers.front().calls_timed_out == 2);
-  CHECK(brokers.front().calls_p90_ms == 20);
+  CHECK(brokers.front().request_timeouts == 2);
+  CHECK(brokers.front().latency_p90_ms == 20);
   inventory.begin_poll(kStart + 2 * kMinute);
-  CHECK(inventory.end_poll()->brokers.front().calls_timed_out == 0);
+  CHECK(inventory.end_poll()->brokers.front().request_timeouts == 0);
 }
 
 }  // namespace request_latency_test

@@ -55,7 +55,7 @@ TEST_CASE("a restored cursor exists until a response that should list it does no
 // Without an inspection, a scan just after a cleanup would report the deleted subscription as `unknown`.
 TEST_CASE("a subscription deleted since the previous run triggers an inspection") {
   auto once = options();
-  once.one_pass = true;
+  once.single_scan = true;
   for (const auto& [cursor_name, requested] : {std::pair("gone", true), std::pair("pulsar.dedup", false)}) {
     inventory::Inventory inventory(once);
     inventory.restore_topic({kOrders, kStart - kMinute / 4, 0, 0, {cursor_name, "sub"}});

@@ -95,20 +95,20 @@ TEST_CASE("a full cache keeps its topics and counts the rejected ones") {
   const std::vector<std::string> known{kOrders, kOther};
   const std::vector<std::string> many{kOrders + "-0", kOrders + "-1", kOrders + "-2", kOrders, kOther};
   const auto first = poll(kStart, known, known);
-  CHECK(first->namespaces.at("acme/shop").refused == 0);
+  CHECK(first->namespaces.at("acme/shop").untracked_topics == 0);
   const auto full = poll(kStart + 10 * kMinute, many, {kOrders + "-0", kOrders, kOther});
   // The topic that is also in the broker stats counts once.
-  CHECK(full->namespaces.at("acme/shop").refused == 3);
+  CHECK(full->namespaces.at("acme/shop").untracked_topics == 3);
   REQUIRE(full->topics.size() == 2);
   CHECK(find(*full, kOrders) != nullptr);
   // Rejected topics must not be reported as missing from the topic list.
   CHECK(full->namespaces.at("acme/shop").lists == first->namespaces.at("acme/shop").lists);
   // Freed capacity is reused.
   const auto later = poll(kStart + 20 * kMinute, {kOrders, kOrders + "-1"}, {kOrders, kOrders + "-1"});
-  CHECK(later->namespaces.at("acme/shop").refused == 1);
+  CHECK(later->namespaces.at("acme/shop").untracked_topics == 1);
   CHECK(poll(kStart + 30 * kMinute, {kOrders, kOrders + "-1"}, {kOrders, kOrders + "-1"})
             ->namespaces.at("acme/shop")
-            .refused == 0);
+            .untracked_topics == 0);
 }
 
 TEST_CASE("a topic keeps its previous state if its new subscriptions do not fit in the cache") {
@@ -126,7 +126,7 @@ TEST_CASE("a topic keeps its previous state if its new subscriptions do not fit 
   CHECK(find(*poll(kStart, 1), kOrders)->cursors.size() == 2);
   const auto full = poll(kStart + kMinute, 4);
   CHECK(full->namespaces.at("acme/shop").oversized_topics == 1);
-  CHECK(full->namespaces.at("acme/shop").refused == 0);
+  CHECK(full->namespaces.at("acme/shop").untracked_topics == 0);
   CHECK(find(*full, kOrders)->cursors.size() == 2);
   CHECK(find(*full, kOrders)->broker_stats_at_ms == kStart);
   CHECK(find(*full, kOrders)->loaded == model::Loaded::kUnknown);

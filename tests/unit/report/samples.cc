@@ -238,7 +238,7 @@ model::Snapshot snapshot() {
   read_only.name = "bookie-1:8000";
   read_only.status = 0;
   out.bookies = {bookie, read_only};
-  out.topics_loaded_by_us = 3;
+  out.triggered_topic_loads = 3;
   out.inspection_queue_length = 17;
   out.oldest_queued_ms = kNow - 4500;
   return out;

@@ -25,7 +25,7 @@ bool is_proven(const UnreferencedLedger& unreferenced, TimeMs at_ms) {
   return unreferenced.why != Unreferenced::kUnproven && model::is_settled(unreferenced.ledger, at_ms);
 }
 
-const UnreferencedLedger* find(const model::LedgerPass& pass, std::int64_t id) {
+const UnreferencedLedger* find(const model::LedgerScanResult& pass, std::int64_t id) {
   const auto at =
       std::lower_bound(pass.unreferenced.begin(), pass.unreferenced.end(), id,
                        [](const auto& unreferenced, auto wanted) { return unreferenced.ledger.id < wanted; });
@@ -33,7 +33,8 @@ const UnreferencedLedger* find(const model::LedgerPass& pass, std::int64_t id) {
 }
 
 // Returns the ledgers that are unreferenced in both scans, largest first. Ledgers of unknown size come last.
-std::vector<const UnreferencedLedger*> orphans_of(const model::LedgerPass& now, const model::LedgerPass& before) {
+std::vector<const UnreferencedLedger*> orphans_of(const model::LedgerScanResult& now,
+                                                  const model::LedgerScanResult& before) {
   std::vector<const UnreferencedLedger*> orphans;
   if (now.at_ms - before.at_ms < kMinScanGap.count()) return orphans;
   for (const auto& unreferenced : now.unreferenced) {

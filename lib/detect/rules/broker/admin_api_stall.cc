@@ -46,13 +46,13 @@ void update(const UpdateContext& c) {
   const auto now = c.snapshot.at_ms;
   for (const auto& broker : c.snapshot.brokers) {
     auto state = kState.load(c.store, broker.name);
-    const auto& p90 = broker.calls_p90_ms;
+    const auto& p90 = broker.latency_p90_ms;
     if (const auto median = daily_median(points_in(c.store, kLatency.name(broker.name)), c.snapshot))
       state.baseline_ms = median;
     if (p90) c.store.add(kLatency.name(broker.name), now, *p90, kOneDay);
     // A poll without latency samples changes nothing, unless a broker that had timed out is reachable again.
-    if (p90 || broker.calls_timed_out > 0 || (state.timeouts > 0 && broker.reachable)) {
-      state.timeouts = broker.calls_timed_out;
+    if (p90 || broker.request_timeouts > 0 || (state.timeouts > 0 && broker.reachable)) {
+      state.timeouts = broker.request_timeouts;
       const bool slow = state.timeouts > 0 || (p90 && state.baseline_ms &&
                                                *p90 >= std::max(kMinLatencyMs, kSlowdownFactor * *state.baseline_ms));
       state.slow_polls = slow ? state.slow_polls + 1 : 0;
@@ -63,11 +63,11 @@ void update(const UpdateContext& c) {
 }
 
 std::string summary_of(const model::BrokerView& broker, const State& state) {
-  if (broker.calls_timed_out > 0)
-    return counted(broker.calls_timed_out, "admin API request") + " timed out in the last poll.";
-  if (!broker.calls_p90_ms || !state.baseline_ms) return "The most recent admin API requests were slow.";
-  return fmt::format("Admin API p90 latency is {}; it is normally {}.", format_duration(Duration{*broker.calls_p90_ms}),
-                     format_duration(Duration{*state.baseline_ms}));
+  if (broker.request_timeouts > 0)
+    return counted(broker.request_timeouts, "admin API request") + " timed out in the last poll.";
+  if (!broker.latency_p90_ms || !state.baseline_ms) return "The most recent admin API requests were slow.";
+  return fmt::format("Admin API p90 latency is {}; it is normally {}.",
+                     format_duration(Duration{*broker.latency_p90_ms}), format_duration(Duration{*state.baseline_ms}));
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {
@@ -77,9 +77,9 @@ void check(const ClusterContext& c, RuleOutput& out) {
     auto& finding = out.add(broker.name);
     finding.since_ms = state.slow_since.ms;
     finding.summary = summary_of(broker, state);
-    finding.evidence = {{"p90_ms", fact_of(broker.calls_p90_ms)},
+    finding.evidence = {{"p90_ms", fact_of(broker.latency_p90_ms)},
                         {"usual_p90_ms", fact_of(state.baseline_ms)},
-                        {"timed_out", broker.calls_timed_out},
+                        {"timed_out", broker.request_timeouts},
                         {"polls", state.slow_polls}};
   }
 }

@@ -16,8 +16,8 @@ struct BrokerBench {
     model::BrokerView broker;
     broker.name = "broker-0:8080";
     broker.reachable = timeouts == 0;
-    broker.calls_p90_ms = p90;
-    broker.calls_timed_out = timeouts;
+    broker.latency_p90_ms = p90;
+    broker.request_timeouts = timeouts;
     bench.snapshot.brokers = {broker};
     auto found = findings_of(bench.poll(now), "admin_api_stall");
     now += kMinute;

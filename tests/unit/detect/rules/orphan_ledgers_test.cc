@@ -25,8 +25,8 @@ model::UnreferencedLedger unreferenced(std::int64_t id, TimeMs created, Unrefere
   return result;
 }
 
-std::shared_ptr<const model::LedgerPass> pass(TimeMs at, std::vector<model::UnreferencedLedger> ledgers) {
-  auto result = std::make_shared<model::LedgerPass>();
+std::shared_ptr<const model::LedgerScanResult> pass(TimeMs at, std::vector<model::UnreferencedLedger> ledgers) {
+  auto result = std::make_shared<model::LedgerScanResult>();
   result->at_ms = at;
   result->ledgers = 500;
   result->unreferenced = std::move(ledgers);
@@ -36,8 +36,8 @@ std::shared_ptr<const model::LedgerPass> pass(TimeMs at, std::vector<model::Unre
 constexpr TimeMs kFirst = kStart;
 constexpr TimeMs kSecond = kStart + kDay;
 
-model::Evaluation evaluated(std::shared_ptr<const model::LedgerPass> before,
-                            std::shared_ptr<const model::LedgerPass> now) {
+model::Evaluation evaluated(std::shared_ptr<const model::LedgerScanResult> before,
+                            std::shared_ptr<const model::LedgerScanResult> now) {
   TopicBench bench;
   bench.snapshot.cluster = "west";
   bench.snapshot.ledgers_before = std::move(before);

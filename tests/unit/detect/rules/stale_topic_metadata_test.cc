@@ -4,20 +4,20 @@ namespace stale_topic_metadata_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
+using model::ListCheckResult;
 using model::ListFault;
-using model::ListPass;
 
 namespace {
 
-std::shared_ptr<const ListPass> pass(TimeMs at, ListFault fault, std::vector<std::string> names) {
-  auto result = std::make_shared<ListPass>();
+std::shared_ptr<const ListCheckResult> pass(TimeMs at, ListFault fault, std::vector<std::string> names) {
+  auto result = std::make_shared<ListCheckResult>();
   result->at_ms = at;
   result->of(fault) = std::move(names);
   return result;
 }
 
-std::vector<model::Finding> evaluate(std::shared_ptr<const ListPass> before, std::shared_ptr<const ListPass> now,
-                                     bool deleted = false) {
+std::vector<model::Finding> evaluate(std::shared_ptr<const ListCheckResult> before,
+                                     std::shared_ptr<const ListCheckResult> now, bool deleted = false) {
   TopicBench bench;
   bench.ns.lists = std::move(now);
   bench.ns.lists_before = std::move(before);
