@@ -126,18 +126,19 @@ WhatIf what_if(const model::Snapshot& snapshot, const model::Evaluation& evaluat
       ++result.replicated;
       continue;
     }
-    if (!outcome.missed && topic != nullptr && topic->loaded == model::Loaded::kNo) {
+    if (!outcome.expired_in_pause && topic != nullptr && topic->loaded == model::Loaded::kNo) {
       ++result.unloaded;
       continue;
     }
-    if (topic != nullptr && topic->loaded == model::Loaded::kNo) outcome.gone = false;
+    if (topic != nullptr && topic->loaded == model::Loaded::kNo) outcome.expires_now = false;
     const auto protection = cursor != nullptr ? protections.reason(*topic, *cursor) : std::string_view();
     if (at_risk) result.at_risk.push_back(expired_of(verdict, protection, *absence.longest));
-    if (outcome.missed) result.resumed.push_back(expired_of(verdict, protection, *absence.longest));
-    if (outcome.missed) result.resumed.back().inactive_again = outcome.gone;
-    if (outcome.gone) result.deleted.push_back(expired_of(verdict, protection, *absence.present));
-    if (outcome.missed && outcome.gone) ++result.inactive_again;
-    if ((outcome.missed || outcome.gone) && (verdict.silence || !protection.empty())) ++result.silenced;
+    if (outcome.expired_in_pause) result.resumed.push_back(expired_of(verdict, protection, *absence.longest));
+    if (outcome.expired_in_pause) result.resumed.back().inactive_again = outcome.expires_now;
+    if (outcome.expires_now) result.deleted.push_back(expired_of(verdict, protection, *absence.present));
+    if (outcome.expired_in_pause && outcome.expires_now) ++result.inactive_again;
+    if ((outcome.expired_in_pause || outcome.expires_now) && (verdict.silence || !protection.empty()))
+      ++result.silenced;
   }
   result.expiring = result.resumed.size() + result.deleted.size() - result.inactive_again;
   fill_freed_bytes(result, snapshot);

@@ -41,7 +41,7 @@ void track_leftovers(const Leftovers& c, std::span<history::CursorHistory* const
   const auto& trim = c.trim.topic;
   tracker.follow(c.topic, retention::bound_without(trim, c.leftovers),
                  retention::reclaimable_together(trim, c.leftovers));
-  const auto behind = retention::freed_behind(trim, c.leftovers);
+  const auto behind = retention::freed_by_slower_cursors(trim, c.leftovers);
   for (std::size_t i = 0; i < c.leftovers.size(); ++i) {
     const auto at = c.trim.cursor_of[c.leftovers[i]];
     if (!c.cursors[at].position_fresh) continue;

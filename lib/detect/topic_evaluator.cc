@@ -47,20 +47,20 @@ std::unique_ptr<model::Ledgers> dated_ledgers(const model::TopicView& topic,
                                               const history::TopicHistory& topic_history) {
   if (!topic_history.saw_closings()) return nullptr;
   auto list = topic.ledgers.list();
-  bool dated = false;
+  bool ledgers_with_close_times = false;
   for (auto& ledger : list) {
     if (ledger.closed_ms) continue;
     ledger.closed_ms = topic_history.closed_ms(ledger.id);
-    dated = dated || ledger.closed_ms;
+    ledgers_with_close_times = ledgers_with_close_times || ledger.closed_ms;
   }
-  return dated ? std::make_unique<model::Ledgers>(std::move(list)) : nullptr;
+  return ledgers_with_close_times ? std::make_unique<model::Ledgers>(std::move(list)) : nullptr;
 }
 
 bool build_trim_view(const model::Snapshot& snapshot, const model::TopicView& topic,
                      const history::TopicHistory& topic_history, TrimView& view) {
   if (!retention::fill_topic(snapshot, topic, view.topic, view.cursor_of)) return false;
-  view.dated = dated_ledgers(topic, topic_history);
-  if (view.dated) view.topic.ledgers = view.dated.get();
+  view.ledgers_with_close_times = dated_ledgers(topic, topic_history);
+  if (view.ledgers_with_close_times) view.topic.ledgers = view.ledgers_with_close_times.get();
   return true;
 }
 

@@ -149,7 +149,7 @@ struct DiskForecast {
 
 // Disk growth of one bookie or of all bookies, split by cause. Byte counts are physical (all replicas).
 struct DiskGrowth {
-  struct OfNamespace {
+  struct NamespaceGrowth {
     std::string ns;
     std::int64_t bytes = 0;
     GrowthCause cause = GrowthCause::kPinned;  // the largest cause
@@ -166,7 +166,7 @@ struct DiskGrowth {
   std::array<std::int64_t, kGrowthCauses> by_cause{};
   GrowthCause cause = GrowthCause::kUnexplained;  // the largest cause
   double idle_share = 0;                          // fraction of the pinned growth caused by idle subscriptions
-  std::vector<OfNamespace> namespaces;            // growing namespaces, largest first; only for the cluster total
+  std::vector<NamespaceGrowth> namespaces;        // growing namespaces, largest first; only for the cluster total
 
   // Bytes per second at the start and end of the period, from a least-squares fit.
   double published_start = 0;

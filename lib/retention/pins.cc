@@ -19,7 +19,7 @@ Pin pinned(const model::Ledgers& ledgers, const model::Position& mark_delete) {
   return {entries, bytes};
 }
 
-std::optional<bool> pins_something(const model::Ledgers& ledgers, const model::Position& mark_delete) {
+std::optional<bool> pins_entries(const model::Ledgers& ledgers, const model::Position& mark_delete) {
   const auto from = ledgers.normalise(mark_delete);
   bool unknown = false;
   for (const auto& ledger : ledgers.list()) {

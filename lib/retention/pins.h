@@ -20,6 +20,6 @@ struct Pin {
 Pin pinned(const model::Ledgers& ledgers, const model::Position& mark_delete);
 
 // Returns whether the cursor pins any entry, or nothing if that is unknown. It can be known when the size is not.
-std::optional<bool> pins_something(const model::Ledgers& ledgers, const model::Position& mark_delete);
+std::optional<bool> pins_entries(const model::Ledgers& ledgers, const model::Position& mark_delete);
 
 }  // namespace tidemark::retention

@@ -111,7 +111,7 @@ std::optional<std::int64_t> freed(const Topic& topic, std::int64_t from, std::in
 
 bool all_caught_up(const Topic& topic) {
   return std::all_of(topic.durable.begin(), topic.durable.end(),
-                     [&](const auto& position) { return pins_something(*topic.ledgers, position) == false; });
+                     [&](const auto& position) { return pins_entries(*topic.ledgers, position) == false; });
 }
 
 // Returns the ID of the ledger that holds, or will hold, the cursor's next entry.
@@ -194,7 +194,8 @@ std::vector<std::optional<std::int64_t>> freed_in_order(const Topic& topic, cons
   return sizes;
 }
 
-std::vector<std::optional<std::int64_t>> freed_behind(const Topic& topic, const std::vector<std::size_t>& cursors) {
+std::vector<std::optional<std::int64_t>> freed_by_slower_cursors(const Topic& topic,
+                                                                 const std::vector<std::size_t>& cursors) {
   const auto slowest = slowest_bound(topic);
   std::map<std::int64_t, std::optional<std::int64_t>> by_bound;
   std::vector<std::optional<std::int64_t>> sizes;

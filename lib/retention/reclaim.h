@@ -46,7 +46,8 @@ std::optional<std::int64_t> reclaimable_together(const Topic& topic, const std::
 std::vector<std::optional<std::int64_t>> freed_in_order(const Topic& topic, const std::vector<std::size_t>& order);
 
 // Returns, for each of `cursors`, the bytes freed by removing all cursors that are slower than it.
-std::vector<std::optional<std::int64_t>> freed_behind(const Topic& topic, const std::vector<std::size_t>& cursors);
+std::vector<std::optional<std::int64_t>> freed_by_slower_cursors(const Topic& topic,
+                                                                 const std::vector<std::size_t>& cursors);
 
 // Returns the first ledger ID still needed after removing the cursors in `removed` (sorted), or INT64_MAX if no cursor
 // remains.

@@ -58,7 +58,7 @@ std::optional<TimeMs> CursorContext::frozen_since() const {
   return since;
 }
 
-bool CursorContext::frozen_for(Duration length) const {
+bool CursorContext::stationary_for(Duration length) const {
   const auto since = frozen_since();
   const auto seen = topic.loaded == model::Loaded::kNo ? now : cursor.position_at_ms;
   return since && seen - *since >= length.count();
@@ -83,7 +83,7 @@ CursorContext make_cursor_context(const model::Snapshot& snapshot, const model::
   if (cursor.mark_delete && !cursor.position_is_lower_bound) {
     context.pin = retention::pinned(topic.ledgers, *cursor.mark_delete);
     context.hole = find_hole(topic.ledgers, *cursor.mark_delete, cursor.acked);
-    context.pins = retention::pins_something(topic.ledgers, *cursor.mark_delete);
+    context.pins = retention::pins_entries(topic.ledgers, *cursor.mark_delete);
     if (context.pins == false && backlog_is_newer_than_ledgers(snapshot, topic, cursor)) {
       context.pin = {};
       context.pins.reset();

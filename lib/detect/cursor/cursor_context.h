@@ -39,7 +39,7 @@ struct CursorContext {
   bool within_usual_gap() const;
   // True if the mark-delete position had been unchanged for `length` when it was last read. The time since that read
   // counts only if the topic is unloaded.
-  bool frozen_for(Duration length) const;
+  bool stationary_for(Duration length) const;
   std::optional<TimeMs> frozen_since() const;
   // Whether the cursor has unacknowledged entries. Uses the position if it is fresh, otherwise the reported backlog.
   // Empty if neither is available.

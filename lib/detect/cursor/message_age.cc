@@ -52,10 +52,10 @@ std::optional<Oldest> oldest_unacknowledged(const CursorContext& c, const histor
 }
 
 Duration expiry_grace(const CursorContext& c, std::chrono::seconds ttl, TimeMs until) {
-  constexpr std::int64_t kFewEntries = 1000;
+  constexpr std::int64_t kSmallBacklogEntries = 1000;
   const auto left = last_disconnect_ms(c.history);
   const bool in_use = !c.consumerless() || (left && until - *left < model::expiry_check(c.snapshot.defaults).count());
-  const bool deferred = in_use && c.cursor.backlog_entries.value_or(0) < kFewEntries;
+  const bool deferred = in_use && c.cursor.backlog_entries.value_or(0) < kSmallBacklogEntries;
   return deferred ? Duration{ttl} / 2 : Duration{0};
 }
 

@@ -23,24 +23,24 @@ bool replicator_stalled(const CursorContext& c) {
   const auto disconnected = c.history.disconnected_since_ms;
   if (disconnected && c.now - *disconnected >= kReplicatorStallTime.count()) return true;
   const bool grew = c.history.backlog_at_stop && *c.cursor.backlog_entries > *c.history.backlog_at_stop;
-  return grew && c.position_fresh && c.frozen_for(kReplicatorStallTime) && had_backlog_for(c, kReplicatorStallTime);
+  return grew && c.position_fresh && c.stationary_for(kReplicatorStallTime) && had_backlog_for(c, kReplicatorStallTime);
 }
 
 bool stuck_for_long(const CursorContext& c) {
-  return c.pins == true && c.frozen_for(c.thresholds.internal_stuck_after) && !c.within_usual_gap();
+  return c.pins == true && c.stationary_for(c.thresholds.internal_stuck_after) && !c.within_usual_gap();
 }
 
 // Without a compaction threshold, compaction is triggered manually, so only a time limit applies.
 bool compaction_stalled(const CursorContext& c) {
   const auto threshold = model::compaction_threshold_of(c.snapshot, c.topic).value.value_or(0);
   if (threshold <= 0) return stuck_for_long(c);
-  return c.pin.bytes.value_or(0) > kOverdueFactor * threshold && c.frozen_for(c.thresholds.stuck_after);
+  return c.pin.bytes.value_or(0) > kOverdueFactor * threshold && c.stationary_for(c.thresholds.stuck_after);
 }
 
 // Deduplication snapshots are triggered by entry count, so on a quiet topic the cursor may not move for months.
 bool dedup_stalled(const CursorContext& c) {
   const auto interval = c.snapshot.defaults.dedup_interval_entries.value_or(kDefaultDedupInterval);
-  return c.pin.entries.value_or(0) > kOverdueFactor * interval && c.frozen_for(c.thresholds.stuck_after);
+  return c.pin.entries.value_or(0) > kOverdueFactor * interval && c.stationary_for(c.thresholds.stuck_after);
 }
 
 bool has_permits(const model::Consumer& consumer) { return consumer.available_permits > 0; }

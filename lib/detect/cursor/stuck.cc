@@ -20,7 +20,7 @@ bool consumers_are_blocked(const model::CursorView& cursor) {
 }
 
 bool can_be_stuck(const CursorContext& c) {
-  const bool frozen = c.position_fresh && c.pins == true && c.frozen_for(c.thresholds.stuck_after);
+  const bool frozen = c.position_fresh && c.pins == true && c.stationary_for(c.thresholds.stuck_after);
   return frozen &&
          (c.cursor.kind == model::CursorKind::kSubscription || c.cursor.kind == model::CursorKind::kReplicator);
 }

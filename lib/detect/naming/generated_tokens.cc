@@ -84,16 +84,16 @@ Part pod_at(const NameScanner& scanner, bool after_part) {
   // Deployment pods end in a template hash (a number on old Kubernetes versions) and a five-character suffix.
   const bool hash = token.size() >= 6 && token.size() <= 10 && all<is_pod_char>(token) && !is_cron_minute(token);
   const bool number = token.size() >= 9 && token.size() <= 10 && all<is_digit>(token);
-  const bool sure = token.size() >= 8 || (count<is_digit>(token) > 0 && count<is_digit>(next) > 0);
-  if (has_pod_suffix && (hash || number) && sure) return {token.size() + 6, PartKind::kInstance, 0};
+  const bool unambiguous = token.size() >= 8 || (count<is_digit>(token) > 0 && count<is_digit>(next) > 0);
+  if (has_pod_suffix && (hash || number) && unambiguous) return {token.size() + 6, PartKind::kInstance, 0};
   if (scanner.before() != '-' || !scanner.ends_name(token.size())) return {};
   // Job, CronJob and DaemonSet pods end in a five-character suffix.
   if (is_pod_suffix(token) || (after_part && token.size() == 5 && all<is_pod_char>(token)))
     return {token.size(), PartKind::kRunId, 0};
   // GKE node names end in an eight-digit hash and four more characters.
-  const bool odd = count<is_digit>(token) > 0 || token.find_first_of("aeiou") == std::string_view::npos;
+  const bool looks_random = count<is_digit>(token) > 0 || token.find_first_of("aeiou") == std::string_view::npos;
   const auto before = scanner.token_before();
-  if (after_part && token.size() == 4 && before.size() == 8 && all<is_hex>(before) && odd)
+  if (after_part && token.size() == 4 && before.size() == 8 && all<is_hex>(before) && looks_random)
     return {4, PartKind::kInstance, 0};
   return {};
 }

@@ -40,7 +40,7 @@ enum RuleInput : unsigned {
 
 // A topic's ledgers and durable cursor positions, as input for the retention arithmetic.
 struct TrimView {
-  std::unique_ptr<model::Ledgers> dated;  // owns `topic.ledgers` if observed close times were added
+  std::unique_ptr<model::Ledgers> ledgers_with_close_times;  // owns `topic.ledgers` if observed close times were added
   retention::Topic topic;
   std::vector<std::size_t> cursor_of;  // for each durable position, its index in TopicView::cursors
 };

@@ -45,9 +45,9 @@ TEST_CASE("a caught-up cursor pins nothing, even if its ledger was deleted") {
 TEST_CASE("an unknown ledger size makes pinned bytes unknown, but pinning can still be detected") {
   const Ledgers unloaded{{{37, 20, 4822, {}, false}, {65, {}, {}, {}, false}}};
   CHECK_FALSE(retention::pinned(unloaded, {37, 9}).bytes);
-  CHECK(retention::pins_something(unloaded, {37, 9}) == true);
-  CHECK(retention::pins_something(unloaded, {37, 19}) == std::nullopt);
-  CHECK(retention::pins_something(orders(), {104, 59}) == false);
+  CHECK(retention::pins_entries(unloaded, {37, 9}) == true);
+  CHECK(retention::pins_entries(unloaded, {37, 19}) == std::nullopt);
+  CHECK(retention::pins_entries(orders(), {104, 59}) == false);
 }
 
 }  // namespace pins_test

@@ -228,7 +228,7 @@ TEST_CASE("a cursor before the first ledger pins everything and a cursor after t
   CHECK(reclaimable_by(topic({{9, 2}, {5, 4}}), 1).bytes == 0);
   CHECK(retention::pinned(ledgers(), {-1, -2}).bytes == 4 * kMb + kMb / 2);
   CHECK(retention::pinned(ledgers(), {9, 2}).bytes == 0);
-  CHECK(retention::pins_something(ledgers(), {9, 2}) == false);
+  CHECK(retention::pins_entries(ledgers(), {9, 2}) == false);
 }
 
 }  // namespace reclaim_test

@@ -195,11 +195,11 @@ TEST_CASE("reclaimable bytes equal the bytes that the naive broker model deletes
     }
     const auto freed = broker.freed_without(some);
     REQUIRE(retention::reclaimable_together(topic, some) == freed);
-    // The smallest freed_behind() value of the remaining cursors must give the same result.
+    // The smallest freed_by_slower_cursors() value of the remaining cursors must give the same result.
     std::vector<std::size_t> all(broker.cursors.size());
     std::iota(all.begin(), all.end(), std::size_t{0});
     auto lowest = retention::reclaimable_together(topic, all);
-    const auto behind = retention::freed_behind(topic, all);
+    const auto behind = retention::freed_by_slower_cursors(topic, all);
     for (const auto i : all) {
       if (std::find(some.begin(), some.end(), i) == some.end()) lowest = std::min(lowest, behind[i]);
     }

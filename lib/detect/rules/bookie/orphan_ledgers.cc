@@ -51,8 +51,8 @@ struct Sums {
   std::int64_t bytes = 0;
   std::int64_t physical_bytes = 0;
   std::int64_t unsized = 0;
-  std::int64_t topic_gone = 0;
-  std::int64_t cursor_gone = 0;
+  std::int64_t topic_deleted = 0;
+  std::int64_t cursor_deleted = 0;
   std::array<std::int64_t, 6> by_use{};
   std::int64_t oldest_ms = std::numeric_limits<std::int64_t>::max();
 
@@ -66,8 +66,8 @@ Sums sum(const std::vector<const UnreferencedLedger*>& orphans) {
     sums.bytes += ledger.bytes.value_or(0);
     sums.physical_bytes += ledger.bytes.value_or(0) * ledger.copies;
     sums.unsized += ledger.bytes ? 0 : 1;
-    sums.topic_gone += orphan->why == Unreferenced::kTopicDeleted ? 1 : 0;
-    sums.cursor_gone += orphan->why == Unreferenced::kCursorDeleted ? 1 : 0;
+    sums.topic_deleted += orphan->why == Unreferenced::kTopicDeleted ? 1 : 0;
+    sums.cursor_deleted += orphan->why == Unreferenced::kCursorDeleted ? 1 : 0;
     ++sums.by_use.at(static_cast<std::size_t>(ledger.use));
     sums.oldest_ms = std::min(sums.oldest_ms, *ledger.created_ms);
   }
@@ -119,8 +119,8 @@ void check(const ClusterContext& c, RuleOutput& out) {
                       {"schema", sums.of(LedgerUse::kSchema)},
                       {"compacted", sums.of(LedgerUse::kCompacted)},
                       {"delayed_index", sums.of(LedgerUse::kDelayedIndex)},
-                      {"topic_gone", sums.topic_gone},
-                      {"cursor_gone", sums.cursor_gone},
+                      {"topic_gone", sums.topic_deleted},
+                      {"cursor_gone", sums.cursor_deleted},
                       {"oldest_ms", sums.oldest_ms},
                       {"ledger_ids", format_ids(orphans)},
                       {"largest_of", orphans.front()->ledger.topic},

@@ -64,13 +64,13 @@ Ensemble largest_ensemble(const model::Snapshot& snapshot, std::int64_t bookies)
   return largest;
 }
 
-struct Failing {
+struct FailingTopics {
   std::int64_t topics = 0;
   std::string first;
 };
 
-Failing failing_topics(const model::Snapshot& snapshot) {
-  Failing failing;
+FailingTopics failing_topics(const model::Snapshot& snapshot) {
+  FailingTopics failing;
   for (const auto& topic : snapshot.topics) {
     const bool fresh =
         snapshot.at_ms - topic->internal_at_ms <= (topic->refresh_interval + 2 * snapshot.interval).count();
@@ -80,7 +80,7 @@ Failing failing_topics(const model::Snapshot& snapshot) {
   return failing;
 }
 
-std::string summary_of(const Bookies& bookies, std::optional<std::int64_t> ensemble, const Failing& failing) {
+std::string summary_of(const Bookies& bookies, std::optional<std::int64_t> ensemble, const FailingTopics& failing) {
   if (failing.topics > 0)
     return fmt::format("{} cannot create a ledger, including {}.", counted(failing.topics, "topic"), failing.first);
   const auto all = counted(bookies.all, "bookie");
@@ -105,8 +105,8 @@ void check(const ClusterContext& c, RuleOutput& out) {
   const bool low = failing.topics > 0 || (countable && bookies.writable() < *ensemble);
   // A small cluster may have no spare bookie by design, so warn only after one has been lost.
   const bool no_spare = countable && bookies.lost() > 0 && bookies.writable() == *ensemble;
-  const bool soon_low = countable && bookies.filling > 0 && bookies.writable() - bookies.filling < *ensemble;
-  if (!low && !no_spare && !soon_low) return;
+  const bool shortage_forecast = countable && bookies.filling > 0 && bookies.writable() - bookies.filling < *ensemble;
+  if (!low && !no_spare && !shortage_forecast) return;
   auto& finding = out.add(c.snapshot.cluster);
   if (!low) finding.severity = model::Severity::kWarning;
   finding.summary = summary_of(bookies, ensemble, failing);

@@ -72,8 +72,8 @@ std::optional<TemporaryGrowth> catch_up_growth(const model::DiskForecast& foreca
   const auto missing = all->start + all->rise - forecast.usage * kMillion;
   const auto excess = forecast.per_day * kMillion - std::max(0.0, all->per_day.middle);
   if (missing < -kMinUsageRise || excess <= 0) return std::nullopt;
-  const auto lasts = std::max(0.0, missing) / excess * kDayMs;
-  return TemporaryGrowth{forecast.to_ms + rounded(lasts), excess / (forecast.per_day * kMillion), {}, false};
+  const auto catch_up_ms = std::max(0.0, missing) / excess * kDayMs;
+  return TemporaryGrowth{forecast.to_ms + rounded(catch_up_ms), excess / (forecast.per_day * kMillion), {}, false};
 }
 
 void add_forecast(model::DiskForecast& forecast, const ForecastInput& input) {

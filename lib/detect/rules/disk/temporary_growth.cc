@@ -61,10 +61,10 @@ std::vector<TemporaryGrowth> temporary_growths(const model::Snapshot& snapshot, 
     };
     const auto stored = since(store, total_series(name), from);
     const auto kept = since(store, category_series(StorageCategory::kAcknowledged, name), from);
-    const auto grown_by_kept = std::max<std::int64_t>(0, growth_of(kept));
+    const auto retained_growth = std::max<std::int64_t>(0, growth_of(kept));
     all += std::max<std::int64_t>(0, growth_of(stored));
-    add(kept, grown_by_kept, true);
-    add(stored, growth_of(stored) - grown_by_kept, false);
+    add(kept, retained_growth, true);
+    add(stored, growth_of(stored) - retained_growth, false);
   }
   if (all <= 0) return {};
   for (auto& growth : found) growth.share /= static_cast<double>(all);

@@ -18,8 +18,8 @@ struct Absence {
 struct Expiry {
   bool operator==(const Expiry&) const = default;
 
-  bool missed = false;  // it would have been deleted before its consumer returned
-  bool gone = false;    // it would have been deleted during the current inactive period
+  bool expired_in_pause = false;  // it would have been deleted before its consumer returned
+  bool expires_now = false;       // it would have been deleted during the current inactive period
 };
 
 Expiry under_expiration(const Absence& absence, Duration limit);

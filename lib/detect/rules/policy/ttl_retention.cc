@@ -38,8 +38,8 @@ Lifetime lifetime_of(const model::Snapshot& snapshot, const model::TopicView& to
   lifetime.acknowledged = *retention + rollover + std::chrono::seconds{retention_check_seconds(snapshot)};
   const auto ttl = lifetime.ttl = std::chrono::seconds{model::ttl_seconds_of(snapshot, topic).value.value_or(0)};
   // Allow TTL plus retention if retention is the longer of the two; otherwise allow only the TTL.
-  const auto whole = ttl < *retention ? ttl + *retention : Duration{ttl};
-  if (ttl.count() > 0) lifetime.unacknowledged = whole + rollover + model::expiry_check(snapshot.defaults);
+  const auto max_age = ttl < *retention ? ttl + *retention : Duration{ttl};
+  if (ttl.count() > 0) lifetime.unacknowledged = max_age + rollover + model::expiry_check(snapshot.defaults);
   return lifetime;
 }
 

@@ -12,7 +12,7 @@ namespace {
 
 using model::CursorKind;
 
-struct Since {
+struct InactivityBound {
   TimeMs at = 0;
   std::string_view source;
 };
@@ -48,10 +48,10 @@ std::optional<TimeMs> caught_up_since(const CursorContext& context) {
   return std::max(*context.activity.latest, *stationary);
 }
 
-std::optional<Since> inactive_since(const TopicContext& c) {
-  std::optional<Since> since;
+std::optional<InactivityBound> inactive_since(const TopicContext& c) {
+  std::optional<InactivityBound> since;
   const auto consider = [&](std::optional<TimeMs> at, std::string_view source) {
-    if (at && (!since || *at < since->at)) since = Since{*at, source};
+    if (at && (!since || *at < since->at)) since = InactivityBound{*at, source};
   };
   consider(c.history.topic_level.no_producer_since(), history::kObserved);
   for (const auto& context : c.cursors) consider(caught_up_since(context), "a caught-up subscription");
