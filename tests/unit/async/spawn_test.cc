@@ -20,7 +20,7 @@ asio::awaitable<void> throws() {
   co_return;
 }
 
-asio::awaitable<void> naps(Duration length, int& ended) {
+asio::awaitable<void> sleep_then_count(Duration length, int& ended) {
   co_await sleep_for(length);
   ++ended;
 }
@@ -45,7 +45,7 @@ TEST_CASE("idle waits for all tasks") {
   Tasks tasks(io.executor());
   CHECK(io.run(tasks.idle(Duration{0})));
   int ended = 0;
-  for (int i = 0; i < 3; ++i) tasks.spawn("naps", naps(Duration{5 * i}, ended));
+  for (int i = 0; i < 3; ++i) tasks.spawn("naps", sleep_then_count(Duration{5 * i}, ended));
   CHECK(tasks.running() == 3);
   CHECK(io.run(tasks.idle(Duration{20'000})));
   CHECK(ended == 3);
@@ -56,7 +56,7 @@ TEST_CASE("idle returns false at its deadline") {
   Io io;
   Tasks tasks(io.executor());
   int ended = 0;
-  tasks.spawn("naps", naps(Duration{60'000}, ended));
+  tasks.spawn("naps", sleep_then_count(Duration{60'000}, ended));
   CHECK_FALSE(io.run(tasks.idle(Duration{20})));
   CHECK(tasks.running() == 1);
 }
@@ -66,7 +66,7 @@ TEST_CASE("tasks can outlive their group") {
   int ended = 0;
   {
     Tasks tasks(io.executor());
-    tasks.spawn("naps", naps(Duration{5}, ended));
+    tasks.spawn("naps", sleep_then_count(Duration{5}, ended));
   }
   CHECK(io.until([&] { return ended == 1; }));
 }

@@ -27,7 +27,7 @@ const std::string kBrokerStats =
     "list\":[{\"a\":\"]\"}],"
     R"("t/n2":{"0x0":{"persistent":{"q":12,"r":"text","s":[1,2],"t":true,"u":null,"v":"\u005c"}}}} )";
 
-const Items kSweepItems = {
+const Items kBrokerStatsItems = {
     R"(t/n/0x0_0x4/persistent/persistent://t/n/a: {"s":{"caf\u00e9 \\\"}{][":[1,-2.5e3,"]"]}})",
     R"(t/n/0x0_0x4/persistent/persistent://t/n/b: { "x" : "\\" })",
     R"(t/n/0x4_0x8/persistent/persistent://t/n/c\u00e9\": {"deep":[[[{}]]]})",
@@ -43,7 +43,7 @@ const Items kSweepItems = {
 
 TEST_CASE("items at depth 4 are delivered with their key paths") {
   const auto got = split_whole(kBrokerStats, 4);
-  CHECK(got.items == kSweepItems);
+  CHECK(got.items == kBrokerStatsItems);
   CHECK(got.skipped == 0);
   CHECK(got.code == Errc::kNone);
 }

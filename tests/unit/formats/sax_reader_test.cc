@@ -13,49 +13,49 @@ namespace {
 // Records every SAX event as text.
 class Recorder final : public formats::SaxHandler {
  public:
-  bool start_object() override { return say("{"); }
-  bool end_object() override { return say("}"); }
-  bool start_array() override { return say("["); }
-  bool end_array() override { return say("]"); }
-  bool key(std::string_view text) override { return say("k:" + std::string(text)); }
-  bool integer(std::int64_t value) override { return say("i:" + std::to_string(value)); }
-  bool real(double value) override { return say("d:" + std::to_string(value)); }
-  bool text(std::string_view value) override { return say("s:" + std::string(value)); }
-  bool boolean(bool value) override { return say(value ? "true" : "false"); }
-  bool null() override { return say("null"); }
+  bool start_object() override { return record("{"); }
+  bool end_object() override { return record("}"); }
+  bool start_array() override { return record("["); }
+  bool end_array() override { return record("]"); }
+  bool key(std::string_view text) override { return record("k:" + std::string(text)); }
+  bool integer(std::int64_t value) override { return record("i:" + std::to_string(value)); }
+  bool real(double value) override { return record("d:" + std::to_string(value)); }
+  bool text(std::string_view value) override { return record("s:" + std::string(value)); }
+  bool boolean(bool value) override { return record(value ? "true" : "false"); }
+  bool null() override { return record("null"); }
 
-  std::string heard;
+  std::string events;
 
  private:
-  bool say(const std::string& what) {
-    heard += what + " ";
+  bool record(const std::string& what) {
+    events += what + " ";
     return what != "s:stop";
   }
 };
 
-std::string heard(std::string_view json) {
+std::string events(std::string_view json) {
   Recorder recorder;
   const auto done = read_json("test", json, recorder);
-  return done.has_error() ? done.error().text() : recorder.heard;
+  return done.has_error() ? done.error().text() : recorder.events;
 }
 
 }  // namespace
 
-TEST_CASE("every kind of event") {
-  CHECK(heard(R"({"a":[1,-2,2.5,"x\u00e9\n",true,false,null,{}],"b\"":{}})") ==
+TEST_CASE("all JSON event types reach the handler") {
+  CHECK(events(R"({"a":[1,-2,2.5,"x\u00e9\n",true,false,null,{}],"b\"":{}})") ==
         "{ k:a [ i:1 i:-2 d:2.500000 s:x\xC3\xA9\n true false null { } ] k:b\" { } } ");
-  CHECK(heard("[]") == "[ ] ");
-  CHECK(heard(" \"text\" ") == "s:text ");
+  CHECK(events("[]") == "[ ] ");
+  CHECK(events(" \"text\" ") == "s:text ");
 }
 
 TEST_CASE("NaN, infinity and integers beyond int64 are delivered as doubles") {
-  CHECK(heard("9223372036854775807") == "i:9223372036854775807 ");
-  CHECK(heard("-9223372036854775808") == "i:-9223372036854775808 ");
-  CHECK(heard("9223372036854775808").starts_with("d:9223372036854775808"));
-  CHECK(heard("18446744073709551615").starts_with("d:18446744073709551"));
-  CHECK(heard("123456789012345678901234567890").starts_with("d:1234567890123456"));
-  CHECK(heard("[NaN,Infinity,-Infinity]") == "[ d:nan d:inf d:-inf ] ");
-  CHECK(heard("\"NaN\"") == "s:NaN ");
+  CHECK(events("9223372036854775807") == "i:9223372036854775807 ");
+  CHECK(events("-9223372036854775808") == "i:-9223372036854775808 ");
+  CHECK(events("9223372036854775808").starts_with("d:9223372036854775808"));
+  CHECK(events("18446744073709551615").starts_with("d:18446744073709551"));
+  CHECK(events("123456789012345678901234567890").starts_with("d:1234567890123456"));
+  CHECK(events("[NaN,Infinity,-Infinity]") == "[ d:nan d:inf d:-inf ] ");
+  CHECK(events("\"NaN\"") == "s:NaN ");
 }
 
 TEST_CASE("errors include the source name and byte offset") {
@@ -76,9 +76,9 @@ TEST_CASE("errors include the source name and byte offset") {
 
 TEST_CASE("the nesting depth is limited") {
   const auto nested = [](std::size_t depth) { return std::string(depth, '[') + std::string(depth, ']'); };
-  CHECK(heard(nested(formats::kMaxJsonDepth)).starts_with("[ [ ["));
-  CHECK(heard(nested(formats::kMaxJsonDepth + 1)) == "test: byte 64: nested too deeply");
-  CHECK(heard(std::string(1U << 20U, '[')) == "test: byte 64: nested too deeply");
+  CHECK(events(nested(formats::kMaxJsonDepth)).starts_with("[ [ ["));
+  CHECK(events(nested(formats::kMaxJsonDepth + 1)) == "test: byte 64: nested too deeply");
+  CHECK(events(std::string(1U << 20U, '[')) == "test: byte 64: nested too deeply");
 }
 
 TEST_CASE("raw strings are unescaped") {

@@ -234,11 +234,11 @@ TEST_CASE("reading a string in place gives the same result as copying it") {
 }
 
 TEST_CASE("large integers are clamped") {
-  constexpr std::int64_t kMost = 9007199254740992;
-  CHECK(read(R"({"integer":9007199254740991})").integer == kMost - 1);
-  CHECK(read(R"({"integer":9223372036854775807})").integer == kMost);
-  CHECK(read(R"({"integer":-9223372036854775808})").integer == -kMost);
-  CHECK(read(R"({"integer":9.0E18})").integer == kMost);
+  constexpr std::int64_t kMaxExact = 9007199254740992;
+  CHECK(read(R"({"integer":9007199254740991})").integer == kMaxExact - 1);
+  CHECK(read(R"({"integer":9223372036854775807})").integer == kMaxExact);
+  CHECK(read(R"({"integer":-9223372036854775808})").integer == -kMaxExact);
+  CHECK(read(R"({"integer":9.0E18})").integer == kMaxExact);
   CHECK(read(R"({"integer":1.0E10})").integer == 10000000000);
   for (const auto* java : {"NaN", "Infinity", "-Infinity", "\"NaN\"", "\"Infinity\"", "9223372036854775808"}) {
     INFO(java);

@@ -160,9 +160,9 @@ TEST_CASE("new cursors are untracked while the memory limit is reached") {
          {topic_of(topic, listed, now), topic_of("persistent://acme/shop/t" + std::to_string(i), {"s"}, now)});
     CHECK(history.bytes() <= kMax + kMax / 5);  // tracked cursors may still grow
   }
-  const auto refused = history.release_overflow();
-  CHECK(refused.cursors > 1000);
-  CHECK(refused.topics > 0);
+  const auto dropped_counts = history.release_overflow();
+  CHECK(dropped_counts.cursors > 1000);
+  CHECK(dropped_counts.topics > 0);
   CHECK(history.find(topic, "old")->first_position_ms == kStart);
   CHECK(history.find(topic, "s101-0")->first_position_ms == kStart + kMinute);
   CHECK_FALSE(history.find(topic, "s159-0"));
@@ -196,9 +196,9 @@ TEST_CASE("an untracked topic uses no memory") {
   for (int i = 0; i < 3; ++i) poll(history, kStart + i * kMinute, {topic_of(std::string(kTopic), {"a", "b"}, kStart)});
   CHECK(history.topics() == 0);
   CHECK(history.bytes() == 0);
-  const auto refused = history.release_overflow();
-  CHECK(refused.topics == 3);
-  CHECK(refused.cursors == 6);
+  const auto dropped_counts = history.release_overflow();
+  CHECK(dropped_counts.topics == 3);
+  CHECK(dropped_counts.cursors == 6);
 }
 
 TEST_CASE("deleted cursors are evicted for live ones unless they track reclaimed bytes") {

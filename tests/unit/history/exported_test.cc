@@ -135,10 +135,10 @@ TEST_CASE("idle periods from consecutive exporters are joined") {
 }
 
 TEST_CASE("activity between two exporters ends the idle period") {
-  const auto came = kStart - 2 * kDay + 5 * kMinute;
-  const std::vector<Exported> exports{{kStart, kPosition, came, came},
+  const auto activity_ms = kStart - 2 * kDay + 5 * kMinute;
+  const std::vector<Exported> exports{{kStart, kPosition, activity_ms, activity_ms},
                                       {kStart - 2 * kDay, kPosition, {}, kStart - 20 * kDay}};
-  CHECK(after(idle_cursor(), exports).latest == came);
+  CHECK(after(idle_cursor(), exports).latest == activity_ms);
 }
 
 TEST_CASE("an older export does not override a newer one") {
@@ -182,15 +182,15 @@ TEST_CASE("exports fetched before a topic moved to this instance are discarded")
   model::Snapshot elsewhere;
   elsewhere.at_ms = kStart;
   history.observe(elsewhere);
-  const auto came = kStart + 5 * kMinute;
-  const auto seen = idle_cursor().at(came, kPosition);
-  history.observe(snapshot_of(seen, came));
-  CHECK(activity_of(history, seen).latest == came);
+  const auto activity_ms = kStart + 5 * kMinute;
+  const auto seen = idle_cursor().at(activity_ms, kPosition);
+  history.observe(snapshot_of(seen, activity_ms));
+  CHECK(activity_of(history, seen).latest == activity_ms);
   CHECK(history.release_unrestored_count() == 1);
   // A new query returns the other instance's last sample, which shows recent activity.
-  history.expect(exports_of({{came, kPosition, {}, came - kMinute}}, came + kMinute));
-  history.observe(snapshot_of(seen, came + kMinute));
-  CHECK(activity_of(history, seen).latest == came - kMinute);
+  history.expect(exports_of({{activity_ms, kPosition, {}, activity_ms - kMinute}}, activity_ms + kMinute));
+  history.observe(snapshot_of(seen, activity_ms + kMinute));
+  CHECK(activity_of(history, seen).latest == activity_ms - kMinute);
 }
 
 TEST_CASE("an exported age stays queued only while its topic is monitored") {

@@ -7,10 +7,10 @@ namespace display_text_test {
 using namespace tidemark::report;
 
 namespace {
-const std::string kTide = "\xE6\xBD\xAE";  // one character, two columns
+const std::string kWideCharacter = "\xE6\xBD\xAE";  // one character, two columns
 }
 
-TEST_CASE("nothing reaches the terminal but text") {
+TEST_CASE("terminal control characters are escaped") {
   struct Row {
     std::string name;
     std::string shown;
@@ -32,25 +32,25 @@ TEST_CASE("nothing reaches the terminal but text") {
        "a\\u200bb"},                          // zero width space
       {"\xEF\xBB\xBFx", "\\ufeffx"},          // byte order mark
       {"\xF3\xA0\x81\x81x", "\\U000e0041x"},  // tag character
-      {"caf\xC3\xA9 " + kTide, "caf\xC3\xA9 " + kTide},
+      {"caf\xC3\xA9 " + kWideCharacter, "caf\xC3\xA9 " + kWideCharacter},
       {"\xFF", "\xEF\xBF\xBD"},
       {"back\\slash", "back\\slash"},
   };
   for (const auto& row : rows) CHECK(escape_unprintable(row.name) == row.shown);
 }
 
-TEST_CASE("HTML") {
+TEST_CASE("HTML metacharacters are escaped") {
   CHECK(html("<script>alert('x' & \"y\")</script>") ==
         "&lt;script&gt;alert(&#39;x&#39; &amp; &quot;y&quot;)&lt;/script&gt;");
   CHECK(html("a\nb") == "a\\nb");
 }
 
-TEST_CASE("columns") {
+TEST_CASE("display_width counts terminal columns") {
   CHECK(columns("") == 0);
   CHECK(columns("abc") == 3);
   CHECK(columns("caf\xC3\xA9") == 4);
   CHECK(columns("cafe\xCC\x81") == 4);  // combining accent
-  CHECK(columns(kTide + kTide) == 4);
+  CHECK(columns(kWideCharacter + kWideCharacter) == 4);
   CHECK(columns("\xF0\x9F\x8C\x8A") == 2);
 }
 
@@ -61,7 +61,7 @@ TEST_CASE("names are shortened in the middle") {
   CHECK(shorten("abcdefghijklmnop", 4) == "abop");
   CHECK(shorten("abcdefghijklmnop", 1) == "a");
   std::string wide;
-  for (int i = 0; i < 12; ++i) wide += kTide + "e\xCC\x81";
+  for (int i = 0; i < 12; ++i) wide += kWideCharacter + "e\xCC\x81";
   for (std::size_t width = 1; width < 40; ++width) {
     INFO(width);
     CHECK(columns(shorten(wide, width)) <= width);
@@ -69,8 +69,8 @@ TEST_CASE("names are shortened in the middle") {
 }
 
 TEST_CASE("padding counts columns, not bytes") {
-  CHECK(pad_right(kTide, 4) == kTide + "  ");
-  CHECK(pad_left(kTide, 4) == "  " + kTide);
+  CHECK(pad_right(kWideCharacter, 4) == kWideCharacter + "  ");
+  CHECK(pad_left(kWideCharacter, 4) == "  " + kWideCharacter);
   CHECK(pad_right("long", 2) == "long");
 }
 

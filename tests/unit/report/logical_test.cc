@@ -87,7 +87,7 @@ TEST_CASE("totals count bytes that several cursors pin only once") {
   CHECK(sums.groups.at({"acme/orders", "spark-*"}).reclaimable_bytes == 700);
 }
 
-TEST_CASE("a subscription is silenced when each of its worst partitions is") {
+TEST_CASE("a subscription is silenced if all partitions in its worst state are silenced") {
   auto first = report_samples::cursor(kTopic + "-partition-0", "s", State::kAbandoned);
   auto second = report_samples::cursor(kTopic + "-partition-1", "s", State::kAbandoned);
   first.silence = model::Silence{"kept", {}};

@@ -50,8 +50,8 @@ TEST_CASE("creation_burst ignores small, slow, active, unrelated and silenced gr
   CHECK(after(slow, 40, never).empty());
   auto used = burst_of(6, kMinute);
   CHECK(after(used, 40, [](int) { return true; }).empty());
-  auto just_gone = burst_of(6, kMinute);
-  CHECK(after(just_gone, 40, [](int hour) { return hour < 30; }).empty());
+  auto recently_disconnected = burst_of(6, kMinute);
+  CHECK(after(recently_disconnected, 40, [](int hour) { return hour < 30; }).empty());
   auto came_back = burst_of(6, kMinute);  // a job that runs every second day
   CHECK(after(came_back, 80, [](int hour) { return hour % 48 == 1; }).empty());
   auto different = burst_of(0, 0);

@@ -310,13 +310,13 @@ TEST_CASE("a new bookie is forecast to catch up with the others and then grow li
     std::optional<double> left;  // expected days until the new bookie is full; empty for no forecast
   };
   const auto week = [](double day) { return std::min(1.0, day / 7); };
-  const auto gives = [&](double day) { return 75 - 18.75 * week(day); };
-  const auto takes = [&](double day) { return 56.25 * week(day); };
+  const auto source_usage = [&](double day) { return 75 - 18.75 * week(day); };
+  const auto target_usage = [&](double day) { return 56.25 * week(day); };
   const std::vector<Row> rows{
-      {"it takes its share", 6, gives, takes, std::nullopt},
-      {"it has its share", 8, gives, takes, std::nullopt},
-      {"all of them fill, too", 6, [&](double day) { return gives(day) + 4 * day; },
-       [&](double day) { return takes(day) + 4 * day; }, 1 + 10.75 / 4},
+      {"it takes its share", 6, source_usage, target_usage, std::nullopt},
+      {"it has its share", 8, source_usage, target_usage, std::nullopt},
+      {"all of them fill, too", 6, [&](double day) { return source_usage(day) + 4 * day; },
+       [&](double day) { return target_usage(day) + 4 * day; }, 1 + 10.75 / 4},
       {"it takes more than its share", 12, [](double) { return 50; }, [](double day) { return 35 + 4 * day; }, 3},
   };
   for (const auto& row : rows) {

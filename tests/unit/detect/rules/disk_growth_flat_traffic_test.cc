@@ -206,7 +206,7 @@ TEST_CASE("disk_growth_flat_traffic reports the main cause with its severity", "
   }
 }
 
-TEST_CASE("the shares add up to the growth") {
+TEST_CASE("the bytes attributed to each cause add up to the disk growth") {
   for (const bool sized : {true, false}) {
     GrowthBench bench;
     bench.sized = sized;

@@ -25,7 +25,7 @@ struct ExpirationBench : TopicBench {
   }
 
   // Polls hourly and returns the last findings. Reloads the topic every `reload_every` hours, or never if it is 0.
-  std::vector<model::Finding> watch(int hours, int reload_every = 0) {
+  std::vector<model::Finding> poll_for(int hours, int reload_every = 0) {
     model::Evaluation evaluation;
     for (int hour = 0; hour <= hours; ++hour) {
       const auto now = kStart + hour * kHour;
@@ -38,7 +38,7 @@ struct ExpirationBench : TopicBench {
 
 }  // namespace
 
-TEST_CASE("a topic that is loaded more often than its subscriptions expire") {
+TEST_CASE("expiration_ineffective fires if topic loads keep restarting the expiration timer") {
   struct Row {
     const char* version;
     bool fires;
@@ -47,7 +47,7 @@ TEST_CASE("a topic that is loaded more often than its subscriptions expire") {
                           Row{"4.2.4", true}, Row{"5.0.1", false}, Row{"", false}}) {
     INFO(row.version);
     ExpirationBench bench(row.version);
-    const auto found = bench.watch(25, 5);
+    const auto found = bench.poll_for(25, 5);
     REQUIRE(found.empty() != row.fires);
     if (found.empty()) continue;
     CHECK(found[0].severity == model::Severity::kWarning);
@@ -60,27 +60,27 @@ TEST_CASE("a topic that is loaded more often than its subscriptions expire") {
 }
 
 TEST_CASE("expiration_ineffective requires an overdue subscription and a known cause") {
-  CHECK(ExpirationBench("4.0.7").watch(24, 5).empty());
-  CHECK(ExpirationBench("4.0.7").watch(30).empty());
+  CHECK(ExpirationBench("4.0.7").poll_for(24, 5).empty());
+  CHECK(ExpirationBench("4.0.7").poll_for(30).empty());
   ExpirationBench connected("4.0.7");
   connected.cursor.consumers = 1;
-  CHECK(connected.watch(30, 5).empty());
+  CHECK(connected.poll_for(30, 5).empty());
   ExpirationBench off("4.0.7");
   off.ns.expiration_minutes = 0;
-  CHECK(off.watch(30, 5).empty());
+  CHECK(off.poll_for(30, 5).empty());
   ExpirationBench kept("4.0.7");
   kept.cursor.properties["tidemark.keep"] = "yearly";
-  CHECK(kept.watch(30, 5).empty());
+  CHECK(kept.poll_for(30, 5).empty());
   // The last topic load is older than the expiration time, so it is not the cause.
   ExpirationBench settled("4.0.7");
   settled.load(kStart - kHour);
-  CHECK(settled.watch(30).empty());
+  CHECK(settled.poll_for(30).empty());
 }
 
 TEST_CASE("topic loads are counted from the subscription's last activity") {
   ExpirationBench bench("4.0.7");
   bench.cursor.consumers = 1;
-  CHECK(bench.watch(10, 2).empty());
+  CHECK(bench.poll_for(10, 2).empty());
   bench.cursor.consumers = 0;
   model::Evaluation evaluation;
   for (int hour = 11; hour <= 40; ++hour) {
@@ -97,13 +97,13 @@ TEST_CASE("unloaded topics and replicated subscriptions never expire, on any ver
     INFO(version);
     ExpirationBench unloaded(version);
     unloaded.topic.loaded = model::Loaded::kNo;
-    auto found = unloaded.watch(25);
+    auto found = unloaded.poll_for(25);
     REQUIRE(found.size() == 1);
     CHECK(fact<std::string>(found[0], "cause") == "unloaded");
     CHECK(found[0].summary.ends_with("because brokers do not check unloaded topics."));
     ExpirationBench replicated(version);
     replicated.cursor.replicated = true;
-    found = replicated.watch(25);
+    found = replicated.poll_for(25);
     REQUIRE(found.size() == 1);
     CHECK(fact<std::string>(found[0], "cause") == "replicated");
     CHECK(found[0].summary.ends_with("because replicated subscriptions never expire."));

@@ -20,7 +20,7 @@ struct GrowthBench : TopicBench {
     add("sub", {102, 9}).replicated = true;
   }
 
-  std::vector<model::Finding> watch(const std::vector<Sample>& samples) {
+  std::vector<model::Finding> poll_for(const std::vector<Sample>& samples) {
     model::Evaluation evaluation;
     for (const auto& sample : samples) {
       topic.total_bytes = sample.total;
@@ -35,7 +35,7 @@ struct GrowthBench : TopicBench {
 
 }  // namespace
 
-TEST_CASE("storage that grows by more than was published") {
+TEST_CASE("growth_without_publishers fires if storage grows by more than was published") {
   struct Row {
     const char* why;
     std::vector<Sample> samples;
@@ -66,7 +66,7 @@ TEST_CASE("storage that grows by more than was published") {
   for (const auto& row : rows) {
     INFO(row.why);
     GrowthBench bench;
-    const auto found = bench.watch(row.samples);
+    const auto found = bench.poll_for(row.samples);
     REQUIRE(found.empty() != row.grown.has_value());
     if (found.empty()) continue;
     CHECK(found[0].severity == model::Severity::kInfo);
@@ -78,7 +78,7 @@ TEST_CASE("storage that grows by more than was published") {
 TEST_CASE("samples across a monitoring gap are compared if the topic was not reloaded") {
   GrowthBench bench;
   std::size_t expected = 0;
-  bench.watch({{0, 100, 0}});
+  bench.poll_for({{0, 100, 0}});
   SECTION("the topic was loaded before the gap") {
     bench.topic.epoch_started_ms = kStart - kHour;
     expected = 1;
@@ -93,7 +93,7 @@ TEST_CASE("samples across a monitoring gap are compared if the topic was not rel
     bench.topic.ledger_open = false;
   }
   SECTION("no timestamps are available") {}
-  CHECK(bench.watch({{100, 900, 0}}).size() == expected);
+  CHECK(bench.poll_for({{100, 900, 0}}).size() == expected);
 }
 
 TEST_CASE("growth_without_publishers persists across reloads and monitoring gaps") {
@@ -111,30 +111,30 @@ TEST_CASE("growth_without_publishers persists across reloads and monitoring gaps
   for (const auto& row : rows) {
     INFO(row.why);
     GrowthBench bench;
-    REQUIRE(bench.watch({{0, 100, 100}, {40, 900, 200}}).size() == 1);
-    const auto found = bench.watch({row.sample});
+    REQUIRE(bench.poll_for({{0, 100, 100}, {40, 900, 200}}).size() == 1);
+    const auto found = bench.poll_for({row.sample});
     REQUIRE(found.size() == 1);
     CHECK(found[0].since_ms == kStart);
     CHECK(fact<std::int64_t>(found[0], "grown_bytes") == row.grown);
     CHECK(fact<std::int64_t>(found[0], "published_bytes") == row.published);
     auto later = row.sample;
     later.minute += 20;
-    CHECK(bench.watch({later}).size() == 1);
+    CHECK(bench.poll_for({later}).size() == 1);
     later.minute += 20;
-    CHECK(bench.watch({later}).empty());
+    CHECK(bench.poll_for({later}).empty());
   }
 }
 
 TEST_CASE("growth_without_publishers resolves when ledgers are deleted") {
   GrowthBench bench;
-  REQUIRE(bench.watch({{0, 100, 100}, {40, 900, 200}}).size() == 1);
-  CHECK(bench.watch({{50, 200, 300}}).empty());
+  REQUIRE(bench.poll_for({{0, 100, 100}, {40, 900, 200}}).size() == 1);
+  CHECK(bench.poll_for({{50, 200, 300}}).empty());
 }
 
 TEST_CASE("growth_without_publishers ignores system topics") {
   GrowthBench bench;
   bench.topic.system = true;
-  CHECK(bench.watch({{0, 100, 0}, {60, 900, 0}}).empty());
+  CHECK(bench.poll_for({{0, 100, 0}, {60, 900, 0}}).empty());
 }
 
 }  // namespace growth_without_publishers_test

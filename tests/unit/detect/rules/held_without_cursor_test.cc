@@ -54,7 +54,7 @@ TEST_CASE("the open ledger waits for its rollover, and may be overdue") {
   }
 }
 
-TEST_CASE("a full ledger rolls with the next publish only") {
+TEST_CASE("a full ledger rolls over only at the next publish") {
   TopicBench bench;
   bench.add("sub", {103, 49});
   bench.topic.ledgers = model::Ledgers{{{103, 50, 500, {}, false}}};
@@ -138,7 +138,7 @@ TEST_CASE("before Pulsar 2.8.2 a slow reader pins ledgers") {
   CHECK(fact<std::string>(findings_of(evaluation, kRule).at(0), "reader") == "reader-1");
 }
 
-TEST_CASE("2.x: a position on the last entry of a closed ledger") {
+TEST_CASE("on Pulsar 2.x a cursor on the last entry keeps a closed ledger") {
   TopicBench bench;
   bench.add("sub", {102, 99});
   bench.snapshot.version = "2.10.5";
@@ -148,7 +148,7 @@ TEST_CASE("2.x: a position on the last entry of a closed ledger") {
     bench.snapshot.version = "3.0.7";
     CHECK(held(bench.poll(kStart + kMinute)).empty());
   }
-  SECTION("a full last ledger, closed, without a next one") {
+  SECTION("the last ledger is closed and no new ledger exists yet") {
     bench.topic.ledgers = model::Ledgers{{{102, 100, 1000, {}, false}}};
     bench.topic.ledger_open = false;
     CHECK(held(bench.poll(kStart + kMinute)) == Held{{"boundary", 1000}});

@@ -33,7 +33,7 @@ model::BacklogQuota quota(std::optional<std::int64_t> bytes, std::optional<std::
 }
 
 // Returns a fixture with known broker defaults and a backlog quota.
-TopicBench sound() {
+TopicBench valid_policies() {
   TopicBench bench;
   bench.snapshot.defaults.retention = Retention{0, 0};
   bench.snapshot.defaults.ttl_seconds = 0;
@@ -45,7 +45,7 @@ TopicBench sound() {
 }  // namespace
 
 TEST_CASE("policy_audit accepts valid policies") {
-  auto bench = sound();
+  auto bench = valid_policies();
   CHECK(causes(bench).empty());
   bench.ns.retention = Retention{60, -1};
   CHECK(causes(bench).empty());
@@ -54,7 +54,7 @@ TEST_CASE("policy_audit accepts valid policies") {
 }
 
 TEST_CASE("policy_audit reports unlimited retention and a single zero limit") {
-  auto bench = sound();
+  auto bench = valid_policies();
   bench.ns.retention = Retention{-1, -1};
   CHECK(causes(bench) == Causes{"infinite_retention"});
   for (const auto pair : {Retention{0, 100}, Retention{60, 0}, Retention{0, -1}, Retention{-1, 0}}) {
@@ -68,7 +68,7 @@ TEST_CASE("policy_audit reports unlimited retention and a single zero limit") {
 }
 
 TEST_CASE("policy_audit reports an unbounded backlog") {
-  auto bench = sound();
+  auto bench = valid_policies();
   bench.snapshot.defaults.quota = quota(std::nullopt, std::nullopt);
   CHECK(causes(bench) == Causes{"unbounded_backlog"});
   SECTION("a TTL is set") {
@@ -93,7 +93,7 @@ TEST_CASE("policy_audit reports an unbounded backlog") {
 }
 
 TEST_CASE("policy_audit reports an age quota that is not precise") {
-  auto bench = sound();
+  auto bench = valid_policies();
   bench.ns.quota = quota(std::nullopt, 3600);
   CHECK(causes(bench) == Causes{"approximate_age_quota"});
   bench.snapshot.defaults.precise_age_quota = true;

@@ -197,12 +197,12 @@ TEST_CASE("subscription counts are not recorded during an outage") {
     broker.degraded_since_ms = out ? snapshot.at_ms : 0;
     snapshot.brokers = {broker};
   };
-  const auto of_a_broker_long_gone = [](model::Snapshot& snapshot, bool) {
+  const auto decommissioned_broker = [](model::Snapshot& snapshot, bool) {
     model::BrokerView broker;
     broker.degraded_since_ms = kStart - 24 * kHour;
     snapshot.brokers = {broker};
   };
-  const auto of_one_long_gone = [](model::Snapshot& snapshot, bool) {
+  const auto decommissioned_bookie = [](model::Snapshot& snapshot, bool) {
     model::BookieView bookie;
     bookie.status = -1;
     bookie.status_since_ms = kStart - 24 * kHour;
@@ -210,8 +210,8 @@ TEST_CASE("subscription counts are not recorded during an outage") {
   };
   CHECK(evaluated(of_bookies) == 10);
   CHECK(evaluated(of_brokers) == 10);
-  CHECK(evaluated(of_one_long_gone) == 110);
-  CHECK(evaluated(of_a_broker_long_gone) == 110);
+  CHECK(evaluated(decommissioned_bookie) == 110);
+  CHECK(evaluated(decommissioned_broker) == 110);
   CHECK(evaluated([](model::Snapshot&, bool) {}) == 110);
 }
 
