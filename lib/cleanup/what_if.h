@@ -19,7 +19,7 @@ struct Expired {
   std::string topic;
   std::string subscription;
   model::State state = model::State::kUnknown;
-  Duration pause{0};  // lower bound of the inactive time
+  Duration pause{0};  // lower bound on the time without a consumer
   std::optional<std::int64_t> pinned_bytes;
   std::optional<std::int64_t> frees_bytes;  // 0 if a consumer returned; empty if unknown
   bool inactive_again = false;              // a consumer returned, but the subscription is inactive again

@@ -1,6 +1,6 @@
 #pragma once
 // Limits how many deleted cursors and topics (tombstones) stay in the history, so that subscription churn cannot
-// exhaust memory.
+// exhaust memory. Not thread-safe.
 
 #include <compare>
 #include <cstddef>

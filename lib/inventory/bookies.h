@@ -43,7 +43,7 @@ class Bookies {
   struct Bookie {
     model::BookieView view;
     std::map<pulsar::Endpoint, TimeMs> requested_ms;
-    // Since when the bookie claims to be writable without reporting disk usage, or 0.
+    // When the bookie began to report itself as writable without reporting disk usage; 0 if it does not.
     TimeMs unchecked_since_ms = 0;
     std::vector<std::string> blank_dirs;  // ledger directories, if the bookie has not measured their usage yet
 

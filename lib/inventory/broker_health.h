@@ -20,8 +20,8 @@ class BrokerHealth {
  public:
   void begin_poll(TimeMs now);
 
-  // Bracket one broker stats response. If the response is empty or has lost over half of the broker's topics, it is
-  // trusted only after that has lasted for `settle_time`.
+  // Call these before and after each broker stats response. If the response is empty or has lost over half of the
+  // broker's topics, it is trusted only after that has lasted for `settle_time`.
   void begin_stats(const std::string& broker) { brokers_[broker].poll.topics = 0; }
   void count_topic(const std::string& broker) { ++brokers_[broker].poll.topics; }
   void count_reload(const std::string& broker) { ++brokers_[broker].poll.reloads; }

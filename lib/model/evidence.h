@@ -12,6 +12,7 @@
 
 namespace tidemark::model {
 
+// One evidence value. nullptr means unknown.
 using Fact = std::variant<std::nullptr_t, bool, std::int64_t, double, std::string, std::string_view>;
 
 // An ordered list of named values that support a verdict or finding. Copies share storage until one of them is

@@ -158,9 +158,9 @@ struct DiskGrowth {
   std::string bookie;  // empty for the total of all bookies
   TimeMs from_ms = 0;
   TimeMs to_ms = 0;
-  double usage = 0;  // current usage as a fraction of the disk size
-  double rise = 0;   // increase of `usage` between `from_ms` and `to_ms`
-  double per_day = 0;
+  double usage = 0;    // current usage as a fraction of the disk size
+  double rise = 0;     // increase of `usage` between `from_ms` and `to_ms`
+  double per_day = 0;  // increase of `usage` per day
   std::int64_t bytes = 0;
   bool estimated = false;  // the disk size is unknown, so `bytes` is estimated from topic sizes
   std::array<std::int64_t, kGrowthCauses> by_cause{};

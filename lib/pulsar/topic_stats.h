@@ -64,6 +64,7 @@ struct TopicStats {
   bool dead_letter_producer = false;  // a client's dead-letter producer is connected
 };
 
+// Returns kMalformed or kTruncated for invalid JSON or a missing `subscriptions` field. Thread-safe.
 Result<TopicStats> decode_topic_stats(std::string_view body);
 
 }  // namespace tidemark::pulsar

@@ -146,7 +146,7 @@ std::optional<Trend> long_term_trend(Points points, const Thresholds& thresholds
 std::vector<Trend> recent_trends(Points points, double limit, bool fills, const Thresholds& thresholds) {
   std::vector<Trend> slopes;
   if (points.empty() || points.back().at - points.front().at < thresholds.disk_min_history.count()) return slopes;
-  // Close to the limit, earlier peaks do not make a rise harmless: a manual cleanup may have ended them.
+  // Near the limit, report a rise even if usage was as high before, because a manual cleanup may have ended that peak.
   const bool near = static_cast<double>(points.back().value) > limit - kNearLimit;
   for (const auto length : recent_lengths(points, thresholds)) {
     const auto recent = from(points, points.back().at - length.count());

@@ -88,7 +88,7 @@ void keep_bounds(CursorHistory& history, const model::TopicView& topic, const mo
 LastActivity last_activity(const CursorHistory& history, const model::TopicView& topic,
                            const model::CursorView& cursor) {
   auto bounds = bounds_from_responses(topic, cursor);
-  const std::string_view earlier = history.from_export ? "an earlier export" : "an earlier document";
+  const std::string_view earlier = history.from_export ? "Prometheus history" : "an earlier broker response";
   if (history.no_activity_since_ms) not_after(bounds, *history.no_activity_since_ms, earlier);
   if (history.activity_at_ms) not_before(bounds, *history.activity_at_ms, earlier);
   if (history.activity) {

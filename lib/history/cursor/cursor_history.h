@@ -1,6 +1,6 @@
 #pragma once
 // Per-cursor history. Compares successive polls to recognize client activity, TTL advances, rewinds and lost positions.
-// Its size does not grow with time. See docs/detection.md.
+// Its size does not grow with time. Not thread-safe. See docs/detection.md.
 
 #include <algorithm>
 #include <array>

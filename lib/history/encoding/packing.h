@@ -52,7 +52,7 @@ constexpr TimeMs kTimeBase = 1767225600000;  // 2026-01-01
 // Appends a length-prefixed string, which Unpacker::text() can read.
 void put_text(std::string_view text, std::string& out);
 
-// Encodes records. Reuse one instance to avoid allocations.
+// Encodes records. Reuse one instance to avoid allocations. Not thread-safe.
 class Packer {
  public:
   // Call once before the first record. Timestamps equal to `poll_ms` are encoded in one byte.

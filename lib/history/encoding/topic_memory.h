@@ -20,7 +20,7 @@ namespace tidemark::history {
 struct Topic {
   // Sorted by name. Includes deleted cursors; a deleted cursor sorts after a live cursor with the same name.
   std::vector<std::pair<std::string, CursorHistory>> cursors;
-  TopicHistory topic_level;
+  TopicHistory topic_level;  // history that belongs to no single cursor
 
   // Returns nullptr if the cursor has no history.
   const CursorHistory* find(std::string_view cursor) const;
@@ -43,9 +43,12 @@ class PackedTopic {
 
   std::string_view packed() const { return {buffer_.get() + sizeof(Head) + head().name, head().packed}; }
 
-  // Whether the state file has the current bytes. kDirty: it does not. kSeen and kMissed: it does, and the topic was
-  // present in or missing from the last saved poll, respectively.
-  enum class Saved : std::uint8_t { kDirty, kSeen, kMissed };
+  // How the topic compares with its copy in the state file.
+  enum class Saved : std::uint8_t {
+    kDirty,   // changed since it was last saved
+    kSeen,    // unchanged, and present in the last saved poll
+    kMissed,  // unchanged, and missing from the last saved poll
+  };
   Saved saved() const { return head().saved; }
   void mark(Saved saved);
   // Marks the topic as present and unchanged in the poll at `now`.

@@ -1,6 +1,6 @@
 #pragma once
 // A downsampled time series. The window is divided into equal slots, each holding the time-weighted mean of its
-// samples. Consecutive slots with the same value are run-length encoded.
+// samples. Consecutive slots with the same value are run-length encoded. Not thread-safe.
 
 #include <cstddef>
 #include <cstdint>

@@ -31,7 +31,7 @@ class TimeSeriesStore {
   // Drops series not updated for `keep`. If new series were rejected, also drops some not updated for a day.
   void evict_expired(TimeMs now, Duration keep);
 
-  // Adds `by` to all sample times. Values are not changed; use TimestampHandle to store timestamps.
+  // Adds `by` to all sample times. Values are not changed; store a timestamp as its age at the sample time.
   void shift(Duration by);
 
   std::size_t size() const { return all_.size(); }

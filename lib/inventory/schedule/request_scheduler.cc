@@ -27,7 +27,7 @@ void RequestScheduler::rebuild_queues() {
   for (auto* queue : {&infos_, &schemas_, &partitions_}) queue->clear();
   queue_candidates();
   queue_infos();
-  // Healthy samples and partition counts are only useful for comparison with later polls.
+  // Samples of healthy topics and partition counts are only useful for comparison with later polls.
   if (!state_.options.single_scan) {
     queue_healthy_samples();
     for (auto& topic : state_.list_check.uncounted(state_.now)) partitions_.push_back(std::move(topic));
@@ -157,7 +157,7 @@ std::optional<TimeMs> RequestScheduler::oldest_queued_ms() const {
   std::optional<TimeMs> oldest;
   for (const auto& [broker, queue] : inspections_) {
     for (const auto* entry : queue) {
-      // Healthy samples and topics queued by poll.load_topics have no due time.
+      // Sampled healthy topics and topics queued by poll.load_topics have no due time.
       const auto due_ms = entry->schedule.due_ms != 0 ? entry->schedule.due_ms : state_.now;
       oldest = std::min(oldest.value_or(due_ms), due_ms);
     }

@@ -15,8 +15,8 @@ using model::CursorKind;
 using model::CursorView;
 using model::Loaded;
 
-// An open durable cursor always has a cursor ledger (observed on Pulsar 2.10.5 to 5.0.1). Pulsar 2.8.2 reports non-
-// durable cursors as "Uninitialized".
+// An open durable cursor always has a cursor ledger (observed on Pulsar 2.10.5 to 5.0.1). Pulsar 2.8.2 reports
+// non-durable cursors as "Uninitialized".
 bool looks_non_durable(const pulsar::InternalCursor& cursor) {
   return cursor.cursor_ledger == -1 && (cursor.state == "Open" || cursor.state == "Uninitialized");
 }

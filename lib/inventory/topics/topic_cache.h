@@ -74,7 +74,7 @@ class TopicCache {
   std::map<std::string, TimeMs> listed_ms_;   // keyed by namespace
   // Excludes topics known only from a topic list. Lists arrive first and could otherwise use up all capacity.
   std::size_t tracked_objects_ = 0;
-  // Above the epoch of every evicted topic, so that a topic that returns counts as reloaded.
+  // Epoch of new entries. It exceeds that of every evicted topic, so a topic that returns counts as reloaded.
   std::uint64_t initial_epoch_ = 0;
 };
 

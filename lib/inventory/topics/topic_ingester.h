@@ -15,7 +15,7 @@ class TopicIngester {
   explicit TopicIngester(ClusterState& state)
       : state_(state), intervals_(state.options.abandoned_after, state.options.stuck_after) {}
 
-  // Ingests the summary of a topic that `broker` has loaded. Today every summary comes from the bulk broker stats.
+  // Ingests the summary of a topic that `broker` has loaded. Summaries come from broker stats.
   void ingest_summary(const std::string& broker, pulsar::BrokerStatsTopic topic);
   // Call after the last summary of a poll. Decides the owner of topics that their previous owner still reports.
   void resolve_owners();

@@ -1,7 +1,7 @@
 #pragma once
 // Chooses the cursors that get their own Prometheus series. A chosen cursor keeps its series for 24 hours, so that
-// series near the limit do not flap. So does a cursor taken over from another instance, so that Prometheus records its
-// latest activity. Not thread-safe.
+// series near the limit do not flap. A cursor taken over from another instance also gets a series for 24 hours, so that
+// Prometheus records its latest activity. Not thread-safe.
 
 #include <cstddef>
 #include <string>

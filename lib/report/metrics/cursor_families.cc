@@ -34,7 +34,8 @@ void cursor_age(Samples& out, const MetricSource& source) {
 void last_activity(Samples& out, const MetricSource& source) {
   const auto clock_offset = source.snapshot->clock_offset.count();
   for (const auto& [cursor, labels] : source.cursors) {
-    // A sample claims that the cursor has been inactive until now. Without fresh stats, only a backlog proves that.
+    // Exporting this metric implies no activity up to now. Without fresh stats, only a cursor with a backlog is
+    // exported.
     const bool unproven = cursor->state == model::State::kUnknown && cursor->pinned_bytes.value_or(1) == 0;
     if (!cursor->since_ms || unproven) continue;
     const auto latest = *cursor->since_ms;

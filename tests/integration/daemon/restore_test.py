@@ -56,7 +56,7 @@ class FromPrometheus(unittest.TestCase):
             self.assertEqual(found["state"], "abandoned")
             self.assertAlmostEqual(found["age_seconds"]["low"], 30 * DAY, delta=120)
             finding = next(finding for finding in daemon.findings()["findings"] if finding["cursor"] == "gone" and finding["rule"] == "abandoned")
-            self.assertEqual(finding["evidence"]["not_active_after_source"], "an earlier export")
+            self.assertEqual(finding["evidence"]["not_active_after_source"], "Prometheus history")
             self.assertEqual(daemon.log_lines("restore"), [])
 
     def test_last_state_is_abandoned_until_the_position_is_read(self):

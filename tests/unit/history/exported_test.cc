@@ -56,7 +56,7 @@ OneCursor idle_cursor() {
 TEST_CASE("an exported age is restored if the position is unchanged") {
   const auto known = after(idle_cursor(), {{kStart - kMinute, kPosition, kStart - 21 * kDay, kStart - 20 * kDay}});
   CHECK(known.latest == kStart - 20 * kDay);
-  CHECK(known.latest_source == "an earlier export");
+  CHECK(known.latest_source == "Prometheus history");
   CHECK(known.earliest == kStart - 21 * kDay);
 }
 

@@ -18,7 +18,7 @@ constexpr std::int64_t kSlowdownFactor = 3;
 
 struct State : RuleState {
   std::optional<std::int64_t> baseline_ms;  // normal p90 latency, kept across monitoring gaps
-  std::int64_t timeouts = 0;                // in the last poll that measured the broker
+  std::int64_t timeouts = 0;                // request timeouts in the last poll that measured the broker
   std::int64_t slow_polls = 0;              // number of consecutive slow polls
   Timestamp slow_since;
 

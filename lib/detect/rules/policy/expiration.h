@@ -22,6 +22,7 @@ struct Expiry {
   bool expires_now = false;       // it would have been deleted during the current inactive period
 };
 
+// Returns the effect of the expiration time `limit` on a subscription.
 Expiry under_expiration(const Absence& absence, Duration limit);
 
 // Returns how long a periodic consumer may stay away: 1.5 times its longest previous pause.

@@ -57,7 +57,7 @@ std::optional<InactivityBound> inactive_since(const TopicContext& c) {
   for (const auto& context : c.cursors) consider(caught_up_since(context), "a caught-up subscription");
   const bool loaded = c.topic.loaded != model::Loaded::kNo;
   if (loaded && c.topic.messages_in == 0 && c.topic.publishers)
-    consider(c.topic.epoch_started_ms, "msgInCounter since the load");
+    consider(c.topic.epoch_started_ms, "msgInCounter since the topic was loaded");
   return since;
 }
 

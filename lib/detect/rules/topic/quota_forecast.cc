@@ -101,7 +101,7 @@ bool ttl_bounds(const TopicContext& c, double used) {
   return ttl && used * static_cast<double>(ttl->count()) < kMillion * age;
 }
 
-// Returns the steepest trend that uses up the remaining quota within a period as long as the trend itself.
+// Returns the steepest trend that reaches the quota. A trend observed for N days is extrapolated for at most N days.
 std::optional<Trend> trend_reaching_quota(std::span<const history::Point> points, double remaining,
                                           const Thresholds& thresholds) {
   auto slopes = recent_trends(points, kMillion, false, thresholds);
