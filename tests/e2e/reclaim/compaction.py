@@ -12,10 +12,10 @@ class Compaction(ReclaimScenario):
         self.abandon(self.target, before=5, after=70)
 
     def play(self):
-        self.assert_freed("one behind the last compaction", self.predict_single(self.target, "before"), self.remove(self.target, ["before"]))
+        self.assert_freed("subscription behind the last compaction", self.predict_single(self.target, "before"), self.remove(self.target, ["before"]))
         self.compact()
         self.trims.wait()
-        self.assert_freed("one that a compaction has passed", self.predict_single(self.target, "after"), self.remove(self.target, ["after"]))
+        self.assert_freed("subscription passed by a later compaction", self.predict_single(self.target, "after"), self.remove(self.target, ["after"]))
 
     def publish(self, count):
         producer = self.clients.producer(self.target)

@@ -80,7 +80,7 @@ class HeldUnloaded(Unloaded):
         self.set_retention(0, 0)
         found = wait_until(self.held, "the unloaded topic holds bytes", 60)
         self.admin.stats(self.target)  # loads the topic
-        self.assert_freed("held by an unloaded topic: loaded", found["evidence"]["bytes"], self.trimmed(self.target, self.before))
+        self.assert_freed("unloaded topic, freed by loading it", found["evidence"]["bytes"], self.trimmed(self.target, self.before))
 
     def held(self):
         return next((finding for finding in self.report().findings if finding["rule"] == "held_without_cursor" and finding["topic"] == self.target and finding["evidence"]["cause"] == "unloaded"), None)
