@@ -35,6 +35,12 @@ Result<PlanInput> scan_cluster(const PlanArguments& command, const settings::Set
                                const inventory::Filter& filter) {
   const auto cluster = chosen_cluster(settings, command.common);
   if (!cluster) return cluster.error();
+  if (cluster->mode != settings::Mode::kCluster) {
+    return Error{Errc::kConfig,
+                 "plan must check every partition, but sidecars and their companion see only some topics. "
+                 "Add --set clusters.0.mode=cluster"};
+  }
+  if (cluster->shards > 1) std::cerr << "tidemark: The plan covers only the namespaces of this shard.\n";
   const auto result = scan_once(settings, *cluster, filter);
   if (!result) return result.error();
   for (const auto& line : result->problem_lines())
