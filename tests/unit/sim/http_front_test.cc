@@ -142,19 +142,28 @@ TEST_CASE_METHOD(Fixture, "a request fails if its broker has just stopped") {
   CHECK(get(front->url(), "/admin/v2/clusters").has_error());
 }
 
-TEST_CASE("a clock that outruns the simulation is paused so that requests complete", "[slow]") {
+TEST_CASE("the clock is paused while the simulation catches up with it") {
   test::Io io;
-  ScaledClock clock(kStart, 86'400'000);  // One simulated day per millisecond.
-  SimulatedCluster cluster(Fixture::options(), clock);
+  ScaledClock clock(kStart + 60'000, 1000);  // One simulation step is already due.
+  ClusterOptions empty;
+  empty.world.start_ms = kStart;
+  empty.scenarios = Scenarios::none();
+  SimulatedCluster cluster(empty, clock);
+  bool paused = false;
+  cluster.world().add_client([&](World&) {
+    const auto before = clock.now();
+    const auto until = std::chrono::steady_clock::now() + Duration{1};
+    while (std::chrono::steady_clock::now() < until) continue;
+    paused = clock.now() == before;
+    return kNever;
+  });
   FrontOptions options;
   options.clock_to_pause = &clock;
   const auto front = HttpFront::open(io.executor(), cluster, options).value();
   const auto client = http::Client::create(io.executor(), {}).value();
   const urls::Origin origin(false, "127.0.0.1", static_cast<std::uint16_t>(std::stoi(front->url().substr(17))));
-  for (int i = 0; i < 20; ++i) {
-    const auto response = io.run(client->get(origin, "/admin/v2/clusters", {}));
-    REQUIRE(response.has_value());
-  }
+  REQUIRE(io.run(client->get(origin, "/admin/v2/clusters", {})).has_value());
+  CHECK(paused);
 }
 
 }  // namespace front_test
