@@ -19,7 +19,7 @@ Added by .ci/run and --all:
 
 Added by --all:
   slow         slow case and daemon tests
-  simulation   26 simulated cluster-weeks, and disk forecasts
+  simulation   190 simulated cluster-weeks, and disk forecasts
   soak         11 simulated days with daily restarts
   alerts       alerts through a real Prometheus and Alertmanager
   dashboards   the dashboard files against their generator and Grafana's schema (needs PyPI and npm)
