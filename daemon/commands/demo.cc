@@ -35,7 +35,8 @@ namespace {
 constexpr TimeMs kPlaybackStart = 1767225600000;  // 2026-01-01T00:00:00Z
 // After this time the scenario has abandoned subscriptions and a filling disk, and neither has been repaired yet.
 constexpr std::chrono::days kFastForward{15};
-constexpr std::chrono::hours kFastForwardStep{8};
+// Longer steps leave too few samples for the subscription growth trend. The step must divide kFastForward.
+constexpr std::chrono::hours kFastForwardStep{5};
 constexpr std::chrono::seconds kRealTimePollInterval{15};
 
 // Starts in the past and advances in steps until it equals the system clock, so that the exported timestamps are

@@ -37,7 +37,7 @@ class LeakScenarios : private ScenarioBuilder {
 
   void per_run(bool clean) {
     const auto name = busy_topic("analytics/reports", clean ? "sales-clean-0" : "sales-0", random_rate(2, 10));
-    const OneShotPlan plan{.at = day(8),
+    const OneShotPlan plan{.at = day(1),
                            .duration = minutes{20},
                            .entries_per_minute = 0,
                            .unsubscribes = clean,
