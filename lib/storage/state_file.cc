@@ -56,15 +56,15 @@ bool write_at(int file, std::int64_t at, std::string_view bytes) {
 // Reads up to `size` bytes at offset `at`. Returns nullopt on an I/O error.
 std::optional<std::string> read_at(int file, std::int64_t at, std::size_t size) {
   std::string bytes(size, '\0');
-  std::size_t is_open = 0;
-  while (is_open < size) {
-    const auto got = ::pread(file, bytes.data() + is_open, size - is_open, at + static_cast<std::int64_t>(is_open));
+  std::size_t done = 0;
+  while (done < size) {
+    const auto got = ::pread(file, bytes.data() + done, size - done, at + static_cast<std::int64_t>(done));
     if (got < 0 && errno == EINTR) continue;
     if (got < 0) return std::nullopt;
     if (got == 0) break;
-    is_open += static_cast<std::size_t>(got);
+    done += static_cast<std::size_t>(got);
   }
-  bytes.resize(is_open);
+  bytes.resize(done);
   return bytes;
 }
 
