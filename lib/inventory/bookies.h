@@ -45,10 +45,12 @@ class Bookies {
     std::map<pulsar::Endpoint, TimeMs> requested_ms;
     // When the bookie began to report itself as writable without reporting disk usage; 0 if it does not.
     TimeMs unchecked_since_ms = 0;
-    std::vector<std::string> blank_dirs;  // ledger directories, if the bookie has not measured their usage yet
+    // The ledger directories of a bookie that has not measured its disk usage yet.
+    std::vector<std::string> blank_dirs;
 
-    std::optional<bookie::Info> info;  // empty if the bookie's admin API is disabled
-    TimeMs info_ms = 0;                // the poll in which `info` was read
+    // Disk space reported by the bookie's admin API. Empty if that API is disabled.
+    std::optional<bookie::Info> info;
+    TimeMs info_ms = 0;  // the poll in which `info` was read
   };
 
   bool is_due(const Bookie& bookie, pulsar::Endpoint endpoint) const;

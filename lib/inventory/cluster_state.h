@@ -36,7 +36,8 @@ struct ClusterState {
   TimeMs previous_poll_ms = 0;
   TimeMs metadata_read_ms = 0;             // last poll in which the metadata store was readable
   std::int64_t triggered_topic_loads = 0;  // topic loads caused by Tidemark's requests
-  std::size_t new_topics = 0;              // see Inventory::release_new_topic_count()
+  // The number of newly seen topics whose cursor history may be restorable from Prometheus.
+  std::size_t new_topics = 0;
 };
 
 }  // namespace tidemark::inventory

@@ -107,7 +107,8 @@ Result<void> ingest_partition_count(ClusterState& state, const model::Exchange& 
       entry->view.reset();
     }
   };
-  // Any response postpones the next request by a day. A request without a response is repeated in the next poll.
+  // After any HTTP response, wait a day before requesting this partition count again. If there was no response, retry
+  // in the next poll.
   if (exchange.status != 0) state.list_check.ingest_count(route.ns, route.topic, std::nullopt, state.now);
   return exchange.status == 200 ? if_decoded(pulsar::decode_partitions(exchange.body), record) : Result<void>{};
 }
@@ -150,7 +151,8 @@ void Inventory::reconcile() {
   state_.topics.evict(state_.metadata_read_ms);
   state_.new_topics += state_.topics.hand_over();
   for (const auto& ns : state_.list_check.due()) {
-    // Topics that were filtered out or did not fit in the cache would be reported as missing.
+    // Skip the topic list check if topics were filtered out or did not fit in the cache. It would wrongly report them
+    // as missing.
     if (!options().filter.topic.empty() || state_.topics.rejected_in(ns) > 0) continue;
     state_.list_check.compare(ns, state_.topics.in_namespace(ns), state_.now, state_.metadata_read_ms);
   }

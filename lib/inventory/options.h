@@ -26,11 +26,13 @@ struct Options {
   std::string cluster;  // configured cluster label; if empty, the name that Pulsar reports is used
   Duration interval{60000};
   Duration topology_interval{600000};
-  // This threshold and stuck_after determine how often topics are inspected.
+  // abandoned_after and stuck_after determine how often a topic's stats and internalStats are requested.
   Duration abandoned_after{8LL * 86400000};
   Duration stuck_after{30LL * 60000};
-  double topic_requests_per_second = 5;      // limit per broker
-  double metadata_requests_per_second = 20;  // limit per cluster
+  // Rate limit for stats and internalStats requests, per broker.
+  double topic_requests_per_second = 5;
+  // Rate limit for metadata requests, per cluster.
+  double metadata_requests_per_second = 20;
   double healthy_sample_ratio = 0.02;
   std::size_t max_tracked_objects = 5000000;  // limit on topics plus subscriptions
   bool load_topics = false;

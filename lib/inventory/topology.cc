@@ -43,7 +43,8 @@ void Topology::begin_poll(TimeMs now) {
   if (now >= next_round_ms_) {
     in_round_ = true;
     next_round_ms_ = now + options_.topology_interval.count();
-    // A single scan skips partitioned topics, because a list mismatch is reported only after two rounds.
+    // A one-time scan does not list partitioned topics. That list is used to find stale metadata, which must be seen
+    // twice before it is reported.
     with_partitioned_ = !options_.single_scan && options_.scope.discovers() && now >= next_partitioned_ms_;
     if (with_partitioned_) next_partitioned_ms_ = now + kPartitionedListInterval.count();
     requested_.clear();
@@ -102,7 +103,7 @@ void Topology::add_partitioned_requests(std::vector<Request>& requests) {
 std::vector<Request> Topology::due() {
   if (!in_round_) return {};
   auto requests = next_requests();
-  // The round is over only if the request budget did not cut it short.
+  // If this poll has reached its request limit, the topology refresh continues in the next poll.
   if (requests.empty() && budget_ > 0) in_round_ = false;
   return requests;
 }

@@ -34,7 +34,7 @@ class Topology {
   // Records the result of a topology request, to retry transient failures. `valid` is whether the body was decoded.
   void on_result(const model::Exchange& exchange, bool valid);
 
-  // Each of these replaces the stored value with a decoded response.
+  // Each ingest method stores the decoded response of one admin API endpoint, replacing the previous one.
   void ingest_brokers(std::vector<std::string> brokers);
   void ingest_version(std::string version) { version_ = std::move(version); }
   void ingest_defaults(model::BrokerDefaults defaults);

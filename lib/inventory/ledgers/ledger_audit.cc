@@ -15,7 +15,7 @@ using model::LedgerUse;
 using model::StoredLedger;
 using model::Unreferenced;
 
-// What one response shows about a ledger. If responses disagree, the later enumerator takes precedence.
+// Whether an admin API response refers to a ledger. If responses disagree, the highest enum value wins.
 enum class Reference { kUnknown, kAbsent, kCursorAbsent, kPresent };
 
 Reference present_if(bool present) { return present ? Reference::kPresent : Reference::kAbsent; }
@@ -69,7 +69,8 @@ bool is_deleted(const ClusterState& state, const std::string& topic, const std::
   });
 }
 
-// Returns nullopt if the ledger is referenced. `entries` holds the ledger's topic and its partitions.
+// Returns why a ledger appears to be unused, or nullopt if Pulsar still refers to it. `entries` are the cache entries
+// of the ledger's topic and of that topic's partitions.
 std::optional<Unreferenced> why_unreferenced(const ClusterState& state, const StoredLedger& ledger,
                                              const std::vector<TopicCacheEntry*>& entries) {
   if (ledger.use == LedgerUse::kUnknown) return Unreferenced::kUnproven;
@@ -77,7 +78,7 @@ std::optional<Unreferenced> why_unreferenced(const ClusterState& state, const St
   if (ledger.use == LedgerUse::kSchema && schema_ledgers != nullptr)
     return std::ranges::count(*schema_ledgers, ledger.id) > 0 ? std::nullopt : std::optional(Unreferenced::kUnlisted);
   if (is_deleted(state, ledger.topic, entries)) return Unreferenced::kTopicDeleted;
-  // A response from before the scan can show a reference, but cannot prove that there is none.
+  // A response older than the ledger scan can show that a ledger is in use, but cannot prove that it is unused.
   auto recent = Reference::kUnknown;
   auto older = Reference::kUnknown;
   const auto consider = [&](const auto& cached) {

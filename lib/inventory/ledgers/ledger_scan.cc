@@ -27,7 +27,7 @@ void LedgerScan::begin_poll(TimeMs now) {
   const auto seconds = static_cast<double>(options_.interval.count()) / 1000;
   const auto pages = static_cast<std::size_t>(options_.metadata_requests_per_second * seconds / kLedgersPerPage);
   budget_ = options_.single_scan ? std::numeric_limits<std::size_t>::max() : std::max<std::size_t>(1, pages);
-  // A shard or sidecar does not know all topics.
+  // A ledger scan must know every topic, so it does not run on an instance that monitors only part of the cluster.
   const bool monitors_all_topics = options_.scope == model::MonitoringScope{};
   const bool wanted = options_.ledger_list_interval.count() > 0 && monitors_all_topics && !options_.replay;
   if (!wanted || running_) return;

@@ -45,7 +45,7 @@ Duration initial_interval(InspectionReason reason, const RefreshIntervals& inter
 
 }  // namespace
 
-// The default thresholds (8 days and 30 minutes) give exactly the upper limits used here.
+// Each refresh interval is a fraction of a detection threshold. It is capped at its value for the default threshold.
 RefreshIntervals::RefreshIntervals(Duration abandoned_after, Duration stuck_after)
     : no_consumer(std::min(24 * kHour, abandoned_after / 8)),
       backlog_min(std::min(kHour, abandoned_after / 192)),
@@ -88,8 +88,8 @@ InspectionReason current_reason(const TopicCacheEntry& entry, TimeMs now, const 
 void schedule_after_broker_stats(TopicCacheEntry& entry, bool force, TimeMs now, const RefreshIntervals& intervals) {
   const auto reason = current_reason(entry, now, intervals);
   auto& schedule = entry.schedule;
-  // Inspect at once if the condition got worse. The exception is an anomaly on a topic already inspected for an
-  // unconsumed backlog: anomalies can flap, so that only shortens the interval.
+  // Request the topic's stats at once if its condition got worse. If they were already requested for a backlog without
+  // consumers, only shorten the interval, because the condition may flap.
   const bool is_anomaly = reason == InspectionReason::kAnomaly;
   const bool worse = reason > schedule.reason &&
                      (schedule.reason != InspectionReason::kUnconsumedBacklog || schedule.requested_ms == 0);

@@ -10,16 +10,18 @@ namespace tidemark::inventory {
 // Classifies a topic by its current broker stats alone.
 InspectionReason inspection_reason(const pulsar::BrokerStatsTopic& topic);
 
-// Times between inspections. They shrink with the detection thresholds, so that a cursor position is never older than
-// 1/32 of `abandoned_after` or, for a possibly stuck cursor, 1/3 of `stuck_after`.
+// How often a topic's statistics are requested, depending on its condition. Lowering the `abandoned_after` or
+// `stuck_after` threshold below its default shortens the intervals.
 struct RefreshIntervals {
   RefreshIntervals(Duration abandoned_after, Duration stuck_after);
 
   Duration no_consumer;
-  Duration backlog_min;  // this interval doubles while no cursor moves
+  // The initial request interval for a backlog without consumers. It doubles up to backlog_max while no cursor moves.
+  Duration backlog_min;
   Duration backlog_max;
   Duration anomaly;
-  Duration info;  // between internal-info requests for an unloaded topic
+  // The interval between internal-info requests for an unloaded topic.
+  Duration info;
 };
 
 // Makes an inspection due if `force` is set, the topic's condition got worse, or its refresh interval has elapsed.

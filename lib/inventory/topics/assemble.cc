@@ -47,7 +47,8 @@ void fill_counters(const TopicCacheEntry& entry, TopicView& view) {
     view.dead_letter_producer = stats->dead_letter_producer;
     if (view.shadow_source.empty()) view.shadow_source = stats->shadow_source;
   }
-  // Both counters start at the topic load, so values from the same poll give the average number of entries per message.
+  // The broker resets its entry and message counters when it loads the topic. Their ratio within one poll is therefore
+  // the average number of entries per message.
   const auto* internal = entry.internal.response.get();
   if (stats != nullptr && internal != nullptr && entry.stats.at_ms == entry.internal.at_ms && stats->messages_in > 0) {
     view.entries_per_message = static_cast<double>(internal->entries_added) / static_cast<double>(stats->messages_in);

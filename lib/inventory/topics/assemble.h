@@ -16,7 +16,8 @@ struct AssembleContext {
   Duration stats_period{60000};         // maximum age of broker stats when they are read
   const ClockOffset* clocks = nullptr;  // broker clock offsets; nullptr disables the correction
   bool broker_stats_complete = false;   // every broker reported all its topics in this poll
-  bool has_broker_stats = false;        // if false, only per-topic responses show whether a topic is loaded
+  // Whether broker stats are available. Without them, only per-topic responses show whether a topic is loaded.
+  bool has_broker_stats = false;
   model::CursorNames cursor_names = {};
 };
 

@@ -70,11 +70,15 @@ class TopicCache {
   Topology& topology_;
   TimeMs now_ = 0;
   std::map<std::string, TopicCacheEntry> entries_;
-  std::map<std::string, Rejected> rejected_;  // keyed by namespace
-  std::map<std::string, TimeMs> listed_ms_;   // keyed by namespace
-  // Excludes topics known only from a topic list. Lists arrive first and could otherwise use up all capacity.
+  // Counts of the topics that did not fit in the cache, by namespace.
+  std::map<std::string, Rejected> rejected_;
+  // When each namespace's topic list was last read completely.
+  std::map<std::string, TimeMs> listed_ms_;
+  // The number of topics and subscriptions that count toward the cache limit. Topics known only from a topic list are
+  // left out, so that they do not use up the room for subscriptions.
   std::size_t tracked_objects_ = 0;
-  // Epoch of new entries. It exceeds that of every evicted topic, so a topic that returns counts as reloaded.
+  // The initial value of a new entry's reload counter. It exceeds the counter of every evicted topic, so a topic that
+  // returns counts as reloaded.
   std::uint64_t initial_epoch_ = 0;
 };
 

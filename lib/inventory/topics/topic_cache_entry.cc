@@ -14,8 +14,8 @@ namespace {
 // How long freed storage is tracked after a subscription is deleted.
 constexpr Duration kCleanupWindow{24LL * 3600000};
 
-// Whether the consumers changed, the cursor was rewound (the backlog grew by more than was published), or messages were
-// acknowledged without a consumer. After a rewind, any acknowledgement counts.
+// Whether a subscription changed enough to request the topic's internalStats again. A new consumer count, a new
+// subscription type and a cursor rewind always count. Acknowledgements count only without consumers or after a rewind.
 bool subscription_changed(const pulsar::BrokerStatsSubscription& before, const pulsar::BrokerStatsSubscription& now,
                           std::int64_t published, bool after_rewind) {
   if (before.consumers != now.consumers || before.type != now.type) return true;
@@ -125,7 +125,7 @@ bool TopicCacheEntry::ingest_broker_stats(pulsar::BrokerStatsTopic response, con
     if (idle_subscription_deleted(*broker_stats.response, response)) cleanup_seen_ms = at;
     const bool storage_freed = cleanup_seen_ms != 0 && at - cleanup_seen_ms < kCleanupWindow.count() &&
                                response.storage_bytes < broker_stats.response->storage_bytes;
-    // A topic that was never inspected has no earlier positions to compare with.
+    // Changes force a new internalStats request only if there is an earlier response to compare cursor positions with.
     inspect =
         internal.response && (reloaded || storage_freed || needs_inspection(*broker_stats.response, response, rewound));
     // Positions read in this poll are newer than its broker stats, whatever order the responses arrive in.
@@ -133,7 +133,8 @@ bool TopicCacheEntry::ingest_broker_stats(pulsar::BrokerStatsTopic response, con
     std::erase_if(outdated_positions,
                   [&](const auto& item) { return find_named(response.subscriptions, item) == nullptr; });
   } else if (info.response || any_subscription(restored.cursors, system)) {
-    // A cleanup may have loaded this topic, or deleted a subscription while Tidemark was not running.
+    // Request the topic's stats now, because an operator may have deleted a subscription while the topic was unloaded
+    // or Tidemark was stopped.
     inspect = true;
     cleanup_seen_ms = at;
   }
@@ -174,7 +175,7 @@ void TopicCacheEntry::ingest_stats(pulsar::TopicStats response, TimeMs at) {
 
 namespace {
 
-// The ledgers known before the poll at `at`. Prefers internalStats over an internal-info response from that poll.
+// Returns the topic's previously known ledgers, to detect ledger deletions in the poll at `at`.
 model::Ledgers ledgers_before(const TopicCacheEntry& entry, TimeMs at) {
   const bool by_metadata = entry.info.at_ms < at && entry.info.at_ms >= entry.internal.at_ms;
   return known_ledgers(entry, by_metadata ? model::Loaded::kNo : model::Loaded::kYes);
@@ -210,7 +211,7 @@ void TopicCacheEntry::ingest_internal(pulsar::InternalStats response, TimeMs at)
   if (internal.response) {
     const auto step = min_cursor_direction(*internal.response, response);
     if (step != 0) rewound = step < 0;
-    // Any cursor change restarts the doubling of the inspection interval.
+    // If any cursor changed, reset the backoff between the topic's internalStats requests.
     const auto same = [](const auto& a, const auto& b) { return a.name == b.name && a.mark_delete == b.mark_delete; };
     if (!std::ranges::equal(internal.response->cursors, response.cursors, same)) schedule.interval = Duration{0};
   }
@@ -224,7 +225,8 @@ void TopicCacheEntry::ingest_internal(pulsar::InternalStats response, TimeMs at)
 
 void TopicCacheEntry::ingest_info(pulsar::InternalInfo response, TimeMs at) {
   sort_by_name(response.cursors);
-  // internal-info can show a ledger deletion first. Keep those ledgers so that the freed bytes are still counted.
+  // A ledger can disappear from internal-info before internalStats is read again. Remember such ledgers so that their
+  // bytes are counted as freed.
   if (!response.ledgers.empty()) {
     auto missing = deleted_since(ledgers_before(*this, at), response.ledgers);
     std::erase_if(missing, [&](const auto& ledger) { return ledger.id > response.ledgers.front().id; });

@@ -26,7 +26,7 @@ struct Cached {
   TimeMs at_ms = 0;
 };
 
-// Why a topic is an inspection candidate, in increasing order of urgency.
+// Why a topic's stats and internalStats should be requested, in increasing order of urgency.
 enum class InspectionReason {
   kNone,               // the topic looks healthy
   kNoConsumer,         // a subscription has no consumers and no backlog
@@ -38,7 +38,8 @@ enum class InspectionReason {
 struct Schedule {
   TimeMs due_ms = 0;  // when the request became due, or 0 if it is not due
   TimeMs requested_ms = 0;
-  Duration interval{0};  // current time between requests
+  // The current interval between requests for this topic.
+  Duration interval{0};
   InspectionReason reason = InspectionReason::kNone;
   int failures = 0;     // consecutive failed or invalid responses
   bool forced = false;  // the topic changed, and the resulting request has not been sent yet
@@ -54,9 +55,11 @@ struct RestoredTopic {
   std::string name;
   TimeMs seen_ms = 0;  // when the topic was last seen, or 0 if it was not restored
   std::uint64_t epoch = 0;
-  std::int64_t messages_in = 0;                   // messages published since the topic was loaded
-  std::vector<std::string> cursors = {};          // names of cursors that no response has confirmed or ruled out yet
-  std::optional<model::Ledger> last_ledger = {};  // includes the ledger size, which the metadata store lacks
+  std::int64_t messages_in = 0;  // messages published since the topic was loaded
+  // Names of the saved cursors that Pulsar has not yet shown to exist or to be deleted.
+  std::vector<std::string> cursors = {};
+  // The topic's last ledger, with its size. It is saved because the metadata store has no size for an open ledger.
+  std::optional<model::Ledger> last_ledger = {};
   bool has_delayed_messages = false;
 };
 
@@ -67,7 +70,8 @@ struct TopicCacheEntry {
   std::string parent_shadow_source;  // source topic if this is a partition of a shadow topic
   bool system = false;
   std::size_t tracked_objects = 0;  // cache capacity reserved for the topic and its subscriptions
-  bool oversized = false;           // the topic's latest subscriptions did not fit in the cache
+  // Whether the topic has more subscriptions than the cache has room for.
+  bool oversized = false;
 
   TimeMs listed_ms = 0;  // last poll in which a topic list contained the topic
   std::string owner;     // the broker that last reported the topic as loaded
@@ -87,15 +91,19 @@ struct TopicCacheEntry {
   TimeMs not_found_ms = 0;        // last poll in which internal-info reported the topic as not found
   bool evaluated_here = true;     // false if a sidecar is responsible for the topic
   TimeMs seen_loaded_ms = 0;      // last poll in which the topic was loaded but its broker stats were not stored
-  TimeMs loaded_since_ms = 0;     // when mark_loaded() last found the topic loaded after an absence
+  // The last poll in which mark_loaded() saw the topic change from unloaded to loaded.
+  TimeMs loaded_since_ms = 0;
   std::set<std::string> outdated_positions;  // cursors whose backlog shrank after their position was read
-  bool rewound = false;                      // a cursor moved backwards, so acknowledgements trigger an inspection
+  // Whether a cursor moved backwards. While this is set, any acknowledgement triggers a new internalStats request.
+  bool rewound = false;
 
-  std::uint64_t epoch = 0;  // increases with every observed load of the topic
+  // A counter that increases each time a broker is seen to reload the topic.
+  std::uint64_t epoch = 0;
   RestoredTopic restored;
   TimeMs requested_ms = 0;                  // when the first request of the latest inspection was sent
   std::optional<TimeMs> triggered_load_ms;  // broker time of the last topic load that Tidemark caused
-  // For each subscription with consumers and a backlog, a level that the backlog has not dropped below.
+  // Tracks how long each backlog has gone without dropping below a recorded size. Covers only subscriptions with
+  // consumers.
   std::map<std::string, BacklogFloor> backlog_floors;
   Schedule schedule;
   Schedule info_schedule;
@@ -113,8 +121,9 @@ struct TopicCacheEntry {
   // Whether any subscription had delayed messages in the latest stats.
   bool has_delayed_messages() const;
   bool is_candidate() const { return schedule.reason != InspectionReason::kNone; }
-  // Whether internal-info reported the topic as not found in two polls. A metadata store outage gives the same
-  // response, so the store must have been readable (at `metadata_read_ms`) since the first of them.
+  // Whether the topic's metadata is gone, that is, internal-info reported "not found" in two polls. A metadata store
+  // outage gives the same response. The last successful store read, `metadata_read_ms`, must therefore not precede the
+  // first "not found".
   bool lacks_metadata(TimeMs metadata_read_ms) const {
     return not_found_ms > not_found_since_ms && not_found_since_ms != 0 && metadata_read_ms >= not_found_since_ms;
   }

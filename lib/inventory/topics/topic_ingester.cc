@@ -9,7 +9,8 @@
 namespace tidemark::inventory {
 namespace {
 
-constexpr TimeMs kClockToleranceMs = 2000;  // smaller clock offsets cannot be measured
+// The smallest offset between a broker's clock and the local clock that can be measured.
+constexpr TimeMs kClockToleranceMs = 2000;
 
 // An upper bound for the time of the last topic load, on the broker's clock. A load resets the ledger switch time of
 // every cursor, so the bound is the oldest of these times.
@@ -55,7 +56,8 @@ void TopicIngester::apply_summary(TopicCacheEntry& entry, const std::string& bro
   if (state_.options.replay) return;
   if (entry.epoch != epoch) state_.brokers.count_reload(broker);
   schedule_after_broker_stats(entry, changed || after_gap, now, intervals_);
-  // A sidecar also counts healthy topics, because it must supersede findings exported by the topic's previous sidecar.
+  // Count the new topics whose history should be restored from Prometheus. A sidecar includes healthy topics, because
+  // the sidecar of the topic's previous broker may have exported findings that are now outdated.
   if (is_new && (entry.is_candidate() || !state_.options.scope.discovers())) ++state_.new_topics;
 }
 
