@@ -6,9 +6,11 @@ namespace tidemark::collect {
 namespace {
 
 constexpr double kMaxSlowdown = 64;
-constexpr double kRecovery = 0.7;   // each normal response multiplies the slowdown by this factor
-constexpr double kSlowFactor = 4;   // a response is slow if it takes this many times the usual latency
-constexpr double kMinSlowMs = 250;  // faster responses never count as slow
+// After a backoff, each normal response multiplies the delay between requests by this factor.
+constexpr double kRecovery = 0.7;
+constexpr double kSlowFactor = 4;  // a response is slow if it takes this many times the usual latency
+// A response faster than this many milliseconds never counts as slow.
+constexpr double kMinSlowMs = 250;
 constexpr double kJitter = 0.2;
 constexpr int kMaxFailures = 5;
 

@@ -39,7 +39,8 @@ bool BrokerDirectory::needs_lookup() const {
 asio::awaitable<void> BrokerDirectory::discover_tls_ports(std::string cluster, http::GetOptions options) {
   if (!seed_.tls || brokers_.size() <= 1 || !needs_lookup()) co_return;
   const bool seed_responds = co_await look_up_by_redirect(seed_, cluster, options);
-  // The broker behind the configured URL does not redirect to itself, but any other broker redirects to it.
+  // Redirects reveal TLS ports, but a broker never redirects to itself. Ask a second broker to learn the port of the
+  // first.
   const auto peer =
       std::find_if(brokers_.begin(), brokers_.end(), [](const auto& item) { return !item.second.needs_lookup; });
   if (peer != brokers_.end()) co_await look_up_by_redirect(peer->second.origin, cluster, options);

@@ -9,7 +9,8 @@ namespace tidemark::collect {
 namespace {
 
 constexpr int kMaxRedirects = 5;
-constexpr std::size_t kMaxStreamedBytes = std::size_t{1} << 40;  // effectively unlimited: the body is not buffered
+// The size of a streamed response is effectively unlimited, because its body is not buffered.
+constexpr std::size_t kMaxStreamedBytes = std::size_t{1} << 40;
 
 bool is_redirect(int status) { return status == 301 || status == 302 || status == 307 || status == 308; }
 

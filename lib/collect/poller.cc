@@ -269,11 +269,11 @@ std::optional<Error> Poller::with_url(const Request& request, const Result<void>
 void Poller::report(const Request& request, const std::optional<Error>& error, std::int64_t invalid_parts) {
   if (!error) return;
   if (is_decode_error(*error)) observer_.on_decode_error(request.endpoint, *error, invalid_parts);
-  // The HTTP port of a discovered bookie is only a guess, so a failed request is not worth a warning. An invalid
-  // response is, and so is a failure of the ledger list, which the operator enabled explicitly.
+  // Do not warn about a failed request to a discovered bookie, because its HTTP port is only a guess. Invalid responses
+  // and failed ledger list requests are still reported.
   const bool guessed_port = request.target == model::Target::kBookie && inventory_.options().bookies.empty();
   if (guessed_port && request.endpoint != Endpoint::kLedgerList && !is_decode_error(*error)) return;
-  // These errors, including an unreadable credentials file, affect every request to the server.
+  // Network, TLS and credentials file errors affect every request to a server, so they are reported once per server.
   const bool unreachable =
       error->code() == Errc::kNetwork || error->code() == Errc::kTls || error->code() == Errc::kConfig;
   new_problems_.try_emplace(problem_key(request, unreachable), one_line(error->text()));

@@ -22,9 +22,11 @@
 namespace tidemark::collect {
 
 struct PollOptions {
-  double topic_requests_per_second = 5;      // limit per broker; 0 means unlimited
-  double metadata_requests_per_second = 20;  // limit per cluster; 0 means unlimited
-  int requests_in_flight = 2;                // concurrent requests per broker
+  // Rate limit for stats and internalStats requests, per broker. 0 means unlimited.
+  double topic_requests_per_second = 5;
+  // Rate limit for metadata requests, per cluster. 0 means unlimited.
+  double metadata_requests_per_second = 20;
+  int requests_in_flight = 2;  // concurrent requests per broker
   std::size_t max_topic_bytes = std::size_t{8} << 20;
   Duration time_budget{54000};  // topic requests still queued after this time wait for the next poll
   double time_scale = 1;        // simulated seconds per real second, for the demo
@@ -51,7 +53,8 @@ class Poller {
  private:
   using Request = inventory::Request;
   struct Outcome {
-    model::Exchange exchange;    // its body is empty, because the sink has received it
+    // The request and its response status. The response body is not stored here, because it was passed to a callback.
+    model::Exchange exchange;
     std::optional<Error> error;  // a transport error or an unexpected HTTP status
   };
 
@@ -80,7 +83,8 @@ class Poller {
   std::map<std::string, AdaptiveRateLimiter> limiters_;
   std::map<std::string, std::string> problems_;
   std::map<std::string, std::string> new_problems_;
-  std::set<std::string> attempted_;  // problem keys of all requests in the current poll
+  // The servers and endpoints contacted in this poll, in the key format of problems().
+  std::set<std::string> attempted_;
   TimeMs at_ = 0;
   std::int64_t started_ms_ = 0;   // start of the poll on the steady clock
   std::int64_t deadline_ms_ = 0;  // end of the time budget on the steady clock
