@@ -118,7 +118,8 @@ std::array<std::string, 5> export_queries(std::string_view cluster, Duration win
 }
 
 std::string exporters_query(std::string_view cluster, Duration lookback) {
-  // This series expires together with the cursor series. The snapshot timestamp is also exported while polls hang.
+  // Find Tidemark instances by their queue length metric, which disappears together with their cursor metrics. The
+  // snapshot timestamp metric is unsuitable, because it is still exported while polling hangs.
   const auto exporter = "tidemark_inspection_queue_length" + cluster_selector(cluster) + "}";
   return "max_over_time((time() + 0 * " + exporter + ")[" + in_seconds(lookback) + ":5m])";
 }

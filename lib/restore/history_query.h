@@ -15,7 +15,7 @@
 
 namespace tidemark::restore {
 
-// Indexes into the result of export_queries().
+// Names each PromQL query by its index in the array that export_queries() returns.
 enum class ExportQuery : std::uint8_t { kActivity, kActivityTime, kLedger, kEntry, kState };
 
 // Time range of one query. It is short because Prometheus 2.42 rereads all samples at each step of a timestamp()
@@ -49,7 +49,8 @@ class ExportResponses {
     double state_since = 0;
   };
 
-  std::map<std::string, Part> parts_;  // keyed by all labels except `bound` and `state`
+  // The samples collected for each cursor, keyed by all Prometheus labels except `bound` and `state`.
+  std::map<std::string, Part> parts_;
 };
 
 }  // namespace tidemark::restore
