@@ -19,9 +19,8 @@ struct ClockSample {
   }
 };
 
-// Returns the correction to add to timestamps taken at poll `then` so that they match the local clock at poll `now`. If
-// it is unclear whether the local or the broker clock jumped, prefers the result that makes ages shorter. Returns 0 for
-// jumps under one minute.
+// Returns how far the local clock jumped between the polls `then` and `now`, or 0 for jumps under one minute. Add the
+// result to stored timestamps. If the broker clock may have jumped instead, the result errs towards shorter idle times.
 Duration clock_shift(const ClockSample& then, const ClockSample& now);
 
 }  // namespace tidemark::history

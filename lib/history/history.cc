@@ -101,7 +101,8 @@ void History::Walk::add_missing(const model::TopicView& topic) {
     const auto& cursor = topic.cursors[i];
     if (cursor.kind == model::CursorKind::kReader) continue;
     auto* history = seen_[i];
-    // A recreated subscription starts with empty history. The old entry is kept if it still tracks reclaimed bytes.
+    // A recreated subscription starts with empty history. The deleted subscription's history is kept separately if it
+    // is needed to report the freed storage.
     const bool recreated = history != nullptr && history->removed_ms;
     if (recreated && !history->leftover) *history = CursorHistory{};
     if (history == nullptr || history->removed_ms) fresh.push_back(cursor.name);
@@ -137,7 +138,8 @@ void History::Walk::mark_removed(const model::TopicView& topic) {
   }
 }
 
-// Applies the values restored from Prometheus to one cursor, or counts the cursor as unrestored if there are none.
+// Restores one cursor's idle time and state from Prometheus results. Counts new cursors that have neither results nor
+// consumers.
 void History::Walk::apply_exported(const model::TopicView& topic, const model::CursorView& cursor, bool had_position,
                                    CursorHistory& history) {
   if (history.untracked || (had_position && history_.exported_.topics.empty())) return;
@@ -150,7 +152,8 @@ void History::Walk::apply_exported(const model::TopicView& topic, const model::C
   auto& [queried_ms, cursors] = of_topic->second;
   const auto& exports = cursors.at(cursor.name);
   history.handed_over = !exports.empty() && model::descriptor_of(exports.front().state).is_finding;
-  // Restoring the age requires a current position. Until one is read, restore only the state.
+  // Restoring a cursor's idle time requires its current position. Until that is read, restore only whether the cursor
+  // was abandoned or unused.
   if (!history.mark_delete || !cursor.mark_delete) return restore_state(history, exports.front());
   restore_activity(history, topic, cursor, exports, queried_ms);
   cursors.erase(cursor.name);
@@ -205,7 +208,8 @@ void History::shift(Duration by) {
   for (auto& topic : store_->topics) {
     topic.unpack(open, by);
     repack(topic, open);
-    topic.mark(PackedTopic::Saved::kDirty);  // the poll time changed even if the encoded bytes did not
+    // Save the topic again: its last-seen time has shifted, even if its encoded history is unchanged.
+    topic.mark(PackedTopic::Saved::kDirty);
   }
 }
 

@@ -35,8 +35,8 @@ class History {
     series_.limit(options.max_series);
   }
 
-  // Mutable history of a topic and its cursors, in the order of TopicView::cursors. Entries for readers are null. Valid
-  // until the next Walk::observe() call or the end of the walk.
+  // Mutable history of a topic and its cursors, valid until the next Walk::observe() call or the Walk's destruction.
+  // `cursors` has the order of TopicView::cursors. Its entries for Pulsar readers are null.
   struct OpenTopic {
     Topic& topic;
     std::span<CursorHistory* const> cursors;
@@ -76,13 +76,13 @@ class History {
     const model::Snapshot& snapshot_;
     std::size_t at_ = 0;              // current index in the sorted topic list
     std::vector<PackedTopic> added_;  // new topics, merged into the history by the destructor
-    PackedTopic* current_ = nullptr;  // packed storage of the current topic; null if it is untracked
+    PackedTopic* current_ = nullptr;  // encoded history of the current topic; null if none is kept
     Topic open_;
     std::vector<CursorHistory*> seen_;
   };
 
-  // Queues values restored from Prometheus, with timestamps in local time. Each is applied once its cursor's position
-  // is known. Topics that are already queued keep their earlier values.
+  // Queues cursor activity times read back from Prometheus. They are applied once the cursor's position is known.
+  // Timestamps must use the local clock. Topics that are already queued are ignored.
   void expect(ExportedCursors exported) { exported_.topics.merge(exported.topics); }
   // Returns and resets the number of new cursors that have no consumer and no values restored from Prometheus.
   std::size_t release_unrestored_count() { return std::exchange(unrestored_, 0); }
@@ -90,9 +90,10 @@ class History {
   // Counts of objects dropped because of history limits since the last release_overflow() call.
   struct Overflow {
     std::size_t topics = 0;
-    std::size_t cursors = 0;  // includes the cursors of untracked topics
+    // Number of cursors left without history, including those whose whole topic did not fit in memory.
+    std::size_t cursors = 0;
     std::size_t series = 0;
-    std::size_t evicted = 0;  // deleted cursors and topics evicted before keep_removed elapsed
+    std::size_t evicted = 0;  // number of deleted cursors and topics whose history was dropped early
   };
   Overflow release_overflow();
 
@@ -104,8 +105,8 @@ class History {
   std::optional<CursorHistory> find(std::string_view topic, std::string_view cursor) const;
   std::optional<TopicHistory> topic(std::string_view topic) const;
 
-  // Visits topics that are missing from the poll at `now` but were present within kShowRemoved. `visit` may modify
-  // them.
+  // Visits the topics that are missing from the poll at `now` but were seen in the last 24 hours. `visit` may modify
+  // their history.
   void for_each_missing(TimeMs now, const std::function<void(std::string_view, Topic&)>& visit);
 
   // Time series maintained by rules, such as disk usage and subscription counts.

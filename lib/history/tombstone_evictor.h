@@ -15,12 +15,12 @@
 
 namespace tidemark::history {
 
-// How long a deleted cursor that had a finding is still reported as removed.
+// Maximum time for which a cursor that had a finding is still reported after its deletion.
 inline constexpr Duration kShowRemoved{24LL * 3600000};
 
 class TombstoneEvictor {
  public:
-  // Eviction order: lowest priority first, oldest first within a priority.
+  // Sort key for evicting the history of deleted cursors and topics: lowest priority first, then oldest first.
   struct Rank {
     enum class Priority : std::uint8_t { kNone, kFinding, kReclaim };
     Priority priority = Priority::kNone;
@@ -29,28 +29,31 @@ class TombstoneEvictor {
     auto operator<=>(const Rank&) const = default;
   };
   static Rank rank_of(const CursorHistory& removed, TimeMs now);
-  // How much a tombstone counts towards the limit. Long names count more.
+  // Returns how much a deleted cursor or topic counts towards the history limit: 1, plus 1 per 256 bytes of name.
   static std::size_t weight_of(std::string_view name) { return 1 + name.size() / 256; }
 
-  // Returns false if the tombstone must be evicted. Call once per poll for each tombstone.
+  // Returns true to keep the history of a deleted cursor or topic, and false to evict it. Call once per poll for each
+  // of them.
   bool retain(Rank rank, std::size_t weight);
-  // Selects the tombstones to evict in the next poll so that at most `capacity` remain. If `memory_full` is set, also
-  // selects half of those that do not track reclaimed bytes.
+  // Selects the deleted cursors and topics to evict in the next poll, so that at most `capacity` remain. If
+  // `memory_full` is set, about half are selected even below that limit. The halving spares cursors whose freed storage
+  // is still being measured.
   void end_poll(std::size_t capacity, bool memory_full);
 
   // Returns and resets the number of evicted tombstones.
   std::size_t release_evicted_count() { return std::exchange(evicted_, 0); }
 
  private:
-  // The highest rank to evict, and the total weight to evict at exactly that rank.
+  // Defines which deleted cursors and topics to evict from the history. All that sort before `rank` are evicted. Those
+  // equal to `rank` are evicted until their weights add up to `weight`.
   struct Cutoff {
     Rank rank;
     std::size_t weight = 0;
   };
 
   using WeightedRank = std::pair<Rank, std::size_t>;
-  std::vector<WeightedRank> retained_;  // tombstones retained in the current poll
-  std::size_t weight_ = 0;              // total weight of the retained tombstones
+  std::vector<WeightedRank> retained_;  // deleted cursors and topics kept in the current poll
+  std::size_t weight_ = 0;
   std::optional<Cutoff> cutoff_;
   std::size_t evicted_ = 0;
 };

@@ -6,7 +6,8 @@
 namespace tidemark::history {
 namespace {
 
-constexpr std::int64_t kSameAdvanceMs = 1000;  // the expiry and advance timestamps differ by about 100 ms
+// Tolerance for matching a cursor advance to a message expiry. The broker's two timestamps differ by about 100 ms.
+constexpr std::int64_t kSameAdvanceMs = 1000;
 // Backlog eviction stops at roughly 90% of the quota. This threshold leaves a margin for uneven entry sizes.
 constexpr double kEvictedDownTo = 0.8;
 
@@ -28,8 +29,9 @@ bool counter_is_continuous(const PreviousObservation& before, const model::Topic
          cursor.expired_total.value_or(0) >= before.expired_total;
 }
 
-// True if message expiry explains an advance of `entries`: the expired counter rose by as much, or at the same moment.
-// If a reload reset the counter, expiry is assumed unless the skipped entries are younger than the TTL.
+// True if message expiry explains why the cursor advanced. That is the case if at least `entries` messages expired, or
+// if the expiry and advance timestamps match. A topic reload loses that evidence. Expiry is then assumed unless the
+// skipped entries are younger than the TTL.
 bool expired(const PreviousObservation& before, const model::TopicView& topic, const model::CursorView& cursor,
              std::int64_t entries, const DrainPolicies& drains) {
   const bool same_load = counter_is_continuous(before, topic, cursor);

@@ -19,7 +19,7 @@ struct DrainPolicies {
 
 // Values recorded for the cursor before it advanced.
 struct PreviousObservation {
-  std::uint64_t epoch = 0;         // TopicView::epoch when the previous position was read
+  std::uint64_t epoch = 0;         // topic reload count when the cursor's previous position was read
   std::int64_t expired_total = 0;  // expired-message counter when the previous position was read
   std::optional<TimeMs> flow_ms;
   bool draining = false;  // the TTL caused the previous advance and no client has been active since
@@ -33,7 +33,8 @@ std::optional<TimeMs> previous_ledger_close(const model::Ledgers& ledgers, const
 
 enum class AdvanceCause { kClient, kExpiry, kEviction };
 
-// Returns the cause of an advance by `entries`. `cursor` is the view after the advance.
+// Returns whether a client, the TTL or the backlog quota moved the cursor forward by `entries` entries. `cursor` holds
+// the values read after the move.
 AdvanceCause advance_cause(const PreviousObservation& before, const model::TopicView& topic,
                            const model::CursorView& cursor, std::int64_t entries, const DrainPolicies& drains);
 

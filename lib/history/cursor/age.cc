@@ -39,8 +39,8 @@ void bound_by_epoch(LastActivity& bounds, const model::TopicView& topic, const m
   if (opened && unmoved) not_after(bounds, *opened, "lastLedgerSwitchTimestamp");
 }
 
-// A graceful topic close rewrites the cursor metadata. If it was never rewritten, the broker was killed (observed on
-// 4.0.7) and the modification date does not bound the last activity.
+// True if the cursor metadata was rewritten after its creation, as happens when a topic closes gracefully. A killed
+// broker skips that write (observed on 4.0.7), so the cursor may have been active after the modification date.
 bool was_written_at_close(const model::CursorView& cursor) {
   return cursor.modified_ms && cursor.modified_ms != cursor.created_ms;
 }
@@ -65,7 +65,8 @@ LastActivity bounds_from_responses(const model::TopicView& topic, const model::C
   } else if (cursor.stats_at_ms != 0 && cursor.position_at_ms != 0) {
     bound_by_epoch(bounds, topic, cursor);
   }
-  // Contradictory bounds indicate an admin reset, which updates no broker timestamp. Discard the upper bound.
+  // If the lower bound on the last activity is after the upper bound, discard the upper bound. This happens after an
+  // admin cursor reset, which updates no broker timestamp.
   if (bounds.earliest && bounds.latest && *bounds.earliest > *bounds.latest) bounds.latest.reset();
   // Creating the subscription counts as activity.
   if (cursor.created_ms) {
@@ -77,7 +78,7 @@ LastActivity bounds_from_responses(const model::TopicView& topic, const model::C
 
 void keep_bounds(CursorHistory& history, const model::TopicView& topic, const model::CursorView& cursor) {
   const auto bounds = bounds_from_responses(topic, cursor);
-  // The position was read before a monitoring gap.
+  // A cursor position read before a monitoring gap cannot prove that the cursor is still idle.
   const bool outdated = cursor.position_at_ms != 0 && cursor.position_at_ms < history.first_position_ms;
   if (bounds.latest && !outdated)
     history.no_activity_since_ms = std::min(*bounds.latest, history.no_activity_since_ms.value_or(*bounds.latest));
@@ -93,8 +94,8 @@ LastActivity last_activity(const CursorHistory& history, const model::TopicView&
   if (history.activity_at_ms) not_before(bounds, *history.activity_at_ms, earlier);
   if (history.activity) {
     not_before(bounds, history.activity->earliest, kObserved);
-    // A broker timestamp narrows the observed interval only if it lies inside it. An older timestamp missed an admin
-    // reset, and a newer one comes from message expiry.
+    // Use the broker's last-activity timestamp only if it lies in the interval in which polling detected activity. It
+    // can be too old after an admin cursor reset, or too new after message expiry.
     const bool narrows =
         bounds.latest && *bounds.latest >= history.activity->earliest && *bounds.latest <= history.activity->latest;
     if (!narrows) {

@@ -11,19 +11,21 @@
 
 namespace tidemark::history {
 
-inline constexpr std::string_view kObserved = "observed";  // source name for bounds from Tidemark's own polls
+// Labels an activity time that comes from Tidemark's own polls instead of a broker timestamp.
+inline constexpr std::string_view kObserved = "observed";
 
 struct LastActivity {
   std::optional<TimeMs> earliest;    // the cursor was active at or after this time
-  std::string_view earliest_source;  // origin of the bound, such as an admin API field name
+  std::string_view earliest_source;  // where `earliest` comes from, such as an admin API field name
   std::optional<TimeMs> latest;      // the cursor has not been active after this time
   std::string_view latest_source;
 };
 
-// Returns the bounds implied by the latest admin API responses, without using history.
+// Returns the earliest and latest possible time of the cursor's last activity, using only current admin API responses.
 LastActivity bounds_from_responses(const model::TopicView& topic, const model::CursorView& cursor);
 
-// Combines history with the latest responses and returns the tightest bounds.
+// Returns the earliest and latest possible time of the cursor's last activity, using both its history and current admin
+// API responses.
 LastActivity last_activity(const CursorHistory& history, const model::TopicView& topic,
                            const model::CursorView& cursor);
 

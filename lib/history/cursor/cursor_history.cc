@@ -6,8 +6,8 @@
 namespace tidemark::history {
 namespace {
 
-// Returns when the cursor advanced: the broker's timestamp if it lies between the two polls, otherwise the whole
-// interval.
+// Returns the time range in which the cursor advanced. This is the interval between the last two polls, narrowed to the
+// broker's timestamp if that lies within it.
 Interval when_moved(TimeMs before, const model::CursorView& cursor) {
   const auto advanced = cursor.mark_delete_advanced_ms;
   if (advanced && *advanced > before && *advanced <= cursor.position_at_ms) return {*advanced, *advanced};
@@ -80,7 +80,8 @@ void CursorHistory::observe(const model::TopicView& topic, const model::CursorVi
   }
 }
 
-// Ends the current pause at the consumer's connection time instead of the poll time. Must run before record_activity().
+// Records that the cursor's idle period ended when the consumer connected. Must run before record_activity(), which
+// would use the later poll time.
 void CursorHistory::observe_presence(const model::CursorView& cursor, const HistoryOptions& options) {
   if (cursor.consumers.value_or(0) == 0 || cursor.consumers_at_ms <= consumers_ms || !cursor.connected_since_ms) return;
   activity_gaps.add_connected(*cursor.connected_since_ms, cursor.consumers_at_ms, options.rhythm_merge);
@@ -183,7 +184,8 @@ void CursorHistory::observe_position(const model::TopicView& topic, const model:
   }
   mark_delete = cursor.mark_delete;
   position_epoch = topic.epoch;
-  // Sample the expired counter together with the position, so that both deltas cover the same period.
+  // Store the expired-message counter together with the cursor position, so that the next poll can compare their
+  // changes over the same period.
   expired_total = cursor.expired_total.value_or(0);
   at_end = model::at_end_of_ledger(topic.ledgers, *mark_delete);
 }
@@ -232,7 +234,7 @@ void CursorHistory::observe_clocks(const model::TopicView& topic, const model::C
   if (cursor.stats_at_ms <= stats_ms) return;
   const auto before_ms = stats_ms;
   stats_ms = cursor.stats_at_ms;
-  // A flow timestamp counts as new activity only if it is later than the previous poll.
+  // lastConsumedFlowTimestamp counts as new consumer activity only if it is later than the previous poll.
   if (before_ms != 0 && cursor.flow_ms && cursor.flow_ms != flow_ms && *cursor.flow_ms > before_ms) {
     record_activity({*cursor.flow_ms, *cursor.flow_ms}, options);
   }

@@ -41,7 +41,7 @@ class ActivityGaps {
   // Records that a consumer was continuously connected from `from` to `until`.
   void add_connected(TimeMs from, TimeMs until, Duration merge);
 
-  // Returns the longest of the last eight pauses, or nullopt if fewer than two have been recorded.
+  // Returns the longest of the last eight pauses in the cursor's activity, or nullopt if there were fewer than two.
   std::optional<Duration> longest_gap() const;
 
   bool operator==(const ActivityGaps& other) const {
@@ -64,7 +64,7 @@ class ActivityGaps {
 };
 
 struct HistoryOptions {
-  Duration rhythm_merge{3600000};  // shorter pauses are not recorded in ActivityGaps
+  Duration rhythm_merge{3600000};  // pauses in a cursor's activity up to this length are ignored
   Duration lag_window{30LL * 60000};
   Duration keep_removed{30LL * 24 * 3600000};
 
@@ -95,11 +95,15 @@ struct CounterCheck {
 
 // Bytes that deleting an abandoned or unused subscription is expected to free, as of its last evaluation.
 struct Leftover {
-  std::optional<std::int64_t> reclaimable_bytes;        // freed by deleting only this subscription
-  std::optional<std::int64_t> topic_reclaimable_bytes;  // freed by deleting all cleanup candidates of the topic
-  std::optional<std::int64_t> ahead_bytes;              // freed by deleting only the slower cursors
-  std::int64_t due_before = 0;                          // ReclaimTracker::due_bytes() at the last evaluation
-  std::int64_t settled_before = 0;                      // ReclaimTracker::settled_bytes() at the last evaluation
+  std::optional<std::int64_t> reclaimable_bytes;  // bytes freed by deleting only this subscription
+  // Bytes freed by deleting all abandoned and unused subscriptions of the topic.
+  std::optional<std::int64_t> topic_reclaimable_bytes;
+  // Bytes freed by deleting only the cursors that are further behind than this subscription.
+  std::optional<std::int64_t> ahead_bytes;
+  // Bytes that earlier subscription deletions on the topic were expected to free.
+  std::int64_t due_before = 0;
+  // Baseline to subtract from the topic's freed-bytes counter, so that earlier deletions are not credited to this one.
+  std::int64_t settled_before = 0;
 
   bool operator==(const Leftover&) const = default;
 
@@ -127,13 +131,15 @@ struct SubscriptionAnnotations {
   }
 };
 
-// Timestamps are the times at which the data was read from the broker; 0 means never.
+// What Tidemark remembers about one cursor between polls. A timestamp of 0 means never.
 struct CursorHistory {
   // Lifetime of the cursor.
   TimeMs seen_ms = 0;                // last poll that listed the cursor
   std::optional<TimeMs> removed_ms;  // first poll that found the cursor deleted
-  bool untracked = false;            // the history is full, so this entry is discarded after the poll
-  bool handed_over = false;          // this poll found the cursor's finding in Prometheus; not serialized
+  // True if the memory limit is reached and this cursor's history will be discarded after the poll.
+  bool untracked = false;
+  // True if this poll found an earlier finding for the cursor in Prometheus. Not saved between polls.
+  bool handed_over = false;
 
   // Mark-delete position.
   std::optional<model::Position> mark_delete;
@@ -141,34 +147,35 @@ struct CursorHistory {
   TimeMs first_position_ms = 0;      // when a position was first read
   TimeMs position_ms = 0;            // when the position was last read
   TimeMs frozen_since_ms = 0;        // when the current position was first read
-  std::uint64_t position_epoch = 0;  // TopicView::epoch at position_ms
+  std::uint64_t position_epoch = 0;  // topic reload count when the position was last read
 
-  // Backward moves, cleared when the cursor advances.
-  std::optional<TimeMs> moved_back_ms;            // last backward move of any kind
+  // Backward moves of the mark-delete position. These fields are cleared when the cursor advances.
+  std::optional<TimeMs> moved_back_ms;            // when the cursor last moved backwards
   std::optional<TimeMs> rewound_ms;               // last seek or reset
   std::optional<model::Position> rewound_from;    // position before the seek or reset
   std::optional<model::Position> recovered_from;  // position that was lost in a topic reload
 
   // Client activity observed by polling.
-  std::optional<Interval> activity;  // most recent activity
-  std::uint64_t active_epoch = 0;    // TopicView::epoch of the last activity or the first poll
+  std::optional<Interval> activity;  // time range of the most recent client activity
+  // Topic reload count when the cursor was last active or, failing that, first seen.
+  std::uint64_t active_epoch = 0;
   ActivityGaps activity_gaps;
   std::optional<TimeMs> consumer_seen_ms;  // last time a consumer was connected
   TimeMs consumers_ms = 0;                 // when the consumer count was last read
   std::optional<TimeMs> flow_ms;           // last value of lastConsumedFlowTimestamp
   TimeMs stats_ms = 0;                     // when the topic stats were last read
-  std::uint64_t stats_epoch = 0;           // TopicView::epoch at stats_ms
+  std::uint64_t stats_epoch = 0;           // topic reload count when the topic stats were last read
 
-  // Bounds on earlier activity, from broker timestamps or Prometheus. New activity clears them.
-  std::optional<TimeMs> no_activity_since_ms;  // upper bound on the last activity
-  std::optional<TimeMs> activity_at_ms;        // lower bound on the last activity
-  bool from_export = false;                    // the bounds were restored from Prometheus
+  // Time range of the cursor's last activity according to broker timestamps or Prometheus. New activity clears it.
+  std::optional<TimeMs> no_activity_since_ms;  // the cursor has not been active after this time
+  std::optional<TimeMs> activity_at_ms;        // the cursor was active at or after this time
+  bool from_export = false;                    // the last-activity times were restored from Prometheus
 
-  // Advances made by the broker.
-  std::int64_t expired_total = 0;           // expired-message counter at position_ms
+  // Cursor advances caused by the message TTL or the backlog quota.
+  std::int64_t expired_total = 0;           // expired-message counter when the position was last read
   std::optional<TimeMs> expiry_moved_ms;    // last advance caused by the TTL
   std::optional<TimeMs> eviction_moved_ms;  // last advance caused by the backlog quota
-  std::optional<Expiry> expiry;             // set only while a TTL applies
+  std::optional<Expiry> expiry;             // message expiry history; empty if the topic has no TTL
 
   // Dispatch and replication progress.
   std::optional<model::Position> read_position;
@@ -178,10 +185,11 @@ struct CursorHistory {
   std::optional<TimeMs> disconnected_since_ms;  // set while a replicator is disconnected
 
   // Backlog, in entries.
-  TimeMs backlog_ms = 0;                        // when the backlog count was last read
-  SampleWindow backlog;                         // excludes delayed entries; Sample::counter is messages_in
+  TimeMs backlog_ms = 0;  // when the backlog count was last read
+  // Recent samples of the backlog, excluding delayed entries. Each also holds the topic's published-message counter.
+  SampleWindow backlog;
   std::optional<std::int64_t> backlog_at_stop;  // backlog when the current position was first read
-  std::optional<std::int64_t> delayed_entries;  // last reliable delayed count at the current position
+  std::optional<std::int64_t> delayed_entries;  // last reliable number of delayed entries in the backlog
 
   // Broker consistency checks.
   std::optional<model::Position> unsaved_from;  // last persisted position, if later advances were not persisted
@@ -190,22 +198,24 @@ struct CursorHistory {
 
   // Results of the last evaluation.
   bool evaluated = false;
-  model::State state = model::State::kUnknown;  // last state other than kUnknown, once evaluated
+  model::State state = model::State::kUnknown;  // the cursor's last known state, such as abandoned
   TimeMs state_since_ms = 0;
   model::Severity severity = model::Severity::kInfo;
   model::Drain drain = model::Drain::kNone;
-  std::optional<std::int64_t> pin_bytes;  // last known pinned bytes
-  SampleWindow pinned_bytes;              // sampled over detect.abandoned_after
-  std::optional<Leftover> leftover;       // set for cleanup candidates and kept after their deletion
+  std::optional<std::int64_t> pin_bytes;  // last known bytes that the cursor keeps from being deleted
+  // Samples of the bytes that the cursor keeps from being deleted. The setting detect.abandoned_after is the window.
+  SampleWindow pinned_bytes;
+  // Bytes that deleting this abandoned or unused subscription should free. The value is kept after the deletion.
+  std::optional<Leftover> leftover;
   std::optional<SubscriptionAnnotations> annotations;
   std::vector<LastFinding> last_findings;  // findings of cursor-level rules
 
-  // Updates counter_error if two consecutive checks show a discrepancy larger than the number of entries published
-  // between them.
+  // Records the error of the broker's backlog counter once two consecutive checks confirm it. The error must exceed the
+  // number of entries published between the checks.
   void compare_counter(const CounterCheck& check);
 
-  // Call after a monitoring gap. A cursor with backlog keeps its idle time, because a consumer would have advanced it.
-  // Otherwise a consumer may have connected unnoticed, so the observed idle time restarts at `now`.
+  // Restarts the cursor's observed idle time after a monitoring gap, because a consumer may have connected unnoticed. A
+  // cursor with a deliverable backlog keeps its idle time, because a consumer would have advanced it.
   void record_monitoring_gap(TimeMs now);
 
   // Updates the history from the current view of the cursor. Ignores data that is not newer than the previous call's.

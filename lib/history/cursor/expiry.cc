@@ -9,7 +9,8 @@ constexpr TimeMs kLossMergeMs = 24LL * 3600000;
 
 }  // namespace
 
-// Returns nullopt if the delayed count is unreliable, for example because the subscription has no dispatcher yet.
+// Returns the subscription's numbers of delayed, deliverable and dispatched messages. Returns nullopt if they are
+// unreliable, for example because the subscription has no dispatcher yet.
 std::optional<Expiry::Counts> Expiry::counts_of(const model::CursorView& cursor) {
   const bool same_response = cursor.backlog_entries && cursor.backlog_at_ms == cursor.stats_at_ms;
   if (!cursor.delayed_entries || !cursor.messages_out || cursor.type == "None" || !same_response) return std::nullopt;

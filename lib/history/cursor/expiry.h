@@ -34,8 +34,8 @@ class Expiry {
   TimeMs unchanged_since_ms() const { return unchanged_since_ms_; }
   TimeMs at_ms() const { return at_ms_; }
 
-  // Returns the last time at which no message had expired for a full `check` interval, or 0 if messages have expired
-  // since. The result survives topic reloads.
+  // Returns the time of the latest poll that found no message expiry during the preceding `check` interval. Returns 0
+  // if there was no such poll or messages have expired since. Topic reloads do not reset the result.
   TimeMs nothing_expired_ms(Duration check) const;
 
   // Delayed messages that expired before delivery. Losses less than a day apart are added up.
@@ -73,7 +73,7 @@ class Expiry {
   }
 
  private:
-  // Delayed, due and dispatched message counts from one stats response.
+  // A subscription's numbers of delayed, deliverable and dispatched messages, from one stats response.
   struct Counts {
     std::int64_t delayed = 0;
     std::int64_t due = 0;
@@ -96,7 +96,8 @@ class Expiry {
   std::optional<Oldest> oldest_;
   std::int64_t expired_ = 0;
   TimeMs unchanged_since_ms_ = 0;
-  TimeMs nothing_expired_before_reload_ms_ = 0;  // result of nothing_expired_ms() before the last topic reload
+  // Last time before the latest topic reload at which messages were confirmed not to be expiring.
+  TimeMs nothing_expired_before_reload_ms_ = 0;
   std::optional<Counts> counts_;
   std::optional<Loss> loss_;
 };

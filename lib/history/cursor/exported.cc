@@ -86,11 +86,13 @@ void restore_activity(CursorHistory& history, const model::TopicView& topic, con
   auto idle_since = std::min(known.latest.value_or(queried_ms), queried_ms);
   auto earliest = known.earliest;
   auto frozen_since = history.frozen_since_ms;
-  // A sample without a position cannot prove inactivity, but it can prove activity.
+  // A Prometheus sample without a cursor position cannot prove that the cursor stayed idle. The activity that it
+  // reports is still valid.
   for (const auto& exported : newest_first) {
     if (!exported.mark_delete) earliest = std::max(earliest, exported.earliest);
   }
-  // Extend the inactive period backwards through consecutive exporters. Stop at a gap or at a different position.
+  // Extend the cursor's idle period backwards using the samples of earlier Tidemark instances. Stop at a monitoring gap
+  // or at a different cursor position.
   for (const auto& exported : newest_first) {
     if (!exported.mark_delete) continue;
     // Also stop if another sample with the same timestamp has a different position.
@@ -106,7 +108,7 @@ void restore_activity(CursorHistory& history, const model::TopicView& topic, con
   }
   if (idle_since >= known.latest.value_or(queried_ms)) return;
   if (history.activity) {
-    // Exported data may narrow an observed activity interval but cannot move it earlier than its start.
+    // This process saw the cursor active within a time range. Prometheus data may only narrow that range.
     if (idle_since < queried_ms && idle_since > history.activity->earliest)
       history.activity = Interval{std::min(earliest.value_or(idle_since), idle_since), idle_since};
     return;

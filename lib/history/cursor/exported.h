@@ -18,7 +18,7 @@ namespace tidemark::history {
 // The last values that one Tidemark instance exported for one cursor.
 struct Exported {
   TimeMs at = 0;                                // approximate time of the last sample
-  std::optional<model::Position> mark_delete;   // usually empty for healthy cursors
+  std::optional<model::Position> mark_delete;   // mark-delete position; usually absent for healthy cursors
   std::optional<TimeMs> earliest;               // lower bound on the last activity
   TimeMs latest = 0;                            // upper bound on the last activity
   model::State state = model::State::kUnknown;  // kUnknown if no state was exported
@@ -27,7 +27,7 @@ struct Exported {
   bool operator==(const Exported&) const = default;
 };
 
-// Exported values for one topic, keyed by cursor name and sorted newest first.
+// One topic's cursor metrics read back from Prometheus, keyed by cursor name and sorted newest first.
 struct ExportedTopic {
   TimeMs queried_ms = 0;
   std::map<std::string, std::vector<Exported>, std::less<>> cursors;
@@ -35,7 +35,7 @@ struct ExportedTopic {
   bool operator==(const ExportedTopic&) const = default;
 };
 
-// Exported values for one cluster, keyed by topic name.
+// One cluster's cursor metrics read back from Prometheus, keyed by topic name.
 struct ExportedCursors {
   std::map<std::string, ExportedTopic, std::less<>> topics;
 
@@ -44,8 +44,8 @@ struct ExportedCursors {
   void add(ExportedCursors others);
   // Adds `by` to all timestamps.
   void shift(Duration by);
-  // Drops topics that are not in `snapshot` or have not been observed for kExportGap, because their cursors may have
-  // been active since Prometheus was queried.
+  // Discards the Prometheus results of topics that are missing from `snapshot` or were last observed over 15 minutes
+  // ago. Their cursors may have been active since the query.
   void retain_monitored(const model::Snapshot& snapshot);
 };
 
@@ -55,11 +55,12 @@ TimeMs newest_list(const model::TopicView& topic);
 // Longest monitoring gap, such as a restart or topic handover, that still counts as continuous observation.
 inline constexpr Duration kExportGap{15LL * 60000};
 
-// Adopts an exported `abandoned` or `unused` state, so that the finding persists until the cursor's position is read.
+// Restores a cursor's `abandoned` or `unused` state from Prometheus. This keeps the cursor reported until its position
+// is read from the broker.
 void restore_state(CursorHistory& history, const Exported& newest);
 
-// Extends the cursor's idle time using exported values. Call after CursorHistory::observe() with the same views.
-// Activity observed by this process is never discarded, but its time interval may be narrowed.
+// Extends the cursor's idle time using metrics read back from Prometheus. Activity that this process observed is never
+// discarded, but its time may become more precise. Call after CursorHistory::observe() with the same topic and cursor.
 void restore_activity(CursorHistory& history, const model::TopicView& topic, const model::CursorView& cursor,
                       std::span<const Exported> newest_first, TimeMs queried_ms);
 

@@ -34,7 +34,8 @@ inline std::int64_t zigzag_decode(std::uint64_t value) {
   return static_cast<std::int64_t>(value >> 1U) ^ -static_cast<std::int64_t>(value & 1U);
 }
 
-// Reserved code for the poll time. The delta that would normally use this code is given the poll time's delta instead.
+// Encoded value for a timestamp that equals the poll time. Other timestamps are encoded as deltas. A delta that
+// collides with this value is written as the poll time's delta, which is otherwise unused.
 constexpr std::uint64_t kPollCode = 1;
 inline std::uint64_t poll_code(TimeMs poll_ms, TimeMs last) { return zigzag_encode(wrapping_add(poll_ms, -1, last)); }
 inline std::uint64_t swap_poll_code(std::uint64_t code, std::uint64_t of_poll) {
@@ -141,14 +142,14 @@ class Packer {
     varint(static_cast<std::uint64_t>(value));
   }
 
-  // Records a presence bit and returns it.
+  // Records in the bit mask whether the next field is present. Returns `present`.
   bool presence(bool present) {
     mask_ |= static_cast<Mask>(present) << bit_++;
     return present;
   }
 
  private:
-  // Does not check bounds: begin() and list() reserve enough buffer space.
+  // Writes a varint without a bounds check, because begin() and list() reserve enough buffer space.
   void varint(std::uint64_t value) {
     for (; value >= 0x80; value >>= 7U) *at_++ = static_cast<char>(value | 0x80U);
     *at_++ = static_cast<char>(value);

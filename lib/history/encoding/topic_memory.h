@@ -18,11 +18,11 @@
 namespace tidemark::history {
 
 struct Topic {
-  // Sorted by name. Includes deleted cursors; a deleted cursor sorts after a live cursor with the same name.
+  // The history of each cursor, sorted by name. A deleted cursor sorts after a live cursor with the same name.
   std::vector<std::pair<std::string, CursorHistory>> cursors;
   TopicHistory topic_level;  // history that belongs to no single cursor
 
-  // Returns nullptr if the cursor has no history.
+  // Returns the history of the named cursor, or nullptr if there is none.
   const CursorHistory* find(std::string_view cursor) const;
 };
 
@@ -45,9 +45,9 @@ class PackedTopic {
 
   // How the topic compares with its copy in the state file.
   enum class Saved : std::uint8_t {
-    kDirty,   // changed since it was last saved
-    kSeen,    // unchanged, and present in the last saved poll
-    kMissed,  // unchanged, and missing from the last saved poll
+    kDirty,   // the topic's history changed since it was last saved
+    kSeen,    // the saved history is current, and the last saved poll included the topic
+    kMissed,  // the saved history is current, and the last saved poll did not include the topic
   };
   Saved saved() const { return head().saved; }
   void mark(Saved saved);

@@ -44,7 +44,8 @@ class SampleWindow {
   }
 
  private:
-  static constexpr std::size_t kCapacity = 3;  // one sample per half window, plus one older than the window
+  // Samples are at least half a time window apart, so three are enough to span the window.
+  static constexpr std::size_t kCapacity = 3;
   std::array<Sample, kCapacity> samples_{};
   std::size_t count_ = 0;  // number of valid samples, which are ordered oldest first
 };

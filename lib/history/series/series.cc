@@ -114,7 +114,7 @@ void Series::fields(Archive& archive) {
 }
 
 void Series::pack(std::string& out) const {
-  auto copy = *this;  // fields() is not const
+  auto copy = *this;  // serialize a copy, because fields() is not const
   Packer packer;
   packer.start(0);
   packer.begin();
@@ -132,7 +132,7 @@ bool Series::unpack(std::string_view bytes) {
   const auto near = [](std::int64_t time) { return time >= 0 && time < kMaxValue; };
   const auto in_range = [](double number) {
     return std::abs(number) < static_cast<double>(kMaxValue);
-  };  // also rejects NaN
+  };  // the range check also rejects NaN
   const auto in_order = [&](const Run& run) { return near(run.first) && near(run.last) && run.first <= run.last; };
   const bool valid = !unpacker.failed() && unpacker.at_end() && near(last_.at) && near(slot_end_) && near(slot_ms_) &&
                      near(seen_ms_) && in_range(mean_) && in_range(middle_ms_) && middle_ms_ >= 0 &&

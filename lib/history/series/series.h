@@ -22,13 +22,14 @@ struct Point {
 
 class Series {
  public:
-  static constexpr std::int64_t kSlots = 192;  // slots per window
+  static constexpr std::int64_t kSlots = 192;  // number of equal time slots into which a series is downsampled
 
-  // Adds a sample and drops data older than `window`. A sample applies until the next one, but for at most one slot
-  // length. Out-of-order samples are ignored.
+  // Adds a sample and drops data older than `window`. Out-of-order samples are ignored. For averaging, the value is
+  // assumed to hold until the next sample, but for at most one downsampling interval.
   void add(TimeMs at, std::int64_t value, Duration window);
 
-  // Returns one point per slot that has data, oldest first, including the incomplete last slot.
+  // Returns the downsampled series, oldest first. Each time slot with data yields one point, including the current
+  // slot.
   std::vector<Point> points() const;
 
   // Adds `by` to all timestamps.
@@ -68,11 +69,12 @@ class Series {
   std::vector<Run> runs_;
   Point last_;
 
-  // Accumulators for the current, incomplete slot.
+  // Running values for the mean of the current downsampling interval.
   TimeMs slot_end_ = 0;
   std::int64_t seen_ms_ = 0;
   double mean_ = 0;
-  double middle_ms_ = 0;  // midpoint of the sampled time, as a distance from slot_end_
+  // Mean time of the samples in the current time slot, in milliseconds before the end of the slot.
+  double middle_ms_ = 0;
 };
 
 }  // namespace tidemark::history

@@ -29,8 +29,8 @@ void TimeSeriesStore::evict_expired(TimeMs now, Duration keep) {
   if (rejected_ > 0) evict_stale(now);
 }
 
-// Evicts one stale series per rejected sample, oldest first. A series is stale after a day, so short outages evict
-// nothing.
+// Makes room for new series by evicting those not updated for a day, oldest first. Evicts at most as many series as
+// there were samples rejected for lack of space.
 void TimeSeriesStore::evict_stale(TimeMs now) {
   constexpr Duration kStaleAfter{24LL * 3600000};
   std::vector<decltype(all_)::iterator> stale;

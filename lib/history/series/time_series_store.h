@@ -25,13 +25,14 @@ class TimeSeriesStore {
   // Adds a sample to the named series. Returns false if the series is new and the store is full.
   bool add(std::string_view name, TimeMs at, std::int64_t value, Duration window, Priority priority = Priority::kHigh);
 
-  // Returns nullptr if the series does not exist.
+  // Returns the named series, or nullptr if it does not exist.
   const Series* find(std::string_view name) const;
 
-  // Drops series not updated for `keep`. If new series were rejected, also drops some not updated for a day.
+  // Drops the series that were not updated for the duration `keep`. If the store had to reject new series, makes room
+  // by dropping series that were not updated for a day.
   void evict_expired(TimeMs now, Duration keep);
 
-  // Adds `by` to all sample times. Values are not changed; store a timestamp as its age at the sample time.
+  // Adds `by` to all sample times after a clock jump. Sample values are not adjusted, so they must not be timestamps.
   void shift(Duration by);
 
   std::size_t size() const { return all_.size(); }

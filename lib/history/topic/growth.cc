@@ -35,15 +35,16 @@ std::int64_t Growth::published() const { return wrapping_add(newest_.published, 
 
 bool Growth::exceeds() const { return exceed(grown(), published()); }
 
-// Moves the baseline so that changes between the previous sample and `now` are ignored.
+// Excludes the period between the previous sample and `now` from the measured storage growth.
 void Growth::skip_interval(const Sample& now) {
   first_.total = wrapping_add(now.total, -1, grown());
   first_.published = wrapping_add(now.published, -1, published());
   risen_ms_ += now.at - newest_.at;
 }
 
-// The measurement restarts when storage shrinks or when publishing explains the growth for a whole window. A possible
-// topic reload also restarts it, unless unexplained growth is already being reported.
+// Measures storage growth against published bytes. The measurement restarts when storage shrinks or when publishing
+// explains the growth for a whole `window`. A possible topic reload also restarts it, unless excess growth is already
+// being reported.
 void Growth::observe(const model::TopicView& topic, Duration window, Duration max_gap) {
   const auto at = std::max(topic.broker_stats_at_ms, topic.stats_at_ms);
   if (!topic.total_bytes || !topic.bytes_in || at <= newest_.at) return;

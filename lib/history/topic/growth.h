@@ -21,7 +21,8 @@ class Growth {
     std::int64_t grown_bytes = 0;
     std::int64_t published_bytes = 0;
   };
-  // Returns the unexplained growth if it has lasted for at least `window` and is still continuing.
+  // Returns the topic's storage growth and published bytes if storage keeps growing faster than publishing explains.
+  // Returns nullopt until that has lasted for `window`.
   std::optional<Unexplained> unexplained(Duration window) const;
 
   bool operator==(const Growth&) const = default;

@@ -12,15 +12,15 @@ namespace tidemark::history {
 
 class ReclaimTracker {
  public:
-  // Counts future deletions of ledgers below `bound`, the first ledger that a remaining cursor needs. `all_bytes` is
-  // the expected result of deleting all cleanup candidates, if known.
+  // Starts tracking the deletion of ledgers with IDs below `bound`. `bound` is the first ledger still needed once the
+  // topic's abandoned and unused subscriptions are deleted. `all_bytes` is the storage that deleting them should free.
   void follow(const model::TopicView& topic, std::int64_t bound, std::optional<std::int64_t> all_bytes);
 
   // Adds the topic's newly deleted ledgers to freed_bytes(). Each response is counted once.
   void observe(const model::TopicView& topic);
   // Records that subscriptions were deleted and are expected to free `bytes` (empty if unknown).
   void add_due(std::optional<std::int64_t> bytes);
-  // Counts all remaining tracked ledgers as freed.
+  // Records that the topic was deleted, and counts the ledgers that were awaiting deletion as freed.
   void record_topic_deletion();
 
   std::optional<std::int64_t> all_bytes() const { return all_bytes_; }
@@ -55,8 +55,8 @@ class ReclaimTracker {
   TimeMs response_ms_ = 0;
   std::int64_t bound_ = 0;
   std::int64_t freed_bytes_ = 0;
-  std::int64_t kept_bytes_ = 0;  // size of the tracked ledgers that still exist
-  std::int64_t open_bytes_ = 0;  // the part of kept_bytes_ that is in the open ledger
+  std::int64_t kept_bytes_ = 0;  // total size of the ledgers that are expected to be freed but still exist
+  std::int64_t open_bytes_ = 0;  // size of the open ledger if it is expected to be freed, otherwise 0
   std::int64_t freed_open_bytes_ = 0;
   std::optional<std::int64_t> all_bytes_;
   std::int64_t due_bytes_ = 0;

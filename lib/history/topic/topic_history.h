@@ -18,7 +18,7 @@ namespace tidemark::history {
 
 class TopicHistory {
  public:
-  // Updates from any new data in `topic`. The two durations are passed to Growth::observe().
+  // Updates the topic's history from any new data in `topic`. The two durations configure storage growth detection.
   void observe(const model::TopicView& topic, Duration growth_window, Duration max_gap);
 
   // Returns since when the topic has had no producers and no new messages, or nullopt if it has producers.
@@ -31,7 +31,7 @@ class TopicHistory {
   // observed.
   std::optional<TimeMs> closed_ms(std::int64_t ledger) const;
 
-  // The last observed values of TopicView::epoch and TopicView::messages_in.
+  // The topic's reload count and published-message counter, as last observed.
   std::uint64_t epoch() const { return epoch_; }
   std::int64_t messages_in() const { return messages_in_; }
 
@@ -49,7 +49,8 @@ class TopicHistory {
 
   Growth growth;
 
-  // Set by the evaluator while the topic has, or recently had, abandoned or unused subscriptions.
+  // Measures the storage freed by deleting abandoned or unused subscriptions. Set only while the topic has, or recently
+  // had, such subscriptions.
   std::optional<ReclaimTracker> reclaim;
 
   // Recent samples of the ID of the first ledger that a durable cursor needs. Updated by the evaluator.
@@ -99,7 +100,8 @@ class TopicHistory {
   std::optional<std::int64_t> last_entries_;  // entry count of the last ledger
   std::optional<std::int64_t> last_bytes_;
   std::int64_t first_ledger_ = -1;
-  TimeMs first_unneeded_since_ms_ = 0;                     // 0 while a cursor needs the oldest ledger
+  // Since when no durable cursor has needed the topic's oldest ledger; 0 while one needs it.
+  TimeMs first_unneeded_since_ms_ = 0;
   std::vector<std::pair<std::int64_t, TimeMs>> closings_;  // (ledger ID, observed close time), sorted by ID
 };
 
