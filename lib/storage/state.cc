@@ -40,7 +40,8 @@ class Restorer final : public StateVisitor {
 
   void end_of_poll(const FrameInfo& info) override { last_ms_ = info.at_ms; }
 
-  // A lost frame may have changed any topic, so topics read so far must not be assumed unchanged in later polls.
+  // Marks all topics restored so far as possibly outdated, because the unreadable part of the file may have updated
+  // them.
   void gap() override {
     settle();
     history_.for_each_packed([](history::PackedTopic& topic) { topic.mark(history::PackedTopic::Saved::kDirty); });
@@ -48,7 +49,8 @@ class Restorer final : public StateVisitor {
 
   std::size_t unreadable() const { return unreadable_; }
 
-  // Unchanged topics are not rewritten, so advance their last-seen time to the last complete poll.
+  // Advances the last-seen time of unchanged topics to the last completely saved poll. The state file has an older time
+  // for them, because a topic is written only when it changes.
   void settle() {
     std::vector<history::PackedTopic> later;
     for (auto& [name, topic] : std::exchange(later_, {})) later.push_back(std::move(topic));
@@ -91,7 +93,8 @@ class Restorer final : public StateVisitor {
 
   history::History& history_;
   const TopicFilter& wanted_;
-  std::map<std::string, history::PackedTopic> later_;  // new topics from later polls, buffered for bulk insertion
+  // Topics that first appear after the state file's first poll. They are added to the history in one batch.
+  std::map<std::string, history::PackedTopic> later_;
   history::Topic open_;
   TimeMs last_ms_ = 0;
   std::size_t unreadable_ = 0;

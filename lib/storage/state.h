@@ -21,7 +21,7 @@ struct Restored {
   std::size_t lost = 0;                // estimated number of topics lost to corruption
   TimeMs written_ms = 0;               // time of the last saved poll; 0 if nothing was restored
   bool torn = false;                   // the last write was incomplete
-  std::optional<std::string> problem;  // why the file was not fully usable; `backup_path` is its backup path
+  std::optional<std::string> problem;  // why the state file could not be restored completely
   std::string backup_path;
 };
 
@@ -35,7 +35,8 @@ Result<Restored> restore(StateFile& file, history::History& history, const Topic
 // Encodes the changes of the poll at `at` into the file's write buffer. Performs no I/O.
 Result<void> pack(StateFile& file, history::History& history, TimeMs at);
 
-// Calls check_ownership(), pack() and flush(). After an error, the next call writes the missed changes.
+// Writes the history changes of the poll at time `at` to the state file. After an error, the next call writes the
+// missed changes.
 Result<void> save(StateFile& file, history::History& history, TimeMs at);
 
 }  // namespace tidemark::storage

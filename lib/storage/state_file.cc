@@ -81,7 +81,7 @@ bool sync_folder_of(const std::string& path) {
 struct StateFile::Reader {
   Reader(int descriptor, std::int64_t length, StateVisitor& to) : file(descriptor), size(length), visitor(to) {}
 
-  // Returns false on an I/O error.
+  // Passes the records of all readable frames to the visitor. Returns false on an I/O error.
   bool run() {
     while (at < size && newer == 0) {
       const auto bytes = read(at, kFrameHeaderBytes);
@@ -105,7 +105,7 @@ struct StateFile::Reader {
   FrameReader frames;
   std::int64_t at = 0;
   std::int64_t good = 0;   // end offset of the last complete poll before any corruption
-  std::int64_t first = 0;  // end offset of the first poll
+  std::int64_t first = 0;  // file offset at which the data of the first poll ends
   std::uint64_t next = 0;  // expected sequence number of the next frame
   std::uint64_t next_good = 0;
   std::uint32_t newer = 0;
@@ -308,7 +308,8 @@ Result<void> StateFile::check_ownership() {
   return {};
 }
 
-// Polls must be stored in time order, so a backward clock jump also forces a rewrite.
+// True if the state file must be rewritten instead of appended to, usually because it has doubled in size. A backward
+// clock jump also forces a rewrite, because polls must be stored in time order.
 bool StateFile::should_rewrite(TimeMs at) const {
   return needs_rewrite_ || size() == 0 || at <= last_ms_ ||
          size() - base_bytes_ >= std::max(base_bytes_, kMinAppendedBytes);

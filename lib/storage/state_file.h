@@ -51,7 +51,7 @@ class StateFile {
     std::uint64_t topics = 0;            // topic count recorded by the last complete poll
     std::optional<std::string> problem;  // set if the file is corrupt or has a newer format
     bool torn = false;                   // the last write was incomplete, as after a crash
-    std::string backup_path;             // path of the backup made because of `problem`
+    std::string backup_path;             // where a corrupt or newer-format state file was backed up
   };
 
   explicit StateFile(Options options) : options_(std::move(options)) {}
@@ -73,10 +73,11 @@ class StateFile {
 
   // Produces the records of one poll. To write a poll, call check_ownership(), pack() and flush() in that order.
   using Fill = std::function<void(StateSink&)>;
-  // Returns kIo if another process has written the file. Schedules a full rewrite if the file was deleted.
+  // Checks that no other process has written the state file, and returns kIo if one has. Schedules a full rewrite if
+  // the file was deleted.
   Result<void> check_ownership();
-  // Encodes the poll at `at` into the write buffer, using `changes` to append or `all` to rewrite. Returns kTooLarge if
-  // the file would exceed max_bytes.
+  // Encodes the poll at time `at` into the write buffer. The records come from `changes` when appending to the file,
+  // and from `all` when rewriting it. Returns kTooLarge if the file would exceed max_bytes.
   Result<void> pack(TimeMs at, std::uint64_t topics, const Fill& changes, const Fill& all);
   // Writes the buffer to disk. On failure, returns kIo and keeps the data for the next call.
   Result<void> flush();
@@ -100,7 +101,8 @@ class StateFile {
   void close();
 
   Options options_;
-  int file_ = -1;                // kept open to detect replacement of the file; -1 if not open
+  // Descriptor of the state file, or -1. It stays open to detect whether another process replaces the file.
+  int file_ = -1;
   std::int64_t end_ = 0;         // end offset of the valid data
   std::int64_t file_size_ = 0;   // file size, including any incomplete last poll
   std::string packed_;           // encoded frames not yet written

@@ -19,7 +19,7 @@ class StateFolder {
 
   // Returns the path of a cluster's state file. Long names are truncated and get a checksum suffix.
   std::string file_of(std::string_view cluster) const { return file_in(path_, cluster); }
-  // Like file_of(), for readers that do not lock the directory.
+  // Returns the path of a cluster's state file in `folder`, without locking the directory.
   static std::string file_in(const std::string& folder, std::string_view cluster);
   // False if locking is unavailable, in which case a second daemon could use the directory.
   bool locked() const { return locked_; }

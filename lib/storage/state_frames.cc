@@ -80,7 +80,8 @@ FrameReader::FrameReader() : context_(ZSTD_createDCtx(), ZSTD_freeDCtx) {
 std::optional<FrameInfo> FrameReader::read(std::string_view body,
                                            const std::function<void(const FrameInfo&, const Record&)>& visit) {
   const auto size = ZSTD_getFrameContentSize(body.data(), body.size());
-  if (size > kMaxFrameBytes) return std::nullopt;  // also rejects ZSTD_CONTENTSIZE_UNKNOWN and ZSTD_CONTENTSIZE_ERROR
+  // The size limit also rejects the error values ZSTD_CONTENTSIZE_UNKNOWN and ZSTD_CONTENTSIZE_ERROR.
+  if (size > kMaxFrameBytes) return std::nullopt;
   plain_.resize(size);
   const auto got =
       ZSTD_decompressDCtx(static_cast<ZSTD_DCtx*>(context_.get()), plain_.data(), size, body.data(), body.size());

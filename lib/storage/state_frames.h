@@ -44,7 +44,7 @@ struct Record {
 };
 
 constexpr std::size_t kFrameHeaderBytes = 28;
-constexpr std::size_t kMaxFrameBytes = 64 << 20;  // applies to both the compressed and the uncompressed size
+constexpr std::size_t kMaxFrameBytes = 64 << 20;  // limit on a frame's size, both compressed and uncompressed
 constexpr std::string_view kFrameMark{"\x50\x2a\x4d\x18\x14\0\0\0TIDEMARK", 16};
 
 struct FrameHeader {
