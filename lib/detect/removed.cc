@@ -25,7 +25,7 @@ void add_reclaim_progress(const history::Leftover& leftover, const history::Recl
   removed.reclaimable_bytes = leftover.reclaimable_bytes;
   removed.topic_reclaimable_bytes = leftover.topic_reclaimable_bytes;
   if (const auto due = tracker.due_bytes()) removed.removed_reclaimable_bytes = *due - leftover.due_before;
-  // Freed bytes are credited to earlier removals first.
+  // Bytes freed on the topic are credited first to the cursors that were deleted earlier.
   removed.freed_bytes = std::max<std::int64_t>(0, tracker.freed_bytes() - leftover.settled_before);
   removed.freed_open_bytes = tracker.freed_open_bytes();
 }

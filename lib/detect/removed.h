@@ -22,7 +22,8 @@ using history::kShowRemoved;
 struct Leftovers {
   const model::TopicView& topic;
   const TrimView& trim;
-  const std::vector<std::size_t>& leftovers;  // ascending indices into `trim.cursor_of`
+  // The abandoned and unused cursors, as ascending indices into `trim.cursor_of`.
+  const std::vector<std::size_t>& leftovers;
   std::span<const CursorContext> cursors;
   std::span<const model::CursorVerdict> verdicts;
 };

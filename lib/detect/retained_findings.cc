@@ -10,7 +10,8 @@ namespace tidemark::detect {
 
 void add_retained_findings(const TopicContext& c, std::vector<model::Finding>& findings,
                            model::Measurements& measurements) {
-  // The cursors of an unloaded topic can stay unknown indefinitely, so retained findings would never resolve.
+  // Drop the previous findings of an unloaded topic. Its cursors can stay unreadable indefinitely, so the alerts would
+  // never resolve.
   if (c.topic.loaded == model::Loaded::kNo) return;
   const auto current = findings.size();
   const auto retain = [&](const std::vector<history::LastFinding>& previous, const model::CursorView* cursor) {

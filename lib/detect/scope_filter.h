@@ -7,8 +7,8 @@
 
 namespace tidemark::detect {
 
-// Removes the cluster-rule findings that another shard or sidecar is responsible for, so that each is reported once. A
-// finding based on part of a tenant or namespace gets that part added to its subject.
+// Removes the findings that another Tidemark instance is responsible for, so that each is reported once. If this
+// instance sees only part of a tenant or namespace, the finding's subject is extended to name that part.
 void filter_by_scope(const model::MonitoringScope& scope, std::vector<model::Finding>& findings);
 
 }  // namespace tidemark::detect

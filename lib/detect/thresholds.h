@@ -30,9 +30,11 @@ struct SilencePattern {
 
 // Detection settings. Most members correspond to the `detect.*` configuration key of the same name.
 struct Thresholds {
-  Duration abandoned_after{8LL * 86400000};  // longer than a week, so that weekly jobs are not reported
+  // Inactivity after which a subscription is abandoned. The default exceeds a week to allow for weekly jobs.
+  Duration abandoned_after{8LL * 86400000};
   Duration stuck_after{30LL * 60000};
-  Duration internal_stuck_after{24LL * 3600000};  // for broker-internal cursors without a specific threshold
+  // Time without progress after which a broker-internal cursor is stalled, unless a more specific threshold applies.
+  Duration internal_stuck_after{24LL * 3600000};
   Duration lag_window{30LL * 60000};
   Duration lag_floor{10LL * 60000};
   Duration growth_window{7LL * 86400000};

@@ -20,7 +20,8 @@ namespace {
 
 using model::State;
 
-const history::CursorHistory kNoHistory;  // used for readers, which have no history
+// An empty history for Pulsar readers, whose cursors are not tracked between polls.
+const history::CursorHistory kNoHistory;
 
 constexpr std::array<std::pair<State, bool (*)(const CursorContext&)>, 10> kStateConditions{{
     {State::kUnknown, states::is_unknown},

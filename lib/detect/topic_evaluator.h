@@ -30,7 +30,8 @@ class TopicEvaluator {
  private:
   // The values that commit() stores for a cursor in addition to its verdict.
   struct Pending {
-    model::Severity severity;  // before silences are applied
+    // The severity of the cursor's finding before silences are applied.
+    model::Severity severity;
     history::SubscriptionAnnotations annotations;
   };
 
@@ -57,8 +58,9 @@ class TopicEvaluator {
   std::vector<CursorContext> cursors_;
   std::vector<Pending> pending_;
   TrimView trim_;
-  std::optional<retention::Slowest> slowest_;  // empty if a cursor position is unknown; `trim_` is then invalid
-  std::vector<std::size_t> leftovers_;         // abandoned and unused cursors, as indices into `trim_.cursor_of`
+  // The topic's slowest cursors. If any cursor position is unknown, this is empty and `trim_` is invalid.
+  std::optional<retention::Slowest> slowest_;
+  std::vector<std::size_t> leftovers_;  // abandoned and unused cursors, as indices into `trim_.cursor_of`
   std::vector<model::Finding> findings_;
 };
 

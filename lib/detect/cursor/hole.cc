@@ -37,7 +37,8 @@ class EntryIndex {
   }
 
  private:
-  std::vector<std::pair<std::int64_t, std::int64_t>> starts_;  // (index of the first entry, ledger ID)
+  // One pair per ledger: the topic-wide index of its first entry, and its ledger ID.
+  std::vector<std::pair<std::int64_t, std::int64_t>> starts_;
 };
 
 struct Run {

@@ -12,7 +12,8 @@ TimeMs position_valid_ms(const CursorContext& c) {
   return frozen ? c.now : c.cursor.position_at_ms;
 }
 
-// Uses the publish time that the broker reported, provided that the cursor has not moved since.
+// Returns the publish time of the oldest backlog message as reported by the broker. Returns nullopt if there is no
+// report or the cursor may have moved since.
 std::optional<Oldest> by_broker(const CursorContext& c) {
   const auto reported = c.history.expiry ? c.history.expiry->oldest() : std::nullopt;
   if (!reported) return std::nullopt;

@@ -36,7 +36,8 @@ bool last_state_is_unconfirmed(const CursorContext& c) {
 
 bool is_unknown(const CursorContext& c) {
   if (c.topic.loaded == model::Loaded::kNo) {
-    // `pins` is empty if only the last ledger follows the cursor: an unloaded topic does not report that ledger's size.
+    // An unloaded topic does not report the size of its last ledger. If only that ledger follows the cursor, the
+    // backlog is unknown and `pins` is empty.
     return !c.consumers_fresh || !c.position_fresh || c.cursor.position_is_lower_bound || !c.pins;
   }
   const bool has_consumers =

@@ -21,7 +21,8 @@ bool is_recent(const CursorContext& c, std::optional<TimeMs> at) {
 
 bool expiry_is_draining(const CursorContext& c) {
   if (is_recent(c, c.history.expiry_moved_ms)) return true;
-  // Without history, attribute the last advance to the TTL if it coincides with the last message expiry.
+  // Without recorded history, assume that the TTL moved the cursor if its last advance coincides with the last message
+  // expiry.
   const auto& cursor = c.cursor;
   return cursor.expired_total.value_or(0) > 0 && history::last_advance_was_expiry(cursor) &&
          is_recent(c, cursor.mark_delete_advanced_ms);

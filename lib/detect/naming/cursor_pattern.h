@@ -21,7 +21,7 @@ struct Subject {
 
 class CursorPattern {
  public:
-  // Returns kConfig if `text` is not a valid regular expression.
+  // Compiles the regular expression `text`. Returns a kConfig error if it is invalid.
   static Result<CursorPattern> compile(const std::string& text);
 
   bool matches(const Subject& subject) const;

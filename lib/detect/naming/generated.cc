@@ -5,7 +5,7 @@
 namespace tidemark::detect {
 namespace {
 
-// Tries the matchers from most to least specific.
+// Matches a machine-generated part of a subscription name, trying the most specific formats first.
 Part part_at(const NameScanner& scanner, bool after_part) {
   for (const auto find : {anonymous_at, uuid_at, timestamp_at, address_at, machine_at}) {
     if (const auto part = find(scanner); part.length > 0) return part;

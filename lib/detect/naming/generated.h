@@ -8,13 +8,15 @@
 namespace tidemark::detect {
 
 struct Generated {
-  std::string group;    // the name with each run of generated parts replaced by '*'
-  bool any = false;     // the name contains a generated part
-  bool run_id = false;  // contains a possible job run ID, such as a UUID, a hash or a long number
-  bool dated = false;   // contains a date, a time or a Kubernetes CronJob timestamp
+  std::string group;  // the name with each run of generated parts replaced by '*'
+  bool any = false;   // the name contains a generated part
+  // True if the name contains a possible job run ID, such as a UUID, a hash or a long number.
+  bool run_id = false;
+  // True if the name contains a date, a time or a Kubernetes CronJob timestamp.
+  bool dated = false;
 };
 
-// Runs in time linear in the length of `name`.
+// Finds the machine-generated parts of a subscription name. Runs in time linear in the length of `name`.
 Generated find_generated(std::string_view name);
 
 }  // namespace tidemark::detect

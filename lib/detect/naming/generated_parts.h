@@ -9,12 +9,14 @@ namespace tidemark::detect {
 
 enum class PartKind {
   kInstance,  // identifies a long-running instance: a pod, host, address or ordinal
-  kRunId,     // may identify one run of a job
-  kDate,      // a date or timestamp
+  // A part of a name that may identify one run of a job.
+  kRunId,
+  kDate,  // a date or timestamp
 };
 
 struct Part {
-  std::size_t length = 0;  // 0 if nothing matched
+  // Number of matched characters, or 0 if nothing matched.
+  std::size_t length = 0;
   PartKind kind = PartKind::kInstance;
   std::size_t prefix_length = 0;  // length of a fixed prefix to keep, such as "vmss" in vmss00001a
 };
@@ -23,7 +25,7 @@ Part timestamp_at(const NameScanner& scanner);
 Part address_at(const NameScanner& scanner);  // matches IPv4, IPv6 and MAC addresses
 Part uuid_at(const NameScanner& scanner);
 Part machine_at(const NameScanner& scanner);  // matches cloud instance names and Windows host names
-// `after_part` is true if the previous token was also generated.
+// Matches the suffix of a Kubernetes pod name. Set `after_part` if the previous token was also machine-generated.
 Part pod_at(const NameScanner& scanner, bool after_part);
 Part number_at(const NameScanner& scanner);
 Part hash_at(const NameScanner& scanner);

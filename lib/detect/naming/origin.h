@@ -21,10 +21,11 @@ struct NameOrigin {
 
 class OriginPatterns {
  public:
-  // Returns kConfig if a pattern is not a valid regular expression.
+  // Compiles the patterns that identify what created a subscription. Returns a kConfig error if one is invalid.
   static Result<OriginPatterns> compile(const std::vector<OriginPattern>& configured);
 
-  // Classifies a decoded cursor name. Configured patterns override the built-in rules. Skip `ok` cursors to save CPU.
+  // Infers what created a cursor from its decoded name. Configured patterns override the built-in rules. Matching is
+  // expensive, so avoid calling this for healthy cursors.
   NameOrigin of(std::string_view cursor) const;
 
  private:

@@ -19,13 +19,14 @@ using Properties = std::map<std::string, std::string>;
 
 class Owners {
  public:
-  // Returns kConfig if a pattern is not a valid regular expression.
+  // Compiles the patterns that assign owners to cursors and topics. Returns a kConfig error if one is invalid.
   static Result<Owners> compile(const std::vector<OwnerPattern>& patterns);
 
   // Returns the first non-empty `owner` property. Either argument may be null.
   static std::optional<std::string> by_property(const Properties* subscription, const Properties* ns);
 
-  // Returns the owner of the first matching pattern. Skip `ok` cursors to save CPU.
+  // Returns the owner assigned by the first matching pattern. Matching is expensive, so avoid calling this for healthy
+  // cursors.
   std::optional<std::string> by_pattern(const Subject& subject) const;
 
  private:

@@ -19,7 +19,7 @@ struct Patterns {
   // Creates a set without owner or silence patterns.
   Patterns(OriginPatterns only) : origins(std::move(only)) {}
 
-  // Returns kConfig, naming the configuration key and the pattern, if a regular expression is invalid.
+  // Compiles the configured regular expressions. If one is invalid, returns a kConfig error that names it and its key.
   static Result<Patterns> compile(const Thresholds& limits) {
     auto origins = OriginPatterns::compile(limits.origins);
     if (!origins) return origins.error();

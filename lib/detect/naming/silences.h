@@ -18,7 +18,7 @@ namespace tidemark::detect {
 
 class Silences {
  public:
-  // Returns kConfig if a pattern is not a valid regular expression.
+  // Compiles the regular expressions of the configured silences. Returns a kConfig error if one is invalid.
   static Result<Silences> compile(const std::vector<SilencePattern>& patterns);
 
   // Returns the reason given by the `tidemark.keep` property, or an empty string if the property is absent or "false".

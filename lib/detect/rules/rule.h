@@ -40,9 +40,11 @@ enum RuleInput : unsigned {
 
 // A topic's ledgers and durable cursor positions, as input for the retention arithmetic.
 struct TrimView {
-  std::unique_ptr<model::Ledgers> ledgers_with_close_times;  // owns `topic.ledgers` if observed close times were added
+  // A copy of the ledger list with observed close times added. If set, `topic.ledgers` points to it.
+  std::unique_ptr<model::Ledgers> ledgers_with_close_times;
   retention::Topic topic;
-  std::vector<std::size_t> cursor_of;  // for each durable position, its index in TopicView::cursors
+  // Maps each durable cursor position to the index of its cursor in TopicView::cursors.
+  std::vector<std::size_t> cursor_of;
 };
 
 // Input of Rule::update.
@@ -60,7 +62,8 @@ struct TopicContext {
   const Patterns& patterns;
   std::span<const CursorContext> cursors;
   std::span<const model::CursorVerdict> verdicts;
-  const TrimView* trim;  // null unless the position of every durable cursor is known
+  // The topic's ledgers and cursor positions. Null if the position of any durable cursor is unknown.
+  const TrimView* trim;
   const history::Topic& history;
   const history::TimeSeriesStore& store;
 };
@@ -79,9 +82,11 @@ struct RuleOutput;
 // A rule's descriptor and entry points. Exactly one of the two check functions must be set.
 struct Rule {
   std::string_view name;
-  model::Level level;            // default level of the rule's findings
-  model::Severity severity;      // default severity of the rule's findings
-  unsigned inputs;               // RuleInput flags
+  // The kind of object that the rule reports on by default, such as a topic or a bookie.
+  model::Level level;
+  model::Severity severity;  // default severity of the rule's findings
+  // The data that the rule reads, as a bitmask of RuleInput flags.
+  unsigned inputs;
   std::string_view description;  // one sentence that says what the rule detects
   std::string_view remedy;       // what the operator should do
   // Optional. Updates the rule's state once per poll, before any check runs.
@@ -104,7 +109,7 @@ struct RuleOutput {
   model::Finding& add_namespace(const std::string& ns);
   model::Finding& add_topic(const model::TopicView& topic);
   model::Finding& add_cursor(const model::TopicView& topic, const model::CursorView& cursor);
-  // Also sets `since_ms` to the time of the bookie's last status change.
+  // Appends a finding for the bookie, with `since_ms` set to the time of the bookie's last status change.
   model::Finding& add_bookie_status(const model::BookieView& bookie);
 };
 

@@ -18,7 +18,8 @@ namespace tidemark::detect {
 
 // Names a family of time series with one series per key, such as a topic or bookie name.
 struct SeriesTable {
-  std::string_view prefix;  // must be unique among all tables
+  // Prefix of this table's time series names. It must be unique among all tables.
+  std::string_view prefix;
 
   std::string name(std::string_view key) const { return std::string(prefix).append(" ").append(key); }
 
@@ -63,7 +64,8 @@ struct RuleState {
   TimeMs updated_ms = 0;  // time of the last save; 0 if no state was saved
 };
 
-// Stores one `T`, a struct derived from RuleState, per key. Each key uses one series per field, plus one.
+// Stores a rule's state struct `T` per key, such as a bookie name. Each key uses one time series per field and one for
+// the field count.
 template <class T>
 class StateTable {
  public:

@@ -8,7 +8,8 @@ namespace {
 
 using Points = std::span<const history::Point>;
 
-constexpr double kNearLimit = 50000;  // 5 percentage points, the gap between BookKeeper's warning and limit
+// Usage within 5 percentage points of the limit counts as near the limit. The value is in millionths.
+constexpr double kNearLimit = 50000;
 
 std::int64_t highest(Points points) {
   std::int64_t max = 0;
@@ -16,8 +17,8 @@ std::int64_t highest(Points points) {
   return max;
 }
 
-// Returns true if the recent rise is normal fluctuation: less than twice the largest earlier fluctuation, and less than
-// one fluctuation above the earlier peak.
+// Returns true if the recent rise in usage is normal fluctuation. The rise must be less than twice the largest past
+// fluctuation. Usage must also be below the earlier peak plus that fluctuation.
 bool is_fluctuation(Points points, Points recent, std::int64_t highest_before, Duration length) {
   const auto fluctuation = max_fluctuation(points, length);
   const auto rise = points.back().value - lowest(recent);
@@ -53,7 +54,8 @@ std::vector<Duration> recent_lengths(Points points, const Thresholds& thresholds
   const auto low = lowest(points) + (points.back().value - lowest(points)) / 20;
   const auto began =
       std::find_if(points.rbegin(), points.rend(), [&](const auto& point) { return point.value <= low; });
-  // A rise of up to five days (with default settings) may only be a busy working week.
+  // Test the whole period of rising usage only if it exceeds five days (by default). A shorter rise may only be a busy
+  // working week.
   const Duration rises{points.back().at - began->at};
   if (rises > thresholds.disk_min_history * 5 / 3) lengths.push_back(rises);
   for (auto length = thresholds.disk_min_history; criteria_over(length, thresholds).points >= 8; length /= 2)
@@ -61,7 +63,8 @@ std::vector<Duration> recent_lengths(Points points, const Thresholds& thresholds
   return lengths;
 }
 
-// Replaces the trend's slope with the slope since `begin` if that is significantly below `threshold` per day.
+// Lowers the trend's slope if growth has slowed. The slope of the samples since `begin` is used if its whole confidence
+// interval is below `threshold` per day.
 void slow_down(Trend& trend, Points points, TimeMs begin, double threshold) {
   TrendCriteria criteria;
   criteria.points = 8;
@@ -146,7 +149,8 @@ std::optional<Trend> long_term_trend(Points points, const Thresholds& thresholds
 std::vector<Trend> recent_trends(Points points, double limit, bool fills, const Thresholds& thresholds) {
   std::vector<Trend> slopes;
   if (points.empty() || points.back().at - points.front().at < thresholds.disk_min_history.count()) return slopes;
-  // Near the limit, report a rise even if usage was as high before, because a manual cleanup may have ended that peak.
+  // When usage is near the limit, report growth even below an earlier peak. That peak may have ended only because an
+  // operator cleaned up.
   const bool near = static_cast<double>(points.back().value) > limit - kNearLimit;
   for (const auto length : recent_lengths(points, thresholds)) {
     const auto recent = from(points, points.back().at - length.count());

@@ -22,22 +22,24 @@ std::span<const history::Point> until(std::span<const history::Point> points, Ti
 // Returns the minimum value. `points` must not be empty.
 std::int64_t lowest(std::span<const history::Point> points);
 
-// Returns the criteria for a trend over `length`: 24 samples, or 90% of the samples in that period if that is fewer.
+// Returns the criteria for detecting a trend in a window of `length`. They require 24 samples, or 90% of the samples
+// that fit in the window if that is fewer.
 TrendCriteria criteria_over(Duration length, const Thresholds& thresholds);
 
 // Returns the long-term trend if usage grows and has not stopped growing in the second half of the samples.
 std::optional<Trend> usage_trend(std::span<const history::Point> points, const Thresholds& thresholds);
 
-// Returns the largest rise within `length` that later fell back by at least half, such as a weekly cycle.
+// Measures the normal fluctuation of usage, such as a weekly cycle. Returns the largest rise within `length` that later
+// fell back by at least half.
 std::int64_t max_fluctuation(std::span<const history::Point> points, Duration length);
 
 // Returns the trend of all samples, using the more recent slope if growth has slowed. Returns nullopt with less than
 // detect.disk_min_history of samples.
 std::optional<Trend> long_term_trend(std::span<const history::Point> points, const Thresholds& thresholds);
 
-// Returns the ongoing growth trends over several recent windows. Normal fluctuation is excluded unless usage is within
-// 5 percentage points of `limit`. Set `fills` if the long-term trend already reaches the limit; any new peak then
-// counts.
+// Returns a trend for each recent time window in which usage is still growing. Normal fluctuation is ignored unless
+// usage is within 5 percentage points of `limit`. Set `fills` if the long-term trend reaches the limit. Usage 2
+// percentage points above the earlier peak is then never dismissed as fluctuation.
 std::vector<Trend> recent_trends(std::span<const history::Point> points, double limit, bool fills,
                                  const Thresholds& thresholds);
 

@@ -35,7 +35,8 @@ bool is_broker_unavailable(const model::Snapshot& snapshot) {
 bool is_outage(const model::Snapshot& snapshot) {
   if (is_broker_unavailable(snapshot)) return true;
   const auto needed = snapshot.defaults.ensemble.value_or(1);
-  if (static_cast<std::int64_t>(snapshot.bookies.size()) < needed) return false;  // the bookie list is incomplete
+  // If fewer bookies are known than the ensemble size, assume that the bookie list is incomplete.
+  if (static_cast<std::int64_t>(snapshot.bookies.size()) < needed) return false;
   return !snapshot.bookies.empty() &&
          std::count_if(snapshot.bookies.begin(), snapshot.bookies.end(), is_writable) < needed;
 }

@@ -13,13 +13,15 @@ namespace tidemark::detect {
 
 // The conditions under which a time series counts as growing.
 struct TrendCriteria {
-  Duration min_span{0};          // minimum time between the first and last sample
-  double min_rise = 0;           // minimum increase, in the unit of the series
+  Duration min_span{0};  // minimum time between the first and last sample
+  // Minimum increase that counts as growth, in the unit of the time series.
+  double min_rise = 0;
   double min_relative_rise = 0;  // minimum increase as a fraction of the starting value
   std::size_t points = 24;       // minimum number of samples
   double significance = 0.01;
-  double min_trough_rise =
-      0.25;  // minimum rise of the 10th percentile relative to the total rise; a straight line has 0.5
+  // Rejects sawtooth patterns: the 10th percentile of the samples must rise by this fraction of the total increase. The
+  // percentile is compared between the two halves of the period, so linear growth yields 0.5.
+  double min_trough_rise = 0.25;
 };
 
 // The median slope and its 99% confidence interval.

@@ -18,7 +18,8 @@ namespace {
 constexpr double kDefaultSuspendsAt = 0.90;         // default of BookKeeper's diskUsageWarnThreshold
 constexpr Duration kTwoGcRuns{30LL * 60000};        // Pulsar runs bookie garbage collection every 15 minutes by default
 constexpr Duration kMinorCompaction{90LL * 60000};  // default minor compaction interval plus garbage collection
-constexpr Duration kMaxWait{2LL * 3600000};         // report even if garbage collection never runs
+// Maximum time to wait for bookie garbage collection before reporting unreclaimed space.
+constexpr Duration kMaxWait{2LL * 3600000};
 
 double suspends_at(const model::BookieView& bookie) {
   return std::min(bookie.compaction.suspends_at.value_or(kDefaultSuspendsAt), usage_limit_of(bookie));
@@ -29,11 +30,14 @@ bool is_nearly_full(const model::BookieView& bookie) {
 }
 
 struct GarbageState : RuleState {
-  std::int64_t stored_bytes = 0;                // lower bound for the size of the entry logs
-  std::optional<std::int64_t> reclaimed_bytes;  // the bookie's counter at the last poll
-  std::optional<std::int64_t> usage;            // mean usage of the ledger directories, in millionths
-  std::int64_t dirs = 0;                        // number of directories in that mean
-  Timestamp since;                              // start of the period with mostly garbage and no significant reclaim
+  std::int64_t stored_bytes = 0;  // lower bound for the size of the entry logs
+  // The bookie's reclaimed-bytes counter at the last poll.
+  std::optional<std::int64_t> reclaimed_bytes;
+  std::optional<std::int64_t> usage;  // mean usage of the ledger directories, in millionths
+  // Number of ledger directories included in the mean disk usage.
+  std::int64_t dirs = 0;
+  // Time since which the entry logs have been at least half garbage without significant space being reclaimed.
+  Timestamp since;
   std::optional<std::int64_t> reclaimed_at_start;
   std::optional<std::int64_t> collections_at_start;
 
@@ -47,7 +51,8 @@ void update_stored_bytes(const model::BookieView& bookie, GarbageState& state) {
   auto stored = state.stored_bytes - counter_increase(state.reclaimed_bytes, *bookie.logs.reclaimed_bytes);
   if (const auto mean = mean_usage(bookie)) {
     const auto usage = rounded(*mean * kMillion);
-    // Some BookKeeper releases undercount reclaimed bytes, so a drop in disk usage also lowers the estimate.
+    // Some BookKeeper releases undercount reclaimed bytes, so a drop in disk usage also lowers the estimated entry log
+    // size.
     if (state.dirs == std::ssize(bookie.dir_usage_ratio) && usage < state.usage) {
       const auto ratio = static_cast<double>(usage) / static_cast<double>(*state.usage);
       stored = std::min<std::int64_t>(stored, rounded(static_cast<double>(state.stored_bytes) * ratio));
@@ -59,8 +64,8 @@ void update_stored_bytes(const model::BookieView& bookie, GarbageState& state) {
   state.reclaimed_bytes = bookie.logs.reclaimed_bytes;
 }
 
-// The timer restarts when the bookie restarts or reclaims 10% of its garbage. Smaller amounts do not count, because a
-// busy bookie deletes a few entry logs even while compaction is suspended.
+// Tracks how long a bookie's entry logs have been at least half garbage. The timer restarts when the bookie restarts or
+// reclaims 10% of the garbage. Smaller amounts are deleted even while compaction is suspended.
 void update_timer(const model::BookieView& bookie, TimeMs now, GarbageState& state) {
   constexpr std::int64_t kDefaultMinBytes = 1LL << 30;
   const auto min_bytes = bookie.capacity_bytes ? *bookie.capacity_bytes / 20 : kDefaultMinBytes;
@@ -93,7 +98,8 @@ std::vector<Garbage> find_garbage(const ClusterContext& c) {
   for (const auto& bookie : c.snapshot.bookies) {
     const auto state = kGarbage.load(c.store, bookie.name);
     if (state.since.ms == 0 || !bookie.live_bytes || !bookie.logs.reclaimed_bytes) continue;
-    // The timer pauses while the bookie is unreachable, because it may be reclaiming space in the meantime.
+    // Time during which the bookie is unreachable does not count toward the age of its garbage, because the bookie may
+    // be reclaiming space.
     const auto since_ms = state.since.ms + c.snapshot.at_ms - state.updated_ms;
     found.push_back({bookie, *bookie.live_bytes, state.stored_bytes, since_ms, {}});
     if (bookie.logs.collections && state.collections_at_start)

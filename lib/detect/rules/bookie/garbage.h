@@ -13,11 +13,14 @@ namespace tidemark::detect {
 
 // A bookie whose entry logs are at least half garbage.
 struct Garbage {
-  const model::BookieView& bookie;  // points into the snapshot
+  // The bookie that holds the deleted data. The cluster snapshot owns this object.
+  const model::BookieView& bookie;
   std::int64_t live_bytes = 0;
-  std::int64_t stored_bytes = 0;            // lower bound for live bytes plus garbage
-  TimeMs since_ms = 0;                      // no significant space has been reclaimed since this time
-  std::optional<std::int64_t> collections;  // garbage collection runs after `since_ms`
+  // Lower bound for the size of the bookie's entry logs, including deleted ledger data.
+  std::int64_t stored_bytes = 0;
+  TimeMs since_ms = 0;  // no significant space has been reclaimed since this time
+  // Number of garbage collection runs on the bookie since `since_ms`.
+  std::optional<std::int64_t> collections;
 };
 
 // Updates the garbage estimate of every reachable bookie.

@@ -18,8 +18,9 @@ using model::LedgerUse;
 using model::Unreferenced;
 using model::UnreferencedLedger;
 
-constexpr Duration kMinScanGap{3600000};  // two scans closer together could both see a deletion in progress
-constexpr std::size_t kMaxListed = 100;   // maximum number of ledger IDs in the evidence
+// Minimum time between the two scans that confirm an orphaned ledger. It lets a deletion in progress finish.
+constexpr Duration kMinScanGap{3600000};
+constexpr std::size_t kMaxListed = 100;  // maximum number of ledger IDs in the evidence
 
 bool is_proven(const UnreferencedLedger& unreferenced, TimeMs at_ms) {
   return unreferenced.why != Unreferenced::kUnproven && model::is_settled(unreferenced.ledger, at_ms);

@@ -6,13 +6,16 @@
 namespace tidemark::detect::rules::read_cache_thrash {
 namespace {
 
-constexpr double kMinMissesPerSecond = 200;  // fewer cache misses do not put significant load on the disk
+// Read cache misses below this rate are ignored, because they put little load on the disk.
+constexpr double kMinMissesPerSecond = 200;
 constexpr double kMaxHitRatio = 0.5;
-constexpr double kMaxUsedRatio = 0.1;  // fraction of prefetched entries that are read; near 1 in a healthy catch-up
+// The read cache counts as thrashing only if clients read less than this fraction of the prefetched entries.
+constexpr double kMaxUsedRatio = 0.1;
 
 struct Counter {
   std::optional<std::int64_t> total;
-  std::int64_t increase = 0;  // since the previous poll
+  // Increase of the counter since the previous poll.
+  std::int64_t increase = 0;
 
   void update(std::int64_t value) {
     increase = counter_increase(total, value);

@@ -49,7 +49,8 @@ Removals pending_removals(const model::Evaluation& evaluation, TimeMs now) {
   return removals;
 }
 
-// Reports a cleanup until the brokers have trimmed the ledgers, and for at least an hour to cover garbage collection.
+// Reports that disk space is still being reclaimed after subscriptions were deleted. The finding lasts until the
+// brokers have trimmed the ledgers, and at least an hour to cover bookie garbage collection.
 void pending_after_removals(const ClusterContext& c, std::int64_t bookies_with_garbage, RuleOutput& out) {
   const auto removals = pending_removals(c.evaluation, c.snapshot.at_ms);
   if (removals.by_topic.empty()) return;

@@ -12,7 +12,8 @@
 namespace tidemark::detect::rules::writable_bookies_low {
 namespace {
 
-constexpr Duration kStartupGrace{5LL * 60000};  // a starting bookie is briefly unregistered
+// Grace period for unregistered bookies, because a bookie is briefly unregistered while it starts.
+constexpr Duration kStartupGrace{5LL * 60000};
 
 struct Bookies {
   std::int64_t all = 0;

@@ -50,7 +50,8 @@ void update(const UpdateContext& c) {
     if (const auto median = daily_median(points_in(c.store, kLatency.name(broker.name)), c.snapshot))
       state.baseline_ms = median;
     if (p90) c.store.add(kLatency.name(broker.name), now, *p90, kOneDay);
-    // A poll without latency samples changes nothing, unless a broker that had timed out is reachable again.
+    // Update the count of slow polls only if the broker has latency samples, timed out, or just recovered from
+    // timeouts.
     if (p90 || broker.request_timeouts > 0 || (state.timeouts > 0 && broker.reachable)) {
       state.timeouts = broker.request_timeouts;
       const bool slow = state.timeouts > 0 || (p90 && state.baseline_ms &&

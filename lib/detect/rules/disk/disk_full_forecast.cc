@@ -25,7 +25,8 @@ struct Group {
   std::int64_t bytes = 0;  // physical bytes, including replicas
 };
 
-// Returns the group shared by all abandoned and unused cursors of a topic, or an empty string if their groups differ.
+// Returns the name pattern, such as "etl-*", that all abandoned and unused cursors of a topic share. Returns an empty
+// string if their patterns differ.
 std::string_view only_group(std::span<const model::CursorVerdict> cursors) {
   std::string_view only;
   for (const auto& cursor : cursors) {

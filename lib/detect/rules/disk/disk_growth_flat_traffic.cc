@@ -258,8 +258,9 @@ class GrowthAnalyzer {
     bytes_for(growth.by_cause, GrowthCause::kUnexplained) += rest - garbage;
   }
 
-  // Attributes one bookie's growth. Garbage and re-replication are measured per bookie; the rest follows the cluster's
-  // causes. If the cluster is not growing, the rest counts as rebalancing and must exceed the normal fluctuation.
+  // Returns one bookie's disk growth by cause, or nullopt if there is no growth to report. Garbage and re-replication
+  // are measured on the bookie. The rest is split in the same proportions as the cluster's growth, or counts as
+  // rebalancing if the cluster is not growing.
   std::optional<DiskGrowth> bookie_growth(const model::BookieView& bookie, const model::DiskForecast& forecast,
                                           const DiskGrowth* cluster) const {
     const auto points = disk_points(store_, forecast.bookie, forecast.dir);
@@ -312,7 +313,7 @@ class GrowthAnalyzer {
 
 constexpr std::size_t kMaxNamespaces = 10;
 
-// Evidence keys, indexed by GrowthCause.
+// The key under which a finding reports each cause of disk growth, indexed by GrowthCause.
 constexpr std::array<std::string_view, model::kGrowthCauses> kShares{
     "pinned_percent",      "garbage_percent",           "unexplained_percent",   "lagging_percent",
     "replication_percent", "retention_filling_percent", "re_replication_percent"};
@@ -338,7 +339,7 @@ std::string format_namespaces(const DiskGrowth& growth) {
   return text;
 }
 
-// Describes the largest cause. Its share can exceed 100% if other data shrank during the period.
+// Describes the largest cause of disk growth. Its share can exceed 100% if other data shrank during the period.
 std::string describe_cause(const DiskGrowth& growth) {
   constexpr double kRounding = 5;
   const auto part = share(growth, growth.by_cause.at(static_cast<std::size_t>(growth.cause)));
@@ -375,7 +376,8 @@ model::Evidence evidence_of(const DiskGrowth& growth) {
 void update(const UpdateContext& c) { observe_traffic(c.snapshot, c.thresholds, c.store); }
 
 void check(const ClusterContext& c, RuleOutput& out) {
-  // A shard or sidecar would report the topics of other instances as unexplained growth.
+  // Skip the rule if this instance monitors only part of the cluster. Other topics would appear as unexplained disk
+  // growth.
   if (c.snapshot.scope != model::MonitoringScope{}) return;
   out.measurements.growths = GrowthAnalyzer(c.snapshot, c.store, c.thresholds).find(c.evaluation.disks);
   for (const auto& growth : out.measurements.growths) {

@@ -17,9 +17,10 @@ namespace {
 
 constexpr double kDefaultLimit = 0.95;  // default of BookKeeper's diskUsageThreshold
 
-// Saved whenever a directory is forecast to fill.
+// The disk usage of a ledger directory, saved while the directory is forecast to fill.
 struct FillingState : RuleState {
-  std::int64_t usage = 0;  // in millionths of the disk size
+  // Used space, in millionths of the disk size.
+  std::int64_t usage = 0;
 
   auto fields() { return std::tie(usage); }
 };
@@ -200,7 +201,7 @@ void update_filling_state(std::vector<model::DiskForecast>& forecasts, const mod
     const auto last = kFilling.load(store, key);
     const auto usage = rounded(forecast.usage * kMillion);
     if (is_within_horizon(forecast)) {
-      // A trend of only a few hours may be a one-time import, so it is not remembered.
+      // Save the disk-full forecast for later polls only if the trend is long enough to rule out a one-time import.
       if (forecast.to_ms - forecast.from_ms > thresholds.disk_min_history.count() / 2)
         kFilling.save(store, key, snapshot.at_ms, {{}, usage});
       forecast.fills = true;

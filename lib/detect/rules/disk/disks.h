@@ -50,8 +50,9 @@ std::vector<history::Point> disk_points(const history::TimeSeriesStore& store, s
 // Returns true if the disk will be full within the forecast horizon, which equals the length of the observed trend.
 bool is_within_horizon(const model::DiskForecast& forecast);
 
-// Sets DiskForecast::fills. The flag stays set for detect.disk_min_history plus one day after a forecast ends, so a
-// quiet weekend does not clear it. It clears earlier if usage drops by more than its normal fluctuation.
+// Sets DiskForecast::fills for disks that are forecast to fill up. The flag outlasts the forecast by up to
+// detect.disk_min_history plus one day, so a quiet weekend does not clear it. It clears earlier if usage drops by more
+// than its normal fluctuation.
 void update_filling_state(std::vector<model::DiskForecast>& forecasts, const model::Snapshot& snapshot,
                           const Thresholds& thresholds, history::TimeSeriesStore& store);
 

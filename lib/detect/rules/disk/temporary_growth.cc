@@ -49,7 +49,8 @@ std::optional<TimeMs> lifetime_ms(const model::Snapshot& snapshot, const model::
 std::vector<TemporaryGrowth> temporary_growths(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
                                                TimeMs from) {
   std::vector<TemporaryGrowth> found;
-  // A shard or sidecar cannot see the growth of all namespaces. Skipping the correction only makes forecasts earlier.
+  // An instance that monitors only part of the cluster cannot tell how much of the growth is temporary. It treats all
+  // growth as permanent, so it may forecast a full disk too early.
   if (snapshot.scope != model::MonitoringScope{}) return found;
   std::int64_t all = 0;
   for (const auto& [name, ns] : snapshot.namespaces) {

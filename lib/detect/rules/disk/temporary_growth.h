@@ -13,8 +13,9 @@ namespace tidemark::detect {
 // Forecasts must not extrapolate it beyond `ends_ms`.
 struct TemporaryGrowth {
   TimeMs ends_ms = 0;
-  double share = 0;          // fraction of the total growth of all namespaces
-  std::string_view ns;       // points into the snapshot
+  double share = 0;  // fraction of the total growth of all namespaces
+  // Name of the growing namespace. The cluster snapshot owns the string.
+  std::string_view ns;
   bool acknowledged = true;  // true if retention ends the growth, false if the TTL does
 };
 

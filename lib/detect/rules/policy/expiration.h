@@ -10,7 +10,8 @@ namespace tidemark::detect {
 
 // How long a subscription has been without a consumer.
 struct Absence {
-  std::optional<Duration> present;  // lower bound for the current inactive period
+  // Lower bound for how long the subscription has currently been without a consumer.
+  std::optional<Duration> present;
   std::optional<Duration> longest;  // longest recent inactive period after which a consumer returned
 };
 
@@ -18,8 +19,10 @@ struct Absence {
 struct Expiry {
   bool operator==(const Expiry&) const = default;
 
-  bool expired_in_pause = false;  // it would have been deleted before its consumer returned
-  bool expires_now = false;       // it would have been deleted during the current inactive period
+  // True if the subscription would have expired during an earlier pause, before its consumer returned.
+  bool expired_in_pause = false;
+  // True if the subscription would have expired during its current period without a consumer.
+  bool expires_now = false;
 };
 
 // Returns the effect of the expiration time `limit` on a subscription.

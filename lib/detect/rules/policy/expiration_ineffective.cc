@@ -1,4 +1,5 @@
-// Brokers skip unloaded topics and replicated subscriptions. Some versions also restart the timer on every topic load.
+// Reports inactive subscriptions that should have expired. Brokers do not expire replicated subscriptions or those on
+// unloaded topics. Some Pulsar versions also restart the expiration timer on every topic load.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -23,7 +24,8 @@ struct Survivor {
   const model::TopicView& topic;
   const model::CursorView& cursor;
   TimeMs inactive_since = 0;
-  Duration allowed{0};  // the expiration time plus one check interval
+  // The subscription expiration time plus one broker expiry check interval.
+  Duration allowed{0};
 };
 
 struct Cause {
@@ -31,7 +33,8 @@ struct Cause {
   std::int64_t loads = 0;  // topic loads since the subscription's last activity
 };
 
-// Counts the topic loads since the subscription's last activity. Broker timestamps can prove one unobserved load.
+// Returns how often the topic was loaded since the subscription's last activity. Returns at least 1 if the topic's load
+// time is later than that activity.
 std::int64_t loads_since(const Survivor& survivor, const history::Topic& topic_history) {
   const auto* known = topic_history.find(survivor.cursor.name);
   const auto counted = known != nullptr ? static_cast<std::int64_t>(survivor.topic.epoch - known->active_epoch) : 0;
@@ -46,7 +49,7 @@ std::optional<Cause> cause_of(const model::Snapshot& snapshot, const Survivor& s
   if (survivor.cursor.replicated) return Cause{"replicated"};
   if (survivor.topic.loaded == model::Loaded::kNo) return Cause{"unloaded"};
   if (!model::load_restarts_expiration(snapshot.version)) return std::nullopt;
-  // A reload explains nothing if the expiration time has also passed since that reload.
+  // A topic reload restarts the expiration timer. Rule it out as the cause if the restarted timer has also run out.
   const auto& started = survivor.topic.epoch_started_ms;
   if (started && snapshot.at_ms - *started > survivor.allowed.count()) return std::nullopt;
   const auto loads = loads_since(survivor, topic_history);
@@ -72,7 +75,8 @@ bool is_inactive(const model::CursorVerdict& verdict) {
 
 struct Group {
   std::int64_t subscriptions = 0;
-  std::int64_t loads = 0;  // the highest topic load count in the group
+  // The most topic loads that any of these subscriptions has seen since its last activity.
+  std::int64_t loads = 0;
   TimeMs inactive_since = 0;
   std::string worst_topic;
   std::string worst_cursor;
@@ -87,7 +91,8 @@ void add_to_group(Group& group, const Survivor& survivor, const Cause& cause) {
   group.worst_cursor = survivor.cursor.name;
 }
 
-using Groups = std::map<std::pair<std::string, std::string_view>, Group>;  // keyed by namespace and cause
+// Subscriptions that failed to expire, grouped by namespace and cause.
+using Groups = std::map<std::pair<std::string, std::string_view>, Group>;
 
 void collect_survivors(const ClusterContext& c, const model::TopicView& topic,
                        std::span<const model::CursorVerdict> evaluation, Groups& groups) {
@@ -96,7 +101,8 @@ void collect_survivors(const ClusterContext& c, const model::TopicView& topic,
   const auto minutes = model::expiration_minutes_of(c.snapshot, ns->second).value.value_or(0);
   if (minutes <= 0) return;
   const Duration allowed = std::chrono::minutes{minutes} + check_interval(c.snapshot);
-  std::optional<history::Topic> topic_history;  // unpacked on demand, because few topics need it
+  // The topic's history is unpacked on demand, because few topics need it.
+  std::optional<history::Topic> topic_history;
   for (std::size_t i = 0; i < evaluation.size(); ++i) {
     const auto& cursor = topic.cursors[i];
     if (!is_inactive(evaluation[i])) continue;

@@ -1,5 +1,5 @@
-// Before Pulsar 2.8.1, an expiration time of 0 selected the broker default. Older namespaces may still store that
-// value.
+// Before Pulsar 2.8.1, a subscription expiration time of 0 selected the broker default. Older namespaces may still
+// store that value.
 #include "detect/rules/rule.h"
 #include "model/policies.h"
 #include "retention/protection.h"

@@ -1,4 +1,4 @@
-// Reports one finding per cause. Namespaces without topics are skipped.
+// Audits namespace policies and reports each kind of problem separately. Namespaces without topics are skipped.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -1,4 +1,5 @@
-// Brokers delete only closed ledgers, so the allowed age includes the maximum rollover time and one check interval.
+// Reports data that is older than its TTL and retention policies allow. Brokers delete only closed ledgers, so the
+// allowed age includes the maximum rollover time and one check interval.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -37,7 +38,7 @@ Lifetime lifetime_of(const model::Snapshot& snapshot, const model::TopicView& to
   Lifetime lifetime;
   lifetime.acknowledged = *retention + rollover + std::chrono::seconds{retention_check_seconds(snapshot)};
   const auto ttl = lifetime.ttl = std::chrono::seconds{model::ttl_seconds_of(snapshot, topic).value.value_or(0)};
-  // Allow TTL plus retention if retention is the longer of the two; otherwise allow only the TTL.
+  // Unacknowledged data may be as old as the TTL. The retention time is added if it is longer than the TTL.
   const auto max_age = ttl < *retention ? ttl + *retention : Duration{ttl};
   if (ttl.count() > 0) lifetime.unacknowledged = max_age + rollover + model::expiry_check(snapshot.defaults);
   return lifetime;
@@ -95,7 +96,7 @@ struct Worst {
   std::int64_t topics = 0;
 };
 
-// Keyed by namespace and cause.
+// The worst case of data outliving its TTL or retention, for each namespace and cause.
 using WorstByCause = std::map<std::pair<std::string, std::string>, Worst>;
 
 void add_overdue(WorstByCause& by_cause, const std::string& cause, std::optional<OverdueData> old) {

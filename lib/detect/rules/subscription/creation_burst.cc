@@ -23,8 +23,8 @@ bool is_still_unused(const CursorContext& context) {
          context.inactive_for(context.thresholds.burst_after);
 }
 
-// Returns the subscription's name group, or an empty string if it is silenced. An `ok` verdict has neither a group nor
-// a silence, so both are looked up here.
+// Returns the subscription's name pattern, such as "etl-*", or an empty string if the subscription is silenced.
+// Patterns and silences are not precomputed for healthy subscriptions, so they are looked up here.
 std::string group_of(const CursorContext& context, const model::CursorVerdict& verdict, const Patterns& patterns) {
   if (verdict.state != model::State::kOk) return verdict.silence ? std::string() : verdict.group;
   const auto keep_reason = context.history.annotations ? context.history.annotations->keep_reason : std::string();

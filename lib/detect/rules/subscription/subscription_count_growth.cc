@@ -87,7 +87,8 @@ class Partitions {
 };
 
 struct ClusterCounts {
-  std::map<std::string, Counts, std::less<>> topics;  // only topics that get their own time series
+  // Subscription counts by topic name, only for topics that get their own time series.
+  std::map<std::string, Counts, std::less<>> topics;
   std::map<std::string_view, Counts> namespaces;
   std::map<std::string_view, Counts> tenants;
   Counts cluster;
@@ -138,7 +139,8 @@ bool is_outage(const model::Snapshot& snapshot, const ClusterCounts& all, const 
   };
   if (is_broker_unavailable(snapshot)) return true;
   if (std::none_of(snapshot.bookies.begin(), snapshot.bookies.end(), missing)) return false;
-  const auto* before = store.find(kAllConnected);  // last recorded before the outage
+  // This series ends with the number of connected subscriptions before the outage.
+  const auto* before = store.find(kAllConnected);
   return before != nullptr && 2 * all.cluster.connected < before->last_value();
 }
 
@@ -163,7 +165,8 @@ std::vector<history::Point> downsample(const std::vector<history::Point>& points
   return half;
 }
 
-// Returns nullopt if the series covers less than half of detect.growth_window or has barely changed.
+// Returns the trend of a subscription count. Returns nullopt if the series covers less than half of
+// detect.growth_window or has barely changed.
 std::optional<Trend> count_trend(const history::Series& series, const Thresholds& thresholds) {
   const auto slot_ms = std::max<std::int64_t>(thresholds.growth_window.count() / history::Series::kSlots, 1);
   const auto all = series.points();
@@ -178,7 +181,8 @@ std::optional<Trend> count_trend(const history::Series& series, const Thresholds
   TrendCriteria criteria;
   criteria.min_rise = kMinRise;
   criteria.min_relative_rise = kMinRelativeRise;
-  criteria.min_trough_rise = 0.125;  // relaxed, because deployments add subscriptions in steps
+  // Accept less steady growth than by default, because deployments add subscriptions in steps.
+  criteria.min_trough_rise = 0.125;
   return trend_of(points, criteria);
 }
 

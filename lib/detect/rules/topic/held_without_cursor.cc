@@ -1,4 +1,5 @@
-// Reports one finding per cause. Acknowledged entries in a ledger that a cursor is still reading are not counted.
+// Reports ledgers that remain stored although no durable cursor needs them, with one finding per cause. Acknowledged
+// entries in a ledger that a cursor is still reading are not counted.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -19,7 +20,8 @@ constexpr std::int64_t kMebibyte = 1048576;
 struct Cause {
   std::string_view name;
   Severity severity;
-  bool expected;  // expected in a healthy cluster, so normally exported only as a metric
+  // True if healthy clusters also keep ledgers for this reason. By default, such storage is only exported as a metric.
+  bool expected;
   std::string_view text;
 };
 

@@ -118,7 +118,8 @@ void check_size_quota(const TopicContext& c, RuleOutput& out) {
   if (c.topic.backlog_bytes.value_or(0) <= 0) return;
   const auto* series = c.store.find(kUsage.name(c.topic.name));
   if (series == nullptr) return;
-  const bool loaded = c.topic.loaded == model::Loaded::kYes;  // if the load state is unknown, keep using older samples
+  // If it is unknown whether the topic is loaded, the forecast keeps using older backlog samples.
+  const bool loaded = c.topic.loaded == model::Loaded::kYes;
   if (loaded && now - series->last_ms() > 2 * c.snapshot.interval.count()) return;
   const auto quota = producer_quota_of(c.snapshot, c.topic);
   if (!quota) return;
@@ -153,8 +154,8 @@ void check_size_quota(const TopicContext& c, RuleOutput& out) {
                   used / kMillion * 100, format_bytes(quota->bytes), format_duration(Duration{*at - now}));
 }
 
-// Reports an age quota that is reached, or will be within as much time as the cursor has already been stationary. No
-// forecast is made for a periodic consumer that is expected to return.
+// Reports a backlog age quota that is reached or will be soon. A cursor that has not moved for N hours is forecast N
+// hours ahead. No forecast is made for a periodic consumer that is expected to return.
 void check_age_quota(const TopicContext& c, RuleOutput& out) {
   const auto quota = age_quota_of(c.snapshot, c.topic);
   if (!quota) return;

@@ -1,4 +1,5 @@
-// A mismatch must appear in two comparisons, because creating or deleting a topic also causes a brief mismatch.
+// A topic metadata mismatch is reported only if two checks find it, because creating or deleting a topic also causes a
+// brief mismatch.
 #include <fmt/format.h>
 
 #include <algorithm>
