@@ -26,11 +26,12 @@ class SimulatedCluster {
   // Advances the simulation. Every request also advances it to the time of the clock.
   void advance_to(TimeMs now) { world_.advance_to(now); }
 
-  // See World::ground_truth().
+  // Returns the true state of every existing subscription that a simulated client created.
   std::vector<GroundTruth> truth() const { return world_.ground_truth(); }
 
-  // Sends a request to the node `name`, such as "broker-0:8080". The status is 0 if the node is down or unknown.
-  // reply() only marks injected network faults. get() applies them by dropping or truncating the response.
+  // Send a request to the broker or bookie `name`, such as "broker-0:8080". The status is 0 if that node is down or
+  // unknown. reply() describes injected network faults in its result for the caller to apply. get() drops or truncates
+  // the response itself.
   Reply reply(model::Target target, std::string_view name, const Query& query);
   model::Exchange get(model::Target target, std::string_view name, std::string_view path);
   // Sends a GET request to the first running broker, or to the first bookie.
@@ -38,9 +39,10 @@ class SimulatedCluster {
 
   std::vector<std::string> broker_names() const;
   std::vector<std::string> bookie_names() const;
-  std::string owner_of(std::string_view topic);  // Returns the broker address, or "" for an unknown topic.
+  // Returns the address of the broker that owns `topic`, or "" for an unknown topic.
+  std::string owner_of(std::string_view topic);
 
-  // See the World methods with the same names.
+  // Return how many topic loads GET requests have caused: in total, and for topics missing from the broker stats.
   std::int64_t loads_by_get() const { return world_.loads_by_get(); }
   std::int64_t loads_of_unlisted() const { return world_.loads_of_unlisted(); }
 

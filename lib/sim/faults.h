@@ -18,7 +18,7 @@ namespace tidemark::sim {
 enum class FaultKind {
   kLost,       // Keeps the connection open without responding.
   kError,      // Responds with `status` and a Jetty error page.
-  kTruncated,  // Ends the body after `bytes`.
+  kTruncated,  // Truncates the response body to FaultRule::bytes bytes.
   kSlow,       // Waits for `delay` before responding.
 };
 
@@ -26,7 +26,7 @@ struct FaultRule {
   FaultKind kind = FaultKind::kError;
   model::Target target = model::Target::kBroker;
   std::string name;           // Broker or bookie address. Empty matches every node.
-  std::string path_contains;  // Empty matches every path.
+  std::string path_contains;  // Text that the request path must contain. Empty matches every path.
   TimeMs from_ms = 0;
   TimeMs until_ms = INT64_MAX;
   double probability = 1;

@@ -190,8 +190,9 @@ void World::step_topic(Slot& slot, double day_shape) {
   slot.last_ms = now;
 }
 
-// Caches the broker stats that will be served at time `target` if the broker generates them before the next step, which
-// runs at time `before`.
+// Caches each broker's stats before a simulation step changes the cluster. `before` is the time of that step. The
+// simulation is advancing to the time `target`. A broker is skipped if it will refresh its stats again between those
+// two times.
 void World::cache_stats_before_step(TimeMs target, TimeMs before) {
   if (!options_.cache_broker_stats) return;
   for (std::size_t i = 0; i < brokers_.size(); ++i) {
@@ -204,7 +205,8 @@ void World::cache_stats_before_step(TimeMs target, TimeMs before) {
   }
 }
 
-// Caches the current broker stats. Call before changing the cluster, so the change appears only at the next refresh.
+// Caches the current broker stats. Call before changing the cluster, so that the stats show the change only after their
+// next refresh.
 void World::cache_current_stats() {
   if (!options_.cache_broker_stats) return;
   for (std::size_t i = 0; i < brokers_.size(); ++i) {

@@ -51,11 +51,12 @@ class World {
   const std::map<std::string, NamespacePolicies>& namespaces() const { return namespaces_; }
 
   Topic& create_topic(const std::string& name);
-  void create_partitioned(const std::string& parent, int partitions);  // Also creates the partitions.
+  // Creates a partitioned topic and its partitions.
+  void create_partitioned(const std::string& parent, int partitions);
   void delete_topic(const std::string& name);
   Topic* find(std::string_view name);
   const Topic* find(std::string_view name) const;
-  std::vector<const Topic*> topics() const;  // Sorted by name.
+  std::vector<const Topic*> topics() const;  // Returns all topics, sorted by name.
   const std::map<std::string, int>& partitioned() const { return partitioned_; }
   EffectivePolicies policies_of(const Topic& topic) const;
 
@@ -74,7 +75,8 @@ class World {
   // Loads a topic as the side effect of a GET request and counts the load.
   void load_for_get(Topic& topic, TimeMs now);
   std::int64_t loads_by_get() const { return loads_by_get_; }
-  // Counts avoidable loads: GET requests that loaded a topic that was no longer listed in the broker stats.
+  // Returns how many GET requests loaded a topic that was missing from the broker stats. The caller of the admin API
+  // could have known that such a topic was unloaded.
   std::int64_t loads_of_unlisted() const { return loads_of_unlisted_; }
 
   Bookies& bookies() { return bookies_; }
@@ -83,7 +85,7 @@ class World {
 
   void add_client(Client client);
 
-  // Returns the record that a client updates for its subscription, creating it if needed.
+  // Returns the record of a subscription's true state, creating it if needed. Simulated clients keep it up to date.
   GroundTruth& truth_of(const std::string& topic, const std::string& name) { return truth_[{topic, name}]; }
   // Returns the ground truth of every existing subscription that a simulated client created.
   std::vector<GroundTruth> ground_truth() const;
@@ -92,7 +94,7 @@ class World {
   struct Slot {
     std::unique_ptr<Topic> topic;
     const NamespacePolicies* policies = nullptr;
-    TimeMs last_ms = 0;  // Time of the topic's last step or load.
+    TimeMs last_ms = 0;  // When the topic was last simulated or loaded.
   };
   struct Wake {
     TimeMs at;
@@ -118,7 +120,8 @@ class World {
   std::vector<SimBroker> brokers_;
   Ownership ownership_;
   Bookies bookies_;
-  std::deque<Client> clients_;  // A deque keeps a running client valid when it adds another.
+  // A deque is used so that a running client callback can add a client without invalidating itself.
+  std::deque<Client> clients_;
   std::priority_queue<Wake, std::vector<Wake>, std::greater<>> wakes_;
   std::map<std::pair<std::string, std::string>, GroundTruth> truth_;
   std::int64_t loads_by_get_ = 0;

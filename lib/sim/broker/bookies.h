@@ -14,7 +14,7 @@ struct BookieOptions {
   std::int64_t capacity_bytes = std::int64_t{100} << 30;
   double weight = 1;  // Relative probability of receiving a new ledger.
   std::string directory = "/pulsar/data/bookkeeper/ledgers";
-  bool mixed_logs = false;  // Every entry log contains live data, so only compaction frees space.
+  bool mixed_logs = false;  // If true, every entry log contains live data, so only compaction frees space.
 };
 
 struct BookieSettings {
@@ -60,7 +60,7 @@ class SimBookie {
   std::int64_t live_bytes() const { return live_; }
   std::int64_t garbage_bytes() const { return garbage_; }
   std::int64_t used_bytes() const;
-  // Metric values. Active bytes are updated by garbage collection. A restart resets all four.
+  // Values that the bookie exports as metrics. A restart resets them. Garbage collection updates active_bytes().
   std::int64_t active_bytes() const { return active_seen_; }
   std::int64_t recovered_bytes() const { return recovered_total_; }
   std::int64_t reclaimed_bytes() const { return reclaimed_deletion_ + reclaimed_compaction_; }

@@ -22,7 +22,8 @@ struct BrokerSettings {
   RetentionPolicy retention;
   std::int64_t ttl_seconds = 0;
   std::int64_t expiration_minutes = 0;
-  bool expiration_survives_load = false;  // Whether a topic load keeps the expiration timer (2.x, 3.0, 5.0).
+  // If true, reloading a topic does not reset its subscription expiration timers, as in Pulsar 2.x, 3.0 and 5.0.
+  bool expiration_survives_load = false;
   Duration retention_check{std::chrono::seconds{120}};
   Duration ttl_check{std::chrono::minutes{5}};
   Duration expiration_check{std::chrono::minutes{5}};
@@ -33,7 +34,7 @@ struct BrokerSettings {
   int write_quorum = 2;
 };
 
-// An unset policy falls back to the broker default.
+// The policies of one namespace. An unset policy falls back to the broker default.
 struct NamespacePolicies {
   std::optional<RetentionPolicy> retention;
   std::optional<std::int64_t> ttl_seconds;
@@ -48,7 +49,7 @@ struct EffectivePolicies {
   RetentionPolicy retention;
   std::int64_t ttl_seconds = 0;
   std::int64_t expiration_minutes = 0;
-  std::int64_t quota_bytes = -1;  // -1 means unlimited.
+  std::int64_t quota_bytes = -1;  // Backlog quota per topic; -1 means unlimited.
 };
 
 inline EffectivePolicies effective(const BrokerSettings& settings, const NamespacePolicies& policies) {

@@ -111,7 +111,8 @@ void Cursor::persist(Storage& storage, const CursorLimits& limits, std::int64_t 
     open_ = true;
     const Position from = stored_.mark_delete;
     store(cursor_ledger_, now);
-    stored_.mark_delete = from;  // The metadata store keeps the position from before this write.
+    // The new position goes only to the cursor ledger. The metadata store keeps the previous mark-delete position.
+    stored_.mark_delete = from;
     return;
   }
   last_entry_ += writes;
@@ -137,7 +138,7 @@ void Cursor::close(const ManagedLedger& ledger, const CursorLimits& limits, Time
   if (!durable_) return;
   auto ranges = acked_ranges(ledger);
   if (static_cast<std::int64_t>(ranges.size()) > limits.max_ranges_in_metadata) {
-    // The ranges exceed the metadata store limit, so they stay in the cursor ledger.
+    // There are too many individually acknowledged ranges for the metadata store, so they stay in the cursor ledger.
     return;
   }
   store(-1, now);

@@ -62,7 +62,7 @@ struct LedgerLimits {
   Duration max_rollover{std::chrono::minutes{240}};
 };
 
-// A retention limit of -1 means unlimited.
+// The retention time and size of a topic. A value of -1 means unlimited.
 struct RetentionPolicy {
   std::int64_t minutes = 0;
   std::int64_t megabytes = 0;
@@ -105,11 +105,13 @@ class ManagedLedger {
   std::int64_t bytes_since_load() const { return bytes_since_load_; }
   Position last_confirmed() const;
 
-  // Convert between positions and indexes. A position in a deleted ledger resolves to the start of the next ledger.
+  // Convert between ledger:entry positions and entry indexes, which count entries since the topic was created. A
+  // position in a deleted ledger resolves to the start of the next ledger.
   std::int64_t index_of(const Position& position) const;
   Position position_at(std::int64_t index) const;
   Position read_position_at(std::int64_t index) const;
-  const SimLedger& ledger_at(std::int64_t index) const;  // Falls back to the last ledger.
+  // Returns the ledger that contains the entry at `index`, or the last ledger if `index` is past the end.
+  const SimLedger& ledger_at(std::int64_t index) const;
   std::int64_t bytes_after(const Position& position) const;
   TimeMs published_ms(std::int64_t index) const;              // Publish time of the entry after `index`.
   std::int64_t index_published_until(TimeMs until_ms) const;  // Counts entries published by `until_ms`.
@@ -125,7 +127,8 @@ class ManagedLedger {
     std::int64_t index = 0;
     std::int64_t ledger_id = 0;  // Ledger of the mark-delete position.
   };
-  // Deletes the ledgers before `bound` that exceed the retention policy. Returns true if any was deleted.
+  // Deletes the ledgers that precede the slowest cursor (`bound`) and exceed the retention policy. Returns true if any
+  // ledger was deleted.
   bool trim(const std::optional<Bound>& bound, const RetentionPolicy& retention, BoundaryRule rule, TimeMs now);
   Position last_deleted() const { return last_deleted_; }
 
@@ -149,10 +152,10 @@ class ManagedLedger {
 
   Storage& storage_;
   LedgerLimits limits_;
-  std::deque<SimLedger> ledgers_;  // Never empty. New entries go to the last ledger.
+  std::deque<SimLedger> ledgers_;  // The topic's ledgers, oldest first. There is always at least one.
   std::int64_t added_since_load_ = 0;
   std::int64_t bytes_since_load_ = 0;
-  std::optional<Position> lac_;  // Last confirmed entry while the current ledger is empty.
+  std::optional<Position> lac_;  // The position to report as lastConfirmedEntry while the current ledger is empty.
   Position last_deleted_;
   std::int64_t version_ = 0;
   TimeMs created_ms_ = 0;

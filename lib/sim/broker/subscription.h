@@ -20,7 +20,7 @@ const char* name_of(SubscriptionType type);
 enum class AckMode {
   kAll,          // Acknowledges every message shortly after it is published.
   kNone,         // Receives messages but never acknowledges them.
-  kRateLimited,  // Acknowledges at most `entries_per_minute`.
+  kRateLimited,  // Acknowledges at most `entries_per_minute` entries per minute.
 };
 
 struct SimConsumer {
@@ -52,7 +52,7 @@ struct SimSubscription {
       : cursor(std::move(cursor_in)), requested_type(type_in), last_active_ms(now) {}
 
   Cursor cursor;
-  SubscriptionType requested_type;  // The type that its consumers request.
+  SubscriptionType requested_type;  // The subscription type that consumers request when they connect.
   bool dispatcher = false;          // Whether a consumer has connected since the topic was loaded.
   std::vector<SimConsumer> consumers;
   std::map<std::string, std::string> properties;

@@ -16,7 +16,8 @@
 
 namespace tidemark::sim {
 
-// `swing` is the daily traffic variation: 0 is constant, and 1 ranges from zero at midnight to double at noon.
+// The traffic of one publisher. `swing` sets the daily variation. With 0 the rate is constant. With 1 it ranges from
+// zero at midnight to twice the average at noon.
 struct PublishRate {
   double per_minute = 0;
   std::int64_t bytes = 1024;  // Size of one entry.
@@ -30,7 +31,8 @@ struct Publisher {
   PublishRate rate;
   std::int64_t id = 0;
   TimeMs connected_ms = 0;
-  double carry = 0;  // Fractional entry carried over to the next step.
+  // The fraction of an entry left over after rounding. It is added to the next simulation step's publish count.
+  double carry = 0;
   std::int64_t in_period = 0;
 };
 
@@ -63,7 +65,8 @@ class Topic {
   // unknown subscription throws std::invalid_argument.
   void add_publisher(std::string name, std::string address, const PublishRate& rate, TimeMs now);
   void remove_publishers() { publishers_.clear(); }
-  void set_rate(const PublishRate& rate) { publishers_.at(0).rate = rate; }  // Changes the first publisher.
+  // Sets the publish rate of the topic's first publisher.
+  void set_rate(const PublishRate& rate) { publishers_.at(0).rate = rate; }
   void publish(std::int64_t entries, std::int64_t entry_bytes, TimeMs from, TimeMs now, Duration deliver_after = {});
   SimSubscription& subscribe(std::string_view name, SubscriptionType type, Start start, TimeMs now,
                              CreatedBy by = CreatedBy::kClient, bool durable = true);
@@ -95,8 +98,9 @@ class Topic {
   void trim(const EffectivePolicies& policies, TimeMs now);
 
   // Values that appear in admin API responses.
-  std::int64_t backlog_bytes() const;      // Backlog of the slowest durable cursor.
-  const SimSubscription* slowest() const;  // Null if the topic has no durable cursor.
+  std::int64_t backlog_bytes() const;  // Backlog of the slowest durable cursor.
+  // Returns the subscription with the slowest durable cursor, or null if the topic has no durable cursor.
+  const SimSubscription* slowest() const;
   std::int64_t delayed(const SimSubscription& subscription, TimeMs now) const;
   double seconds_in_period() const { return period_seconds_; }
   std::int64_t in_period() const { return in_period_; }
@@ -136,7 +140,7 @@ class Topic {
   bool loaded_ = true;
   bool trim_pending_ = false;
   bool expiry_suspended_ = false;
-  std::int64_t markers_ = 0;  // Markers written since the topic was loaded.
+  std::int64_t markers_ = 0;  // Number of replicated-subscription markers written since the topic was loaded.
   std::int64_t marker_bytes_ = 0;
   TimeMs loaded_ms_;
   TimeMs unloaded_ms_ = 0;

@@ -13,7 +13,7 @@ bool due(Duration interval, TimeMs from, TimeMs now) {
   return interval.count() > 0 && now / interval.count() != from / interval.count();
 }
 
-// One in this many new entries is still unacknowledged at the end of a step.
+// To simulate messages in flight, 1/kInFlightDivisor of the new entries stay unacknowledged after a simulation step.
 constexpr std::int64_t kInFlightDivisor = 30;
 
 constexpr std::int64_t kMinExpiryBacklog = 1000;  // Pulsar's MINIMUM_BACKLOG_FOR_EXPIRY_CHECK.

@@ -14,7 +14,8 @@ class World;
 
 inline constexpr TimeMs kNever = INT64_MAX;
 
-// Acts on the world and returns the time of its next run, or kNever. Run times are rounded up to a simulation step.
+// A simulated client: a callback that changes the cluster and returns the time of its next call, or kNever. That time
+// is rounded up to a simulation step.
 using Client = std::function<TimeMs(World&)>;
 
 // The true state of a subscription according to its client. Simulations compare Tidemark's results with it.

@@ -12,13 +12,13 @@
 namespace tidemark::sim {
 namespace {
 
-// Second octets of consumer IP addresses.
+// Each kind of simulated consumer has its own subnet. These values are the second octet of its IP address.
 constexpr int kServiceSubnet = 20;
 constexpr int kTemporarySubnet = 30;
 constexpr int kRemoteSubnet = 40;
 constexpr int kFaultySubnet = 50;
 
-// The context of one run of a client. Changes to `spec` and `random` carry over to the next run.
+// The data passed to a simulated client each time it runs. Changes to `spec` and `random` persist between runs.
 struct ClientContext {
   World& world;
   Topic& topic;
@@ -60,7 +60,7 @@ struct ClientContext {
     while (connected()) topic.disconnect(spec.subscription, std::string(subscription()->consumers.front().name), at);
   }
 
-  // Disconnects permanently and returns kNever.
+  // Disconnects all consumers and marks the subscription as abandoned. Returns kNever, so the client never runs again.
   TimeMs abandon() const {
     disconnect();
     truth().abandoned_since = at;
@@ -68,7 +68,8 @@ struct ClientContext {
     return kNever;
   }
 
-  // Disconnects and returns `next`. Abandons the subscription instead if the client stops by then.
+  // Disconnects all consumers and returns `next` as the client's next run time. If `next` is at or after the client's
+  // end time `stops`, abandons the subscription and returns kNever.
   TimeMs return_at(TimeMs next, std::optional<TimeMs> stops = {}) const {
     if (next >= stops.value_or(kNever)) return abandon();
     disconnect();

@@ -10,14 +10,14 @@ namespace tidemark::sim {
 struct SubscriptionSpec {
   std::string topic;
   std::string subscription = {};
-  std::string scenario = {};  // Copied to GroundTruth::scenario.
+  std::string scenario = {};  // A label for the client type, such as "pod_leftover".
   SubscriptionType type = SubscriptionType::kExclusive;
 };
 
 struct OneShotPlan {
   TimeMs at = 0;  // Time of the first connection.
   Duration duration{std::chrono::minutes{10}};
-  std::int64_t entries_per_minute = 5;  // 0 means unlimited.
+  std::int64_t entries_per_minute = 5;  // The consumer's acknowledgment rate; 0 means unlimited.
   bool unsubscribes = false;
   std::optional<Duration> repeat_every = {};  // If set, runs repeatedly with a new subscription each time.
 };

@@ -25,7 +25,8 @@ void write_cursor(JavaJson& json, const Topic& topic, const SimSubscription& sub
   json.member("readPosition", to_string(ledger.read_position_at(std::max(cursor.read_index(), ledger.begin_index()))));
   json.member("waitingReadOp", waiting);
   json.member("pendingReadOps", 0);
-  // The broker computes backlog as entries added minus entries consumed, so this counter can be negative after a load.
+  // messagesConsumedCounter is the number of entries added since the topic was loaded, minus the backlog. It can be
+  // negative, as on a real broker.
   json.member("messagesConsumedCounter", ledger.added_since_load() - cursor.backlog(ledger));
   json.member("cursorLedger", cursor.cursor_ledger());
   json.member("cursorLedgerLastEntry", cursor.cursor_ledger_last_entry());

@@ -1,6 +1,6 @@
 #pragma once
-// Writes JSON in the format of a Pulsar broker. Doubles always have a decimal point. The kBulk style of broker stats
-// also truncates doubles to three decimals and escapes non-ASCII characters.
+// Writes JSON in the format of a Pulsar broker. Doubles always have a decimal point. The kBulk style imitates
+// broker-stats/topics, which also truncates doubles to three decimals and escapes non-ASCII characters.
 
 #include <cstdint>
 #include <string>

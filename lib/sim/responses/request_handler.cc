@@ -216,7 +216,7 @@ Reply bookie_reply(World& world, std::size_t bookie, const Query& query) {
     return {200, "", ""};
   }
   if (query.method == "PUT" && path == "/api/v1/bookie/gc") {
-    // Only forceMajor overrides suspended compaction.
+    // A garbage collection request with forceMajor=true compacts the entry logs even if compaction is suspended.
     if (query.body.find(R"("forceMajor":true)") != std::string_view::npos) bookies.list()[bookie].force_compaction();
     return {200, "", ""};
   }

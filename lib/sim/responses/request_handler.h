@@ -1,6 +1,6 @@
 #pragma once
-// Handles admin API requests to simulated brokers and bookies. It does not use lib/pulsar, so a path bug there cannot
-// cancel itself out in tests.
+// Handles admin API requests to simulated brokers and bookies. It shares no code with the client in lib/pulsar, so
+// tests can detect a wrong URL path in that client.
 
 #include <cstddef>
 #include <cstdint>

@@ -41,7 +41,7 @@ class IncidentScenarios : private ScenarioBuilder {
 
   static PublishRate rate(double per_minute, std::int64_t bytes) { return {per_minute, bytes, 0.3}; }
 
-  // Adds a consumer that connects once on day 1. It unsubscribes only if `clean` is true.
+  // Adds a consumer that connects once, on day 1 of the simulation. It unsubscribes only if `clean` is true.
   void one_time_consumer(const std::string& topic, const std::string& name, const std::string& scenario, bool clean) {
     const OneShotPlan plan{.at = day_to_time(1), .unsubscribes = clean};
     add(one_shot_consumer({topic, name, clean ? scenario + "_clean" : scenario}, plan, random_.next()));

@@ -14,13 +14,13 @@
 
 namespace tidemark::sim {
 
-// Adds the workloads of Scenarios::rare.
+// Adds less common workloads, such as replication, transactions and offloading.
 void add_rare_scenarios(World& world, int fanouts);
 
-// Adds the workloads of Scenarios::subscription_leaks.
+// Adds clients that create many subscriptions, with and without unsubscribing.
 void add_leak_scenarios(World& world);
 
-// Adds the incidents of Scenarios::incidents. Requires two brokers and three bookies, of which the last has the
+// Adds disk, bookie, broker and policy incidents. Requires two brokers and three bookies. The last bookie must have the
 // smallest disk.
 void add_incident_scenarios(World& world, bool hung_broker);
 

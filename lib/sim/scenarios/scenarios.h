@@ -13,8 +13,8 @@ struct Scenarios {
   int healthy_topics = 24;  // Topics with one to three active subscriptions.
   int partitioned = 1;      // Healthy topics with three partitions.
   int pod_deployments = 2;  // Deployments that leak one subscription per pod.
-  int spark_alive = 2;      // Jobs that commit by resetting the cursor and never connect.
-  int spark_dead = 2;       // Cursor-resetting jobs that stop after several weeks.
+  int spark_alive = 2;      // Spark jobs that commit by resetting the cursor and never connect a consumer.
+  int spark_dead = 2;       // Spark jobs that stop after several weeks and abandon their subscription.
   int tests = 3;            // Test subscriptions that are used once.
   int nightly = 4;          // Batch jobs that run every night.
   int weekly = 1;
@@ -38,7 +38,7 @@ struct Scenarios {
 
   static Scenarios none() { return {.enabled = false}; }
 
-  // Returns every client type on at least 200 topics with 600 cursors, with daily broker restarts.
+  // Returns a workload with every client type, at least 200 topics and 600 cursors, and daily broker restarts.
   static Scenarios everything();
 };
 
