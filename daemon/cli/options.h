@@ -35,14 +35,15 @@ struct OutputArguments {
   bool strict = false;
 
   bool is_nagios() const { return format == "nagios"; }
-  // True if the format includes failed requests. With other formats they are printed to stderr.
+  // Returns true if the output format lists failed requests. Other formats print the failures to stderr.
   bool shows_problems() const { return is_nagios() || format == "table"; }
 };
 
 struct Recording {
   std::string file;
-  std::optional<TimeMs> until;   // Polls after this time are ignored.
-  bool report_all_held = false;  // Reports held_without_cursor for any size and cause.
+  std::optional<TimeMs> until;  // The replay ignores polls recorded after this time.
+  // If true, storage that no cursor retains (finding held_without_cursor) is reported regardless of its size and cause.
+  bool report_all_held = false;
 };
 
 // Loads the configuration file, applies the URL and each --set, and validates the result. The error lists all invalid

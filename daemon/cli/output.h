@@ -33,7 +33,8 @@ int exit_status(const PrintablePoll& printable, const OutputArguments& output);
 
 // Prints the error and returns the exit code. The nagios format reports UNKNOWN on stdout.
 int fail(const Error& error, const OutputArguments& output);
-// Reports an error from play(). Returns kUnreachable if the recorded cluster did not respond, otherwise kUsage.
+// Prints an error from replaying a recording and returns the exit code. The code is kUnreachable if the recorded
+// cluster did not respond, otherwise kUsage.
 int fail_recording(const Error& error, const OutputArguments& output = {});
 
 }  // namespace tidemark::daemon

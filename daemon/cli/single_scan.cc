@@ -80,9 +80,8 @@ std::optional<std::string> discovery_error(const PollResult& result) {
 // A scan that finds no topics must not report success if topic discovery failed or if the filter has a typo.
 std::optional<Error> empty_scan_error(const inventory::Filter& filter, const PollResult& result) {
   const auto& snapshot = *result.snapshot;
-  const auto exists = [](const auto& topic) {
-    return topic->listed || topic->broker_stats_at_ms != 0;
-  };  // Excludes topics known only from the state file.
+  // A topic that is known only from the state file does not count as existing.
+  const auto exists = [](const auto& topic) { return topic->listed || topic->broker_stats_at_ms != 0; };
   if (std::any_of(snapshot.topics.begin(), snapshot.topics.end(), exists)) return std::nullopt;
   if (const auto error = discovery_error(result)) return Error{Errc::kNetwork, "cannot list topics: " + *error};
   const auto unknown = [](const std::string& flag, const std::string& name) {

@@ -135,7 +135,7 @@ struct ClusterCheck {
   std::unique_ptr<ClusterMonitor> monitor;
 };
 
-// Fails if a token or TLS file in the configuration cannot be used.
+// Creates the monitor that checks one cluster. Fails if a configured token file or TLS file cannot be used.
 Result<std::unique_ptr<ClusterCheck>> prepare(const settings::Settings& settings, const settings::Cluster& cluster) {
   auto check = std::make_unique<ClusterCheck>();
   MonitorOptions options;

@@ -33,14 +33,15 @@ namespace tidemark::daemon {
 namespace {
 
 constexpr TimeMs kPlaybackStart = 1767225600000;  // 2026-01-01T00:00:00Z
-// After this time the scenario has abandoned subscriptions and a filling disk, and neither has been repaired yet.
+// How much simulated time the demo fast-forwards at startup. By then the cluster has abandoned subscriptions and a disk
+// that is filling up.
 constexpr std::chrono::days kFastForward{15};
 // Longer steps leave too few samples for the subscription growth trend. The step must divide kFastForward.
 constexpr std::chrono::hours kFastForwardStep{5};
 constexpr std::chrono::seconds kRealTimePollInterval{15};
 
-// Starts in the past and advances in steps until it equals the system clock, so that the exported timestamps are
-// current.
+// A clock that starts in the past and advances in steps until it reaches the system clock. After that, the demo exports
+// current timestamps.
 class CatchUpClock final : public Clock {
  public:
   TimeMs now() const override { return SystemClock{}.now() - lag_ms_; }

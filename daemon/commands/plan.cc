@@ -75,7 +75,7 @@ std::string plan_summary(const cleanup::Plan& plan) {
                      plan.all_sizes_known ? "" : "at least ", format_bytes(plan.frees_bytes), plan.skipped.size());
 }
 
-// Describes the idle subscriptions. With saved history, some of them might turn out to be abandoned.
+// Returns a note that says how many idle subscriptions the cleanup plan omits, or an empty string if there are none.
 std::string idle_note(const model::Evaluation& evaluation, bool has_history) {
   const auto idle = std::count_if(evaluation.cursors.begin(), evaluation.cursors.end(),
                                   [](const auto& cursor) { return cursor.state == model::State::kIdle; });
@@ -124,7 +124,8 @@ int run(const PlanArguments& command) {
     return written ? static_cast<int>(kClean) : fail(written.error());
   }
   auto plan = cleanup::make_plan(*input->snapshot, *input->evaluation, json || command.via == "curl", !recorded);
-  // Suggest no expiration time, because the other topics of the namespace may have protected subscriptions.
+  // With --topic, do not suggest a subscription expiration time for the namespace. It could delete protected
+  // subscriptions on topics that were not scanned.
   if (!filter->topic.empty()) plan.namespaces.clear();
   cleanup::ScriptOptions options;
   options.use_curl = command.via == "curl";

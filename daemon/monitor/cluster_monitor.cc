@@ -16,7 +16,7 @@ namespace {
 
 namespace asio = boost::asio;
 
-// Runs on the worker thread.
+// Evaluates the detection rules on a snapshot and evicts expired history. Runs on the worker thread.
 asio::awaitable<std::shared_ptr<const model::Evaluation>> evaluate(std::shared_ptr<const model::Snapshot> snapshot,
                                                                    history::History* history,
                                                                    const detect::Patterns* patterns,
@@ -26,8 +26,8 @@ asio::awaitable<std::shared_ptr<const model::Evaluation>> evaluate(std::shared_p
   co_return std::make_shared<const model::Evaluation>(std::move(evaluation));
 }
 
-// Returns the topics last seen within `max_age` of the latest saved poll. The margin allows for a poll that was only
-// partly saved. Runs on the worker thread.
+// Returns the topics in the saved history that were seen at most `max_age` before its latest poll. This tolerance is
+// needed because the latest poll may be only partly saved. Runs on the worker thread.
 asio::awaitable<std::vector<inventory::RestoredTopic>> recent_topics(history::History* history, Duration max_age) {
   std::vector<inventory::RestoredTopic> topics;
   TimeMs newest_ms = 0;
@@ -163,11 +163,12 @@ asio::awaitable<void> ClusterMonitor::restore(const model::Snapshot& snapshot,
   const bool due = !last_restore_ms_ || at - *last_restore_ms_ >= restore_interval_.count();
   if (prometheus_ && restore_needed_ && due) {
     auto response = co_await prometheus_->fetch(observer_.cluster(), at + snapshot.clock_offset.count());
-    // While the cluster has no topics, do not start restore.interval, so that its first topics are restored at once.
+    // The next Prometheus query normally waits for restore.interval. Skip that wait while the cluster has no topics, so
+    // that the history of its first topics is restored immediately.
     if (!response || !snapshot.topics.empty()) last_restore_ms_ = at;
     const auto problem = response ? response->problem : response.error();
     restore_error_ = problem ? problem->text() : "";
-    // Retry a failed query even if no new cursors appear.
+    // If the Prometheus query failed, retry it even if no new cursors appear.
     restore_needed_ = !response;
     if (response) {
       exported_cursors_ = response->exported.cursors();

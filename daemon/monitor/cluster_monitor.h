@@ -54,13 +54,14 @@ struct MonitorOptions {
 // worker thread, so the history must not be accessed during poll().
 class ClusterMonitor {
  public:
-  // `pool` and `metrics` must outlive the monitor. Returns kConfig for an invalid URL, pattern or TLS file.
+  // Creates a monitor, or returns kConfig for an invalid URL, pattern or TLS file. `pool` and `metrics` must outlive
+  // the monitor.
   static Result<std::unique_ptr<ClusterMonitor>> create(boost::asio::any_io_executor io, boost::asio::thread_pool& pool,
                                                         const settings::Settings& settings,
                                                         const settings::Cluster& cluster, report::SelfMetrics& metrics,
                                                         const MonitorOptions& options);
 
-  // Adds the topics and bookies of a restored history to the inventory. Call before the first poll.
+  // Adds the topics and bookies from the saved history to the list of known ones. Call before the first poll.
   boost::asio::awaitable<void> seed_inventory();
 
   // Runs one poll with the start time `at`. Failed requests are reported in PollResult::problems.
@@ -84,7 +85,7 @@ class ClusterMonitor {
   std::optional<std::size_t> exported_cursors() const { return exported_cursors_; }
   // Returns one message for each configured silence that has expired.
   std::vector<std::string> expired_silences(TimeMs now) const { return patterns_.silences.ended(now); }
-  // The memory usage and overflow counts of the history after the latest poll.
+  // Returns the history's memory usage after the latest poll, and how many objects exceeded its size limits.
   const report::HistoryUsage& history_use() const { return history_use_; }
 
  private:

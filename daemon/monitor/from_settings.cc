@@ -28,7 +28,8 @@ std::optional<int> parse_index(std::string_view text) {
   return number >= 0 ? number : std::nullopt;
 }
 
-// Returns a unique name for the broker of a sidecar. A loopback address is replaced with the host name.
+// Returns a unique name for the local broker when Tidemark runs as its sidecar. A loopback address is replaced with the
+// host name.
 std::string sidecar_broker_name(const urls::Origin& seed) {
   const bool loopback = seed.host == "localhost" || seed.host == "::1" || seed.host.starts_with("127.");
   const auto host = loopback ? host_name() : std::string();
@@ -102,7 +103,7 @@ report::MetricLimits metric_limits_of(const settings::Settings& settings) {
   return limits;
 }
 
-// Prefers $HOSTNAME, which Kubernetes sets to the pod name.
+// Returns this machine's host name. Prefers $HOSTNAME, which Kubernetes sets to the pod name.
 std::string host_name() {
   if (const char* given = std::getenv("HOSTNAME"); given != nullptr && *given != '\0')
     return given;  // NOLINT(concurrency-mt-unsafe)

@@ -24,7 +24,7 @@ report::MetricLimits metric_limits_of(const settings::Settings& settings);
 struct Connection {
   urls::Origin seed;
   model::MonitoringScope scope;                 // The part of the cluster that this process monitors.
-  std::map<std::string, urls::Origin> bookies;  // Keyed by host:port.
+  std::map<std::string, urls::Origin> bookies;  // Bookie HTTP addresses, keyed by host:port.
   http::Credentials credentials;
   http::TlsOptions tls;
   collect::FetchOptions fetch;
@@ -35,7 +35,8 @@ std::string host_name();
 Result<model::Shard> shard_of(const settings::Cluster& cluster, std::string_view host);
 Result<Connection> connection_of(const settings::Settings& settings, const settings::Cluster& cluster);
 
-// Returns nullptr if restore.prometheus_url is not set.
+// Creates the client that restores cursor history from Prometheus. Returns nullptr if restore.prometheus_url is not
+// set.
 Result<std::unique_ptr<restore::PrometheusHistoryClient>> history_client_of(boost::asio::any_io_executor io,
                                                                             const settings::Restore& restore);
 

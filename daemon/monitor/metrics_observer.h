@@ -18,7 +18,8 @@ class MetricsObserver final : public collect::Observer {
 
   // Sets the pulsar_cluster label. Metric updates are queued until the first call.
   void set_cluster(std::string cluster);
-  const std::string& cluster() const { return cluster_; }  // Empty until set_cluster() is called.
+  // Returns the cluster name, which is empty until set_cluster() is called.
+  const std::string& cluster() const { return cluster_; }
 
   void on_request_start(pulsar::Endpoint endpoint, const std::string& name) override;
   void on_request_end(pulsar::Endpoint endpoint, const std::string& name) override;

@@ -25,7 +25,8 @@ struct ReadResult {
   storage::Restored restored;
   std::optional<Error> error;
   std::string backup_path;  // Where an unreadable state file was moved to.
-  std::string other_file;   // Another state file in the folder. Only set if the cluster has none.
+  // If this cluster has no state file, the path of any other state file in the same folder.
+  std::string other_file;
 };
 
 using File = std::shared_ptr<storage::StateFile>;
@@ -124,7 +125,8 @@ bool Checkpointer::apply_restored(ClusterMonitor& monitor) {
 
 void Checkpointer::inherit(const Checkpointer& previous) {
   restored_ = previous.restored_;
-  // After two reloads without a write between them, only the oldest StateFile object knows the file contents.
+  // Keep the StateFile object that last read or wrote the file, because only it knows the file contents. That object
+  // may be several configuration reloads old.
   if (restored_) previous_file_ = previous.previous_file_ ? previous.previous_file_ : previous.file_;
 }
 

@@ -17,16 +17,18 @@ namespace tidemark::daemon {
 // stop monitoring. A disk operation that times out continues in the background. Use on the I/O thread only.
 class Checkpointer : public std::enable_shared_from_this<Checkpointer> {
  public:
-  // `context` must have a state folder and outlive this object. `named` is false if `cluster` was derived from the URL.
+  // `context` must have a state folder and outlive this object. `named` is true if the cluster name is configured, and
+  // false if it was derived from the URL.
   Checkpointer(ServiceContext& context, const settings::Settings& settings, const std::string& cluster, bool named);
 
-  // Loads the state file into the monitor's history, unless the history was inherited in a reload.
+  // Loads the state file into the monitor's history. Does nothing if the file was loaded before a configuration reload.
   boost::asio::awaitable<void> restore(ClusterMonitor& monitor);
 
-  // Call between polls. If a read that timed out has completed, replaces the monitor's history and returns true.
+  // Replaces the monitor's history with the result of a state file read that finished in the background. Returns false
+  // if no such result is waiting. Call between polls.
   bool apply_restored(ClusterMonitor& monitor);
 
-  // After a reload, continues with the state file of the cluster's previous checkpointer.
+  // Takes over the cluster's state file from `previous` after a configuration reload.
   void inherit(const Checkpointer& previous);
 
   // Writes the history after the poll that started at `at`. Skips the write if an earlier one is still running.
@@ -46,14 +48,16 @@ class Checkpointer : public std::enable_shared_from_this<Checkpointer> {
 
   ServiceContext& context_;
   std::shared_ptr<storage::StateFile> file_;
-  std::shared_ptr<storage::StateFile> previous_file_;  // Set from a reload until the next write.
+  // The state file object from before a configuration reload. It is kept until the next write.
+  std::shared_ptr<storage::StateFile> previous_file_;
   bool named_;
   Duration io_timeout_;
   async::Tasks disk_tasks_;
   bool restored_ = false;
-  std::optional<history::History> pending_history_;  // Read from the file but not yet passed to the monitor.
-  bool writable_ = true;                             // Result of the latest check_file().
-  TimeMs saved_poll_ms_ = 0;                         // Start time of the latest poll that was submitted for writing.
+  // History that was read from the state file but not yet passed to the monitor.
+  std::optional<history::History> pending_history_;
+  bool writable_ = true;      // True if the latest check found that this process may write the state file.
+  TimeMs saved_poll_ms_ = 0;  // Start time of the latest poll that was submitted for writing.
   bool logged_timeout_ = false;
   std::string logged_error_;
 };

@@ -119,7 +119,7 @@ boost::asio::awaitable<void> ClusterSet::publish() {
   for (const auto& [url, cluster] : clusters_) {
     names.insert(cluster.monitor->name());
     if (!cluster.published.result.snapshot) continue;
-    // After a reload, the monitor of an unnamed cluster only learns the name in its first poll.
+    // If the cluster name is not configured, a monitor created by a reload does not know it until its first poll.
     names.insert(cluster.published.result.snapshot->cluster);
     results.push_back(cluster.published);
   }

@@ -18,14 +18,16 @@ namespace tidemark::daemon {
 // only.
 class ClusterSet {
  public:
-  // Returns the errors of ClusterMonitor::create(). `context` must outlive the set.
+  // Creates a monitor for each configured cluster, or returns the error from ClusterMonitor::create(). `context` must
+  // outlive the set.
   static Result<std::unique_ptr<ClusterSet>> create(ServiceContext& context, settings::Settings settings);
 
-  // Before start(), takes the history and latest results from `previous`, whose loops must have ended. Clusters are
-  // matched by name first, then by URL.
+  // Takes over each cluster's history and latest results from `previous`. Clusters are matched by name first, then by
+  // URL. Call before start(), after the poll loops of `previous` have ended.
   void inherit(ClusterSet& previous);
 
-  // Starts the poll loops. They call `restart` when the set must be replaced because its cached responses are invalid.
+  // Starts the poll loops. A loop calls `restart` to request a new ClusterSet when cached broker responses become
+  // invalid, for example after a system clock jump.
   void start(std::function<void()> restart);
 
   // Cancels running polls. If `save_state` is true, each loop writes its state file before it ends.
@@ -53,7 +55,7 @@ class ClusterSet {
 
   ServiceContext& context_;
   settings::Settings settings_;
-  std::map<std::string, Cluster> clusters_;  // Keyed by the configured URL.
+  std::map<std::string, Cluster> clusters_;  // The monitored clusters, keyed by configured URL.
   std::function<void()> restart_;
   Duration clock_offset_;  // System clock minus steady clock. It changes when the system clock is set.
   async::Timers timers_;

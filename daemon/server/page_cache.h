@@ -17,7 +17,8 @@ namespace tidemark::daemon {
 struct PublishedCluster {
   PollResult result;
   TimeMs poll_end_ms = 0;  // End of the poll, measured by Clock::steady().
-  bool expired = false;    // If true, /metrics omits the cluster's findings but keeps its snapshot time.
+  // True if the poll result is stale. /metrics then omits the cluster's findings but still exports the poll time.
+  bool expired = false;
   std::shared_ptr<report::CardinalityLimiter> limiter = std::make_shared<report::CardinalityLimiter>();
 };
 
@@ -34,10 +35,10 @@ class PageCache {
   // `worker` must have one thread, so that renders finish in order. Both arguments must outlive the cache.
   PageCache(boost::asio::thread_pool& worker, const Clock& clock) : worker_(worker), clock_(clock) {}
 
-  // Returns nullptr while no cluster has completed a poll.
+  // Returns the latest data for HTTP responses, or nullptr if no cluster has completed a poll.
   std::shared_ptr<const Pages> pages() const { return pages_; }
 
-  // Replaces all published results. Completes when pages() returns the new ones.
+  // Replaces the poll results that are served over HTTP. Completes once their metrics have been rendered.
   boost::asio::awaitable<void> publish(std::vector<PublishedCluster> clusters, report::MetricLimits limits);
 
   // Removes the series of clusters whose latest poll ended more than three poll periods ago. Call it periodically.

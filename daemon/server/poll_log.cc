@@ -38,7 +38,8 @@ void PollLog::log_limits(const report::HistoryUsage& use, const model::Snapshot&
   };
   log_limit("history.max_bytes", settings.history.max_bytes, use.untracked_cursors + use.untracked_topics,
             "new subscriptions and topics are evaluated without history");
-  // Reaching history.max_bytes also evicts deleted subscriptions. Raising history.max_removed would not help then.
+  // Both history.max_bytes and history.max_removed evict the history of deleted subscriptions. If max_bytes is reached,
+  // do not warn about max_removed, because raising it would not help.
   const auto evicted = limits_reached_.contains("history.max_bytes") ? 0 : use.evicted;
   log_limit("history.max_removed", settings.history.max_removed, evicted, "evicting the oldest deleted subscriptions");
   log_limit("history.max_series", settings.history.max_series, use.untracked_series,

@@ -13,7 +13,7 @@ namespace tidemark::daemon {
 // Logs each problem of one cluster when it starts and when it ends, instead of after every poll. Not thread safe.
 class PollLog {
  public:
-  // Call after each poll of `monitor`.
+  // Logs the problems that started or ended in a poll. Call after each poll of `monitor`.
   void update(const ClusterMonitor& monitor, const PollResult& result, const settings::Settings& settings);
 
  private:

@@ -20,7 +20,8 @@ class Reloader {
   // Reads the configuration again and applies it in the background. An invalid configuration is logged and ignored.
   void reload();
 
-  // Stops polling immediately. Await the result to let the state files be written; it is false on timeout.
+  // Stops polling immediately. The returned awaitable waits for the state files to be written and yields false on
+  // timeout.
   boost::asio::awaitable<bool> stop(Duration timeout);
 
  private:
@@ -29,7 +30,8 @@ class Reloader {
 
   ServiceContext& context_;
   std::unique_ptr<ClusterSet> current_;
-  std::unique_ptr<ClusterSet> next_;  // Starts when the poll loops of current_ have ended.
+  // The clusters of the reloaded configuration. They start polling when the old poll loops have ended.
+  std::unique_ptr<ClusterSet> next_;
   bool stopped_ = false;
 };
 

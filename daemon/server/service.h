@@ -20,7 +20,8 @@ class Service {
   Service(boost::asio::io_context& io, const Clock& clock, settings::Settings settings, ServiceOptions options);
   ~Service();
 
-  // Returns an error if the listen address (kNetwork), the state folder or a file named in the settings is unusable.
+  // Starts the service. Returns an error if the listen address (kNetwork), the state folder or a configured file is
+  // unusable.
   Result<void> start();
 
   // Begins a graceful shutdown of a started service. io_context::run() returns when it is complete.

@@ -17,7 +17,7 @@
 
 namespace tidemark::daemon {
 
-// All callbacks are optional and run on the I/O thread.
+// Options for running the daemon. All callbacks are optional and run on the I/O thread.
 struct ServiceOptions {
   // Reads the configuration again. If unset, reload requests are ignored.
   std::function<Result<settings::Settings>()> reload;
@@ -46,7 +46,7 @@ struct ServiceContext {
   boost::asio::thread_pool disk{1};    // Reads and writes state files, so that a hung disk blocks nothing else.
   report::SelfMetrics metrics{TIDEMARK_VERSION, ""};
   PageCache cache{worker, clock};
-  std::optional<storage::StateFolder> state_folder;  // Empty if state.path is not set.
+  std::optional<storage::StateFolder> state_folder;  // The folder for state files. Empty if state.path is not set.
 };
 
 }  // namespace tidemark::daemon
