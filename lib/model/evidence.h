@@ -12,14 +12,15 @@
 
 namespace tidemark::model {
 
-// One evidence value. nullptr means unknown.
+// One value that supports a finding, such as a backlog size. nullptr means unknown.
 using Fact = std::variant<std::nullptr_t, bool, std::int64_t, double, std::string, std::string_view>;
 
 // An ordered list of named values that support a verdict or finding. Copies share storage until one of them is
 // modified. Concurrent reads are safe; modification is not thread-safe.
 class Evidence {
  public:
-  using value_type = std::pair<std::string_view, Fact>;  // names and string_view values must be string literals
+  // A name and its value. The name and any string_view value must be string literals.
+  using value_type = std::pair<std::string_view, Fact>;
   using const_iterator = const value_type*;
 
   Evidence() = default;

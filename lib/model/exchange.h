@@ -19,7 +19,7 @@ struct Exchange {
   std::string name;                   // "host:port" of the broker or bookie
   std::string path;                   // request path including the query string
   int status = 0;                     // HTTP status; 0 if no response was received
-  std::string body;                   // response body; empty if it was streamed directly to the inventory
+  std::string body;                   // response body; empty if it was decoded while streaming
   std::optional<Duration> took = {};  // request duration; empty if not measured
   bool timed_out = false;
 };

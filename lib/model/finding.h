@@ -26,10 +26,10 @@ namespace tidemark::model {
 
 // An acknowledgment hole: unacknowledged entries that are followed by acknowledged ones.
 struct Hole {
-  Position first;  // start of the first hole
-  Position last;   // end of the first hole
+  Position first;  // start of the first acknowledgment hole
+  Position last;   // end of the first acknowledgment hole
   std::int64_t entries = 0;
-  std::int64_t holes = 0;                 // number of holes in the subscription
+  std::int64_t holes = 0;                 // number of acknowledgment holes in the subscription
   std::int64_t acked_entries_behind = 0;  // entries acknowledged after the mark-delete position
   std::optional<std::string> holder;      // the consumer that holds the unacknowledged entries, if known
 };
@@ -42,7 +42,8 @@ struct Silence {
 
 // The slowest cursors of a topic. They pin the same ledger, so storage is freed only if all of them are removed.
 struct Tie {
-  std::vector<SharedName> cursors;  // truncated if there are many; `count` is the full number
+  // Names of the slowest cursors. A long list is truncated.
+  std::vector<SharedName> cursors;
   std::size_t count = 0;
 };
 
@@ -57,14 +58,17 @@ struct CursorVerdict {
   Drain drain = Drain::kNone;
   Origin origin = Origin::kNamed;
   EvidenceKind evidence_kind = EvidenceKind::kBounded;
-  bool stale = false;        // the values come from an earlier poll
-  bool handed_over = false;  // this poll imported a finding for the cursor from Prometheus
+  bool stale = false;  // true if the cursor's values come from an earlier poll
+  // True if this poll restored the cursor's finding from metrics stored in Prometheus.
+  bool handed_over = false;
   std::optional<int> consumers;
-  std::string group;  // groups subscriptions with similar generated names; empty if the state is `ok`
+  // Group name shared by subscriptions with similar generated names. Empty if the cursor state is `ok`.
+  std::string group;
   SharedOptional<std::string> owner;
   SharedOptional<Silence> silence;  // set if the finding is silenced; named "exception" in JSON and CSV
-  OptionalInt64 since_ms;           // time of the last activity, or an upper bound for it
-  OptionalInt64 state_since_ms;     // when the cursor entered its current state
+  // Time of the cursor's last activity. If the exact time is unknown, this is the latest possible time.
+  OptionalInt64 since_ms;
+  OptionalInt64 state_since_ms;  // when the cursor entered its current state
   OptionalInt64 created_ms;
   OptionalInt64 age_low_ms;
   OptionalInt64 age_high_ms;
@@ -73,21 +77,25 @@ struct CursorVerdict {
   OptionalInt64 backlog_entries;
   OptionalInt64 pinned_entries;
   OptionalInt64 pinned_bytes;
-  OptionalInt64 reclaimable_bytes;        // freed by removing this cursor and the cursors in `tie`
-  OptionalInt64 topic_reclaimable_bytes;  // freed by removing all unsilenced abandoned and unused cursors
-  std::shared_ptr<const Tie> tie;         // null unless this is one of several equally slow cursors
+  // Bytes freed by removing this cursor together with any equally slow cursors.
+  OptionalInt64 reclaimable_bytes;
+  // Bytes freed by removing all of the topic's abandoned and unused cursors, except silenced ones.
+  OptionalInt64 topic_reclaimable_bytes;
+  // The topic's slowest cursors, if there are several and this cursor is one of them. Otherwise null.
+  std::shared_ptr<const Tie> tie;
   SharedOptional<Hole> hole;
-  Evidence evidence;  // empty if the state is `ok`
+  Evidence evidence;  // values that justify the cursor state; empty if the state is `ok`
 };
 
-// Returns the state to report. An unknown cursor keeps its last known state, so a broker outage resolves no alerts.
+// Returns the cursor state to report. While the state is unknown, returns the last known state. This keeps alerts
+// firing during a broker outage.
 inline State counted_state(const CursorVerdict& verdict) {
   return verdict.state == State::kUnknown ? verdict.last_state.value_or(State::kUnknown) : verdict.state;
 }
 
 // A problem reported by a rule or implied by a cursor state.
 struct Finding {
-  std::string rule;  // name of the rule or state
+  std::string rule;  // name of the rule or cursor state that produced the finding
   Level level = Level::kCursor;
   Severity severity = Severity::kInfo;
   std::optional<std::string> topic;
@@ -104,19 +112,24 @@ struct Finding {
 struct RemovedCursor {
   std::string topic;
   std::string cursor;
-  State state = State::kUnknown;  // the last state before the deletion
+  State state = State::kUnknown;  // the cursor's last state before it was deleted
   TimeMs removed_ms = 0;          // time of the first poll that did not list the cursor
   std::optional<TimeMs> since_ms;
-  std::optional<std::int64_t> pinned_bytes;             // as of the last known position
-  std::optional<std::int64_t> reclaimable_bytes;        // predicted for removing this cursor and those tied with it
-  std::optional<std::int64_t> topic_reclaimable_bytes;  // predicted for removing all abandoned and unused cursors
-  // Predicted for the cursors actually removed since `removed_ms`.
+  // Bytes that the cursor kept from being deleted at its last known position.
+  std::optional<std::int64_t> pinned_bytes;
+  // Predicted bytes freed by removing this cursor together with any equally slow cursors.
+  std::optional<std::int64_t> reclaimable_bytes;
+  // Predicted bytes freed by removing all of the topic's abandoned and unused cursors.
+  std::optional<std::int64_t> topic_reclaimable_bytes;
+  // Bytes that the broker is expected to free because of the cursors removed from the topic since `removed_ms`.
   std::optional<std::int64_t> removed_reclaimable_bytes;
-  std::optional<std::int64_t> freed_bytes;       // deleted by the broker as a result of the removals
-  std::optional<std::int64_t> freed_open_bytes;  // the open ledger's part of `freed_bytes`, if the topic was deleted
+  // Bytes that the broker has deleted because cursors were removed.
+  std::optional<std::int64_t> freed_bytes;
+  // If the topic was deleted, the number of freed bytes that were in its open ledger.
+  std::optional<std::int64_t> freed_open_bytes;
 };
 
-// Stored bytes that no durable cursor pins, by cause. The keys are string literals.
+// Bytes that no durable cursor needs, keyed by the reason why they are still stored. Keys must be string literals.
 using HeldBytes = std::map<std::string_view, std::int64_t>;
 
 // The longest recent period of inactivity after which a subscription became active again.
@@ -138,12 +151,13 @@ struct DiskForecast {
   double per_day_low = 0;
   double per_day = 0;
   double per_day_high = 0;
-  // When usage reaches the limit at the high, median and low slope. Empty if it never does.
+  // Earliest, median and latest forecast of when the disk reaches its usage limit. A time is empty if that forecast
+  // never reaches the limit.
   std::optional<TimeMs> full_earliest_ms;
   std::optional<TimeMs> full_ms;
   std::optional<TimeMs> full_latest_ms;
-  double filling_share = 0;  // fraction of the growth that retention or TTL will stop
-  // True if the disk is forecast to fill, or was within the last few days and has not been cleaned up since.
+  double filling_share = 0;  // fraction of the disk growth that will level off because of retention or TTL
+  // True if the disk is forecast to fill. Stays true for a few days after such a forecast, unless space is freed.
   bool fills = false;
 };
 
@@ -152,28 +166,31 @@ struct DiskGrowth {
   struct NamespaceGrowth {
     std::string ns;
     std::int64_t bytes = 0;
-    GrowthCause cause = GrowthCause::kPinned;  // the largest cause
+    GrowthCause cause = GrowthCause::kPinned;  // largest cause of the namespace's growth
   };
 
-  std::string bookie;  // empty for the total of all bookies
+  std::string bookie;  // bookie name; empty for the total of all bookies
   TimeMs from_ms = 0;
   TimeMs to_ms = 0;
   double usage = 0;    // current usage as a fraction of the disk size
-  double rise = 0;     // increase of `usage` between `from_ms` and `to_ms`
-  double per_day = 0;  // increase of `usage` per day
+  double rise = 0;     // increase in disk usage between `from_ms` and `to_ms`
+  double per_day = 0;  // increase in disk usage per day
   std::int64_t bytes = 0;
-  bool estimated = false;  // the disk size is unknown, so `bytes` is estimated from topic sizes
+  bool estimated = false;  // true if the growth is estimated from topic sizes because the disk size is unknown
   std::array<std::int64_t, kGrowthCauses> by_cause{};
-  GrowthCause cause = GrowthCause::kUnexplained;  // the largest cause
-  double idle_share = 0;                          // fraction of the pinned growth caused by idle subscriptions
-  std::vector<NamespaceGrowth> namespaces;        // growing namespaces, largest first; only for the cluster total
+  GrowthCause cause = GrowthCause::kUnexplained;  // largest cause of the disk growth
+  // Of the disk growth caused by inactive or stuck cursors, the fraction that is due to idle subscriptions.
+  double idle_share = 0;
+  // Growing namespaces, largest first. Set only for the total of all bookies.
+  std::vector<NamespaceGrowth> namespaces;
 
-  // Bytes per second at the start and end of the period, from a least-squares fit.
+  // Publish and dispatch rates at the start and end of the growth period, in bytes per second. They come from a
+  // least-squares fit.
   double published_start = 0;
   double published_end = 0;
   std::optional<double> dispatched_start;
   std::optional<double> dispatched_end;
-  bool flat_traffic = false;  // the publish rate did not rise enough to explain the growth
+  bool flat_traffic = false;  // true if the publish rate did not rise enough to explain the disk growth
 };
 
 // The trend in the number of subscriptions without a consumer in a topic, namespace or tenant.
@@ -188,13 +205,14 @@ struct CountGrowth {
   double per_day = 0;
   double per_day_high = 0;
   double connected_rise = 0;  // increase in the number of subscriptions that have a consumer
-  bool grows = false;         // the count grows, and faster than the count of connected subscriptions
+  // True if the number of subscriptions without a consumer is rising, and faster than the number with a consumer.
+  bool grows = false;
 };
 
 // Ledgers that have no known reference but cannot be proven to be orphans.
 struct UnattributedLedgers {
   std::int64_t count = 0;
-  std::int64_t bytes = 0;  // excludes ledgers of unknown size
+  std::int64_t bytes = 0;  // total size of the ledgers whose size is known
   std::optional<TimeMs> oldest_ms;
 
   bool operator==(const UnattributedLedgers&) const = default;
@@ -202,7 +220,8 @@ struct UnattributedLedgers {
 
 // Values that rules compute for metrics and the API, whether or not they report a finding.
 struct Measurements {
-  std::optional<UnattributedLedgers> unattributed_ledgers;  // empty if no ledger scan has completed
+  // Ledgers that may be orphans. Empty until a ledger scan has completed.
+  std::optional<UnattributedLedgers> unattributed_ledgers;
   std::map<std::string, HeldBytes> held_by_namespace;
   std::vector<DiskGrowth> growths;  // growing disks: the cluster total first, then each bookie
   std::vector<CountGrowth> counts;
@@ -211,13 +230,14 @@ struct Measurements {
 // The complete result of one poll.
 struct Evaluation : Measurements {
   TimeMs at_ms = 0;
-  std::vector<CursorVerdict> cursors;  // in snapshot order: by topic, then by cursor
-  std::vector<Finding> findings;       // highest severity first
+  std::vector<CursorVerdict> cursors;  // one verdict per cursor, ordered by topic and then by cursor
+  std::vector<Finding> findings;       // all findings, highest severity first
   std::vector<RemovedCursor> removed;  // cursors deleted within the last day
-  std::vector<Pause> pauses;           // for subscriptions that resumed at least twice, in snapshot order
+  // The longest inactive period of each subscription that resumed at least twice, ordered by topic and cursor.
+  std::vector<Pause> pauses;
   Coverage coverage;
   std::map<std::string, Coverage> coverage_by_namespace;
-  std::vector<DiskForecast> disks;  // sorted by bookie, then by directory
+  std::vector<DiskForecast> disks;  // disk usage forecasts, sorted by bookie and then by directory
 };
 
 }  // namespace tidemark::model

@@ -7,7 +7,7 @@
 namespace tidemark::model {
 namespace {
 
-// Requires `from` to be in an earlier ledger than `to`.
+// Counts the entries between two positions. `from` must be in an earlier ledger than `to`.
 std::int64_t entries_across(const Ledgers& ledgers, const Position& from, bool from_was_at_end, const Position& to) {
   std::int64_t sum = to.entry_id + 1;
   const auto* first = ledgers.find(from.ledger_id);

@@ -13,9 +13,10 @@ namespace tidemark::model {
 
 struct Ledger {
   std::int64_t id = -1;
-  std::optional<std::int64_t> entries;  // empty if unknown, as for the last ledger of an unloaded topic
-  std::optional<std::int64_t> bytes;    // size of one replica; empty if unknown
-  std::optional<TimeMs> closed_ms;      // always empty for the topic's last ledger
+  // Number of entries in the ledger. Empty if unknown, as for the last ledger of an unloaded topic.
+  std::optional<std::int64_t> entries;
+  std::optional<std::int64_t> bytes;  // size of one replica of the ledger; empty if unknown
+  std::optional<TimeMs> closed_ms;    // when the ledger was closed; empty for the topic's last ledger
   bool offloaded = false;
 };
 
@@ -38,9 +39,9 @@ class Ledgers {
   std::vector<Ledger> list_;
 };
 
-// Returns the number of entries from `from` to `to`: negative if the cursor moved back, and 0 for equivalent positions.
-// The result is a lower bound if it spans deleted ledgers. `from_was_at_end` is the result of at_end_of_ledger() when
-// `from` was read.
+// Returns the number of entries that a cursor advanced between two positions, or a negative number if it moved back.
+// Entries in deleted ledgers are undercounted. `from_was_at_end` tells whether `from` was at the end of its ledger when
+// it was read; see at_end_of_ledger().
 std::int64_t entries_between(const Ledgers& ledgers, const Position& from, bool from_was_at_end, const Position& to);
 
 // True if `position` is the last entry of its ledger or that ledger is no longer listed.

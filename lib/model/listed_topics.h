@@ -24,10 +24,11 @@ inline constexpr std::array<std::string_view, 5> kListFaults{"no_partitions", "m
 
 // Result of one consistency check of a namespace's topic lists.
 struct ListCheckResult {
-  static constexpr std::size_t kMaxNames = 1000;  // limit on the topic names stored per fault
+  static constexpr std::size_t kMaxNames = 1000;  // maximum topic names stored per kind of inconsistency
 
   TimeMs at_ms = 0;
-  std::array<std::vector<std::string>, kListFaults.size()> names;  // sorted topic names, indexed by ListFault
+  // Sorted names of the affected topics, with one list per kind of inconsistency (ListFault).
+  std::array<std::vector<std::string>, kListFaults.size()> names;
 
   std::vector<std::string>& of(ListFault fault) { return names.at(static_cast<std::size_t>(fault)); }
   const std::vector<std::string>& of(ListFault fault) const { return names.at(static_cast<std::size_t>(fault)); }

@@ -1,5 +1,5 @@
 #pragma once
-// Lookups by name. They return a pointer into the snapshot, or nullptr if the name is not found.
+// Finds topics and cursors by name. Each function returns a pointer into the snapshot, or nullptr if there is no match.
 
 #include <string_view>
 
@@ -8,7 +8,7 @@
 namespace tidemark::model {
 
 const TopicView* find_topic(const Snapshot& snapshot, std::string_view name);
-// Uses binary search, with a linear fallback for unsorted cursors.
+// Finds a topic's cursor by name. Tries binary search first, then linear search in case the cursors are unsorted.
 const CursorView* find_cursor(const TopicView& topic, std::string_view name);
 
 }  // namespace tidemark::model

@@ -13,14 +13,15 @@ struct Shard {
   int index = 0;
   int count = 1;
 
-  bool owns(std::string_view ns) const;  // `ns` has the form "tenant/namespace"
+  // True if this shard monitors the namespace `ns`, given as "tenant/namespace".
+  bool owns(std::string_view ns) const;
   bool operator==(const Shard&) const = default;
 };
 
 enum class DeploymentMode {
   kCluster,           // monitors all brokers, optionally sharded by namespace
   kSidecar,           // monitors one broker and its loaded topics
-  kSidecarCompanion,  // monitors unloaded topics and cluster-wide rules, alongside sidecars
+  kSidecarCompanion,  // monitors what per-broker sidecars do not: unloaded topics and cluster-wide rules
 };
 
 struct MonitoringScope {
@@ -39,7 +40,8 @@ struct MonitoringScope {
   // True if a missing topic must have been deleted, because it cannot have moved to another Tidemark instance.
   bool can_confirm_deletion(std::string_view topic) const;
 
-  // Describe the monitored subset of a namespace or tenant, such as "shard 0 of 3". Empty if all of it is monitored.
+  // Return a label for the part of a namespace or tenant that this process monitors, such as "shard 0 of 3". The label
+  // is empty if the process monitors all of it.
   std::string part_of_namespace() const;
   std::string part_of_tenant() const;
 

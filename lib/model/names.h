@@ -14,7 +14,7 @@ struct TopicName {
   bool persistent = true;
   std::string_view tenant;
   std::string_view ns;      // "tenant/namespace", or "tenant/cluster" for a V1 name
-  std::string_view local;   // the rest of the name after `ns`, including any "-partition-N"
+  std::string_view local;   // topic name after the namespace, including any "-partition-N"
   std::string_view parent;  // the full topic name without "-partition-N"
   std::optional<int> partition;
 };
@@ -45,8 +45,9 @@ const char* name_of(CursorKind kind);
 
 // Broker settings that determine which cursor names are internal.
 struct CursorNames {
-  std::string replicator_prefix = "pulsar.repl";  // followed by ".<cluster>" or "-<shadow topic>" in cursor names
-  std::vector<std::string> system;                // broker setting additionalSystemCursorNames (Pulsar 4.x)
+  // Prefix of replicator cursor names. It is followed by ".<cluster>" or "-<shadow topic>".
+  std::string replicator_prefix = "pulsar.repl";
+  std::vector<std::string> system;  // broker setting additionalSystemCursorNames (Pulsar 4.x)
 
   bool operator==(const CursorNames&) const = default;
 };

@@ -21,7 +21,7 @@ struct Policy {
 };
 
 Policy<Retention> retention_of(const Snapshot& snapshot, const TopicView& topic);
-// A value of 0 means that there is no TTL.
+// Returns the topic's effective message TTL in seconds. 0 means that there is no TTL.
 Policy<std::int64_t> ttl_seconds_of(const Snapshot& snapshot, const TopicView& topic);
 // Returns the interval between the broker's message expiry checks.
 Duration expiry_check(const BrokerDefaults& broker);
@@ -30,12 +30,12 @@ Policy<std::int64_t> write_quorum_of(const Snapshot& snapshot, const TopicView& 
 
 // The effective backlog quota. The size limit and the age limit are inherited independently.
 struct Quota {
-  BacklogQuota limits;  // unknown limits are empty
+  BacklogQuota limits;  // size and age limits of the backlog; empty if unlimited or unknown
   PolicySource size_source = PolicySource::kUnknown;
   PolicySource age_source = PolicySource::kUnknown;
 };
-// Limits in the topic's stats override inherited limits, unless the namespace quota changed after the stats were read.
-// Stats do not include the eviction policy, so it is assumed to be inherited.
+// Returns the topic's effective backlog quota. Limits in the topic stats take precedence, unless the namespace quota
+// changed after the stats were read. The eviction policy always comes from the configured policies.
 Quota quota_of(const Snapshot& snapshot, const TopicView& topic);
 
 // These overloads return the policies that a topic without topic-level policies inherits.
@@ -45,8 +45,8 @@ Quota quota_of(const NamespaceView& ns, const BrokerDefaults& broker);
 
 // Returns the subscription expiration time. 0 means that subscriptions never expire.
 Policy<std::int64_t> expiration_minutes_of(const Snapshot& snapshot, const NamespaceView& ns);
-// True if a namespace value of 0 disables subscription expiration. Up to Pulsar 2.8.0 it selects the broker default.
-// Unknown versions are assumed to be recent.
+// True if, in this Pulsar version, setting a namespace's subscription expiration time to 0 disables expiration. Up to
+// Pulsar 2.8.0, 0 selects the broker default instead. Unknown versions are assumed to be recent.
 bool zero_expiration_is_off(std::string_view version);
 // True if loading a topic restarts the subscription expiration timer (observed on 4.0.7 and 4.2.4, but not on 2.10.5,
 // 3.0.7 or 5.0.1).

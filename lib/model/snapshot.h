@@ -43,10 +43,11 @@ struct CursorView {
   // Position data, from internalStats or, for unloaded topics, internal-info.
   std::optional<Position> mark_delete;
   std::optional<Position> read_position;
-  TimeMs position_at_ms = 0;             // when the position was read
-  bool position_is_lower_bound = false;  // read from metadata; the cursor ledger may hold a newer position
-  bool position_outdated = false;        // the backlog has shrunk since the position was read
-  std::vector<AckRange> acked;           // may be truncated; acked_ranges is the full count
+  TimeMs position_at_ms = 0;  // when the cursor position was read
+  // True if the position comes from the metadata store and the cursor ledger may hold a newer one.
+  bool position_is_lower_bound = false;
+  bool position_outdated = false;  // true if the backlog has shrunk since the cursor position was read
+  std::vector<AckRange> acked;     // individually acknowledged ranges; the list may be truncated
   std::int64_t acked_ranges = 0;
   std::int64_t cursor_ledger = -1;
   std::int64_t cursor_ledger_last_entry = -1;
@@ -54,19 +55,20 @@ struct CursorView {
   std::optional<TimeMs> ledger_switched_ms;
 
   // Consumer data, from topic stats or broker stats, whichever is newer.
-  std::optional<int> consumers;  // 0 if the topic is confirmed unloaded
+  std::optional<int> consumers;  // number of consumers; 0 if the topic is confirmed unloaded
   TimeMs consumers_at_ms = 0;
   std::optional<TimeMs> connected_since_ms;  // connection time of the longest-connected consumer
   std::string type;                          // subscription type; "None" until a consumer connects after a topic load
-  std::vector<Consumer> consumer_list;       // from topic stats; cleared when the consumers change
+  // Consumer details from topic stats. The list is cleared when the consumers change.
+  std::vector<Consumer> consumer_list;
   std::optional<std::int64_t> backlog_entries;
   TimeMs backlog_at_ms = 0;
-  std::optional<std::int64_t> delayed_entries;  // only available from topic stats
+  std::optional<std::int64_t> delayed_entries;  // number of delayed entries; only topic stats report it
   std::optional<std::int64_t> messages_out;     // messages dispatched since the topic was loaded
   std::int64_t unacked_messages = 0;
   bool blocked_on_unacked = false;
-  double rate_out = 0;          // messages per second
-  std::string active_consumer;  // set for Exclusive and Failover subscriptions
+  double rate_out = 0;          // dispatch rate in messages per second
+  std::string active_consumer;  // name of the active consumer of an Exclusive or Failover subscription
   bool replicated = false;
 
   // Activity timestamps that the broker keeps in memory. A topic reload resets them.
@@ -133,7 +135,8 @@ struct TopicView {
   TimeMs internal_at_ms = 0;
   TimeMs info_at_ms = 0;
 
-  Ledgers ledgers;                      // the open ledger is included with its confirmed size
+  // The topic's ledgers. The size of an open ledger covers the entries confirmed so far.
+  Ledgers ledgers;
   std::vector<Ledger> deleted_ledgers;  // ledgers that disappeared between the last two ledger lists
   bool ledger_open = false;             // the last ledger is open for writing
   std::optional<Position> last_confirmed;
@@ -141,21 +144,22 @@ struct TopicView {
   std::optional<std::int64_t> backlog_bytes;  // backlogSize of the slowest durable cursor
   std::optional<std::int64_t> messages_in;    // messages published since the topic was loaded
   std::optional<std::int64_t> bytes_in;
-  std::optional<double> entries_per_message;  // below 1 if producers batch messages
+  // Average number of entries per message. It is below 1 if producers batch messages.
+  std::optional<double> entries_per_message;
   std::optional<std::int64_t> publishers;
   double rate_in = 0;
   std::int64_t open_transactions = 0;
   std::optional<std::int64_t> quota_bytes;  // effective backlog quota from topic stats; -1 means unlimited
   std::optional<std::int64_t> quota_seconds;
   std::optional<TimeMs> last_ledger_created_ms;
-  bool last_ledger_failed = false;  // lastLedgerCreationFailureTimestamp is set and the state is ClosedLedger
+  bool last_ledger_failed = false;  // true if the broker failed to create a ledger and the topic has no open ledger
 
-  // For unloaded topics: the last poll in which complete stats from all brokers confirmed that the topic is not loaded,
-  // and whether its stored positions have been read since the unload.
+  // `absent_at_ms` is the last time that the stats of all brokers confirmed that the topic is unloaded.
+  // `read_since_absent` is true if the topic's stored cursor positions have been read since the unload.
   TimeMs absent_at_ms = 0;
   bool read_since_absent = false;
 
-  // How often the per-topic responses are refreshed. 0 if there is no schedule, as in a replay.
+  // How often Tidemark requests this topic's details. 0 if there is no schedule, as when replaying a recording.
   Duration refresh_interval{0};
 
   std::uint64_t epoch = 0;  // incremented each time a reload of the topic is detected
@@ -170,14 +174,16 @@ struct TopicView {
 };
 
 struct NamespaceView {
-  std::string name;  // "tenant/namespace"
+  std::string name;  // namespace name as "tenant/namespace"
   bool policies_known = false;
   TimeMs policies_at_ms = 0;  // when the namespace policies were read
   bool deleted = false;
-  std::int32_t oversized_topics = 0;     // topics whose subscriptions exceed poll.max_tracked_objects
+  // Number of topics whose subscriptions do not fit within the poll.max_tracked_objects limit.
+  std::int32_t oversized_topics = 0;
   std::int64_t evaluated_elsewhere = 0;  // listed topics that other Tidemark instances monitor
   std::int64_t untracked_topics = 0;     // topics not monitored because poll.max_tracked_objects is reached
-  std::optional<Retention> retention;    // policy fields are empty unless set at namespace level
+  // Namespace-level policies. Each is empty unless the namespace sets it.
+  std::optional<Retention> retention;
   std::optional<std::int64_t> ttl_seconds;
   std::optional<std::int64_t> expiration_minutes;
   std::optional<std::int64_t> compaction_threshold_bytes;
@@ -185,7 +191,7 @@ struct NamespaceView {
   TimeMs quota_since_ms = 0;             // when a change of the backlog quota was last detected
   std::optional<std::int64_t> ensemble;  // number of bookies that each ledger is striped across
   std::optional<std::int64_t> write_quorum;
-  std::vector<std::string> replication_clusters;  // empty if not reported
+  std::vector<std::string> replication_clusters;  // the namespace's replication clusters; empty if not reported
   std::map<std::string, std::string> properties;
   std::shared_ptr<const ListCheckResult> lists;         // latest topic list consistency check; may be null
   std::shared_ptr<const ListCheckResult> lists_before;  // previous topic list consistency check; may be null
@@ -202,7 +208,8 @@ struct BrokerDefaults {
   std::optional<std::int64_t> stats_period_seconds;  // interval at which the broker refreshes its broker stats
   std::optional<std::int64_t> compaction_threshold_bytes;
   std::optional<std::int64_t> dedup_interval_entries;  // entries between deduplication snapshots
-  std::optional<BacklogQuota> quota;                   // has empty limits if the broker sets no default quota
+  // The broker's default backlog quota. Its limits are empty if no default is set.
+  std::optional<BacklogQuota> quota;
   std::optional<bool> precise_age_quota;
   std::optional<std::int64_t> ensemble;
   std::optional<std::int64_t> write_quorum;
@@ -217,21 +224,22 @@ struct BrokerDefaults {
 };
 
 struct BrokerView {
-  std::string name;  // "host:port"
+  std::string name;  // "host:port" of the broker
   bool reachable = false;
   bool partial = false;     // the broker stats request failed, was truncated or lacked most topics
   std::string problem;      // one-line error message; empty if the broker is healthy
   std::int64_t topics = 0;  // topic count in the last complete broker stats
-  // 90th percentile latency of per-object requests over the last five minutes. Empty if there are too few samples.
+  // 90th percentile latency of requests for a single object, such as a topic, over the last five minutes. Empty if
+  // there are too few samples.
   std::optional<std::int64_t> latency_p90_ms = {};
   std::int64_t request_timeouts = 0;  // requests of any kind that timed out in this poll
   Duration clock_offset{0};           // broker clock minus local clock
-  TimeMs degraded_since_ms = 0;       // since when the broker's stats are missing or partial; 0 if healthy
+  TimeMs degraded_since_ms = 0;       // when the broker's stats became missing or incomplete; 0 if healthy
 };
 
 // Entry log statistics from a bookie's garbage collector, summed over its ledger directories. Excludes open entry logs.
 struct EntryLogs {
-  std::optional<std::int64_t> total_bytes;      // live data plus garbage (BookKeeper 4.18 and later)
+  std::optional<std::int64_t> total_bytes;      // entry log size including deleted data (BookKeeper 4.18 and later)
   std::optional<std::int64_t> reclaimed_bytes;  // bytes reclaimed since the bookie started
   std::optional<std::int64_t> collections;      // garbage collection runs since the bookie started
 };
@@ -285,15 +293,17 @@ struct Coverage {
 };
 
 struct Snapshot {
-  TimeMs at_ms = 0;          // start of the poll
-  TimeMs reached_ms = 0;     // start of the last poll in which any broker responded
-  Duration interval{60000};  // poll interval; in a replay, at least the time between the last two polls
+  TimeMs at_ms = 0;       // start of the poll
+  TimeMs reached_ms = 0;  // start of the last poll in which any broker responded
+  // The poll interval. When replaying a recording, it is at least the time between the last two polls.
+  Duration interval{60000};
   std::string cluster;
   MonitoringScope scope;
   std::string version;                                   // Pulsar version, such as "4.0.7"; empty if unknown
-  std::vector<std::shared_ptr<const TopicView>> topics;  // sorted by name
+  std::vector<std::shared_ptr<const TopicView>> topics;  // topics sorted by name
   std::map<std::string, NamespaceView> namespaces;
-  std::map<std::string, TopicPolicies, std::less<>> topic_policies;  // keyed by topic name without "-partition-N"
+  // Topic-level policies, keyed by topic name without "-partition-N".
+  std::map<std::string, TopicPolicies, std::less<>> topic_policies;
   BrokerDefaults defaults;
   std::vector<BrokerView> brokers;
   std::vector<BookieView> bookies;
@@ -301,7 +311,7 @@ struct Snapshot {
   std::shared_ptr<const LedgerScanResult> ledgers_before;  // previous ledger scan; may be null
 
   Duration clock_offset{0};     // median broker clock minus local clock
-  bool clock_measured = false;  // clock_offset was measured since this process started
+  bool clock_measured = false;  // true if the brokers' clock offset has been measured since Tidemark started
 
   // Values for Tidemark's self-monitoring metrics.
   std::int64_t triggered_topic_loads = 0;  // topics that Tidemark caused to load since it started

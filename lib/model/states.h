@@ -88,7 +88,7 @@ const char* name_of(GrowthCause cause);
 enum class Drain : std::uint8_t { kNone, kTtl, kEviction };
 const char* name_of(Drain drain);
 
-// Whether Tidemark observed an age itself or derived bounds for it from broker timestamps.
+// Whether a cursor's inactive time was observed by Tidemark or estimated as a range from broker timestamps.
 enum class EvidenceKind : std::uint8_t { kObserved, kBounded };
 const char* name_of(EvidenceKind kind);
 

@@ -18,7 +18,7 @@ struct StoredLedger {
   LedgerUse use = LedgerUse::kUnknown;
   std::string topic;                  // owning topic (without "-partition-N" for schemas); empty if unknown
   std::string cursor;                 // URL-decoded name of the owning cursor; empty if unknown
-  std::optional<std::int64_t> bytes;  // size of one replica; empty for an open ledger
+  std::optional<std::int64_t> bytes;  // size of one replica of the ledger; empty while it is open
   std::int64_t copies = 1;            // number of replicas of each entry
   std::optional<TimeMs> created_ms;
 };
@@ -46,7 +46,7 @@ struct UnreferencedLedger {
 struct LedgerScanResult {
   TimeMs at_ms = 0;                              // start time of the scan
   std::int64_t ledgers = 0;                      // total number of ledgers found
-  std::vector<UnreferencedLedger> unreferenced;  // sorted by ledger ID
+  std::vector<UnreferencedLedger> unreferenced;  // ledgers with no known reference, sorted by ID
 };
 
 }  // namespace tidemark::model

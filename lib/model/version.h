@@ -15,7 +15,7 @@ struct Version {
   auto operator<=>(const Version&) const = default;
 };
 
-// Missing components default to 0. Returns nullopt if the text does not start with a number.
+// Parses a Pulsar version. A missing minor or patch number is 0. Returns nullopt unless the text starts with a number.
 std::optional<Version> parse_version(std::string_view text);
 
 }  // namespace tidemark::model
