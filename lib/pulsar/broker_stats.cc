@@ -15,7 +15,8 @@ using formats::Scalar;
 using formats::Shape;
 
 struct PartialTopic : BrokerStatsTopic {
-  std::int64_t listed_publishers = 0;  // 0 if the broker's exposePublisherStats setting is off
+  // Length of the topic's publisher list. 0 if the broker's exposePublisherStats setting is off.
+  std::int64_t listed_publishers = 0;
   std::optional<std::int64_t> producer_count;
 };
 
@@ -55,8 +56,8 @@ const Shape<PartialTopic>& bulk_topic_shape() {
   static const auto shape = [] {
     using T = PartialTopic;
     Shape<T> fields;
-    // If the broker omits a subscription's closing brace, the topic's numeric fields appear inside `subscriptions`.
-    // Requiring objects there rejects such a topic.
+    // Reject the topic if `subscriptions` contains a value that is not an object. This happens when the broker omits a
+    // subscription's closing brace.
     constexpr bool kObjectsOnly = true;
     fields.value<&T::storage_bytes>("storageSize")
         .value<&T::backlog_bytes>("backlogSize")

@@ -18,8 +18,9 @@ namespace tidemark::pulsar {
 
 struct BrokerStatsSubscription {
   std::string name;
-  std::string type;                    // "None" if no consumer has connected since the topic was loaded
-  std::optional<int> consumers;        // empty if the response has no consumer list
+  // Subscription type. "None" if no consumer has connected since the topic was loaded.
+  std::string type;
+  std::optional<int> consumers;        // number of consumers; empty if the response has no consumer list
   std::optional<TimeMs> connected_ms;  // earliest connectedSince of all consumers
   std::int64_t backlog_entries = 0;
   std::int64_t acked_ranges = 0;  // totalNonContiguousDeletedMessagesRange in the response
@@ -32,9 +33,9 @@ struct BrokerStatsTopic {
   std::string name;  // full topic name, unescaped
   std::int64_t storage_bytes = 0;
   std::int64_t backlog_bytes = 0;
-  std::int64_t messages_in = 0;  // counted since the topic was loaded
+  std::int64_t messages_in = 0;  // messages published since the topic was loaded
   std::int64_t bytes_in = 0;
-  std::int64_t publishers = 0;  // producerCount if present, otherwise the length of `publishers`
+  std::int64_t publishers = 0;  // number of producers, from producerCount or else the `publishers` list
   double rate_in = 0;
   std::vector<BrokerStatsSubscription> subscriptions;
   std::vector<Replicator> replicators;
@@ -54,8 +55,8 @@ Result<BrokerStatsTopic> decode_broker_stats_topic(std::string_view raw_name, st
 // Returns a topic with only its name set, from the JSON-escaped key `raw_name`.
 Result<BrokerStatsTopic> decode_broker_stats_name(std::string_view raw_name);
 
-// Returns a splitter that passes each topic to `sink`, with its JSON-escaped name in `path.back()`. After a malformed
-// topic, the splitter resumes at the next topic.
+// Returns a streaming JSON splitter that passes each topic of a broker stats response to `sink`. The last element of
+// the sink's `path` is the JSON-escaped topic name. Malformed topics do not stop the splitter.
 formats::MemberSplitter split_broker_stats(std::size_t max_topic_bytes, formats::MemberSplitter::Sink sink);
 // Returns a splitter that passes each topic of GET /admin/v2/broker-stats/bookieops to `sink`.
 formats::MemberSplitter split_loaded_topics(formats::MemberSplitter::Sink sink);

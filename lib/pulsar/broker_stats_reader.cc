@@ -41,7 +41,8 @@ Result<void> BrokerStatsReader::feed(std::string_view chunk) {
 
 Result<void> BrokerStatsReader::ingest(std::span<const std::string> path, std::string_view item) {
   since_topic_ = 0;
-  // Check the topic name, because the enclosing domain key can be missing after malformed input.
+  // Use the topic name to tell whether the topic is persistent. After malformed JSON, the enclosing "persistent" key
+  // can be missing.
   if (path.back().starts_with("non-persistent://")) return {};
   auto topic = content_ == BrokerStatsContent::kNames ? decode_broker_stats_name(path.back())
                                                       : decode_broker_stats_topic(path.back(), item);

@@ -34,14 +34,15 @@ class BrokerStatsReader {
   BrokerStatsReader(const BrokerStatsReader&) = delete;
   BrokerStatsReader& operator=(const BrokerStatsReader&) = delete;
 
-  // Decodes the next chunk. Fails with kTooLarge after 64 times `max_topic_bytes` without a topic, which stops an
-  // endless response.
+  // Decodes the next chunk of the response. To stop an endless response, fails with kTooLarge if no topic appears
+  // within 64 * `max_topic_bytes` bytes.
   Result<void> feed(std::string_view chunk);
 
-  // Call after the last chunk. Fails if the response was truncated or malformed, or if topics were skipped.
+  // Completes decoding after the last chunk. Fails if the response was truncated or malformed, or if topics were
+  // skipped.
   Result<void> finish();
 
-  // Returns the skipped topics. Empty unless finish() has reached the end of the response.
+  // Returns the topics skipped as malformed or too large. Empty until finish() has seen a complete response.
   SkippedTopics skipped() const { return complete_ ? SkippedTopics{rejected(), skipped_names_} : SkippedTopics{}; }
 
   std::int64_t topics() const { return topics_; }

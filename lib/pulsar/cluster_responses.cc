@@ -24,7 +24,7 @@ const Shape<model::Retention>& retention_shape() {
 
 struct QuotaRow {
   std::optional<std::int64_t> bytes;
-  std::optional<std::int64_t> bytes_before_2_9;  // the `limit` field, used before Pulsar 2.9
+  std::optional<std::int64_t> bytes_before_2_9;  // backlog quota size, named `limit` before Pulsar 2.9
   std::optional<std::int64_t> seconds;
   std::string policy;
 };
@@ -54,7 +54,7 @@ const Shape<QuotaMap>& quota_shape() {
   return shape;
 }
 
-// Returns nothing for -1 and 0, which both mean unlimited.
+// Returns a backlog quota limit if it is positive. Otherwise returns nullopt, which means unlimited.
 std::optional<std::int64_t> limit_of(std::optional<std::int64_t> value) {
   return value.value_or(0) > 0 ? value : std::nullopt;
 }

@@ -30,7 +30,8 @@ class StringListReader {
  public:
   explicit StringListReader(std::function<void(std::string)> sink) : sink_(std::move(sink)) {}
   Result<void> feed(std::string_view chunk);
-  Result<void> finish();  // fails with kTruncated if the array is not closed
+  // Completes decoding. Fails with kTruncated if the JSON array is not closed.
+  Result<void> finish();
 
  private:
   std::function<void(std::string)> sink_;
@@ -55,8 +56,9 @@ Result<model::BrokerDefaults> decode_runtime_configuration(std::string_view body
 bool is_decoded_setting(std::string_view key);
 
 struct PartitionedMetadata {
-  int partitions = -1;        // 0 for a non-partitioned topic
-  std::string shadow_source;  // set for a shadow topic; its partitions do not store this property
+  int partitions = -1;  // number of partitions; 0 for a non-partitioned topic
+  // Source topic if this is a shadow topic. Pulsar stores it on the partitioned topic, not on the partitions.
+  std::string shadow_source;
 };
 
 // Decodes GET .../{topic}/partitions.

@@ -1,5 +1,5 @@
 #pragma once
-// formats::Shape setters and tables that the decoders of this module share. Not for use by other modules.
+// Helpers that map JSON fields to struct members, shared by the Pulsar response decoders. Internal to this module.
 
 #include <optional>
 

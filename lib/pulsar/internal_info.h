@@ -18,9 +18,10 @@
 namespace tidemark::pulsar {
 
 struct InfoCursor {
-  std::string name;  // URL-decoded
+  std::string name;  // URL-decoded cursor name
   std::optional<model::Position> mark_delete;
-  // -1 if `mark_delete` is exact. Otherwise the current position is in this ledger and `mark_delete` is a lower bound.
+  // ID of the ledger that stores the cursor's current position, which may be ahead of `mark_delete`. -1 if there is no
+  // such ledger, in which case `mark_delete` is exact.
   std::int64_t cursor_ledger = -1;
   std::vector<model::AckRange> acked;  // the first kMaxAckRanges individually acknowledged ranges
   std::int64_t acked_ranges = 0;       // total number of acknowledged ranges
@@ -34,13 +35,15 @@ struct InternalInfo {
   std::int64_t version = 0;
   std::optional<TimeMs> created_ms;
   std::optional<TimeMs> modified_ms;
-  // An open last ledger has no entry count, size or close time. The broker reports the request time as its timestamp.
+  // The topic's ledgers. An open ledger has no entry count, size or close time. The timestamp that the broker reports
+  // for an open ledger is only the time of the request.
   std::vector<model::Ledger> ledgers;
   std::vector<InfoCursor> cursors;
   std::string shadow_source;  // source topic if this is a shadow topic, otherwise empty
 };
 
-// Fails with kMalformed for invalid input and for a partitioned topic, whose partitions must be requested one by one.
+// Decodes an internal-info response. Fails with kMalformed for invalid input or a partitioned topic. Request each
+// partition separately instead.
 Result<InternalInfo> decode_internal_info(std::string_view body);
 
 }  // namespace tidemark::pulsar

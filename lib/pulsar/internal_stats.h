@@ -22,7 +22,7 @@ struct InternalCursor {
   std::optional<model::Position> read_position;
   std::vector<model::AckRange> acked;         // the first kMaxAckRanges individually acknowledged ranges
   std::int64_t acked_ranges = 0;              // total number of acknowledged ranges
-  std::optional<std::int64_t> cursor_ledger;  // -1 if the cursor has no ledger
+  std::optional<std::int64_t> cursor_ledger;  // ID of the cursor's ledger; -1 if it has none
   std::int64_t cursor_ledger_last_entry = -1;
   std::string state;
   std::optional<TimeMs> ledger_switched_ms;
@@ -33,7 +33,7 @@ struct InternalCursor {
 inline constexpr std::size_t kMaxAckRanges = 4096;
 
 struct InternalStats {
-  std::int64_t entries_added = 0;  // counted since the topic was loaded
+  std::int64_t entries_added = 0;  // entries written since the topic was loaded
   std::int64_t entries = 0;
   std::int64_t total_bytes = 0;
   std::int64_t current_ledger_entries = 0;
@@ -45,10 +45,10 @@ struct InternalStats {
   std::vector<model::Ledger> ledgers;  // the broker reports 0 entries and 0 bytes for the open ledger
   std::vector<InternalCursor> cursors;
   std::vector<model::Ledger> schema_ledgers;      // ledgers that store the schema; only their IDs are valid
-  std::optional<model::Ledger> compacted_ledger;  // the ID is -1 if the topic has no compacted ledger
+  std::optional<model::Ledger> compacted_ledger;  // ledger with the compacted topic data; its ID is -1 if there is none
 };
 
-// Fails with kMalformed for invalid input, including a response that counts entries but lists no ledgers.
+// Decodes an internalStats response. Fails with kMalformed if it is invalid, or reports entries but no ledgers.
 Result<InternalStats> decode_internal_stats(std::string_view body);
 
 // Parses at most `limit` ranges from an individuallyDeletedMessages string. Malformed ranges are skipped.

@@ -17,7 +17,8 @@ constexpr std::string_view kV2 = "/admin/v2";
 constexpr std::string_view kEarliest = "getEarliestTimeInBacklog=true";
 constexpr std::string_view kLedgerList = "/api/v1/ledger/list";
 constexpr std::string_view kRegistered = "/api/v1/bookie/list_bookies";
-constexpr std::string_view kV1 = "/admin";  // serves tenant/cluster/namespace names, up to Pulsar 4.0
+// Prefix of the V1 admin API, which serves tenant/cluster/namespace names up to Pulsar 4.0.
+constexpr std::string_view kV1 = "/admin";
 
 // Percent-encodes one path segment. "." and ".." are encoded too, so that path normalization does not remove them.
 std::string encode(std::string_view text) {

@@ -61,7 +61,8 @@ std::string runtime_configuration_path();
 std::string tenants_path();
 std::string namespaces_path(std::string_view tenant);
 std::string policies_path(std::string_view ns);
-std::string topics_path(std::string_view ns);  // the list includes system topics
+// Path that lists a namespace's topics, including system topics.
+std::string topics_path(std::string_view ns);
 std::string partitioned_topics_path(std::string_view ns);
 std::string broker_stats_path();
 // Path of the pending BookKeeper operations per topic, which Tidemark uses as a cheap list of loaded topics.
@@ -72,7 +73,8 @@ std::string stats_with_earliest_path(std::string_view topic);
 bool requests_earliest_time(std::string_view path);
 std::string internal_stats_path(std::string_view topic);
 std::string internal_info_path(std::string_view topic);
-std::string partitions_path(std::string_view topic);  // this request does not auto-create the topic
+// Path of a topic's partition count. Requesting it does not auto-create the topic.
+std::string partitions_path(std::string_view topic);
 // Path of the topic-level policy that `policy` selects. For a partition, pass the name of the partitioned topic.
 std::string topic_policy_path(std::string_view topic, Endpoint policy);
 std::string schema_metadata_path(std::string_view topic);

@@ -6,7 +6,7 @@
 namespace tidemark::pulsar {
 namespace {
 
-constexpr std::size_t kMaxNameBytes = 65536;  // measured before unescaping
+constexpr std::size_t kMaxNameBytes = 65536;  // maximum length of a name before JSON unescaping
 
 Error malformed(char c) { return {Errc::kMalformed, "name list: unexpected byte " + std::to_string(int{c})}; }
 

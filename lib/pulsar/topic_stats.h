@@ -30,8 +30,9 @@ struct StatsSubscription {
   bool replicated = false;
   std::string type;
   std::vector<StatsConsumer> consumers;
-  std::int64_t backlog_entries = 0;           // the broker's msgBacklog counter, which can be negative
-  std::optional<std::int64_t> backlog_bytes;  // empty if not reported; Pulsar 2.x reports 0 by default
+  std::int64_t backlog_entries = 0;  // the broker's msgBacklog counter, which can be negative
+  // Backlog size, or empty if not reported. Pulsar 2.x reports 0 by default.
+  std::optional<std::int64_t> backlog_bytes;
   std::int64_t delayed_entries = 0;
   std::int64_t unacked_messages = 0;
   bool blocked_on_unacked = false;
@@ -53,8 +54,8 @@ struct TopicStats {
   std::int64_t bytes_in = 0;
   std::int64_t publishers = 0;
   double rate_in = 0;
-  std::int64_t open_transactions = 0;  // reported by Pulsar 3.0 and later
-  std::string owner_broker;            // reported by Pulsar 3.0 and later
+  std::int64_t open_transactions = 0;  // number of open transactions (Pulsar 3.0 and later)
+  std::string owner_broker;            // broker that owns the topic (Pulsar 3.0 and later)
   // Effective backlog quotas, reported by Pulsar 3.0 and later. -1 means unlimited.
   std::optional<std::int64_t> quota_bytes;
   std::optional<std::int64_t> quota_seconds;
@@ -64,7 +65,8 @@ struct TopicStats {
   bool dead_letter_producer = false;  // a client's dead-letter producer is connected
 };
 
-// Returns kMalformed or kTruncated for invalid JSON or a missing `subscriptions` field. Thread-safe.
+// Decodes a topic stats response. Fails with kMalformed or kTruncated for invalid JSON or a missing `subscriptions`
+// field. Thread-safe.
 Result<TopicStats> decode_topic_stats(std::string_view body);
 
 }  // namespace tidemark::pulsar
