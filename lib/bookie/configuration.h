@@ -16,7 +16,7 @@ struct Configuration {
   std::optional<bool> forced_when_full;             // isForceGCAllowWhenNoSpace: compact even on a full disk
 };
 
-// Returns kMalformed or kTruncated for invalid JSON. Thread-safe.
+// Decodes a bookie's configuration. Fails with kMalformed or kTruncated for invalid JSON. Thread-safe.
 Result<Configuration> decode_configuration(std::string_view body);
 
 // True if decode_configuration() reads this key. Recordings keep only these bookie settings.

@@ -10,13 +10,13 @@
 namespace tidemark::bookie {
 
 struct Info {
-  std::int64_t free_bytes = 0;  // excludes the space reserved for root
+  std::int64_t free_bytes = 0;  // free disk space, excluding the space reserved for root
   std::int64_t total_bytes = 0;
 
   double usage_ratio() const { return 1 - static_cast<double>(free_bytes) / static_cast<double>(total_bytes); }
 };
 
-// Fails with kMalformed if freeSpace or totalSpace is missing or out of range.
+// Decodes a bookie's free and total disk space. Fails with kMalformed if either is missing or out of range.
 Result<Info> decode_info(std::string_view body);
 
 }  // namespace tidemark::bookie

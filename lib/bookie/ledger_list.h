@@ -10,7 +10,8 @@
 
 namespace tidemark::bookie {
 
-// Fails if the body is not a JSON object. A ledger with missing or malformed metadata is returned with only its ID.
+// Decodes a bookie's ledger list. A ledger with missing or malformed metadata is returned with only its ID. Fails if
+// the body is not a JSON object.
 Result<std::vector<model::StoredLedger>> decode_ledger_list(std::string_view body);
 
 }  // namespace tidemark::bookie

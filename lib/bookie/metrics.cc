@@ -46,7 +46,8 @@ struct Sums {
 
 struct Summed {
   std::string_view name;
-  bool summary;  // for a summary, only samples with success="true" are added
+  // True if the metric is a Prometheus summary. Only its samples with success="true" are summed.
+  bool summary;
   Sum Sums::* sum;
 };
 
@@ -60,7 +61,7 @@ constexpr std::array kSummed{
     Summed{"bookie_RECLAIMED_COMPACTION_SPACE_BYTES", false, &Sums::reclaimed},
     Summed{"bookie_THREAD_RUNTIME_count", true, &Sums::collections},
     Summed{"bookie_read_cache_hits", false, &Sums::hits},
-    Summed{"bookie_read_cache_hits_count", true, &Sums::hits},  // name in BookKeeper 4.14
+    Summed{"bookie_read_cache_hits_count", true, &Sums::hits},  // metric name in BookKeeper 4.14
     Summed{"bookie_read_cache_misses", false, &Sums::misses},
     Summed{"bookie_read_cache_misses_count", true, &Sums::misses},
     Summed{"bookie_readahead_batch_count_count", true, &Sums::fills},

@@ -17,9 +17,9 @@ namespace tidemark::bookie {
 inline constexpr std::size_t kMaxDirs = 256;
 
 struct Metrics {
-  model::BookieView view;  // the caller sets `view.name`
+  model::BookieView view;  // decoded bookie state; the caller must fill in the bookie name
   std::int64_t bad_lines = 0;
-  std::int64_t ignored_dirs = 0;        // directories beyond kMaxDirs
+  std::int64_t ignored_dirs = 0;        // number of ledger directories ignored because of the kMaxDirs limit
   std::vector<std::string> blank_dirs;  // ledger directories that report usage 0
   // Number of impossible values, such as NaN, negative bytes or usage above 100%. Such a value, and any sum that
   // includes it, is treated as unknown.
@@ -30,7 +30,7 @@ struct Metrics {
   bool unchecked() const { return !blank_dirs.empty() && view.dir_usage_ratio.empty(); }
 };
 
-// Fails with kMalformed if the text contains no bookie metrics, for example because the port is wrong.
+// Decodes a bookie's /metrics page. Fails with kMalformed if it has no bookie metrics, as when the port is wrong.
 Result<Metrics> decode_metrics(std::string_view text);
 
 }  // namespace tidemark::bookie

@@ -14,7 +14,7 @@ struct Suspension {
   std::optional<bool> minor;
 };
 
-// Fails with kMalformed if the response contains neither the major nor the minor compaction flag.
+// Decodes whether major and minor compaction are suspended. Fails with kMalformed if the response has neither flag.
 Result<Suspension> decode_suspension(std::string_view body);
 
 }  // namespace tidemark::bookie
