@@ -12,14 +12,14 @@ namespace tidemark::retention {
 
 struct Pin {
   std::optional<std::int64_t> entries;  // entries after the mark-delete position, acknowledged or not
-  std::optional<std::int64_t> bytes;    // logical bytes (one replica)
+  std::optional<std::int64_t> bytes;    // size of one replica of the entries after the mark-delete position
 };
 
-// Returns empty values if the size of a pinned ledger is unknown, as for the last ledger of an unloaded topic.
-// `ledgers` must include the open ledger with its confirmed size.
+// Returns the number and size of the entries after a cursor's mark-delete position. Both are empty if the size of a
+// ledger in that range is unknown. `ledgers` must include the open ledger with its current size.
 Pin pinned(const model::Ledgers& ledgers, const model::Position& mark_delete);
 
-// Returns whether the cursor pins any entry, or nothing if that is unknown. It can be known when the size is not.
+// Returns whether any entry follows the mark-delete position, or nullopt if that depends on an unknown entry count.
 std::optional<bool> pins_entries(const model::Ledgers& ledgers, const model::Position& mark_delete);
 
 }  // namespace tidemark::retention

@@ -63,7 +63,8 @@ void Protections::annotate(const model::TopicView& topic, const model::CursorVie
     if (keep_reason.empty()) keep_reason = reason(topic, cursor);
     return;
   }
-  // The annotation may come from an earlier poll. It must not silence the problems of a connected consumer.
+  // Clear any keep reason that Tidemark set in an earlier poll. Otherwise it would silence findings for a subscription
+  // that is in use again.
   for (const auto built_in : {kReplicatedReason, kDeadLetterReason, kShadowReason, kShadowSourceReason}) {
     if (keep_reason == built_in) keep_reason.clear();
   }

@@ -12,7 +12,7 @@
 
 namespace tidemark::retention {
 
-// Reasons for protection, as shown in findings and cleanup plans.
+// Reasons why a subscription is protected from cleanup, as shown in findings and cleanup plans.
 inline constexpr std::string_view kReplicatedReason =
     "protected replicated subscription: consumers in another cluster need it after a failover";
 inline constexpr std::string_view kDeadLetterReason =
@@ -22,13 +22,13 @@ inline constexpr std::string_view kShadowReason =
 inline constexpr std::string_view kShadowSourceReason =
     "protected source of a shadow topic: unsubscribing can delete ledgers that the shadow topic reads";
 
-// Index of the protected subscriptions in a snapshot, which must outlive it. A marker on one partition protects all
-// partitions. Immutable after construction.
+// Index of the subscriptions that cleanup must not remove. Protection found on one partition applies to all partitions
+// of the topic. The index is immutable, and the snapshot must outlive it.
 class Protections {
  public:
   explicit Protections(const model::Snapshot& snapshot);
 
-  // Returns one of the reasons above, or an empty string if the cursor is not a protected subscription.
+  // Returns why the subscription is protected from cleanup, or an empty string if it is not.
   std::string_view reason(const model::TopicView& topic, const model::CursorView& cursor) const;
 
   // True if a subscription expiration policy could delete a protected subscription in the namespace. Replicated
@@ -38,8 +38,8 @@ class Protections {
   // True for a shadow topic. It lists the ledgers of its source topic and has no storage of its own.
   bool is_shadow(const model::TopicView& topic) const;
 
-  // Updates `keep_reason`, the subscription's `tidemark.keep` annotation, so that a protected subscription is silenced
-  // while it is abandoned, idle or unused. A reason that a user has set is never changed.
+  // Silences the finding of an abandoned, idle or unused subscription that is protected from cleanup, by setting
+  // `keep_reason`. Clears that reason in any other state. A user's own `tidemark.keep` reason is left unchanged.
   void annotate(const model::TopicView& topic, const model::CursorView& cursor, model::State state,
                 std::string& keep_reason) const;
 
@@ -51,7 +51,8 @@ class Protections {
   std::set<std::string, std::less<>> shadows_;
   std::set<std::string, std::less<>> shadow_sources_;
   std::set<std::string_view> dead_letter_topics_;
-  std::set<std::pair<std::string_view, std::string_view>> replicated_;  // topic and subscription
+  // Replicated subscriptions, as pairs of topic name and subscription name.
+  std::set<std::pair<std::string_view, std::string_view>> replicated_;
 };
 
 }  // namespace tidemark::retention

@@ -31,7 +31,8 @@ std::optional<bool> over_size(const Topic& topic, std::int64_t total, std::int64
   const auto limit = topic.retention->megabytes;
   if (limit < 0) return false;
   const bool whole = topic.behavior.compares_whole_size;
-  // `passed` includes the current ledger. The broker deletes the ledger only if at least `limit` MiB would remain.
+  // The retention size limit allows deleting a ledger only if the newer ledgers hold at least `limit` MiB. `passed` is
+  // the total size of this ledger and all older ones.
   const bool over =
       whole ? total / kMebibyte >= limit && total > limit * kMebibyte : (total - passed) / kMebibyte >= limit;
   if (over || all_sizes_known(topic)) return over;
@@ -63,8 +64,8 @@ std::optional<bool> retention_allows_deletion(const Topic& topic, const model::L
   return false;
 }
 
-// Calls `visit(ledger, deletable)` for the closed ledgers below `bound`, oldest first. Stops after the first ledger for
-// which `deletable` is unknown.
+// Calls `visit` for each closed ledger with an ID below `bound`, oldest first, and tells it whether retention allows
+// deleting the ledger. Stops after the first ledger for which that is unknown.
 template <class Visitor>
 void walk(const Topic& topic, std::int64_t bound, Visitor visit) {
   const auto total = total_bytes(topic);
@@ -82,7 +83,8 @@ void walk(const Topic& topic, std::int64_t bound, Visitor visit) {
   }
 }
 
-// Returns the bytes deleted by trimming up to `bound`. Ledgers that are not offloaded count `copies` times.
+// Returns the bytes that the broker would delete by trimming ledgers with IDs below `bound`. Ledger sizes are
+// multiplied by the replica count `copies`, except for offloaded ledgers.
 std::optional<std::int64_t> trimmed(const Topic& topic, std::int64_t bound, std::int64_t copies) {
   if (!topic.retention || topic.ledgers->empty() || total_bytes(topic) > kNoCursor / copies) return std::nullopt;
   std::optional<std::int64_t> deleted = 0;
@@ -96,8 +98,8 @@ std::optional<std::int64_t> trimmed(const Topic& topic, std::int64_t bound, std:
   return deleted;
 }
 
-// Returns the bytes freed by moving the trim bound forward. If no closed ledger lies between the two bounds, the result
-// is 0 even when the retention policy is unknown.
+// Returns the bytes freed when the slowest cursor position moves from ledger `from` to ledger `to`. If it passes no
+// closed ledger, the result is 0 even when the retention policy is unknown.
 std::optional<std::int64_t> freed(const Topic& topic, std::int64_t from, std::int64_t to, std::int64_t copies = 1) {
   if (topic.ledgers->empty()) return std::nullopt;
   const auto next = std::find_if(topic.ledgers->list().begin(), topic.ledgers->list().end(),

@@ -23,17 +23,17 @@ struct Topic {
   std::optional<model::Retention> retention;  // effective retention policy; empty if unknown
   TimeMs now = 0;
   TrimBehavior behavior;
-  // Removing a cursor first loads an unloaded topic. The load closes the last ledger, resets its age, and moves cursors
-  // past fully acknowledged ledgers. Results omit the last ledger if its size is unknown.
+  // True if the topic is unloaded. Removing a cursor loads the topic, so predictions include the effects of a load: the
+  // last ledger is closed with a new timestamp, and cursors skip fully acknowledged ledgers. Predictions omit the last
+  // ledger if its size is unknown.
   bool unloaded = false;
 };
 
-// The cursors that pin the oldest ledger, and the bytes freed by removing all of them. Removing only other cursors
-// frees nothing.
+// A topic's slowest cursors, which all need the same oldest ledger. No storage is freed until all of them are removed.
 struct Slowest {
-  std::vector<std::size_t> cursors;   // indices into Topic::durable, in ascending order
-  std::optional<std::int64_t> bytes;  // empty if unknown
-  std::int64_t bound = 0;             // ID of the first ledger that these cursors need
+  std::vector<std::size_t> cursors;   // the slowest cursors, as ascending indices into Topic::durable
+  std::optional<std::int64_t> bytes;  // bytes freed by removing all of the slowest cursors; empty if unknown
+  std::int64_t bound = 0;             // ID of the first ledger that the slowest cursors need
 };
 Slowest slowest(const Topic& topic);
 
@@ -42,7 +42,7 @@ Slowest slowest(const Topic& topic);
 std::optional<std::int64_t> reclaimable_together(const Topic& topic, const std::vector<std::size_t>& removed,
                                                  std::int64_t copies = 1);
 
-// Returns the bytes that each cursor frees when they are removed one by one. `order` must not contain duplicates.
+// Returns the bytes freed at each step if the cursors in `order` are removed one by one. No cursor may appear twice.
 std::vector<std::optional<std::int64_t>> freed_in_order(const Topic& topic, const std::vector<std::size_t>& order);
 
 // Returns, for each of `cursors`, the bytes freed by removing all cursors that are slower than it.
@@ -61,14 +61,16 @@ std::int64_t bound_of(const Topic& topic, const model::Position& mark_delete);
 
 // Stored bytes that no durable cursor needs, split by the reason why they are not deleted yet.
 struct Unpinned {
-  std::int64_t retained = 0;                // closed ledgers kept by the retention policy
-  std::int64_t deletable = 0;               // closed ledgers that the next trim will delete
+  std::int64_t retained = 0;                // bytes of closed ledgers kept by the retention policy
+  std::int64_t deletable = 0;               // bytes of closed ledgers that the next trim will delete
   std::vector<std::int64_t> deletable_ids;  // IDs of the deletable ledgers
-  std::int64_t boundary = 0;                // Pulsar 2.x: ledgers kept by a cursor on their last entry
-  std::int64_t last = 0;                    // fully acknowledged last ledger of a loaded topic
+  // Bytes of fully acknowledged ledgers that Pulsar 2.x keeps because a cursor is still on their last entry.
+  std::int64_t boundary = 0;
+  std::int64_t last = 0;  // size of a loaded topic's last ledger if it is fully acknowledged
 };
 
-// Omits ledgers whose classification depends on an unknown size, close time or retention policy.
+// Returns the topic's stored bytes that no durable cursor needs, split by why they are still stored. Omits ledgers that
+// cannot be classified because a size, close time or retention policy is unknown.
 Unpinned unpinned(const Topic& topic);
 
 }  // namespace tidemark::retention

@@ -1,5 +1,5 @@
 #pragma once
-// Converts a topic of a snapshot to the input of the ledger trimming model.
+// Extracts the topic data needed to predict which ledgers the broker will delete.
 
 #include <cstddef>
 #include <vector>
@@ -9,8 +9,9 @@
 
 namespace tidemark::retention {
 
-// Fills `topic`, except for its `behavior`, and sets `cursor_of` to the index in view.cursors of each durable cursor.
-// `topic` points into `view`. Returns false if the ledgers or the position of a durable cursor are unknown.
+// Fills `topic` with the ledgers, durable cursor positions and retention policy of `view`. Returns false if the ledgers
+// or an exact position are unknown. `cursor_of` receives each durable cursor's index in `view.cursors`. The caller sets
+// `topic.behavior`. `view` must outlive `topic`.
 bool fill_topic(const model::Snapshot& snapshot, const model::TopicView& view, Topic& topic,
                 std::vector<std::size_t>& cursor_of);
 
