@@ -28,13 +28,14 @@ struct TopicLocation {
 };
 TopicLocation location_of(std::string_view topic);
 
-// Points into the Evaluation that it was built from, which must outlive it.
+// A subscription merged across its partitions. It points into an Evaluation, which must outlive it.
 struct LogicalSubscription {
   TopicLocation location;
   const model::CursorVerdict* worst = nullptr;  // The partition in the worst state.
   std::vector<const model::CursorVerdict*> partitions;
   model::State state = model::State::kUnknown;
-  std::optional<std::int64_t> backlog_entries;  // This and the byte counts are sums of the known values.
+  // The backlog and the byte counts are summed over the partitions. Unknown values are left out.
+  std::optional<std::int64_t> backlog_entries;
   std::optional<std::int64_t> pinned_bytes;
   std::optional<std::int64_t> reclaimable_bytes;
   std::optional<std::int64_t> topic_reclaimable_bytes;

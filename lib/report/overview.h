@@ -40,7 +40,7 @@ struct SubscriptionRow {
   std::string reason;  // Explains the state. May contain unescaped names.
 };
 
-// Points into the Evaluation that it was built from, which must outlive it.
+// The summary shown in the terminal and on the landing page. It points into an Evaluation, which must outlive it.
 struct Overview {
   std::vector<std::pair<model::State, std::size_t>> counts;  // Subscriptions per state, worst state first.
   std::size_t subscriptions = 0;
@@ -50,8 +50,9 @@ struct Overview {
   std::size_t unsized_topics = 0;                // Topics whose reclaimable bytes are unknown.
   std::map<model::State, std::size_t> internal;  // Broker-internal cursors with a finding, per state.
   std::vector<GroupRow> groups;
-  std::vector<SubscriptionRow> rows;            // Subscriptions that have a finding and are in no group.
-  std::vector<const model::Finding*> findings;  // Findings other than cursor states.
+  std::vector<SubscriptionRow> rows;  // Subscriptions that have a finding and are in no group.
+  // Findings that do not report a cursor state such as "abandoned".
+  std::vector<const model::Finding*> findings;
 };
 
 // Groups and sorts the findings of an evaluation for display.

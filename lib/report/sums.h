@@ -18,9 +18,10 @@ namespace tidemark::report {
 struct TopicSum {
   std::string_view topic;
   TopicLocation location;
-  std::size_t subscriptions = 0;                  // Durable subscriptions, excluding internal cursors.
-  std::optional<std::int64_t> pinned_bytes;       // Bytes pinned by the slowest cursor.
-  std::optional<std::int64_t> reclaimable_bytes;  // Bytes freed by deleting all leftover subscriptions.
+  std::size_t subscriptions = 0;             // Durable subscriptions, excluding internal cursors.
+  std::optional<std::int64_t> pinned_bytes;  // Bytes pinned by the slowest cursor.
+  // Bytes freed by deleting the topic's abandoned and unused subscriptions, except silenced ones.
+  std::optional<std::int64_t> reclaimable_bytes;
   bool has_leftovers = false;
   bool pinned_complete = true;  // False if the pinned bytes of an unhealthy cursor are unknown.
   bool stale = false;           // A cursor of this topic has no fresh stats.
@@ -37,22 +38,22 @@ struct NamespaceSum {
 struct GroupSum {
   std::string_view tenant;
   std::optional<std::int64_t> pinned_bytes;
-  // Lower bound on the bytes freed by deleting the group's leftover subscriptions. A topic that also has leftovers from
-  // another group contributes only if all its slowest cursors belong to this group.
+  // Lower bound on the bytes freed by deleting the group's abandoned and unused subscriptions, except silenced ones.
   std::optional<std::int64_t> reclaimable_bytes;
 };
 
 using GroupKey = std::pair<std::string_view, std::string_view>;  // Namespace and group name.
 
-// Points into the Evaluation that it was built from, which must outlive it.
+// A cluster's totals of pinned and reclaimable bytes. They point into an Evaluation, which must outlive them.
 struct Sums {
   std::vector<TopicSum> topics;  // Topics that have cursors, sorted by name.
   std::map<std::string_view, NamespaceSum> namespaces;
   std::map<GroupKey, GroupSum> groups;
   std::optional<std::int64_t> pinned_bytes;
   std::optional<std::int64_t> reclaimable_bytes;
-  bool pinned_complete = true;     // False if pinned_bytes is only a lower bound.
-  std::size_t unsized_topics = 0;  // Topics with leftover subscriptions whose reclaimable bytes are unknown.
+  bool pinned_complete = true;  // False if pinned_bytes is only a lower bound.
+  // Number of topics that have subscriptions to clean up but whose reclaimable bytes are unknown.
+  std::size_t unsized_topics = 0;
 };
 
 // Computes the totals per topic, namespace and group. `evaluation.cursors` must be sorted by topic.

@@ -78,7 +78,8 @@ void snapshot_time(Samples& out, const MetricSource& source) {
   if (source.snapshot->reached_ms != 0) out.add(source.cluster, seconds(source.snapshot->reached_ms));
 }
 
-// Sidecars reach their broker as "localhost", so they label it with the host name from their scope.
+// Exports whether each broker is up. A sidecar connects to "localhost", so it uses the broker's host name as the label
+// instead.
 void broker_up(Samples& out, const MetricSource& source) {
   const auto& local_broker = source.snapshot->scope.broker;
   for (const auto& broker : source.snapshot->brokers) {

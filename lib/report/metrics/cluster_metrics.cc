@@ -23,7 +23,8 @@ void select_cursors(MetricSource& source, CardinalityLimiter& limiter) {
   }
 }
 
-// Selects the topics of the selected cursors, then other topics with findings until the limit is reached.
+// Selects the topics that get their own series. Topics with an exported cursor come first. Other topics with findings
+// are added up to the series limit.
 void select_topics(MetricSource& source) {
   std::set<std::string_view> names;
   for (const auto& [cursor, labels] : source.cursors) names.insert(cursor->topic);

@@ -13,15 +13,17 @@ namespace tidemark::report {
 
 // Cardinality limits. They apply to each cluster separately.
 struct MetricLimits {
-  std::size_t max_cursor_series = 5000;  // Cursors with their own series. Also limits topics and groups.
-  std::size_t max_finding_series = 500;  // tidemark_finding series per rule.
+  // Limits the number of cursors that get their own series. The same limit applies to topics and subscription groups.
+  std::size_t max_cursor_series = 5000;
+  std::size_t max_finding_series = 500;  // Maximum number of tidemark_finding series per rule.
 };
 
 // The poll result of one cluster. The pointers are borrowed for the duration of the call.
 struct ClusterPart {
   const model::Snapshot* snapshot = nullptr;
-  const model::Evaluation* evaluation = nullptr;  // Null if the result has expired: only its age is exported.
-  CardinalityLimiter* limiter = nullptr;          // Pass the same limiter for every poll of a cluster.
+  // The evaluation is null once the poll result has expired. Only the freshness metrics are exported then.
+  const model::Evaluation* evaluation = nullptr;
+  CardinalityLimiter* limiter = nullptr;  // Pass the same limiter for every poll of a cluster.
 };
 
 // Returns the Prometheus text format and updates the limiters. All clusters must be rendered in one call, because the

@@ -34,13 +34,14 @@ void cursor_age(Samples& out, const MetricSource& source) {
 void last_activity(Samples& out, const MetricSource& source) {
   const auto clock_offset = source.snapshot->clock_offset.count();
   for (const auto& [cursor, labels] : source.cursors) {
-    // Exporting this metric implies no activity up to now. Without fresh stats, only a cursor with a backlog is
-    // exported.
+    // A last-activity sample claims that the cursor has been inactive ever since. Omit the sample if the cursor's state
+    // is unknown and it had no backlog.
     const bool unproven = cursor->state == model::State::kUnknown && cursor->pinned_bytes.value_or(1) == 0;
     if (!cursor->since_ms || unproven) continue;
     const auto latest = *cursor->since_ms;
     if (cursor->age_high_ms) {
-      // A cursor without backlog has age 0, which would put the earliest bound after the latest.
+      // Keep the earliest possible activity time at or before the latest. A cursor without backlog reports age 0, which
+      // would reverse the two.
       const auto earliest = std::min(latest, source.evaluation->at_ms - *cursor->age_high_ms);
       out.add(labels.with("bound", "earliest"), seconds(earliest + clock_offset));
     }

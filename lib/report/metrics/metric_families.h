@@ -76,7 +76,8 @@ std::span<const FamilyDefinition> cursor_families();
 std::span<const FamilyDefinition> namespace_families();
 std::span<const FamilyDefinition> bookie_families();
 std::span<const FamilyDefinition> poll_families();
-// These families read only the snapshot. They remain after a poll result expires, so that alerts can detect its age.
+// Returns the metrics that tell how old the last poll is. They are exported even after the poll result expires, so that
+// alerts can detect stale data.
 std::span<const FamilyDefinition> freshness_families();
 
 inline constexpr double kSecondsPerDay = 86400;

@@ -71,7 +71,7 @@ double publish_throughput(const model::TopicView& topic) {
   return topic.rate_in * static_cast<double>(topic.bytes_in.value_or(0)) / static_cast<double>(*topic.messages_in);
 }
 
-// A topic that was unloaded or moved to another sidecar may still have its last stats, so it counts as 0.
+// Sums a topic statistic per namespace. Topics that are not loaded count as 0, because their stats may be outdated.
 template <auto value_of>
 void sum_loaded_topics(Samples& out, const MetricSource& source) {
   std::map<std::string_view, double> sums;
@@ -103,7 +103,8 @@ void held_bytes(Samples& out, const MetricSource& source) {
   }
 }
 
-// A deleted cursor's byte counts include later deletions on the same topic, so the maximum is the topic's total.
+// Sums a byte count of deleted cursors per namespace. The counts of cursors on the same topic overlap, so each topic
+// contributes only its largest count.
 template <auto field>
 void removed_bytes(Samples& out, const MetricSource& source) {
   std::map<std::string_view, std::int64_t> topics;

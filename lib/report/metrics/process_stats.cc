@@ -60,7 +60,8 @@ std::optional<StatFields> parse_stat(std::string_view text) {
   const auto name_end = text.rfind(')');
   if (name_end == std::string_view::npos) return std::nullopt;
   text.remove_prefix(name_end + 1);
-  std::vector<std::string_view> fields;  // Starts at field 3 in the numbering of proc(5).
+  // The fields of /proc/self/stat, starting at field 3 in the numbering of proc(5).
+  std::vector<std::string_view> fields;
   while (!text.empty()) {
     const auto begin = text.find_first_not_of(" \n");
     if (begin == std::string_view::npos) break;

@@ -10,7 +10,8 @@ namespace tidemark::report {
 namespace {
 
 constexpr std::string_view kGap = "  ";
-constexpr std::size_t kMinNameWidth = 24;  // With fewer columns per name, rows use two lines.
+// If a name column would be narrower than this many characters, each table row is split over two lines.
+constexpr std::size_t kMinNameWidth = 24;
 
 std::string_view color_of(model::Severity severity) {
   constexpr std::array<std::string_view, 3> kColors{"\x1b[36m", "\x1b[33m", "\x1b[1;31m"};

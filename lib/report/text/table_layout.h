@@ -14,9 +14,9 @@ namespace tidemark::report {
 struct TableRow {
   std::string head;  // First column: a state or rule name.
   model::Severity severity = model::Severity::kInfo;
-  std::vector<std::string> names;   // Left-aligned, and shortened to fit.
-  std::vector<std::string> values;  // Right-aligned.
-  std::string note;                 // Word-wrapped below the row.
+  std::vector<std::string> names;   // Name cells are left-aligned and shortened to fit.
+  std::vector<std::string> values;  // Value cells are right-aligned.
+  std::string note;                 // The note is word-wrapped below the row.
 };
 
 struct TableHeader {
