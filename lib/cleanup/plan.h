@@ -18,13 +18,15 @@ struct PlannedRemoval {
   std::string topic;
   std::string subscription;
   model::State state = model::State::kAbandoned;
-  model::Position mark_delete;  // position at planning time; the script skips a cursor that has moved
+  // The mark-delete position when the plan was made. The cleanup script skips the subscription if it has changed.
+  model::Position mark_delete;
   std::optional<std::int64_t> pinned_bytes;
-  std::optional<std::int64_t> frees_bytes;  // bytes freed once the earlier removals are done; empty if unknown
-  std::string reason;                       // summary of the finding, not escaped
+  // Bytes freed by removing this subscription after the earlier ones in the plan. Empty if unknown.
+  std::optional<std::int64_t> frees_bytes;
+  std::string reason;  // summary of the finding, not escaped
 };
 
-// The removals that share an owner and a subscription name group.
+// A section of the cleanup plan. Its subscriptions have the same owner and the same name pattern.
 struct PlanSection {
   std::string owner;  // empty if the owner is unknown
   std::string group;
@@ -60,13 +62,14 @@ struct Plan {
   std::vector<PlanNamespace> namespaces;
   std::vector<std::string> stale;  // stale_topic_metadata findings, which the plan does not fix
   std::size_t removals = 0;
-  std::int64_t frees_bytes = 0;  // sum over the removals whose size is known
+  // Total bytes that the plan frees. Removals of unknown size are not counted.
+  std::int64_t frees_bytes = 0;
   bool all_sizes_known = true;
 };
 
-// Plans the removal of abandoned and unused subscriptions. Silenced subscriptions, which include protected ones, are
-// skipped. Unless `use_curl` is set, names that pulsar-admin would misinterpret are skipped too. With
-// `require_metadata`, so are topics whose internal-info was not read, because they could be shadow topics.
+// Plans the removal of abandoned and unused subscriptions. Silenced and protected subscriptions are skipped. Unless
+// `use_curl` is set, names that pulsar-admin would misinterpret are skipped. If `require_metadata` is set, topics whose
+// internal-info was not read are skipped, because they could be shadow topics.
 Plan make_plan(const model::Snapshot& snapshot, const model::Evaluation& evaluation, bool use_curl,
                bool require_metadata = false);
 
