@@ -23,7 +23,8 @@ class Anonymizer {
   // must have passed through scrub() first.
   std::string body(const model::Exchange& exchange);
 
-  // Anonymize streamed broker stats: a JSON-escaped key at nesting level `depth`, and the object of one topic.
+  // These two functions anonymize broker stats piece by piece. The first takes a JSON-escaped key at nesting level
+  // `depth`. The second takes the JSON object of one topic.
   std::string broker_stats_key(std::size_t depth, std::string_view raw);
   std::string broker_stats_topic(std::string_view object);
 

@@ -14,7 +14,8 @@ namespace {
 
 using pulsar::Endpoint;
 
-// Returns the kind of name that the keys of an object hold, or nothing if the keys are field names.
+// Returns the kind of name, such as topic or cursor, that a JSON object uses as keys. Returns nullopt if the keys are
+// fixed field names.
 std::optional<NameKind> kind_of_keys(Shape shape) {
   switch (shape) {
     case Shape::kNamespaces:

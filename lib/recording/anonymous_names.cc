@@ -114,7 +114,7 @@ std::string AnonymousNames::topic(std::string_view name) {
   const auto parsed = model::parse_topic(name);
   if (!parsed) return numbered("topic", name);
   const auto domain = name.substr(0, name.find("://") + 3);
-  // Two statements ensure that the namespace is numbered before the topic.
+  // Anonymize the namespace in a separate statement, so that sequence numbers do not depend on C++ evaluation order.
   auto result = std::string(domain) + segments("tenant", "namespace", parsed->ns) + "/";
   return result += local_part(parsed->local);
 }
@@ -139,7 +139,7 @@ std::string AnonymousNames::cursor(std::string_view name) {
   return segments("sub", "sub", name);
 }
 
-// Keeps the parts of a producer name that identify shadow topics and dead-letter topics.
+// Anonymizes a producer name. The markers that identify shadow topic and dead-letter producers are kept.
 std::string AnonymousNames::producer(std::string_view name) {
   auto replacement = numbered("producer", name);
   const auto source = model::shadow_source_of_producer(name);
@@ -153,8 +153,8 @@ std::string AnonymousNames::cursors(std::string_view set) {
   return "[" + out + "]";
 }
 
-// Replaces the random digits of a reader name and keeps their count, by which readers are recognized. Readers have
-// their own counter, because a consumer name can consist of the same digits.
+// Replaces the random digits of a reader name with a sequence number. The number is zero-padded, because Tidemark
+// recognizes reader names by their digit count.
 std::string AnonymousNames::reader_digits(std::string_view digits) {
   const auto [at, is_new] = readers_.try_emplace(std::string(digits));
   if (is_new) {

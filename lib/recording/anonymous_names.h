@@ -18,10 +18,11 @@ enum class NameKind {
   kTopic,        // full topic name, including the domain
   kShadowTopic,  // a shadow topic or its source, which Pulsar may store under a short name
   kCursor,
-  kEncodedCursor,     // URL-encoded cursor name, as in internalStats
-  kCursorSet,         // cursor names printed as a Java set, "[a, b]"
-  kReplicatorPrefix,  // the replicatorPrefix setting; replaced with the default, also in later cursor names
-  kHost,              // host name, "host:port" or URL
+  kEncodedCursor,  // URL-encoded cursor name, as in internalStats
+  kCursorSet,      // cursor names printed as a Java set, "[a, b]"
+  // The broker's replicatorPrefix setting. A custom prefix is replaced with "pulsar.repl", in cursor names too.
+  kReplicatorPrefix,
+  kHost,  // host name, "host:port" or URL
   kProducer,
   kConsumer,
   kOwner,
@@ -44,7 +45,8 @@ class AnonymousNames {
   std::string reader_digits(std::string_view digits);
 
   std::string replicator_prefix_ = "pulsar.repl";
-  std::map<std::string, std::string> readers_;  // original reader digits to their replacement
+  // Maps the random digits of each reader name to their anonymized replacement.
+  std::map<std::string, std::string> readers_;
   std::map<std::string, std::string, std::less<>> known_;
   std::map<std::string, std::int64_t, std::less<>> counts_;  // last sequence number of each prefix
 };

@@ -22,7 +22,8 @@
 namespace tidemark::recording {
 namespace {
 
-constexpr std::string_view kDamaged = "damaged";  // replaces a malformed body, and is malformed on replay too
+// This placeholder is recorded instead of a malformed response body. Like the original, it fails to parse on replay.
+constexpr std::string_view kDamaged = "damaged";
 
 std::string json_text(std::string_view text) {
   formats::JsonWriter writer;
@@ -54,7 +55,7 @@ std::string text_or_empty(std::string_view raw) {
   return text ? std::move(*text) : std::string{};
 }
 
-// Marks a parse error in an unterminated last line, which an interrupted writer leaves behind.
+// Converts a parse error into a "recording was cut off" error. Used when the file's last line has no newline.
 Error truncation_error(const Error& error) {
   return {Errc::kTruncated, error.text() + "; the recording was cut off here"};
 }
@@ -92,7 +93,8 @@ void RecordingWriter::begin_line(const model::Exchange& exchange) {
 std::string RecordingWriter::body_of(const model::Exchange& exchange) {
   // Error bodies are not needed for detection and may echo the request's credentials.
   if (exchange.status != 200) return "null";
-  if (exchange.body.empty()) return R"("")";  // sent for a topic without a schema
+  // Pulsar sends an empty body when asked for the schema of a topic that has none.
+  if (exchange.body.empty()) return R"("")";
   const auto endpoint = pulsar::parse_path(exchange.path).endpoint;
   const bool is_text = endpoint == pulsar::Endpoint::kVersion || endpoint == pulsar::Endpoint::kBookieMetrics;
   auto known = sanitize(endpoint, exchange.body);

@@ -100,7 +100,7 @@ class Scrubber final : public formats::SaxHandler {
   formats::JsonWriter writer_;
   bool configuration_;
   std::vector<Action> parents_;    // one entry per open object or array that is being copied
-  Action action_ = Action::kCopy;  // applies to the next value
+  Action action_ = Action::kCopy;  // how to scrub the next JSON value
   int hidden_depth_ = 0;           // nesting depth inside an omitted object or array
 };
 
