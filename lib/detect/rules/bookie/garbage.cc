@@ -133,7 +133,7 @@ bool is_reclaim_stuck(const Garbage& garbage, TimeMs now) {
 model::Finding& add_garbage_finding(const Garbage& garbage, std::string_view explanation, RuleOutput& out) {
   const auto& bookie = garbage.bookie;
   auto& finding = out.add(bookie.name);
-  finding.summary = fmt::format("Entry logs hold {} of deleted data out of at least {}. {}",
+  finding.summary = fmt::format("Entry logs hold {} of deleted data and total at least {}. {}",
                                 format_bytes(garbage.stored_bytes - garbage.live_bytes),
                                 format_bytes(garbage.stored_bytes), explanation);
   finding.since_ms = garbage.since_ms;

@@ -76,7 +76,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
     auto& finding = out.add(bookie.name);
     finding.since_ms = since;
     finding.summary = fmt::format(
-        "Read cache has {:.0f} misses per second. Each prefetches {:.0f} entries, of which {:.1f} are read.",
+        "Read cache has {:.0f} misses per second. An average miss prefetches {:.0f} entries, of which {:.1f} are read.",
         misses_per_second, batch, used);
     finding.evidence = {{"hit_percent", kPercent * ratio(hits, hits + state.misses.increase)},
                         {"misses_per_second", misses_per_second},

@@ -346,7 +346,8 @@ std::string describe_cause(const DiskGrowth& growth) {
   const auto cause = name_of(growth.cause);
   if (part <= kPercent + kRounding)
     return fmt::format("Main cause: {1} ({0:.0f}% of the growth).", std::min(part, kPercent), cause);
-  return fmt::format("Main cause: {1} ({0:.1f} times the net growth, offset by deleted data).", part / kPercent, cause);
+  return fmt::format("Main cause: {1} ({0:.1f} times the net growth, because other data was deleted).", part / kPercent,
+                     cause);
 }
 
 model::Fact rate_of(const std::optional<double>& rate) {

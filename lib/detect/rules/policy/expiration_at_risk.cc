@@ -34,8 +34,9 @@ void check(const TopicContext& c, RuleOutput& out) {
     auto& finding = out.add_cursor(c.topic, context.cursor);
     finding.since_ms = context.activity.latest;
     const auto latest = latest_return(*absence.longest);
-    finding.summary = fmt::format("Subscription has paused for up to {} and may pause for {}, but it expires after {}.",
-                                  format_duration(*absence.longest), format_duration(latest), format_duration(limit));
+    finding.summary =
+        fmt::format("The consumer's longest pause was {} ({} with a 50% margin). The subscription expires after {}.",
+                    format_duration(*absence.longest), format_duration(latest), format_duration(limit));
     finding.evidence = {{"longest_pause_seconds", absence.longest->count() / 1000},
                         {"latest_return_seconds", latest.count() / 1000},
                         {"expiration_minutes", *expiration.value},

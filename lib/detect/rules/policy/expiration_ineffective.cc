@@ -123,8 +123,9 @@ std::string summary_of(std::string_view cause, const Group& group, std::int64_t 
   if (cause == "unloaded")
     return fmt::format("{} did not expire after {} because brokers do not check unloaded topics.", count, limit);
   return fmt::format(
-      "{} did not expire after {} because this Pulsar version restarts the timer on every topic load ({} observed).",
-      count, limit, group.loads);
+      "{} did not expire after {} because this Pulsar version restarts the timer on every topic load. "
+      "One topic was loaded {}.",
+      count, limit, counted(group.loads, "time"));
 }
 
 void report(const ClusterContext& c, const std::string& ns, std::string_view cause, const Group& group,

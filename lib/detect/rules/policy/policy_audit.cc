@@ -69,7 +69,8 @@ void audit_age_quota(const Audit& audit) {
   const auto quota = model::quota_of(audit.ns, audit.broker);
   if (!quota.limits.seconds || audit.broker.precise_age_quota == true) return;
   report(audit, "approximate_age_quota",
-         fmt::format("The backlog quota of {} uses ledger close times, so it can be enforced up to one rollover late.",
+         fmt::format("The backlog age quota of {} can be enforced up to one ledger rollover late, because the broker "
+                     "measures age from ledger close times.",
                      format_duration(Duration{*quota.limits.seconds * 1000})),
          {{"limit_seconds", *quota.limits.seconds}, {"source", std::string(model::name_of(quota.age_source))}});
 }

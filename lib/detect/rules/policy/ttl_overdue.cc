@@ -35,8 +35,9 @@ void check_cursor(const CursorContext& c, const history::TopicHistory& topic_his
   if (until - oldest->at <= allowed.count()) return;
   auto& finding = out.add_cursor(c.topic, c.cursor);
   finding.since_ms = oldest->at + allowed.count();
-  finding.summary = fmt::format("Messages are at least {} old with a TTL of {}, but the broker is not expiring them.",
-                                format_duration(Duration{oldest->seen_ms - oldest->at}), format_duration(ttl));
+  finding.summary =
+      fmt::format("The oldest unacknowledged message is at least {} old and has not expired, although the TTL is {}.",
+                  format_duration(Duration{oldest->seen_ms - oldest->at}), format_duration(ttl));
   finding.evidence = {{"oldest_ms", oldest->at},
                       {"oldest_source", std::string(oldest->source)},
                       {"ttl_seconds", ttl.count()},

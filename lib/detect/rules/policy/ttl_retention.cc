@@ -111,8 +111,9 @@ void report(const std::string& ns, const std::string& cause, const Worst& worst,
   auto& finding = out.add_namespace(ns);
   finding.since_ms = old.at + old.allowed.count();
   finding.summary = fmt::format(
-      "Found {} data at least {} old in {}. TTL, retention and ledger rollover allow only {}.", cause,
-      format_duration(Duration{old.seen_ms - old.at}), counted(worst.topics, "topic"), format_duration(old.allowed));
+      "Found overdue {} data in {}. The oldest data is at least {} old, but its topic should keep it for at most {}.",
+      cause, counted(worst.topics, "topic"), format_duration(Duration{old.seen_ms - old.at}),
+      format_duration(old.allowed));
   finding.evidence = {{"cause", cause},
                       {"oldest_ms", old.at},
                       {"allowed_seconds", std::chrono::duration_cast<std::chrono::seconds>(old.allowed).count()},

@@ -180,8 +180,9 @@ void check_age_quota(const TopicContext& c, RuleOutput& out) {
   const auto limit = format_duration(quota->age);
   finding.summary =
       remaining <= 0
-          ? fmt::format("The backlog of {} is older than the quota of {}. Producers are blocked or rejected.",
-                        holder->cursor.name, limit)
+          ? fmt::format(
+                "The backlog of subscription {} has reached the age quota of {}. Producers are blocked or rejected.",
+                holder->cursor.name, limit)
           : fmt::format(
                 "Subscription {} is not advancing. Its backlog is {} old and the quota is {}, so producers will be "
                 "blocked or rejected in {}.",

@@ -42,7 +42,7 @@ TEST_CASE("expiration_at_risk protects periodic consumers") {
     CHECK(fact<std::int64_t>(found[0], "longest_pause_seconds") == 3 * kDay / 1000);
     CHECK(fact<std::int64_t>(found[0], "latest_return_seconds") == 4.5 * kDay / 1000);
     CHECK(found[0].summary ==
-          "Subscription has paused for up to 3d and may pause for 4d 12h, but it expires after 4d.");
+          "The consumer's longest pause was 3d (4d 12h with a 50% margin). The subscription expires after 4d.");
     CHECK(fact<std::int64_t>(found[0], "expiration_minutes") == 4 * 1440);
     CHECK(fact<std::int64_t>(found[0], "expires_ms") == kStart + 13 * kDay + kHour);
   }

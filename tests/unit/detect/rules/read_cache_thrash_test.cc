@@ -69,7 +69,7 @@ TEST_CASE("read_cache_thrash fires after ten minutes of wasted prefetching") {
   CHECK(finding.subject == "bookie-1:8000");
   CHECK(finding.since_ms == kStart);
   CHECK(finding.summary ==
-        "Read cache has 1000 misses per second. Each prefetches 100 entries, of which 0.1 are read.");
+        "Read cache has 1000 misses per second. An average miss prefetches 100 entries, of which 0.1 are read.");
   CHECK(std::abs(fact<double>(finding, "reads_per_fill").value_or(0) - 0.05) < 1e-9);
   CHECK(std::abs(fact<double>(finding, "hit_percent").value_or(0) - 100.0 / 21) < 1e-9);
   CHECK(bench.pass(kIdle, 1).empty());
