@@ -107,7 +107,7 @@ class Player {
   Error no_polls_error() const {
     if (!first_poll_ms_) return {Errc::kMalformed, recording_.file + ": the recording contains no responses"};
     return {Errc::kMalformed, recording_.file + ": --until " + std::to_string(*recording_.until) +
-                                  " is before its first poll, which is at " + std::to_string(*first_poll_ms_)};
+                                  " is before the first recorded poll at " + std::to_string(*first_poll_ms_)};
   }
 
   const Recording& recording_;

@@ -19,8 +19,8 @@ storage::TopicFilter topic_predicate(const inventory::Filter& filter) {
 
 std::string fallback_message(const settings::Settings& settings) {
   if (!settings.restore.prometheus_url.empty()) return "using idle times from the brokers and restore.prometheus_url";
-  return "using idle times from the brokers, which a broker restart resets. Run this command on the daemon's host as "
-         "the daemon's user, or set restore.prometheus_url";
+  return "using idle times from the brokers. A broker restart resets these times. "
+         "Run this command on the daemon's host as the daemon's user, or set restore.prometheus_url";
 }
 
 }  // namespace

@@ -42,7 +42,7 @@ constexpr std::array<EndpointInfo, 15> kEndpoints{{
     {Endpoint::kTopics, "topic list", "unloaded topics are not found"},
     {Endpoint::kPartitionedTopics, "list of partitioned topics", "the stale_topic_metadata rule cannot run"},
     {Endpoint::kPartitions, "partitioned topic metadata",
-     "a topic's highest partitions can be missing without being reported"},
+     "missing partitions with the highest indexes are not detected"},
     {Endpoint::kInternalInfo, "topic internal info",
      "cursor creation times and the cursors of unloaded topics are unknown"},
     {Endpoint::kInternalStats, "topic internal stats",

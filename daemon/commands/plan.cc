@@ -37,7 +37,7 @@ Result<PlanInput> scan_cluster(const PlanArguments& command, const settings::Set
   if (!cluster) return cluster.error();
   if (cluster->mode != settings::Mode::kCluster) {
     return Error{Errc::kConfig,
-                 "plan must check every partition, but sidecars and their companion see only some topics. "
+                 "plan must check every partition, but the configured mode monitors only some topics. "
                  "Add --set clusters.0.mode=cluster"};
   }
   if (cluster->shards > 1) std::cerr << "tidemark: The plan covers only the namespaces of this shard.\n";
