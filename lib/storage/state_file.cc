@@ -22,8 +22,8 @@ constexpr std::int64_t kMinAppendedBytes = 1 << 20;
 
 std::string last_error() { return std::generic_category().message(errno); }
 
-Error io_error(const std::string& path, const char* what) {
-  return {Errc::kIo, fmt::format("{}: cannot be {}: {}", path, what, last_error())};
+Error io_error(const std::string& path, const char* problem) {
+  return {Errc::kIo, fmt::format("{}: {}: {}", path, problem, last_error())};
 }
 
 class Descriptor {
@@ -187,13 +187,13 @@ Result<StateFile::ReadResult> StateFile::read(StateVisitor& visitor) {
     file_ = ::open(options_.path.c_str(), flags | O_RDONLY);
   }
   struct stat info{};
-  if (file_ < 0 || ::fstat(file_, &info) != 0) return io_error(options_.path, "read");
+  if (file_ < 0 || ::fstat(file_, &info) != 0) return io_error(options_.path, "cannot be read");
   if (!S_ISREG(info.st_mode)) {
     errno = S_ISDIR(info.st_mode) ? EISDIR : EINVAL;
-    return io_error(options_.path, "read");
+    return io_error(options_.path, "cannot be read");
   }
   Reader reader(file_, info.st_size, visitor);
-  if (!reader.run()) return io_error(options_.path, "read");
+  if (!reader.run()) return io_error(options_.path, "cannot be read");
   auto found = std::move(reader.found);
   // An incomplete last poll is expected after a crash and is not reported as corruption.
   found.torn = reader.newer == 0 && reader.good != 0 && reader.good != info.st_size &&
@@ -351,15 +351,16 @@ Result<void> StateFile::flush() {
   end_ = file_size_ = size();
   written_ += static_cast<std::int64_t>(packed_.size());
   packed_ = {};
-  if (std::exchange(replace_, false) && !sync_folder_of(options_.path)) return io_error(options_.path, "written");
+  if (std::exchange(replace_, false) && !sync_folder_of(options_.path))
+    return io_error(options_.path, "cannot be written");
   return {};
 }
 
 Result<void> StateFile::append() {
   // Remove any incomplete poll left by a crash before appending.
-  if (::ftruncate(file_, end_) != 0) return io_error(options_.path, "written");
+  if (::ftruncate(file_, end_) != 0) return io_error(options_.path, "cannot be written");
   if (write_at(file_, end_, packed_) && ::fdatasync(file_) == 0) return {};
-  auto error = io_error(options_.path, "written");
+  auto error = io_error(options_.path, "cannot be written");
   if (::ftruncate(file_, end_) != 0) needs_rewrite_ = true;
   return error;
 }
@@ -367,14 +368,15 @@ Result<void> StateFile::append() {
 Result<void> StateFile::replace() {
   const auto fresh = options_.path + ".new";
   Descriptor file(::open(fresh.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0640));
-  if (file.get() < 0) return io_error(options_.path, "written");
+  if (file.get() < 0) return io_error(options_.path, "cannot be written");
   Result<void> done;
-  if (!write_at(file.get(), 0, packed_) || ::fdatasync(file.get()) != 0) done = io_error(options_.path, "written");
+  if (!write_at(file.get(), 0, packed_) || ::fdatasync(file.get()) != 0)
+    done = io_error(options_.path, "cannot be written");
   if (done && !backup_reason_.empty()) {
     backup_path_ = back_up();
-    if (!backup_reason_.empty()) done = io_error(options_.path, "backed up, so it was not replaced");
+    if (!backup_reason_.empty()) done = io_error(options_.path, "cannot be backed up, so it was not replaced");
   }
-  if (done && ::rename(fresh.c_str(), options_.path.c_str()) != 0) done = io_error(options_.path, "written");
+  if (done && ::rename(fresh.c_str(), options_.path.c_str()) != 0) done = io_error(options_.path, "cannot be written");
   if (!done) {
     ::unlink(fresh.c_str());
     return done;
