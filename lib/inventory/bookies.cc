@@ -45,7 +45,7 @@ std::string problem_of(const model::Exchange& exchange) {
 // Returns an error if some of the bookie's metrics had to be ignored.
 Result<void> check_metrics(const bookie::Metrics& metrics) {
   if (metrics.invalid_values > 0) {
-    const auto others = metrics.invalid_values > 1 ? fmt::format(" ({} more)", metrics.invalid_values - 1) : "";
+    const auto others = metrics.invalid_values > 1 ? fmt::format(" ({} more ignored)", metrics.invalid_values - 1) : "";
     return Error{Errc::kMalformed,
                  fmt::format("{}, which is invalid and was ignored{}; check the bookie's log and disks",
                              metrics.first_bad, others)};

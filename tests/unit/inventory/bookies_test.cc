@@ -339,7 +339,8 @@ TEST_CASE("invalid metric values are reported and the previous status is kept") 
   REQUIRE(result.has_error());
   CHECK(result.error().code() == Errc::kMalformed);
   CHECK(result.error().text() ==
-        "bookie_SERVER_STATUS is nan, which is invalid and was ignored (1 more); check the bookie's log and disks");
+        "bookie_SERVER_STATUS is nan, which is invalid and was ignored (1 more ignored); check the bookie's log and "
+        "disks");
   const auto view = bookies.views().at(0);
   CHECK(view.reachable);
   CHECK(view.status == 0);
