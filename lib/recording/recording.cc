@@ -165,7 +165,7 @@ Result<RecordingHead> RecordingReader::parse_head(std::string_view line, const s
   }
   if ((*members)["tidemark_recording"] != "1") {
     return Error{Errc::kMalformed, name + ":1: unsupported recording format " + (*members)["tidemark_recording"] +
-                                       ", this program reads format 1"};
+                                       "; Tidemark supports only format 1"};
   }
   RecordingHead head;
   head.cluster = text_or_empty((*members)["pulsar_cluster"]);
