@@ -9,7 +9,7 @@ namespace {
 // Read cache misses below this rate are ignored, because they put little load on the disk.
 constexpr double kMinMissesPerSecond = 200;
 constexpr double kMaxHitRatio = 0.5;
-// The read cache counts as thrashing only if clients read less than this fraction of the prefetched entries.
+// The read cache counts as thrashing only if clients read at most this fraction of the prefetched entries.
 constexpr double kMaxUsedRatio = 0.1;
 
 struct Counter {
