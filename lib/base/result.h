@@ -44,7 +44,7 @@ class [[nodiscard]] Error {
   std::string text_;
 };
 
-// Boost calls this when value() is used on a failed Result. Throws std::logic_error.
+// Throws std::logic_error. Boost calls this function when value() is called on a Result that holds an error.
 [[noreturn]] void throw_exception_from_error(const Error& error, const boost::source_location& where);
 
 template <class T = void>

@@ -51,7 +51,7 @@ std::optional<HostPort> parse_host_port(std::string_view text) {
   for (auto& c : host) c = grammar::to_lower(c);
   if (!zone.empty()) host.append("%").append(zone);
   if (!parsed->has_port()) return result;
-  // Boost's port_number() cannot distinguish port 0 from a port that is out of range.
+  // The port is parsed here because Boost's port_number() returns 0 both for port 0 and for an out-of-range port.
   const auto port = parsed->port();
   if (std::from_chars(port.begin(), port.end(), result.port.emplace()).ec != std::errc{}) return std::nullopt;
   return result;
