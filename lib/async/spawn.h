@@ -47,7 +47,7 @@ class Tasks {
 class Timers {
  public:
   explicit Timers(boost::asio::any_io_executor executor);
-  ~Timers();  // Calls close().
+  ~Timers();  // Cancels all pending sleeps.
 
   // Sleeps for `length`. Returns false if close() is called during or before the sleep.
   boost::asio::awaitable<bool> sleep_for(Duration length);
