@@ -173,7 +173,7 @@ asio::awaitable<AttemptResult> Client::State::exchange(std::shared_ptr<Connectio
     ok = co_await read_response(connection, call, reader);
   }
   if (ok && !buffered.empty()) {
-    // A copy of the complete Authorization header means that the server echoes requests, which is still rejected.
+    // A response that contains the complete Authorization header is rejected even when credential masking is enabled.
     if (buffered.find(authorization) == std::string::npos) mask_secret(authorization, buffered);
     ok = with_echo_guard(authorization, call->sink)(buffered);
   }

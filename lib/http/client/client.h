@@ -34,7 +34,8 @@ struct GetOptions {
   Duration total{30'000};                        // Timeout for the whole request.
   std::size_t max_body = std::size_t{64} << 20;  // Maximum decompressed size of a 2xx body, in bytes.
   bool accept_gzip = false;
-  // Masks the request's credentials in the body instead of rejecting the response. The whole body is buffered first.
+  // If true, credentials that appear in the response body are replaced with asterisks instead of failing the request.
+  // This requires buffering the whole body.
   bool mask_credentials = false;
   std::string authorization;  // Authorization header value, or empty. Never logged.
 };
@@ -52,7 +53,8 @@ struct Head {
 
 struct Response {
   Head head;
-  std::string body;  // Empty unless the status is 2xx; see Head::reason.
+  // The body of a 2xx response. For other statuses it is empty, and Head::reason holds the start of the body.
+  std::string body;
 };
 
 // Receives the decompressed body in chunks. Returning an error aborts the request. Must not block or call the Client.

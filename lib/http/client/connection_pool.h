@@ -11,7 +11,7 @@ namespace tidemark::http {
 class ConnectionPool {
  public:
   explicit ConnectionPool(boost::asio::any_io_executor executor);
-  ~ConnectionPool();  // Calls close().
+  ~ConnectionPool();  // Closes all idle and active connections.
 
   // Removes and returns the most recently used idle connection to `origin`, or null. The server may have closed it.
   std::shared_ptr<Connection> take(const urls::Origin& origin);

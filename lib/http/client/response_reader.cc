@@ -28,7 +28,7 @@ std::string text_of(beast::string_view view) { return {view.data(), view.size()}
 class ResponseReader::Parser final : public beast::http::basic_parser<false> {
  public:
   Parser(std::size_t max_body, BodySink sink) : max_body_(max_body), sink_(std::move(sink)) {
-    body_limit(boost::none);  // deliver() limits the decompressed size instead.
+    body_limit(boost::none);  // Disable Beast's body size limit. deliver() limits the size after decompression instead.
     header_limit(kMaxHead);
   }
 

@@ -18,8 +18,8 @@ class ResponseReader {
   ResponseReader(const ResponseReader&) = delete;
   ResponseReader& operator=(const ResponseReader&) = delete;
 
-  // Returns the number of bytes consumed. Pass the remainder again with more data. Do not call after an error or
-  // done().
+  // Parses the next part of the HTTP response and returns the number of bytes consumed. Pass the remaining bytes again
+  // when more data arrives. Do not call after an error or once done() is true.
   Result<std::size_t> feed(std::string_view bytes);
 
   // Call when the server closes the connection. Returns kTruncated if the response is incomplete.
@@ -29,7 +29,7 @@ class ResponseReader {
   bool done() const;        // True if the response is complete or is an error page over 64 KiB.
   bool keep_alive() const;  // True if the response is complete and the connection can be reused.
 
-  Head& head();  // The caller is responsible for setting Head::elapsed.
+  Head& head();  // Returns the response's status and metadata. The caller must fill in the elapsed time.
 
  private:
   class Parser;

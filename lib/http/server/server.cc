@@ -142,7 +142,7 @@ int Session::parse_buffered(RequestParser& parser) {
   return method == verb::get || method == verb::head || method == verb::post || method == verb::put ? 0 : 405;
 }
 
-// Returns nullopt if the connection closed, the request timed out or the request was rejected.
+// Reads the next HTTP request. Returns nullopt if the connection closed or the request timed out or was rejected.
 asio::awaitable<std::optional<ServerRequest>> Session::read_request() {
   RequestParser parser;
   parser.header_limit(static_cast<std::uint32_t>(limits.head_bytes));

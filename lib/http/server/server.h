@@ -32,12 +32,13 @@ struct ServerResponse {
   int status = 200;
   std::string content_type = "text/plain; charset=utf-8";
   std::shared_ptr<const std::string> body;  // Null means an empty body.
-  std::function<std::string()> make_body;   // If set, builds the body on ServerLimits::workers.
-  bool gzip_body = false;                   // True if the body is already gzip-compressed.
+  // An optional callback that builds the response body. It runs on the executor in ServerLimits::workers.
+  std::function<std::string()> make_body;
+  bool gzip_body = false;  // True if the body is already gzip-compressed.
   std::vector<std::pair<std::string, std::string>> headers;
 
-  // If set, writes the whole response to the socket instead of the server, and returns true if the connection can be
-  // reused. It is not called for HEAD requests, and Server::stop() closes its socket immediately.
+  // An optional callback that writes the whole response directly to the socket. It returns true if the connection can
+  // be reused. It is not called for HEAD requests. Server::stop() closes the socket without waiting for it.
   std::function<boost::asio::awaitable<bool>(boost::asio::ip::tcp::socket&)> custom_writer;
 
   bool allows_body() const { return status >= 200 && status != 204 && status != 304; }
@@ -52,7 +53,8 @@ struct ServerLimits {
   std::size_t head_bytes = std::size_t{16} << 10;
   std::size_t body_bytes = std::size_t{64} << 10;
   bool allow_delete = false;  // Accepts DELETE in addition to GET, HEAD, POST and PUT.
-  // Runs ServerResponse::make_body; the default is the I/O thread. Join the workers before destroying the io_context.
+  // The executor that builds response bodies with ServerResponse::make_body. The default is the I/O thread. Join the
+  // executor's threads before destroying the io_context.
   boost::asio::any_io_executor workers = {};
   Duration idle{60'000};  // Timeout for receiving a complete request, and for sending each 64 KiB of a response.
 };
