@@ -22,8 +22,8 @@ constexpr auto kScalarEnd = table_of(" \t\r\n,:\"{}[]");
 
 bool is(const std::array<bool, 256>& table, char c) { return table[static_cast<unsigned char>(c)]; }
 
-// Appends `part` without letting the size or capacity exceed `limit`. std::string at least doubles its capacity when it
-// grows, so the last allocation goes straight to the limit.
+// Appends `part` to the string `to`, truncating the result at `limit` bytes. A capacity above half of the limit is
+// rounded up to the limit, because std::string would exceed the limit by doubling it later.
 void append_within(std::string& to, std::string_view part, std::size_t limit) {
   part = part.substr(0, limit - std::min(limit, to.size()));
   const std::size_t needed = to.size() + part.size();
@@ -157,7 +157,7 @@ std::size_t MemberSplitter::begin_value(std::string_view chunk, std::size_t i) {
   const char c = chunk[i];
   if (c == '{' && level_ < depth_) {
     const auto& key = path_[static_cast<std::size_t>(level_ - 1)];
-    if (has_prefix(key)) {  // An item key at this level means that too many brackets were closed.
+    if (has_prefix(key)) {  // This key belongs at a deeper level, so the malformed JSON closed too many brackets.
       key_ = key;
       resume_at(i);
       return i;
@@ -264,7 +264,8 @@ bool MemberSplitter::close(bool array, std::size_t i) {
 
 void MemberSplitter::end_level() { state_ = --level_ == 0 ? State::kDone : State::kAfter; }
 
-// Reports a skipped item. Call only after its brackets closed, because an unclosed item may contain other items.
+// Passes the path of a skipped JSON member to the callback. Call only after the member's closing bracket, because an
+// unclosed member may contain the members that follow it.
 void MemberSplitter::report_skipped() {
   if (on_skipped_) on_skipped_(path_);
 }
@@ -278,7 +279,8 @@ void MemberSplitter::note_string(std::string_view chunk, std::size_t end) {
   key_end_ = offset_ + static_cast<std::int64_t>(end);
 }
 
-// Returns true if the '{' at `i` directly follows a key that marks the start of a new item.
+// Returns true if the '{' at offset `i` follows a key, such as a topic name, at which parsing can resume after
+// malformed JSON.
 bool MemberSplitter::starts_member(std::string_view chunk, std::size_t i) const {
   if (key_end_ < 0 || key_end_ + 2 != offset_ + static_cast<std::int64_t>(i)) return false;
   if ((i > 0 ? chunk[i - 1] : last_byte_) != ':') return false;
@@ -287,12 +289,13 @@ bool MemberSplitter::starts_member(std::string_view chunk, std::size_t i) const 
 }
 
 bool MemberSplitter::has_prefix(std::string_view text) const {
-  if (text.empty() || !is(prefix_starts_, text.front())) return false;  // Fast path for most strings.
+  // Most strings are ruled out by their first byte.
+  if (text.empty() || !is(prefix_starts_, text.front())) return false;
   const auto& prefixes = resync_.key_prefixes;
   return std::any_of(prefixes.begin(), prefixes.end(), [text](const auto& prefix) { return text.starts_with(prefix); });
 }
 
-// Resumes after a syntax error with the item named key_, whose value starts at offset `i`.
+// Resumes splitting after a JSON syntax error. The next member is named key_, and its value starts at offset `i`.
 void MemberSplitter::resume_at(std::size_t i) {
   const bool counted = state_ == State::kResyncing || (state_ == State::kItem && action_ == Action::kDiscard);
   if (!counted) ++skipped_;

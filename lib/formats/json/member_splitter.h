@@ -22,18 +22,20 @@ namespace tidemark::formats {
 struct Resync {
   // After a syntax error, splitting resumes at the next `"key":{` whose key starts with one of these prefixes.
   std::vector<std::string> key_prefixes;
-  // Name of an item's member that has user-chosen keys, e.g. "subscriptions". Those keys never trigger recovery.
+  // The name of a JSON object whose keys are chosen by users, e.g. "subscriptions". Error recovery does not mistake
+  // those keys for the start of the next topic.
   std::string name_map_member;
 };
 
 class MemberSplitter {
  public:
-  // The sink receives each item's JSON text and its path of still-escaped keys. Both are valid only during the call.
-  // After error recovery, unknown parent keys are empty. An error from the sink stops the splitter.
+  // A callback that receives each extracted JSON member and the keys that lead to it, still escaped. Both are valid
+  // only during the call. Parent keys lost to a syntax error are empty. Returning an error stops the splitter.
   using Path = std::span<const std::string>;
   using Sink = std::function<Result<void>(Path path, std::string_view item)>;
 
-  // Depth 1 selects the members of the root object. Items larger than `max_item_bytes` are skipped and counted.
+  // Creates a splitter that extracts the JSON members at nesting level `depth`, where 1 is the root object. Members
+  // larger than `max_item_bytes` are skipped and counted.
   MemberSplitter(int depth, std::size_t max_item_bytes, Sink sink, Resync resync = {});
 
   // Sets a callback that receives the path of each complete item skipped for its size or nesting depth.
@@ -53,8 +55,8 @@ class MemberSplitter {
 
  private:
   enum class State : std::uint8_t { kStart, kFirstKey, kKey, kInKey, kColon, kValue, kItem, kAfter, kResyncing, kDone };
-  // How to handle the current value: pass it to the sink, drop it as a skipped item, or ignore it because it is not an
-  // item.
+  // What to do with the current JSON value: pass it to the callback, drop it and count it as skipped, or drop it
+  // without counting it.
   enum class Action : std::uint8_t { kDeliver, kDiscard, kIgnore };
 
   std::size_t step(std::string_view chunk, std::size_t i);
@@ -84,7 +86,8 @@ class MemberSplitter {
   Sink sink_;
   std::function<void(Path path)> on_skipped_;
   Resync resync_;
-  std::array<bool, 256> prefix_starts_{};  // True for the first byte of each resync prefix.
+  // Indexed by byte value. True if one of Resync::key_prefixes starts with that byte.
+  std::array<bool, 256> prefix_starts_{};
 
   State state_ = State::kStart;
   std::optional<Error> failed_;
@@ -100,19 +103,22 @@ class MemberSplitter {
   Action action_ = Action::kDeliver;
   bool scalar_ = false;
   int nest_ = 0;
-  std::uint64_t arrays_ = 0;           // Bit N is set if nesting level N is an array.
-  bool last_key_is_name_map_ = false;  // The item's latest top-level string equals Resync::name_map_member.
-  bool in_name_map_ = false;           // The splitter is inside the value of Resync::name_map_member.
-  std::string carry_;                  // Bytes of the current item from earlier chunks.
-  std::size_t from_ = 0;               // Offset of the current item in this chunk.
+  std::uint64_t arrays_ = 0;  // Bit N is set if nesting level N is an array.
+  // True if the last key read names the JSON object with user-chosen keys, e.g. "subscriptions".
+  bool last_key_is_name_map_ = false;
+  bool in_name_map_ = false;  // True while reading the JSON object with user-chosen keys, e.g. "subscriptions".
+  std::string carry_;         // Bytes of the current item from earlier chunks.
+  std::size_t from_ = 0;      // Offset of the current item in this chunk.
 
   // State of the string being read, which may be a key or a value.
   bool in_string_ = false;
   bool escaped_ = false;
   bool string_split_ = false;    // The string began in an earlier chunk; key_ holds that part.
   std::size_t string_from_ = 0;  // Offset of the current string in this chunk.
-  std::string key_;              // Holds at most kMaxKeyBytes.
-  std::int64_t key_end_ = -1;    // Input offset of the closing quote of the last key with a resync prefix.
+  std::string key_;              // The buffered text of a JSON key, truncated to kMaxKeyBytes.
+  // The input offset at which the last possible recovery key ends. A recovery key is a JSON key, such as a topic name,
+  // at which parsing can resume after a syntax error.
+  std::int64_t key_end_ = -1;
 };
 
 }  // namespace tidemark::formats

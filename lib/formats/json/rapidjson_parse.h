@@ -31,8 +31,8 @@ class SkippingStream : public rapidjson::MemoryStream {
     return result;
   }
 
-  // Call directly after a key. Returns a view of its string value, which RapidJSON then reads as empty. Returns nullopt
-  // and skips nothing if the value is not a string or contains escapes.
+  // Returns the string value of the JSON key that was just read, without copying it. RapidJSON then sees an empty
+  // string in its place. Returns nullopt and skips nothing if the value is not a string or contains escapes.
   std::optional<std::string_view> skip_string_value() {
     constexpr std::string_view kBlank = " \t\r\n";
     const std::string_view rest(src_, static_cast<std::size_t>(end_ - src_));

@@ -149,8 +149,8 @@ class ShapeReader {
   std::string_view error_message() const { return error_message_; }
 
  private:
-  // An open JSON container. For an object, `field` is the current member, or null if it is unknown. For a list or map,
-  // `table` is null and `field` describes the elements.
+  // The decoding state of a JSON object or array that is being read. When decoding into a struct, `field` describes the
+  // current member and is null for an unknown one. For a list or map, `field` describes the elements.
   struct Frame {
     const ShapeTable* table;
     const Field* field;

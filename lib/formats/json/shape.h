@@ -32,15 +32,15 @@ struct Scalar {
 
   std::optional<bool> as_bool() const { return kind == Kind::kBool ? std::optional(flag) : std::nullopt; }
   std::optional<std::string_view> as_text() const { return kind == Kind::kText ? std::optional(text) : std::nullopt; }
-  // as_integer() also accepts 5.0, which some broker versions write for counts. It clamps to +/-kMaxInteger so that
-  // small sums cannot overflow, and returns nullopt outside the int64 range.
+  // as_integer() clamps JSON numbers to +/-kMaxInteger, so that adding a few of them cannot overflow. It returns
+  // nullopt outside the int64 range. It accepts whole numbers such as 5.0, which some brokers write for counts.
   static constexpr std::int64_t kMaxInteger = std::int64_t{1} << 53;
   std::optional<std::int64_t> as_integer() const;
-  // Returns nullopt for NaN and infinity.
+  // Returns the JSON number as a double, or nullopt if the value is not a finite number.
   std::optional<double> as_real() const;
 };
 
-// The type-erased field table of a Shape.
+// A table that maps JSON member names to the callbacks that store their values in a struct.
 class ShapeTable {
  public:
   enum class Kind : std::uint8_t { kScalar, kObject, kList, kMap };
@@ -91,7 +91,8 @@ class ShapeTable {
   bool reads_in_place_ = false;
   std::uint32_t required_ = 0;
   std::vector<Field> fields_;
-  std::array<std::uint8_t, kSlots> slots_{};  // Hash table of indexes into fields_, plus 1. 0 marks a free slot.
+  // A hash table for finding a field by its JSON key. A slot holds the field's index plus 1, or 0 if it is free.
+  std::array<std::uint8_t, kSlots> slots_{};
 };
 
 // Returns a flag per name that is true if the name occurs again later. Returns an empty vector if all are unique.
@@ -253,7 +254,7 @@ class Shape : public ShapeTable {
   }
   template <class C>
   static C& number(std::optional<C>& member) {
-    return *member;  // The counter was initialized at the start of the array.
+    return *member;  // The optional is never empty: it was set when the JSON array began.
   }
   template <class C>
   static void* fresh(C& member) {

@@ -17,7 +17,7 @@ struct MetricSample {
 
 class MetricsReader {
  public:
-  // `text` must outlive the reader and the samples.
+  // Creates a reader for the Prometheus metrics in `text`, which must outlive the reader and its samples.
   explicit MetricsReader(std::string_view text) : rest_(text) {}
 
   // Returns the next sample, or nullopt at the end of the input.

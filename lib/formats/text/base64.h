@@ -9,7 +9,7 @@ namespace tidemark::formats {
 
 std::string encode_base64(std::string_view bytes);
 
-// Returns nullopt if `text` is not canonical base64.
+// Decodes base64 text. Returns nullopt if `text` is not canonical base64.
 std::optional<std::string> decode_base64(std::string_view text);
 
 }  // namespace tidemark::formats

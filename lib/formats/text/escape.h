@@ -12,7 +12,7 @@ std::string escape_unprintable(std::string_view text);
 
 // Like escape_unprintable(), but reversible: backslashes and invalid UTF-8 bytes are escaped too.
 std::string escape_name(std::string_view name);
-// Reverses escape_name().
+// Restores the original name from the escaped text that escape_name() produced.
 std::string unescape_name(std::string_view text);
 
 }  // namespace tidemark::formats

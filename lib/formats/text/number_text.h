@@ -15,7 +15,7 @@ void append_chars(std::string& out, Number number) {
   out.append(buffer.data(), std::to_chars(buffer.data(), buffer.data() + buffer.size(), number).ptr);
 }
 
-// `number` must be finite.
+// Appends `number` to `out` as text. The number must be finite.
 inline void append_number(std::string& out, double number) {
   constexpr double kExact = 9007199254740992;  // 2^53
   if (std::trunc(number) == number && std::fabs(number) <= kExact) {
