@@ -29,7 +29,8 @@ const Choice<log::Level> kLevel{{{"debug", log::Level::kDebug},
                                  {"off", log::Level::kOff}}};
 
 // clang-format off
-// Returns the auth.* and tls.* keys under `path`. `in` builds the member path to the struct that contains them.
+// Returns the definitions of the auth.* and tls.* configuration keys for the section `path`. The function `in` locates
+// that section's fields in Settings.
 template <class Peer, class In>
 std::vector<Key> access_rows(const std::string& path, In in) {
   const auto name = [&](const char* key) { return path + key; };

@@ -24,11 +24,11 @@ struct Key {
   bool required = false;
   std::string help;
 
-  // Parses `text` and stores the value. An index one past the end appends a list entry, even if parsing fails. Errors
-  // do not include the key name.
+  // Parses `text` and stores it as this configuration key's value. A list index equal to the list's size appends an
+  // entry, even if parsing fails. Errors do not include the key name.
   std::function<Result<void>(Settings&, const Index&, std::string_view text)> set;
-  // Returns the value in configuration syntax. An index one past the end gives the default; larger ones are not
-  // allowed.
+  // Returns this key's value as it is written in the configuration file. A list index equal to the list's size returns
+  // the default value. Larger indexes are not allowed.
   std::function<std::string(Settings, const Index&)> get;
   // Appends an error, prefixed with the key name, for each value of this key that is invalid or missing.
   std::function<void(const Settings&, std::vector<Error>&)> check;
@@ -36,7 +36,7 @@ struct Key {
 
 const std::vector<Key>& keys();
 
-// Returns the key with this table path, or nullptr.
+// Returns the definition of the configuration key with a path such as "clusters[].url", or nullptr if there is none.
 const Key* find_key(std::string_view path);
 
 // Returns the key names directly under `group`, or {"[]"} if it is a list. Pass "" for the top level.

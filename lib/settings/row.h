@@ -18,7 +18,8 @@ inline constexpr bool kIsList = false;
 template <class T>
 inline constexpr bool kIsList<std::vector<T>> = true;
 
-// Follows member pointers to a value. A list index one past the end appends an entry; a larger one returns nullptr.
+// Returns a pointer to the setting reached through a chain of member pointers. A list index equal to the list's size
+// appends an entry. Returns nullptr for a larger index.
 template <class Object, class Member, class... Rest>
 auto* follow(Object& object, const std::size_t* index, Member member, Rest... rest) {
   auto& next = object.*member;
@@ -38,7 +39,8 @@ auto* follow(Object& object, const std::size_t* index, Member member, Rest... re
   }
 }
 
-// Follows member pointers and calls `visitor(value, index)` once for every list entry along the path.
+// Calls `visitor(value, index)` for the setting reached through a chain of member pointers. A setting inside a list is
+// visited once per list entry.
 template <class Object, class Visitor>
 void visit(const Object& object, Index& index, std::size_t, const Visitor& visitor) {
   visitor(object, std::as_const(index));

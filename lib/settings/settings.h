@@ -13,9 +13,9 @@ namespace tidemark::settings {
 
 // Selects which part of a cluster this instance monitors.
 enum class Mode {
-  kCluster,           // The whole cluster.
-  kSidecar,           // Only the topics loaded on the broker at `url`.
-  kSidecarCompanion,  // Unloaded topics, bookies and policies, which sidecars do not cover.
+  kCluster,           // Monitors the whole cluster.
+  kSidecar,           // Monitors only the topics loaded on the broker at `url`.
+  kSidecarCompanion,  // Monitors what per-broker sidecars do not cover: unloaded topics, bookies and policies.
 };
 
 enum class Compression { kNone, kGzip };
@@ -103,7 +103,8 @@ struct Origin {
   std::string origin;
 };
 
-// Owner and silence patterns are searched for in "persistent://tenant/namespace/topic [subscription]".
+// The regular expressions that assign owners and silence findings may match any part of the text
+// "persistent://tenant/namespace/topic [subscription]".
 struct Owner {
   std::string pattern;
   std::string owner;

@@ -35,7 +35,7 @@ Result<void> is_any_text(std::string_view text) {
 
 Result<void> is_base_url(std::string_view text) {
   const auto invalid = [text](const char* problem) { return invalid_string(urls::redact(text) + problem); };
-  // A password that contains '/' would otherwise be parsed as a port and a path.
+  // Reject '@' anywhere in the URL. The URL parser would mistake a password that contains '/' for a port and a path.
   if (text.find('@') != std::string_view::npos)
     return invalid(" must not contain a user name or password; set credentials under 'auth'");
   if (text.starts_with("pulsar://") || text.starts_with("pulsar+ssl://")) {

@@ -117,7 +117,7 @@ Result<void> validate(const Settings& settings, const ValidationErrors& before) 
     validator.reject({"detect.disk_min_history", "detect.disk_window"},
                      "detect.disk_min_history: must not exceed 'detect.disk_window'");
   }
-  // Disk history is downsampled. One twentieth of the window holds the 8 samples needed to estimate a growth rate.
+  // Estimating disk growth needs 8 usage samples. After downsampling, that takes about 1/20 of detect.disk_window.
   const auto minimum = settings.detect.disk_window / 20;
   if (settings.detect.disk_min_history < minimum) {
     validator.reject({"detect.disk_min_history", "detect.disk_window"},

@@ -126,7 +126,7 @@ struct Choice {
   std::string describe() const { return fmt::format("one of {}", fmt::join(words(), ", ")); }
 };
 
-// Returns a required Choice whose values are the words themselves.
+// Returns the type of a required string setting that accepts only the given words.
 Choice<std::string> one_of(const std::vector<std::string>& words);
 
 }  // namespace tidemark::settings

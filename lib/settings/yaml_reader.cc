@@ -16,7 +16,7 @@
 namespace tidemark::settings {
 namespace {
 
-// A position in the configuration: a key table path, its list indexes and the number of indexes in use.
+// Identifies a configuration key or section by its path, such as "clusters[].url", and the list index for each "[]".
 struct Location {
   std::string path;
   Index index{};
@@ -60,7 +60,7 @@ class Reader {
     errors_.add(error(mark, text), key);
   }
 
-  // `mark` is the position of the key, used for errors about null values, which have no position.
+  // Reads a YAML node into the settings. Errors about a null value are reported at `mark`, the position of its key.
   void read(const YAML::Node& node, const Location& location, const YAML::Mark& mark) {
     if (const auto* key = find_key(location.path); key != nullptr) return read_value(node, location, *key, mark);
     if (node.IsNull()) return;  // An empty section keeps its defaults.
