@@ -18,7 +18,8 @@ Result<void> override_url(settings::Cluster& cluster, const std::string& url) {
   auto url_only = settings::Cluster{};
   url_only.url = cluster.url;
   const auto configured = urls::parse_url(cluster.url);
-  const auto given = urls::parse_url(url);  // Validation reports an invalid URL later.
+  // An invalid URL is reported later, when the whole configuration is validated.
+  const auto given = urls::parse_url(url);
   if (cluster != url_only && configured && given && configured->origin != given->origin) {
     return Error{Errc::kConfig, "the configured name, auth, tls and bookies settings belong to " + cluster.url +
                                     ". Omit the URL, or use --set clusters.0.url=URL to apply them to another server"};

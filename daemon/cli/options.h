@@ -15,7 +15,7 @@ namespace tidemark::daemon {
 // Process exit codes. Internal errors also exit with kUnreachable.
 enum Exit : int { kClean = 0, kFindings = 1, kUsage = 2, kUnreachable = 3, kPartial = 4 };
 
-// The arguments that determine the configuration.
+// The command-line arguments that select and override the configuration.
 struct ConfigArguments {
   std::string config;
   std::vector<std::string> sets;

@@ -65,7 +65,7 @@ void print_findings(const PrintablePoll& printable, const OutputArguments& outpu
 int exit_status(const PrintablePoll& printable, const OutputArguments& output) {
   if (!std::cout) return fail(Error{Errc::kIo, "standard output: write failed; check for a full disk"}, output);
   if (output.is_nagios()) return static_cast<int>(check_status(printable.evaluation, check_options(printable, output)));
-  // `min_severity` is empty with `--fail-on never`.
+  // "never" is not a severity, so with `--fail-on never` no finding affects the exit code.
   const auto min_severity = model::severity_named(output.fail_on);
   const bool found =
       min_severity && std::any_of(printable.evaluation.findings.begin(), printable.evaluation.findings.end(),

@@ -18,7 +18,7 @@ struct PrintablePoll {
   const model::Evaluation& evaluation;
   std::vector<std::string> problems;  // One message per failed request.
   bool partial = false;               // Part of the cluster could not be evaluated.
-  bool continuation = false;          // Set for every poll after the first, so that the CSV header is printed once.
+  bool continuation = false;  // True if an earlier poll has already been printed. The CSV header is then omitted.
   report::MetricLimits limits;
 };
 

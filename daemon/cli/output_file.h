@@ -49,7 +49,8 @@ class OutputFile {
 
   std::string path_;
   std::filesystem::path open_path_;  // The open file. Empty when writing to standard output.
-  std::filesystem::path target_;     // The final name of the temporary file. Empty if no rename is needed.
+  // The path to which finish() renames the temporary file. Empty if the output is written directly.
+  std::filesystem::path target_;
   Buffer buffer_;
   std::ostream file_{&buffer_};
 };

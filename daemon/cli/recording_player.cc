@@ -40,7 +40,7 @@ class Player {
     return {};
   }
 
-  // Returns false to stop reading at the first response after --until.
+  // Replays one recorded response. Returns false, which ends the replay, if it was recorded after the --until time.
   Result<bool> ingest(const model::Exchange& exchange) {
     if (!first_poll_ms_) first_poll_ms_ = exchange.at_ms;
     if (recording_.until && exchange.at_ms > *recording_.until) return false;
@@ -59,7 +59,7 @@ class Player {
     return true;
   }
 
-  // With --until, a truncated last line is only a warning, and all complete lines are evaluated.
+  // Warns that the recording's last line is truncated, and marks the replay result as damaged.
   void report_truncation(const Error& error) {
     std::cerr << "tidemark: " << report::escape_unprintable(error.text()) << "\n";
     result_.damaged = true;

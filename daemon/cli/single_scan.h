@@ -7,9 +7,9 @@
 
 namespace tidemark::daemon {
 
-// Polls a cluster once and inspects every candidate topic. Uses the daemon's state file if there is one, and shows
-// progress if stderr is a terminal. Returns kNetwork if the topics cannot be listed, kConfig if nothing matches the
-// filter, and kCancelled if interrupted.
+// Polls and evaluates a cluster once. Reads history from the daemon's state file if there is one, and shows progress if
+// stderr is a terminal. Returns kNetwork if the topics cannot be listed, kConfig if nothing matches `filter`, and
+// kCancelled if interrupted.
 Result<PollResult> scan_once(const settings::Settings& settings, const settings::Cluster& cluster,
                              const inventory::Filter& filter);
 

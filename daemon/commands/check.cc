@@ -54,8 +54,9 @@ constexpr std::array<EndpointInfo, 15> kEndpoints{{
 class EndpointObserver final : public collect::Observer {
  public:
   struct Responses {
-    std::optional<int> status;  // 200 if any request succeeded, otherwise the first HTTP status.
-    int denials = 0;            // Number of 401 and 403 responses. Permissions can differ per namespace.
+    // 200 if any request to this endpoint succeeded, otherwise the HTTP status of its first response.
+    std::optional<int> status;
+    int denials = 0;  // Number of 401 and 403 responses. Permissions can differ per namespace.
     int denial_status = 0;
     std::string error;
   };
@@ -140,7 +141,7 @@ Result<std::unique_ptr<ClusterCheck>> prepare(const settings::Settings& settings
   auto check = std::make_unique<ClusterCheck>();
   MonitorOptions options;
   options.observer = &check->observer;
-  // One short poll is enough to try every endpoint.
+  // poll.interval also limits how long a poll runs. 10 seconds is enough to try every admin API endpoint.
   auto short_poll = settings;
   short_poll.poll.interval = std::min(settings.poll.interval, Duration{10000});
   auto monitor =

@@ -32,11 +32,13 @@
 namespace tidemark::daemon {
 namespace {
 
-constexpr TimeMs kPlaybackStart = 1767225600000;  // 2026-01-01T00:00:00Z
+// Simulated start time of a demo run with --days-per-second: 2026-01-01T00:00:00Z.
+constexpr TimeMs kPlaybackStart = 1767225600000;
 // How much simulated time the demo fast-forwards at startup. By then the cluster has abandoned subscriptions and a disk
 // that is filling up.
 constexpr std::chrono::days kFastForward{15};
-// Longer steps leave too few samples for the subscription growth trend. The step must divide kFastForward.
+// Simulated time between polls while the demo fast-forwards. It must divide kFastForward. A longer step leaves too few
+// samples to detect a growing number of subscriptions.
 constexpr std::chrono::hours kFastForwardStep{5};
 constexpr std::chrono::seconds kRealTimePollInterval{15};
 
@@ -74,7 +76,8 @@ Result<settings::Settings> demo_settings(const DemoArguments& arguments, const s
   return load_settings(common);
 }
 
-// Fast-forwards through the scenario and then continues in real time, or plays it at the speed of --days-per-second.
+// Runs the daemon against a simulated cluster. By default it fast-forwards by kFastForward and then continues in real
+// time. With --days-per-second it runs at that constant speed.
 class Demo {
  public:
   // `duration` limits how long the demo serves. Zero means no limit.
@@ -84,7 +87,7 @@ class Demo {
 
   int run() {
     auto scenario = sim::demo(clock().now(), arguments_.seed);
-    // Requests to a hung broker time out in real time, which cannot be fast-forwarded.
+    // Do not simulate a hung broker when fast-forwarding, because its request timeouts take real time.
     scenario.scenarios.hung_broker = playback_clock_.has_value();
     if (!playback_clock_) scenario.world.step = std::chrono::minutes{10};  // Longer simulation steps use less CPU.
     cluster_.emplace(scenario, clock());

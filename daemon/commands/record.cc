@@ -102,7 +102,7 @@ int copy_recording(const RecordArguments& options) {
   auto done = recording::RecordingReader::read_file(
       options.from,
       [&](const recording::RecordingHead& head) -> Result<void> {
-        // Open the output only after the input header has been validated.
+        // Open the --out file only after the header of the --from recording has been validated.
         if (auto opened = file.open(options.out, OutputFile::Mode::kAtomic); !opened) return opened.error();
         writer = std::make_unique<recording::RecordingWriter>(file.stream(), options.anonymize ? &anonymizer : nullptr);
         writer->head(head.cluster, head.version);

@@ -23,7 +23,8 @@ int run(const ServeArguments& arguments) {
   Service service(io, clock, std::move(*settings), std::move(options));
   if (auto started = service.start(); !started) return fail_input(started.error());
   io.run();
-  // The state has already been saved. Skip the destructors, which could wait for a running evaluation or a hung disk.
+  // Service shutdown has already waited for the state files to be written. Exit without running destructors, which
+  // could block on a running rule evaluation or a hung disk.
   std::fflush(nullptr);
   std::_Exit(service.failed() ? kUnreachable : kClean);
 }

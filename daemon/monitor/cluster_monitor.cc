@@ -26,8 +26,8 @@ asio::awaitable<std::shared_ptr<const model::Evaluation>> evaluate(std::shared_p
   co_return std::make_shared<const model::Evaluation>(std::move(evaluation));
 }
 
-// Returns the topics in the saved history that were seen at most `max_age` before its latest poll. This tolerance is
-// needed because the latest poll may be only partly saved. Runs on the worker thread.
+// Returns the topics in `history` that were last seen at most `max_age` before its most recently seen topic. `max_age`
+// allows for a state file that holds only part of the last poll. Runs on the worker thread.
 asio::awaitable<std::vector<inventory::RestoredTopic>> recent_topics(history::History* history, Duration max_age) {
   std::vector<inventory::RestoredTopic> topics;
   TimeMs newest_ms = 0;

@@ -26,7 +26,8 @@ namespace tidemark::daemon {
 inline constexpr const char* kBookiesProblem = "bookies";
 inline constexpr const char* kRestoreProblem = "restore";
 
-// The result of one poll. The snapshot and the evaluation are immutable and can be shared between threads.
+// The result of one poll. `snapshot` (the collected cluster data) and `evaluation` (the results of the detection rules)
+// are immutable and can be shared between threads.
 struct PollResult {
   std::shared_ptr<const model::Snapshot> snapshot;
   std::shared_ptr<const model::Evaluation> evaluation;
@@ -39,12 +40,12 @@ struct PollResult {
   std::vector<std::string> problem_lines() const;
 };
 
-// Monitor options that depend on the command instead of the configuration.
+// ClusterMonitor options that are set by the subcommand, such as `scan` or `serve`, and not by the configuration.
 struct MonitorOptions {
   bool single_scan = false;
   inventory::Filter filter;
   collect::Observer* observer = nullptr;
-  // If true, create() fails when the token file is unreadable. The daemon retries in each poll instead.
+  // If true, ClusterMonitor::create() fails when the token file is unreadable. If false, each poll tries to read it.
   bool need_credentials = true;
   // Simulated seconds per real second. Values above 1 also disable request rate limits.
   double time_scale = 1;
@@ -61,7 +62,8 @@ class ClusterMonitor {
                                                         const settings::Cluster& cluster, report::SelfMetrics& metrics,
                                                         const MonitorOptions& options);
 
-  // Adds the topics and bookies from the saved history to the list of known ones. Call before the first poll.
+  // Adds the topics and bookies in the history restored from the state file to the inventory, which is the monitor's
+  // cache of cluster data. Call before the first poll.
   boost::asio::awaitable<void> seed_inventory();
 
   // Runs one poll with the start time `at`. Failed requests are reported in PollResult::problems.
@@ -81,24 +83,27 @@ class ClusterMonitor {
     history_.set_options(history_options_);
   }
   const history::HistoryOptions& history_options() const { return history_options_; }
-  // The number of cursors in the latest Prometheus history response. Empty if no query has succeeded.
+  // Returns how many cursors the latest successful history query found in Prometheus, or nullopt if none has succeeded.
   std::optional<std::size_t> exported_cursors() const { return exported_cursors_; }
   // Returns one message for each configured silence that has expired.
   std::vector<std::string> expired_silences(TimeMs now) const { return patterns_.silences.ended(now); }
-  // Returns the history's memory usage after the latest poll, and how many objects exceeded its size limits.
+  // Returns the history's memory usage after the latest poll, and how many cursors, topics and series it could not keep
+  // because of the history.max_* limits.
   const report::HistoryUsage& history_use() const { return history_use_; }
 
  private:
   struct Clients {
     std::unique_ptr<http::Client> client;
-    std::unique_ptr<restore::PrometheusHistoryClient> prometheus;  // Null if restore.prometheus_url is not set.
+    // Reads cursor history back from Prometheus. Null if restore.prometheus_url is not configured.
+    std::unique_ptr<restore::PrometheusHistoryClient> prometheus;
   };
   ClusterMonitor(boost::asio::any_io_executor io, boost::asio::thread_pool& pool, const settings::Settings& settings,
                  const settings::Cluster& cluster, report::SelfMetrics& metrics, const MonitorOptions& options,
                  Connection connection, Clients clients, detect::Patterns patterns);
 
   void add_bookies_problem(std::map<std::string, std::string>& problems) const;
-  // Queries Prometheus for the history of new cursors, at most once per restore.interval.
+  // Restores the history of newly discovered cursors from the metrics that Tidemark exported to Prometheus earlier. The
+  // restore.interval setting limits how often Prometheus is queried.
   boost::asio::awaitable<void> restore(const model::Snapshot& snapshot, std::map<std::string, std::string>& problems);
 
   boost::asio::thread_pool& pool_;

@@ -185,7 +185,8 @@ inventory::Options inventory_options_of(const settings::Settings& settings, cons
 
 collect::PollOptions poll_options_of(const settings::Settings& settings, const settings::Cluster& cluster) {
   collect::PollOptions options;
-  // The request rate limits apply to the whole cluster, so each shard gets an equal share.
+  // The configured request rates apply to the whole cluster, so divide them among the Tidemark processes (shards) that
+  // monitor it.
   options.topic_requests_per_second = settings.poll.topic_requests_per_second / cluster.shards;
   options.metadata_requests_per_second = settings.poll.metadata_requests_per_second / cluster.shards;
   options.requests_in_flight = settings.poll.requests_in_flight;

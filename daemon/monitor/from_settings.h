@@ -30,8 +30,8 @@ struct Connection {
   collect::FetchOptions fetch;
 };
 std::string host_name();
-// Returns the configured shard, or else the ordinal at the end of a StatefulSet host name such as "tidemark-2". Returns
-// kConfig if neither is a valid shard index.
+// Returns which shard of the cluster this process monitors: the configured index, or else the ordinal of a StatefulSet
+// host name such as "tidemark-2". Returns kConfig if neither is a valid shard index.
 Result<model::Shard> shard_of(const settings::Cluster& cluster, std::string_view host);
 Result<Connection> connection_of(const settings::Settings& settings, const settings::Cluster& cluster);
 

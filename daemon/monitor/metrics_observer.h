@@ -16,7 +16,7 @@ class MetricsObserver final : public collect::Observer {
   // `metrics` and `next` must outlive the observer. `next` may be null.
   MetricsObserver(report::SelfMetrics& metrics, collect::Observer* next) : metrics_(metrics), next_(next) {}
 
-  // Sets the pulsar_cluster label. Metric updates are queued until the first call.
+  // Sets the pulsar_cluster label of the request metrics. Updates to them are queued until the first call.
   void set_cluster(std::string cluster);
   // Returns the cluster name, which is empty until set_cluster() is called.
   const std::string& cluster() const { return cluster_; }

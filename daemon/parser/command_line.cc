@@ -119,7 +119,7 @@ void add_command(CLI::App& app, int& status, const char* name, const char* help)
       .add_option("--set", arguments->common.sets,
                   "Set a configuration key, e.g. detect.abandoned_after=2d (repeatable)")
       ->type_name("KEY=VALUE")
-      ->allow_extra_args(false)  // Otherwise --set would consume a URL that follows it.
+      ->allow_extra_args(false)  // Take one value per --set, so that a URL after it stays positional.
       ->take_all();
   add_options(command, *arguments);
   command.callback([arguments, &status] { status = run(*arguments); });

@@ -25,7 +25,8 @@ struct ReadResult {
   storage::Restored restored;
   std::optional<Error> error;
   std::string backup_path;  // Where an unreadable state file was moved to.
-  // If this cluster has no state file, the path of any other state file in the same folder.
+  // Another state file in the same folder, if this cluster has none. Used to warn that the cluster's URL, and therefore
+  // its state file name, may have changed.
   std::string other_file;
 };
 
@@ -131,7 +132,8 @@ void Checkpointer::inherit(const Checkpointer& previous) {
 }
 
 asio::awaitable<void> Checkpointer::save(ClusterMonitor& monitor, TimeMs at) {
-  if (pending_history_) co_return;  // Do not overwrite saved history that the monitor has not received yet.
+  // Do not overwrite the state file until apply_restored() has passed its contents to `monitor`.
+  if (pending_history_) co_return;
   bool done = disk_tasks_.running() == 0;
   if (done) {
     disk_tasks_.spawn("state", check_file(shared_from_this(), monitor.name()));
@@ -183,7 +185,7 @@ asio::awaitable<void> Checkpointer::flush(Self self, std::string cluster) {
   self->record_write(cluster, flushed);
 }
 
-// Waits for the running disk operation. Returns false on timeout.
+// Waits for pending state file I/O to finish. Returns false on timeout.
 asio::awaitable<bool> Checkpointer::wait_for_disk() {
   const bool done = co_await disk_tasks_.idle(io_timeout_);
   if (!done && !std::exchange(logged_timeout_, true)) {

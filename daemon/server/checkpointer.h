@@ -34,7 +34,8 @@ class Checkpointer : public std::enable_shared_from_this<Checkpointer> {
   // Writes the history after the poll that started at `at`. Skips the write if an earlier one is still running.
   boost::asio::awaitable<void> save(ClusterMonitor& monitor, TimeMs at);
 
-  // At shutdown, waits for a running write, then saves the poll that started at `at` if it has not been saved yet.
+  // Final save at shutdown. Waits for pending state file I/O, then writes the monitor's history unless save() has
+  // already done so for the poll that started at `at`.
   boost::asio::awaitable<void> finish(ClusterMonitor& monitor, TimeMs at);
 
  private:
@@ -48,7 +49,7 @@ class Checkpointer : public std::enable_shared_from_this<Checkpointer> {
 
   ServiceContext& context_;
   std::shared_ptr<storage::StateFile> file_;
-  // The state file object from before a configuration reload. It is kept until the next write.
+  // The StateFile used before a configuration reload. `file_` takes over its open file in the next save().
   std::shared_ptr<storage::StateFile> previous_file_;
   bool named_;
   Duration io_timeout_;
@@ -56,8 +57,9 @@ class Checkpointer : public std::enable_shared_from_this<Checkpointer> {
   bool restored_ = false;
   // History that was read from the state file but not yet passed to the monitor.
   std::optional<history::History> pending_history_;
-  bool writable_ = true;      // True if the latest check found that this process may write the state file.
-  TimeMs saved_poll_ms_ = 0;  // Start time of the latest poll that was submitted for writing.
+  // False if the latest StateFile::check_ownership() failed, e.g. because another process wrote the state file.
+  bool writable_ = true;
+  TimeMs saved_poll_ms_ = 0;  // Start time of the latest poll after which a state file write was attempted.
   bool logged_timeout_ = false;
   std::string logged_error_;
 };

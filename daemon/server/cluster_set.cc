@@ -119,7 +119,8 @@ boost::asio::awaitable<void> ClusterSet::publish() {
   for (const auto& [url, cluster] : clusters_) {
     names.insert(cluster.monitor->name());
     if (!cluster.published.result.snapshot) continue;
-    // If the cluster name is not configured, a monitor created by a reload does not know it until its first poll.
+    // Also keep the metrics labeled with the cluster name from the last poll. After a configuration reload, the new
+    // monitor does not know a broker-reported name until its first poll.
     names.insert(cluster.published.result.snapshot->cluster);
     results.push_back(cluster.published);
   }
@@ -127,7 +128,8 @@ boost::asio::awaitable<void> ClusterSet::publish() {
   return context_.cache.publish(std::move(results), metric_limits_of(settings_));
 }
 
-// Request schedules and cached responses use the system clock, so they become invalid when that clock jumps.
+// Returns true if the system clock has jumped by a minute or more. The poll loops must then restart, because request
+// schedules and cached responses hold system clock timestamps.
 bool ClusterSet::detect_clock_step() {
   const auto step = Duration{context_.clock.now() - context_.clock.steady()} - clock_offset_;
   if (std::chrono::abs(step) < std::chrono::minutes{1}) return false;

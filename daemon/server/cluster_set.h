@@ -41,7 +41,8 @@ class ClusterSet {
  private:
   struct Cluster {
     std::unique_ptr<ClusterMonitor> monitor;
-    std::shared_ptr<Checkpointer> checkpointer;  // Null if state.path is not set.
+    // Reads and writes the cluster's state file. Null if state.path is not configured.
+    std::shared_ptr<Checkpointer> checkpointer;
     PublishedCluster published;
     PollLog log;
   };
@@ -50,7 +51,8 @@ class ClusterSet {
   boost::asio::awaitable<void> poll_loop(Cluster* cluster);
   void record_poll(Cluster& cluster, PollResult result);
   bool detect_clock_step();
-  // Exports the latest results of these clusters and removes the metrics of all other clusters.
+  // Serves each monitored cluster's latest poll result over HTTP, and drops the metrics of clusters that are no longer
+  // monitored.
   boost::asio::awaitable<void> publish();
 
   ServiceContext& context_;

@@ -29,7 +29,8 @@ asio::awaitable<std::shared_ptr<const Pages>> render(std::vector<PublishedCluste
 
 bool PageCache::is_expired(const PublishedCluster& cluster) const {
   constexpr int kPeriodsUntilExpiry = 3;
-  // If polls take longer than poll.interval, use their duration, so that series do not disappear between slow polls.
+  // If a poll takes longer than poll.interval, base the expiry on its duration, so that the cluster's series do not
+  // disappear from /metrics between slow polls.
   const auto period = std::max(cluster.result.snapshot->interval, cluster.result.took);
   return Duration{clock_.steady() - cluster.poll_end_ms} > kPeriodsUntilExpiry * period;
 }

@@ -17,7 +17,8 @@ namespace tidemark::daemon {
 struct PublishedCluster {
   PollResult result;
   TimeMs poll_end_ms = 0;  // End of the poll, measured by Clock::steady().
-  // True if the poll result is stale. /metrics then omits the cluster's findings but still exports the poll time.
+  // True if the poll ended more than three poll periods ago. /metrics then omits the cluster's findings but still
+  // exports the poll time.
   bool expired = false;
   std::shared_ptr<report::CardinalityLimiter> limiter = std::make_shared<report::CardinalityLimiter>();
 };

@@ -13,7 +13,8 @@ namespace tidemark::daemon {
 // Logs each problem of one cluster when it starts and when it ends, instead of after every poll. Not thread safe.
 class PollLog {
  public:
-  // Logs the problems that started or ended in a poll. Call after each poll of `monitor`.
+  // Logs the request errors, size limit warnings and clock problems that started or ended in a poll, and newly expired
+  // silences. Call after each poll of `monitor`.
   void update(const ClusterMonitor& monitor, const PollResult& result, const settings::Settings& settings);
 
  private:
@@ -22,8 +23,9 @@ class PollLog {
   void log_clocks(const PollResult& result);
 
   std::string cluster_;
-  std::set<std::string> problems_;                // Keys of the PollResult::problems that have been logged.
-  std::map<std::string, TimeMs> limits_reached_;  // When each limit was last reached, by configuration key.
+  std::set<std::string> problems_;  // Keys of the PollResult::problems that have been logged.
+  // When each configured size limit, such as "history.max_bytes", was last reached. Prevents repeated warnings.
+  std::map<std::string, TimeMs> limits_reached_;
   std::set<std::string> expired_silences_;
   bool clock_skew_ = false;
 };

@@ -11,7 +11,7 @@ namespace tidemark::daemon {
 struct RouteContext {
   const PageCache& cache;
   const report::SelfMetrics& metrics;
-  std::function<void()> reload;  // If unset, /-/reload responds with 403.
+  std::function<void()> reload;  // Triggers a configuration reload. If unset, /-/reload responds with 403.
 };
 
 // Handles one HTTP request from the latest published results, without contacting a broker. Call on the I/O thread.

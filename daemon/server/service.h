@@ -42,7 +42,8 @@ class Service {
   settings::Settings initial_settings_;
   ServiceContext context_;
   Reloader reloader_{context_};
-  boost::asio::thread_pool api_worker_{1};  // Builds API responses, so that API clients cannot delay detection.
+  // The thread that builds large HTTP API responses, so that API clients cannot delay polling or rule evaluation.
+  boost::asio::thread_pool api_worker_{1};
   std::unique_ptr<http::Server> server_;
   boost::asio::signal_set signals_;
   async::Timers timers_;

@@ -28,7 +28,8 @@ struct ServiceOptions {
   std::function<void(std::uint16_t port)> on_listening;
   // Simulated seconds per real second.
   double time_scale = 1;
-  // Returns the delay before the next poll, given the rest of the poll interval. Simulations advance their clock here.
+  // Lets a simulation advance its clock between polls. Receives the time until the next poll is due, and returns how
+  // long to actually wait.
   std::function<Duration(Duration remaining)> pause;
 };
 
@@ -42,8 +43,10 @@ struct ServiceContext {
   ServiceOptions options;
   // Wraps a task so that an exception in it shuts the service down instead of silently ending the task.
   std::function<boost::asio::awaitable<void>(boost::asio::awaitable<void>)> supervise;
-  boost::asio::thread_pool worker{1};  // Evaluates rules, renders metrics and serializes history.
-  boost::asio::thread_pool disk{1};    // Reads and writes state files, so that a hung disk blocks nothing else.
+  // The thread that evaluates detection rules, renders /metrics and serializes history.
+  boost::asio::thread_pool worker{1};
+  // The thread that reads and writes state files, so that a hung disk blocks nothing else.
+  boost::asio::thread_pool disk{1};
   report::SelfMetrics metrics{TIDEMARK_VERSION, ""};
   PageCache cache{worker, clock};
   std::optional<storage::StateFolder> state_folder;  // The folder for state files. Empty if state.path is not set.
