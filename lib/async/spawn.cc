@@ -50,7 +50,7 @@ class ListedTimer {
   ListedTimer(const ListedTimer&) = delete;
   ListedTimer& operator=(const ListedTimer&) = delete;
 
-  // Returns true if the timer expired, and false if it was cancelled.
+  // Waits until `at`. Returns false if the timer was cancelled first.
   asio::awaitable<bool> wait_until(asio::steady_timer::time_point at) {
     boost::system::error_code ec;
     timer_.expires_at(at);
@@ -93,7 +93,8 @@ struct Tasks::State {
 
   asio::any_io_executor executor;
   std::size_t running = 0;
-  ListedTimer::List waiters;  // One timer per pending idle() call.
+  // The timers on which Tasks::idle() calls are waiting. They are cancelled when the last task ends.
+  ListedTimer::List waiters;
 
   void ended() {
     if (--running > 0) return;
@@ -116,7 +117,8 @@ asio::awaitable<bool> Tasks::idle(Duration deadline) {
   const auto until = asio::steady_timer::clock_type::now() + deadline;
   ListedTimer timer(state->executor, state->waiters);
   bool late = false;
-  while (state->running > 0 && !late) {  // A new task may start before this coroutine resumes.
+  // Check again after each wake-up, because a new task may have started before this coroutine resumed.
+  while (state->running > 0 && !late) {
     late = co_await timer.wait_until(until);
   }
   co_return state->running == 0;

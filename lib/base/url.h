@@ -41,7 +41,7 @@ struct Url {
 };
 
 struct HostPort {
-  std::string host;  // Same format as Origin::host.
+  std::string host;  // Lowercase host name, or an IP address without brackets.
   std::optional<std::uint16_t> port;
 };
 

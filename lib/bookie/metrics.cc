@@ -122,7 +122,7 @@ class MetricsDecoder {
     const auto* known =
         std::find_if(kSummed.begin(), kSummed.end(), [&](const auto& s) { return s.name == sample.name; });
     if (known == kSummed.end()) return;
-    // BookKeeper 4.14 exports some of these counters as summaries. Their quantile samples must not be added.
+    // BookKeeper 4.14 exports some counters in kSummed as summaries. Leave their quantile samples out of the sum.
     if (known->summary ? formats::label_of(sample.labels, "success") != "true"
                        : formats::label_of(sample.labels, "quantile").has_value())
       return;

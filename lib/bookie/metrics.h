@@ -19,8 +19,9 @@ inline constexpr std::size_t kMaxDirs = 256;
 struct Metrics {
   model::BookieView view;  // decoded bookie state; the caller must fill in the bookie name
   std::int64_t bad_lines = 0;
-  std::int64_t ignored_dirs = 0;        // number of ledger directories ignored because of the kMaxDirs limit
-  std::vector<std::string> blank_dirs;  // ledger directories that report usage 0
+  std::int64_t ignored_dirs = 0;  // number of ledger directories ignored because of the kMaxDirs limit
+  // Ledger directories whose disk usage is unknown because they report 0, as they do before the first disk check.
+  std::vector<std::string> blank_dirs;
   // Number of impossible values, such as NaN, negative bytes or usage above 100%. Such a value, and any sum that
   // includes it, is treated as unknown.
   std::int64_t invalid_values = 0;

@@ -47,29 +47,31 @@ struct PlanNamespace {
   std::optional<std::int64_t> expiration_minutes;  // namespace policy; empty if the broker default applies
   std::optional<std::int64_t> broker_expiration_minutes;
   std::optional<Duration> longest_pause;  // longest inactivity after which a consumer returned
-  bool has_protected = false;             // an expiration policy could delete a protected subscription
+  // True if an expiration policy could delete a subscription that keeps needed data, e.g. on a dead-letter topic.
+  bool has_protected = false;
   std::vector<SkippedSubscription> kept;  // silenced subscriptions that an expiration policy would delete
 };
 
 struct Plan {
-  TimeMs at_ms = 0;         // evaluation time on the local clock
-  TimeMs broker_at_ms = 0;  // evaluation time on the brokers' clock
+  TimeMs at_ms = 0;         // when the cluster was evaluated, on the local clock
+  TimeMs broker_at_ms = 0;  // when the cluster was evaluated, on the brokers' clock
   std::string cluster;
   std::string pulsar_cluster;        // cluster name reported by the brokers; empty if unknown
   std::vector<std::string> brokers;  // "host:port" addresses to which the script may send a token
   std::vector<PlanSection> sections;
   std::vector<SkippedSubscription> skipped;
   std::vector<PlanNamespace> namespaces;
-  std::vector<std::string> stale;  // stale_topic_metadata findings, which the plan does not fix
+  // Findings of the stale_topic_metadata rule. The cleanup plan lists them but does not fix them.
+  std::vector<std::string> stale;
   std::size_t removals = 0;
   // Total bytes that the plan frees. Removals of unknown size are not counted.
   std::int64_t frees_bytes = 0;
   bool all_sizes_known = true;
 };
 
-// Plans the removal of abandoned and unused subscriptions. Silenced and protected subscriptions are skipped. Unless
-// `use_curl` is set, names that pulsar-admin would misinterpret are skipped. If `require_metadata` is set, topics whose
-// internal-info was not read are skipped, because they could be shadow topics.
+// Plans the removal of abandoned and unused subscriptions. Skips those that are silenced or keep needed data (see
+// retention::Protections). Unless `use_curl` is set, skips names that pulsar-admin would misinterpret. If
+// `require_metadata` is set, skips topics whose internal-info was not read, because they could be shadow topics.
 Plan make_plan(const model::Snapshot& snapshot, const model::Evaluation& evaluation, bool use_curl,
                bool require_metadata = false);
 

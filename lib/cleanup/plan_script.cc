@@ -89,8 +89,8 @@ std::string stale(const Plan& plan) {
   return text;
 }
 
-// Returns the recommended expiration time: the larger of `abandoned_after` and 1.5 times the longest observed pause,
-// rounded up to whole days.
+// Returns the recommended subscription expiration time in minutes: the larger of `abandoned_after` and 1.5 times the
+// longest absence after which a consumer returned, rounded up to whole days.
 std::int64_t advised_minutes(const PlanNamespace& ns, Duration abandoned_after) {
   const auto pause = ns.longest_pause.value_or(Duration{0}).count();
   const auto minutes = std::max(std::max(abandoned_after.count(), pause + pause / 2) / 60000, kDayMinutes);

@@ -10,10 +10,11 @@
 namespace tidemark::cleanup {
 
 struct ScriptOptions {
-  bool use_curl = false;                // call curl instead of pulsar-admin
-  std::string url;                      // default for PULSAR_URL in the script; may be empty
-  std::string version;                  // Tidemark version
-  Duration abandoned_after{691200000};  // lower limit of the recommended expiration time
+  bool use_curl = false;  // if true, the cleanup script calls curl instead of pulsar-admin
+  std::string url;        // default for PULSAR_URL in the script; may be empty
+  std::string version;    // Tidemark version
+  // The cleanup script never recommends a subscription expiration time shorter than this.
+  Duration abandoned_after{691200000};
 };
 
 std::string plan_script(const Plan& plan, const ScriptOptions& options);

@@ -1,5 +1,5 @@
 #pragma once
-// Applies the retention module's ledger trimming model to subscriptions given by name.
+// Computes how much ledger storage a topic frees when given subscriptions are removed.
 
 #include <cstdint>
 #include <optional>

@@ -21,31 +21,35 @@ struct Expired {
   model::State state = model::State::kUnknown;
   Duration pause{0};  // lower bound on the time without a consumer
   std::optional<std::int64_t> pinned_bytes;
-  // Bytes freed if the subscription expires. The value is 0 if a consumer returned, and empty if unknown.
+  // Bytes freed if the subscription expires now, or empty if unknown. Always 0 outside WhatIf::deleted.
   std::optional<std::int64_t> frees_bytes;
-  bool inactive_again = false;  // a consumer returned, but the subscription is inactive again
-  // Why the subscription must be kept. Set only if it is silenced or protected.
+  // True if the subscription would have expired before its consumer returned, and would also expire now.
+  bool inactive_again = false;
+  // Why the subscription must not be deleted. Set only if its findings are silenced or `is_protected` is true.
   std::optional<std::string> keep_reason;
-  bool is_protected = false;  // protected subscriptions do not count towards freed bytes
+  // True if the subscription keeps needed data, e.g. on a dead-letter topic. It then adds nothing to the freed bytes.
+  bool is_protected = false;
 };
 
 struct WhatIf {
   Duration expire{0};
-  // Subscriptions whose consumer returned after they would have expired. The longest pause comes first.
+  // Subscriptions that the expiration policy would have deleted before their consumer returned. Sorted by time without
+  // a consumer, longest first.
   std::vector<Expired> resumed;
   // Subscriptions that the expiration policy would delete now. The one that frees the most bytes comes first.
   std::vector<Expired> deleted;
   // Subscriptions whose longest time without a consumer came close to the expiration time.
   std::vector<Expired> at_risk;
   std::size_t subscriptions = 0;
-  std::size_t with_known_pauses = 0;  // subscriptions whose consumers were seen to return
-  std::size_t unloaded = 0;           // subscriptions that do not expire because their topic is unloaded
-  std::size_t replicated = 0;         // subscriptions that do not expire because they are replicated
+  // Number of subscriptions that were seen to lose their consumers and later get one again.
+  std::size_t with_known_pauses = 0;
+  std::size_t unloaded = 0;    // subscriptions that do not expire because their topic is unloaded
+  std::size_t replicated = 0;  // subscriptions that do not expire because they are replicated
   // Number of distinct subscriptions that would expire now or would have expired earlier.
   std::size_t expiring = 0;
-  // Number of subscriptions that would have expired during an earlier pause and would also expire now.
+  // Number of subscriptions that would have expired before their consumer returned, and would also expire now.
   std::size_t inactive_again = 0;
-  std::size_t silenced = 0;  // expiring subscriptions that are silenced or protected
+  std::size_t silenced = 0;  // Number of expiring subscriptions that must not be deleted; see Expired::keep_reason.
   std::int64_t frees_bytes = 0;
   bool all_sizes_known = true;
 };
@@ -55,7 +59,7 @@ Result<Duration> parse_expiration(std::string_view text);
 
 WhatIf what_if(const model::Snapshot& snapshot, const model::Evaluation& evaluation, Duration expire);
 
-// Render the result as text, with unprintable characters escaped, or as JSON.
+// These functions render an expiration policy simulation as text, with unprintable characters escaped, or as JSON.
 std::string what_if_text(const WhatIf& result);
 std::string what_if_json(const WhatIf& result);
 

@@ -8,8 +8,9 @@ namespace {
 constexpr double kMaxSlowdown = 64;
 // After a backoff, each normal response multiplies the delay between requests by this factor.
 constexpr double kRecovery = 0.7;
-constexpr double kSlowFactor = 4;  // a response is slow if it takes this many times the usual latency
-// A response faster than this many milliseconds never counts as slow.
+// The request rate is reduced when a response takes this many times the broker's average latency.
+constexpr double kSlowFactor = 4;
+// A latency below this many milliseconds never reduces the request rate.
 constexpr double kMinSlowMs = 250;
 constexpr double kJitter = 0.2;
 constexpr int kMaxFailures = 5;

@@ -14,10 +14,11 @@ class AdaptiveRateLimiter {
   // A rate of 0 means unlimited. `seed` initializes the random jitter between requests.
   explicit AdaptiveRateLimiter(double requests_per_second, std::uint64_t seed);
 
-  // Reserves a slot for one request and returns its start time, which is `now` or later.
+  // Counts one request against the rate limit and returns when it may be sent, which is `now` or later.
   std::int64_t next_slot(std::int64_t now);
 
-  // Adjusts the rate. HTTP 412, 429, 5xx and status 0 (no response) count as errors.
+  // Adjusts the request rate to a response's status and latency. HTTP 412, 429, 5xx and status 0 (no response) reduce
+  // the rate.
   void on_response(int status, Duration took);
 
   // Whether the last five requests all failed without a response.

@@ -22,7 +22,8 @@ void BrokerDirectory::invalidate(const std::string& id) {
 }
 
 urls::Origin BrokerDirectory::origin_of(const std::string& id) const {
-  // A single broker is reached through the configured URL, because its advertised name may not resolve from here.
+  // In a cluster with one broker, use the configured URL, because the broker's advertised host name may not resolve on
+  // this machine.
   const auto broker = brokers_.find(id);
   return brokers_.size() <= 1 || broker == brokers_.end() ? seed_ : broker->second.origin;
 }
@@ -39,8 +40,8 @@ bool BrokerDirectory::needs_lookup() const {
 asio::awaitable<void> BrokerDirectory::discover_tls_ports(std::string cluster, http::GetOptions options) {
   if (!seed_.tls || brokers_.size() <= 1 || !needs_lookup()) co_return;
   const bool seed_responds = co_await look_up_by_redirect(seed_, cluster, options);
-  // Redirects reveal TLS ports, but a broker never redirects to itself. Ask a second broker to learn the port of the
-  // first.
+  // TLS ports are read from redirects, but the broker behind the configured URL never redirects to itself. Ask another
+  // broker to learn that broker's port.
   const auto peer =
       std::find_if(brokers_.begin(), brokers_.end(), [](const auto& item) { return !item.second.needs_lookup; });
   if (peer != brokers_.end()) co_await look_up_by_redirect(peer->second.origin, cluster, options);
@@ -48,8 +49,9 @@ asio::awaitable<void> BrokerDirectory::discover_tls_ports(std::string cluster, h
   for (auto& [id, broker] : brokers_) broker.needs_lookup = false;
 }
 
-// A broker redirects a request for another broker's ownedNamespaces to that broker's TLS URL. Only the port is taken
-// from the redirect, so it cannot divert credentials to another host. Returns false if `server` does not respond.
+// Discovers TLS ports by asking `server` for other brokers' ownedNamespaces, which it redirects to their TLS URLs. Only
+// the port is taken from a redirect, so it cannot divert credentials to another host. Returns false if `server` does
+// not respond.
 asio::awaitable<bool> BrokerDirectory::look_up_by_redirect(urls::Origin server, std::string cluster,
                                                            http::GetOptions options) {
   for (auto& item : brokers_) {
@@ -59,7 +61,7 @@ asio::awaitable<bool> BrokerDirectory::look_up_by_redirect(urls::Origin server, 
     if (!response) co_return false;
     const auto url = urls::parse_url(response->head.location);
     if (!url || !url->origin.tls || url->origin.host != broker.origin.host) continue;
-    // A redirect that merely repeats the broker ID does not prove that this port accepts TLS.
+    // Ignore a redirect to the port in the broker ID, which is normally the plain HTTP port.
     if (url->origin.port == broker.id_port) continue;
     broker.origin.port = url->origin.port;
     broker.needs_lookup = false;
@@ -67,7 +69,8 @@ asio::awaitable<bool> BrokerDirectory::look_up_by_redirect(urls::Origin server, 
   co_return true;
 }
 
-// Fallback: assumes that a broker with the same plain port as the responding broker also has the same TLS port.
+// Guesses the TLS ports that redirects did not reveal. Reads the configuration of the broker behind the configured URL,
+// and assumes that brokers with the same HTTP port also have the same TLS port.
 asio::awaitable<void> BrokerDirectory::look_up_in_configuration(http::GetOptions options) {
   options.mask_credentials = true;
   const auto response = co_await client_.get(seed_, pulsar::runtime_configuration_path(), options);

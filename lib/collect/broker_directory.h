@@ -21,24 +21,26 @@ class BrokerDirectory {
   // `seed` is the configured URL. `client` must outlive the directory.
   BrokerDirectory(http::Client& client, urls::Origin seed) : client_(client), seed_(std::move(seed)) {}
 
-  // Replaces the broker list. Brokers that remain keep their discovered ports.
+  // Sets the cluster's brokers, given as "host:port" IDs. Brokers that were already known keep their discovered TLS
+  // ports.
   void set_brokers(const std::vector<std::string>& ids);
 
-  // Looks up the TLS ports of new and invalidated brokers. A broker keeps its previous address if the lookup fails.
+  // Looks up the TLS ports of brokers that are new or were passed to invalidate(). A broker keeps its previous address
+  // if the lookup fails.
   boost::asio::awaitable<void> discover_tls_ports(std::string cluster, http::GetOptions options);
 
-  // Makes the next discovery look up this broker again. Call it after a connection to the broker fails.
+  // Makes the next discover_tls_ports() look up this broker's port again. Call after a connection to the broker fails.
   void invalidate(const std::string& id);
 
   urls::Origin origin_of(const std::string& id) const;
 
-  // Whether the host and port are those of the configured URL or of a listed broker.
+  // True if `origin` is the configured cluster URL, or has the host and port of a known broker.
   bool contains(const urls::Origin& origin) const;
 
  private:
   struct Broker {
     urls::Origin origin;
-    std::uint16_t id_port = 0;  // the port in the broker ID
+    std::uint16_t id_port = 0;  // the port in the "host:port" broker ID, normally the plain HTTP port
     bool needs_lookup = false;
   };
 
