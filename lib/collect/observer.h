@@ -29,12 +29,14 @@ class Observer {
   // A response, or `count` topics within it, could not be decoded.
   virtual void on_decode_error(pulsar::Endpoint, const Error&, std::int64_t /*count*/) {}
 
-  // Raw responses for recording. Broker stats arrive topic by topic, all other responses through on_exchange().
+  // These callbacks receive raw responses so that they can be recorded for replay. Broker stats arrive topic by topic,
+  // all other responses through on_exchange().
   virtual void on_exchange(const model::Exchange&) {}
   virtual void on_broker_stats_start(const model::Exchange&) {}
   virtual void on_broker_stats_topic(std::span<const std::string> /*path*/, std::string_view /*object*/) {}
   virtual void on_broker_stats_end() {}
-  // If true, the poller keeps topic lists for on_exchange(), and reads broker stats from one broker at a time.
+  // Returns true if this observer records responses. The poller then also passes topic list responses to on_exchange(),
+  // and reads broker stats from one broker at a time.
   virtual bool is_recording() const { return false; }
 
   // Reports how many topics this poll has read and how many are still queued.

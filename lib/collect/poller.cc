@@ -94,7 +94,7 @@ asio::awaitable<std::shared_ptr<const model::Snapshot>> Poller::poll(TimeMs at) 
   const auto concurrency = observer_.is_recording() ? 1 : std::ssize(requests);
   co_await send_all(std::move(requests), concurrency);
   inventory_.reconcile();
-  // A sidecar learns its namespaces from the broker stats, and can only now request their policies.
+  // As a broker sidecar, Tidemark learns the namespaces from broker stats, so it requests their policies afterward.
   if (!inventory_.options().scope.discovers()) co_await poll_topology();
   co_await poll_bookies();
   co_await poll_topics();
@@ -119,7 +119,7 @@ asio::awaitable<void> Poller::poll_bookies() {
     if (requests.empty()) break;
     co_await send_all(std::move(requests), options_.requests_in_flight);
   }
-  // Read one ledger page at a time, because the same bookie port also serves health probes.
+  // Request the ledger list one page at a time, because the bookie's HTTP port also serves health probes.
   while (!should_stop()) {
     auto page = inventory_.scheduler().next_ledger_page();
     if (!page) break;
@@ -128,7 +128,7 @@ asio::awaitable<void> Poller::poll_bookies() {
 }
 
 asio::awaitable<void> Poller::poll_topics() {
-  // Topic requests get at least a quarter of the time budget, even if an unresponsive server has used all of it.
+  // Per-topic requests get at least a quarter of the poll's time budget, even if earlier requests used all of it.
   deadline_ms_ = std::max(deadline_ms_, steady_ms() + options_.time_budget.count() / 4);
   async::Tasks tasks(executor_);
   for (const auto& broker : inventory_.state().topology.brokers()) {
@@ -141,7 +141,7 @@ asio::awaitable<void> Poller::poll_topics() {
 asio::awaitable<void> Poller::drain_queue(std::string queue) {
   auto& scheduler = inventory_.scheduler();
   auto& limiter = limiter_of(queue);
-  // A single scan has no time budget, so it must give up on a broker that stopped responding.
+  // A one-time scan has no deadline, so it must give up on a broker that stopped responding.
   while (!should_stop() && !(inventory_.options().single_scan && limiter.is_unresponsive())) {
     auto requests = next_requests(scheduler, queue);
     if (requests.empty()) co_return;
@@ -279,7 +279,8 @@ void Poller::report(const Request& request, const std::optional<Error>& error, s
   new_problems_.try_emplace(problem_key(request, unreachable), one_line(error->text()));
 }
 
-// Replaces the errors of requests that this poll repeated, and drops the state of servers that left the cluster.
+// Updates problems() after a poll: adds new request errors and clears those of requests that now succeed. Also drops
+// the errors and rate limiters of servers that left the cluster.
 void Poller::update_problems() {
   std::set<std::string> current{one_line(inventory_.options().seed), kMetadataQueue};
   for (const auto& name : inventory_.state().topology.brokers()) current.insert(one_line(name));

@@ -32,8 +32,9 @@ struct PollOptions {
   double time_scale = 1;        // simulated seconds per real second, for the demo
 };
 
-// Sends the requests that the inventory schedules, within limits on rate, concurrency and time. A poll reads topology,
-// broker stats, bookies, the ledger list and individual topics, in that order. I/O thread only.
+// Polls one Pulsar cluster: sends the requests that inventory::Inventory schedules, within limits on rate, concurrency
+// and time. A poll reads topology, broker stats, bookies, the ledger list and individual topics, in that order. I/O
+// thread only.
 class Poller {
  public:
   // All references must outlive the poller, and the poller must outlive any running poll().
