@@ -25,8 +25,8 @@ std::vector<model::DiskForecast> update_history(const model::Snapshot& snapshot,
   observe_disks(snapshot, thresholds, store);
   observe_bookie_status(snapshot, store);
   observe_garbage(snapshot, store);
-  // Forecasts affect the severity of stalled replicators, so they precede the topics and use the previous poll's
-  // totals.
+  // Forecast disk usage before evaluating topics, because it affects the severity of stalled replicators. The forecast
+  // therefore uses the namespace sizes from the previous poll.
   auto forecasts = forecast_disks(snapshot, store, thresholds);
   update_filling_state(forecasts, snapshot, thresholds, store);
   observe_bookies(snapshot, thresholds, store);

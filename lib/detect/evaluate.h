@@ -8,14 +8,14 @@
 
 namespace tidemark::detect {
 
-// Returns the verdicts and findings for one poll. Evaluation has three steps:
+// Returns the state of every cursor and the problems found in one poll. Evaluation has three steps:
 //
 //   1. Update: add the snapshot to `history`.
 //   2. Run: classify the cursors and run the rules. This step only reads the history.
 //   3. Commit: store the results in `history` for the next poll.
 //
-// Only one topic's history is unpacked at a time, so each topic passes through all three steps before the next one.
-// Cluster rules run last because they read the results of all topics.
+// Topic histories are stored serialized and decoded one at a time, so each topic passes through all three steps before
+// the next one. Cluster-wide rules run last because they read the results of all topics.
 //
 // Snapshots must be passed in time order. Performs no I/O. The caller must have exclusive access to `history`.
 model::Evaluation evaluate(const model::Snapshot& snapshot, history::History& history, const Patterns& patterns,

@@ -8,7 +8,7 @@
 namespace tidemark::detect {
 namespace {
 
-// Stops tracking cursors that are no longer abandoned or unused.
+// Discards the reclaimable-bytes predictions of cursors that are no longer abandoned or unused.
 void untrack_active(const Leftovers& c, std::span<history::CursorHistory* const> cursors) {
   auto leftover = c.leftovers.begin();
   for (std::size_t i = 0; i < c.trim.cursor_of.size(); ++i) {

@@ -31,12 +31,12 @@ struct Leftovers {
 // Records how many bytes the cursors deleted in this poll should free. Call before track_leftovers().
 void account_for_removals(history::Topic& topic_history, TimeMs now);
 
-// Stores the predicted reclaimable bytes and starts counting deleted ledgers. `cursors` follows the order of
-// `topic.cursors`.
+// Stores how many bytes deleting the topic's abandoned and unused cursors would free, and starts counting deleted
+// ledgers to measure the actual amount. `cursors` follows the order of `c.topic.cursors`.
 void track_leftovers(const Leftovers& c, std::span<history::CursorHistory* const> cursors,
                      history::TopicHistory& topic_history);
 
-// Discards a topic's reclaim tracking. Call when it has no abandoned, unused or recently deleted cursors.
+// Stops measuring the bytes freed on a topic. Call when it has no abandoned, unused or recently deleted cursors.
 void stop_reclaim_tracking(history::Topic& topic_history);
 
 // Appends the recently deleted cursors that had a finding to `out.removed`. Returns false if there are none.

@@ -1,5 +1,5 @@
 #pragma once
-// Input of the cursor state predicates: the current view of one cursor, its history and derived values.
+// The data needed to classify one cursor: its latest statistics, its history and values derived from them.
 
 #include <optional>
 
@@ -25,12 +25,18 @@ struct CursorContext {
   history::LastActivity activity;
   retention::Pin pin;
   std::optional<model::Hole> hole;
-  std::optional<bool> pins;      // whether the cursor pins any entries; empty if unknown
-  bool consumers_fresh = false;  // the consumer count is at most two poll intervals old
-  bool backlog_fresh = false;    // the backlog count is at most two poll intervals old
-  bool topic_fresh = false;      // some topic statistics are at most two poll intervals old
-  bool details_fresh = false;    // the per-consumer statistics are not overdue for a refresh
-  bool position_fresh = false;   // the position is exact, recent and not contradicted by newer broker stats
+  // Whether the cursor keeps any entries from being deleted. Empty if unknown.
+  std::optional<bool> pins;
+  // True if the consumer count was confirmed within the last two poll intervals.
+  bool consumers_fresh = false;
+  // True if the backlog count is at most two poll intervals old.
+  bool backlog_fresh = false;
+  // True if any of the topic's statistics were read within the last two poll intervals.
+  bool topic_fresh = false;
+  // True if the per-consumer statistics are not overdue for a refresh.
+  bool details_fresh = false;
+  // True if the mark-delete position is exact, recent and not contradicted by newer broker stats.
+  bool position_fresh = false;
 
   bool consumerless() const { return consumers_fresh && cursor.consumers.value_or(0) == 0; }
   // True if the cursor is known to have had no activity for at least `length`.
@@ -41,8 +47,8 @@ struct CursorContext {
   // counts only if the topic is unloaded.
   bool stationary_for(Duration length) const;
   std::optional<TimeMs> frozen_since() const;
-  // Whether the cursor has unacknowledged entries. Uses the position if it is fresh, otherwise the reported backlog.
-  // Empty if neither is available.
+  // Whether the cursor has unacknowledged entries. Uses the mark-delete position if it is up to date, otherwise the
+  // backlog count from the broker. Empty if neither is available.
   std::optional<bool> has_backlog() const;
 };
 

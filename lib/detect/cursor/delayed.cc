@@ -1,7 +1,8 @@
 // The `delayed` state: the whole backlog consists of delayed messages that are not yet due.
 //
-// The delayed count comes from history, because a reloaded topic reports 0 until a consumer connects. If the backlog
-// count is newer than the delayed count, the two cannot be compared and the previous result is kept.
+// The number of delayed messages comes from the cursor's history, because a reloaded topic reports 0 until a consumer
+// connects. If the backlog count is newer than that number, the two cannot be compared and the previous poll's result
+// is kept.
 #include "detect/cursor/states.h"
 
 namespace tidemark::detect::states {

@@ -15,8 +15,8 @@ bool can_lag(const CursorContext& c) {
   return c.cursor.kind == model::CursorKind::kSubscription && c.consumers_fresh && c.backlog_fresh;
 }
 
-// True if the delayed count can be subtracted from the backlog count. The delayed count is fetched less often, so newly
-// published delayed messages would otherwise be counted as due.
+// True if there are no delayed messages, or their count was read together with the backlog count. Subtracting an older
+// count from the backlog would make newly published delayed messages look like consumer lag.
 bool counts_are_comparable(const CursorContext& c) {
   const bool some_delayed = c.history.delayed_entries.value_or(0) > 0 || c.cursor.delayed_entries.value_or(0) > 0;
   return !some_delayed || c.cursor.stats_at_ms == c.cursor.backlog_at_ms;
@@ -25,9 +25,9 @@ bool counts_are_comparable(const CursorContext& c) {
 }  // namespace
 
 bool is_lagging(const CursorContext& c) {
-  // Keep the previous result until the backlog and delayed counts come from the same response.
+  // Keep the previous poll's result until one response has both the backlog and the number of delayed messages.
   if (!counts_are_comparable(c)) return can_lag(c) && was_lagging(c);
-  // The window ends at the time of the last response, so evaluating old data again does not extend it.
+  // Measure detect.lag_window back from when the backlog was last read, so that time without data does not count.
   const auto start = c.history.backlog.before(c.cursor.backlog_at_ms - c.thresholds.lag_window.count());
   if (!can_lag(c) || !start || !c.cursor.backlog_entries) return false;
   const auto left = static_cast<double>(*c.cursor.backlog_entries - c.history.delayed_entries.value_or(0));

@@ -9,7 +9,7 @@
 
 namespace tidemark::detect {
 
-// A message that was published at or before `at` and was still unacknowledged at `seen_ms`.
+// Evidence of a message's age: it was published at or before `at` and was last seen at `seen_ms`.
 struct Oldest {
   TimeMs at = 0;
   std::string_view source;

@@ -9,7 +9,7 @@ using model::State;
 // True if the previous state can be neither confirmed nor ruled out, because the data it depends on is outdated.
 bool last_state_is_unconfirmed(const CursorContext& c) {
   if (!c.history.evaluated) return false;
-  // A stalled or lagging replicator needs a fresh backlog count; a fresh position is not enough.
+  // Only a recent backlog count can confirm that a replicator is still stalled or lagging; its position cannot.
   const bool by_count = c.cursor.kind == model::CursorKind::kReplicator &&
                         (c.history.state == State::kStalled || c.history.state == State::kLagging);
   if (by_count && !c.backlog_fresh) return true;
@@ -37,7 +37,7 @@ bool last_state_is_unconfirmed(const CursorContext& c) {
 bool is_unknown(const CursorContext& c) {
   if (c.topic.loaded == model::Loaded::kNo) {
     // An unloaded topic does not report the size of its last ledger. If only that ledger follows the cursor, the
-    // backlog is unknown and `pins` is empty.
+    // backlog is unknown, which leaves `c.pins` without a value.
     return !c.consumers_fresh || !c.position_fresh || c.cursor.position_is_lower_bound || !c.pins;
   }
   const bool has_consumers =

@@ -40,7 +40,7 @@ bool pins_more_than_before(const CursorContext& c) {
   return before && c.pin.bytes && *c.pin.bytes > before->value + before->value / 10;
 }
 
-// The age is `observed` if it comes from Tidemark's own polls and `bounded` if it comes from other timestamps.
+// Returns how the cursor's last activity was dated: kObserved if Tidemark saw it while polling, otherwise kBounded.
 model::EvidenceKind evidence_kind(const CursorContext& c) {
   return c.activity.latest && c.activity.latest_source == history::kObserved ? model::EvidenceKind::kObserved
                                                                              : model::EvidenceKind::kBounded;
@@ -139,7 +139,8 @@ std::string age_text(const model::CursorVerdict& verdict) {
   return verdict.evidence_kind == model::EvidenceKind::kObserved ? length : "at least " + length;
 }
 
-// Formats the time since the last activity. Uses the upper bound if the lower bound is zero.
+// Formats the time since the cursor was last active. That time is known only as a range; if the range starts at zero,
+// the text is "at most <upper bound>".
 std::string last_active_text(const model::CursorVerdict& verdict) {
   const bool proven = verdict.age_low_ms.value_or(1) > 0;
   if (proven || verdict.age_high_ms.value_or(0) <= 0) return age_text(verdict);
@@ -218,7 +219,8 @@ void fill_verdict(const CursorContext& c, State state, model::CursorVerdict& ver
     verdict.pinned_entries = c.pin.entries;
     verdict.pinned_bytes = c.pin.bytes;
   }
-  // Internal cursors have no consumer count, so the age of the topic's statistics is used instead.
+  // Internal cursors, such as the compactor's, have no consumer count. Use the age of the topic's statistics to decide
+  // whether their data is stale.
   const bool has_consumers = c.cursor.consumers || c.cursor.kind == model::CursorKind::kSubscription;
   const bool fresh = has_consumers ? c.consumers_fresh : c.topic_fresh;
   verdict.stale = !fresh || (verdict.mark_delete && !c.position_fresh);

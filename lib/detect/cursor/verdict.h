@@ -6,17 +6,20 @@
 
 namespace tidemark::detect {
 
-// Fills in `verdict`, except for names, reclaimable bytes, origin and owner, which the caller sets.
+// Fills in `verdict`, the evaluation result for a cursor classified as `state`. The caller sets the names, reclaimable
+// bytes, origin and owner.
 void fill_verdict(const CursorContext& c, model::State state, model::CursorVerdict& verdict);
 
 // Raises a stalled replicator to critical if its backlog is growing and a disk is forecast to fill up.
 void escalate_replicator_stall(const CursorContext& c, std::optional<TimeMs> disk_full_ms,
                                model::CursorVerdict& verdict);
 
-// Adds pinned bytes, reclaimable bytes and the owner to the evidence. Call before finding_of().
+// Copies the cursor's pinned bytes, reclaimable bytes and owner into `verdict.evidence`, the key-value details of its
+// finding. Call before finding_of().
 void add_storage_evidence(model::CursorVerdict& verdict);
 
-// Builds a finding under the rule named by `state`. For an `unknown` cursor, pass its last known state.
+// Builds the finding for a cursor, using the name of `state` as the rule name. If the cursor's state is `unknown`, pass
+// its last known state.
 model::Finding finding_of(const model::CursorVerdict& verdict, const model::TopicView& topic, model::State state);
 
 }  // namespace tidemark::detect

@@ -135,7 +135,8 @@ NameOrigin OriginPatterns::of(std::string_view cursor) const {
   for (const auto& [pattern, origin] : patterns_) {
     if (!pattern.found_in(cursor)) continue;
     result.origin = origin;
-    if (origin == Origin::kNamed) result.group = cursor;  // hand-picked names are not grouped
+    // kNamed means that a person chose the name, so do not group it with similar names.
+    if (origin == Origin::kNamed) result.group = cursor;
     break;
   }
   return result;

@@ -16,7 +16,7 @@ struct Patterns {
   Owners owners;
   Silences silences;
 
-  // Creates a set without owner or silence patterns.
+  // Uses only the given patterns for what created a subscription, and no owner or silence patterns.
   Patterns(OriginPatterns only) : origins(std::move(only)) {}
 
   // Compiles the configured regular expressions. If one is invalid, returns a kConfig error that names it and its key.

@@ -24,7 +24,8 @@ class Silences {
   // Returns the reason given by the `tidemark.keep` property, or an empty string if the property is absent or "false".
   static std::string keep_reason(const Properties& subscription);
 
-  // Returns a silence for a non-empty `keep_reason`, otherwise the first unexpired silence that matches `subject`.
+  // Returns the silence that applies to a cursor, if any. A non-empty `keep_reason` (from the `tidemark.keep` property)
+  // takes precedence over the first unexpired configured silence that matches `subject`.
   std::optional<model::Silence> find(std::string keep_reason, const Subject& subject, TimeMs now) const;
   std::optional<model::Silence> find(const Subject& subject, TimeMs now) const;
 

@@ -13,12 +13,13 @@ namespace tidemark::detect {
 
 // A bookie whose entry logs are at least half garbage.
 struct Garbage {
-  // The bookie that holds the deleted data. The cluster snapshot owns this object.
+  // Refers into the cluster snapshot, which must outlive this struct.
   const model::BookieView& bookie;
   std::int64_t live_bytes = 0;
   // Lower bound for the size of the bookie's entry logs, including deleted ledger data.
   std::int64_t stored_bytes = 0;
-  TimeMs since_ms = 0;  // no significant space has been reclaimed since this time
+  // Time since which the bookie has reclaimed no significant disk space.
+  TimeMs since_ms = 0;
   // Number of garbage collection runs on the bookie since `since_ms`.
   std::optional<std::int64_t> collections;
 };
@@ -38,7 +39,8 @@ bool had_two_gc_runs(const Garbage& garbage, TimeMs now);
 // Returns true if a full disk has suspended compaction, so that the space will not be reclaimed automatically.
 bool is_reclaim_stuck(const Garbage& garbage, TimeMs now);
 
-// Adds a finding with the garbage statistics. `explanation` is the last sentence of its summary.
+// Adds a finding that reports how much deleted ledger data a bookie still stores. `explanation` becomes the last
+// sentence of the finding's summary.
 model::Finding& add_garbage_finding(const Garbage& garbage, std::string_view explanation, RuleOutput& out);
 
 }  // namespace tidemark::detect

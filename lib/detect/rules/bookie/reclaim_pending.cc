@@ -24,8 +24,8 @@ void pending_on_bookie(const Garbage& garbage, TimeMs now, RuleOutput& out) {
   report("reclaiming", "Garbage collection is in progress.");
 }
 
-// Recent subscription removals. Only the earliest removal of each topic is kept, because its byte counts include the
-// later ones.
+// Recently deleted subscriptions whose disk space is still being reclaimed. `by_topic` holds only each topic's earliest
+// deletion, because its byte counts include the later ones.
 struct Removals {
   std::int64_t subscriptions = 0;
   std::map<std::string_view, const model::RemovedCursor*> by_topic;

@@ -18,7 +18,7 @@ constexpr std::int64_t kSlowdownFactor = 3;
 
 struct State : RuleState {
   std::optional<std::int64_t> baseline_ms;  // normal p90 latency, kept across monitoring gaps
-  std::int64_t timeouts = 0;                // request timeouts in the last poll that measured the broker
+  std::int64_t timeouts = 0;                // request timeouts in the last poll that updated `slow_polls`
   std::int64_t slow_polls = 0;              // number of consecutive slow polls
   Timestamp slow_since;
 
@@ -50,8 +50,8 @@ void update(const UpdateContext& c) {
     if (const auto median = daily_median(points_in(c.store, kLatency.name(broker.name)), c.snapshot))
       state.baseline_ms = median;
     if (p90) c.store.add(kLatency.name(broker.name), now, *p90, kOneDay);
-    // Update the count of slow polls only if the broker has latency samples, timed out, or just recovered from
-    // timeouts.
+    // A poll without latency samples or timeouts says nothing about the broker's speed. It leaves `slow_polls`
+    // unchanged, unless the broker has just recovered from timeouts.
     if (p90 || broker.request_timeouts > 0 || (state.timeouts > 0 && broker.reachable)) {
       state.timeouts = broker.request_timeouts;
       const bool slow = state.timeouts > 0 || (p90 && state.baseline_ms &&

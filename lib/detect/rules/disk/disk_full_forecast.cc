@@ -45,7 +45,8 @@ std::int64_t physical_bytes(const ClusterContext& c, const model::CursorVerdict&
          std::max<std::int64_t>(1, model::write_quorum_of(c.snapshot, *topic).value.value_or(1));
 }
 
-// Returns the subscription group whose removal would free the most disk space.
+// Returns the name pattern, such as "etl-*", whose abandoned and unused subscriptions would free the most disk space if
+// deleted.
 std::optional<Group> worst_group(const ClusterContext& c) {
   std::map<std::string_view, std::int64_t> groups;
   const std::span<const model::CursorVerdict> all{c.evaluation.cursors};
@@ -98,7 +99,8 @@ void check(const ClusterContext& c, RuleOutput& out) {
     if (forecast == nullptr || !is_within_horizon(*forecast)) continue;
     auto& finding = out.add(bookie.name);
     const Duration remaining{std::max<std::int64_t>(0, *forecast->full_ms - now)};
-    // A bookie that is still unreachable after the forecast time may have been decommissioned, so it is only a warning.
+    // A bookie that is still unreachable after its disk was forecast to fill may have been decommissioned, so do not
+    // raise its finding to critical.
     const bool is_credible = bookie.reachable || remaining.count() > 0;
     if (remaining < kCriticalWithin && is_credible) finding.severity = model::Severity::kCritical;
     finding.since_ms = forecast->from_ms;

@@ -70,7 +70,8 @@ class GrowthAnalyzer {
   }
 
  private:
-  // Returns the usage trend if its current slope adds at least kMinRise over detect.disk_window.
+  // Returns the trend of the disk usage samples, or nullopt unless it rises by at least kMinRise per
+  // detect.disk_window.
   std::optional<Trend> growing(const Points& points) const {
     // A least-squares fit is much cheaper than the trend test and rules out most series.
     const auto fit = line_of(points);
@@ -81,7 +82,7 @@ class GrowthAnalyzer {
     return window_rise >= kMinRise * kMillion ? trend : std::nullopt;
   }
 
-  // Returns the samples of a series that fall within the growth period.
+  // Returns the samples of the time series `name` between `growth.from_ms` and `growth.to_ms`.
   Points points_of(const std::string& name, const DiskGrowth& growth) const {
     auto points = points_in(store_, name);
     std::erase_if(points, [&](const auto& point) { return point.at < growth.from_ms || point.at > growth.to_ms; });
@@ -92,8 +93,8 @@ class GrowthAnalyzer {
     return line_of(points_of(name, growth));
   }
 
-  // Fits a line after extending the first sample back to the start of the period. Data that a namespace held before it
-  // was first measured therefore does not count as growth.
+  // Fits a line to a namespace's size samples after extending the first one back to `growth.from_ms`. Data that the
+  // namespace held before it was first measured therefore does not count as growth.
   std::optional<Line> line_since_start(Points points, const DiskGrowth& growth) const {
     const auto first = points.front();
     if (first.at > growth.from_ms) {
@@ -145,7 +146,8 @@ class GrowthAnalyzer {
     const auto rise = [&](StorageCategory part) { return *copies * category_growth(part, stored, growth, name); };
     ByCause causes{};
     const auto idle = rise(StorageCategory::kIdle);
-    growth.idle_share += static_cast<double>(idle);  // add_namespaces() converts this byte count to a fraction
+    // `idle_share` holds bytes until add_namespaces() converts it to a fraction.
+    growth.idle_share += static_cast<double>(idle);
     bytes_for(causes, GrowthCause::kPinned) = rise(StorageCategory::kPinned) + idle;
     bytes_for(causes, GrowthCause::kLagging) = rise(StorageCategory::kLagging);
     bytes_for(causes, GrowthCause::kReplication) = rise(StorageCategory::kReplication);
@@ -155,7 +157,8 @@ class GrowthAnalyzer {
     return causes;
   }
 
-  // Adds the growth of all namespaces. Returns false if none has samples or a growing one has unknown policies.
+  // Adds each namespace's storage growth to `growth`, by cause. Returns false if no namespace has size samples or a
+  // growing one has unknown policies.
   bool add_namespaces(DiskGrowth& growth) const {
     const auto filling = temporary_growths(snapshot_, store_, growth.from_ms);
     bool any = false;
@@ -239,7 +242,8 @@ class GrowthAnalyzer {
     growth.per_day = trend.per_day.middle / kMillion;
     if (!add_traffic(growth, fit->start / kMillion) || !add_namespaces(growth)) return std::nullopt;
     add_bytes(growth, capacity_of(snapshot_));
-    // The estimated disk size ignores data that belongs to no topic, so it can be too low.
+    // If bookies do not report their disk size, it is estimated from topic sizes and can be too low. The disks grew at
+    // least as much as the namespaces did.
     if (growth.estimated) growth.bytes = std::max(growth.bytes, sum_of(growth.by_cause));
     add_remainder(growth);
     growth.cause = main_cause(growth.by_cause);
@@ -290,7 +294,8 @@ class GrowthAnalyzer {
     return growth;
   }
 
-  // Distributes `bytes` in proportion to the cluster's growth causes, excluding garbage and re-replication.
+  // Splits `bytes` of a bookie's disk growth among causes, in the same proportions as the growth of `cluster` without
+  // garbage and re-replication. If the cluster has no other growth, `bytes` counts as re-replication.
   static void distribute(DiskGrowth& growth, std::int64_t bytes, const DiskGrowth* cluster) {
     auto causes = cluster != nullptr ? cluster->by_cause : ByCause{};
     bytes_for(causes, GrowthCause::kGarbage) = bytes_for(causes, GrowthCause::kReReplication) = 0;

@@ -32,8 +32,8 @@ std::string series_name(std::string_view bookie, std::string_view dir) {
   return "disk " + std::string(bookie) + " " + std::string(dir);
 }
 
-// Returns when `usage`, measured at `from`, reaches `limit`. The slope drops each time a temporary growth ends. Returns
-// nullopt if the limit is more than ten years away.
+// Returns when disk `usage`, measured at `from` and growing by `per_day`, reaches `limit`. The rate drops as each of
+// `temporary_growths` ends. Returns nullopt if the limit is more than ten years away.
 std::optional<TimeMs> full_at(double usage, double limit, double per_day,
                               std::span<const TemporaryGrowth> temporary_growths, TimeMs from) {
   constexpr double kMaxForecastMs = 3650 * kDayMs;
@@ -106,8 +106,8 @@ void apply_trend(model::DiskForecast& forecast, const Trend& trend, const Foreca
   if (forecast.grows) add_forecast(forecast, input);
 }
 
-// Returns true if most of the increase came from re-replicating a lost bookie's ledgers, which ends within hours. If
-// the disk size is unknown, live bytes approximate the used space.
+// Returns true if most of the disk usage increase in `points` came from re-replicating a lost bookie's ledgers, which
+// ends within hours. If the disk size is unknown, the size of the live ledgers approximates the used space.
 bool is_re_replication(PointSpan points, const ForecastInput& input) {
   const auto* copies = input.store.find(kRecoveredBytes.name(input.bookie.name));
   if (copies == nullptr) return false;

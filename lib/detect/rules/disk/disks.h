@@ -37,7 +37,7 @@ std::optional<double> cluster_usage(const model::Snapshot& snapshot);
 // Returns the total disk size of all reachable bookies in bytes, or 0 if any size is unknown.
 std::int64_t capacity_of(const model::Snapshot& snapshot);
 
-// Records the kAllDisks, kLiveBytes and kRecoveredBytes time series.
+// Records the combined usage of all disks, and each bookie's live ledger size and re-replicated bytes.
 void observe_bookies(const model::Snapshot& snapshot, const Thresholds& thresholds, history::TimeSeriesStore& store);
 
 // Records the usage of each ledger directory of every reachable bookie.
@@ -47,12 +47,13 @@ void observe_disks(const model::Snapshot& snapshot, const Thresholds& thresholds
 std::vector<history::Point> disk_points(const history::TimeSeriesStore& store, std::string_view bookie,
                                         std::string_view dir);
 
-// Returns true if the disk will be full within the forecast horizon, which equals the length of the observed trend.
+// Returns true if the disk will be full within the forecast horizon: a trend observed for N days is extrapolated at
+// most N days ahead.
 bool is_within_horizon(const model::DiskForecast& forecast);
 
-// Sets DiskForecast::fills for disks that are forecast to fill up. The flag outlasts the forecast by up to
-// detect.disk_min_history plus one day, so a quiet weekend does not clear it. It clears earlier if usage drops by more
-// than its normal fluctuation.
+// Sets DiskForecast::fills for disks that are forecast to fill up. When that is no longer forecast, the flag stays set
+// for up to detect.disk_min_history plus one day, so a quiet weekend does not clear it. It clears earlier if usage
+// drops by more than its normal fluctuation.
 void update_filling_state(std::vector<model::DiskForecast>& forecasts, const model::Snapshot& snapshot,
                           const Thresholds& thresholds, history::TimeSeriesStore& store);
 

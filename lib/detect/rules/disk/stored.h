@@ -17,9 +17,10 @@
 
 namespace tidemark::detect {
 
-// The categories add up to the stored size. A topic's whole backlog is assigned to the category of its slowest cursor.
+// Why a namespace's data is still stored. Every byte belongs to one category, and a topic's whole backlog belongs to
+// the category of its slowest cursor.
 enum class StorageCategory : std::uint8_t {
-  kAcknowledged,  // acknowledged data
+  kAcknowledged,  // data that all cursors have acknowledged but that is not yet deleted
   kPinned,        // backlog of abandoned or stuck cursors
   kIdle,          // backlog of subscriptions that may resume
   kLagging,       // backlog of active consumers
@@ -30,11 +31,12 @@ inline constexpr std::size_t kStorageCategories = 5;
 // Returns the total size of the topic's ledgers in tiered storage.
 std::int64_t offloaded_bytes(const model::TopicView& topic);
 
-// Return the time series names for a namespace's total size and for one of its categories.
+// Return the names of the time series that hold a namespace's stored bytes, in total and for one StorageCategory.
 std::string total_series(std::string_view ns);
 std::string category_series(StorageCategory category, std::string_view ns);
 
-// Adds one sample per namespace and category. `verdicts` must have one entry per cursor, in snapshot order.
+// Records each namespace's stored bytes per StorageCategory. `verdicts` must hold the evaluation result of every
+// cursor, in snapshot order.
 void observe_stored(const model::Snapshot& snapshot, const std::vector<model::CursorVerdict>& verdicts,
                     const Thresholds& thresholds, history::TimeSeriesStore& store);
 

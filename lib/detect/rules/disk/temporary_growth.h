@@ -19,7 +19,8 @@ struct TemporaryGrowth {
   bool acknowledged = true;  // true if retention ends the growth, false if the TTL does
 };
 
-// Returns the temporary parts of the storage growth since `from`, sorted by end time.
+// Returns the storage growth since `from` that will stop once data reaches its retention time or TTL, sorted by end
+// time.
 std::vector<TemporaryGrowth> temporary_growths(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
                                                TimeMs from);
 

@@ -8,14 +8,14 @@
 
 namespace tidemark::detect {
 
-// How long a subscription has been without a consumer.
+// The current and the longest recent period that a subscription spent without a consumer.
 struct Absence {
   // Lower bound for how long the subscription has currently been without a consumer.
   std::optional<Duration> present;
   std::optional<Duration> longest;  // longest recent inactive period after which a consumer returned
 };
 
-// The effect that an expiration time would have had on a subscription. Both flags can be set.
+// Whether a given subscriptionExpirationTimeMinutes would have deleted a subscription. Both flags can be set.
 struct Expiry {
   bool operator==(const Expiry&) const = default;
 

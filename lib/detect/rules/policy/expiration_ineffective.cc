@@ -75,7 +75,7 @@ bool is_inactive(const model::CursorVerdict& verdict) {
 
 struct Group {
   std::int64_t subscriptions = 0;
-  // The most topic loads that any of these subscriptions has seen since its last activity.
+  // How often a subscription's topic was loaded since the subscription was last active; the maximum in this group.
   std::int64_t loads = 0;
   TimeMs inactive_since = 0;
   std::string worst_topic;
@@ -101,7 +101,7 @@ void collect_survivors(const ClusterContext& c, const model::TopicView& topic,
   const auto minutes = model::expiration_minutes_of(c.snapshot, ns->second).value.value_or(0);
   if (minutes <= 0) return;
   const Duration allowed = std::chrono::minutes{minutes} + check_interval(c.snapshot);
-  // The topic's history is unpacked on demand, because few topics need it.
+  // Deserialize the topic's history only if a subscription should have expired, which is rare.
   std::optional<history::Topic> topic_history;
   for (std::size_t i = 0; i < evaluation.size(); ++i) {
     const auto& cursor = topic.cursors[i];

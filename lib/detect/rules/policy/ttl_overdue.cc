@@ -13,8 +13,8 @@
 namespace tidemark::detect::rules::ttl_overdue {
 namespace {
 
-// Returns the last time at which the expired-message counter had been unchanged for a full broker check interval, or
-// nullopt if there is none. This is a sample time, not the current time, because messages may have expired since.
+// Returns the last time at which the subscription's expired-message counter had been unchanged for a full message
+// expiry check interval, or nullopt if unknown. This is when the counter was read; messages may have expired since.
 std::optional<TimeMs> nothing_expired_until(const CursorContext& c) {
   const auto& expiry = c.history.expiry;
   if (c.topic.loaded == model::Loaded::kNo || !expiry || expiry->at_ms() == 0) return std::nullopt;

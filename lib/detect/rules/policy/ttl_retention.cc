@@ -46,7 +46,7 @@ Lifetime lifetime_of(const model::Snapshot& snapshot, const model::TopicView& to
 
 struct OverdueData {
   TimeMs at = 0;
-  TimeMs seen_ms = 0;  // the last time the data was known to exist
+  TimeMs seen_ms = 0;  // the last time the overdue ledger or message was known to exist
   Duration allowed{0};
   const model::TopicView* topic = nullptr;
   std::string cursor;
@@ -69,7 +69,8 @@ std::optional<OverdueData> oldest_unacknowledged_of(const ClusterContext& c, con
   return worst;
 }
 
-// Returns the oldest ledger if it is overdue and has survived two retention checks since all cursors passed it.
+// Returns the age details of the topic's oldest ledger if it is older than `allowed` and still exists two broker
+// retention checks after all cursors passed it.
 std::optional<OverdueData> oldest_acknowledged_of(const ClusterContext& c, const model::TopicView& topic,
                                                   const history::TopicHistory& topic_history, Duration allowed) {
   const auto unneeded = topic_history.first_unneeded();
@@ -82,7 +83,8 @@ std::optional<OverdueData> oldest_acknowledged_of(const ClusterContext& c, const
   return OverdueData{closed->at, seen, allowed, &topic, {}};
 }
 
-// A cheap check of the oldest ledger's close time, which avoids unpacking the history of most topics.
+// Returns true if the topic's oldest ledger may be older than its TTL or retention allows. This cheap check avoids
+// deserializing the history of most topics.
 bool may_be_old(const model::Snapshot& snapshot, const model::TopicView& topic, const Lifetime& lifetime) {
   if (topic.system || topic.ledgers.empty() || (!lifetime.unacknowledged && !lifetime.acknowledged)) return false;
   const auto& first = topic.ledgers.list().front();
@@ -96,7 +98,7 @@ struct Worst {
   std::int64_t topics = 0;
 };
 
-// The worst case of data outliving its TTL or retention, for each namespace and cause.
+// The oldest data that has outlived its TTL or retention and the number of affected topics, by namespace and cause.
 using WorstByCause = std::map<std::pair<std::string, std::string>, Worst>;
 
 void add_overdue(WorstByCause& by_cause, const std::string& cause, std::optional<OverdueData> old) {
