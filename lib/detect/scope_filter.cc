@@ -16,13 +16,15 @@ unsigned inputs_of(const Finding& finding) {
   return rule != nullptr ? rule->inputs : ~0U;
 }
 
-// Returns true if the rule reads only namespace-level data, so every instance would report the same finding.
+// Returns true if the finding's rule reads only namespace-level data. Every Tidemark instance that monitors the
+// namespace then produces the same finding.
 bool reads_only_namespaces(const Finding& finding) {
   constexpr unsigned kNamespaceInputs = kPolicies | kBrokerConfiguration | kTopicList | kPartitionedTopics;
   return (inputs_of(finding) & ~kNamespaceInputs) == 0;
 }
 
-// Returns true if the rule reads topic statistics. Its cluster-level results are valid only if all topics are visible.
+// Returns true if the finding's rule reads topic stats. Such a rule's cluster-level findings are valid only if this
+// Tidemark instance monitors all topics.
 bool reads_topics(const Finding& finding) {
   constexpr unsigned kTopicInputs = kBrokerStats | kTopicStats | kInternalStats;
   return (inputs_of(finding) & kTopicInputs) != 0;

@@ -10,7 +10,8 @@
 
 namespace tidemark::detect {
 
-// Assigns an origin to subscription names that match an RE2 pattern. Takes precedence over the built-in patterns.
+// Maps subscription names that match an RE2 pattern to an origin: the kind of client that created the subscription.
+// Takes precedence over the built-in patterns.
 struct OriginPattern {
   std::string pattern;
   model::Origin origin = model::Origin::kNamed;

@@ -89,14 +89,15 @@ std::shared_ptr<const model::Tie> tie_of(const TrimView& trim, const std::vector
   return tie;
 }
 
-// Copies the last known state into the verdict of a cursor whose current state is unknown.
+// Fills `verdict` with the cursor's last known state and severity. Used when this poll could not determine the state.
 void retain_last_verdict(const CursorContext& c, model::CursorVerdict& verdict) {
   const auto& history = c.history;
   verdict.last_state = history.state;
   verdict.severity = history.severity;
   verdict.drain = history.drain;
   verdict.state_since_ms = history.state_since_ms;
-  // After a restart, report the saved position until a new one is read, unless the topic was unloaded in between.
+  // After Tidemark restarts, report the saved mark-delete position until a new one is read. Omit it if the topic was
+  // unloaded after a position was read, because the cursor may have moved.
   const bool may_have_moved = c.topic.loaded == model::Loaded::kNo && c.cursor.position_at_ms != 0;
   if (verdict.mark_delete || !history.mark_delete || may_have_moved) return;
   verdict.mark_delete = history.mark_delete;
@@ -196,7 +197,8 @@ void TopicEvaluator::commit(const history::History::OpenTopic& unpacked) {
     track_leftovers({*topic_, trim_, leftovers_, cursors_, verdicts()}, unpacked.cursors, unpacked.topic.topic_level);
   const bool removed = add_removed(topic_->name, unpacked.topic, snapshot_.at_ms, out_);
   if (slowest_ && !removed && leftovers_.empty()) stop_reclaim_tracking(unpacked.topic);
-  // Findings are stored before silences are applied, so a retained finding regains its severity when a silence ends.
+  // Save the findings before applying silences. A saved finding is repeated while its topic cannot be read, and must
+  // regain its severity when the silence ends.
   store_findings(*topic_, findings_, unpacked);
   for (auto& finding : findings_) {
     annotate(unpacked.topic, finding);
@@ -210,7 +212,8 @@ bool TopicEvaluator::is_fully_known() const {
   return read && std::ranges::count(verdicts(), State::kUnknown, &model::CursorVerdict::state) == 0;
 }
 
-// After a restart, the saved annotations apply until the subscription's properties have been fetched again.
+// Returns the subscription's `tidemark.keep` and `owner` properties. After Tidemark restarts, the values saved in
+// `history` apply until the topic stats are fetched again.
 history::SubscriptionAnnotations TopicEvaluator::annotations_of(const model::CursorView& cursor,
                                                                 const history::CursorHistory* history) const {
   if (cursor.stats_at_ms == 0 && history != nullptr && history->annotations) return *history->annotations;
@@ -238,7 +241,8 @@ void TopicEvaluator::classify(const CursorContext& c, model::CursorVerdict& verd
     out_.pauses.push_back({verdict.topic, verdict.cursor, *pause});
 }
 
-// Sets the verdict's owner, origin and silence. Pattern matching is skipped for healthy cursors to save time.
+// Adds to `verdict` the subscription's owner, the kind of client that created it and any matching silence. Name
+// patterns are not matched for healthy cursors, to save time.
 void TopicEvaluator::annotate(const model::CursorView& cursor, const history::SubscriptionAnnotations& annotations,
                               model::CursorVerdict& verdict) const {
   if (!annotations.owner.empty()) verdict.owner = annotations.owner;

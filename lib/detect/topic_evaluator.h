@@ -17,18 +17,20 @@ class TopicEvaluator {
   TopicEvaluator(const model::Snapshot& snapshot, const history::TimeSeriesStore& store, const Patterns& patterns,
                  const Thresholds& thresholds, model::Evaluation& out);
 
-  // Step 1: starts a topic and records the values derived from its statistics.
+  // Step 1: makes `topic` the current topic and updates its history with values derived from its stats.
   void update_history(std::shared_ptr<const model::TopicView> topic, const history::History::OpenTopic& unpacked);
-  // Step 2: classifies the cursors and runs the topic rules without changing the history.
+  // Step 2: determines each cursor's state, such as abandoned, and runs the per-topic rules. Does not change the
+  // history.
   void run_rules(const history::Topic& topic_history);
-  // Step 3: stores the states and findings for the next poll, then publishes the rule findings.
+  // Step 3: saves the cursor states and findings in the topic's history, then appends the findings to the poll's
+  // results.
   void commit(const history::History::OpenTopic& unpacked);
 
   // Returns true if the current topic has been read and none of its cursors is in the unknown state.
   bool is_fully_known() const;
 
  private:
-  // The values that commit() stores for a cursor in addition to its verdict.
+  // Per-cursor results of run_rules() that commit() saves in the cursor's history.
   struct Pending {
     // The severity of the cursor's finding before silences are applied.
     model::Severity severity;
@@ -58,7 +60,7 @@ class TopicEvaluator {
   std::vector<CursorContext> cursors_;
   std::vector<Pending> pending_;
   TrimView trim_;
-  // The topic's slowest cursors. If any cursor position is unknown, this is empty and `trim_` is invalid.
+  // The topic's slowest cursors. If any cursor position is unknown, this is empty and `trim_` must not be used.
   std::optional<retention::Slowest> slowest_;
   std::vector<std::size_t> leftovers_;  // abandoned and unused cursors, as indices into `trim_.cursor_of`
   std::vector<model::Finding> findings_;

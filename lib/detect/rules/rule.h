@@ -38,9 +38,10 @@ enum RuleInput : unsigned {
   kPartitionedTopics = 1U << 10,
 };
 
-// A topic's ledgers and durable cursor positions, as input for the retention arithmetic.
+// A topic's ledgers and durable cursor positions, used to compute which ledgers each cursor keeps from being deleted.
 struct TrimView {
-  // A copy of the ledger list with observed close times added. If set, `topic.ledgers` points to it.
+  // A copy of the topic's ledger list, with missing close times filled in from earlier polls. If set, `topic.ledgers`
+  // points to it.
   std::unique_ptr<model::Ledgers> ledgers_with_close_times;
   retention::Topic topic;
   // Maps each durable cursor position to the index of its cursor in TopicView::cursors.
@@ -54,7 +55,8 @@ struct UpdateContext {
   history::TimeSeriesStore& store;
 };
 
-// Input of Rule::check_topic. `cursors` and `verdicts` follow the order of `topic.cursors`.
+// Input of Rule::check_topic. `verdicts` holds each cursor's state, such as abandoned. `cursors` and `verdicts` follow
+// the order of `topic.cursors`.
 struct TopicContext {
   const model::Snapshot& snapshot;
   const model::TopicView& topic;
@@ -79,7 +81,7 @@ struct ClusterContext {
 
 struct RuleOutput;
 
-// A rule's descriptor and entry points. Exactly one of the two check functions must be set.
+// A detection rule: its metadata and callbacks. Exactly one of `check_topic` and `check_cluster` must be set.
 struct Rule {
   std::string_view name;
   // The kind of object that the rule reports on by default, such as a topic or a bookie.
@@ -89,9 +91,11 @@ struct Rule {
   unsigned inputs;
   std::string_view description;  // one sentence that says what the rule detects
   std::string_view remedy;       // what the operator should do
-  // Optional. Updates the rule's state once per poll, before any check runs.
+  // Optional callback that records the data the rule needs across polls. Called once per poll, before any rule's
+  // checks.
   void (*update)(const UpdateContext&) = nullptr;
-  // Called for each topic after its cursors are classified. Owners and silences are applied to its findings.
+  // Checks one topic, after the state of each cursor is determined. The caller applies the configured owners and
+  // silences to the findings.
   void (*check_topic)(const TopicContext&, RuleOutput&) = nullptr;
   // Called once per poll, after all topics.
   void (*check_cluster)(const ClusterContext&, RuleOutput&) = nullptr;

@@ -1,7 +1,7 @@
 #pragma once
-// State that rules keep between polls. It lives in the time series store, so it is saved in the state file, follows
-// clock corrections, counts toward history.max_series and expires when it is no longer updated.
-// The tables hold no data themselves. Writing requires exclusive access to the store.
+// State that detection rules keep between polls. SeriesTable and StateTable access it in the TimeSeriesStore. It is
+// therefore saved in the state file, follows clock corrections, counts toward history.max_series and expires when it is
+// no longer updated. Writing requires exclusive access to the store.
 
 #include <cstdint>
 #include <optional>
@@ -69,12 +69,13 @@ struct RuleState {
 template <class T>
 class StateTable {
  public:
-  // `name` must be a string literal that is unique among all tables. Use the rule's name.
+  // `name` prefixes the table's time series names. It must be a string literal that no other table uses, such as the
+  // rule's name.
   explicit constexpr StateTable(std::string_view name) : table_{name} {}
 
   std::set<std::string_view> keys(const history::TimeSeriesStore& store) const { return table_.keys(store); }
 
-  // Returns the saved state, or a default-constructed one if it is missing or incomplete.
+  // Returns the rule state saved for `key`, or a default-constructed T if it is missing or incomplete.
   T load(const history::TimeSeriesStore& store, std::string_view key) const {
     const auto* header = store.find(table_.name(key));
     if (header == nullptr) return {};
@@ -90,11 +91,12 @@ class StateTable {
     return count == header->last_value() ? state : T{};
   }
 
-  // Saves the state, unless it was already saved at or after `now`. The state is lost if the store is full.
+  // Saves `state` for `key`, unless that key was already saved at or after `now`. The state is lost if `store` has
+  // reached its series limit.
   void save(history::TimeSeriesStore& store, std::string_view key, TimeMs now, T state) const {
     const auto* header = store.find(table_.name(key));
     if (header != nullptr && header->last_ms() >= now) return;
-    // The header series holds the number of non-empty fields, so that load() can detect an incomplete state.
+    // Store the number of non-empty fields in an extra time series, so that load() can detect a missing field.
     std::int64_t count = 0;
     for_each_field(state, key, [&](const std::string& name, const auto& field) {
       const auto value = encode(field, now);
@@ -106,7 +108,8 @@ class StateTable {
 
  private:
   using Value = std::optional<std::int64_t>;
-  static constexpr Duration kWindow{1};  // only the latest sample is needed
+  // Retention of each field's time series. It is minimal because load() reads only the latest sample.
+  static constexpr Duration kWindow{1};
 
   // A Timestamp is stored as an age, because clock corrections shift sample times but not sample values.
   static Value encode(Timestamp field, TimeMs at) { return field.ms != 0 ? Value(at - field.ms) : std::nullopt; }

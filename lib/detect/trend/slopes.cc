@@ -8,7 +8,7 @@ namespace {
 
 using Points = std::span<const history::Point>;
 
-// Usage within 5 percentage points of the limit counts as near the limit. The value is in millionths.
+// Disk or quota usage within 5 percentage points of its limit counts as near the limit. The value is in millionths.
 constexpr double kNearLimit = 50000;
 
 std::int64_t highest(Points points) {
@@ -25,8 +25,8 @@ bool is_fluctuation(Points points, Points recent, std::int64_t highest_before, D
   return rise < 2 * fluctuation && points.back().value - highest_before < fluctuation;
 }
 
-// Returns true if the last third of the trend still has at least a quarter of its slope. This rejects growth that has
-// ended but tolerates quiet nights and weekends.
+// Returns true if the slope in the last third of the trend's period is at least a quarter of the overall slope. This
+// rejects growth that has ended but tolerates quiet nights and weekends.
 bool still_rises(Points points, const Trend& trend) {
   TrendCriteria criteria;
   criteria.points = 3;
@@ -41,7 +41,8 @@ bool exceeds_fluctuation(Points points, const Thresholds& thresholds) {
   return above > max_fluctuation(points, thresholds.disk_window / 2);
 }
 
-// Returns true if the recent samples stay near the earlier peak or within the normal fluctuation.
+// Returns true if a recent rise in usage can be ignored because it exceeds the earlier peak by less than kMinUsageRise.
+// Unless the long-term trend reaches the limit (`fills`), a rise that resembles past fluctuation is also ignored.
 bool is_usual(Points points, Points recent, Duration length, bool fills) {
   const auto before = points.first(points.size() - recent.size());
   if (before.empty() || static_cast<double>(points.back().value - highest(before)) < kMinUsageRise) return true;
@@ -78,10 +79,11 @@ Trend slowed_down(const Trend& trend, Points points, const Thresholds& threshold
   if (!trend.grows) return trend;
   auto slowed = trend;
   slow_down(slowed, points, middle_of(trend), trend.per_day.middle);
-  // A slowdown that lasts longer than a weekend is treated as the new slope.
+  // If growth has been much slower for detect.disk_min_history (by default longer than a weekend), use the slower rate.
   const auto recent_start = trend.to_ms - thresholds.disk_min_history.count();
   slow_down(slowed, points, recent_start, slowed.per_day.middle / 4);
-  // The median slope reacts slowly, so ignore a negative slope while usage is at a new peak.
+  // A median slope can stay negative after usage starts to rise again. Keep the overall trend if usage is at a new
+  // peak.
   const auto before = until(points, recent_start);
   const bool higher = !before.empty() && static_cast<double>(points.back().value - highest(before)) > kMinUsageRise;
   return higher && slowed.per_day.middle < 0 ? trend : slowed;
@@ -128,7 +130,8 @@ TrendCriteria criteria_over(Duration length, const Thresholds& thresholds) {
       length.count() * history::Series::kSlots / std::max<std::int64_t>(1, thresholds.disk_window.count());
   TrendCriteria criteria;
   criteria.points = std::min(criteria.points, static_cast<std::size_t>(slots * 9 / 10));
-  criteria.min_span = length * 5 / 6;  // the first and last samples do not lie exactly on the window edges
+  // Accept samples that span 5/6 of the window, because the first and last rarely lie exactly on its edges.
+  criteria.min_span = length * 5 / 6;
   return criteria;
 }
 

@@ -37,9 +37,9 @@ std::int64_t max_fluctuation(std::span<const history::Point> points, Duration le
 // detect.disk_min_history of samples.
 std::optional<Trend> long_term_trend(std::span<const history::Point> points, const Thresholds& thresholds);
 
-// Returns a trend for each recent time window in which usage is still growing. Normal fluctuation is ignored unless
-// usage is within 5 percentage points of `limit`. Set `fills` if the long-term trend reaches the limit. Usage 2
-// percentage points above the earlier peak is then never dismissed as fluctuation.
+// Returns a trend for each recent time window in which disk or quota usage is still growing. Normal fluctuation is
+// ignored unless usage is within 5 percentage points of `limit`. Set `fills` if the long-term trend reaches `limit`:
+// usage 2 percentage points above its earlier peak then never counts as fluctuation.
 std::vector<Trend> recent_trends(std::span<const history::Point> points, double limit, bool fills,
                                  const Thresholds& thresholds);
 

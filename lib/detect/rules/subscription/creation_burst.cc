@@ -38,7 +38,7 @@ struct Burst {
   std::size_t count = 0;
 };
 
-// Returns the largest set of creation times within kBurstWindow. `times` must be sorted.
+// Returns the period of at most kBurstWindow in which the most subscriptions were created. `times` must be sorted.
 Burst largest_burst(const std::vector<TimeMs>& times) {
   Burst largest;
   std::size_t first = 0;

@@ -31,7 +31,8 @@ void check(const TopicContext& c, RuleOutput& out) {
   for (const auto& context : c.cursors) {
     const auto& cursor = context.cursor;
     if (cursor.kind != model::CursorKind::kReplicator || may_reconnect(context)) continue;
-    // Policies fetched before the replicator first appeared may not list its cluster yet.
+    // Skip a replicator that appeared after the namespace policies were fetched: they may not list its remote cluster
+    // yet.
     if (context.history.first_position_ms == 0 || context.history.first_position_ms > ns->second.policies_at_ms)
       continue;
     const auto cluster = cluster_of(cursor.name, c.snapshot.defaults.cursor_names.replicator_prefix);

@@ -24,7 +24,8 @@ namespace {
 
 constexpr double kMinRise = 5;
 constexpr double kMinRelativeRise = 0.2;
-constexpr std::int64_t kMinIdlePerTopic = 3;  // topics with fewer idle subscriptions get no time series, to save memory
+// A topic needs this many idle subscriptions to get its own time series. This saves memory.
+constexpr std::int64_t kMinIdlePerTopic = 3;
 constexpr SeriesTable kIdle{"idle"};
 constexpr SeriesTable kConnected{"connected"};
 constexpr std::string_view kAllConnected = "connected";
@@ -139,13 +140,13 @@ bool is_outage(const model::Snapshot& snapshot, const ClusterCounts& all, const 
   };
   if (is_broker_unavailable(snapshot)) return true;
   if (std::none_of(snapshot.bookies.begin(), snapshot.bookies.end(), missing)) return false;
-  // This series ends with the number of connected subscriptions before the outage.
+  // No samples are recorded during an outage, so the last sample is the number of connected subscriptions before it.
   const auto* before = store.find(kAllConnected);
   return before != nullptr && 2 * all.cluster.connected < before->last_value();
 }
 
 void record(const UpdateContext& c, model::Level level, std::string_view name, const Counts& counts) {
-  // Skip the sample if the consumer count is unknown for more than about 5% of the subscriptions.
+  // Do not record the subscription counts if the consumer count is unknown for more than about 5% of the subscriptions.
   if (counts.unknown * 20 > counts.idle + counts.connected) return;
   const auto priority = level == model::Level::kTopic ? history::TimeSeriesStore::Priority::kLow
                                                       : history::TimeSeriesStore::Priority::kHigh;
@@ -170,7 +171,8 @@ std::vector<history::Point> downsample(const std::vector<history::Point>& points
 std::optional<Trend> count_trend(const history::Series& series, const Thresholds& thresholds) {
   const auto slot_ms = std::max<std::int64_t>(thresholds.growth_window.count() / history::Series::kSlots, 1);
   const auto all = series.points();
-  // A sample's timestamp is the middle of its time slot, so half a slot is added.
+  // Each sample covers `slot_ms` and is timestamped at its middle, so the series starts `slot_ms` / 2 before its first
+  // timestamp.
   const bool observed =
       !all.empty() && series.last_ms() - all.front().at + slot_ms / 2 >= thresholds.growth_window.count() / 2;
   if (!observed) return std::nullopt;

@@ -39,7 +39,8 @@ bool has_only_leftovers(const TopicContext& c) {
   return kept;
 }
 
-// Returns the time since which a caught-up subscription has not moved. Nothing can have been published after it.
+// Returns the time since which a subscription without backlog has not advanced, or nullopt if unknown. The topic cannot
+// have received a message since then.
 std::optional<TimeMs> caught_up_since(const CursorContext& context) {
   if (context.cursor.kind != CursorKind::kSubscription || !context.position_fresh || context.pins != false)
     return std::nullopt;

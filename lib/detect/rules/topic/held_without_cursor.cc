@@ -20,7 +20,8 @@ constexpr std::int64_t kMebibyte = 1048576;
 struct Cause {
   std::string_view name;
   Severity severity;
-  // True if healthy clusters also keep ledgers for this reason. By default, such storage is only exported as a metric.
+  // True if this reason for keeping acknowledged data is normal, such as retention. By default it produces a metric but
+  // no finding.
   bool expected;
   std::string_view text;
 };
@@ -40,7 +41,8 @@ constexpr Cause kUnloaded{"unloaded", Severity::kWarning, false,
 constexpr Cause kPendingTrim{"pending_trim", Severity::kInfo, false,
                              "was released recently and will be deleted at the next retention check."};
 
-// Adds `bytes` to the namespace metric and reports a finding if required. `facts` is called to add its evidence.
+// Adds `bytes` to the namespace's total of acknowledged data still stored for `cause`. Also reports a finding, unless
+// the size is small or the cause is normal and not configured to be reported. `facts` adds evidence to the finding.
 template <class Facts>
 void report(const TopicContext& c, const Cause& cause, std::int64_t bytes, Facts facts, RuleOutput& out) {
   if (bytes <= 0) return;
@@ -119,8 +121,8 @@ const model::CursorView* reader_behind(const TopicContext& c, std::int64_t ledge
   return nullptr;
 }
 
-// Returns true if the last cursor released `ledger` within the last two retention checks. Uses the recorded history if
-// available, otherwise cursor removal times and broker timestamps.
+// Returns true if the slowest cursor moved past `ledger` or was deleted within the last two retention check intervals.
+// The broker may not have had time to delete the ledger yet.
 bool released_recently(const TopicContext& c, std::int64_t ledger) {
   const auto since = c.snapshot.at_ms - 2000 * retention_check_seconds(c.snapshot);
   const auto& bound = c.history.topic_level.bound;
