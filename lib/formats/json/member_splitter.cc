@@ -157,7 +157,8 @@ std::size_t MemberSplitter::begin_value(std::string_view chunk, std::size_t i) {
   const char c = chunk[i];
   if (c == '{' && level_ < depth_) {
     const auto& key = path_[static_cast<std::size_t>(level_ - 1)];
-    if (has_prefix(key)) {  // This key belongs at a deeper level, so the malformed JSON closed too many brackets.
+    // A key such as a topic name at this shallow level means that malformed JSON closed too many brackets.
+    if (has_prefix(key)) {
       key_ = key;
       resume_at(i);
       return i;
@@ -248,7 +249,7 @@ void MemberSplitter::open(bool array) {
   if (nest_ < kMaxNest) {
     const auto bit = std::uint64_t{1} << nest_;
     arrays_ = array ? arrays_ | bit : arrays_ & ~bit;
-  } else if (action_ == Action::kDeliver) {  // The item is nested too deeply to parse, so skip it.
+  } else if (action_ == Action::kDeliver) {  // Skip a JSON member that is nested too deeply to parse.
     action_ = Action::kDiscard;
     ++skipped_;
   }
@@ -289,7 +290,7 @@ bool MemberSplitter::starts_member(std::string_view chunk, std::size_t i) const 
 }
 
 bool MemberSplitter::has_prefix(std::string_view text) const {
-  // Most strings are ruled out by their first byte.
+  // Fast path: the first byte of most strings matches none of the key prefixes.
   if (text.empty() || !is(prefix_starts_, text.front())) return false;
   const auto& prefixes = resync_.key_prefixes;
   return std::any_of(prefixes.begin(), prefixes.end(), [text](const auto& prefix) { return text.starts_with(prefix); });

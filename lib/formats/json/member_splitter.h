@@ -38,19 +38,21 @@ class MemberSplitter {
   // larger than `max_item_bytes` are skipped and counted.
   MemberSplitter(int depth, std::size_t max_item_bytes, Sink sink, Resync resync = {});
 
-  // Sets a callback that receives the path of each complete item skipped for its size or nesting depth.
+  // Sets a callback for each complete JSON member that is skipped for its size or nesting depth. The callback receives
+  // the keys that lead to the member.
   void on_skipped_item(std::function<void(Path path)> callback) { on_skipped_ = std::move(callback); }
 
-  // Processes the next chunk. Returns kMalformed or the sink's error; later calls return the same error.
+  // Processes the next chunk of JSON. Fails with kMalformed or the error of the Sink callback. After a failure, every
+  // call returns the same error.
   Result<void> feed(std::string_view chunk);
   // Call at the end of input. Returns kTruncated if the root object is unclosed, or kMalformed if error recovery
   // failed.
   Result<void> finish();
 
-  // Returns the number of items skipped because they were too large or malformed.
+  // Returns the number of JSON members skipped because they were too large or malformed.
   std::int64_t skipped_items() const { return skipped_; }
   std::int64_t items() const { return items_; }
-  // Returns the capacity of the item buffer in bytes. It never exceeds `max_item_bytes`.
+  // Returns the bytes allocated to buffer a JSON member that spans input chunks. Never exceeds `max_item_bytes`.
   std::size_t carry_capacity() const { return carry_.capacity(); }
 
  private:
@@ -93,13 +95,13 @@ class MemberSplitter {
   std::optional<Error> failed_;
   std::string resync_reason_;
   int level_ = 0;                  // Number of open objects around the current value.
-  std::vector<std::string> path_;  // One key per nesting level.
+  std::vector<std::string> path_;  // The JSON keys that lead to the current value, outermost first.
   std::int64_t items_ = 0;
   std::int64_t skipped_ = 0;
   std::int64_t offset_ = 0;  // Offset of the current chunk in the whole input.
   char last_byte_ = 0;       // Last byte of the previous chunk.
 
-  // State of the value being read.
+  // Parser state for the JSON value being read.
   Action action_ = Action::kDeliver;
   bool scalar_ = false;
   int nest_ = 0;
@@ -107,8 +109,8 @@ class MemberSplitter {
   // True if the last key read names the JSON object with user-chosen keys, e.g. "subscriptions".
   bool last_key_is_name_map_ = false;
   bool in_name_map_ = false;  // True while reading the JSON object with user-chosen keys, e.g. "subscriptions".
-  std::string carry_;         // Bytes of the current item from earlier chunks.
-  std::size_t from_ = 0;      // Offset of the current item in this chunk.
+  std::string carry_;         // The part of the current JSON value that arrived in earlier input chunks.
+  std::size_t from_ = 0;      // Offset at which the current JSON value starts in this input chunk.
 
   // State of the string being read, which may be a key or a value.
   bool in_string_ = false;

@@ -99,7 +99,8 @@ class SaxBridge {
   Stream& stream_;
   Sink& sink_;
   int depth_ = 0;
-  bool string_delivered_ = false;  // The next string value was already passed to the sink.
+  // True if RapidJSON's next string event must be ignored, because `sink_` already received that value without a copy.
+  bool string_delivered_ = false;
 };
 
 template <class Stream = rapidjson::MemoryStream, class Sink>

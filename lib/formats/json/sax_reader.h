@@ -22,7 +22,8 @@ class SaxHandler {
   virtual bool end_array() { return true; }
   virtual bool key(std::string_view) { return true; }
   virtual bool integer(std::int64_t) { return true; }
-  virtual bool real(double) { return true; }  // Also receives NaN, infinity and integers beyond int64.
+  // Receives a floating-point JSON number, including NaN and infinity, or an integer that does not fit in int64.
+  virtual bool real(double) { return true; }
   virtual bool text(std::string_view) { return true; }
   virtual bool boolean(bool) { return true; }
   virtual bool null() { return true; }

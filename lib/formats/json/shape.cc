@@ -33,7 +33,8 @@ void ShapeTable::add(const Field& field) {
 
 void ShapeTable::require_last() {
   auto& field = fields_.back();
-  field.bit = std::uint32_t{1} << (fields_.size() - 1);  // A table has at most 32 fields.
+  // The shift cannot overflow, because add() allows at most 32 fields.
+  field.bit = std::uint32_t{1} << (fields_.size() - 1);
   required_ |= field.bit;
 }
 
@@ -86,8 +87,8 @@ namespace {
 using Kind = ShapeTable::Kind;
 using Field = ShapeTable::Field;
 
-// SAX handler that fills a struct from a ShapeTable. Keeps one stack frame per known object or array and skips the
-// rest.
+// SAX handler that decodes JSON into a struct, using the member-to-field mapping in a ShapeTable. Skips objects and
+// arrays that are not mapped.
 class ShapeReader {
  public:
   ShapeReader(const ShapeTable& root, void* out) : root_(root), out_(out) { frames_.reserve(8); }
@@ -155,7 +156,7 @@ class ShapeReader {
     const ShapeTable* table;
     const Field* field;
     void* self;
-    std::uint32_t missing = 0;  // Bit mask of required members not yet seen.
+    std::uint32_t missing = 0;  // Bit mask of the required JSON members not yet seen in this object.
   };
 
   static bool in_members(const Frame& frame) { return frame.table != nullptr; }

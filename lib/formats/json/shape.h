@@ -5,7 +5,7 @@
 //   Shape<Consumer> shape;
 //   shape.value<&Consumer::name>("consumerName").value<&Consumer::permits>("availablePermits");
 //
-// Build each shape once, as a function-local static. A finished shape can be used from any thread.
+// Build each Shape<T> once, as a function-local static. It can then be used from any thread.
 
 #include <array>
 #include <cstdint>
@@ -49,14 +49,18 @@ class ShapeTable {
   struct Field {
     std::string_view key;
     Kind kind = Kind::kScalar;
-    void (*scalar)(void* self, const Scalar& value) = nullptr;                       // Stores a scalar member.
-    void (*entry)(void* self, std::string_view key, const Scalar& value) = nullptr;  // Stores a list or map entry.
+    // Stores a JSON number, string or bool in the struct `self`.
+    void (*scalar)(void* self, const Scalar& value) = nullptr;
+    // Adds one scalar element of a JSON array or object to a container in the struct `self`.
+    void (*entry)(void* self, std::string_view key, const Scalar& value) = nullptr;
     void (*clear)(void* self) = nullptr;
-    void* (*element)(void* self, std::string_view key) = nullptr;  // Returns the destination of the next nested object.
+    // Returns the struct into which the next nested JSON object is decoded.
+    void* (*element)(void* self, std::string_view key) = nullptr;
     void (*done)(void* self) = nullptr;
-    const ShapeTable* inner = nullptr;  // Table for nested objects. Must outlive this table.
+    // Describes how to decode nested JSON objects. Must outlive the ShapeTable that holds this field.
+    const ShapeTable* inner = nullptr;
     bool objects_only = false;
-    bool in_place = false;  // Passes string values as views into the input.
+    bool in_place = false;  // If true, JSON strings are passed as views into the input to avoid a copy.
     std::uint32_t bit = 0;  // This field's bit in required_bits(), or 0 if it is optional.
   };
 
@@ -69,12 +73,13 @@ class ShapeTable {
     return nullptr;
   }
 
-  // Returns true if this table or a nested one reads a string without copying it.
+  // Returns true if any field, including those of nested objects, reads its JSON string without copying it.
   bool reads_in_place() const { return reads_in_place_; }
 
-  // Returns a bit mask of the required members.
+  // Returns a mask with one bit for each JSON member that must be present.
   std::uint32_t required_bits() const { return required_; }
-  std::string_view key_of(std::uint32_t bits) const;  // Returns the key of the first member in the mask.
+  // Returns the JSON key of the first required member whose bit is set in `bits`.
+  std::string_view key_of(std::uint32_t bits) const;
 
  protected:
   // Adds a field, whose key must be a string literal. Throws std::logic_error beyond kSlots / 2 fields.
@@ -171,7 +176,7 @@ class Shape : public ShapeTable {
     return *this;
   }
 
-  // Decodes the members of a nested object into T itself.
+  // Flattens the nested JSON object `key`: its members are decoded into fields of T instead of a nested struct.
   Shape& flat(std::string_view key, const Shape<T>& inner) {
     add({.key = key,
          .kind = Kind::kObject,
@@ -191,7 +196,8 @@ class Shape : public ShapeTable {
     return *this;
   }
 
-  // Decodes every object of an array into T itself, and stores the number of objects in `Count`.
+  // Decodes every object of the JSON array `key` into the same T, and stores the number of objects in the field
+  // `Count`.
   template <auto Count>
   Shape& for_each(std::string_view key, const Shape<T>& inner) {
     add({.key = key,

@@ -8,7 +8,7 @@
 
 namespace tidemark::formats {
 
-// One sample. Its string views point into the parsed text.
+// One sample line of the Prometheus text format. The string views point into the parsed text.
 struct MetricSample {
   std::string_view name;
   std::string_view labels;  // Raw text between the braces; empty if there are no labels.

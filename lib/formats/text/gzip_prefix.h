@@ -18,7 +18,8 @@ class GzipPrefix {
   std::string with_suffix(std::string_view suffix) const;
 
  private:
-  std::shared_ptr<z_stream_s> stream_;  // Compressor state at the end of the prefix.
+  // zlib's state after compressing the prefix text. with_suffix() continues from a copy of it.
+  std::shared_ptr<z_stream_s> stream_;
   std::string compressed_;
 };
 
