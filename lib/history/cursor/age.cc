@@ -45,7 +45,8 @@ bool was_written_at_close(const model::CursorView& cursor) {
   return cursor.modified_ms && cursor.modified_ms != cursor.created_ms;
 }
 
-// The last acknowledged entry was written, and therefore acknowledged, after the previous ledger was closed.
+// Sets a lower bound on the cursor's last activity. The entry at the mark-delete position was written, and therefore
+// acknowledged, after the preceding ledger was closed.
 void bound_by_ledgers(LastActivity& bounds, const model::TopicView& topic, const model::CursorView& cursor) {
   if (!cursor.mark_delete || cursor.mark_delete->entry_id < 0) return;
   const auto closed = previous_ledger_close(topic.ledgers, *cursor.mark_delete);

@@ -29,7 +29,8 @@ LastActivity bounds_from_responses(const model::TopicView& topic, const model::C
 LastActivity last_activity(const CursorHistory& history, const model::TopicView& topic,
                            const model::CursorView& cursor);
 
-// Stores the current activity bounds in `history` so that they survive a topic reload. Call after observe().
+// Saves the earliest and latest possible time of the cursor's last activity in `history`, because a topic reload resets
+// the broker's timestamps. Call after CursorHistory::observe().
 void keep_bounds(CursorHistory& history, const model::TopicView& topic, const model::CursorView& cursor);
 
 }  // namespace tidemark::history

@@ -190,7 +190,7 @@ void CursorHistory::observe_position(const model::TopicView& topic, const model:
   at_end = model::at_end_of_ledger(topic.ledgers, *mark_delete);
 }
 
-// Samples the backlog for lag detection. The window restarts whenever a subscription has no consumers.
+// Samples the backlog to detect consumers that fall behind. Discards the samples if the subscription has no consumers.
 void CursorHistory::observe_backlog(const model::TopicView& topic, const model::CursorView& cursor,
                                     const HistoryOptions& options) {
   if (!cursor.backlog_entries || cursor.backlog_at_ms <= backlog_ms) return;
@@ -204,7 +204,8 @@ void CursorHistory::observe_backlog(const model::TopicView& topic, const model::
   }
   const bool has_consumer = cursor.kind == model::CursorKind::kReplicator || cursor.consumers.value_or(0) > 0;
   if (!has_consumer) return backlog.clear();
-  // Skip the sample unless the delayed count and the backlog count come from the same response.
+  // Delayed entries are subtracted from the backlog, so skip the sample if the two counts come from different
+  // responses.
   const bool some_delayed = delayed_entries.value_or(0) > 0 || cursor.delayed_entries.value_or(0) > 0;
   if (some_delayed && cursor.stats_at_ms != cursor.backlog_at_ms) return;
   const auto left = *cursor.backlog_entries - delayed_entries.value_or(0);

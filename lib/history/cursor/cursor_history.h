@@ -77,7 +77,7 @@ struct HistoryOptions {
 // A comparison of the broker's backlog counter with the backlog computed from positions.
 struct CounterCheck {
   TimeMs at = 0;            // time of the comparison; 0 if there was none
-  std::int64_t excess = 0;  // reported backlog minus the backlog computed from positions
+  std::int64_t excess = 0;  // the broker's backlog counter minus the backlog computed from cursor positions
   std::int64_t behind = 0;  // entries after the mark-delete position
   std::int64_t acked = 0;   // individually acknowledged entries after the mark-delete position
 
@@ -102,7 +102,8 @@ struct Leftover {
   std::optional<std::int64_t> ahead_bytes;
   // Bytes that earlier subscription deletions on the topic were expected to free.
   std::int64_t due_before = 0;
-  // Baseline to subtract from the topic's freed-bytes counter, so that earlier deletions are not credited to this one.
+  // The part of the topic's total freed bytes that is not credited to deleting this subscription, such as bytes freed
+  // by earlier deletions.
   std::int64_t settled_before = 0;
 
   bool operator==(const Leftover&) const = default;
@@ -153,7 +154,7 @@ struct CursorHistory {
   std::optional<TimeMs> moved_back_ms;            // when the cursor last moved backwards
   std::optional<TimeMs> rewound_ms;               // last seek or reset
   std::optional<model::Position> rewound_from;    // position before the seek or reset
-  std::optional<model::Position> recovered_from;  // position that was lost in a topic reload
+  std::optional<model::Position> recovered_from;  // mark-delete position before a topic reload moved it back
 
   // Client activity observed by polling.
   std::optional<Interval> activity;  // time range of the most recent client activity
@@ -191,7 +192,7 @@ struct CursorHistory {
   std::optional<std::int64_t> backlog_at_stop;  // backlog when the current position was first read
   std::optional<std::int64_t> delayed_entries;  // last reliable number of delayed entries in the backlog
 
-  // Broker consistency checks.
+  // Evidence of broker faults: cursor advances that were not persisted, and an incorrect backlog counter.
   std::optional<model::Position> unsaved_from;  // last persisted position, if later advances were not persisted
   CounterCheck counter;
   std::int64_t counter_error = 0;  // error of the broker's backlog counter, in entries
@@ -218,7 +219,8 @@ struct CursorHistory {
   // cursor with a deliverable backlog keeps its idle time, because a consumer would have advanced it.
   void record_monitoring_gap(TimeMs now);
 
-  // Updates the history from the current view of the cursor. Ignores data that is not newer than the previous call's.
+  // Updates the cursor's history with the stats and position from this poll. Ignores data that is not newer than in the
+  // previous call.
   void observe(const model::TopicView& topic, const model::CursorView& cursor, const HistoryOptions& options,
                TimeMs now, const DrainPolicies& drains = {});
 
