@@ -114,7 +114,8 @@ void History::Walk::add_missing(const model::TopicView& topic) {
   enforce_memory_limit(topic);
 }
 
-// Marks new cursors as untracked if they do not fit in the memory limit. They are still evaluated, without history.
+// Marks new cursors as `untracked` if their history would exceed the memory limit. Rules still check these cursors, but
+// nothing is remembered about them between polls.
 void History::Walk::enforce_memory_limit(const model::TopicView& topic) {
   auto available = history_.available_bytes();
   for (std::size_t i = 0; i < topic.cursors.size(); ++i) {
@@ -138,8 +139,8 @@ void History::Walk::mark_removed(const model::TopicView& topic) {
   }
 }
 
-// Restores one cursor's idle time and state from Prometheus results. Counts new cursors that have neither results nor
-// consumers.
+// Restores a cursor's idle time and state from metrics read back from Prometheus. A new cursor with no such metrics and
+// no consumers is counted for release_unrestored_count().
 void History::Walk::apply_exported(const model::TopicView& topic, const model::CursorView& cursor, bool had_position,
                                    CursorHistory& history) {
   if (history.untracked || (had_position && history_.exported_.topics.empty())) return;
@@ -281,7 +282,7 @@ void History::evict_expired(TimeMs now) {
   compact();
 }
 
-// Decides whether to evict a topic that is missing from the current snapshot.
+// Returns true if the history of a topic that the current poll did not find should be dropped.
 bool History::should_evict(const PackedTopic& topic, TimeMs now) {
   const auto missing_ms = now - topic.seen_ms();
   if (missing_ms > options_.keep_removed.count()) return true;
@@ -290,7 +291,7 @@ bool History::should_evict(const PackedTopic& topic, TimeMs now) {
                           topic.cursors() + TombstoneEvictor::weight_of(topic.name()));
 }
 
-// Copies all topics into a new pool when too much of the current pool is unused.
+// Releases memory by copying all topic histories into a new allocator pool once over 20% of the old pool is unused.
 void History::compact() {
   const auto& pool = store_->pool;
   if (pool.reserved_bytes() <= pool.allocated_bytes() * 5 / 4 + kMinCompactionGain) return;

@@ -29,7 +29,7 @@ class History {
   explicit History(HistoryOptions options = {})
       : options_(options), store_(std::make_unique<Store>()), series_(options.max_series) {}
 
-  // The new options take effect at the next poll.
+  // Changes the history's size and retention limits, starting with the next poll.
   void set_options(HistoryOptions options) {
     options_ = options;
     series_.limit(options.max_series);
@@ -44,10 +44,10 @@ class History {
 
   // Shifts all stored timestamps if the local clock has jumped. Call before processing a snapshot.
   void adjust_to_clock(const ClockSample& now);
-  // Returns the total clock correction applied since the last call.
+  // Returns how far stored timestamps were shifted since the last call to compensate for jumps of the local clock.
   Duration release_clock_shift() { return std::exchange(clock_shift_, Duration{0}); }
   const ClockSample& clock() const { return clock_; }
-  // Restores the clock sample from the state file.
+  // Restores the clock reading saved in the state file, which adjust_to_clock() uses to detect a clock jump.
   void put_clock(const ClockSample& clock) { clock_ = clock; }
 
   // Updates the history from one snapshot, topic by topic. The destructor stores the last topic, so do not read topics
@@ -76,7 +76,7 @@ class History {
     const model::Snapshot& snapshot_;
     std::size_t at_ = 0;              // current index in the sorted topic list
     std::vector<PackedTopic> added_;  // new topics, merged into the history by the destructor
-    PackedTopic* current_ = nullptr;  // encoded history of the current topic; null if none is kept
+    PackedTopic* current_ = nullptr;  // encoded history of the topic being updated; null if it is not stored
     Topic open_;
     std::vector<CursorHistory*> seen_;
   };
@@ -116,7 +116,8 @@ class History {
   // Evicts topics and time series that have expired or exceed the limits. Call at the end of each poll.
   void evict_expired(TimeMs now);
 
-  // Access to the packed topics for the state file. Topics passed in must be allocated from pool().
+  // These give access to the encoded topic histories, to save and load the state file. Topics passed in must be
+  // allocated from pool().
   void for_each_packed(const std::function<void(PackedTopic&)>& visit);
   void put_packed(PackedTopic topic);
   // Inserts topics that are not yet in the history. Faster than calling put_packed() for each.

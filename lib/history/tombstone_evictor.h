@@ -29,7 +29,8 @@ class TombstoneEvictor {
     auto operator<=>(const Rank&) const = default;
   };
   static Rank rank_of(const CursorHistory& removed, TimeMs now);
-  // Returns how much a deleted cursor or topic counts towards the history limit: 1, plus 1 per 256 bytes of name.
+  // Returns how much a deleted cursor or topic counts towards HistoryOptions::max_removed. Long names use more memory
+  // and count for more.
   static std::size_t weight_of(std::string_view name) { return 1 + name.size() / 256; }
 
   // Returns true to keep the history of a deleted cursor or topic, and false to evict it. Call once per poll for each
@@ -40,12 +41,12 @@ class TombstoneEvictor {
   // is still being measured.
   void end_poll(std::size_t capacity, bool memory_full);
 
-  // Returns and resets the number of evicted tombstones.
+  // Returns how many deleted cursors and topics were evicted from the history since the last call.
   std::size_t release_evicted_count() { return std::exchange(evicted_, 0); }
 
  private:
-  // Defines which deleted cursors and topics to evict from the history. All that sort before `rank` are evicted. Those
-  // equal to `rank` are evicted until their weights add up to `weight`.
+  // The threshold for evicting the history of deleted cursors and topics. Those with a sort key below `rank` are
+  // evicted. Those with an equal key are evicted until their sizes (see weight_of()) add up to `weight`.
   struct Cutoff {
     Rank rank;
     std::size_t weight = 0;

@@ -38,10 +38,10 @@ class Expiry {
   // if there was no such poll or messages have expired since. Topic reloads do not reset the result.
   TimeMs nothing_expired_ms(Duration check) const;
 
-  // Delayed messages that expired before delivery. Losses less than a day apart are added up.
+  // Counts delayed messages that expired before delivery. The count restarts if a day passes between two such expiries.
   struct Loss {
     std::int64_t messages = 0;
-    TimeMs at = 0;  // time of the most recent loss
+    TimeMs at = 0;  // when a delayed message was last seen to have expired undelivered
 
     bool operator==(const Loss&) const = default;
     template <class Archive>

@@ -82,12 +82,12 @@ void restore_activity(CursorHistory& history, const model::TopicView& topic, con
                       std::span<const Exported> newest_first, TimeMs queried_ms) {
   if (!history.mark_delete) return;
   const auto known = last_activity(history, topic, cursor);
-  // Start of the period that is already known to have no activity.
+  // The cursor is known to have been idle since this time. Prometheus samples may move it earlier.
   auto idle_since = std::min(known.latest.value_or(queried_ms), queried_ms);
   auto earliest = known.earliest;
   auto frozen_since = history.frozen_since_ms;
-  // A Prometheus sample without a cursor position cannot prove that the cursor stayed idle. The activity that it
-  // reports is still valid.
+  // A Prometheus sample without a cursor position cannot prove that the cursor stayed idle, but it still gives a lower
+  // bound on the time of the cursor's last activity.
   for (const auto& exported : newest_first) {
     if (!exported.mark_delete) earliest = std::max(earliest, exported.earliest);
   }
@@ -95,7 +95,7 @@ void restore_activity(CursorHistory& history, const model::TopicView& topic, con
   // or at a different cursor position.
   for (const auto& exported : newest_first) {
     if (!exported.mark_delete) continue;
-    // Also stop if another sample with the same timestamp has a different position.
+    // Several Tidemark instances may have exported the cursor at the same time. All must match its current position.
     const bool elsewhere = std::any_of(newest_first.begin(), newest_first.end(), [&](const auto& other) {
       return other.at == exported.at && other.mark_delete && !is_at_position(history, topic, *other.mark_delete);
     });
@@ -108,7 +108,7 @@ void restore_activity(CursorHistory& history, const model::TopicView& topic, con
   }
   if (idle_since >= known.latest.value_or(queried_ms)) return;
   if (history.activity) {
-    // This process saw the cursor active within a time range. Prometheus data may only narrow that range.
+    // This process observed the cursor's last activity itself, so Prometheus data may only make its time more precise.
     if (idle_since < queried_ms && idle_since > history.activity->earliest)
       history.activity = Interval{std::min(earliest.value_or(idle_since), idle_since), idle_since};
     return;

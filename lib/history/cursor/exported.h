@@ -17,11 +17,11 @@ namespace tidemark::history {
 
 // The last values that one Tidemark instance exported for one cursor.
 struct Exported {
-  TimeMs at = 0;                                // approximate time of the last sample
-  std::optional<model::Position> mark_delete;   // mark-delete position; usually absent for healthy cursors
-  std::optional<TimeMs> earliest;               // lower bound on the last activity
-  TimeMs latest = 0;                            // upper bound on the last activity
-  model::State state = model::State::kUnknown;  // kUnknown if no state was exported
+  TimeMs at = 0;                                // approximate time of the last Prometheus sample
+  std::optional<model::Position> mark_delete;   // mark-delete position; usually not exported for healthy cursors
+  std::optional<TimeMs> earliest;               // the cursor was last active at or after this time
+  TimeMs latest = 0;                            // the cursor was last active at or before this time
+  model::State state = model::State::kUnknown;  // the cursor's state, or kUnknown if Prometheus has none
   TimeMs state_since_ms = 0;
 
   bool operator==(const Exported&) const = default;
@@ -40,7 +40,7 @@ struct ExportedCursors {
   std::map<std::string, ExportedTopic, std::less<>> topics;
 
   std::size_t cursors() const;
-  // Merges in the results of queries for another time range.
+  // Merges in cursor metrics that were read from Prometheus for another time range.
   void add(ExportedCursors others);
   // Adds `by` to all timestamps.
   void shift(Duration by);

@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::size_t kMaxVarintBytes = 10;  // maximum size of a 64-bit varint
 constexpr std::size_t kMaxMaskBytes = 19;
-// Buffer space for all fields of a record plus one list item.
+// Bytes to reserve so that all fields of an object, plus one list item, can be encoded without bounds checks.
 constexpr std::size_t kRecordReserve = (kMaskBits + 3 * 8) * kMaxVarintBytes;
 
 template <class Number>

@@ -34,8 +34,8 @@ inline std::int64_t zigzag_decode(std::uint64_t value) {
   return static_cast<std::int64_t>(value >> 1U) ^ -static_cast<std::int64_t>(value & 1U);
 }
 
-// Encoded value for a timestamp that equals the poll time. Other timestamps are encoded as deltas. A delta that
-// collides with this value is written as the poll time's delta, which is otherwise unused.
+// Reserved code for a timestamp that equals the poll time. Other timestamps are encoded as deltas. To avoid ambiguity,
+// a delta that would get this code takes the code that the poll time would have had.
 constexpr std::uint64_t kPollCode = 1;
 inline std::uint64_t poll_code(TimeMs poll_ms, TimeMs last) { return zigzag_encode(wrapping_add(poll_ms, -1, last)); }
 inline std::uint64_t swap_poll_code(std::uint64_t code, std::uint64_t of_poll) {
@@ -43,11 +43,11 @@ inline std::uint64_t swap_poll_code(std::uint64_t code, std::uint64_t of_poll) {
   return code == of_poll ? kPollCode : code;
 }
 
-// One presence bit per field, starting at the least significant bit.
+// Marks which fields an encoded record contains: one bit per field, starting at the least significant bit.
 __extension__ using Mask = unsigned __int128;
 constexpr unsigned kMaskBits = 128;
 
-// Base for the delta encoding of the first timestamp.
+// Each timestamp is encoded as its difference from the previous one. The first is relative to this date.
 constexpr TimeMs kTimeBase = 1767225600000;  // 2026-01-01
 
 // Appends a length-prefixed string, which Unpacker::text() can read.
@@ -56,13 +56,13 @@ void put_text(std::string_view text, std::string& out);
 // Encodes records. Reuse one instance to avoid allocations. Not thread-safe.
 class Packer {
  public:
-  // Call once before the first record. Timestamps equal to `poll_ms` are encoded in one byte.
+  // Resets the Packer for a new output. Timestamps equal to `poll_ms`, the time of the poll, are encoded in one byte.
   void start(TimeMs poll_ms);
-  // Starts a record.
+  // Starts encoding the fields of one object (a record).
   void begin();
-  // Ends the current record and appends it to `out`.
+  // Appends the fields encoded since begin() to `out`, preceded by a bit mask of which fields are present.
   void end(std::string& out) const;
-  // Calls start() and appends `value` to `out` as the first record.
+  // Resets the Packer, encodes the fields of `value` and appends them to `out`.
   template <class Record>
   void first_record(Record& value, std::string& out, TimeMs poll_ms = 0) {
     start(poll_ms);
@@ -111,7 +111,7 @@ class Packer {
     if (presence(value.has_value())) value->fields(*this);
   }
 
-  // Writes the first `count` items by calling `visit(packer, item, previous_item)` for each.
+  // Encodes the first `count` items. `visit(packer, item, previous_item)` writes each one, so it can use deltas.
   template <class Items, class Visitor>
   void list(Items& items, std::size_t& count, Visitor visit) {
     if (!presence(count != 0)) return;
@@ -129,7 +129,8 @@ class Packer {
     list(items, count, visit);
   }
 
-  // The next_* functions always write their value and use no presence bit. Use them for list items.
+  // The next_* functions encode a value even if it is the default, and use no bit in the mask of present fields. Use
+  // them for list items.
   void next_time(TimeMs value) {
     varint(swap_poll_code(zigzag_encode(wrapping_add(value, -1, last_time_)), poll_code(poll_ms_, last_time_)));
     if (value != poll_ms_) last_time_ = value;
@@ -142,7 +143,7 @@ class Packer {
     varint(static_cast<std::uint64_t>(value));
   }
 
-  // Records in the bit mask whether the next field is present. Returns `present`.
+  // Records whether the next field is encoded or omitted, so that Unpacker knows whether to read it. Returns `present`.
   bool presence(bool present) {
     mask_ |= static_cast<Mask>(present) << bit_++;
     return present;
@@ -161,7 +162,7 @@ class Packer {
   Mask mask_ = 0;
   unsigned bit_ = 0;
   TimeMs poll_ms_ = 0;
-  TimeMs last_time_ = 0;  // last timestamp written, not counting the poll time
+  TimeMs last_time_ = 0;  // the next timestamp is encoded as its difference from this one
   model::Position last_position_;
   std::vector<char> body_;
   char* at_ = nullptr;  // write position in body_
@@ -172,7 +173,8 @@ class Unpacker {
  public:
   explicit Unpacker(std::string_view bytes) : at_(bytes.data()), end_(bytes.data() + bytes.size()) {}
 
-  // Call once before the first record, with the `poll_ms` given to the Packer. `shift` is added to all timestamps.
+  // Prepares for decoding; call it once, first. `poll_ms` must be the value given to Packer::start(). `shift` is added
+  // to all decoded timestamps.
   void start(TimeMs poll_ms, Duration shift = Duration{0});
   void begin();
   // Reads a record written by Packer::first_record(). Returns false if it is malformed.

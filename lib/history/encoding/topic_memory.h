@@ -20,7 +20,7 @@ namespace tidemark::history {
 struct Topic {
   // The history of each cursor, sorted by name. A deleted cursor sorts after a live cursor with the same name.
   std::vector<std::pair<std::string, CursorHistory>> cursors;
-  TopicHistory topic_level;  // history that belongs to no single cursor
+  TopicHistory topic_level;  // history of the topic itself, such as producer activity and storage growth
 
   // Returns the history of the named cursor, or nullptr if there is none.
   const CursorHistory* find(std::string_view cursor) const;
@@ -45,9 +45,9 @@ class PackedTopic {
 
   // How the topic compares with its copy in the state file.
   enum class Saved : std::uint8_t {
-    kDirty,   // the topic's history changed since it was last saved
-    kSeen,    // the saved history is current, and the last saved poll included the topic
-    kMissed,  // the saved history is current, and the last saved poll did not include the topic
+    kDirty,   // The topic's history has changed and must be written to the state file.
+    kSeen,    // The state file has the same history and records the topic as present in the latest poll.
+    kMissed,  // The state file has the same history and records the topic as missing from the latest poll.
   };
   Saved saved() const { return head().saved; }
   void mark(Saved saved);

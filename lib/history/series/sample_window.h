@@ -1,5 +1,5 @@
 #pragma once
-// Keeps three spaced-out samples of a value, enough to compare it with its value one window ago.
+// Keeps three samples of a value to measure how it changed over a sliding time window.
 
 #include <algorithm>
 #include <array>
@@ -14,7 +14,7 @@ namespace tidemark::history {
 struct Sample {
   TimeMs at = 0;
   std::int64_t value = 0;
-  std::int64_t counter = 0;  // optional counter sampled at the same time, for computing a rate
+  std::int64_t counter = 0;  // optional counter read together with `value`, for computing a rate
 
   bool operator==(const Sample&) const = default;
 };
@@ -44,7 +44,7 @@ class SampleWindow {
   }
 
  private:
-  // Samples are at least half a time window apart, so three are enough to span the window.
+  // SampleWindow::add() keeps samples at least half of its `window` apart, so three are enough to span that duration.
   static constexpr std::size_t kCapacity = 3;
   std::array<Sample, kCapacity> samples_{};
   std::size_t count_ = 0;  // number of valid samples, which are ordered oldest first

@@ -28,7 +28,8 @@ void Series::add(TimeMs at, std::int64_t value, Duration window) {
   drop_before(at - window.count());
 }
 
-// Adds the last sample's value to the time-weighted means of the slots between `from` and `to`.
+// Treats the last sample's value as constant from `from` to `to`, and adds it to the time-weighted mean of each
+// downsampling interval in that period.
 void Series::spread(TimeMs from, TimeMs to) {
   while (from < to) {
     if (from >= slot_end_) {
@@ -80,7 +81,8 @@ void Series::shift(Duration by) {
 }
 
 std::vector<Point> Series::points() const {
-  constexpr auto kMaxPoints = static_cast<std::size_t>(2 * kSlots);  // bounds the output if the stored runs are corrupt
+  // Limits the number of points in case the series was loaded from a corrupt state file.
+  constexpr auto kMaxPoints = static_cast<std::size_t>(2 * kSlots);
   std::vector<Point> points;
   for (const auto& run : runs_) {
     for (auto at = run.first; at + slot_ms_ / 2 < run.last && points.size() < kMaxPoints; at += slot_ms_) {

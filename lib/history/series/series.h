@@ -48,7 +48,8 @@ class Series {
   bool unpack(std::string_view bytes);
 
  private:
-  // Consecutive slots with the same mean. `first` and `last` are the midpoints of the first and last slot.
+  // Consecutive downsampling intervals with the same mean value. `first` and `last` are the midpoints of the first and
+  // last interval.
   struct Run {
     TimeMs first = 0;
     TimeMs last = 0;
@@ -73,7 +74,7 @@ class Series {
   TimeMs slot_end_ = 0;
   std::int64_t seen_ms_ = 0;
   double mean_ = 0;
-  // Mean time of the samples in the current time slot, in milliseconds before the end of the slot.
+  // Mean time of the data in the current downsampling interval, in milliseconds before the end of that interval.
   double middle_ms_ = 0;
 };
 

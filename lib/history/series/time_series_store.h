@@ -15,7 +15,8 @@ namespace tidemark::history {
 
 class TimeSeriesStore {
  public:
-  // The last 10% of the capacity is reserved for high-priority series. Use kLow for per-topic series.
+  // Decides whether a new time series is accepted when the store is nearly full: the last 10% of its capacity is
+  // reserved for kHigh. Use kLow for per-topic series.
   enum class Priority { kHigh, kLow };
 
   // `capacity` is the maximum number of series. 20,000 constantly changing series use tens of megabytes.

@@ -43,7 +43,7 @@ class Growth {
 
  private:
   struct Sample {
-    TimeMs at = 0;  // 0 if there is no sample
+    TimeMs at = 0;  // when the topic's stats were read; 0 if the sample is empty
     std::int64_t total = 0;
     std::int64_t published = 0;
 
@@ -56,7 +56,7 @@ class Growth {
   void skip_interval(const Sample& now);
 
   std::uint64_t epoch_ = 0;
-  Sample first_;  // baseline from which growth is measured
+  Sample first_;  // baseline from which the topic's storage growth is measured
   Sample newest_;
   TimeMs risen_ms_ = 0;  // last time storage grew by more than the published bytes
 };

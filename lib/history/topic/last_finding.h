@@ -9,9 +9,9 @@
 namespace tidemark::history {
 
 struct LastFinding {
-  std::string rule;  // stored by name, which is stable across versions
+  std::string rule;  // the rule's name, which is stable across Tidemark versions
   model::Severity severity = model::Severity::kInfo;
-  TimeMs since_ms = 0;  // start of the finding; 0 if unknown
+  TimeMs since_ms = 0;  // when the problem that the rule reports began; 0 if unknown
 
   bool operator==(const LastFinding&) const = default;
 

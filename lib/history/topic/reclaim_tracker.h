@@ -16,7 +16,7 @@ class ReclaimTracker {
   // topic's abandoned and unused subscriptions are deleted. `all_bytes` is the storage that deleting them should free.
   void follow(const model::TopicView& topic, std::int64_t bound, std::optional<std::int64_t> all_bytes);
 
-  // Adds the topic's newly deleted ledgers to freed_bytes(). Each response is counted once.
+  // Adds the size of newly deleted ledgers to freed_bytes(). Repeated calls with the same topic stats have no effect.
   void observe(const model::TopicView& topic);
   // Records that subscriptions were deleted and are expected to free `bytes` (empty if unknown).
   void add_due(std::optional<std::int64_t> bytes);
@@ -29,7 +29,8 @@ class ReclaimTracker {
   std::int64_t freed_bytes() const { return freed_bytes_; }
   // The part of freed_bytes() that was in the open ledger, which only deleting the topic can free.
   std::int64_t freed_open_bytes() const { return freed_open_bytes_; }
-  // The value that freed_bytes() will reach once the broker has freed everything expected so far.
+  // The value that freed_bytes() should reach once the broker has trimmed the ledgers of the subscriptions deleted so
+  // far.
   std::int64_t settled_bytes() const { return settled_bytes_; }
 
   bool operator==(const ReclaimTracker&) const = default;
@@ -56,7 +57,7 @@ class ReclaimTracker {
   std::int64_t bound_ = 0;
   std::int64_t freed_bytes_ = 0;
   std::int64_t kept_bytes_ = 0;  // total size of the ledgers that are expected to be freed but still exist
-  std::int64_t open_bytes_ = 0;  // size of the open ledger if it is expected to be freed, otherwise 0
+  std::int64_t open_bytes_ = 0;  // size of the open ledger if deleting the topic is expected to free it, otherwise 0
   std::int64_t freed_open_bytes_ = 0;
   std::optional<std::int64_t> all_bytes_;
   std::int64_t due_bytes_ = 0;

@@ -18,7 +18,7 @@ namespace tidemark::history {
 
 class TopicHistory {
  public:
-  // Updates the topic's history from any new data in `topic`. The two durations configure storage growth detection.
+  // Updates the topic's history from any new data in `topic`. See Growth::observe() for `growth_window` and `max_gap`.
   void observe(const model::TopicView& topic, Duration growth_window, Duration max_gap);
 
   // Returns since when the topic has had no producers and no new messages, or nullopt if it has producers.
@@ -35,7 +35,7 @@ class TopicHistory {
   std::uint64_t epoch() const { return epoch_; }
   std::int64_t messages_in() const { return messages_in_; }
 
-  // Returns the last ledger with the size it had when the topic was last loaded, if known.
+  // Returns the topic's newest ledger with its last known size, because Pulsar omits that size for unloaded topics.
   std::optional<model::Ledger> last_ledger() const;
 
   bool saw_closings() const { return !closings_.empty(); }
@@ -53,7 +53,7 @@ class TopicHistory {
   // had, such subscriptions.
   std::optional<ReclaimTracker> reclaim;
 
-  // Recent samples of the ID of the first ledger that a durable cursor needs. Updated by the evaluator.
+  // Recent samples of the ID of the oldest ledger that any durable cursor needs. Updated during rule evaluation.
   SampleWindow bound;
   std::vector<LastFinding> last_findings;  // findings of topic-level rules
   TimeMs seen_ms = 0;                      // last poll that included the topic
