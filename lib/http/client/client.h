@@ -2,7 +2,8 @@
 // An HTTP/1.1 client with connection pooling, timeouts and size limits. It deliberately supports only GET and does not
 // follow redirects. Use it only on the executor's thread.
 //
-// Store a sink in a variable before passing it: g++ 12 destroys a temporary lambda twice in a co_await expression.
+// Store a BodySink callback in a variable before passing it to stream(): g++ 12 destroys a temporary lambda twice in a
+// co_await expression.
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>

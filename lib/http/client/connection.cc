@@ -35,7 +35,7 @@ struct Connection::Streams {
   explicit Streams(asio::any_io_executor executor_in) : executor(std::move(executor_in)) {}
 
   asio::any_io_executor executor;
-  std::optional<beast::tcp_stream> tcp;  // Recreated for every connection attempt.
+  std::optional<beast::tcp_stream> tcp;  // The socket is recreated for every connection attempt.
   std::optional<asio::ssl::stream<beast::tcp_stream&>> tls;
   bool closed = false;
 

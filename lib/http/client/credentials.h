@@ -12,7 +12,7 @@ namespace tidemark::http {
 
 class Credentials {
  public:
-  Credentials() = default;  // No authentication.
+  Credentials() = default;  // Creates empty credentials, which send no Authorization header.
 
   static Credentials token_file(std::filesystem::path path);
   static Credentials basic(std::string user, std::filesystem::path password_file);

@@ -21,7 +21,7 @@ class Guard {
  public:
   Guard(std::string_view secret, BodySink sink)
       : secret_(secret), searcher_(secret_.begin(), secret_.end()), sink_(std::move(sink)) {}
-  Guard(const Guard&) = delete;  // searcher_ holds iterators into secret_.
+  Guard(const Guard&) = delete;  // Not copyable, because searcher_ holds iterators into secret_.
   Guard& operator=(const Guard&) = delete;
 
   Result<void> feed(std::string_view bytes) {

@@ -336,7 +336,8 @@ Result<std::unique_ptr<Server>> Server::listen(asio::any_io_executor executor, s
 Server::Server(std::shared_ptr<State> state) : state_(std::move(state)) {}
 
 Server::~Server() {
-  state_->handler = nullptr;  // The handler may reference objects that are destroyed with the server.
+  // Connections can outlive the Server, so stop them from calling a request handler whose captures may be destroyed.
+  state_->handler = nullptr;
   state_->stop();
   state_->close_all();
 }
