@@ -60,7 +60,8 @@ struct BookieEndpoint {
   Endpoint endpoint;
   std::string (*path)();
 };
-// Metrics come first. The admin API is used only after valid metrics show that the server is a bookie.
+// The endpoints to request from each bookie, in order. The admin API is used only after valid metrics show that the
+// server is a bookie.
 constexpr std::array kBookieEndpoints{
     BookieEndpoint{Endpoint::kBookieMetrics, pulsar::bookie_metrics_path},
     BookieEndpoint{Endpoint::kBookieConfiguration, pulsar::bookie_configuration_path},
@@ -111,7 +112,7 @@ std::vector<Request> Bookies::due(const std::vector<std::string>& names) {
   return requests;
 }
 
-// Requests the registered bookies from the first bookie with an admin API. This happens hourly, and in every poll while
+// Asks one bookie's admin API which bookies are registered in the cluster. This happens hourly, and in every poll while
 // a bookie is unreachable.
 void Bookies::add_registrations(std::vector<Request>& requests, const std::vector<std::string>& names) {
   if (registrations_requested_ms_ == now_) return;
@@ -178,7 +179,7 @@ Result<void> Bookies::ingest_metrics(Bookie& bookie, const model::Exchange& exch
   view.reachable = true;
   view.usage_threshold = before.usage_threshold;
   view.compaction = before.compaction;
-  // Invalid metrics may hide other ledger directories, so the directory list is used only if all values are valid.
+  // Keep the ledger directory names only if all of the bookie's metrics were valid. Otherwise some may be missing.
   if (decoded->unchecked() && decoded->invalid_values == 0) bookie.blank_dirs = std::move(decoded->blank_dirs);
   before = std::move(view);
   return check_metrics(*decoded);
@@ -235,7 +236,7 @@ model::BookieView Bookies::view_of(const Bookie& bookie) const {
   }
   if (!bookie.info) return view;
   view.capacity_bytes = bookie.info->total_bytes;
-  // The admin API reports total disk usage, which can only be attributed if there is one ledger directory.
+  // The bookie's admin API sums disk usage over all ledger directories, so use it only if there is just one directory.
   const auto usage = bookie.info->usage_ratio();
   if (bookie.blank_dirs.size() == 1 && bookie.info_ms == now_ && usage > 0) {
     view.dir_usage_ratio.emplace(bookie.blank_dirs.front(), usage);

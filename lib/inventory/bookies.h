@@ -28,13 +28,14 @@ class Bookies {
   // Adds the bookie IDs that the brokers list. This reveals bookies that were already down when Tidemark started.
   void expect(const std::vector<std::string>& names) { registrations_.expect(names); }
 
-  // Returns the next requests for the bookies in `names` ("host:port"). Each request is returned once per poll.
+  // Returns the metrics and admin API requests to send now to the bookies in `names` ("host:port"). A request is
+  // returned at most once per poll.
   std::vector<Request> due(const std::vector<std::string>& names);
 
   // Ingests a bookie response with any status. Returns an error if some or all of the body is invalid.
   Result<void> ingest(const model::Exchange& exchange, pulsar::Endpoint endpoint);
 
-  // Drops bookies that are not in `names`.
+  // Discards the status of bookies that are not in `names`.
   void retain(const std::vector<std::string>& names);
 
   std::vector<model::BookieView> views() const;
@@ -43,14 +44,15 @@ class Bookies {
   struct Bookie {
     model::BookieView view;
     std::map<pulsar::Endpoint, TimeMs> requested_ms;
-    // When the bookie began to report itself as writable without reporting disk usage; 0 if it does not.
+    // Since when the bookie has claimed to be writable without reporting disk usage, as it does after a restart;
+    // otherwise 0.
     TimeMs unchecked_since_ms = 0;
     // The ledger directories of a bookie that has not measured its disk usage yet.
     std::vector<std::string> blank_dirs;
 
     // Disk space reported by the bookie's admin API. Empty if that API is disabled.
     std::optional<bookie::Info> info;
-    TimeMs info_ms = 0;  // the poll in which `info` was read
+    TimeMs info_ms = 0;  // start time of the poll that last read the bookie's disk space
   };
 
   bool is_due(const Bookie& bookie, pulsar::Endpoint endpoint) const;

@@ -8,7 +8,7 @@ namespace {
 constexpr int kBackoffPolls = 2;
 constexpr int kToleratedFailures = 2;
 
-// Whether `count` is more than one topic and more than `percent` of all `topics`.
+// Returns true if `count` exceeds both 1 and `percent` percent of `topics`.
 bool exceeds_percent(std::int64_t count, std::int64_t topics, int percent) {
   return count > std::max<std::int64_t>(1, topics * percent / 100);
 }
@@ -30,7 +30,8 @@ void BrokerHealth::end_stats(const std::string& name, const std::optional<Error>
   auto& broker = brokers_[name];
   auto& poll = broker.poll;
   poll.topics += std::ssize(skipped.names);
-  // An invalid response without a single topic may come from some other service on that port.
+  // Invalid broker stats show that the broker is reachable only if they contain a topic. Otherwise another service may
+  // be listening on the broker's port.
   const bool invalid = error && (error->code() == Errc::kMalformed || error->code() == Errc::kTruncated);
   poll.reachable = !error || (invalid && poll.topics + skipped.count > 0);
   poll.partial = skipped.count > 0;
@@ -39,7 +40,8 @@ void BrokerHealth::end_stats(const std::string& name, const std::optional<Error>
   if (poll.reachable) reached_ms_ = now_;
   if (!poll.finished) return;
 
-  // A broker returns {} for up to a minute after it starts, and unloads its topics before it stops.
+  // A restart can look like mass topic deletion: a broker unloads its topics before it stops, and its stats are empty
+  // for up to a minute after it starts.
   const bool depleted = poll.topics == 0 || 2 * poll.topics < broker.trusted_topics;
   broker.depleted_since_ms = depleted ? std::optional(broker.depleted_since_ms.value_or(now_)) : std::nullopt;
   poll.trusted = !depleted || now_ - *broker.depleted_since_ms >= settle_time.count();

@@ -20,32 +20,34 @@ class BrokerHealth {
  public:
   void begin_poll(TimeMs now);
 
-  // Call these before and after each broker stats response. If the response is empty or has lost over half of the
-  // broker's topics, it is trusted only after that has lasted for `settle_time`.
+  // Call begin_stats() before and end_stats() after reading a broker stats response. Stats that are empty or lack over
+  // half of the broker's topics suggest a restart, so they are trusted only once that has lasted for `settle_time`.
   void begin_stats(const std::string& broker) { brokers_[broker].poll.topics = 0; }
   void count_topic(const std::string& broker) { ++brokers_[broker].poll.topics; }
   void count_reload(const std::string& broker) { ++brokers_[broker].poll.reloads; }
   void end_stats(const std::string& name, const std::optional<Error>& error, const pulsar::SkippedTopics& skipped,
                  Duration settle_time);
 
-  // Call after the last broker stats response of a poll. Starts a backoff for brokers that are moving many topics.
+  // Pauses per-topic requests to brokers that are unloading or reloading many topics. Call after the last broker stats
+  // response of a poll.
   void assess();
 
-  // Count internalStats results. Three or more failures in a poll start a backoff if they outnumber the successes.
+  // These record the outcome of an internalStats request. Per-topic requests to a broker are paused if at least three
+  // fail in one poll and failures outnumber successes.
   void count_success(const std::string& broker) { ++brokers_[broker].poll.successes; }
   void count_failure(const std::string& name);
 
   // Records a request's timeout or latency. The latency of a `streamed` response depends on its size and is ignored.
   void record_timing(const model::Exchange& exchange, bool streamed);
 
-  // Drops brokers that are not in `names`.
+  // Discards the health data of brokers that are not in `names`.
   void retain(const std::vector<std::string>& names);
 
-  // Whether topic requests to this broker are paused.
+  // Whether per-topic requests, such as internalStats, are paused because this broker is unstable.
   bool is_backing_off(const std::string& broker) const;
   // Whether every broker reported all its topics in this poll, so that any other topic is not loaded.
   bool stats_complete() const;
-  // False until the first broker stats response. Some recordings contain none.
+  // Whether any broker stats request has finished. It may stay false when replaying recorded responses.
   bool has_stats() const { return has_stats_; }
   // Start of the last poll in which any broker was reachable, or 0.
   TimeMs reached_ms() const { return reached_ms_; }
@@ -56,9 +58,9 @@ class BrokerHealth {
     bool reachable = false;
     bool finished = false;  // the broker stats response was read to its end
     bool partial = false;   // some topics in the response were invalid or too large
-    bool trusted = false;   // the response finished and its topic count is plausible
-    bool complete = false;  // the response is trusted and the name of every topic in it is known
-    bool shrunk = false;    // the topic count fell by more than 10%
+    bool trusted = false;   // the broker stats were read to the end and have a plausible topic count
+    bool complete = false;  // The broker stats are `trusted`, and even the skipped topics have known names.
+    bool shrunk = false;    // the broker reports over 10% fewer topics than Broker::trusted_topics
     std::string problem;
     std::int64_t topics = 0;
     std::int64_t reloads = 0;
@@ -67,10 +69,11 @@ class BrokerHealth {
   };
   struct Broker {
     PollStatus poll;
-    std::int64_t trusted_topics = 0;  // topic count of the last trusted response
+    std::int64_t trusted_topics = 0;  // topic count in the broker's last plausible stats response
     std::optional<TimeMs> depleted_since_ms;
     TimeMs degraded_since_ms = 0;
-    int backoff_polls = 0;  // polls left without topic requests, including the current one
+    // Number of polls, including the current one, for which per-topic requests to the broker stay paused.
+    int backoff_polls = 0;
     RequestLatency latency;
   };
 
