@@ -36,7 +36,7 @@ class ClockOffset {
   bool changed_ = false;
 };
 
-// Converts the broker timestamps in `view` to local time by subtracting `offset`.
+// Converts a topic's timestamps from the broker's clock to the local clock by subtracting `offset`.
 void to_local_time(model::TopicView& view, Duration offset);
 
 }  // namespace tidemark::inventory

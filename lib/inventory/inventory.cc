@@ -212,7 +212,8 @@ void Inventory::end_broker_stats(const model::Exchange& exchange, const std::opt
     auto* entry = state_.topics.admit(name, TopicCache::Source::kBrokerStats);
     if (entry != nullptr) entry->mark_loaded(exchange.name, state_.now);
   }
-  // Polls in a recording can be far apart, so two empty responses do not prove that the broker stayed empty.
+  // A restarting broker reports few or no topics, so such stats are trusted only after `settle_time`. A replay never
+  // trusts them, because recorded polls can be far apart.
   const auto settle_time = options().replay ? Duration::max() : 2 * state_.topology.stats_period();
   state_.brokers.end_stats(exchange.name, error, skipped, settle_time);
   state_.brokers.record_timing(exchange, /*streamed=*/true);

@@ -23,7 +23,8 @@ class Inventory {
  public:
   explicit Inventory(Options options);
 
-  // Restore saved state before the first poll. The objects are assumed to exist until a response shows otherwise.
+  // Call these before the first poll to restore saved state. Restored topics and bookies are assumed to exist until a
+  // response shows otherwise.
   void restore_topic(RestoredTopic topic) { state_.topics.restore(std::move(topic)); }
   void restore_bookie(const std::string& name, int status, TimeMs since_ms);
 

@@ -37,7 +37,7 @@ struct Options {
   std::size_t max_tracked_objects = 5000000;  // limit on topics plus subscriptions
   bool load_topics = false;
   model::MonitoringScope scope;      // the part of the cluster that this instance monitors
-  bool single_scan = false;          // inspect every candidate topic in one poll, without a time limit
+  bool single_scan = false;          // one-time scan: all requests go into one poll, without a time limit
   bool replay = false;               // responses come from a recording, so no requests are scheduled
   Duration ledger_list_interval{0};  // time between ledger scans; 0 disables them
   std::vector<std::string> bookies;  // "host:port" of each bookie; if empty, bookies are discovered

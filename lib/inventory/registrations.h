@@ -21,7 +21,8 @@ class Registrations {
   // ignored if they omit `reporter` itself, which then has probably lost its metadata store connection.
   void ingest(TimeMs now, std::string_view reporter, bool read_only, const std::vector<std::string>& registered);
 
-  // Records that a bookie's own metrics show it as registered. The next bookie list may be an hour away.
+  // Records that a bookie's own metrics show it as registered in the metadata store. This avoids waiting for the next
+  // bookie list.
   void mark_registered(std::string_view name);
 
   // When a known bookie disappeared from the bookie lists, or 0 if it is not known to be missing.

@@ -43,8 +43,8 @@ void Topology::begin_poll(TimeMs now) {
   if (now >= next_round_ms_) {
     in_round_ = true;
     next_round_ms_ = now + options_.topology_interval.count();
-    // A one-time scan does not list partitioned topics. That list is used to find stale metadata, which must be seen
-    // twice before it is reported.
+    // A one-time scan skips the partitioned topic lists. They serve to find stale metadata, which is reported only
+    // after two checks.
     with_partitioned_ = !options_.single_scan && options_.scope.discovers() && now >= next_partitioned_ms_;
     if (with_partitioned_) next_partitioned_ms_ = now + kPartitionedListInterval.count();
     requested_.clear();
@@ -52,7 +52,7 @@ void Topology::begin_poll(TimeMs now) {
     return;
   }
   if (failed_.empty()) return;
-  // Retry one failed request first. The others follow only if it succeeds.
+  // Retry a single failed topology request first. Retry the remaining ones only if it succeeds.
   auto probe = failed_.upper_bound(probed_);
   if (probe == failed_.end()) probe = failed_.begin();
   in_round_ = probing_ = true;

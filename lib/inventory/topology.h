@@ -28,7 +28,8 @@ class Topology {
   void begin_poll(TimeMs now);
   void refresh_soon() { next_round_ms_ = 0; }
 
-  // Returns the next requests of the refresh round. Ingest the responses and call again until the result is empty.
+  // Returns the next requests of the current topology refresh. Ingest the responses and call again until the result is
+  // empty.
   std::vector<Request> due();
 
   // Records the result of a topology request, to retry transient failures. `valid` is whether the body was decoded.
@@ -84,12 +85,12 @@ class Topology {
   TimeMs next_round_ms_ = 0;
   bool in_round_ = false;
   TimeMs next_partitioned_ms_ = 0;   // when to list partitioned topics again
-  bool with_partitioned_ = false;    // whether the current round lists partitioned topics
-  std::size_t budget_ = 0;           // requests left in this poll
-  std::set<std::string> requested_;  // paths requested in the current round
+  bool with_partitioned_ = false;    // whether this topology refresh lists partitioned topics
+  std::size_t budget_ = 0;           // topology requests that may still be sent in this poll
+  std::set<std::string> requested_;  // admin API paths already requested in this topology refresh
   std::set<std::string> failed_;
-  std::string probed_;         // the failed path that was retried last
-  bool probing_ = false;       // whether this poll retries a failed path
+  std::string probed_;         // path of the failed request that was retried last
+  bool probing_ = false;       // whether this poll retries a failed topology request
   std::string reported_name_;  // the cluster name that Pulsar reports; empty until known
   std::string label_;
   std::string version_;

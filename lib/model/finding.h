@@ -77,7 +77,7 @@ struct CursorVerdict {
   OptionalInt64 backlog_entries;
   OptionalInt64 pinned_entries;
   OptionalInt64 pinned_bytes;
-  // Bytes freed by removing this cursor together with any equally slow cursors.
+  // Bytes that would be freed by removing this cursor together with any equally slow cursors.
   OptionalInt64 reclaimable_bytes;
   // Bytes freed by removing all of the topic's abandoned and unused cursors, except silenced ones.
   OptionalInt64 topic_reclaimable_bytes;

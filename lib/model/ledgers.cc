@@ -14,7 +14,7 @@ std::int64_t entries_across(const Ledgers& ledgers, const Position& from, bool f
   if (first != nullptr && first->entries) {
     sum += std::max<std::int64_t>(0, *first->entries - 1 - from.entry_id);
   } else if (!from_was_at_end) {
-    sum += 1;  // the cursor passed at least one entry of the deleted ledger
+    sum += 1;  // the length of `from`'s ledger is unknown, but at least one entry followed `from`
   }
   for (const auto& ledger : ledgers.list()) {
     if (ledger.id > from.ledger_id && ledger.id < to.ledger_id) sum += ledger.entries.value_or(0);

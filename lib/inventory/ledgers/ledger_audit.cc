@@ -44,7 +44,7 @@ Reference find_reference(const StoredLedger& ledger, const pulsar::InternalStats
     case LedgerUse::kData:
       return find_ledger(internal.ledgers, ledger.id);
     case LedgerUse::kCursor:
-      // The metadata store may still refer to a cursor ledger that the broker is not using, so absence proves nothing.
+      // A cursor ledger that is missing from internalStats may still be referenced in the metadata store.
       return std::ranges::any_of(internal.cursors, uses_ledger) ? Reference::kPresent : Reference::kUnknown;
     case LedgerUse::kCompacted:
       return internal.compacted_ledger ? present_if(internal.compacted_ledger->id == ledger.id) : Reference::kUnknown;

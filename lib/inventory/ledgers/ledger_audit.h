@@ -5,10 +5,12 @@
 
 namespace tidemark::inventory {
 
-// Call when the ledger list is complete. Adds the responses that the comparison still needs to LedgerScan::pending().
+// Starts the search for orphan ledgers once BookKeeper's ledger list is complete. Adds the topics whose ledger
+// references must still be read to LedgerScan::pending().
 void begin_ledger_audit(ClusterState& state);
 
-// Finds the unreferenced ledgers and ends the ledger scan. Does nothing while the scan is waiting for responses.
+// Finds the ledgers that no topic, cursor or schema refers to, and stores them as the result of the ledger scan. Does
+// nothing until LedgerScan::is_complete().
 void finish_ledger_audit(ClusterState& state);
 
 }  // namespace tidemark::inventory

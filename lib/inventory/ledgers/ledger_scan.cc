@@ -12,11 +12,13 @@
 namespace tidemark::inventory {
 namespace {
 
-// A bookie does one metadata store read per ledger, so a page counts as this many metadata requests.
+// Page size of a bookie's ledger list. Each ledger costs one metadata store read, so it counts toward the metadata rate
+// limit.
 constexpr double kLedgersPerPage = 100;
 // Pages are retried because a page fails if one of its ledgers is deleted while the bookie builds it.
 constexpr int kMaxPageFailures = 5;
-// If the needed responses take longer than this, the affected ledgers are reported as unproven.
+// How long a scan waits for the admin API responses that show which ledgers are in use. Ledgers that could not be
+// checked by then are reported as unproven.
 constexpr Duration kPendingTimeout{2LL * 3600000};
 
 }  // namespace
@@ -111,7 +113,7 @@ void LedgerScan::on_topic_response(const pulsar::Route& route, int status) {
     if (name && pass_.pending.stats.erase(std::string(name->parent)) > 0) progress_ms_ = now_;
   }
   if (route.endpoint != pulsar::Endpoint::kInternalInfo) return;
-  // After a transient failure the topic stays pending and is requested again.
+  // After a transient failure, keep the topic pending so that its internal-info is requested again.
   if (status == 0 || status == 429 || status == 503) return;
   if (pass_.pending.infos.erase(topic) > 0) progress_ms_ = now_;
   if (status == 404 || status == 500) not_found_[topic] = now_;

@@ -47,7 +47,7 @@ class LedgerScan {
   };
   Pending& pending() { return pass_.pending; }
 
-  // Remove a topic from pending() when its response arrives.
+  // These two methods record a response that the ledger scan is waiting for and remove its topic from pending().
   void on_topic_response(const pulsar::Route& route, int status);
   Result<void> ingest_schema(const std::string& topic, const model::Exchange& exchange);
 
@@ -56,14 +56,14 @@ class LedgerScan {
   // The IDs of the topic's schema ledgers, or nullptr if they were not read.
   const std::vector<std::int64_t>* schema_ledgers(const std::string& topic) const;
 
-  // Whether all pending responses have arrived or timed out.
+  // Whether the ledger list has been read and the responses for all topics in pending() have arrived or timed out.
   bool is_complete() const;
   void finish(std::shared_ptr<const model::LedgerScanResult> pass) {
     previous_result_ = std::exchange(result_, std::move(pass));
     running_ = false;
   }
 
-  // The results of the last two finished scans, or nullptr.
+  // The results of the latest finished ledger scan and of the one before it. nullptr if there is no such scan.
   std::shared_ptr<const model::LedgerScanResult> result() const { return result_; }
   std::shared_ptr<const model::LedgerScanResult> previous_result() const { return previous_result_; }
 
@@ -90,19 +90,20 @@ class LedgerScan {
 
   const Options& options_;
   TimeMs now_ = 0;
-  TimeMs started_ms_ = 0;   // start of the latest scan, or 0
+  TimeMs started_ms_ = 0;   // start of the latest ledger scan; 0 before the first
   std::size_t budget_ = 0;  // pages that may still be requested in this poll
   bool running_ = false;
   bool list_complete_ = false;
   TimeMs list_complete_ms_ = 0;
-  TimeMs progress_ms_ = 0;  // last poll in which a pending response arrived
+  TimeMs progress_ms_ = 0;  // last poll with a response for a topic in pending()
   int next_page_ = 1;
   int failures_ = 0;        // consecutive failed page requests
   std::size_t bookie_ = 0;  // index of the bookie that serves the ledger list
   Pass pass_;
   std::shared_ptr<const model::LedgerScanResult> result_;
   std::shared_ptr<const model::LedgerScanResult> previous_result_;
-  // Stored outside `pass_`, because in a recording these responses can precede the first page of the ledger list.
+  // The next three members are kept outside the per-scan state `pass_`, because a recording can hold their responses
+  // before the first page of the ledger list.
   std::map<std::string, TimeMs> not_found_;
   std::map<std::string, SchemaLedgers> schema_ledgers_;
   std::map<int, Page> early_pages_;  // pages that a recording holds out of order, by page number

@@ -27,7 +27,7 @@ void RequestScheduler::rebuild_queues() {
   for (auto* queue : {&infos_, &schemas_, &partitions_}) queue->clear();
   queue_candidates();
   queue_infos();
-  // Samples of healthy topics and partition counts are only useful for comparison with later polls.
+  // A one-time scan neither samples healthy topics nor checks partition counts. Both need later polls to compare with.
   if (!state_.options.single_scan) {
     queue_healthy_samples();
     for (auto& topic : state_.list_check.uncounted(state_.now)) partitions_.push_back(std::move(topic));
@@ -46,7 +46,7 @@ void RequestScheduler::queue_candidates() {
   const auto& brokers = state_.topology.brokers();
   for (const auto& [name, entry] : state_.topics.entries()) {
     const bool due = entry.schedule.due_ms != 0 && entry.schedule.due_ms <= state_.now;
-    // A stats request loads an unloaded topic, so inspect only topics that a broker reported in this poll.
+    // A stats request loads an unloaded topic, so queue only topics that a broker reported as loaded in this poll.
     if (due && entry.broker_stats.at_ms == state_.now) inspections_[entry.owner].push_back(&entry);
     const bool unloaded = entry.missing_since_ms && entry.listed_ms != 0;
     if (state_.options.load_topics && unloaded && entry.schedule.requested_ms == 0) {
@@ -58,7 +58,8 @@ void RequestScheduler::queue_candidates() {
     std::ranges::stable_sort(queue, {}, [](const auto* entry) { return entry->schedule.due_ms; });
 }
 
-// Inspects a few healthy topics per poll, round robin, to catch problems that broker stats do not show.
+// Queues stats and internalStats requests for a few healthy topics per poll, round robin, to catch problems that broker
+// stats do not show.
 void RequestScheduler::queue_healthy_samples() {
   const auto& options = state_.options;
   if (options.healthy_sample_ratio == 0) return;
@@ -85,7 +86,7 @@ void RequestScheduler::queue_infos() {
     // internal-info is the only source for an unloaded topic. Read it after the unload and then periodically.
     const bool unloaded = entry.missing_since_ms && (entry.listed_ms != 0 || !state_.topics.has_current_list(entry));
     const bool refresh = unloaded && (schedule.requested_ms < *entry.missing_since_ms || expired);
-    // For an inspection candidate, internal-info supplies cursor creation times and ledger close times.
+    // A topic that looks unhealthy needs internal-info for its cursor creation times and ledger close times.
     const bool needs_times = entry.is_candidate() && (schedule.requested_ms == 0 || (schedule.forced && expired));
     if (refresh || (needs_times && !is_paused(entry.owner))) due.emplace_back(schedule.requested_ms, name);
   }
@@ -99,7 +100,8 @@ void RequestScheduler::queue_ledger_references() {
   const std::set<std::string> queued(infos_.begin(), infos_.end());
   std::ranges::set_difference(pending.infos, queued, std::back_inserter(infos_));
   schemas_.assign(pending.schemas.begin(), pending.schemas.end());
-  // Partitions share a schema, so one loaded partition is enough. Drop the request if it would load the topic.
+  // Queue internalStats requests, which list schema and compacted ledgers. Partitions share a schema, so one loaded
+  // partition is enough. Skip unloaded topics, because the request would load them.
   std::erase_if(pending.stats, [&](const auto& topic) {
     for (auto* entry : state_.topics.with_partitions(topic)) {
       if (entry->broker_stats.at_ms != state_.now) continue;

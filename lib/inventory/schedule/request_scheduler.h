@@ -18,7 +18,8 @@ class RequestScheduler {
   // `state` must outlive the scheduler.
   explicit RequestScheduler(ClusterState& state) : state_(state) {}
 
-  // Responses can lead to further requests. Ingest the responses and call again until the result is empty.
+  // These methods return the next requests to send. A response can lead to further requests, so ingest the responses
+  // and call again until the result is empty.
   std::vector<Request> topology_requests() { return state_.topology.due(); }
   std::vector<Request> bookie_requests() { return state_.bookies.due(state_.topology.bookies()); }
   std::optional<Request> next_ledger_page() { return state_.ledger_scan.next_page(state_.topology.bookies()); }
@@ -26,7 +27,7 @@ class RequestScheduler {
   // One request per broker for the topics that it has loaded.
   std::vector<Request> broker_stats_requests() const;
 
-  // Rebuilds the inspection and metadata queues from the broker stats of the current poll.
+  // Rebuilds the queues of per-topic stats and metadata requests from the broker stats of the current poll.
   void rebuild_queues();
   // Queues the requests that the ledger scan is waiting for.
   void queue_ledger_references();
@@ -39,7 +40,7 @@ class RequestScheduler {
 
   std::size_t inspection_queue_length() const;
   std::size_t metadata_queue_length() const { return infos_.size() + schemas_.size() + partitions_.size(); }
-  // When the longest-waiting inspection became due. Empty if none is queued.
+  // The earliest due time of any queued topic stats request. Empty if none is queued.
   std::optional<TimeMs> oldest_queued_ms() const;
 
  private:
@@ -52,7 +53,8 @@ class RequestScheduler {
   bool needs_backlog_age(const TopicCacheEntry& entry) const;
 
   ClusterState& state_;
-  // One queue per broker. The pointers stay valid because the queues are rebuilt after every cache eviction.
+  // Topics waiting for stats and internalStats requests, by broker. The pointers stay valid because the queues are
+  // rebuilt after every cache eviction.
   std::map<std::string, std::deque<const TopicCacheEntry*>> inspections_;
   std::deque<std::string> infos_;
   std::deque<std::string> schemas_;

@@ -45,7 +45,8 @@ Duration initial_interval(InspectionReason reason, const RefreshIntervals& inter
 
 }  // namespace
 
-// Each refresh interval is a fraction of a detection threshold. It is capped at its value for the default threshold.
+// Each interval is a fraction of `abandoned_after` or `stuck_after`, so that a topic is read several times before it is
+// reported. Thresholds above the defaults do not lengthen the intervals.
 RefreshIntervals::RefreshIntervals(Duration abandoned_after, Duration stuck_after)
     : no_consumer(std::min(24 * kHour, abandoned_after / 8)),
       backlog_min(std::min(kHour, abandoned_after / 192)),
@@ -66,7 +67,7 @@ InspectionReason inspection_reason(const pulsar::BrokerStatsTopic& topic) {
 
 namespace {
 
-// Whether a subscription with consumers has had a backlog that did not shrink for one anomaly interval.
+// Whether a subscription with consumers has a backlog that has not shrunk for at least `intervals.anomaly`.
 bool not_draining(const TopicCacheEntry& entry, TimeMs now, const RefreshIntervals& intervals) {
   return std::any_of(entry.backlog_floors.begin(), entry.backlog_floors.end(),
                      [&](const auto& item) { return now - item.second.since_ms >= intervals.anomaly.count(); });
@@ -95,7 +96,7 @@ void schedule_after_broker_stats(TopicCacheEntry& entry, bool force, TimeMs now,
                      (schedule.reason != InspectionReason::kUnconsumedBacklog || schedule.requested_ms == 0);
   if (is_anomaly) schedule.interval = std::min(schedule.interval, intervals.anomaly);
   schedule.reason = reason;
-  // A forced inspection stays due until it happens, even if the topic looks healthy in the meantime.
+  // Remember `force` until the topic's stats have been requested, even if the topic looks healthy in the meantime.
   schedule.forced = schedule.forced || force;
   if (reason == InspectionReason::kNone && !schedule.forced) {
     schedule.due_ms = 0;
@@ -112,7 +113,7 @@ void schedule_after_inspection(TopicCacheEntry& entry, TimeMs now, const Refresh
   schedule.requested_ms = now;
   schedule.due_ms = 0;
   schedule.forced = false;
-  // Retry a failed inspection in the next poll. After further failures, use the anomaly interval.
+  // Retry a failed stats or internalStats request in the next poll. After further failures, wait `intervals.anomaly`.
   if (schedule.failures > 0) {
     schedule.interval = schedule.failures == 1 ? Duration{1} : intervals.anomaly;
     return;

@@ -24,10 +24,11 @@ struct RefreshIntervals {
   Duration info;
 };
 
-// Makes an inspection due if `force` is set, the topic's condition got worse, or its refresh interval has elapsed.
+// Schedules the topic's stats and internalStats requests if `force` is set. For a topic that looks unhealthy, also
+// schedules them if its condition got worse or its refresh interval has elapsed.
 void schedule_after_broker_stats(TopicCacheEntry& entry, bool force, TimeMs now, const RefreshIntervals& intervals);
 
-// Sets the time until the topic's next inspection.
+// Call after a topic's stats response. Sets the time until its stats and internalStats are requested again.
 void schedule_after_inspection(TopicCacheEntry& entry, TimeMs now, const RefreshIntervals& intervals);
 
 // Sets the time until the topic's next internal-info request.

@@ -24,7 +24,7 @@ struct AssembleContext {
 // Whether a broker has the topic loaded. Returns kUnknown unless the responses prove one or the other.
 model::Loaded loaded_state(const TopicCacheEntry& entry, const AssembleContext& context);
 
-// Builds an immutable view of the topic, with all timestamps on the local clock.
+// Merges a topic's cached responses into an immutable TopicView, with all timestamps on the local clock.
 std::shared_ptr<const model::TopicView> assemble(const TopicCacheEntry& entry, const AssembleContext& context);
 
 }  // namespace tidemark::inventory

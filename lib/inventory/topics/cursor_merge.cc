@@ -90,7 +90,7 @@ class CursorMerger {
     return entry;
   }
 
-  // Marks the cursors for which `is_absent` returns true as missing at time `at`.
+  // Records that a response read at `at` lacks the cursors for which `is_absent` returns true.
   template <class Predicate>
   void mark_missing(TimeMs at, Predicate is_absent) {
     for (auto& [name, entry] : entries_) {

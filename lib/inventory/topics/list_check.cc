@@ -27,7 +27,8 @@ bool is_system(const std::string& topic) {
   return !name || model::is_system_topic(*name);
 }
 
-// Reports partitions that are not listed. If `count` is unknown (0), only gaps below the highest partition are found.
+// Reports the partitions of `topic` that are missing from the namespace's topic list. If the partition count is unknown
+// (0), only gaps below the highest listed partition are found.
 void add_missing(ListCheckResult& pass, const std::string& topic, const std::set<int>& listed, int count) {
   if (listed.empty()) return add(pass, ListFault::kNoPartitions, topic);
   const auto last = std::max(count - 1, *listed.rbegin());

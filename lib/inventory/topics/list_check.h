@@ -19,7 +19,8 @@ namespace tidemark::inventory {
 
 class ListCheck {
  public:
-  // Record a complete topic list, or list of partitioned topics, read in the poll at `at`.
+  // These two methods record that a namespace's topic list, or its partitioned topic list, was read completely in the
+  // poll at `at`.
   void ingest_topics(const std::string& ns, TimeMs at) { namespaces_[ns].topics_ms = at; }
   void ingest_partitioned(const std::string& ns, const std::vector<std::string>& topics, TimeMs at);
 
@@ -28,13 +29,14 @@ class ListCheck {
   // Records a partition count response. If `partitions` is empty, the previous count is kept.
   void ingest_count(const std::string& ns, const std::string& topic, std::optional<int> partitions, TimeMs at);
 
-  // Returns the namespaces whose two lists have both been refreshed since the last comparison.
+  // Returns the namespaces whose topic list and partitioned topic list have both been read since their last compare().
   std::vector<std::string> due() const;
-  // Compares the lists of `ns` with its cached `topics` in the poll at `at`. System topics are ignored.
+  // Records inconsistencies (ListFault) between a namespace's topic list, its partitioned topic list and its cached
+  // `topics`, such as a missing partition. Ignores system topics. `at` is the start of the current poll.
   void compare(const std::string& ns, const std::vector<TopicCacheEntry*>& topics, TimeMs at, TimeMs metadata_read_ms);
 
   void retain(const std::function<bool(const std::string& ns)>& keep);
-  // Copies the last two comparison results into the matching namespace views.
+  // Copies each namespace's last two compare() results into `namespaces`.
   void add_results(std::map<std::string, model::NamespaceView>& namespaces) const;
 
  private:
@@ -46,7 +48,8 @@ class ListCheck {
     TimeMs topics_ms = 0;
     TimeMs partitioned_ms = 0;
     std::set<std::string, std::less<>> partitioned;
-    // A partition count can arrive before the list that contains its topic.
+    // Partition counts by topic. Separate from `partitioned`, because a count can arrive before the partitioned topic
+    // list.
     std::map<std::string, Count, std::less<>> counts;
     std::shared_ptr<const model::ListCheckResult> now;
     std::shared_ptr<const model::ListCheckResult> before;

@@ -85,13 +85,15 @@ bool TopicCache::should_evict(const TopicCacheEntry& entry, TimeMs metadata_read
       {entry.listed_ms, entry.broker_stats.at_ms, entry.stats.at_ms, entry.internal.at_ms, entry.seen_loaded_ms});
   if (seen_ms < listed_ms(entry.ns)) return true;
   if (!missing_since || options_.replay || has_current_list(entry)) return false;
-  // The topic list is unreadable, so only internal-info can confirm the deletion. If that fails too, the topic expires.
+  // No topic list has been read since the topic left the broker stats, so only internal-info can confirm a deletion. If
+  // that is unreadable too, evict the topic after kMaxUnconfirmed.
   if (entry.lacks_metadata(metadata_read_ms)) return true;
   return entry.info.at_ms < *missing_since && now_ - *missing_since >= kMaxUnconfirmed.count();
 }
 
 void TopicCache::evict(TimeMs metadata_read_ms) {
-  // Treat a deleted namespace as an empty topic list. A recording may lack the namespace lists that this relies on.
+  // Treat a deleted namespace as having an empty topic list, so that its topics are evicted. A replay skips this,
+  // because a recording may lack the tenants' namespace lists.
   for (auto& [ns, at] : listed_ms_) {
     if (options_.scope.discovers() && !options_.replay && !topology_.lists(ns)) at = now_;
   }
@@ -143,7 +145,7 @@ std::optional<TimeMs> TopicCache::listed_ms(const std::string& ns) const {
   return found == listed_ms_.end() ? std::nullopt : std::optional(found->second);
 }
 
-// A loaded topic appears in both the broker stats and the topic list, so the two counts must not be added.
+// A loaded topic can be rejected from both the broker stats and the topic list. A sum would count it twice.
 std::int64_t TopicCache::rejected_in(const std::string& ns) const {
   const auto found = rejected_.find(ns);
   return found == rejected_.end() ? 0 : std::max(found->second.in_broker_stats, found->second.in_last_list);

@@ -25,28 +25,30 @@ class TopicCache {
 
   void begin_poll(TimeMs now);
 
-  // Finds or creates a topic's entry. Returns nullptr if the topic is excluded or the cache is full.
+  // Finds a topic in the cache or adds it. Returns nullptr if the topic is not monitored or the cache is full.
   TopicCacheEntry* admit(const std::string& topic, Source source = Source::kOther);
-  // Reserves capacity for a topic's subscriptions. If they do not fit, marks the entry as oversized and returns false.
+  // Reserves cache capacity for a topic's subscriptions. If they do not fit, marks the topic as oversized and returns
+  // false.
   bool reserve(TopicCacheEntry& entry, std::size_t subscriptions);
   void restore(RestoredTopic topic);
 
   // Ends the topic list of a namespace. Only a `complete` list proves that other topics were deleted.
   void end_list(const std::string& ns, bool complete);
-  // Marks every topic that no broker reported in this poll. Call it only if all broker stats are complete.
+  // Marks every topic that no broker reported in this poll as not loaded. Call it only if all broker stats are
+  // complete.
   void mark_missing();
   // Evicts deleted topics, and topics that left a sidecar's broker. `metadata_read_ms` is the last poll in which the
   // metadata store was readable.
   void evict(TimeMs metadata_read_ms);
-  // In sidecar_companion mode, takes over unloaded topics and returns loaded ones to the sidecars. Returns the number
-  // of topics taken over.
+  // In sidecar_companion mode, makes this instance responsible for unloaded topics and leaves loaded ones to the
+  // Tidemark sidecars on the brokers. Returns the number of topics newly taken over.
   std::size_t hand_over();
 
   std::map<std::string, TopicCacheEntry>& entries() { return entries_; }
   std::vector<TopicCacheEntry*> in_namespace(const std::string& ns) { return with_prefix("persistent://" + ns + '/'); }
-  // The entries of a topic and of its partitions.
+  // Returns the cached state of a topic and of each of its partitions.
   std::vector<TopicCacheEntry*> with_partitions(const std::string& topic);
-  // The poll of the last complete topic list of a namespace.
+  // When the namespace's topic list was last read completely.
   std::optional<TimeMs> listed_ms(const std::string& ns) const;
   // Whether the namespace's topic list was read after the topic disappeared from the broker stats.
   bool has_current_list(const TopicCacheEntry& entry) const {
@@ -77,8 +79,8 @@ class TopicCache {
   // The number of topics and subscriptions that count toward the cache limit. Topics known only from a topic list are
   // left out, so that they do not use up the room for subscriptions.
   std::size_t tracked_objects_ = 0;
-  // The initial value of a new entry's reload counter. It exceeds the counter of every evicted topic, so a topic that
-  // returns counts as reloaded.
+  // The initial reload counter (`epoch`) of a newly cached topic. It exceeds that of every evicted topic, so a topic
+  // that is evicted and added again counts as reloaded.
   std::uint64_t initial_epoch_ = 0;
 };
 

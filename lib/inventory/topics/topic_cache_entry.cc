@@ -68,7 +68,8 @@ std::map<std::string, BacklogFloor> updated_floors(const std::map<std::string, B
   return kept;
 }
 
-// Returns -1 if any cursor moved backwards, else 0 if any cursor did not move, else 1.
+// Compares the mark-delete positions in two internalStats responses. Returns -1 if any cursor moved backwards, else 0
+// if any cursor did not move, else 1.
 int min_cursor_direction(const pulsar::InternalStats& before, const pulsar::InternalStats& now) {
   int lowest = 1;
   for (const auto& cursor : now.cursors) {
@@ -125,7 +126,8 @@ bool TopicCacheEntry::ingest_broker_stats(pulsar::BrokerStatsTopic response, con
     if (idle_subscription_deleted(*broker_stats.response, response)) cleanup_seen_ms = at;
     const bool storage_freed = cleanup_seen_ms != 0 && at - cleanup_seen_ms < kCleanupWindow.count() &&
                                response.storage_bytes < broker_stats.response->storage_bytes;
-    // Changes force a new internalStats request only if there is an earlier response to compare cursor positions with.
+    // A change in the broker stats triggers an internalStats request only if there is an earlier internalStats response
+    // to compare cursor positions with.
     inspect =
         internal.response && (reloaded || storage_freed || needs_inspection(*broker_stats.response, response, rewound));
     // Positions read in this poll are newer than its broker stats, whatever order the responses arrive in.

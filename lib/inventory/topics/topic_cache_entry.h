@@ -34,7 +34,7 @@ enum class InspectionReason {
   kAnomaly             // acknowledgement holes, a stuck or inconsistent backlog, replication lag or unexplained storage
 };
 
-// When to send the next per-topic request.
+// Tracks when to request a topic's stats and internalStats, or its internal-info.
 struct Schedule {
   TimeMs due_ms = 0;  // when the request became due, or 0 if it is not due
   TimeMs requested_ms = 0;
@@ -42,7 +42,7 @@ struct Schedule {
   Duration interval{0};
   InspectionReason reason = InspectionReason::kNone;
   int failures = 0;     // consecutive failed or invalid responses
-  bool forced = false;  // the topic changed, and the resulting request has not been sent yet
+  bool forced = false;  // a change in the topic calls for a new request, regardless of `interval`
 };
 
 struct BacklogFloor {
@@ -53,7 +53,7 @@ struct BacklogFloor {
 // The state of a topic as saved by a previous run of Tidemark.
 struct RestoredTopic {
   std::string name;
-  TimeMs seen_ms = 0;  // when the topic was last seen, or 0 if it was not restored
+  TimeMs seen_ms = 0;  // when the previous run last saw the topic; 0 if there is no saved state
   std::uint64_t epoch = 0;
   std::int64_t messages_in = 0;  // messages published since the topic was loaded
   // Names of the saved cursors that Pulsar has not yet shown to exist or to be deleted.
@@ -89,7 +89,7 @@ struct TopicCacheEntry {
   std::optional<TimeMs> missing_since_ms;
   TimeMs not_found_since_ms = 0;  // first poll in which internal-info reported the topic as not found
   TimeMs not_found_ms = 0;        // last poll in which internal-info reported the topic as not found
-  bool evaluated_here = true;     // false if a sidecar is responsible for the topic
+  bool evaluated_here = true;     // false if the Tidemark sidecar on the topic's broker monitors it
   TimeMs seen_loaded_ms = 0;      // last poll in which the topic was loaded but its broker stats were not stored
   // The last poll in which mark_loaded() saw the topic change from unloaded to loaded.
   TimeMs loaded_since_ms = 0;
@@ -100,16 +100,16 @@ struct TopicCacheEntry {
   // A counter that increases each time a broker is seen to reload the topic.
   std::uint64_t epoch = 0;
   RestoredTopic restored;
-  TimeMs requested_ms = 0;                  // when the first request of the latest inspection was sent
+  TimeMs requested_ms = 0;                  // when the latest pair of internalStats and stats requests began
   std::optional<TimeMs> triggered_load_ms;  // broker time of the last topic load that Tidemark caused
-  // Tracks how long each backlog has gone without dropping below a recorded size. Covers only subscriptions with
-  // consumers.
+  // For each subscription with consumers, a backlog size and the time since which the backlog has not been smaller.
+  // Used to detect backlogs that do not drain.
   std::map<std::string, BacklogFloor> backlog_floors;
   Schedule schedule;
   Schedule info_schedule;
   TimeMs backlog_age_read_ms = 0;  // when the age of the oldest backlog message was last read
 
-  // Cached result of assemble(); reset whenever the topic changes.
+  // The topic's responses as merged by assemble(). Cached until the topic changes.
   std::shared_ptr<const model::TopicView> view;
 
   // A broker can keep reporting a topic for one stats period after losing it. Returns true if `broker` is the previous
@@ -130,8 +130,8 @@ struct TopicCacheEntry {
   // Whether a durable subscription without consumers is missing from the cached internal-info, which is the only source
   // of its creation time.
   bool lacks_creation_time() const;
-  // Stores the topic's broker stats, which can be up to `age` old. Returns true if they changed in a way that calls for
-  // an immediate inspection.
+  // Stores the topic's broker stats, which can be up to `age` old. Returns true if the topic's stats and internalStats
+  // should be requested immediately.
   bool ingest_broker_stats(pulsar::BrokerStatsTopic response, const std::string& broker, TimeMs at,
                            Duration age = Duration{60000});
   // Records that `broker` has the topic loaded, without storing statistics.
@@ -142,7 +142,8 @@ struct TopicCacheEntry {
   void ingest_info(pulsar::InternalInfo response, TimeMs at);
 
  private:
-  // Counts a topic load between `before` and `at`, unless another endpoint already revealed a load in that period.
+  // Increments the reload counter `epoch` for a topic load between `before` and `at`, unless another response already
+  // revealed a load in that period.
   void count_load(TimeMs before, TimeMs at);
 
   TimeMs load_counted_ms_ = 0;

@@ -49,7 +49,8 @@ void TopicIngester::apply_summary(TopicCacheEntry& entry, const std::string& bro
   if (!state_.topics.reserve(entry, topic.subscriptions.size())) return entry.mark_loaded(broker, now);
   const auto epoch = entry.epoch;
   const bool is_new = !entry.broker_stats.response && entry.restored.seen_ms == 0;
-  // During a long monitoring gap, a topic can be consumed and reloaded without any visible change in its counters.
+  // Request an unhealthy topic's stats again after a long monitoring gap. It may have been consumed and reloaded
+  // without any visible change in its counters.
   const auto max_gap = std::max<Duration>(std::chrono::minutes{15}, 3 * state_.options.interval);
   const bool after_gap = entry.is_candidate() && now - entry.broker_stats.at_ms > max_gap.count();
   const bool changed = entry.ingest_broker_stats(std::move(topic), broker, now, state_.topology.stats_period());
@@ -125,7 +126,8 @@ void TopicIngester::ingest_failure(TopicCacheEntry& entry, const model::Exchange
   if (state_.options.replay) return;
   if (endpoint == Endpoint::kInternalInfo) return schedule_after_info(entry, state_.now, intervals_);
   if (endpoint == Endpoint::kStats) return schedule_after_inspection(entry, state_.now, intervals_);
-  // Only a topic's first failure counts against its broker, so permanently broken topics do not block the others.
+  // Only a topic's first failure counts toward pausing requests to its broker, so that a permanently broken topic does
+  // not block other topics.
   if (exchange.status >= 500 && entry.schedule.failures++ == 0) state_.brokers.count_failure(exchange.name);
 }
 

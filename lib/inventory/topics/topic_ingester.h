@@ -15,9 +15,10 @@ class TopicIngester {
   explicit TopicIngester(ClusterState& state)
       : state_(state), intervals_(state.options.abandoned_after, state.options.stuck_after) {}
 
-  // Ingests the summary of a topic that `broker` has loaded. Summaries come from broker stats.
+  // Ingests one topic from the broker stats of `broker`.
   void ingest_summary(const std::string& broker, pulsar::BrokerStatsTopic topic);
-  // Call after the last summary of a poll. Decides the owner of topics that their previous owner still reports.
+  // Call after all broker stats of a poll are ingested. Decides which broker owns each topic that moved but is still
+  // reported by its previous broker.
   void resolve_owners();
 
   // Ingests a stats, internalStats or internal-info response with any status. Fails if the body is invalid.
