@@ -20,8 +20,8 @@ struct Shard {
 
 enum class DeploymentMode {
   kCluster,           // monitors all brokers, optionally sharded by namespace
-  kSidecar,           // monitors one broker and its loaded topics
-  kSidecarCompanion,  // monitors what per-broker sidecars do not: unloaded topics and cluster-wide rules
+  kSidecar,           // runs next to one broker and monitors that broker and its loaded topics
+  kSidecarCompanion,  // runs alongside per-broker sidecars to cover unloaded topics and cluster-wide checks
 };
 
 struct MonitoringScope {
@@ -37,11 +37,12 @@ struct MonitoringScope {
   // True if this process reports on broker health.
   bool reports_brokers() const { return sees_loaded_topics() && shard.index == 0; }
   bool reports_policies() const { return discovers(); }
-  // True if a missing topic must have been deleted, because it cannot have moved to another Tidemark instance.
+  // True if this process can conclude that `topic` was deleted when it disappears. False if another Tidemark instance
+  // could be monitoring the topic instead.
   bool can_confirm_deletion(std::string_view topic) const;
 
-  // Return a label for the part of a namespace or tenant that this process monitors, such as "shard 0 of 3". The label
-  // is empty if the process monitors all of it.
+  // These functions describe the part of a namespace or tenant that this process monitors, such as "shard 0 of 3". They
+  // return an empty string if it monitors all of it.
   std::string part_of_namespace() const;
   std::string part_of_tenant() const;
 

@@ -41,7 +41,8 @@ Policy<std::int64_t> non_negative(Policy<std::int64_t> policy) {
   return policy;
 }
 
-// Copies the size and age limits from `given`, unless a higher-precedence source has already set them.
+// Copies into `quota` each limit (size or age) that `given` sets and `quota` does not have yet. Call it for the topic,
+// namespace and broker levels in that order.
 void inherit(Quota& quota, const std::optional<BacklogQuota>& given, PolicySource source) {
   if (!given) return;
   if (given->size_configured && quota.size_source == PolicySource::kUnknown) {
@@ -67,7 +68,8 @@ Quota first_quotas(const std::optional<BacklogQuota>& topic, const NamespaceView
   return quota;
 }
 
-// Treats a limit in the topic's stats that differs from the inherited limit as a topic-level policy.
+// Infers a topic-level backlog quota: if the limit `reported` in topic stats differs from the configured `limit`,
+// replaces `limit` and sets `source` to kTopic.
 void override_from_stats(std::optional<std::int64_t>& limit, PolicySource& source,
                          std::optional<std::int64_t> reported) {
   if (!reported || source == PolicySource::kUnknown) return;

@@ -38,7 +38,7 @@ struct Quota {
 // changed after the stats were read. The eviction policy always comes from the configured policies.
 Quota quota_of(const Snapshot& snapshot, const TopicView& topic);
 
-// These overloads return the policies that a topic without topic-level policies inherits.
+// These overloads return a namespace's effective policy: its own setting, or else the broker default.
 Policy<Retention> retention_of(const NamespaceView& ns, const BrokerDefaults& broker);
 Policy<std::int64_t> ttl_seconds_of(const NamespaceView& ns, const BrokerDefaults& broker);
 Quota quota_of(const NamespaceView& ns, const BrokerDefaults& broker);

@@ -103,7 +103,7 @@ struct BacklogQuota {
   bool evicts_by_size = false;  // the size quota uses consumer_backlog_eviction
   std::optional<std::int64_t> seconds;
   bool evicts_by_age = false;
-  // Whether each quota type is set at this policy level. A type that is not set is inherited.
+  // Whether this quota sets a size limit and an age limit. An unset one is inherited from the namespace or broker.
   bool size_configured = false;
   bool age_configured = false;
 
@@ -137,7 +137,7 @@ struct TopicView {
 
   // The topic's ledgers. The size of an open ledger covers the entries confirmed so far.
   Ledgers ledgers;
-  std::vector<Ledger> deleted_ledgers;  // ledgers that disappeared between the last two ledger lists
+  std::vector<Ledger> deleted_ledgers;  // ledgers deleted between the last two internalStats responses
   bool ledger_open = false;             // the last ledger is open for writing
   std::optional<Position> last_confirmed;
   std::optional<std::int64_t> total_bytes;    // storageSize, counting one replica
@@ -159,7 +159,8 @@ struct TopicView {
   TimeMs absent_at_ms = 0;
   bool read_since_absent = false;
 
-  // How often Tidemark requests this topic's details. 0 if there is no schedule, as when replaying a recording.
+  // Interval between requests for this topic's stats, or for its internal-info if it is unloaded. 0 if no requests are
+  // scheduled, as when replaying a recording.
   Duration refresh_interval{0};
 
   std::uint64_t epoch = 0;  // incremented each time a reload of the topic is detected
@@ -180,7 +181,7 @@ struct NamespaceView {
   bool deleted = false;
   // Number of topics whose subscriptions do not fit within the poll.max_tracked_objects limit.
   std::int32_t oversized_topics = 0;
-  std::int64_t evaluated_elsewhere = 0;  // listed topics that other Tidemark instances monitor
+  std::int64_t evaluated_elsewhere = 0;  // topics of this namespace that other Tidemark instances monitor
   std::int64_t untracked_topics = 0;     // topics not monitored because poll.max_tracked_objects is reached
   // Namespace-level policies. Each is empty unless the namespace sets it.
   std::optional<Retention> retention;
@@ -193,8 +194,10 @@ struct NamespaceView {
   std::optional<std::int64_t> write_quorum;
   std::vector<std::string> replication_clusters;  // the namespace's replication clusters; empty if not reported
   std::map<std::string, std::string> properties;
-  std::shared_ptr<const ListCheckResult> lists;         // latest topic list consistency check; may be null
-  std::shared_ptr<const ListCheckResult> lists_before;  // previous topic list consistency check; may be null
+  // Results of the last two checks that the namespace's topic list agrees with its partitioned topics, stored metadata
+  // and loaded topics. `lists` is the newer result. Either may be null.
+  std::shared_ptr<const ListCheckResult> lists;
+  std::shared_ptr<const ListCheckResult> lists_before;
 };
 
 // Settings from the broker configuration. Values are empty if the configuration could not be read.
@@ -265,7 +268,7 @@ struct BookieView {
   bool reachable = false;
   std::string problem;
   std::optional<int> status;                      // bookie_SERVER_STATUS: 1 writable, 0 read-only, -1 unregistered
-  TimeMs status_since_ms = 0;                     // when the current status was first observed
+  TimeMs status_since_ms = 0;                     // when the bookie first reported its current `status`
   std::map<std::string, double> dir_usage_ratio;  // usage ratio (0 to 1) by ledger directory
   std::optional<int> writable_dirs;
   std::optional<double> usage_threshold;       // disk usage ratio (0 to 1) at which the bookie becomes read-only
@@ -293,7 +296,7 @@ struct Coverage {
 };
 
 struct Snapshot {
-  TimeMs at_ms = 0;       // start of the poll
+  TimeMs at_ms = 0;       // start time of the poll that produced this snapshot
   TimeMs reached_ms = 0;  // start of the last poll in which any broker responded
   // The poll interval. When replaying a recording, it is at least the time between the last two polls.
   Duration interval{60000};
@@ -314,7 +317,7 @@ struct Snapshot {
   bool clock_measured = false;  // true if the brokers' clock offset has been measured since Tidemark started
 
   // Values for Tidemark's self-monitoring metrics.
-  std::int64_t triggered_topic_loads = 0;  // topics that Tidemark caused to load since it started
+  std::int64_t triggered_topic_loads = 0;  // topic loads caused by Tidemark's requests since it started
   std::int64_t inspection_queue_length = 0;
   std::optional<TimeMs> oldest_queued_ms;
 };

@@ -1,5 +1,5 @@
 #pragma once
-// Cursor states and the other enumerations used in verdicts and findings. name_of() returns the name used in JSON and
+// Cursor states and the other enumerations that describe analysis results. name_of() returns the name used in JSON and
 // metric labels. The *_named() functions parse such a name and return nullopt if it is unknown.
 
 #include <array>
@@ -37,7 +37,7 @@ struct StateDescriptor {
   State state;
   std::string_view name;
   Severity severity;
-  bool is_finding;  // whether a cursor in this state produces a finding
+  bool is_finding;  // whether a cursor in this state is reported as a problem
   std::string_view description;
 };
 
@@ -68,10 +68,11 @@ const StateDescriptor& descriptor_of(State state);
 inline std::string_view name_of(State state) { return descriptor_of(state).name; }
 std::optional<State> state_named(std::string_view name);
 
-// A leftover is an abandoned or unused cursor, which makes it a candidate for cleanup.
+// True for the states of a subscription that has had no consumer or activity for detect.abandoned_after, and so is a
+// candidate for deletion.
 constexpr bool is_leftover(State state) { return state == State::kAbandoned || state == State::kUnused; }
 
-// Why bookie disks grow at a constant publish rate. The first three causes need operator action.
+// Reasons why bookie disk usage grows while the publish rate is constant. The first three need operator action.
 enum class GrowthCause : std::uint8_t {
   kPinned,            // backlog of inactive or stuck cursors
   kGarbage,           // deleted ledgers in entry logs that have not been compacted
@@ -88,7 +89,8 @@ const char* name_of(GrowthCause cause);
 enum class Drain : std::uint8_t { kNone, kTtl, kEviction };
 const char* name_of(Drain drain);
 
-// Whether a cursor's inactive time was observed by Tidemark or estimated as a range from broker timestamps.
+// How Tidemark knows how long a cursor has been inactive: from its own polls (kObserved), or as a range estimated from
+// broker timestamps (kBounded).
 enum class EvidenceKind : std::uint8_t { kObserved, kBounded };
 const char* name_of(EvidenceKind kind);
 

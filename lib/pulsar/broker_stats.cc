@@ -107,7 +107,7 @@ formats::MemberSplitter split_broker_stats(std::size_t max_topic_bytes, formats:
 
 formats::MemberSplitter split_loaded_topics(formats::MemberSplitter::Sink sink) {
   constexpr int kTopicDepth = 2;
-  constexpr std::size_t kMaxTopicBytes = std::size_t{64} << 10;  // each topic has only a few counters
+  constexpr std::size_t kMaxTopicBytes = std::size_t{64} << 10;  // bookieops has only a few counters per topic
   return {kTopicDepth, kMaxTopicBytes, std::move(sink), {}};
 }
 

@@ -52,7 +52,7 @@ struct SkippedTopics {
 // Decodes one topic. `raw_name` is its JSON-escaped key and `object` its JSON object. Errors name the topic.
 Result<BrokerStatsTopic> decode_broker_stats_topic(std::string_view raw_name, std::string_view object);
 
-// Returns a topic with only its name set, from the JSON-escaped key `raw_name`.
+// Returns a BrokerStatsTopic with only its name set. `raw_name` is the JSON-escaped topic name.
 Result<BrokerStatsTopic> decode_broker_stats_name(std::string_view raw_name);
 
 // Returns a streaming JSON splitter that passes each topic of a broker stats response to `sink`. The last element of

@@ -41,8 +41,8 @@ Result<void> BrokerStatsReader::feed(std::string_view chunk) {
 
 Result<void> BrokerStatsReader::ingest(std::span<const std::string> path, std::string_view item) {
   since_topic_ = 0;
-  // Use the topic name to tell whether the topic is persistent. After malformed JSON, the enclosing "persistent" key
-  // can be missing.
+  // Skip non-persistent topics. Check the topic name rather than the enclosing "non-persistent" JSON key, which can be
+  // lost if an earlier part of the response was malformed.
   if (path.back().starts_with("non-persistent://")) return {};
   auto topic = content_ == BrokerStatsContent::kNames ? decode_broker_stats_name(path.back())
                                                       : decode_broker_stats_topic(path.back(), item);

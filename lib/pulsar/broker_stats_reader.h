@@ -53,7 +53,7 @@ class BrokerStatsReader {
   void note_skipped(std::string_view raw_name);
 
   BrokerStatsContent content_;
-  std::uint64_t max_gap_bytes_;  // maximum number of bytes between two topics
+  std::uint64_t max_gap_bytes_;  // decoding fails if more bytes than this arrive without a topic
   std::uint64_t since_topic_ = 0;
   Sink sink_;
   RawSink raw_;

@@ -46,7 +46,8 @@ class StringListReader {
 // applies.
 Result<model::NamespaceView> decode_policies(std::string_view body);
 
-// Decodes the topic-level policy that `endpoint` selects into `policies`. An empty or null body clears the policy.
+// Decodes the response of a topic-level policy endpoint, such as retention or messageTTL, into the matching field of
+// `policies`. An empty or null body clears that field.
 Result<void> decode_topic_policy(Endpoint endpoint, std::string_view body, model::TopicPolicies& policies);
 
 // Decodes /brokers/configuration/runtime. Settings that are absent from the response stay empty.

@@ -44,7 +44,7 @@ struct InternalStats {
   std::optional<TimeMs> last_ledger_failed_ms;
   std::vector<model::Ledger> ledgers;  // the broker reports 0 entries and 0 bytes for the open ledger
   std::vector<InternalCursor> cursors;
-  std::vector<model::Ledger> schema_ledgers;      // ledgers that store the schema; only their IDs are valid
+  std::vector<model::Ledger> schema_ledgers;      // ledgers that store the topic's schema; use only their IDs
   std::optional<model::Ledger> compacted_ledger;  // ledger with the compacted topic data; its ID is -1 if there is none
 };
 

@@ -25,7 +25,8 @@ enum class Endpoint {
   kInternalInfo,
   kPartitions,      // partition count of a topic
   kSchemaMetadata,  // schema ledgers of a topic; Pulsar 4.0+
-  kTopicRetention,  // topic-level policies are read from recordings but never requested
+  // The next four are topic-level policies. Tidemark never requests them, but decodes them if a recording has them.
+  kTopicRetention,
   kTopicTtl,
   kTopicQuotas,
   kTopicCompaction,
@@ -36,7 +37,7 @@ enum class Endpoint {
   kBookieSuspension,   // whether a bookie has suspended compaction
   kLedgerList,         // all ledgers of the cluster, served by any bookie
   kBookiesRegistered,  // registered bookies, served by any bookie
-  kOther,              // unrecognized path, which replay ignores
+  kOther,              // unrecognized path; ignored when replaying a recording
 };
 
 // Returns the endpoint's name for metric labels and messages, such as "internal_stats".
@@ -83,11 +84,13 @@ std::string bookie_metrics_path();
 std::string bookie_configuration_path();
 std::string bookie_info_path();
 std::string bookie_suspension_path();
-// Paths of the ledger list. Pages start at 1. The unpaged path can overload a bookie and is only used in recordings.
+// Paths of the bookie endpoint that lists all ledgers. Pages start at 1. The unpaged path can overload a bookie, so it
+// appears only in recordings.
 std::string ledger_list_path();
 std::string ledger_list_path(int page);
 std::optional<int> page_of(std::string_view path);
-std::string bookies_registered_path(bool read_only);  // lists either the read-only or the writable bookies
+// Path that lists the read-only bookies if `read_only` is true, otherwise the writable bookies.
+std::string bookies_registered_path(bool read_only);
 bool requests_read_only(std::string_view registered_path);
 
 }  // namespace tidemark::pulsar

@@ -23,8 +23,8 @@ class Anonymizer {
   // must have passed through scrub() first.
   std::string body(const model::Exchange& exchange);
 
-  // These two functions anonymize broker stats piece by piece. The first takes a JSON-escaped key at nesting level
-  // `depth`. The second takes the JSON object of one topic.
+  // These functions anonymize a streamed broker stats response. `raw` is a JSON-escaped key, and `depth` tells its
+  // kind: 0 namespace, 1 bundle, 2 domain, 3 topic. `object` is the JSON object of one topic.
   std::string broker_stats_key(std::size_t depth, std::string_view raw);
   std::string broker_stats_topic(std::string_view object);
 

@@ -89,7 +89,7 @@ FieldRule rule_for_response(Endpoint endpoint) {
     case Endpoint::kBookiesRegistered:
       return map_of(Shape::kHosts);
     case Endpoint::kLedgerList:    // handled by anonymous_ledgers()
-    case Endpoint::kLoadedTopics:  // this endpoint is never recorded
+    case Endpoint::kLoadedTopics:  // kLoadedTopics responses are never written to recordings
     case Endpoint::kVersion:
     case Endpoint::kBookieMetrics:
     case Endpoint::kOther:
@@ -166,7 +166,8 @@ class Renamer final : public formats::SaxHandler {
     if (hidden_ > 0) return --hidden_, true;
     levels_.back().array ? writer_.end_array() : writer_.end_object();
     levels_.pop_back();
-    if (!levels_.empty()) rule_ = levels_.back().rule;  // restore the rule for the next array element
+    // All elements of a JSON array are anonymized in the same way, so restore the enclosing array's FieldRule.
+    if (!levels_.empty()) rule_ = levels_.back().rule;
     return true;
   }
 
@@ -180,9 +181,9 @@ class Renamer final : public formats::SaxHandler {
 
   AnonymousNames& names_;
   formats::JsonWriter writer_;
-  std::vector<Level> levels_;  // open objects and arrays that are being copied
-  std::string key_;            // key of the next value
-  FieldRule rule_;             // rule for the next value
+  std::vector<Level> levels_;  // JSON objects and arrays that enclose the current value, outermost first
+  std::string key_;            // object key of the next JSON value
+  FieldRule rule_;             // how to anonymize the next JSON value
   int hidden_ = 0;             // nesting depth inside an omitted object or array
 };
 
@@ -200,7 +201,8 @@ AnonymousJson anonymous_json(Endpoint endpoint, std::string_view json, Anonymous
   AnonymousJson result{renamer.release(), done.has_value()};
   // scrub() cannot filter a malformed configuration, so it may still contain secrets.
   if (!result.valid && is_configuration(endpoint)) result.text.clear();
-  // Malformed input must produce malformed output, even if the error was in an omitted field.
+  // A malformed response must also fail to parse on replay. Append invalid text, because anonymization may have dropped
+  // the part with the syntax error.
   if (!result.valid && (result.text.empty() || done.error().code() != Errc::kTruncated)) result.text += "damaged";
   return result;
 }

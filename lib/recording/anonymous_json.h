@@ -12,12 +12,13 @@ namespace tidemark::recording {
 
 struct AnonymousJson {
   std::string text;
-  bool valid = true;  // false if the input is malformed; `text` is then malformed too
+  bool valid = true;  // false if the original response was not valid JSON; `text` is then invalid too
 };
 
 AnonymousJson anonymous_json(pulsar::Endpoint endpoint, std::string_view json, AnonymousNames& names);
 
-// Recognize the broker stats keys that contain no names: bundles ("0x00000000_0x40000000") and domains ("persistent").
+// True if a JSON key of broker stats is a bundle range ("0x00000000_0x40000000") or a topic domain ("persistent"),
+// respectively. Such keys need no anonymization.
 bool is_bundle(std::string_view key);
 bool is_domain(std::string_view key);
 

@@ -8,7 +8,7 @@
 
 namespace tidemark::recording {
 
-// Returns the anonymized list, or the JSON string "damaged" if the input is malformed.
+// Anonymizes a bookie's ledger list response. Returns the JSON string "damaged" if `json` is malformed.
 std::string anonymous_ledgers(std::string_view json, AnonymousNames& names);
 
 }  // namespace tidemark::recording

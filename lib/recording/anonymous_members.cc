@@ -92,10 +92,12 @@ FieldRule rule_for_field(std::string_view name) {
   return copied.contains(name) ? kUnchanged : kDropped;
 }
 
-// Users choose property keys, so only the properties that Tidemark reads are kept.
+// Returns how to anonymize a namespace, topic or cursor property. Property keys can contain private names, so only the
+// properties that Tidemark reads are kept.
 FieldRule rule_for_property(std::string_view name) {
   if (name == "owner") return named(NameKind::kOwner);
-  if (name == "tidemark.keep") return {true, Shape::kMembers, StringAction::kFlag, {}};  // the value may be free text
+  // Users can put free text in tidemark.keep, so its value is reduced to "true" or "false".
+  if (name == "tidemark.keep") return {true, Shape::kMembers, StringAction::kFlag, {}};
   if (name == "PULSAR.SHADOW_SOURCE") return named(NameKind::kShadowTopic);
   return name == "CompactedTopicLedger" || name == "pulsar.replicated.subscription" ? map_of(Shape::kMembers)
                                                                                     : kDropped;

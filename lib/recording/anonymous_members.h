@@ -7,9 +7,9 @@
 
 namespace tidemark::recording {
 
-// The meaning of the keys of a JSON object.
+// What the keys of a JSON object are, such as field names or namespace names. Determines how they are anonymized.
 enum class Shape {
-  kMembers,  // field names defined by Pulsar
+  kMembers,  // fixed field names of the Pulsar API, such as "storageSize"
   kProperties,
   kConfiguration,
   kNamespaces,

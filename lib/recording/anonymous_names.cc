@@ -59,7 +59,8 @@ std::string AnonymousNames::numbered(std::string_view prefix, std::string_view n
   return known_.emplace(name, std::move(replacement)).first->second;
 }
 
-// Replaces each slash-separated segment of `name`.
+// Anonymizes a slash-separated name segment by segment, for example to "tenant-1/namespace-2". The replacement starts
+// with `first_prefix` for the first segment and with `prefix` for the others.
 std::string AnonymousNames::segments(std::string_view first_prefix, std::string_view prefix, std::string_view name) {
   std::string out;
   auto current_prefix = first_prefix;
@@ -86,7 +87,8 @@ std::string AnonymousNames::host(std::string_view name) {
   return numbered("host", name.substr(0, colon)) + std::string(name.substr(colon));
 }
 
-// Replaces the local part of a topic name. Keeps the affixes that mark partitions, dead-letter and system topics.
+// Anonymizes the part of a topic name after the namespace. Keeps the prefixes and suffixes that mark partitions,
+// dead-letter topics and system topics.
 std::string AnonymousNames::local_part(std::string_view name) {
   if (const auto slash = name.find('/'); slash != std::string_view::npos) {
     const auto first = name.substr(0, slash);
@@ -114,7 +116,7 @@ std::string AnonymousNames::topic(std::string_view name) {
   const auto parsed = model::parse_topic(name);
   if (!parsed) return numbered("topic", name);
   const auto domain = name.substr(0, name.find("://") + 3);
-  // Anonymize the namespace in a separate statement, so that sequence numbers do not depend on C++ evaluation order.
+  // Replacement names are numbered in call order. Use two statements, because C++ leaves operand order unspecified.
   auto result = std::string(domain) + segments("tenant", "namespace", parsed->ns) + "/";
   return result += local_part(parsed->local);
 }

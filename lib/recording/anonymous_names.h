@@ -16,7 +16,7 @@ enum class NameKind {
   kTenant,
   kNamespace,    // "tenant/namespace", or "tenant/cluster/namespace" in the V1 format
   kTopic,        // full topic name, including the domain
-  kShadowTopic,  // a shadow topic or its source, which Pulsar may store under a short name
+  kShadowTopic,  // name of a shadow topic or its source topic; may lack "persistent://"
   kCursor,
   kEncodedCursor,  // URL-encoded cursor name, as in internalStats
   kCursorSet,      // cursor names printed as a Java set, "[a, b]"
@@ -26,7 +26,7 @@ enum class NameKind {
   kProducer,
   kConsumer,
   kOwner,
-  kDirectory,  // directory as it appears in a bookie metric name
+  kDirectory,  // ledger directory as it appears in a bookie metric name, such as "_data_ledgers"
 };
 
 class AnonymousNames {
@@ -48,7 +48,8 @@ class AnonymousNames {
   // Maps the random digits of each reader name to their anonymized replacement.
   std::map<std::string, std::string> readers_;
   std::map<std::string, std::string, std::less<>> known_;
-  std::map<std::string, std::int64_t, std::less<>> counts_;  // last sequence number of each prefix
+  // Last number used in a replacement name, by prefix. For example, "topic" maps to 3 once "topic-3" is assigned.
+  std::map<std::string, std::int64_t, std::less<>> counts_;
 };
 
 }  // namespace tidemark::recording

@@ -25,8 +25,8 @@ class RecordingWriter {
   void head(const std::string& cluster, const std::string& version);
   void write(const model::Exchange& exchange);
 
-  // Write a broker stats response topic by topic. The body of `exchange` is ignored. Nothing else may be written
-  // between the begin and end calls.
+  // These functions record a broker stats response one topic at a time. The body of `exchange` is ignored. Call only
+  // write_topic() between begin_broker_stats() and end_broker_stats().
   void begin_broker_stats(const model::Exchange& exchange);
   void write_topic(std::span<const std::string> path, std::string_view object);
   void end_broker_stats();
@@ -40,7 +40,9 @@ class RecordingWriter {
 
   std::ostream& out_;
   Anonymizer* anonymizer_;
-  std::vector<std::string> open_;  // JSON-escaped keys of the broker stats objects that are still open
+  // Keys (namespace, bundle, domain) of the broker stats JSON objects whose closing brace is not written yet. The keys
+  // are JSON-escaped.
+  std::vector<std::string> open_;
   bool first_in_level_ = true;
 };
 
@@ -55,8 +57,9 @@ class RecordingReader {
   static Result<RecordingHead> parse_head(std::string_view line, const std::string& name);
   static Result<model::Exchange> parse_line(std::string_view line, const std::string& name, std::int64_t number);
 
-  // Calls `on_head` once, then `on_exchange` for each line until it returns false. Skips empty lines. Fails with kIo,
-  // with kMalformed (also for decreasing timestamps), or with kTruncated if the last line is incomplete.
+  // Reads the recording at `path`. Passes its header to `on_head`, then each HTTP exchange to `on_exchange` until that
+  // returns false. Skips empty lines. Fails with kIo, with kMalformed (also for decreasing timestamps), or with
+  // kTruncated if the last line is incomplete.
   static Result<void> read_file(const std::string& path,
                                 const std::function<Result<void>(const RecordingHead&)>& on_head,
                                 const std::function<Result<bool>(model::Exchange)>& on_exchange);

@@ -13,7 +13,8 @@
 namespace tidemark::recording {
 namespace {
 
-// Fields whose values are emptied. The authorization fields appear when a server echoes the request headers.
+// JSON fields whose values are emptied before a response is recorded. The authorization fields appear when a server
+// echoes the request headers.
 constexpr std::array<std::string_view, 11> kSensitiveFields{
     "address",       "clientAddress", "proxyAddress", "clientHost",    "connectedSinceHost", "password",
     "authorization", "Authorization", "metadata",     "auth_policies", "authPolicies"};
@@ -32,7 +33,7 @@ bool is_list(pulsar::Endpoint endpoint) {
          endpoint == Endpoint::kNamespaces || endpoint == Endpoint::kTopics || endpoint == Endpoint::kPartitionedTopics;
 }
 
-// Copies JSON events to a writer, without sensitive values.
+// SAX handler that copies a JSON document without its sensitive values, such as client addresses and passwords.
 class Scrubber final : public formats::SaxHandler {
  public:
   explicit Scrubber(bool configuration) : configuration_(configuration) {}
@@ -99,8 +100,8 @@ class Scrubber final : public formats::SaxHandler {
 
   formats::JsonWriter writer_;
   bool configuration_;
-  std::vector<Action> parents_;    // one entry per open object or array that is being copied
-  Action action_ = Action::kCopy;  // how to scrub the next JSON value
+  std::vector<Action> parents_;    // the Action of each enclosing JSON object or array, outermost first
+  Action action_ = Action::kCopy;  // whether to copy, empty or drop the next JSON value
   int hidden_depth_ = 0;           // nesting depth inside an omitted object or array
 };
 

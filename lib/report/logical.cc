@@ -10,7 +10,7 @@
 namespace tidemark::report {
 namespace {
 
-using Key = std::pair<std::string_view, std::string_view>;  // topic, cursor
+using Key = std::pair<std::string_view, std::string_view>;  // partitioned topic name, cursor name
 
 struct KeyHash {
   std::size_t operator()(const Key& key) const {
@@ -19,7 +19,7 @@ struct KeyHash {
   }
 };
 
-// Returns a sort key that is lowest for the most severe state.
+// Returns a key for sorting cursor states by severity, most severe first.
 int rank_of(model::State state) {
   const auto& descriptor = model::descriptor_of(state);
   constexpr int kStep = 100;
@@ -30,7 +30,8 @@ int rank_of(model::State state) {
 
 void add_partition(LogicalSubscription& merged, const model::CursorVerdict& verdict) {
   const auto state = counted_state(verdict);
-  // Among partitions in the same state, prefer one that is not silenced, then the one that pins the most bytes.
+  // The partition in the worst state represents the whole subscription. On a tie, prefer one that is not silenced, then
+  // the one that keeps the most bytes from being deleted.
   const auto weight = [](const model::CursorVerdict& item) { return std::pair{!item.silence, item.pinned_bytes}; };
   const bool preferred = merged.worst != nullptr && state == merged.state && weight(verdict) > weight(*merged.worst);
   if (merged.worst == nullptr || is_worse(state, merged.state) || preferred) {
@@ -73,7 +74,8 @@ std::vector<LogicalSubscription> logical_subscriptions(const model::Evaluation& 
     if (verdict.kind == model::CursorKind::kReader) continue;
     const auto location = location_of(verdict.topic);
     auto at = all.size();
-    // Only partitions need merging. Skipping the hash lookup for other topics saves most of the run time.
+    // Group a subscription's cursors across the partitions of its topic. Non-partitioned topics skip the hash lookup,
+    // which would otherwise dominate the run time.
     if (location.parent.size() < verdict.topic.view().size()) {
       at = index.try_emplace(Key{location.parent, verdict.cursor}, at).first->second;
     }
