@@ -34,7 +34,7 @@ struct LogicalSubscription {
   const model::CursorVerdict* worst = nullptr;  // The partition in the worst state.
   std::vector<const model::CursorVerdict*> partitions;
   model::State state = model::State::kUnknown;
-  // The backlog and the byte counts are summed over the partitions. Unknown values are left out.
+  // A subscription's backlog and byte counts are sums over its partitions. Unknown values are left out.
   std::optional<std::int64_t> backlog_entries;
   std::optional<std::int64_t> pinned_bytes;
   std::optional<std::int64_t> reclaimable_bytes;

@@ -20,15 +20,16 @@ namespace tidemark::report {
 struct GroupRow {
   std::string_view ns;
   std::string_view group;
-  model::State state = model::State::kUnknown;  // The worst state of any member.
+  model::State state = model::State::kUnknown;  // The worst state of any subscription in the group.
   model::Severity severity = model::Severity::kInfo;
   model::Origin origin = model::Origin::kNamed;
   std::map<model::State, std::size_t> counts;
   std::size_t members = 0;
   std::size_t topics = 0;
-  std::size_t silenced = 0;               // Number of silenced members.
-  std::optional<std::string_view> owner;  // Set if all members have the same owner.
-  bool bounded = false;                   // At least one member's age is only a lower bound.
+  std::size_t silenced = 0;  // Number of subscriptions in the group whose findings are silenced.
+  // The owner of all subscriptions in the group; empty unless they have the same one.
+  std::optional<std::string_view> owner;
+  bool bounded = false;  // True if the inactive time of any subscription in the group is only a lower bound.
   std::optional<Duration> min_age;
   std::optional<Duration> max_age;
   std::optional<std::int64_t> pinned_bytes;
@@ -37,7 +38,8 @@ struct GroupRow {
 
 struct SubscriptionRow {
   LogicalSubscription subscription;
-  std::string reason;  // Explains the state. May contain unescaped names.
+  // Explains why the subscription is in its state. May contain untrusted names, so escape it for display.
+  std::string reason;
 };
 
 // The summary shown in the terminal and on the landing page. It points into an Evaluation, which must outlive it.
@@ -50,7 +52,7 @@ struct Overview {
   std::size_t unsized_topics = 0;                // Topics whose reclaimable bytes are unknown.
   std::map<model::State, std::size_t> internal;  // Broker-internal cursors with a finding, per state.
   std::vector<GroupRow> groups;
-  std::vector<SubscriptionRow> rows;  // Subscriptions that have a finding and are in no group.
+  std::vector<SubscriptionRow> rows;  // Subscriptions that have a finding and are not already counted in `groups`.
   // Findings that do not report a cursor state such as "abandoned".
   std::vector<const model::Finding*> findings;
 };

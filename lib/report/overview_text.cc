@@ -42,7 +42,7 @@ std::string names_text(const std::vector<Name>& names, std::size_t count) {
 }  // namespace
 
 std::optional<Duration> age_of(const model::CursorVerdict& verdict, TimeMs now) {
-  // A cursor without backlog has age 0. In that case, show the time since its last activity instead.
+  // age_low_ms is 0 for a cursor without backlog, so fall back to the time since its last activity.
   if (verdict.age_low_ms.value_or(0) > 0) return Duration{*verdict.age_low_ms};
   if (verdict.since_ms) return Duration{std::max<TimeMs>(0, now - *verdict.since_ms)};
   if (verdict.age_low_ms) return Duration{*verdict.age_low_ms};
@@ -52,7 +52,7 @@ std::optional<Duration> age_of(const model::CursorVerdict& verdict, TimeMs now) 
 std::string age_text(const model::CursorVerdict& verdict, TimeMs now) {
   const auto age = age_of(verdict, now);
   if (!age) return "-";
-  // A lower bound of 0 is not informative, so show the upper bound of the age.
+  // Showing a cursor's age as ">= 0s" would say nothing, so show its upper bound instead.
   const bool unproven = age->count() <= 0 && verdict.age_high_ms.value_or(0) > 0;
   if (unproven) return "<= " + format_duration(Duration{*verdict.age_high_ms});
   return (verdict.evidence_kind == model::EvidenceKind::kBounded ? ">= " : "") + format_duration(*age);

@@ -17,7 +17,8 @@ std::optional<Duration> age_of(const model::CursorVerdict& verdict, TimeMs now);
 
 // Formats a cursor's age as "8d 2h", as ">= 8d 2h" for a lower bound, or as "-" if it is unknown.
 std::string age_text(const model::CursorVerdict& verdict, TimeMs now);
-std::string age_text(const GroupRow& group);  // Formats the range of ages, such as ">= 8d to 41d".
+// Formats the shortest and longest inactive time of a group's subscriptions, such as ">= 8d to 41d".
+std::string age_text(const GroupRow& group);
 
 std::string bytes_text(std::optional<std::int64_t> bytes);  // Returns "-" for an unknown size.
 

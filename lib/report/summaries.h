@@ -1,5 +1,5 @@
 #pragma once
-// Looks up the one-line summary of a cursor's state finding.
+// Looks up the one-line explanation of why a cursor is in a state such as "abandoned".
 
 #include <map>
 #include <string_view>

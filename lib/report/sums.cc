@@ -30,8 +30,8 @@ TopicSum sum_of_topic(Cursors cursors) {
   return sum;
 }
 
-// Returns a lower bound on the bytes freed by deleting only `members` from their topic. The result is 0 if another
-// cursor pins the same ledgers.
+// Returns a lower bound on the bytes freed by deleting the cursors in `members`, which belong to one topic. The result
+// is 0 if another cursor needs the same ledgers.
 std::optional<std::int64_t> freed_by(const Members& members) {
   const auto tied = static_cast<std::size_t>(
       std::ranges::count_if(members, [](const auto* member) { return member->tie != nullptr; }));

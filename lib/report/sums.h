@@ -24,7 +24,7 @@ struct TopicSum {
   std::optional<std::int64_t> reclaimable_bytes;
   bool has_leftovers = false;
   bool pinned_complete = true;  // False if the pinned bytes of an unhealthy cursor are unknown.
-  bool stale = false;           // A cursor of this topic has no fresh stats.
+  bool stale = false;           // True if the broker stats for any durable cursor of this topic are out of date.
 };
 
 struct NamespaceSum {
@@ -42,9 +42,11 @@ struct GroupSum {
   std::optional<std::int64_t> reclaimable_bytes;
 };
 
-using GroupKey = std::pair<std::string_view, std::string_view>;  // Namespace and group name.
+// Identifies a group of similarly named subscriptions as (namespace, group name).
+using GroupKey = std::pair<std::string_view, std::string_view>;
 
-// A cluster's totals of pinned and reclaimable bytes. They point into an Evaluation, which must outlive them.
+// Bytes that a cluster's cursors retain (pinned) and that cleanup would free (reclaimable). The names point into an
+// Evaluation, which must outlive this object.
 struct Sums {
   std::vector<TopicSum> topics;  // Topics that have cursors, sorted by name.
   std::map<std::string_view, NamespaceSum> namespaces;

@@ -15,7 +15,7 @@ using Verdict = model::CursorVerdict;
 
 std::string key_of(const Verdict& verdict) { return verdict.topic.str() + '\0' + verdict.cursor.str(); }
 
-// Only durable cursors with a current or last known finding compete for a series.
+// Returns true if a cursor may get its own Prometheus series: it is durable and has a current or last known finding.
 bool is_candidate(const Verdict& verdict) {
   return verdict.kind != model::CursorKind::kReader && model::descriptor_of(counted_state(verdict)).is_finding;
 }
@@ -49,7 +49,7 @@ CardinalityLimiter::Selection CardinalityLimiter::select(const model::Evaluation
   });
   for (const auto* verdict : worst) last_chosen_[key_of(*verdict)] = now;
 
-  // Also keep recently selected cursors, preferring the most recent.
+  // Cursors selected in the last 24 hours keep their Prometheus series, so that the series do not flap.
   std::vector<const Verdict*> kept;
   std::unordered_map<std::string, TimeMs> remembered;
   for (const auto& verdict : evaluation.cursors) {

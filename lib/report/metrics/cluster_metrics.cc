@@ -38,7 +38,7 @@ void select_topics(MetricSource& source) {
   }
 }
 
-// Selects the subscription groups with the most reclaimable bytes.
+// Selects the subscription groups that get their own Prometheus series, preferring the most reclaimable bytes.
 void select_groups(MetricSource& source) {
   std::vector<std::pair<GroupKey, GroupSum>> groups(source.sums.groups.begin(), source.sums.groups.end());
   std::ranges::stable_sort(groups, std::greater{}, [](const auto& group) { return group.second.reclaimable_bytes; });

@@ -18,16 +18,17 @@ struct MetricLimits {
   std::size_t max_finding_series = 500;  // Maximum number of tidemark_finding series per rule.
 };
 
-// The poll result of one cluster. The pointers are borrowed for the duration of the call.
+// One cluster's input to render_cluster_metrics(). The pointers must stay valid until that function returns.
 struct ClusterPart {
   const model::Snapshot* snapshot = nullptr;
-  // The evaluation is null once the poll result has expired. Only the freshness metrics are exported then.
+  // The findings of the last poll, or null if that poll is too old. If null, only metrics about its age are exported.
   const model::Evaluation* evaluation = nullptr;
-  CardinalityLimiter* limiter = nullptr;  // Pass the same limiter for every poll of a cluster.
+  // Remembers which cursors have their own Prometheus series, so pass the same object for every poll of a cluster.
+  CardinalityLimiter* limiter = nullptr;
 };
 
-// Returns the Prometheus text format and updates the limiters. All clusters must be rendered in one call, because the
-// format allows each metric family only once.
+// Returns the metrics of all clusters in the Prometheus text format, which allows each metric family only once. Each
+// ClusterPart::limiter records which cursors were exported, to keep their series stable across polls.
 std::string render_cluster_metrics(const std::vector<ClusterPart>& parts, MetricLimits limits);
 
 // Renders the metrics of a single cluster.

@@ -30,18 +30,19 @@ void cursor_age(Samples& out, const MetricSource& source) {
   for (const auto& [cursor, labels] : source.cursors) out.add(labels, seconds(cursor->age_low_ms.get()));
 }
 
-// Other Tidemark instances restore cursor ages from this metric, so it uses the brokers' clock, which they all share.
+// Exports each cursor's last activity time. Other Tidemark instances read it back from Prometheus, so it is converted
+// to the brokers' clock, which they all share.
 void last_activity(Samples& out, const MetricSource& source) {
   const auto clock_offset = source.snapshot->clock_offset.count();
   for (const auto& [cursor, labels] : source.cursors) {
-    // A last-activity sample claims that the cursor has been inactive ever since. Omit the sample if the cursor's state
-    // is unknown and it had no backlog.
+    // An exported last activity time implies that the cursor has been inactive since. That is not proven for a cursor
+    // in state `unknown` that had no backlog, so skip it.
     const bool unproven = cursor->state == model::State::kUnknown && cursor->pinned_bytes.value_or(1) == 0;
     if (!cursor->since_ms || unproven) continue;
     const auto latest = *cursor->since_ms;
     if (cursor->age_high_ms) {
-      // Keep the earliest possible activity time at or before the latest. A cursor without backlog reports age 0, which
-      // would reverse the two.
+      // The bound="earliest" sample must not exceed bound="latest". It otherwise could for a cursor without backlog,
+      // whose age is reported as 0.
       const auto earliest = std::min(latest, source.evaluation->at_ms - *cursor->age_high_ms);
       out.add(labels.with("bound", "earliest"), seconds(earliest + clock_offset));
     }
@@ -59,7 +60,8 @@ void group_reclaimable(Samples& out, const MetricSource& source) {
   for (const auto& [key, labels] : source.groups) out.add(labels, source.sums.groups.at(key).reclaimable_bytes);
 }
 
-// Groups beyond the cardinality limit are counted without a `group` label, so that totals stay correct.
+// Counts the abandoned and unused subscriptions that are not silenced, per group of similar names. Groups beyond
+// metrics.max_cursor_series are counted without a `group` label, so that totals stay correct.
 void group_subscriptions(Samples& out, const MetricSource& source) {
   std::map<std::tuple<GroupKey, std::string_view, model::State>, int> counts;
   for (const auto& subscription : source.subscriptions) {

@@ -31,7 +31,8 @@ const model::CursorVerdict* cursor_of(const model::Finding& finding, const model
 LabelSet object_labels(const model::Finding& finding, const MetricSource& source) {
   using model::Level;
   if (finding.level == Level::kBookie || finding.level == Level::kBroker || finding.level == Level::kTenant) {
-    // Shards and sidecars append their scope to a tenant's name, as in "acme (shard 1 of 3)".
+    // Remove the suffix from a tenant name such as "acme (shard 1 of 3)". Tidemark adds it when monitoring only part of
+    // a cluster.
     return source.cluster.with(model::name_of(finding.level), finding.subject.substr(0, finding.subject.find(" (")));
   }
   if (!finding.topic) return source.namespace_labels(finding.ns.value_or(""));
@@ -51,7 +52,8 @@ LabelSet object_labels(const model::Finding& finding, const MetricSource& source
 // Findings are sorted by severity, so the per-rule limit drops the least severe ones.
 void single_findings(Samples& out, const MetricSource& source) {
   std::map<std::string_view, std::size_t> per_rule;
-  std::map<decltype(LabelSet::labels), int> series;  // Merges duplicates, which Prometheus would reject.
+  // Findings with identical labels share one series, because Prometheus rejects duplicate series.
+  std::map<decltype(LabelSet::labels), int> series;
   for (const auto& finding : source.evaluation->findings) {
     if (++per_rule[finding.rule] > source.limits.max_finding_series) continue;
     const auto set = object_labels(finding, source).with("cause", evidence_text(finding, "cause"));
@@ -60,7 +62,8 @@ void single_findings(Samples& out, const MetricSource& source) {
   for (const auto& [labels, count] : series) out.add({labels}, count);
 }
 
-// Counts findings by rule and severity, ignoring the first `skip` findings of each rule.
+// Exports the number of findings per rule and severity. Pass the per-rule series limit as `skip` to count only the
+// findings that exceed it.
 void count_findings(Samples& out, const MetricSource& source, std::size_t skip) {
   std::map<std::string_view, std::size_t> per_rule;
   std::map<std::pair<std::string_view, model::Severity>, int> counts;

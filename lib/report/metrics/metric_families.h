@@ -38,14 +38,14 @@ struct Samples {
     metric.gauge.value = metric.counter.value = static_cast<double>(value);
   }
 
-  // Adds no sample if the value is unknown.
+  // Adds a sample with the labels in `set`, unless `value` is empty.
   template <class Number>
   void add(LabelSet set, std::optional<Number> value) {
     if (value) add(std::move(set), *value);
   }
 };
 
-// One cluster's poll result with the aggregates that several families share. Points into the poll result.
+// The input for computing one cluster's metrics: its last poll result (not owned) and totals derived from it.
 struct MetricSource {
   const model::Snapshot* snapshot = nullptr;
   const model::Evaluation* evaluation = nullptr;
@@ -54,7 +54,7 @@ struct MetricSource {
   Sums sums;
   std::vector<LogicalSubscription> subscriptions;
 
-  // The cursors, topics and groups that fit within the cardinality limit, with their labels.
+  // The cursors, topics and subscription groups that get their own Prometheus series, with their labels.
   std::vector<std::pair<const model::CursorVerdict*, LabelSet>> cursors;
   std::vector<std::pair<const TopicSum*, LabelSet>> topics;
   std::map<GroupKey, LabelSet> groups;
@@ -64,7 +64,7 @@ struct MetricSource {
   LabelSet namespace_labels(std::string_view ns) const;
 };
 
-// A family is a counter if its name ends in "_total", and a gauge otherwise.
+// Defines a Prometheus metric family. It is a counter if its name ends in "_total", and a gauge otherwise.
 struct FamilyDefinition {
   std::string_view name;
   std::string_view help;

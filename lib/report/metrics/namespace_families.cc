@@ -9,7 +9,8 @@
 namespace tidemark::report {
 namespace {
 
-using StateCounts = std::map<std::pair<std::string_view, std::string_view>, std::int64_t>;  // By namespace and state.
+// Maps (namespace, cursor state name) to a count.
+using StateCounts = std::map<std::pair<std::string_view, std::string_view>, std::int64_t>;
 
 void add_state_counts(Samples& out, const MetricSource& source, const StateCounts& counts) {
   for (const auto& [key, count] : counts) out.add(source.namespace_labels(key.first).with("state", key.second), count);
@@ -103,8 +104,8 @@ void held_bytes(Samples& out, const MetricSource& source) {
   }
 }
 
-// Sums a byte count of deleted cursors per namespace. The counts of cursors on the same topic overlap, so each topic
-// contributes only its largest count.
+// Exports the byte count `field` of deleted cursors, summed per namespace. Cursors of one topic retain the same
+// messages, so each topic contributes only its largest value.
 template <auto field>
 void removed_bytes(Samples& out, const MetricSource& source) {
   std::map<std::string_view, std::int64_t> topics;

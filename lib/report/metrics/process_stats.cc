@@ -40,7 +40,7 @@ std::optional<double> count_open_fds() {
   std::error_code failed;
   std::filesystem::directory_iterator entry("/proc/self/fd", failed);
   if (failed) return std::nullopt;
-  double count = -1;  // Excludes the descriptor that the iterator itself holds.
+  double count = -1;  // Start at -1, because listing /proc/self/fd opens a file descriptor of its own.
   for (; entry != std::filesystem::directory_iterator{}; entry.increment(failed)) {
     if (failed) return std::nullopt;
     ++count;

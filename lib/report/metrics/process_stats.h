@@ -11,7 +11,7 @@ struct ProcessStats {
   std::optional<double> cpu_seconds;
   std::optional<double> resident_bytes;
   std::optional<double> virtual_bytes;
-  std::optional<double> start_time_seconds;  // Unix time.
+  std::optional<double> start_time_seconds;  // Process start time in seconds since the Unix epoch.
   std::optional<double> open_fds;
   std::optional<double> max_fds;
 };

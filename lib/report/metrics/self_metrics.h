@@ -12,13 +12,14 @@
 
 namespace tidemark::report {
 
-// Memory used by a cluster's history, and the number of objects that exceeded its limits in the last poll.
+// Memory used to track a cluster across polls, and counts of what did not fit the history.* limits in the last poll.
 struct HistoryUsage {
   std::int64_t bytes = 0;
   std::int64_t untracked_topics = 0;
   std::int64_t untracked_cursors = 0;
   std::int64_t untracked_series = 0;
-  std::int64_t evicted = 0;  // Deleted cursors and topics evicted early since the previous poll.
+  // Number of deleted cursors and topics forgotten since the previous poll to stay within history.max_removed.
+  std::int64_t evicted = 0;
 };
 
 class SelfMetrics {
@@ -29,7 +30,7 @@ class SelfMetrics {
   SelfMetrics(const SelfMetrics&) = delete;
   SelfMetrics& operator=(const SelfMetrics&) = delete;
 
-  // Creates a cluster's series, so that alerts can fire even if its first poll never completes.
+  // Initializes Tidemark's own metrics for a cluster, so that alerts can fire even if its first poll never completes.
   void add_cluster(const std::string& cluster);
 
   // Records a completed poll. `reached` is true if at least one broker responded.

@@ -44,7 +44,7 @@ std::int64_t count_of(const model::Evaluation& evaluation, model::Severity sever
   return std::ranges::count(evaluation.findings, severity, &model::Finding::severity);
 }
 
-// Always includes every label, because graphing tools expect a fixed set of values.
+// Formats the Nagios performance data. Zero counts are included, because graphing tools expect a fixed set of labels.
 std::string performance_data(const model::Evaluation& evaluation, const Overview& overview) {
   std::map<model::State, std::size_t> counts(overview.counts.begin(), overview.counts.end());
   std::string text;

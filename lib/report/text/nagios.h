@@ -14,7 +14,7 @@ namespace tidemark::report {
 enum class CheckStatus : int { kOk = 0, kWarning = 1, kCritical = 2, kUnknown = 3 };
 
 struct CheckOptions {
-  // Minimum severity of a finding that fails the check. If empty, findings never fail the check.
+  // The Nagios check fails on findings of at least this severity. If empty, findings never fail it.
   std::optional<model::Severity> min_severity = model::Severity::kWarning;
   // Report UNKNOWN instead of OK, because part of the cluster could not be read.
   bool partial_is_unknown = false;

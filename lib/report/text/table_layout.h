@@ -12,11 +12,12 @@
 namespace tidemark::report {
 
 struct TableRow {
-  std::string head;  // First column: a state or rule name.
+  std::string head;  // Text of the row's first column: a cursor state or the name of a detection rule.
   model::Severity severity = model::Severity::kInfo;
-  std::vector<std::string> names;   // Name cells are left-aligned and shortened to fit.
-  std::vector<std::string> values;  // Value cells are right-aligned.
-  std::string note;                 // The note is word-wrapped below the row.
+  // Cells that hold names, such as a topic. They are left-aligned and shortened to fit the terminal.
+  std::vector<std::string> names;
+  std::vector<std::string> values;  // Cells that hold values, such as a size. They are right-aligned.
+  std::string note;                 // Optional text printed below the table row, word-wrapped.
 };
 
 struct TableHeader {

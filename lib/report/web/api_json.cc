@@ -126,7 +126,7 @@ void write_finding(JsonWriter& json, const model::Finding& finding) {
   json.end_object();
 }
 
-// Writes the coverage counts into the JSON object that is currently open.
+// Writes the numbers of listed, evaluated and unknown topics into the JSON object that is currently open.
 void write_counts(JsonWriter& json, const model::Coverage& coverage) {
   json.member("listed", coverage.listed);
   json.member("evaluated", coverage.evaluated);

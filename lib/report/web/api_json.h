@@ -19,8 +19,9 @@ std::string findings_json(const model::Evaluation& evaluation);
 // The query parameters of /api/v1/cursors. An empty member matches every cursor.
 struct CursorFilter {
   std::optional<std::string> tenant;
-  std::optional<std::string> ns;     // Namespace, as "tenant/namespace".
-  std::optional<std::string> topic;  // The name of a partitioned topic matches all its partitions.
+  std::optional<std::string> ns;  // Namespace, as "tenant/namespace".
+  // Filters cursors by topic. The name of a partitioned topic matches all its partitions.
+  std::optional<std::string> topic;
   std::optional<std::string> cursor;
   // Filters cursors by state. A cursor whose state is `unknown` is matched by its last known state.
   std::optional<model::State> state;

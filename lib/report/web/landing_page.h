@@ -11,7 +11,7 @@ namespace tidemark::report {
 
 struct PagePart {
   std::string cluster;
-  const model::Evaluation* evaluation = nullptr;  // Null until the first poll completes.
+  const model::Evaluation* evaluation = nullptr;  // The cluster's latest findings; null until its first poll completes.
   std::vector<std::string> problems;              // Polling errors, one line each.
 };
 
