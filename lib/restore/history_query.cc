@@ -88,12 +88,13 @@ std::optional<double> number(const Row& row) {
   return value && std::abs(*value) < kMaxExactInteger ? value : std::nullopt;
 }
 
-// Subquery step for finding exporters. It equals Prometheus' default lookback delta, so no exporter is missed.
+// Step of the PromQL subquery that finds Tidemark instances. It equals Prometheus' default lookback delta, so no
+// instance is missed.
 constexpr Duration kExporterStep{5LL * 60000};
 
 TimeMs time_of(double seconds) { return rounded(seconds * 1000); }
 
-// Builds a key that identifies one exporter and cursor across the results of all queries.
+// Builds a key from a sample's labels that is the same for all metrics of one cursor from one Tidemark instance.
 std::string key_of(std::map<std::string, std::string> labels) {
   labels.erase("__name__");
   labels.erase("bound");
@@ -118,8 +119,8 @@ std::array<std::string, 5> export_queries(std::string_view cluster, Duration win
 }
 
 std::string exporters_query(std::string_view cluster, Duration lookback) {
-  // Find Tidemark instances by their queue length metric, which disappears together with their cursor metrics. The
-  // snapshot timestamp metric is unsuitable, because it is still exported while polling hangs.
+  // Find Tidemark instances by tidemark_inspection_queue_length, because it is exported only while cursor metrics are.
+  // The timestamp of the last poll is unsuitable, because it is still exported while polling hangs.
   const auto exporter = "tidemark_inspection_queue_length" + cluster_selector(cluster) + "}";
   return "max_over_time((time() + 0 * " + exporter + ")[" + in_seconds(lookback) + ":5m])";
 }

@@ -27,8 +27,8 @@ std::array<std::string, 5> export_queries(std::string_view cluster, Duration win
 
 // Returns a query for the time at which each Tidemark instance was last scraped within `lookback`.
 std::string exporters_query(std::string_view cluster, Duration lookback);
-// Parses the response to exporters_query(). Returns the times, newest first, at which export_queries() must also be
-// evaluated to cover exporters that stopped before `now`. Returns kMalformed, naming `source`, for an invalid response.
+// Parses the response to exporters_query(). Returns the times, newest first, at which to run export_queries() to read
+// the last samples of stopped Tidemark instances. Returns kMalformed, naming `source`, for an invalid response.
 Result<std::vector<TimeMs>> parse_exporter_end_times(std::string_view source, std::string_view json, TimeMs now);
 
 class ExportResponses {

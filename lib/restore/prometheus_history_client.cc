@@ -57,8 +57,8 @@ asio::awaitable<Result<PrometheusHistoryClient::Response>> PrometheusHistoryClie
   auto result = co_await fetch_until(task, 0);
   if (!result && failed_ms_ == 0) failed_ms_ = now;
   if (!result || failed_ms_ == 0) co_return result;
-  // Also query as of the first failed attempt. Since then, this process has exported samples with the same labels,
-  // which hide the samples of the previous run.
+  // An earlier fetch() failed, so also query Prometheus as of that time. The samples that this process has exported
+  // since then have the same labels as those from before the restart, and hide them.
   auto missed = co_await fetch_until(task, failed_ms_);
   if (missed) {
     failed_ms_ = 0;

@@ -33,7 +33,8 @@ class PrometheusHistoryClient {
 
   struct Response {
     history::ExportedCursors exported;
-    std::optional<Error> problem;  // set if the queries for older samples failed and the result is partial
+    // Set if `exported` is incomplete because a Prometheus query for older samples failed.
+    std::optional<Error> problem;
   };
 
   // Fetches the last samples of every Tidemark instance within the lookback period. `cluster` is the pulsar_cluster
@@ -53,7 +54,8 @@ class PrometheusHistoryClient {
     std::chrono::steady_clock::time_point end;
   };
   std::string url() const { return options_.base.origin.url() + path_; }
-  // `until` and `moment` are PromQL evaluation times; 0 means the current time.
+  // fetch_at() reads the cursor metrics from Prometheus as of `moment`. fetch_earlier() reads those of Tidemark
+  // instances that stopped before `until`. fetch_until() does both. A time of 0 means now.
   boost::asio::awaitable<Result<Response>> fetch_until(const Task& task, TimeMs until);
   boost::asio::awaitable<Result<void>> fetch_earlier(const Task& task, TimeMs until,
                                                      history::ExportedCursors& exported);
