@@ -63,8 +63,8 @@ void Protections::annotate(const model::TopicView& topic, const model::CursorVie
     if (keep_reason.empty()) keep_reason = reason(topic, cursor);
     return;
   }
-  // Clear any keep reason that Tidemark set in an earlier poll. Otherwise it would silence findings for a subscription
-  // that is in use again.
+  // A non-empty `keep_reason` silences a subscription's findings. Clear it if Tidemark set it in an earlier poll,
+  // because the subscription may be in use again.
   for (const auto built_in : {kReplicatedReason, kDeadLetterReason, kShadowReason, kShadowSourceReason}) {
     if (keep_reason == built_in) keep_reason.clear();
   }

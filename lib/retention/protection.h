@@ -47,7 +47,7 @@ class Protections {
   void add_shadow(std::string_view source, std::string_view shadow);
 
   const model::Snapshot& snapshot_;
-  // Topic names are stored without their partition suffix.
+  // Shadow topics, their source topics and dead letter topics, named without "-partition-N".
   std::set<std::string, std::less<>> shadows_;
   std::set<std::string, std::less<>> shadow_sources_;
   std::set<std::string_view> dead_letter_topics_;

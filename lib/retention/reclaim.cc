@@ -12,7 +12,8 @@ namespace tidemark::retention {
 namespace {
 
 constexpr std::int64_t kMebibyte = 1048576;
-constexpr std::int64_t kMaxMinutes = std::int64_t{1} << 40;  // prevents overflow in the conversion to milliseconds
+// Caps the retention time so that converting it to milliseconds cannot overflow.
+constexpr std::int64_t kMaxMinutes = std::int64_t{1} << 40;
 constexpr std::int64_t kNoCursor = std::numeric_limits<std::int64_t>::max();
 
 std::int64_t total_bytes(const Topic& topic) {
@@ -48,7 +49,8 @@ std::int64_t first_undeletable(const Topic& topic) {
 std::optional<bool> too_old(const Topic& topic, const model::Ledger& ledger) {
   const auto minutes = topic.retention->minutes;
   if (minutes <= 0) return minutes == 0;
-  if (ledger.id == topic.ledgers->list().back().id) return false;  // loading the topic resets this ledger's age
+  // Loading a topic closes its last ledger with a new timestamp, so that ledger is never past the retention time.
+  if (ledger.id == topic.ledgers->list().back().id) return false;
   if (!ledger.closed_ms) return std::nullopt;
   return topic.now - *ledger.closed_ms > std::min(minutes, kMaxMinutes) * 60000;
 }

@@ -66,7 +66,7 @@ struct Unpinned {
   std::vector<std::int64_t> deletable_ids;  // IDs of the deletable ledgers
   // Bytes of fully acknowledged ledgers that Pulsar 2.x keeps because a cursor is still on their last entry.
   std::int64_t boundary = 0;
-  std::int64_t last = 0;  // size of a loaded topic's last ledger if it is fully acknowledged
+  std::int64_t last = 0;  // Bytes in a loaded topic's last ledger if it is fully acknowledged, otherwise 0.
 };
 
 // Returns the topic's stored bytes that no durable cursor needs, split by why they are still stored. Omits ledgers that

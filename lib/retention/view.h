@@ -9,9 +9,9 @@
 
 namespace tidemark::retention {
 
-// Fills `topic` with the ledgers, durable cursor positions and retention policy of `view`. Returns false if the ledgers
-// or an exact position are unknown. `cursor_of` receives each durable cursor's index in `view.cursors`. The caller sets
-// `topic.behavior`. `view` must outlive `topic`.
+// Prepares `topic` for predicting ledger deletion from the polled data in `view`, which must outlive it. Returns false
+// if the ledgers or a durable cursor's exact position are unknown. `cursor_of` receives each durable cursor's index in
+// `view.cursors`. The caller sets `topic.behavior`.
 bool fill_topic(const model::Snapshot& snapshot, const model::TopicView& view, Topic& topic,
                 std::vector<std::size_t>& cursor_of);
 
