@@ -64,7 +64,8 @@ Result<Settings> load_file(const std::string& path, ValidationErrors& errors) {
 
 Error with_locations(const Error& error, const std::string& path) {
   std::error_code ignored;
-  const bool rereadable = std::filesystem::is_regular_file(path, ignored);  // A pipe cannot be read twice.
+  // Finding line numbers means reading the configuration file again, which is impossible for a pipe.
+  const bool rereadable = std::filesystem::is_regular_file(path, ignored);
   const auto text = rereadable ? read_file(path) : Result<std::string>(Error{});
   std::string all;
   std::istringstream lines(error.text());

@@ -26,7 +26,7 @@ Result<Settings> load_text(std::string_view text, const std::string& name, Valid
 Result<void> apply_set(Settings& settings, std::string_view assignment);
 
 // Checks ranges, required keys and constraints between keys, but not whether files exist. Returns kConfig with one
-// "key: problem" line per error. Omits errors that result from those in `before`.
+// "key: problem" line per error. Skips keys that already have an error in `before`, e.g. from load_file().
 Result<void> validate(const Settings& settings, const ValidationErrors& before = {});
 
 }  // namespace tidemark::settings

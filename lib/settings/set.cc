@@ -1,4 +1,4 @@
-// Implements --set KEY=VALUE by resolving the dotted name to an entry of the key table.
+// Implements --set KEY=VALUE, which overrides one configuration key, such as "clusters.0.url".
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -26,7 +26,8 @@ std::optional<std::size_t> as_number(std::string_view text) {
   return number && *number < kMaxEntries ? number : std::nullopt;
 }
 
-// Appends one component of a dotted key to `target`. `depth` counts the list indexes seen so far.
+// Appends one part of a --set key, such as "0" in "clusters.0.url", to `target`. `depth` counts the list indexes so
+// far.
 Result<void> descend(Target& target, std::size_t& depth, std::string_view part) {
   const auto known = children(target.path);
   if (!known.empty() && known.front() == "[]") {

@@ -27,7 +27,7 @@ struct Basic {
   std::string password_file;
 };
 
-// Token and basic authentication are mutually exclusive.
+// HTTP credentials: either a bearer token or basic authentication, but not both.
 struct Auth {
   bool operator==(const Auth&) const = default;
 
@@ -38,7 +38,7 @@ struct Auth {
 struct Tls {
   bool operator==(const Tls&) const = default;
 
-  std::string ca_file;  // Empty selects the system trust store.
+  std::string ca_file;  // PEM file of trusted CAs. If empty, the system trust store is used.
   bool verify = true;
   std::string cert_file;
   std::string key_file;
@@ -79,7 +79,7 @@ struct Poll {
   Compression compression = Compression::kNone;
   bool load_topics = false;
   double healthy_sample_ratio = 0.02;
-  Duration ledger_list_interval{0};  // 0 disables ledger listing.
+  Duration ledger_list_interval{0};  // How often to list all BookKeeper ledgers to find orphaned ones; 0 means never.
 };
 
 struct Detect {

@@ -28,7 +28,7 @@ class Validator {
       return;
     found_.add(Error(Errc::kConfig, std::move(message)));
   }
-  // Adds an error that depends only on the key at the start of its message.
+  // Adds an error of the form "key: problem", unless that configuration key is already invalid.
   void reject(const Error& error) { reject({error.text().substr(0, error.text().find(": "))}, error.text()); }
 
   const ValidationErrors& found() const { return found_; }
@@ -117,7 +117,7 @@ Result<void> validate(const Settings& settings, const ValidationErrors& before) 
     validator.reject({"detect.disk_min_history", "detect.disk_window"},
                      "detect.disk_min_history: must not exceed 'detect.disk_window'");
   }
-  // Estimating disk growth needs 8 usage samples. After downsampling, that takes about 1/20 of detect.disk_window.
+  // Estimating a bookie's disk growth needs 8 stored usage samples, which span about 1/20 of detect.disk_window.
   const auto minimum = settings.detect.disk_window / 20;
   if (settings.detect.disk_min_history < minimum) {
     validator.reject({"detect.disk_min_history", "detect.disk_window"},

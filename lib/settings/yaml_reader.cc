@@ -1,4 +1,4 @@
-// Checks the YAML tree against the key table. yaml-cpp itself accepts unknown keys, duplicate keys and null values.
+// Reads the YAML configuration and rejects unknown keys, duplicate keys and null values, which yaml-cpp accepts.
 #include "settings/yaml_reader.h"
 
 #include <fmt/format.h>
@@ -97,7 +97,7 @@ class Reader {
       if (error_count_ == error_count) {
         add_error(entry.Mark(), inner.text(), inner.text() + " is empty; complete or remove the entry");
       }
-      return;  // Reading later entries would leave a gap in the list.
+      return;  // This YAML list entry stored no value. Stop, because later entries would leave a gap in the list.
     }
   }
 
@@ -136,7 +136,7 @@ class Reader {
 
   std::string name_;
   Settings settings_;
-  std::size_t values_ = 0;  // Number of values read so far.
+  std::size_t values_ = 0;  // Number of configuration values read so far, used to detect empty list entries.
   std::size_t error_count_ = 0;
   ValidationErrors& errors_;
 };
