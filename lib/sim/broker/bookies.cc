@@ -11,7 +11,8 @@ SimBookie::SimBookie(std::string address, const BookieOptions& options, const Bo
       options_(options),
       settings_(settings),
       started_ms_(now),
-      last_gc_ms_(now + settings.gc_wait.count()),  // The first garbage collection runs after two intervals.
+      // Delays the bookie's first garbage collection until twice `gc_wait` after it starts.
+      last_gc_ms_(now + settings.gc_wait.count()),
       last_minor_ms_(now),
       last_major_ms_(now),
       read_ms_(now) {}

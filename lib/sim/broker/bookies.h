@@ -41,7 +41,7 @@ class SimBookie {
   void set_read_only(bool read_only);
   // While compaction is suspended, only entry logs without any live data are freed.
   void suspend_compaction(bool suspended) { compaction_suspended_ = suspended; }
-  // Frees all garbage, even if the disk is full.
+  // Runs a major compaction that frees the space of all deleted ledgers, even if the disk is full.
   void force_compaction();
   // An unregistered bookie keeps running but receives no writes.
   void set_registered(bool registered) { registered_ = registered; }
@@ -53,7 +53,7 @@ class SimBookie {
   double usage_percent() const;
   TimeMs started_ms() const { return started_ms_; }
 
-  // Records the bytes written, bytes deleted and entries added during one step.
+  // Records the bytes written, bytes deleted and entries added on this bookie during one simulation step.
   void add(std::int64_t written, std::int64_t deleted, std::int64_t entries);
   void collect(TimeMs now);
 
@@ -99,7 +99,7 @@ class SimBookie {
   double cache_hits_ = 0;
   TimeMs copied_ms_ = 0;
   std::int64_t to_copy_ = 0;  // Bytes that autorecovery still has to copy.
-  std::int64_t live_ = 0;     // Bytes of existing ledgers.
+  std::int64_t live_ = 0;     // Bytes of this bookie's ledgers that have not been deleted.
   std::int64_t deleted_ = 0;  // Bytes deleted since the last garbage collection.
   std::int64_t garbage_ = 0;  // Deleted bytes in entry logs that also contain live data.
   std::int64_t written_total_ = 0;
@@ -107,7 +107,7 @@ class SimBookie {
   std::int64_t entries_total_ = 0;
   std::int64_t reclaimed_deletion_ = 0;
   std::int64_t reclaimed_compaction_ = 0;
-  std::int64_t active_seen_ = 0;  // Live bytes at the last garbage collection.
+  std::int64_t active_seen_ = 0;  // Bytes of undeleted ledgers as of the last garbage collection.
   std::int64_t gc_runs_ = 0;
   std::int64_t minor_runs_ = 0;
   std::int64_t major_runs_ = 0;

@@ -45,7 +45,7 @@ class SimBroker {
   // Returns the time of the last broker stats refresh, or 0 before the first refresh.
   TimeMs last_stats_refresh(const BrokerSettings& settings, TimeMs now) const;
 
-  // Return the cached broker stats response, if any, and the refresh time that it belongs to.
+  // The simulated broker caches its stats response between refreshes. These return that response and its refresh time.
   const std::optional<std::string>& cached_stats() const { return cached_stats_; }
   TimeMs cached_stats_ms() const { return cached_stats_ms_; }
   void cache_stats(std::string response, TimeMs at) {
