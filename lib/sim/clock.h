@@ -39,7 +39,8 @@ class ScaledClock final : public Clock {
   TimeMs start_;
   double factor_;
   mutable std::mutex mutex_;
-  std::chrono::steady_clock::time_point started_;  // Shifted forward by the time spent paused.
+  // Real time at which the clock started, plus the time it has spent paused.
+  std::chrono::steady_clock::time_point started_;
   std::optional<std::chrono::steady_clock::time_point> paused_at_;
 };
 

@@ -10,7 +10,7 @@ namespace tidemark::sim {
 namespace {
 
 constexpr std::size_t kChunkBytes = 8192;          // Jetty's chunk size in bytes.
-constexpr std::size_t kMaxUnchunkedBytes = 32768;  // Larger bodies use chunked encoding.
+constexpr std::size_t kMaxUnchunkedBytes = 32768;  // Response bodies larger than this use chunked transfer encoding.
 
 http::ServerResponse respond(const Reply& reply, bool gzip) {
   http::ServerResponse response;

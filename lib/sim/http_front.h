@@ -1,6 +1,6 @@
 #pragma once
-// Serves a simulated cluster over HTTP, with one port per broker and bookie. Use the front end and the cluster only
-// from the executor's thread.
+// Serves a simulated cluster over HTTP, with one port per broker and bookie. Use HttpFront and the cluster only from
+// the executor's thread.
 
 #include <boost/asio/any_io_executor.hpp>
 #include <cstdint>
@@ -23,8 +23,8 @@ struct FrontOptions {
 
 class HttpFront {
  public:
-  // Opens the ports and updates the broker and bookie addresses to match. Fails if a port cannot be opened. `cluster`
-  // must outlive the result.
+  // Listens on one port per simulated broker and bookie, and updates their addresses to match. Fails if a port cannot
+  // be opened. `cluster` must outlive the result.
   static Result<std::unique_ptr<HttpFront>> open(boost::asio::any_io_executor executor, SimulatedCluster& cluster,
                                                  FrontOptions options = {});
   HttpFront(const HttpFront&) = delete;
@@ -42,7 +42,8 @@ class HttpFront {
  private:
   struct Node {
     std::uint16_t port = 0;
-    std::unique_ptr<http::Server> server;  // Null while the broker is down.
+    // Null while the simulated broker is down, so that its port refuses connections.
+    std::unique_ptr<http::Server> server;
   };
 
   HttpFront(boost::asio::any_io_executor executor, SimulatedCluster& cluster, FrontOptions options);

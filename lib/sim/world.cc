@@ -190,9 +190,9 @@ void World::step_topic(Slot& slot, double day_shape) {
   slot.last_ms = now;
 }
 
-// Caches each broker's stats before a simulation step changes the cluster. `before` is the time of that step. The
-// simulation is advancing to the time `target`. A broker is skipped if it will refresh its stats again between those
-// two times.
+// Caches broker-stats/topics responses, so that they show the cluster as of each broker's last stats refresh. Call
+// before the simulation step at time `before`, while advancing to time `target`. Skips brokers that refresh again
+// between those two times.
 void World::cache_stats_before_step(TimeMs target, TimeMs before) {
   if (!options_.cache_broker_stats) return;
   for (std::size_t i = 0; i < brokers_.size(); ++i) {
@@ -200,7 +200,8 @@ void World::cache_stats_before_step(TimeMs target, TimeMs before) {
     if (!broker.up()) continue;
     const TimeMs refreshed_ms = broker.last_stats_refresh(options_.settings, target);
     if (refreshed_ms == 0 || refreshed_ms >= before || refreshed_ms == broker.cached_stats_ms()) continue;
-    if (refreshed_ms < last_step_ms_) continue;  // An earlier step cached these stats.
+    // This stats refresh was already handled before an earlier simulation step.
+    if (refreshed_ms < last_step_ms_) continue;
     broker.cache_stats(broker_stats_response(*this, i), refreshed_ms);
   }
 }

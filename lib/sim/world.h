@@ -60,7 +60,7 @@ class World {
   const std::map<std::string, int>& partitioned() const { return partitioned_; }
   EffectivePolicies policies_of(const Topic& topic) const;
 
-  // Returns the timestamp for events on `topic` in the current step. Jitter makes it differ between topics.
+  // Returns the timestamp for events on `topic` in the current simulation step. Jitter makes it differ between topics.
   TimeMs at(const Topic& topic) const;
 
   std::vector<SimBroker>& brokers() { return brokers_; }
@@ -87,7 +87,7 @@ class World {
 
   // Returns the record of a subscription's true state, creating it if needed. Simulated clients keep it up to date.
   GroundTruth& truth_of(const std::string& topic, const std::string& name) { return truth_[{topic, name}]; }
-  // Returns the ground truth of every existing subscription that a simulated client created.
+  // Returns the true state of every existing subscription that a simulated client created.
   std::vector<GroundTruth> ground_truth() const;
 
  private:

@@ -45,7 +45,8 @@ class Cursor {
   const std::string& name() const { return name_; }
   bool durable() const { return durable_; }
   const Position& mark_delete() const { return mark_delete_; }
-  std::int64_t index() const { return index_; }  // Entry index of the mark-delete position.
+  // Number of entries ever published up to and including the mark-delete position.
+  std::int64_t index() const { return index_; }
   std::int64_t read_index() const { return read_index_; }
   const std::vector<IndexRange>& acked() const { return acked_; }
   std::int64_t acked_entries() const;  // Counts individually acknowledged entries.
@@ -90,7 +91,7 @@ class Cursor {
   bool open_ = false;
   std::int64_t cursor_ledger_ = -1;
   std::int64_t last_entry_ = -1;
-  TimeMs switched_ms_;           // Time of the last cursor creation, load or ledger rollover.
+  TimeMs switched_ms_;           // When the cursor was last created or loaded, or its cursor ledger last rolled over.
   TimeMs ledger_opened_ms_ = 0;  // Creation time of the current cursor ledger.
   StoredCursor stored_;
 };

@@ -35,7 +35,7 @@ class Storage {
   void record_write(BookieMask placement, std::int64_t entries, std::int64_t bytes);
   void deleted(BookieMask placement, std::int64_t bytes);
 
-  std::int64_t written_bytes = 0;  // Cumulative bytes, not counting replicas.
+  std::int64_t written_bytes = 0;  // Total bytes written to all ledgers, not counting replicas.
   std::int64_t deleted_bytes = 0;
   std::int64_t ledgers_created = 0;
   std::int64_t ledgers_deleted = 0;
@@ -82,7 +82,7 @@ struct SimLedger {
   TimeMs opened_ms = 0;
   TimeMs first_ms = 0;  // Publish time of the first entry.
   TimeMs last_ms = 0;
-  TimeMs closed_ms = 0;    // 0 while the ledger is open.
+  TimeMs closed_ms = 0;    // When the ledger was closed; 0 while it is open.
   bool offloaded = false;  // Moved from BookKeeper to tiered storage.
 
   std::int64_t end_index() const { return first_index + entries; }
@@ -113,7 +113,8 @@ class ManagedLedger {
   // Returns the ledger that contains the entry at `index`, or the last ledger if `index` is past the end.
   const SimLedger& ledger_at(std::int64_t index) const;
   std::int64_t bytes_after(const Position& position) const;
-  TimeMs published_ms(std::int64_t index) const;              // Publish time of the entry after `index`.
+  // Returns the publish time of the topic's entry number `index`, counted from 0.
+  TimeMs published_ms(std::int64_t index) const;
   std::int64_t index_published_until(TimeMs until_ms) const;  // Counts entries published by `until_ms`.
 
   // Appends `count` entries spread evenly over the time (from, to], rolling over ledgers as needed.
@@ -139,7 +140,8 @@ class ManagedLedger {
   // Simulates a topic load: closes the last ledger, or deletes it if it is empty, and opens a new one.
   void load(TimeMs now);
 
-  // Version and timestamps in the metadata store. Every change to the ledger list increments the version.
+  // Version and timestamps of the topic's ledger list in the metadata store. Every change to the list increments the
+  // version.
   std::int64_t version() const { return version_; }
   TimeMs created_ms() const { return created_ms_; }
   TimeMs modified_ms() const { return modified_ms_; }

@@ -62,13 +62,13 @@ struct SimSubscription {
   TimeMs flow_ms = 0;
   TimeMs mark_delete_advanced_ms = 0;
   TimeMs expire_ms = 0;
-  TimeMs last_active_ms;  // Start of the subscription expiration timer.
+  TimeMs last_active_ms;  // Pulsar measures inactivity from this time when it expires subscriptions.
   std::int64_t expired_total = 0;
   std::int64_t messages_out = 0;
   std::int64_t bytes_out = 0;
   std::int64_t held_back = 0;  // Delayed entries that were read but not yet dispatched.
 
-  // Counts for the last stats period, used to compute rates.
+  // Traffic in the topic's last simulation step, used to compute the subscription's rates.
   std::int64_t out_in_period = 0;
   std::int64_t bytes_in_period = 0;
   std::int64_t acked_in_period = 0;

@@ -22,7 +22,7 @@ struct PublishRate {
   double per_minute = 0;
   std::int64_t bytes = 1024;  // Size of one entry.
   double swing = 0;
-  Duration deliver_after{0};  // A positive value enables delayed delivery.
+  Duration deliver_after{0};  // Delivery delay of each message; 0 disables delayed delivery.
 };
 
 struct Publisher {
@@ -46,7 +46,7 @@ class Topic {
   const std::string& name() const { return name_; }
   const std::string& ns() const { return ns_; }
   const std::string& bundle() const { return bundle_; }
-  std::uint64_t seed() const { return seed_; }  // Seed for the topic's jitter.
+  std::uint64_t seed() const { return seed_; }  // Seeds the random variation between topics.
   bool loaded() const { return loaded_; }
   TimeMs loaded_ms() const { return loaded_ms_; }
   TimeMs unloaded_ms() const { return unloaded_ms_; }  // Time of the last unload, or 0.
@@ -112,7 +112,7 @@ class Topic {
 
  private:
   struct Delayed {
-    std::int64_t end_index;  // The delayed entries are [from_index, end_index).
+    std::int64_t end_index;  // The entries with indexes in [from_index, end_index) become deliverable at due_ms.
     std::int64_t from_index;
     TimeMs due_ms;
   };

@@ -1,5 +1,5 @@
 #pragma once
-// The interface between a World and the simulated applications and operators that use it.
+// The interface between a simulated cluster (World) and the simulated applications and operators that use it.
 
 #include <cstdint>
 #include <functional>
@@ -22,13 +22,14 @@ using Client = std::function<TimeMs(World&)>;
 struct GroundTruth {
   std::string topic;
   std::string subscription;
-  std::string scenario;                   // Client type, such as "pod_leftover".
-  bool connected = false;                 // Whether a consumer is connected now.
-  std::optional<TimeMs> abandoned_since;  // Time of the last activity. Set only if the client will never return.
-  Duration period{0};                     // Interval of a periodic job; 0 for other clients.
-  int runs = 0;                           // Completed runs of a periodic job.
-  Duration longest_pause{0};              // Longest time between the ends of two consecutive runs.
-  std::optional<TimeMs> next_run_ms;      // When a disconnected client plans to return.
+  std::string scenario;    // Label of the simulated workload that created the subscription.
+  bool connected = false;  // Whether a consumer is connected now.
+  // When the client last used the subscription. Set only if it will never return.
+  std::optional<TimeMs> abandoned_since;
+  Duration period{0};                 // Interval of a periodic job; 0 for other clients.
+  int runs = 0;                       // Completed runs of a periodic job.
+  Duration longest_pause{0};          // Longest time between the ends of two consecutive runs.
+  std::optional<TimeMs> next_run_ms;  // When a disconnected client plans to return.
 };
 
 }  // namespace tidemark::sim

@@ -24,8 +24,8 @@ struct ClientContext {
   Topic& topic;
   SubscriptionSpec& spec;
   Random& random;
-  TimeMs now = world.now();     // Time of the simulation step, used for scheduling.
-  TimeMs at = world.at(topic);  // Timestamp for operations on the topic.
+  TimeMs now = world.now();     // Current simulated time, used to schedule the client's next run.
+  TimeMs at = world.at(topic);  // Timestamp for the client's operations: `now` with per-topic jitter.
 
   SimSubscription* subscription() const { return topic.find(spec.subscription); }
   GroundTruth& truth() const { return world.truth_of(spec.topic, spec.subscription); }

@@ -1,6 +1,6 @@
 #pragma once
-// Factories for simulated clients. Pass the result to World::add_client(). A client keeps the ground truth of its
-// subscriptions up to date, and stops if its topic is deleted. `seed` determines its generated names and jitter.
+// Factories for simulated clients. Pass the result to World::add_client(). A client records the true state of its
+// subscriptions in GroundTruth, and stops if its topic is deleted. `seed` determines its generated names and jitter.
 
 #include "sim/broker/subscription.h"
 #include "sim/clients/client.h"
@@ -10,16 +10,17 @@ namespace tidemark::sim {
 struct SubscriptionSpec {
   std::string topic;
   std::string subscription = {};
-  std::string scenario = {};  // A label for the client type, such as "pod_leftover".
+  std::string scenario = {};  // Label of the simulated workload that uses the subscription.
   SubscriptionType type = SubscriptionType::kExclusive;
 };
 
 struct OneShotPlan {
-  TimeMs at = 0;  // Time of the first connection.
+  TimeMs at = 0;  // When the consumer first connects.
   Duration duration{std::chrono::minutes{10}};
   std::int64_t entries_per_minute = 5;  // The consumer's acknowledgment rate; 0 means unlimited.
   bool unsubscribes = false;
-  std::optional<Duration> repeat_every = {};  // If set, runs repeatedly with a new subscription each time.
+  // If set, the consumer returns at this interval, with a new subscription each time.
+  std::optional<Duration> repeat_every = {};
 };
 
 struct RetirementPlan {

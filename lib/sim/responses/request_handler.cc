@@ -1,4 +1,4 @@
-// Like a real broker, the router checks the namespace before the topic, so each missing object has its own error.
+// Routing checks the namespace before the topic, like a real broker, so that the error names the one that is missing.
 #include "sim/responses/request_handler.h"
 
 #include <algorithm>
@@ -67,7 +67,7 @@ class Request {
       return json(runtime_configuration_response(world_));
     }
     if (parts_.size() > 4) return not_found();
-    // Returns the local brokers for any cluster name.
+    // brokers/CLUSTER lists the running brokers. The simulator ignores the cluster name.
     std::vector<std::string> up;
     for (const auto& broker : world_.brokers()) {
       if (broker.up()) up.push_back(broker.address());

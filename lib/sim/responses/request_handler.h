@@ -18,7 +18,7 @@ struct Reply {
   int status = 0;  // HTTP status, or 0 if the node is unreachable.
   std::string content_type = "application/json";
   std::string body = {};
-  std::string location = {};  // Redirect target.
+  std::string location = {};  // Location header of a redirect.
 
   // Injected network faults; see sim/faults.h.
   bool lost = false;

@@ -17,7 +17,8 @@ class World;
 // Renders /admin/v2/broker-stats/topics for the loaded topics that `broker` owns.
 std::string broker_stats_response(World& world, std::size_t broker);
 
-// Render the topic endpoints. `earliest` corresponds to the query parameter getEarliestTimeInBacklog.
+// These functions render the admin API responses for one topic. `earliest` corresponds to the query parameter
+// getEarliestTimeInBacklog.
 std::string stats_response(const Topic& topic, const std::string& owner, TimeMs now, bool earliest = false,
                            std::int64_t quota_bytes = -1);
 std::string internal_stats_response(const Topic& topic);

@@ -53,8 +53,8 @@ class IncidentScenarios : private ScenarioBuilder {
     });
   }
 
-  // An abandoned subscription fills the smallest disk. It is deleted on day 27, but no space is freed until compaction
-  // is forced on day 34.
+  // An abandoned subscription fills the smallest bookie disk. The subscription is deleted on simulated day 27, but no
+  // space is freed until entry log compaction is forced on day 34.
   void full_disk() {
     for (const bool clean : {false, true}) {
       const auto topic = busy_topic("shop/clicks", clean ? "raw-clean-0" : "raw-0", rate(500, 2048));
@@ -64,8 +64,8 @@ class IncidentScenarios : private ScenarioBuilder {
     at(34, [](World& world) { world.bookies().list()[kSmall].force_compaction(); });
   }
 
-  // Bookie 1 loses its registration while bookie 0 only restarts. Later both serve backlog reads, and the read cache of
-  // bookie 0 thrashes.
+  // Simulates bookie incidents. Bookie 1 is unregistered for two days, while bookie 0 only restarts. Later both serve
+  // backlog reads, and the read cache of bookie 0 thrashes.
   void bookies() {
     at(10, [](World& world) {
       world.bookies().list()[kSecond].set_registered(false);
@@ -98,7 +98,7 @@ class IncidentScenarios : private ScenarioBuilder {
     }
   }
 
-  // The broker's TTL check skips one of two topics until day 30.
+  // Adds two topics with a message TTL. The broker fails to expire messages on one of them until simulated day 30.
   void skipped_expiry() {
     const std::string ns = "iot/gps";
     world_.ns(ns).ttl_seconds = 2 * 86'400;
@@ -111,7 +111,7 @@ class IncidentScenarios : private ScenarioBuilder {
     }
   }
 
-  // The delivery delay exceeds the TTL on one of two topics.
+  // Adds two topics with delayed messages. On one of them, the delivery delay exceeds the message TTL.
   void delay_beyond_ttl() {
     world_.ns("shop/invitations").ttl_seconds = 3 * 86'400;
     for (const bool clean : {false, true}) {
@@ -163,7 +163,7 @@ class IncidentScenarios : private ScenarioBuilder {
                          3, hours{24 * 10}, random_.next()));
   }
 
-  // An abandoned subscription is deleted shortly before the demo's fast-forward ends, so the demo shows freed storage.
+  // Deletes an abandoned subscription on simulated day 14.5, so that `tidemark demo` can show freed storage.
   void cleanup() {
     const auto topic = busy_topic("shop/events", "returns-0", rate(20, 1024));
     one_time_consumer(topic, "migration", "cleanup", false);

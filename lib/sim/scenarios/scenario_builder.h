@@ -1,5 +1,5 @@
 #pragma once
-// Base class with helpers that add topics and clients to a World. Each builder has its own random sequence.
+// Base class for code that adds topics and clients to a simulated cluster. Each instance has its own random generator.
 
 #include <chrono>
 #include <cstdint>

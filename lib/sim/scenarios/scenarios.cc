@@ -1,5 +1,5 @@
-// The common workloads. They share one random sequence, so add new ones at the end of build() to keep the others
-// unchanged.
+// Builds the simulator's common workloads. They share one random generator, so add new ones at the end of build() to
+// keep the others unchanged.
 #include "sim/scenarios/scenarios.h"
 
 #include <algorithm>
@@ -196,7 +196,8 @@ ClusterOptions demo(TimeMs start, std::uint64_t seed) {
   options.world.settings.cluster = "demo";
   options.scenarios.subscription_leaks = true;
   options.scenarios.incidents = true;
-  options.scenarios.unload_every = hours{24 * 12};  // Delays the first unload until the hung broker recovers.
+  // The demo includes a broker whose admin API hangs. Unload no bundle until that broker has recovered.
+  options.scenarios.unload_every = hours{24 * 12};
   const BookieOptions large{.capacity_bytes = std::int64_t{200} << 30};
   const BookieOptions small{.capacity_bytes = std::int64_t{36} << 30, .mixed_logs = true};
   options.world.bookies = {large, large, small};

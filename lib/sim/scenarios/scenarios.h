@@ -20,7 +20,7 @@ struct Scenarios {
   int weekly = 1;
   int nightly_ended = 1;  // Nightly jobs that are eventually switched off.
   int ttl = 2;            // Abandoned subscriptions whose backlog expires by TTL.
-  int readers = 2;        // Non-durable subscriptions.
+  int readers = 2;        // Topics with a reader (a non-durable subscription).
   int delayed = 1;        // Connected consumers of delayed messages.
   int archives = 4;       // Unloaded topics with an abandoned subscription.
   int unused = 2;         // Abandoned subscriptions without a backlog.
@@ -29,7 +29,7 @@ struct Scenarios {
   bool enabled = true;              // If false, the cluster has no topics or clients.
   bool rare = false;                // Adds replication, transactions, offloading and other less common workloads.
   int fanouts = 8;                  // Topics with 30 active subscriptions. Used only if `rare` is set.
-  bool subscription_leaks = false;  // Adds clients that create many subscriptions.
+  bool subscription_leaks = false;  // Adds load tests and jobs that leak subscriptions.
   bool incidents = false;           // Adds disk, bookie, broker and policy incidents.
   bool hung_broker = true;          // Whether the fault scenarios include a broker whose admin API hangs.
 
