@@ -12,7 +12,7 @@
 namespace tidemark::storage {
 namespace {
 
-// Header of a topic record. The packed history follows it.
+// Header of a topic's record in the state file. The topic's serialized history follows it.
 struct TopicHead {
   TimeMs seen_ms = 0;
   std::uint64_t cursors = 0;
@@ -57,7 +57,7 @@ class Restorer final : public StateVisitor {
     history_.add_packed(std::move(later));
     history_.for_each_packed([this](history::PackedTopic& topic) {
       if (topic.saved() != history::PackedTopic::Saved::kSeen) return;
-      // The record belongs to an incompletely written poll.
+      // A topic seen after the last completely saved poll comes from an interrupted write, so save it again.
       if (topic.seen_ms() > last_ms_) topic.mark(history::PackedTopic::Saved::kDirty);
       if (topic.seen_ms() < last_ms_) topic.seen_again(last_ms_);
     });
@@ -93,7 +93,7 @@ class Restorer final : public StateVisitor {
 
   history::History& history_;
   const TopicFilter& wanted_;
-  // Topics that first appear after the state file's first poll. They are added to the history in one batch.
+  // Topics that first appear after the state file's first poll. settle() adds them to `history_` in one batch.
   std::map<std::string, history::PackedTopic> later_;
   history::Topic open_;
   TimeMs last_ms_ = 0;

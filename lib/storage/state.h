@@ -1,5 +1,5 @@
 #pragma once
-// Saves a History to a state file and restores it. See docs/state.md.
+// Saves what Tidemark has observed about a cluster to a state file, and restores it after a restart. See docs/state.md.
 
 #include <cstddef>
 #include <functional>
@@ -20,7 +20,7 @@ struct Restored {
   std::size_t cursors = 0;
   std::size_t lost = 0;                // estimated number of topics lost to corruption
   TimeMs written_ms = 0;               // time of the last saved poll; 0 if nothing was restored
-  bool torn = false;                   // the last write was incomplete
+  bool torn = false;                   // the last write to the state file was incomplete, as after a crash
   std::optional<std::string> problem;  // why the state file could not be restored completely
   std::string backup_path;
 };
@@ -28,11 +28,11 @@ struct Restored {
 // Selects the topics to restore. An empty function selects all topics.
 using TopicFilter = std::function<bool(std::string_view topic)>;
 
-// Loads the file into an empty `history`. Time series are skipped if a topic filter is given, because they aggregate
-// over topics. Returns kIo if the file exists but cannot be read.
+// Loads the state file into an empty `history`. Time series are skipped if a topic filter is given, because they
+// aggregate over topics. Returns kIo if the file exists but cannot be read.
 Result<Restored> restore(StateFile& file, history::History& history, const TopicFilter& wanted = {});
 
-// Encodes the changes of the poll at `at` into the file's write buffer. Performs no I/O.
+// Encodes the unsaved changes to `history` into the write buffer of `file`. `at` is the poll time. Performs no I/O.
 Result<void> pack(StateFile& file, history::History& history, TimeMs at);
 
 // Writes the history changes of the poll at time `at` to the state file. After an error, the next call writes the

@@ -15,8 +15,8 @@
 namespace tidemark::storage {
 namespace {
 
-constexpr std::size_t kRecordBytesPerFrame =
-    2 << 20;                              // record bytes per frame; limits the data lost with one corrupt frame
+// Records are compressed in blocks (frames) of about this size, which limits the data lost if one is corrupt.
+constexpr std::size_t kRecordBytesPerFrame = 2 << 20;
 constexpr std::size_t kStride = 1 << 20;  // read size when searching for the next frame
 constexpr std::int64_t kMinAppendedBytes = 1 << 20;
 
@@ -81,7 +81,7 @@ bool sync_folder_of(const std::string& path) {
 struct StateFile::Reader {
   Reader(int descriptor, std::int64_t length, StateVisitor& to) : file(descriptor), size(length), visitor(to) {}
 
-  // Passes the records of all readable frames to the visitor. Returns false on an I/O error.
+  // Passes every readable record of the state file to `visitor`. Returns false on an I/O error.
   bool run() {
     while (at < size && newer == 0) {
       const auto bytes = read(at, kFrameHeaderBytes);
@@ -126,7 +126,8 @@ struct StateFile::Reader {
     visitor.gap();
   }
 
-  // Skips to the next frame marker. `truncated` means that the current frame extends past the end of the file.
+  // Skips corrupt data by searching for the next frame header. `truncated` means that the corrupt frame extends past
+  // the end of the file. Returns false on an I/O error.
   bool skip(bool truncated) {
     note_gap();
     skipped_ = true;
@@ -195,7 +196,7 @@ Result<StateFile::ReadResult> StateFile::read(StateVisitor& visitor) {
   Reader reader(file_, info.st_size, visitor);
   if (!reader.run()) return io_error(options_.path, "cannot be read");
   auto found = std::move(reader.found);
-  // An incomplete last poll is expected after a crash and is not reported as corruption.
+  // A crash can leave the last write incomplete, so do not report that as corruption.
   found.torn = reader.newer == 0 && reader.good != 0 && reader.good != info.st_size &&
                (reader.damaged == 0 || (reader.damaged == 1 && reader.torn));
   if (reader.newer != 0) {
@@ -357,7 +358,7 @@ Result<void> StateFile::flush() {
 }
 
 Result<void> StateFile::append() {
-  // Remove any incomplete poll left by a crash before appending.
+  // Before appending, remove any partially written data that a crash left at the end of the file.
   if (::ftruncate(file_, end_) != 0) return io_error(options_.path, "cannot be written");
   if (write_at(file_, end_, packed_) && ::fdatasync(file_) == 0) return {};
   auto error = io_error(options_.path, "cannot be written");

@@ -16,7 +16,7 @@
 
 namespace tidemark::storage {
 
-// Receives the records to write for one poll.
+// Receives the records to write to the state file after one poll of the cluster.
 class StateSink {
  public:
   virtual ~StateSink() = default;
@@ -30,7 +30,7 @@ class StateVisitor {
   virtual void record(const FrameInfo& info, const Record& record) = 0;
   // Called after the last record of a completely written poll.
   virtual void end_of_poll(const FrameInfo& info) = 0;
-  // Called where frames are corrupt or missing.
+  // Called for each corrupt or missing part of the state file.
   virtual void gap() = 0;
 };
 
@@ -39,7 +39,7 @@ class StateFile {
   struct Options {
     std::string path;
     std::string cluster;  // cluster name, stored for diagnostics only
-    std::string version;  // Tidemark version
+    std::string version;  // Tidemark version to record in the file
     std::int64_t max_bytes = 0;
     bool read_only = false;  // never modify or back up the file, because a daemon may own it
   };
@@ -63,15 +63,16 @@ class StateFile {
   // write. Returns kIo if the file exists but cannot be read.
   Result<ReadResult> read(StateVisitor& visitor);
 
-  // Takes over the open file of `before` after a configuration reload; call instead of read(). If the paths differ, any
-  // existing file at the new path is backed up before the first write.
+  // Takes over the open file of `before`, the instance used until a configuration reload. Call instead of read(). If
+  // the two instances have different paths, any existing file at the new path is backed up before the first write.
   void follow(StateFile& before);
 
   // Backs up the file as `PATH.REASON-TIME` and returns that path, or an empty string on failure. The file is never
   // replaced until a backup has succeeded.
   std::string create_backup(const char* reason);
 
-  // Produces the records of one poll. To write a poll, call check_ownership(), pack() and flush() in that order.
+  // A callback that produces the records to save after a poll. To save them, call check_ownership(), pack() and flush()
+  // in that order.
   using Fill = std::function<void(StateSink&)>;
   // Checks that no other process has written the state file, and returns kIo if one has. Schedules a full rewrite if
   // the file was deleted.
@@ -103,16 +104,17 @@ class StateFile {
   Options options_;
   // Descriptor of the state file, or -1. It stays open to detect whether another process replaces the file.
   int file_ = -1;
-  std::int64_t end_ = 0;         // end offset of the valid data
+  std::int64_t end_ = 0;         // file offset at which the next write appends
   std::int64_t file_size_ = 0;   // file size, including any incomplete last poll
   std::string packed_;           // encoded frames not yet written
   bool replace_ = false;         // the next flush() replaces the file instead of appending
-  bool needs_rewrite_ = false;   // the next pack() must encode the full history
-  std::int64_t base_bytes_ = 0;  // size of the full copy of the history at the start of the file
+  bool needs_rewrite_ = false;   // the next pack() must encode all records, not only the changed ones
+  std::int64_t base_bytes_ = 0;  // file size after the last full rewrite
   std::uint64_t frames_ = 0;     // number of frames written or buffered
   TimeMs last_ms_ = 0;           // time of the last poll written or buffered
   std::int64_t written_ = 0;
-  std::string backup_reason_ = "replaced";  // if not empty, the existing file must be backed up with this suffix
+  // If not empty, the state file must be backed up before it is replaced. The text becomes part of the backup's name.
+  std::string backup_reason_ = "replaced";
   std::string backup_path_;
 };
 

@@ -61,7 +61,7 @@ StateFolder::~StateFolder() {
 StateFolder::StateFolder(StateFolder&& other) noexcept
     : path_(std::move(other.path_)), lock_(std::exchange(other.lock_, -1)), locked_(other.locked_) {}
 
-// Percent-encodes the cluster name so that it cannot escape the directory.
+// Percent-encodes a cluster name for use as a file name, so that the path cannot escape the state directory.
 std::string StateFolder::file_in(const std::string& folder, std::string_view cluster) {
   std::string name;
   for (const char c : cluster) {

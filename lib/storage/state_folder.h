@@ -10,8 +10,8 @@ namespace tidemark::storage {
 
 class StateFolder {
  public:
-  // Creates the directory if needed and locks it for the lifetime of this object. Returns kIo if it cannot be opened or
-  // another process holds the lock. A full or read-only disk is not an error.
+  // Creates the state directory if needed and locks it for the lifetime of this object. Returns kIo if it cannot be
+  // opened or another process holds the lock. A full or read-only disk is not an error.
   static Result<StateFolder> open(const std::string& path);
   ~StateFolder();
   StateFolder(StateFolder&& other) noexcept;

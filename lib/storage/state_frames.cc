@@ -21,7 +21,7 @@ std::uint32_t number_at(std::string_view bytes, std::size_t at) {
   return boost::endian::load_little_u32(reinterpret_cast<const unsigned char*>(bytes.data() + at));
 }
 
-// Header checksum. Detects any single-bit error in the format version or the size.
+// Returns the checksum of a frame header. It detects any single-bit error in `format` or `size`.
 std::uint32_t checksum_of(std::uint32_t format, std::uint32_t size) {
   return ~(size ^ (format << 16U | format >> 16U));
 }

@@ -17,14 +17,14 @@ namespace tidemark::storage {
 // State file format version. Increment it whenever the record encoding changes; see docs/state.md.
 constexpr std::uint32_t kStateFormat = 3;
 
-// Metadata stored at the start of each frame body.
+// Metadata of a frame, which is one compressed block of records in the state file. Stored before the records.
 struct FrameInfo {
-  TimeMs at_ms = 0;          // start of the poll
+  TimeMs at_ms = 0;          // start time of the poll that produced the records
   std::uint64_t number = 0;  // sequence number of the frame in the file, starting at 0
   std::string cluster;
-  std::string version;       // Tidemark version
+  std::string version;       // version of Tidemark that wrote the frame
   bool last = false;         // this is the last frame of its poll
-  std::uint64_t topics = 0;  // total topics in the history; set only in the last frame of a poll
+  std::uint64_t topics = 0;  // total number of tracked topics; set only if `last` is true
 
   template <class Archive>
   void fields(Archive& archive) {
@@ -35,7 +35,8 @@ struct FrameInfo {
   }
 };
 
-// A key-value record. The last record with a given kind and key wins. The Kind values are part of the file format.
+// A key-value record in the state file. It replaces any earlier record with the same kind and key. The Kind values are
+// part of the file format.
 struct Record {
   enum Kind : char { kTopic = 't', kSeries = 'f', kClock = 'c' };
   char kind = 0;
@@ -64,7 +65,7 @@ class FrameWriter {
   void add(const FrameInfo& info, std::string_view records, std::string& out);
 
  private:
-  std::shared_ptr<void> context_;  // zstd context
+  std::shared_ptr<void> context_;  // zstd compression context, reused between calls
   std::string plain_;
 };
 
@@ -77,7 +78,7 @@ class FrameReader {
                                 const std::function<void(const FrameInfo&, const Record&)>& visit);
 
  private:
-  std::shared_ptr<void> context_;  // zstd context
+  std::shared_ptr<void> context_;  // zstd decompression context, reused between calls
   std::string plain_;
 };
 
