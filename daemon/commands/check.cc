@@ -141,7 +141,7 @@ Result<std::unique_ptr<ClusterCheck>> prepare(const settings::Settings& settings
   auto check = std::make_unique<ClusterCheck>();
   MonitorOptions options;
   options.observer = &check->observer;
-  // poll.interval also limits how long a poll runs. 10 seconds is enough to try every admin API endpoint.
+  // poll.interval also limits how long a poll runs. Limit the poll to 10 seconds, so that `check` finishes quickly.
   auto short_poll = settings;
   short_poll.poll.interval = std::min(settings.poll.interval, Duration{10000});
   auto monitor =

@@ -47,7 +47,7 @@ struct WhatIf {
   std::size_t replicated = 0;  // subscriptions that do not expire because they are replicated
   // Number of distinct subscriptions that would expire now or would have expired earlier.
   std::size_t expiring = 0;
-  // Number of subscriptions that would have expired before their consumer returned, and would also expire now.
+  // Number of subscriptions whose consumer once returned after the expiration time and is now absent that long again.
   std::size_t inactive_again = 0;
   std::size_t silenced = 0;  // Number of expiring subscriptions that must not be deleted; see Expired::keep_reason.
   std::int64_t frees_bytes = 0;

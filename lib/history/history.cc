@@ -139,8 +139,8 @@ void History::Walk::mark_removed(const model::TopicView& topic) {
   }
 }
 
-// Restores a cursor's idle time and state from metrics read back from Prometheus. A new cursor with no such metrics and
-// no consumers is counted for release_unrestored_count().
+// Restores a cursor's idle time and state from metrics read back from Prometheus. Increments `unrestored_` if a new
+// cursor has no consumers and no metrics to restore.
 void History::Walk::apply_exported(const model::TopicView& topic, const model::CursorView& cursor, bool had_position,
                                    CursorHistory& history) {
   if (history.untracked || (had_position && history_.exported_.topics.empty())) return;

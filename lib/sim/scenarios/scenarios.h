@@ -20,7 +20,7 @@ struct Scenarios {
   int weekly = 1;
   int nightly_ended = 1;  // Nightly jobs that are eventually switched off.
   int ttl = 2;            // Abandoned subscriptions whose backlog expires by TTL.
-  int readers = 2;        // Topics with a reader (a non-durable subscription).
+  int readers = 2;        // Number of topics with a reader (a non-durable subscription).
   int delayed = 1;        // Connected consumers of delayed messages.
   int archives = 4;       // Unloaded topics with an abandoned subscription.
   int unused = 2;         // Abandoned subscriptions without a backlog.
