@@ -157,26 +157,24 @@ void ClusterMonitor::add_bookies_problem(std::map<std::string, std::string>& pro
       host, inventory_.options().bookie_metrics_port);
 }
 
-asio::awaitable<void> ClusterMonitor::restore(const model::Snapshot& snapshot,
-                                              std::map<std::string, std::string>& problems) {
-  const auto at = snapshot.at_ms;
+asio::awaitable<void> ClusterMonitor::restore(std::shared_ptr<const model::Snapshot> snapshot) {
+  const auto at = snapshot->at_ms;
   const bool due = !last_restore_ms_ || at - *last_restore_ms_ >= restore_interval_.count();
   if (prometheus_ && restore_needed_ && due) {
-    auto response = co_await prometheus_->fetch(observer_.cluster(), at + snapshot.clock_offset.count());
+    auto response = co_await prometheus_->fetch(observer_.cluster(), at + snapshot->clock_offset.count());
     // The next Prometheus query normally waits for restore.interval. Skip that wait while the cluster has no topics, so
     // that the history of its first topics is restored immediately.
-    if (!response || !snapshot.topics.empty()) last_restore_ms_ = at;
+    if (!response || !snapshot->topics.empty()) last_restore_ms_ = at;
     const auto problem = response ? response->problem : response.error();
     restore_error_ = problem ? problem->text() : "";
     // If the Prometheus query failed, retry it even if no new cursors appear.
     restore_needed_ = !response;
     if (response) {
       exported_cursors_ = response->exported.cursors();
-      response->exported.shift(-snapshot.clock_offset);
+      response->exported.shift(-snapshot->clock_offset);
       history_.expect(std::move(response->exported));
     }
   }
-  if (!restore_error_.empty()) problems[kRestoreProblem] = restore_error_;
 }
 
 asio::awaitable<void> ClusterMonitor::seed_inventory() {
@@ -196,7 +194,8 @@ asio::awaitable<PollResult> ClusterMonitor::poll(TimeMs at) {
   result.problems = poller_.problems();
   add_bookies_problem(result.problems);
   if (inventory_.release_new_topic_count() > 0) restore_needed_ = true;
-  co_await restore(*result.snapshot, result.problems);
+  co_await restore(result.snapshot);
+  if (!restore_error_.empty()) result.problems[kRestoreProblem] = restore_error_;
   auto job = evaluate(result.snapshot, &history_, &patterns_, &thresholds_);
   result.evaluation = co_await asio::co_spawn(pool_, std::move(job), asio::use_awaitable);
   if (history_.release_unrestored_count() > 0) restore_needed_ = true;

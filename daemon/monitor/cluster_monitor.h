@@ -104,7 +104,7 @@ class ClusterMonitor {
   void add_bookies_problem(std::map<std::string, std::string>& problems) const;
   // Restores the history of newly discovered cursors from the metrics that Tidemark exported to Prometheus earlier. The
   // restore.interval setting limits how often Prometheus is queried.
-  boost::asio::awaitable<void> restore(const model::Snapshot& snapshot, std::map<std::string, std::string>& problems);
+  boost::asio::awaitable<void> restore(std::shared_ptr<const model::Snapshot> snapshot);
 
   boost::asio::thread_pool& pool_;
   std::string address_;

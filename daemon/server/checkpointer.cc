@@ -110,11 +110,11 @@ Checkpointer::Checkpointer(ServiceContext& context, const settings::Settings& se
       io_timeout_(std::max(settings.poll.interval, kMinIoTimeout)),
       disk_tasks_(context.io) {}
 
-asio::awaitable<void> Checkpointer::restore(ClusterMonitor& monitor) {
+asio::awaitable<void> Checkpointer::restore(ClusterMonitor* monitor) {
   if (restored_) co_return;
-  disk_tasks_.spawn("state", read(shared_from_this(), monitor.history_options()));
+  disk_tasks_.spawn("state", read(shared_from_this(), monitor->history_options()));
   co_await wait_for_disk();
-  apply_restored(monitor);
+  apply_restored(*monitor);
 }
 
 bool Checkpointer::apply_restored(ClusterMonitor& monitor) {
@@ -131,31 +131,31 @@ void Checkpointer::inherit(const Checkpointer& previous) {
   if (restored_) previous_file_ = previous.previous_file_ ? previous.previous_file_ : previous.file_;
 }
 
-asio::awaitable<void> Checkpointer::save(ClusterMonitor& monitor, TimeMs at) {
+asio::awaitable<void> Checkpointer::save(ClusterMonitor* monitor, TimeMs at) {
   // Do not overwrite the state file until apply_restored() has passed its contents to `monitor`.
   if (pending_history_) co_return;
   bool done = disk_tasks_.running() == 0;
   if (done) {
-    disk_tasks_.spawn("state", check_file(shared_from_this(), monitor.name()));
+    disk_tasks_.spawn("state", check_file(shared_from_this(), monitor->name()));
     done = co_await wait_for_disk();
   }
   if (!done) {
-    context_.metrics.state_failed(monitor.name());
+    context_.metrics.state_failed(monitor->name());
     co_return;
   }
   if (!writable_) co_return;
   saved_poll_ms_ = at;
-  auto job = pack_job(file_, &monitor.history(), at);
+  auto job = pack_job(file_, &monitor->history(), at);
   const auto packed = co_await asio::co_spawn(context_.worker, std::move(job), asio::use_awaitable);
   if (!packed) {
-    record_write(monitor.name(), packed);
+    record_write(monitor->name(), packed);
     co_return;
   }
-  disk_tasks_.spawn("state", flush(shared_from_this(), monitor.name()));
+  disk_tasks_.spawn("state", flush(shared_from_this(), monitor->name()));
   co_await wait_for_disk();
 }
 
-asio::awaitable<void> Checkpointer::finish(ClusterMonitor& monitor, TimeMs at) {
+asio::awaitable<void> Checkpointer::finish(ClusterMonitor* monitor, TimeMs at) {
   const bool done = co_await wait_for_disk();
   const bool unsaved = done && at != saved_poll_ms_;
   if (unsaved) co_await save(monitor, at);

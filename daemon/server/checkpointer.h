@@ -15,6 +15,7 @@ namespace tidemark::daemon {
 
 // Reads a cluster's state file before the first poll and writes it after every poll. Disk errors are logged and never
 // stop monitoring. A disk operation that times out continues in the background. Use on the I/O thread only.
+// A `monitor` passed to a coroutine must outlive that coroutine.
 class Checkpointer : public std::enable_shared_from_this<Checkpointer> {
  public:
   // `context` must have a state folder and outlive this object. `named` is true if the cluster name is configured, and
@@ -22,7 +23,7 @@ class Checkpointer : public std::enable_shared_from_this<Checkpointer> {
   Checkpointer(ServiceContext& context, const settings::Settings& settings, const std::string& cluster, bool named);
 
   // Loads the state file into the monitor's history. Does nothing if the file was loaded before a configuration reload.
-  boost::asio::awaitable<void> restore(ClusterMonitor& monitor);
+  boost::asio::awaitable<void> restore(ClusterMonitor* monitor);
 
   // Replaces the monitor's history with the result of a state file read that finished in the background. Returns false
   // if no such result is waiting. Call between polls.
@@ -32,11 +33,11 @@ class Checkpointer : public std::enable_shared_from_this<Checkpointer> {
   void inherit(const Checkpointer& previous);
 
   // Writes the history after the poll that started at `at`. Skips the write if an earlier one is still running.
-  boost::asio::awaitable<void> save(ClusterMonitor& monitor, TimeMs at);
+  boost::asio::awaitable<void> save(ClusterMonitor* monitor, TimeMs at);
 
   // Final save at shutdown. Waits for pending state file I/O, then writes the monitor's history unless save() has
   // already done so for the poll that started at `at`.
-  boost::asio::awaitable<void> finish(ClusterMonitor& monitor, TimeMs at);
+  boost::asio::awaitable<void> finish(ClusterMonitor* monitor, TimeMs at);
 
  private:
   using Self = std::shared_ptr<Checkpointer>;  // Keeps the checkpointer alive during a disk operation.

@@ -80,7 +80,7 @@ boost::asio::awaitable<void> ClusterSet::poll_loop(Cluster* cluster) {
   auto& monitor = *cluster->monitor;
   auto* checkpointer = cluster->checkpointer.get();
   const auto& options = context_.options;
-  if (checkpointer != nullptr) co_await checkpointer->restore(monitor);
+  if (checkpointer != nullptr) co_await checkpointer->restore(&monitor);
   co_await monitor.seed_inventory();
   TimeMs poll_ms = 0;
   while (!stopped_) {
@@ -94,12 +94,12 @@ boost::asio::awaitable<void> ClusterSet::poll_loop(Cluster* cluster) {
     record_poll(*cluster, std::move(result));
     co_await publish();
     if (options.on_poll) options.on_poll(monitor.name(), cluster->published.result);
-    if (checkpointer != nullptr) co_await checkpointer->save(monitor, poll_ms);
+    if (checkpointer != nullptr) co_await checkpointer->save(&monitor, poll_ms);
     auto delay = std::chrono::ceil<Duration>(next_poll - std::chrono::steady_clock::now());
     if (options.pause) delay = options.pause(delay);
     if (delay.count() > 0) co_await timers_.sleep_for(delay);
   }
-  if (save_on_stop_ && checkpointer != nullptr && poll_ms != 0) co_await checkpointer->finish(monitor, poll_ms);
+  if (save_on_stop_ && checkpointer != nullptr && poll_ms != 0) co_await checkpointer->finish(&monitor, poll_ms);
 }
 
 void ClusterSet::record_poll(Cluster& cluster, PollResult result) {

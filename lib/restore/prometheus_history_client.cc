@@ -68,20 +68,20 @@ asio::awaitable<Result<PrometheusHistoryClient::Response>> PrometheusHistoryClie
   co_return result;
 }
 
-asio::awaitable<Result<PrometheusHistoryClient::Response>> PrometheusHistoryClient::fetch_until(const Task& task,
+asio::awaitable<Result<PrometheusHistoryClient::Response>> PrometheusHistoryClient::fetch_until(Task task,
                                                                                                 TimeMs until) {
   auto exported = co_await fetch_at(task, until);
   if (!exported) co_return exported.error();
   Response result{std::move(*exported), {}};
   if (options_.lookback > kExportWindow) {
-    const auto earlier = co_await fetch_earlier(task, until, result.exported);
+    const auto earlier = co_await fetch_earlier(task, until, &result.exported);
     if (!earlier) result.problem = earlier.error();
   }
   co_return result;
 }
 
-asio::awaitable<Result<void>> PrometheusHistoryClient::fetch_earlier(const Task& task, TimeMs until,
-                                                                     history::ExportedCursors& exported) {
+asio::awaitable<Result<void>> PrometheusHistoryClient::fetch_earlier(Task task, TimeMs until,
+                                                                     history::ExportedCursors* exported) {
   auto exporters = co_await send_query(exporters_query(task.cluster, options_.lookback), until, task);
   if (!exporters) co_return exporters.error();
   const auto moments = parse_exporter_end_times("GET " + url(), *exporters, until != 0 ? until : task.now);
@@ -89,12 +89,12 @@ asio::awaitable<Result<void>> PrometheusHistoryClient::fetch_earlier(const Task&
   for (const auto moment : *moments) {
     auto earlier = co_await fetch_at(task, moment);
     if (!earlier) co_return earlier.error();
-    exported.add(std::move(*earlier));
+    exported->add(std::move(*earlier));
   }
   co_return Result<void>{};
 }
 
-asio::awaitable<Result<history::ExportedCursors>> PrometheusHistoryClient::fetch_at(const Task& task, TimeMs moment) {
+asio::awaitable<Result<history::ExportedCursors>> PrometheusHistoryClient::fetch_at(Task task, TimeMs moment) {
   ExportResponses responses;
   const auto queries = export_queries(task.cluster, std::min(options_.lookback, kExportWindow));
   for (std::size_t i = 0; i < queries.size(); ++i) {
@@ -107,8 +107,7 @@ asio::awaitable<Result<history::ExportedCursors>> PrometheusHistoryClient::fetch
   co_return responses.cursors(task.now);
 }
 
-asio::awaitable<Result<std::string>> PrometheusHistoryClient::send_query(std::string query, TimeMs moment,
-                                                                         const Task& task) {
+asio::awaitable<Result<std::string>> PrometheusHistoryClient::send_query(std::string query, TimeMs moment, Task task) {
   auto authorization = options_.credentials.authorization();
   if (!authorization) co_return authorization.error();
   http::GetOptions get;

@@ -56,11 +56,11 @@ class PrometheusHistoryClient {
   std::string url() const { return options_.base.origin.url() + path_; }
   // fetch_at() reads the cursor metrics from Prometheus as of `moment`. fetch_earlier() reads those of Tidemark
   // instances that stopped before `until`. fetch_until() does both. A time of 0 means now.
-  boost::asio::awaitable<Result<Response>> fetch_until(const Task& task, TimeMs until);
-  boost::asio::awaitable<Result<void>> fetch_earlier(const Task& task, TimeMs until,
-                                                     history::ExportedCursors& exported);
-  boost::asio::awaitable<Result<history::ExportedCursors>> fetch_at(const Task& task, TimeMs moment);
-  boost::asio::awaitable<Result<std::string>> send_query(std::string query, TimeMs moment, const Task& task);
+  // `exported` receives the cursors and must outlive the coroutine.
+  boost::asio::awaitable<Result<Response>> fetch_until(Task task, TimeMs until);
+  boost::asio::awaitable<Result<void>> fetch_earlier(Task task, TimeMs until, history::ExportedCursors* exported);
+  boost::asio::awaitable<Result<history::ExportedCursors>> fetch_at(Task task, TimeMs moment);
+  boost::asio::awaitable<Result<std::string>> send_query(std::string query, TimeMs moment, Task task);
 
   ExportOptions options_;
   std::string path_;
