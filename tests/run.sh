@@ -14,7 +14,7 @@ Default stages (together named "default"):
   pulsar       smoke test on one real Pulsar broker
 
 Added by .ci/run and --all:
-  asan         unit, case and daemon tests under AddressSanitizer and UndefinedBehaviorSanitizer
+  asan         unit, replay and daemon tests under AddressSanitizer and UndefinedBehaviorSanitizer
   lint         clang-format, shellcheck, pyflakes, and clang-tidy's coroutine checks
 
 Added by --all:
@@ -28,6 +28,7 @@ Added by --all:
   tls          a real two-broker cluster with TLS and JWT
   kubernetes   the Helm chart on a real kube-apiserver (needs micromamba, or the tools on PATH)
   image        the container image (needs root)
+  asan_slow    the slow tests that the asan stage leaves out
   tsan         unit, case and daemon tests under ThreadSanitizer
   tidy         all clang-tidy checks on every source file
 
@@ -37,6 +38,7 @@ TEXT
 
 jobs=$(nproc)
 skip_status=77 # a stage that cannot run prints the reason and exits with this status
+slow_under_asan="(cases_test and not test_replay) or demo_test or test_findings_are_unchanged" # a pytest -k expression
 export PYTHONDONTWRITEBYTECODE=1
 
 # build PRESET [TARGET...]: builds, and selects that build for the run_* functions.
@@ -49,12 +51,12 @@ run_ctest() { ctest --test-dir "$TIDEMARK_BUILD_DIR" -j "$jobs" --timeout 900 --
 run_pytest() { /usr/bin/python3 -m pytest -q -ra "$@"; }
 run_e2e() { deploy/install.sh pulsar && build default tidemark && tests/e2e/run.sh "$1"; }
 
-# run_sanitized PRESET SANITIZERS
+# run_sanitized PRESET SANITIZERS [PYTEST_OPTION...]
 run_sanitized() {
   local status=0
   build "$1" || return
   run_ctest -LE simulation || status=1
-  TIDEMARK_SANITIZE=$2 run_pytest tests/integration/{cases,daemon} -m "not slow" -n $((2 * jobs)) || status=1
+  TIDEMARK_SANITIZE=$2 run_pytest tests/integration/{cases,daemon} -m "not slow" -n $((2 * jobs)) "${@:3}" || status=1
   return "$status"
 }
 
@@ -62,7 +64,13 @@ stage_unit() { build default && run_ctest -LE simulation; }
 # These tests mostly wait for polls, so two of them share a core.
 stage_integration() { build default && run_pytest tests/integration -m "not slow" -n $((2 * jobs)); }
 stage_pulsar() { run_e2e smoke; }
-stage_asan() { run_sanitized asan address,undefined; }
+stage_asan() { run_sanitized asan address,undefined -k "not ($slow_under_asan)"; }
+stage_asan_slow() {
+  local program
+  build asan || return
+  for program in build/asan/bin/*_test; do "$program" || return; done
+  TIDEMARK_SANITIZE=address,undefined run_pytest tests/integration/{cases,daemon} -k "$slow_under_asan" -n "$jobs"
+}
 stage_lint() { deploy/install.sh build lint && tests/lint.sh; }
 stage_slow() { build default && run_pytest tests/integration/{cases,daemon} -m slow -n "$jobs"; }
 stage_simulation() { build default && run_ctest -L simulation; }
