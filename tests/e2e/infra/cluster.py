@@ -71,6 +71,7 @@ BROKER = {
     "loadBalancerSheddingEnabled": "false",
     "numHttpServerThreads": 8,
     "bookkeeperNumberOfChannelsPerBookie": 2,
+    "managedLedgerDefaultMarkDeleteRateLimit": 0,  # the broker trims by persisted cursor positions, so persist them at once
     "retentionCheckIntervalInSeconds": 5,
     "statsUpdateInitialDelayInSecs": 1,
     "statsUpdateFrequencyInSecs": 2,

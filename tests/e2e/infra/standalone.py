@@ -24,6 +24,9 @@ CONFIG = {
     "brokerDeleteInactiveTopicsEnabled": "false",
     "managedLedgerMaxEntriesPerLedger": 20,
     "managedLedgerMinLedgerRolloverTimeMinutes": 0,
+    # The broker trims by persisted cursor positions. With the default limit of one write per second, the last acknowledgements of a burst
+    # are persisted up to a minute later, and freed bytes would depend on timing.
+    "managedLedgerDefaultMarkDeleteRateLimit": 0,
     "retentionCheckIntervalInSeconds": 2,
     "statsUpdateInitialDelayInSecs": 1,  # by default, broker stats are empty for the first minute
     "statsUpdateFrequencyInSecs": 2,
@@ -70,9 +73,6 @@ class Standalone:
         self.binary_url = f"pulsar://127.0.0.1:{binary}"
 
         settings = dict(CONFIG, webServicePort=web, brokerServicePort=binary)
-        # Pulsar 2.x trims by the persisted cursor position, which by default can lag by a minute.
-        if version_tuple(self.version) < (3,):
-            settings["managedLedgerCursorPositionFlushSeconds"] = 1
         if self.tokens:
             settings.update(self.tokens.broker_config())
         conf = self.folder / "broker.conf"

@@ -9,6 +9,8 @@ class Abandoned(ReclaimScenario):
     def build(self):
         self.target = self.new_topic("orders", ["left", "works"], 110)
         self.abandon(self.target, left=25)
+        for _ in range(5):  # a burst of position updates, which a mark-delete rate limit would leave unpersisted
+            self.admin.skip(self.target, "works", 22)
         self.start_consumer(self.target)
 
     def play(self):
