@@ -89,6 +89,12 @@ def secure_cluster(version):
 
 
 @pytest.fixture(scope="module")
+def proxy(secure_cluster):
+    """pulsar-proxy in front of `secure_cluster`. Use network.only_route_to(proxy.tls_url) to make the brokers unreachable."""
+    return secure_cluster.start_proxy()
+
+
+@pytest.fixture(scope="module")
 def selected_scenarios(request):
     """The `scenario` parameters of this module's selected tests, so that a fixture can start them all concurrently."""
     return list(dict.fromkeys(item.callspec.params["scenario"] for item in request.session.items if item.module is request.module))

@@ -12,6 +12,7 @@ import urllib.request
 import pulsar
 
 from e2e.infra.background import Background
+from e2e.infra.security import TENANT_ADMIN_ROLE
 from support.waiting import wait_until
 
 EARLIEST = {"ledgerId": -1, "entryId": -1, "partitionIndex": -1}
@@ -57,7 +58,7 @@ class Admin:
     def make_namespace(self, namespace):
         tenant = namespace.split("/")[0]
         if tenant not in self.call("GET", "tenants"):
-            self.call("PUT", f"tenants/{tenant}", {"adminRoles": [], "allowedClusters": [self.cluster]})
+            self.call("PUT", f"tenants/{tenant}", {"adminRoles": [TENANT_ADMIN_ROLE], "allowedClusters": [self.cluster]})
         self.call("PUT", f"namespaces/{namespace}", {})
 
     def set_policy(self, namespace, policy, value):

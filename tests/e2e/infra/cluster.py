@@ -21,6 +21,7 @@ from support.processes import free_ports, kill_group, start_process
 from support.waiting import wait_until
 
 START_DEADLINE = 240  # seconds per process
+PROXY_VERSIONS = {"4.0.7": "4.0.6"}  # the pulsar-proxy release that runs on the jars of each broker version
 
 BOOKIE = {
     "allowLoopback": "true",
@@ -140,10 +141,20 @@ class ClusterBroker(Process):
         self.url = f"http://{self.address}"
         self.tls_url = f"https://{host}:{config['webServicePortTls']}" if "webServicePortTls" in config else None
         self.binary_url = f"pulsar://{host}:{config['brokerServicePort']}"
+        self.binary_tls_url = f"pulsar+ssl://{host}:{config['brokerServicePortTls']}" if self.tls_url else None
         super().__init__(f"broker {index}", folder, command, self._is_registered)
 
     def _is_registered(self):
         return self.address in (get(f"{self.url}/admin/v2/brokers/{self.cluster}", self.token) or "")
+
+
+class Proxy(Process):
+    """pulsar-proxy. `url` and `tls_url` serve the admin API."""
+
+    def __init__(self, folder, config, token, command):
+        self.url = f"http://127.0.0.1:{config['webServicePort']}"
+        self.tls_url = f"https://127.0.0.1:{config['webServicePortTls']}"
+        super().__init__("the proxy", folder, command, lambda: get(f"{self.url}/admin/v2/clusters", token) is not None)
 
 
 class Cluster:
@@ -164,7 +175,7 @@ class Cluster:
         self.broker_config = broker_config or {}
         self.tokens = Tokens() if secure else None
         self.token = self.tokens.admin if secure else None
-        self.folder = self.certificate = self.zookeeper = self._disks = None
+        self.folder = self.certificate = self.zookeeper = self.proxy = self._disks = None
         self.bookies = []
         self.brokers = []
 
@@ -202,6 +213,22 @@ class Cluster:
             print_log_tail(process.name, process.log_path, lines=15)
         if self.folder is not None:
             shutil.rmtree(self.folder, ignore_errors=True)
+
+    def start_proxy(self):
+        """Starts pulsar-proxy in front of the first broker of a secure cluster, and returns it. It stops with the cluster."""
+        if self.version not in PROXY_VERSIONS:
+            pytest.skip(f"pulsar-proxy is tested only with Pulsar {', '.join(PROXY_VERSIONS)}")
+        folder, broker = self._folder("proxy"), self.brokers[0]
+        config = {**dict(zip(("webServicePort", "webServicePortTls", "servicePort"), free_ports(3))),
+                  **self.certificate.broker_config(), **self.tokens.proxy_config(), "clusterName": broker.cluster,
+                  "bindAddress": "127.0.0.1", "advertisedAddress": "127.0.0.1", "tlsEnabledWithBroker": "true", "httpNumThreads": 16,
+                  "brokerWebServiceURLTLS": broker.tls_url, "brokerServiceURLTLS": broker.binary_tls_url}
+        write_settings(folder / "conf", config)
+        jars = f"{self.jars}/*:{fetch_jars(PROXY_VERSIONS[self.version], 'proxy')}"
+        command = java_command(self._java, jars, 200, 128, "org.apache.pulsar.proxy.server.ProxyServiceStarter", "-c", str(folder / "conf"))
+        self.proxy = Proxy(folder, config, self.token, command)
+        start_all([self.proxy])
+        return self.proxy
 
     def spread_topics(self, namespace, subscription, entries):
         """Creates eight loaded topics across all brokers, each with a backlog on `subscription`. Returns them grouped by bundle."""
@@ -250,7 +277,7 @@ class Cluster:
         return {"clusters.0.bookies.metrics_port": self.bookie_http_port}
 
     def _processes(self):
-        return [*self.brokers, *self.bookies, *filter(None, (self.zookeeper, self._disks))]
+        return [*self.brokers, *self.bookies, *filter(None, (self.proxy, self.zookeeper, self._disks))]
 
     def _folder(self, name):
         folder = self.folder / name
@@ -303,7 +330,7 @@ class Cluster:
             return [{"advertisedAddress": "127.0.0.1", "webServicePort": ports.pop(), "brokerServicePort": ports.pop()}
                     for _ in range(self.broker_count)]
         hosts = [f"127.0.0.{2 + i}" for i in range(self.broker_count)]
-        self.certificate = Certificate(self.folder, hosts)
+        self.certificate = Certificate(self.folder, ["127.0.0.1", *hosts])
         shared = dict(zip(("webServicePort", "brokerServicePort", "webServicePortTls", "brokerServicePortTls"), ports))
         return [{"advertisedAddress": host, **shared, **self.certificate.broker_config(), **self.tokens.broker_config()} for host in hosts]
 

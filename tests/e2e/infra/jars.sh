@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# Downloads the jars of a Pulsar version with Maven and prints their directory. With "admin", downloads only pulsar-admin. The marker file
-# .complete is written last, so an interrupted download is repeated.
+# Downloads the jars of a Pulsar version with Maven and prints their directory. With "admin" or "proxy", downloads only pulsar-admin or
+# what pulsar-proxy needs in addition to a broker's jars. The marker file .complete is written last,
+# so an interrupted download is repeated.
 set -euo pipefail
 
 die() { echo "jars.sh: $*" >&2; exit 1; }
 
-version=${1:?usage: jars.sh VERSION [admin]}
+version=${1:?usage: jars.sh VERSION [admin|proxy]}
 kind=${2:-}
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 lib=${TIDEMARK_CACHE:-$HOME/.cache/tidemark}/pulsar/$version${kind:+-$kind}
@@ -24,6 +25,7 @@ if [[ ! -f $lib/.complete ]]; then
   main=pulsar-broker-$version.jar
   [[ $version == 5.* ]] && profile=(-Ppulsar5) # overrides dependencies that do not resolve
   [[ $kind == admin ]] && profile=(-Padmin) main=pulsar-client-tools-$version.jar
+  [[ $kind == proxy ]] && profile=(-Pproxy) main=pulsar-proxy-$version.jar
   log=$lib.log
   fetch() {
     rm -rf "$lib.part"

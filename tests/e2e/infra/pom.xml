@@ -47,6 +47,24 @@
       </dependencies>
     </profile>
     <profile>
+      <id>proxy</id>
+      <!-- pulsar-proxy and the two libraries that a broker lacks. Tested version: 4.0.6. -->
+      <dependencies>
+        <dependency>
+          <groupId>org.apache.pulsar</groupId><artifactId>pulsar-proxy</artifactId><version>${pulsar.version}</version>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+          <groupId>org.eclipse.jetty</groupId><artifactId>jetty-proxy</artifactId><version>9.4.57.v20241219</version>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+          <groupId>com.github.seancfoley</groupId><artifactId>ipaddress</artifactId><version>5.5.0</version>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <id>pulsar5</id>
       <!-- Replaces dependencies of 5.0.1 that do not resolve. -->
       <dependencyManagement>

@@ -6,6 +6,8 @@ import json
 import os
 import subprocess
 
+TENANT_ADMIN_ROLE = "tenant-admin"  # administers every tenant that Admin.make_namespace creates
+
 
 def make_token(key, role):
     """Returns an HS256 JWT like the one from `pulsar tokens create`."""
@@ -16,16 +18,17 @@ def make_token(key, role):
 
 
 class Tokens:
-    """A random secret key with a superuser token, a token without permissions, and a token signed with another key."""
+    """A random secret key with tokens for a superuser, a tenant admin and a role without permissions, and one signed with another key."""
 
     def __init__(self):
         self.key = os.urandom(32)
         self.admin = make_token(self.key, "admin")
+        self.tenant_admin = make_token(self.key, TENANT_ADMIN_ROLE)
         self.unprivileged = make_token(self.key, "guest")
         self.wrong_key = make_token(os.urandom(32), "admin")
 
     def assert_not_in(self, *texts):
-        for token in (self.admin, self.unprivileged, self.wrong_key):
+        for token in (self.admin, self.tenant_admin, self.unprivileged, self.wrong_key):
             assert token not in "\n".join(texts)
 
     def broker_config(self):
@@ -33,11 +36,17 @@ class Tokens:
             "authenticationEnabled": "true",
             "authenticationProviders": "org.apache.pulsar.broker.authentication.AuthenticationProviderToken",
             "authorizationEnabled": "true",
-            "superUserRoles": "admin,broker-admin",
+            "superUserRoles": "admin,broker-admin,proxy-admin",
+            "proxyRoles": "proxy-admin",
             "tokenSecretKey": "data:;base64," + base64.b64encode(self.key).decode(),
             "brokerClientAuthenticationPlugin": "org.apache.pulsar.client.impl.auth.AuthenticationToken",
             "brokerClientAuthenticationParameters": "token:" + make_token(self.key, "broker-admin"),  # a separate role, as in the Helm chart
         }
+
+    def proxy_config(self):
+        """The proxy authenticates clients and leaves authorization to the brokers."""
+        return {**self.broker_config(), "authorizationEnabled": "false", "forwardAuthorizationCredentials": "true",
+                "brokerClientAuthenticationParameters": "token:" + make_token(self.key, "proxy-admin")}
 
 
 class Certificate:

@@ -1,0 +1,71 @@
+"""Makes brokers unreachable, as they are from outside a Kubernetes cluster."""
+import concurrent.futures
+import contextlib
+import ctypes
+import fcntl
+import itertools
+import socket
+import struct
+import threading
+import urllib.parse
+
+import pytest
+
+CLONE_NEWNET = 0x40000000
+SIOCSIFFLAGS = 0x8914
+IFF_UP = 1
+
+
+@contextlib.contextmanager
+def only_route_to(*urls):
+    """Moves this thread, and the processes it starts, into an empty network namespace. Yields the only URL that works there.
+
+    Connections to that URL are forwarded to `urls` in turn: one URL acts as `kubectl port-forward`, and several as a load balancer.
+    Admin does not work inside the block. Clients that are already connected keep running.
+    """
+    targets = [urllib.parse.urlsplit(url) for url in urls]
+    with concurrent.futures.ThreadPoolExecutor(1) as outside:
+        outside.submit(int).result()  # starts the worker now, so that it stays in the original namespace
+        with empty_network_namespace(), socket.create_server(("127.0.0.1", targets[0].port), backlog=128) as listener:
+            outside.submit(forward, listener, [(target.hostname, target.port) for target in targets])
+            try:
+                yield f"{targets[0].scheme}://127.0.0.1:{targets[0].port}"
+            finally:
+                listener.shutdown(socket.SHUT_RDWR)
+
+
+@contextlib.contextmanager
+def empty_network_namespace():
+    libc = ctypes.CDLL(None)
+    with open("/proc/thread-self/ns/net", "rb") as original:
+        if libc.unshare(CLONE_NEWNET) != 0:
+            pytest.skip("creating a network namespace needs root")
+        try:
+            with socket.socket() as control:
+                fcntl.ioctl(control, SIOCSIFFLAGS, struct.pack("16sH22x", b"lo", IFF_UP))
+            yield
+        finally:
+            assert libc.setns(original.fileno(), CLONE_NEWNET) == 0
+
+
+def forward(listener, addresses):
+    with contextlib.suppress(OSError):  # accept() fails when the listener is shut down
+        for address in itertools.cycle(addresses):
+            threading.Thread(target=relay, args=(listener.accept()[0], address), daemon=True).start()
+
+
+def relay(client, address):
+    with contextlib.suppress(OSError), client, socket.create_connection(address) as server:
+        responses = threading.Thread(target=copy, args=(server, client), daemon=True)
+        responses.start()
+        copy(client, server)
+        responses.join()
+
+
+def copy(source, destination):
+    with contextlib.suppress(OSError):
+        destination.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        while data := source.recv(65536):
+            destination.sendall(data)
+    with contextlib.suppress(OSError):
+        destination.shutdown(socket.SHUT_WR)
