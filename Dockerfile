@@ -19,7 +19,7 @@ RUN cmake --preset release \
 FROM ${BASE}
 RUN apt-get -qq update \
     && DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends ca-certificates \
-       libboost-url1.81.0 libutf8proc2 libprometheus-cpp-core1.0 libre2-9 libspdlog1.10 libssl3 libyaml-cpp0.7 libzstd1 zlib1g >/dev/null \
+       libboost-url1.81.0 libutf8proc2 libprometheus-cpp-core1.0 libre2-9 libsimdjson14 libspdlog1.10 libssl3 libxxhash0 libyaml-cpp0.7 libzstd1 zlib1g >/dev/null \
     && rm -rf /var/lib/apt/lists/* \
     && useradd --system --uid 10001 --no-create-home --home-dir /nonexistent --shell /usr/sbin/nologin tidemark
 COPY --from=build /src/build/release/daemon/tidemark /usr/bin/tidemark

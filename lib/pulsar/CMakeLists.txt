@@ -1,1 +1,1 @@
-tidemark_library(pulsar DEPS base formats model)
+tidemark_library(pulsar DEPS base formats model LIBS ${XXHASH_LIBRARY})

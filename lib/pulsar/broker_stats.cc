@@ -18,6 +18,11 @@ struct PartialTopic : BrokerStatsTopic {
   // Length of the topic's publisher list. 0 if the broker's exposePublisherStats setting is off.
   std::int64_t listed_publishers = 0;
   std::optional<std::int64_t> producer_count;
+
+  BrokerStatsTopic finish() && {
+    publishers = producer_count.value_or(listed_publishers);
+    return std::move(*this);
+  }
 };
 
 void or_blocked(BrokerStatsSubscription& self, const Scalar& value) {
@@ -85,8 +90,16 @@ Result<BrokerStatsTopic> decode_broker_stats_topic(std::string_view raw_name, st
   if (auto done = read_shape("broker-stats", object, bulk_topic_shape(), topic); done.has_error()) {
     return done.error().at(topic.name);
   }
-  topic.publishers = topic.producer_count.value_or(topic.listed_publishers);
-  return BrokerStatsTopic(std::move(topic));
+  return std::move(topic).finish();
+}
+
+std::optional<BrokerStatsTopic> try_decode_broker_stats_topic_fast(std::string_view raw_name, std::string_view object) {
+  auto name = formats::unescape_json(raw_name);
+  PartialTopic topic;
+  topic.subscriptions.reserve(4);  // avoids two reallocations for a typical topic
+  if (name.has_error() || !try_read_shape_fast(object, bulk_topic_shape(), topic)) return std::nullopt;
+  topic.name = std::move(*name);
+  return std::move(topic).finish();
 }
 
 Result<BrokerStatsTopic> decode_broker_stats_name(std::string_view raw_name) {

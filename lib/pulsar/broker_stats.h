@@ -39,6 +39,7 @@ struct BrokerStatsTopic {
   double rate_in = 0;
   std::vector<BrokerStatsSubscription> subscriptions;
   std::vector<Replicator> replicators;
+  std::uint64_t fingerprint = 0;  // hash of the topic's JSON object, set by BrokerStatsReader; 0 if unknown
 };
 
 // Topics that were malformed or too large in an otherwise complete broker stats response. `names` may be incomplete.
@@ -51,6 +52,10 @@ struct SkippedTopics {
 
 // Decodes one topic. `raw_name` is its JSON-escaped key and `object` its JSON object. Errors name the topic.
 Result<BrokerStatsTopic> decode_broker_stats_topic(std::string_view raw_name, std::string_view object);
+
+// Decodes one topic with simdjson. Returns nullopt if the topic is malformed or unusual, for example if a rate is NaN.
+// The caller must then use decode_broker_stats_topic().
+std::optional<BrokerStatsTopic> try_decode_broker_stats_topic_fast(std::string_view raw_name, std::string_view object);
 
 // Returns a BrokerStatsTopic with only its name set. `raw_name` is the JSON-escaped topic name.
 Result<BrokerStatsTopic> decode_broker_stats_name(std::string_view raw_name);

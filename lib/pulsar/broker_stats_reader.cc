@@ -1,5 +1,7 @@
 #include "pulsar/broker_stats_reader.h"
 
+#include <xxhash.h>
+
 #include <utility>
 
 #include "base/units.h"
@@ -17,6 +19,16 @@ formats::MemberSplitter splitter_of(BrokerStatsContent content, std::size_t max_
                                                : split_broker_stats(max_topic_bytes, std::move(sink));
 }
 
+// Returns the text up to the next topic's key. That is the current topic's JSON object, unless the topic is the last in
+// its bundle or is malformed, so the caller must validate it. Returns an empty view if no topic follows in `text`.
+std::string_view until_next_topic(std::string_view text) {
+  constexpr std::string_view kSeparator = R"(,"persistent:)";
+  // Slashes are rare in broker stats, which makes them the fastest thing to search for.
+  const auto slashes = text.find("//");
+  if (slashes == std::string_view::npos || !text.substr(0, slashes).ends_with(kSeparator)) return {};
+  return text.substr(0, slashes - kSeparator.size());
+}
+
 }  // namespace
 
 BrokerStatsReader::BrokerStatsReader(std::size_t max_topic_bytes, Sink sink, RawSink raw, BrokerStatsContent content)
@@ -29,6 +41,11 @@ BrokerStatsReader::BrokerStatsReader(std::size_t max_topic_bytes, Sink sink, Raw
         return ingest(path, item);
       })) {
   splitter_.on_skipped_item([this](std::span<const std::string> path) { note_skipped(path.back()); });
+  splitter_.set_fast_path([this](std::span<const std::string> path, std::string_view rest) -> std::size_t {
+    if (!path.back().starts_with("persistent://")) return 0;
+    const auto item = until_next_topic(rest);
+    return item.ends_with('}') && try_ingest_fast(path, item) ? item.size() : 0;
+  });
 }
 
 Result<void> BrokerStatsReader::feed(std::string_view chunk) {
@@ -44,6 +61,7 @@ Result<void> BrokerStatsReader::ingest(std::span<const std::string> path, std::s
   // Skip non-persistent topics. Check the topic name rather than the enclosing "non-persistent" JSON key, which can be
   // lost if an earlier part of the response was malformed.
   if (path.back().starts_with("non-persistent://")) return {};
+  if (try_ingest_fast(path, item)) return {};
   auto topic = content_ == BrokerStatsContent::kNames ? decode_broker_stats_name(path.back())
                                                       : decode_broker_stats_topic(path.back(), item);
   if (!topic) {
@@ -51,10 +69,33 @@ Result<void> BrokerStatsReader::ingest(std::span<const std::string> path, std::s
     note_skipped(path.back());
     return {};
   }
-  if (raw_ && content_ == BrokerStatsContent::kStatistics) raw_(path, item, topic->name);
-  ++topics_;
+  note_accepted(path, item, topic->name);
   sink_(std::move(*topic));
   return {};
+}
+
+bool BrokerStatsReader::try_ingest_fast(std::span<const std::string> path, std::string_view item) {
+  if (content_ != BrokerStatsContent::kStatistics) return false;
+  const std::string& key = path.back();
+  const std::uint64_t fingerprint = XXH3_64bits(item.data(), item.size());
+  const bool key_is_name = key.find('\\') == std::string::npos;
+  if (unchanged_ && key_is_name && unchanged_(key, fingerprint)) {
+    note_accepted(path, item, key);
+    return true;
+  }
+  auto topic = try_decode_broker_stats_topic_fast(key, item);
+  if (!topic) return false;
+  topic->fingerprint = fingerprint;
+  note_accepted(path, item, topic->name);
+  sink_(std::move(*topic));
+  return true;
+}
+
+void BrokerStatsReader::note_accepted(std::span<const std::string> path, std::string_view item,
+                                      const std::string& name) {
+  since_topic_ = 0;
+  if (raw_ && content_ == BrokerStatsContent::kStatistics) raw_(path, item, name);
+  ++topics_;
 }
 
 void BrokerStatsReader::note_skipped(std::string_view raw_name) {

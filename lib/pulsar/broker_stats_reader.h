@@ -7,6 +7,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/result.h"
@@ -34,6 +35,12 @@ class BrokerStatsReader {
   BrokerStatsReader(const BrokerStatsReader&) = delete;
   BrokerStatsReader& operator=(const BrokerStatsReader&) = delete;
 
+  // Sets a callback that avoids decoding idle topics again. It returns true if the caller already has the topic `name`
+  // with this BrokerStatsTopic::fingerprint. That topic is then counted and passed to RawSink, but not to Sink. After
+  // returning false, the callback may be called again for the same topic.
+  using UnchangedFilter = std::function<bool(std::string_view name, std::uint64_t fingerprint)>;
+  void skip_unchanged(UnchangedFilter filter) { unchanged_ = std::move(filter); }
+
   // Decodes the next chunk of the response. To stop an endless response, fails with kTooLarge if no topic appears
   // within 64 * `max_topic_bytes` bytes.
   Result<void> feed(std::string_view chunk);
@@ -50,6 +57,8 @@ class BrokerStatsReader {
 
  private:
   Result<void> ingest(std::span<const std::string> path, std::string_view item);
+  bool try_ingest_fast(std::span<const std::string> path, std::string_view item);
+  void note_accepted(std::span<const std::string> path, std::string_view item, const std::string& name);
   void note_skipped(std::string_view raw_name);
 
   BrokerStatsContent content_;
@@ -57,6 +66,7 @@ class BrokerStatsReader {
   std::uint64_t since_topic_ = 0;
   Sink sink_;
   RawSink raw_;
+  UnchangedFilter unchanged_;
   std::int64_t topics_ = 0;
   std::int64_t rejected_ = 0;
   std::vector<std::string> skipped_names_;

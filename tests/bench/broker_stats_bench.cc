@@ -17,7 +17,7 @@
 #include <ctime>
 #include <string>
 
-#include "pulsar/broker_stats.h"
+#include "pulsar/broker_stats_reader.h"
 
 namespace {
 
@@ -50,28 +50,21 @@ struct Totals {
 
 Result<Totals> decode(std::FILE* in) {
   Totals totals;
-  auto splitter =
-      tidemark::pulsar::split_broker_stats(kMaxTopicBytes, [&totals](auto path, std::string_view item) -> Result<void> {
-        const auto topic = tidemark::pulsar::decode_broker_stats_topic(path.back(), item);
-        if (topic.has_error()) {
-          ++totals.lost;
-          return {};
-        }
-        ++totals.topics;
-        for (const auto& subscription : topic->subscriptions) {
-          ++totals.subscriptions;
-          totals.consumers += subscription.consumers.value_or(0);
-          totals.backlog += subscription.backlog_entries;
-        }
-        return {};
-      });
+  tidemark::pulsar::BrokerStatsReader reader(kMaxTopicBytes, [&totals](const auto& topic) {
+    ++totals.topics;
+    for (const auto& subscription : topic.subscriptions) {
+      ++totals.subscriptions;
+      totals.consumers += subscription.consumers.value_or(0);
+      totals.backlog += subscription.backlog_entries;
+    }
+  });
   static std::array<char, kReadBytes> buffer;
   while (const auto length = std::fread(buffer.data(), 1, buffer.size(), in)) {
     totals.bytes += length;
-    if (auto fed = splitter.feed({buffer.data(), length}); fed.has_error()) return fed.error();
+    if (auto fed = reader.feed({buffer.data(), length}); fed.has_error()) return fed.error();
   }
-  if (auto ended = splitter.finish(); ended.has_error()) return ended.error();
-  totals.lost += splitter.skipped_items();
+  if (auto ended = reader.finish(); ended.has_error()) return ended.error();
+  totals.lost += reader.rejected();
   return totals;
 }
 

@@ -45,6 +45,8 @@ HEADERS = {
     "CLI/": {"daemon"},
     "openssl/": {"formats", "http"},
     "zlib.h": {"formats", "http"},
+    "simdjson.h": {"formats"},
+    "xxhash.h": {"pulsar"},
     "zstd.h": {"storage"},
 }
 

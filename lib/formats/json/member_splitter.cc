@@ -168,6 +168,13 @@ std::size_t MemberSplitter::begin_value(std::string_view chunk, std::size_t i) {
     return i + 1;
   }
   if (c == '}' || c == ']' || c == ',' || c == ':') return syntax_error(i, "expected a value");
+  if (fast_path_ && level_ == depth_) {
+    if (const auto consumed = fast_path_(path_, chunk.substr(i, max_item_bytes_))) {
+      ++items_;
+      state_ = State::kAfter;
+      return i + consumed;
+    }
+  }
   begin_item(i, level_ == depth_ ? Action::kDeliver : Action::kIgnore);
   if (c == '"') return begin_string(i);
   scalar_ = c != '{' && c != '[';

@@ -42,6 +42,12 @@ class MemberSplitter {
   // the keys that lead to the member.
   void on_skipped_item(std::function<void(Path path)> callback) { on_skipped_ = std::move(callback); }
 
+  // Sets a callback that can consume a member before the splitter scans it, which saves one pass over its bytes. `rest`
+  // starts at the member's value and holds at most `max_item_bytes` of the current chunk. The callback returns the
+  // length of the complete, valid value that it consumed, or 0 to have the member passed to the Sink as usual.
+  using FastPath = std::function<std::size_t(Path path, std::string_view rest)>;
+  void set_fast_path(FastPath callback) { fast_path_ = std::move(callback); }
+
   // Processes the next chunk of JSON. Fails with kMalformed or the error of the Sink callback. After a failure, every
   // call returns the same error.
   Result<void> feed(std::string_view chunk);
@@ -87,6 +93,7 @@ class MemberSplitter {
   std::size_t max_item_bytes_;
   Sink sink_;
   std::function<void(Path path)> on_skipped_;
+  FastPath fast_path_;
   Resync resync_;
   // Indexed by byte value. True if one of Resync::key_prefixes starts with that byte.
   std::array<bool, 256> prefix_starts_{};

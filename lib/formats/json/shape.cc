@@ -1,5 +1,7 @@
 #include "formats/json/shape.h"
 
+#include <simdjson.h>
+
 #include <algorithm>
 #include <cmath>
 #include <numeric>
@@ -136,6 +138,9 @@ class ShapeReader {
     return true;
   }
 
+  // Returns false if the value of the current key would be ignored.
+  bool wants_value() const { return skip_depth_ == 0 && current() != nullptr; }
+
   // Returns true if the string value of the current key should be passed without copying.
   bool wants_text_in_place() const {
     return skip_depth_ == 0 && in_members(frames_.back()) && current() != nullptr && current()->in_place;
@@ -205,12 +210,58 @@ class ShapeReader {
   std::string error_message_;
 };
 
+// Sends a parsed simdjson value to `reader` as SAX events. The parser's depth limit bounds the recursion.
+bool send_events(simdjson::dom::element value, ShapeReader& reader) {
+  using Type = simdjson::dom::element_type;
+  switch (value.type()) {
+    case Type::OBJECT: {
+      if (!reader.start_object()) return false;
+      const simdjson::dom::object members = value.get_object().value_unsafe();
+      for (const auto member : members) {
+        reader.key(member.key);
+        if (reader.wants_value() && !send_events(member.value, reader)) return false;
+      }
+      return reader.end_object();
+    }
+    case Type::ARRAY: {
+      if (!reader.start_array()) return false;
+      const simdjson::dom::array elements = value.get_array().value_unsafe();
+      for (const auto element : elements) {
+        if (!send_events(element, reader)) return false;
+      }
+      return reader.end_array();
+    }
+    case Type::INT64:
+      return reader.integer(value.get_int64().value_unsafe());
+    case Type::UINT64:
+    case Type::DOUBLE:
+      return reader.real(value.get_double().value_unsafe());
+    case Type::STRING:
+      return reader.text(value.get_string().value_unsafe());
+    case Type::BOOL:
+      return reader.boolean(value.get_bool().value_unsafe());
+    default:
+      return reader.null();
+  }
+}
+
 }  // namespace
 
 Result<void> read_shape(std::string_view source, std::string_view json, const ShapeTable& shape, void* out) {
   ShapeReader reader(shape, out);
   if (shape.reads_in_place()) return parse_json<SkippingStream>(source, json, reader);
   return parse_json(source, json, reader);
+}
+
+bool try_read_shape_fast(std::string_view json, const ShapeTable& shape, void* out) {
+  constexpr std::size_t kMaxBytes = std::size_t{1} << 20;
+  thread_local simdjson::dom::parser parser(kMaxBytes);
+  if (json.empty() || json.front() != '{') return false;
+  if (parser.capacity() == 0 && parser.allocate(4096, kMaxJsonDepth) != simdjson::SUCCESS) return false;
+  simdjson::dom::element root;
+  if (json.size() > kMaxBytes || parser.parse(json.data(), json.size()).get(root) != simdjson::SUCCESS) return false;
+  ShapeReader reader(shape, out);
+  return send_events(root, reader);
 }
 
 }  // namespace tidemark::formats

@@ -121,7 +121,12 @@ bool assign(std::optional<V>& to, const Scalar& value) {
 
 template <class C, class Name>
 void remove_duplicates(std::vector<C>& list, Name name) {
-  if (list.size() < 2) return;
+  // Most lists are short and unique. Comparing all pairs shows that without allocating.
+  bool unique = list.size() <= 8;
+  for (std::size_t i = 1; unique && i < list.size(); ++i) {
+    for (std::size_t j = 0; unique && j < i; ++j) unique = list[i].*name != list[j].*name;
+  }
+  if (unique) return;
   std::vector<std::string_view> names;
   names.reserve(list.size());
   for (const auto& element : list) names.push_back(element.*name);
@@ -278,6 +283,16 @@ Result<void> read_shape(std::string_view source, std::string_view json, const Sh
 template <class T>
 Result<void> read_shape(std::string_view source, std::string_view json, const Shape<T>& shape, T& out) {
   return read_shape(source, json, static_cast<const ShapeTable&>(shape), static_cast<void*>(&out));
+}
+
+bool try_read_shape_fast(std::string_view json, const ShapeTable& shape, void* out);
+
+// Decodes like read_shape(), but with simdjson, which is several times as fast and stricter. Returns false for invalid
+// JSON, NaN, invalid UTF-8 and input above 1 MiB. `out` may then be partly filled; call read_shape() with a new T to
+// get the value or an error message. Each thread keeps parser buffers of about 15 times its largest input.
+template <class T>
+bool try_read_shape_fast(std::string_view json, const Shape<T>& shape, T& out) {
+  return try_read_shape_fast(json, static_cast<const ShapeTable&>(shape), static_cast<void*>(&out));
 }
 
 }  // namespace tidemark::formats

@@ -1,5 +1,7 @@
 #include "pulsar/broker_stats_reader.h"
 
+#include <map>
+
 #include "support/catch.h"
 #include "unit/pulsar/sample.h"
 
@@ -132,6 +134,45 @@ TEST_CASE("loaded topic names are read from the bookieops response") {
   BrokerStatsReader truncated(1, [](const BrokerStatsTopic&) {}, {}, BrokerStatsContent::kNames);
   REQUIRE(truncated.feed(std::string_view(text).substr(0, 100)).has_value());
   CHECK_FALSE(truncated.finish().has_value());
+}
+
+TEST_CASE("topics that only the lenient parser accepts are decoded") {
+  const std::string member = GENERATE(R"("msgRateIn":NaN)", "\"x\":\"\xff\"", R"("x":99999999999999999999999)");
+  const auto got = read(kStart + R"(,"persistent://t/n/b":{"subscriptions":{},)" + member + "}" + kEnd);
+  CHECK(got.topics.size() == 3);
+  CHECK(got.error.empty());
+}
+
+TEST_CASE("a subscription named like a topic does not end its topic") {
+  const auto got = read(kStart + R"(,"persistent://t/n/b":{"subscriptions":{"s":{},"persistent://t/n/c":{}}})" + kEnd);
+  CHECK(got.topics == std::vector<std::string>{"persistent://t/n/a", "persistent://t/n/b", "persistent://t/n/z"});
+}
+
+TEST_CASE("only changed topics are decoded again, wherever the chunks end") {
+  std::map<std::string, std::uint64_t> known;
+  const auto decoded = [&known](std::size_t chunk) {
+    const auto text =
+        kStart + R"(,"persistent://t/n/b":{"subscriptions":{},"msgInCount":)" + std::to_string(chunk) + "}" + kEnd;
+    std::vector<std::string> names;
+    int recorded = 0;
+    BrokerStatsReader reader(
+        4096,
+        [&](const BrokerStatsTopic& topic) {
+          names.push_back(topic.name);
+          known[topic.name] = topic.fingerprint;
+        },
+        [&recorded](auto, auto, auto) { ++recorded; });
+    reader.skip_unchanged(
+        [&known](std::string_view name, std::uint64_t hash) { return known[std::string(name)] == hash; });
+    for (std::size_t i = 0; i < text.size(); i += chunk) REQUIRE(reader.feed(text.substr(i, chunk)).has_value());
+    CHECK(reader.finish().has_value());
+    CHECK(reader.topics() == 3);
+    CHECK(recorded == 3);
+    return names;
+  };
+  CHECK(decoded(4096).size() == 3);
+  for (std::size_t chunk = 1; chunk < 250; ++chunk)
+    CHECK(decoded(chunk) == std::vector<std::string>{"persistent://t/n/b"});
 }
 
 }  // namespace broker_stats_reader_test
