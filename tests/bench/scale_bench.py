@@ -1,0 +1,127 @@
+#!/usr/bin/env python3
+"""Measures the CPU time, memory and responsiveness of `tidemark serve` on a large fake cluster, and compares it with jq.
+
+TIDEMARK_BUILD_DIR selects the build; use build/release. Exits with 1 if the daemon does not find exactly the abandoned subscriptions.
+"""
+import argparse
+import contextlib
+import multiprocessing
+import os
+import pathlib
+import statistics
+import subprocess
+import sys
+import tempfile
+import time
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
+
+from bench.large_cluster import LargeCluster  # noqa: E402
+from support.program import Daemon  # noqa: E402
+
+WARM_UP_POLLS = 3
+API_PATHS = ["/metrics", "/api/v1/findings", "/api/v1/cursors", "/api/v1/cursors?state=abandoned"]
+JQ_FILTER = """.[][][] | to_entries[] | .key as $topic | .value.subscriptions | to_entries[]
+               | select(.value.consumers == []) | [$topic, .key, .value.msgBacklog] | @tsv"""
+
+
+def cpu_seconds(pid):
+    return sum(int((task / "schedstat").read_text().split()[0]) for task in pathlib.Path(f"/proc/{pid}/task").iterdir()) / 1e9
+
+
+def memory_bytes(pid, field):
+    return 1024 * int(pathlib.Path(f"/proc/{pid}/status").read_text().partition(field + ":")[2].split()[0])
+
+
+@contextlib.contextmanager
+def serving(cluster):
+    """Runs the brokers in a child process, so that they cannot delay the latency probe. Yields a semaphore that each poll releases."""
+    context = multiprocessing.get_context("fork")
+    poll_started = context.Semaphore(0)
+    cluster.brokers[0].on_poll = poll_started.release
+
+    def serve():
+        for broker in cluster.brokers:
+            broker.__enter__()
+        multiprocessing.parent_process().join()
+    child = context.Process(target=serve, daemon=True)
+    child.start()
+    try:
+        yield poll_started
+    finally:
+        child.kill()
+
+
+def watch(daemon, poll_started, polls):
+    """Returns the CPU seconds of each poll and the longest /-/healthy response time in seconds."""
+    used, previous, longest = [], None, 0
+    while len(used) < polls:
+        if poll_started.acquire(timeout=0.05):
+            now = cpu_seconds(daemon.process.pid)
+            if previous is not None:
+                used.append(now - previous)
+                print(f"poll {len(used)}: {used[-1]:.2f} s CPU, RSS {memory_bytes(daemon.process.pid, 'VmRSS') / 1e6:.0f} MB", flush=True)
+            previous = now
+        began = time.monotonic()
+        daemon.request("/-/healthy")
+        longest = max(longest, time.monotonic() - began)
+    return used, longest
+
+
+def extra_memory(daemon, path):
+    """Returns by how many bytes the RSS peaks during one request. This includes any growth that a concurrent poll causes."""
+    pid = daemon.process.pid
+    pathlib.Path(f"/proc/{pid}/clear_refs").write_text("5")  # resets VmHWM
+    before = memory_bytes(pid, "VmRSS")
+    assert daemon.request(path)[0] == 200, path
+    return memory_bytes(pid, "VmHWM") - before
+
+
+def jq_seconds(cluster):
+    """Returns the CPU seconds that jq needs to list subscriptions without a consumer: the best of three runs, scaled from one broker."""
+    with tempfile.NamedTemporaryFile() as response:
+        response.writelines(cluster.brokers[0].broker_stats_chunks())
+        response.flush()
+        runs = []
+        for _ in range(3):
+            before = sum(os.times()[2:4])
+            subprocess.run(["jq", "-r", JQ_FILTER, response.name], stdout=subprocess.DEVNULL, check=True)
+            runs.append(sum(os.times()[2:4]) - before)
+    return min(runs) * len(cluster.brokers)
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.ArgumentDefaultsHelpFormatter)
+    parser.add_argument("--topics", type=int, default=100_000, help="loaded topics")
+    parser.add_argument("--unloaded", type=int, default=0, help="additional unloaded topics without a finding")
+    parser.add_argument("--changing", type=float, default=1.0, help="share of the topics that change in every poll")
+    parser.add_argument("--abandoned", type=float, default=0.02, help="share of the topics with an abandoned subscription")
+    parser.add_argument("--polls", type=int, default=3, help=f"polls to measure after {WARM_UP_POLLS} warm-up polls")
+    parser.add_argument("--set", action="append", default=[], metavar="KEY=VALUE", help="a Tidemark setting")
+    args = parser.parse_args()
+
+    cluster = LargeCluster(args.topics, args.unloaded, args.changing, args.abandoned)
+    cursors = sum(len(cluster.subscriptions(number, 0)) for number in range(cluster.total))
+    expected = len({cluster.parent(number) for number in range(cluster.total) if cluster.has_leak(number)})  # partitions count once
+    # High request rates shorten the warm-up. The sample ratio keeps the number of inspected healthy topics at its default.
+    settings = {"poll.interval": f"{max(2, cluster.total // 10_000)}s", "poll.topic_requests_per_second": 10_000,
+                "poll.metadata_requests_per_second": 10_000, "poll.healthy_sample_ratio": "0.00001",
+                **dict(assignment.split("=", 1) for assignment in args.set)}
+    with (serving(cluster) as poll_started, tempfile.TemporaryDirectory() as state,
+          Daemon(cluster.brokers[0].url, defaults={**settings, "state.path": state}) as daemon):
+        used, longest_wait = watch(daemon, poll_started, WARM_UP_POLLS + args.polls)
+        peak = memory_bytes(daemon.process.pid, "VmHWM")
+        api_memory = max(extra_memory(daemon, path) for path in API_PATHS)
+        found = int(sum(daemon.values("tidemark_subscriptions", state="abandoned")))
+    cpu = statistics.median(used[WARM_UP_POLLS:])
+    print(f"{cluster.total} topics, {cursors} cursors, {args.changing:.0%} of the loaded topics changing\n"
+          f"CPU per poll:              {cpu:.2f} s, {cpu / cluster.total * 1e6:.1f} us per topic, {jq_seconds(cluster) / cpu:.1f} times as fast as jq\n"
+          f"Peak RSS:                  {peak / 1e6:.0f} MB, {peak / cursors:.0f} B per cursor\n"
+          f"Longest /-/healthy wait:   {longest_wait * 1000:.0f} ms\n"
+          f"Extra memory per request:  {api_memory / 1e6:.1f} MB\n"
+          f"Abandoned subscriptions:   {found} of {expected}")
+    return int(found != expected)
+
+
+if __name__ == "__main__":
+    sys.exit(main())
