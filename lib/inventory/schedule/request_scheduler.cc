@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "model/names.h"
@@ -10,6 +11,14 @@
 #include "model/version.h"
 
 namespace tidemark::inventory {
+namespace {
+
+// Returns 0 for an unloaded topic, whose backlog is unknown until it has been inspected.
+std::int64_t known_backlog_bytes(const TopicCacheEntry& entry) {
+  return entry.broker_stats.response ? std::max<std::int64_t>(0, entry.broker_stats.response->backlog_bytes) : 0;
+}
+
+}  // namespace
 
 using pulsar::Endpoint;
 
@@ -55,7 +64,8 @@ void RequestScheduler::queue_candidates() {
     }
   }
   for (auto& [broker, queue] : inspections_)
-    std::ranges::stable_sort(queue, {}, [](const auto* entry) { return entry->schedule.due_ms; });
+    std::ranges::stable_sort(
+        queue, {}, [](const auto* entry) { return std::pair(entry->schedule.due_ms, -known_backlog_bytes(*entry)); });
 }
 
 // Queues stats and internalStats requests for a few healthy topics per poll, round robin, to catch problems that broker
@@ -79,7 +89,7 @@ void RequestScheduler::queue_healthy_samples() {
 }
 
 void RequestScheduler::queue_infos() {
-  std::vector<std::pair<TimeMs, std::string>> due;
+  std::vector<std::tuple<TimeMs, std::int64_t, std::string>> due;
   for (const auto& [name, entry] : state_.topics.entries()) {
     const auto& schedule = entry.info_schedule;
     const bool expired = state_.now - schedule.requested_ms >= schedule.interval.count();
@@ -88,10 +98,11 @@ void RequestScheduler::queue_infos() {
     const bool refresh = unloaded && (schedule.requested_ms < *entry.missing_since_ms || expired);
     // A topic that looks unhealthy needs internal-info for its cursor creation times and ledger close times.
     const bool needs_times = entry.is_candidate() && (schedule.requested_ms == 0 || (schedule.forced && expired));
-    if (refresh || (needs_times && !is_paused(entry.owner))) due.emplace_back(schedule.requested_ms, name);
+    if (refresh || (needs_times && !is_paused(entry.owner)))
+      due.emplace_back(schedule.requested_ms, -known_backlog_bytes(entry), name);
   }
   std::sort(due.begin(), due.end());
-  for (auto& [requested_ms, name] : due) infos_.push_back(std::move(name));
+  for (auto& [requested_ms, rank, name] : due) infos_.push_back(std::move(name));
 }
 
 void RequestScheduler::queue_ledger_references() {
@@ -153,6 +164,11 @@ std::size_t RequestScheduler::inspection_queue_length() const {
   std::size_t count = 0;
   for (const auto& [broker, queue] : inspections_) count += queue.size();
   return count;
+}
+
+std::size_t RequestScheduler::inspection_queue_length(const std::string& broker) const {
+  const auto queue = inspections_.find(broker);
+  return queue == inspections_.end() ? 0 : queue->second.size();
 }
 
 std::optional<TimeMs> RequestScheduler::oldest_queued_ms() const {

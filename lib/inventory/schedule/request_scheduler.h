@@ -27,7 +27,8 @@ class RequestScheduler {
   // One request per broker for the topics that it has loaded.
   std::vector<Request> broker_stats_requests() const;
 
-  // Rebuilds the queues of per-topic stats and metadata requests from the broker stats of the current poll.
+  // Rebuilds the queues of per-topic stats and metadata requests from the broker stats of the current poll. Among
+  // topics that have waited equally long, the largest backlog comes first.
   void rebuild_queues();
   // Queues the requests that the ledger scan is waiting for.
   void queue_ledger_references();
@@ -39,6 +40,7 @@ class RequestScheduler {
   std::optional<Request> next_metadata_request();
 
   std::size_t inspection_queue_length() const;
+  std::size_t inspection_queue_length(const std::string& broker) const;
   std::size_t metadata_queue_length() const { return infos_.size() + schemas_.size() + partitions_.size(); }
   // The earliest due time of any queued topic stats request. Empty if none is queued.
   std::optional<TimeMs> oldest_queued_ms() const;
