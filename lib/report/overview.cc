@@ -18,7 +18,7 @@ bool is_groupable(const LogicalSubscription& subscription) {
          !subscription.worst->group.empty();
 }
 
-GroupRow row_of(const Subscriptions& members, const Sums& sums, TimeMs now) {
+GroupRow row_of(Subscriptions members, const Sums& sums, TimeMs now) {
   const auto& first = *members.front();
   GroupRow row;
   row.ns = first.location.ns;
@@ -28,9 +28,10 @@ GroupRow row_of(const Subscriptions& members, const Sums& sums, TimeMs now) {
   row.members = members.size();
   std::set<std::string_view> topics;
   if (first.worst->owner) row.owner = *first.worst->owner;
+  std::ranges::stable_sort(members, [](const auto* a, const auto* b) { return a->pinned_bytes > b->pinned_bytes; });
   for (const auto* member : members) {
     ++row.counts[member->state];
-    topics.insert(member->location.parent);
+    if (topics.insert(member->location.parent).second) row.topics.push_back(member->location.parent);
     if (member->worst->owner != first.worst->owner) row.owner.reset();
     row.silenced += member->worst->silence ? 1U : 0U;
     row.severity = std::max(row.severity, member->worst->severity);
@@ -41,7 +42,6 @@ GroupRow row_of(const Subscriptions& members, const Sums& sums, TimeMs now) {
     row.min_age = std::min(row.min_age.value_or(*age), *age);
     row.max_age = std::max(row.max_age.value_or(*age), *age);
   }
-  row.topics = topics.size();
   if (const auto sum = sums.groups.find({row.ns, row.group}); sum != sums.groups.end()) {
     row.pinned_bytes = sum->second.pinned_bytes;
     row.reclaimable_bytes = sum->second.reclaimable_bytes;

@@ -25,8 +25,8 @@ struct GroupRow {
   model::Origin origin = model::Origin::kNamed;
   std::map<model::State, std::size_t> counts;
   std::size_t members = 0;
-  std::size_t topics = 0;
-  std::size_t silenced = 0;  // Number of subscriptions in the group whose findings are silenced.
+  std::vector<std::string_view> topics;  // The topic on which a member pins the most bytes comes first.
+  std::size_t silenced = 0;              // Number of subscriptions in the group whose findings are silenced.
   // The owner of all subscriptions in the group; empty unless they have the same one.
   std::optional<std::string_view> owner;
   bool bounded = false;  // True if the inactive time of any subscription in the group is only a lower bound.

@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::string_view kGap = "  ";
 // If a name column would be narrower than this many characters, each table row is split over two lines.
-constexpr std::size_t kMinNameWidth = 24;
+constexpr std::size_t kMinNameWidth = 16;
 
 std::string_view color_of(model::Severity severity) {
   constexpr std::array<std::string_view, 3> kColors{"\x1b[36m", "\x1b[33m", "\x1b[1;31m"};
@@ -80,11 +80,10 @@ std::string finish(std::string line, std::size_t width) {
 }
 
 void escape(TableRow& row) {
-  for (auto* cells : {&row.names, &row.values}) {
+  for (auto* cells : {&row.names, &row.values, &row.notes}) {
     for (auto& cell : *cells) cell = escape_unprintable(cell);
   }
   row.head = escape_unprintable(row.head);
-  row.note = escape_unprintable(row.note);
 }
 
 std::string colored(std::string line, std::size_t head_bytes, model::Severity severity) {
@@ -93,11 +92,25 @@ std::string colored(std::string line, std::size_t head_bytes, model::Severity se
   return line.insert(0, color_of(severity));
 }
 
+// Removes optional columns until the table fits. The first row is the header.
+void omit_columns(std::vector<TableRow>& rows, const std::vector<std::string>& optional, std::size_t width) {
+  for (const auto& title : optional) {
+    const auto widths = measure(rows);
+    if (widths.head + sum_of(widths.names) + sum_of(widths.values) <= width) return;
+    const auto& titles = rows.front().values;
+    const auto index = std::ranges::find(titles, title) - titles.begin();
+    for (auto& row : rows) {
+      if (index < std::ssize(row.values)) row.values.erase(row.values.begin() + index);
+    }
+  }
+}
+
 }  // namespace
 
 std::string lay_out(const TableHeader& header, std::vector<TableRow> rows, std::size_t width, bool color) {
   rows.insert(rows.begin(), TableRow{header.head, model::Severity::kInfo, header.names, header.values, {}});
   for (auto& row : rows) escape(row);
+  if (width > 0) omit_columns(rows, header.optional, width);
   auto widths = measure(rows);
   const auto fixed = widths.head + sum_of(widths.values);
   const bool in_one_line =
@@ -115,7 +128,13 @@ std::string lay_out(const TableHeader& header, std::vector<TableRow> rows, std::
     line = finish(std::move(line), width);
     text += color && i > 0 ? colored(line, row.head.size(), row.severity) : line;
     if (!in_one_line && !row.values.empty()) text += finish(indent + values, width);
-    if (!row.note.empty()) text += wrap(row.note, width, indent.size() + kGap.size());
+    const auto margin = indent.size() + kGap.size();
+    for (std::size_t n = 0; i > 0 && n < row.names.size(); ++n) {
+      if (columns(row.names[n]) > widths.names[n]) text += wrap(header.names[n] + ": " + row.names[n], width, margin);
+    }
+    for (const auto& note : row.notes) {
+      if (!note.empty()) text += wrap(note, width, margin);
+    }
   }
   return text;
 }

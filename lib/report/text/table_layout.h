@@ -1,6 +1,7 @@
 #pragma once
-// Fits a table into the terminal width and escapes every cell. On a narrow terminal, a row's values move to a second
-// line below its names.
+// Fits a table into the terminal width and escapes every cell. If the names do not fit, optional columns are
+// omitted first. A name that must still be shortened is repeated below its row. On a very narrow terminal, a row's
+// values move to a second line.
 
 #include <cstddef>
 #include <string>
@@ -17,13 +18,14 @@ struct TableRow {
   // Cells that hold names, such as a topic. They are left-aligned and shortened to fit the terminal.
   std::vector<std::string> names;
   std::vector<std::string> values;  // Cells that hold values, such as a size. They are right-aligned.
-  std::string note;                 // Optional text printed below the table row, word-wrapped.
+  std::vector<std::string> notes;   // Paragraphs printed below the table row, word-wrapped.
 };
 
 struct TableHeader {
   std::string head;
   std::vector<std::string> names;
   std::vector<std::string> values;
+  std::vector<std::string> optional = {};  // The `values` that may be omitted, least important first.
 };
 
 // Renders the header and the rows in at most `width` columns. A width of 0 means unlimited.

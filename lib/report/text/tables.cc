@@ -18,22 +18,33 @@ std::string title(const std::string& text, const TableOptions& options) {
   return "\n" + (options.color ? "\x1b[1m" + line.substr(0, line.size() - 1) + "\x1b[0m\n" : line);
 }
 
-TableRow row_of(const GroupRow& group) {
+// Drops "persistent://" on a terminal to save space. pulsar-admin accepts the short form too.
+std::string topic_text(std::string_view topic, const TableOptions& options) {
+  constexpr std::string_view kScheme = "persistent://";
+  if (options.width > 0 && topic.starts_with(kScheme)) topic.remove_prefix(kScheme.size());
+  return std::string(topic);
+}
+
+std::string group_topics_text(const GroupRow& group, const TableOptions& options) {
+  constexpr std::size_t kTopicsShown = 5;
+  const auto shown = std::min(group.topics.size(), kTopicsShown);
+  std::string text = shown == 1 ? "Topic: " : "Topics, largest first: ";
+  for (std::size_t i = 0; i < shown; ++i) text += (i == 0 ? "" : ", ") + topic_text(group.topics[i], options);
+  if (group.topics.size() > shown) text += fmt::format(" and {} more", group.topics.size() - shown);
+  return text;
+}
+
+TableRow row_of(const GroupRow& group, const TableOptions& options) {
   TableRow row;
   row.head = model::name_of(group.state);
   row.severity = group.severity;
   row.names = {std::string(group.group), std::string(group.ns)};
   row.values = {std::to_string(group.members), age_text(group), bytes_text(group.pinned_bytes),
                 bytes_text(group.reclaimable_bytes), model::name_of(group.origin)};
-  if (group.counts.size() > 1 || group.topics > 1 || group.silenced > 0 || group.owner) row.note = members_text(group);
+  if (group.counts.size() > 1 || group.topics.size() > 1 || group.silenced > 0 || group.owner)
+    row.notes = {members_text(group)};
+  row.notes.push_back(group_topics_text(group, options));
   return row;
-}
-
-// Drops "persistent://" on a terminal to save space. pulsar-admin accepts the short form too.
-std::string topic_text(std::string_view topic, const TableOptions& options) {
-  constexpr std::string_view kScheme = "persistent://";
-  if (options.width > 0 && topic.starts_with(kScheme)) topic.remove_prefix(kScheme.size());
-  return std::string(topic);
 }
 
 TableRow row_of(const SubscriptionRow& line, TimeMs now, const TableOptions& options) {
@@ -53,17 +64,17 @@ TableRow row_of(const SubscriptionRow& line, TimeMs now, const TableOptions& opt
   row.values = {age_text(worst, now), position,
                 subscription.backlog_entries ? std::to_string(*subscription.backlog_entries) : "-",
                 bytes_text(subscription.pinned_bytes), bytes_text(subscription.reclaimable_bytes)};
-  row.note = line.reason;
+  row.notes = {line.reason};
   return row;
 }
 
-TableRow row_of(const model::Finding& finding) {
+TableRow row_of(const model::Finding& finding, const TableOptions& options) {
   TableRow row;
   row.head = finding.rule;
   row.severity = finding.severity;
-  row.names = {finding.subject};
+  row.names = {topic_text(finding.subject, options)};
   row.values = {model::name_of(finding.severity)};
-  row.note = finding.summary;
+  row.notes = {finding.summary};
   return row;
 }
 
@@ -96,24 +107,34 @@ TableRow row_of(const model::RemovedCursor& removed, const TableOptions& options
 
 std::string findings_table(const model::Evaluation& evaluation, const TableOptions& options) {
   const auto overview = overview_of(evaluation);
-  std::string text =
-      wrap(fmt::format("{}  {}", format_iso8601(evaluation.at_ms), summary_text(overview)), options.width);
-  text += section("Groups of subscriptions with similar names",
-                  {"STATE", {"GROUP", "NAMESPACE"}, {"COUNT", "AGE", "PINNED", "RECLAIMABLE", "ORIGIN"}},
-                  overview.groups, options, [](const GroupRow& group) { return row_of(group); });
+  std::string text = wrap(fmt::format("{}  {}{}", format_iso8601(evaluation.at_ms),
+                                      options.interrupted ? "PARTIAL: " : "", summary_text(overview)),
+                          options.width);
   text += section(
-      "Subscriptions", {"STATE", {"TOPIC", "SUBSCRIPTION"}, {"AGE", "MARK-DELETE", "BACKLOG", "PINNED", "RECLAIMABLE"}},
-      overview.rows, options, [&](const SubscriptionRow& row) { return row_of(row, evaluation.at_ms, options); });
+      "Groups of subscriptions with similar names",
+      {"STATE", {"GROUP", "NAMESPACE"}, {"COUNT", "AGE", "PINNED", "RECLAIMABLE", "ORIGIN"}, {"ORIGIN", "PINNED"}},
+      overview.groups, options, [&](const GroupRow& group) { return row_of(group, options); });
+  text += section("Subscriptions",
+                  {"STATE",
+                   {"TOPIC", "SUBSCRIPTION"},
+                   {"AGE", "MARK-DELETE", "BACKLOG", "PINNED", "RECLAIMABLE"},
+                   {"MARK-DELETE", "BACKLOG", "PINNED"}},
+                  overview.rows, options,
+                  [&](const SubscriptionRow& row) { return row_of(row, evaluation.at_ms, options); });
   text += section("Other findings", {"RULE", {"SUBJECT"}, {"SEVERITY"}}, overview.findings, options,
-                  [](const model::Finding* finding) { return row_of(*finding); });
-  text +=
-      section("Deleted in the last 24 hours",
-              {"LAST STATE", {"TOPIC", "SUBSCRIPTION"}, {"EXPECTED", "FREED", "FROM OPEN LEDGER"}}, evaluation.removed,
-              options, [&](const model::RemovedCursor& removed) { return row_of(removed, options); });
+                  [&](const model::Finding* finding) { return row_of(*finding, options); });
+  text += section(
+      "Deleted in the last 24 hours",
+      {"LAST STATE", {"TOPIC", "SUBSCRIPTION"}, {"EXPECTED", "FREED", "FROM OPEN LEDGER"}, {"FROM OPEN LEDGER"}},
+      evaluation.removed, options, [&](const model::RemovedCursor& removed) { return row_of(removed, options); });
   if (overview.groups.empty() && overview.rows.empty() && overview.findings.empty()) {
-    text += title("No findings.", options);
+    text += title(options.interrupted ? "No findings so far." : "No findings.", options);
   }
-  text += "\n" + wrap(escape_unprintable(coverage_text(evaluation)), options.width);
+  // The coverage counts a topic as evaluated before it is inspected, which would overstate an interrupted scan.
+  const auto coverage = options.interrupted ? "The scan was interrupted, so these results are partial. Abandoned "
+                                              "subscriptions that it did not reach are missing or shown as idle."
+                                            : coverage_text(evaluation);
+  text += "\n" + wrap(escape_unprintable(coverage), options.width);
   for (const auto& problem : options.problems)
     text += wrap("Incomplete data: " + escape_unprintable(problem), options.width);
   return text;

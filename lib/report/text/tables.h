@@ -15,6 +15,7 @@ struct TableOptions {
   bool color = false;
   std::size_t rows = 20;              // Maximum number of rows per section.
   std::vector<std::string> problems;  // Polling errors, shown at the end of the report.
+  bool interrupted = false;           // Marks the report as the partial result of an interrupted scan.
 };
 
 std::string findings_table(const model::Evaluation& evaluation, const TableOptions& options);

@@ -192,9 +192,10 @@ Error bad_query(const std::string& text) { return {Errc::kConfig, text}; }
 
 }  // namespace
 
-std::string findings_json(const model::Evaluation& evaluation) {
+std::string findings_json(const model::Evaluation& evaluation, bool interrupted) {
   JsonWriter json;
   json.begin_object();
+  if (interrupted) json.member("partial", true);
   json.member("at_ms", evaluation.at_ms);
   json.key("cursors");
   json.begin_array();

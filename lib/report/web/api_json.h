@@ -13,8 +13,9 @@
 
 namespace tidemark::report {
 
-// Returns the complete evaluation as {at_ms, cursors, findings, removed, coverage}.
-std::string findings_json(const model::Evaluation& evaluation);
+// Returns the complete evaluation as {at_ms, cursors, findings, removed, coverage}. The result of an
+// `interrupted` scan also has "partial": true.
+std::string findings_json(const model::Evaluation& evaluation, bool interrupted = false);
 
 // The query parameters of /api/v1/cursors. An empty member matches every cursor.
 struct CursorFilter {

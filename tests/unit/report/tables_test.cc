@@ -105,6 +105,20 @@ TEST_CASE("no line is wider than the terminal") {
   }
 }
 
+TEST_CASE("at 80 columns a row stays on one line and shortened names are repeated in full") {
+  const std::string topic = "logistics/warehouse-europe/shipment-status-updates";
+  model::Evaluation evaluation;
+  evaluation.cursors.push_back(report_samples::cursor("persistent://" + topic, "billing", State::kAbandoned));
+  TableOptions options;
+  options.width = 80;
+  const auto text = findings_table(evaluation, options);
+  CHECK_FALSE(contains(line_with(text, {"STATE", "TOPIC", "AGE", "RECLAIMABLE"}), "MARK-DELETE"));
+  CHECK(contains(text, "TOPIC: " + topic));
+  options.width = 160;
+  CHECK(contains(findings_table(evaluation, options), "MARK-DELETE"));
+  CHECK_FALSE(contains(findings_table(evaluation, options), "TOPIC: "));
+}
+
 TEST_CASE("color adds only escape sequences to the text") {
   TableOptions options;
   options.width = 120;
