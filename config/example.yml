@@ -47,10 +47,10 @@ poll:
   interval: 1m
   # How often to list brokers, namespaces, policies and topics.
   topology_interval: 10m
-  # Rate limit per broker for detailed stats of individual topics.
-  topic_requests_per_second: 5
-  # Rate limit per cluster for reading the metadata of unloaded topics.
-  metadata_requests_per_second: 20
+  # Rate limit per broker for detailed stats of individual topics. auto is 5 for serve and up to 500 for a one-time scan.
+  topic_requests_per_second: auto
+  # Rate limit per cluster for reading the metadata of unloaded topics. auto is 20 for serve and up to 500 for a one-time scan.
+  metadata_requests_per_second: auto
   # Maximum concurrent requests per broker.
   requests_in_flight: 2
   # Timeout for each request other than broker stats.

@@ -14,11 +14,16 @@
 
 namespace tidemark::daemon {
 
+std::size_t terminal_width(int descriptor) {
+  winsize size{};
+  if (ioctl(descriptor, TIOCGWINSZ, &size) != 0 || size.ws_col == 0) return 80;
+  return size.ws_col;
+}
+
 report::TableOptions terminal_options() {
   report::TableOptions options;
-  winsize size{};
   if (isatty(STDOUT_FILENO) == 0) return options;
-  if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0) options.width = size.ws_col;
+  options.width = terminal_width(STDOUT_FILENO);
   options.color = std::getenv("NO_COLOR") == nullptr;
   return options;
 }
@@ -28,6 +33,7 @@ namespace {
 std::string table(const PrintablePoll& printable) {
   auto options = terminal_options();
   options.problems = printable.problems;
+  options.interrupted = printable.interrupted;
   return (printable.continuation ? "\n" : "") + report::findings_table(printable.evaluation, options);
 }
 
@@ -49,7 +55,7 @@ int print_nagios_unknown(const Error& error) {
 
 void print_findings(const PrintablePoll& printable, const OutputArguments& output) {
   if (output.format == "json") {
-    std::cout << report::findings_json(printable.evaluation) << "\n";
+    std::cout << report::findings_json(printable.evaluation, printable.interrupted) << "\n";
   } else if (output.format == "csv") {
     std::cout << (printable.continuation ? "" : report::csv_header()) << report::csv_rows(printable.evaluation);
   } else if (output.format == "prometheus") {
@@ -64,6 +70,7 @@ void print_findings(const PrintablePoll& printable, const OutputArguments& outpu
 
 int exit_status(const PrintablePoll& printable, const OutputArguments& output) {
   if (!std::cout) return fail(Error{Errc::kIo, "standard output: write failed; check for a full disk"}, output);
+  if (printable.interrupted) return kUnreachable;
   if (output.is_nagios()) return static_cast<int>(check_status(printable.evaluation, check_options(printable, output)));
   // "never" is not a severity, so with `--fail-on never` no finding affects the exit code.
   const auto min_severity = model::severity_named(output.fail_on);

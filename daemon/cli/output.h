@@ -20,14 +20,19 @@ struct PrintablePoll {
   bool partial = false;               // Part of the cluster could not be evaluated.
   bool continuation = false;  // True if an earlier poll has already been printed. The CSV header is then omitted.
   report::MetricLimits limits;
+  bool interrupted = false;  // A signal ended the scan early.
 };
+
+// Returns the number of columns of the terminal at `descriptor`, or 80 if it does not report a size.
+std::size_t terminal_width(int descriptor);
 
 // Returns the table width and color setting that suit standard output.
 report::TableOptions terminal_options();
 
 void print_findings(const PrintablePoll& printable, const OutputArguments& output);
 
-// Returns the first exit code that applies: kUsage if writing to stdout failed, kFindings if a finding reaches
+// Returns the first exit code that applies: kUsage if writing to stdout failed, kUnreachable if interrupted, kFindings
+// if a finding reaches
 // --fail-on, kPartial for a partial result with --strict, or kClean. The nagios format uses the Nagios plugin codes.
 int exit_status(const PrintablePoll& printable, const OutputArguments& output);
 

@@ -1,62 +1,19 @@
 #include "daemon/cli/single_scan.h"
 
-#include <fmt/format.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <iostream>
 #include <optional>
 #include <string>
-#include <utility>
-#include <vector>
 
-#include "base/units.h"
+#include "daemon/cli/progress_bar.h"
 #include "daemon/cli/run_blocking.h"
 #include "daemon/cli/saved_state.h"
 #include "report/text/display_text.h"
 
 namespace tidemark::daemon {
 namespace {
-
-// Shows the remaining time and the oldest pending request on one line of stderr, if stderr is a terminal.
-class Progress final : public collect::Observer {
- public:
-  explicit Progress(double requests_per_second) : rate_(requests_per_second), enabled_(isatty(STDERR_FILENO) != 0) {}
-
-  void on_request_start(pulsar::Endpoint endpoint, const std::string& name) override {
-    pending_.emplace_back(endpoint, name);
-    show();
-  }
-  void on_request_end(pulsar::Endpoint endpoint, const std::string& name) override {
-    pending_.erase(std::find(pending_.begin(), pending_.end(), std::pair(endpoint, name)));
-    show();
-  }
-  void on_progress(std::size_t inspected, std::size_t waiting) override {
-    const auto left = Duration{static_cast<std::int64_t>(2000.0 * static_cast<double>(waiting) / rate_)};
-    status_ = fmt::format("inspected {}, {} remaining (about {}); ", counted(inspected, "topic"), waiting,
-                          format_duration(left));
-    show();
-  }
-  void clear() const {
-    if (enabled_) std::cerr << "\r\x1b[K" << std::flush;
-  }
-
- private:
-  void show() const {
-    if (!enabled_ || pending_.empty()) return;
-    const auto& [endpoint, name] = pending_.front();
-    std::cerr << fmt::format("\r{}waiting for {} ({})\x1b[K", status_, report::escape_unprintable(name),
-                             pulsar::name_of(endpoint))
-              << std::flush;
-  }
-
-  double rate_;
-  bool enabled_;
-  std::string status_;
-  std::vector<std::pair<pulsar::Endpoint, std::string>> pending_;
-};
 
 std::string first_problem(const PollResult& result) {
   for (const auto& broker : result.snapshot->brokers) {
@@ -109,11 +66,11 @@ boost::asio::awaitable<PollResult> resume_and_poll(ClusterMonitor* monitor) {
 }  // namespace
 
 Result<PollResult> scan_once(const settings::Settings& settings, const settings::Cluster& cluster,
-                             const inventory::Filter& filter) {
+                             const inventory::Filter& filter, OnInterrupt on_interrupt) {
   boost::asio::io_context io(1);
   boost::asio::thread_pool pool(1);
   report::SelfMetrics metrics(TIDEMARK_VERSION, "");
-  Progress progress(settings.poll.topic_requests_per_second);
+  ProgressBar progress(io);
   MonitorOptions options;
   options.single_scan = true;
   options.filter = filter;
@@ -123,12 +80,17 @@ Result<PollResult> scan_once(const settings::Settings& settings, const settings:
   auto* running = monitor->get();
   const auto state = load_saved_state(settings, *running, SystemClock{}.now());
   if (!state.empty()) std::cerr << "tidemark: " << report::escape_unprintable(state) << std::endl;
+  progress.show();
   bool interrupted = false;
   auto result = run_blocking(io, resume_and_poll(running), [running, &interrupted] {
     interrupted = true;
     running->stop();
   });
-  progress.clear();
+  progress.hide();
+  result.interrupted = interrupted;
+  if (interrupted && on_interrupt == OnInterrupt::kReturnPartial && result.reached() &&
+      result.evaluation->coverage.listed > 0)
+    return result;
   if (interrupted) return Error{Errc::kCancelled, "scan interrupted; no results"};
   if (!result.reached()) return Error{Errc::kNetwork, first_problem(result)};
   if (auto error = empty_scan_error(filter, result)) return *error;

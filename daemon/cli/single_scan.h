@@ -7,10 +7,13 @@
 
 namespace tidemark::daemon {
 
+// What a scan does on SIGINT or SIGTERM.
+enum class OnInterrupt { kFail, kReturnPartial };
+
 // Polls and evaluates a cluster once. Reads history from the daemon's state file if there is one, and shows progress if
 // stderr is a terminal. Returns kNetwork if the topics cannot be listed, kConfig if nothing matches `filter`, and
-// kCancelled if interrupted.
+// kCancelled if interrupted. With kReturnPartial, an interrupted scan fails only if it has not found any topics yet.
 Result<PollResult> scan_once(const settings::Settings& settings, const settings::Cluster& cluster,
-                             const inventory::Filter& filter);
+                             const inventory::Filter& filter, OnInterrupt on_interrupt = OnInterrupt::kFail);
 
 }  // namespace tidemark::daemon

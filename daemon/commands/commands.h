@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "daemon/cli/next_step.h"
 #include "daemon/cli/options.h"
 
 namespace tidemark::daemon {
@@ -20,6 +21,7 @@ struct ScanArguments {
   ConfigArguments common;
   FilterArguments filter;
   OutputArguments output;
+  ReusableArguments reusable;
 };
 int run(const ScanArguments& arguments);
 

@@ -10,6 +10,7 @@
 #include "base/units.h"
 #include "daemon/cli/options.h"
 #include "daemon/cli/output_file.h"
+#include "daemon/cli/progress_bar.h"
 #include "daemon/cli/run_blocking.h"
 #include "daemon/commands/commands.h"
 #include "daemon/monitor/cluster_monitor.h"
@@ -21,9 +22,10 @@ namespace {
 
 namespace asio = boost::asio;
 
-class RecordingObserver final : public collect::Observer {
+class RecordingObserver final : public ProgressBar {
  public:
-  RecordingObserver(std::ostream& out, recording::Anonymizer* anonymizer) : writer_(out, anonymizer) {}
+  RecordingObserver(asio::io_context& io, std::ostream& out, recording::Anonymizer* anonymizer)
+      : ProgressBar(io), writer_(out, anonymizer) {}
 
   recording::RecordingWriter& writer() { return writer_; }
 
@@ -155,7 +157,7 @@ int run(const RecordArguments& arguments) {
   io.restart();
 
   recording::Anonymizer anonymizer;
-  RecordingObserver observer(file.stream(), arguments.anonymize ? &anonymizer : nullptr);
+  RecordingObserver observer(io, file.stream(), arguments.anonymize ? &anonymizer : nullptr);
   MonitorOptions options;
   options.filter = *filter;
   options.observer = &observer;
@@ -171,11 +173,15 @@ int run(const RecordArguments& arguments) {
   job->timers = &timers;
   job->interval = settings->poll.interval;
   job->duration = *duration;
+  if (options.single_scan && arguments.out != "-") observer.show();
   const int polls = run_blocking(io, record(job), [&] {
+    interrupted = true;
     timers.close();
     job->monitor->stop();
   });
+  observer.hide();
   if (auto done = file.finish(); !done) return fail(done.error());
+  if (interrupted && options.single_scan) return fail(Error{Errc::kCancelled, "interrupted; the recording is partial"});
   if (!job->reached) return fail(Error{Errc::kNetwork, cluster->url + ": no broker responded"});
   std::cerr << "recorded " << counted(polls, "poll") << " of " << identity.name << " (" << identity.version << ")"
             << std::endl;

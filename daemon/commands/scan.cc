@@ -2,6 +2,7 @@
 #include <iostream>
 
 #include "base/log.h"
+#include "daemon/cli/next_step.h"
 #include "daemon/cli/options.h"
 #include "daemon/cli/output.h"
 #include "daemon/cli/single_scan.h"
@@ -18,16 +19,25 @@ int run(const ScanArguments& arguments) {
   auto filter = parse_filter(arguments.filter);
   if (!filter) return fail(filter.error(), arguments.output);
   log::set_level(settings->log.level);
-  const auto result = scan_once(*settings, *cluster, *filter);
+  // Nagios and Prometheus would take the findings that a partial result lacks as resolved.
+  const bool needs_all = arguments.output.is_nagios() || arguments.output.format == "prometheus";
+  const auto result =
+      scan_once(*settings, *cluster, *filter, needs_all ? OnInterrupt::kFail : OnInterrupt::kReturnPartial);
   if (!result) return fail(result.error(), arguments.output);
   const auto problems = result->problem_lines();
   if (!arguments.output.shows_problems()) {
     for (const auto& line : problems) std::cerr << "tidemark: " << report::escape_unprintable(line) << "\n";
   }
   const PrintablePoll printable{
-      *result->snapshot,          *result->evaluation, problems, result->partial() || !problems.empty(), false,
-      metric_limits_of(*settings)};
+      *result->snapshot,           *result->evaluation, problems, result->partial() || !problems.empty(), false,
+      metric_limits_of(*settings), result->interrupted};
   print_findings(printable, arguments.output);
+  if (arguments.output.format == "table") {
+    std::cout << next_step(*result->evaluation, !problems.empty(), arguments.reusable, terminal_options().width)
+              << std::flush;
+  } else if (result->interrupted) {
+    std::cerr << "tidemark: scan interrupted; the results are partial\n";
+  }
   return exit_status(printable, arguments.output);
 }
 

@@ -144,7 +144,8 @@ ClusterMonitor::ClusterMonitor(asio::any_io_executor io, asio::thread_pool& pool
       fetcher_(*client_, connection.credentials, connection.seed, connection.bookies, connection.fetch),
       inventory_(with_overrides(inventory_options_of(settings, cluster, connection), options)),
       observer_(metrics, options.observer),
-      poller_(io, fetcher_, inventory_, observer_, with_overrides(poll_options_of(settings, cluster), options)) {
+      poller_(io, fetcher_, inventory_, observer_,
+              with_overrides(poll_options_of(settings, cluster, options.single_scan), options)) {
   if (!cluster.name.empty()) observer_.set_cluster(cluster.name);
 }
 

@@ -33,7 +33,8 @@ struct PollResult {
   std::shared_ptr<const model::Evaluation> evaluation;
   std::map<std::string, std::string> problems;  // Error messages, keyed by "HOST ENDPOINT".
   Duration took{0};
-  Duration clock_shift{0};  // How far stored timestamps were shifted after a system clock change.
+  Duration clock_shift{0};   // How far stored timestamps were shifted after a system clock change.
+  bool interrupted = false;  // True if a signal ended a one-time scan early.
 
   bool reached() const;  // True if at least one broker responded.
   bool partial() const;  // True if part of the cluster could not be evaluated.

@@ -15,6 +15,12 @@
 namespace tidemark::daemon {
 namespace {
 
+// The request rates per second that "auto" stands for. A daemon runs all the time and can spread its requests. In a
+// one-time scan a user is waiting, and the broker's latency usually limits the rate before kScanRate does.
+constexpr double kServeTopicRate = 5;
+constexpr double kServeMetadataRate = 20;
+constexpr double kScanRate = 500;
+
 http::Credentials credentials_of(const settings::Auth& auth) {
   if (!auth.token_file.empty()) return http::Credentials::token_file(auth.token_file);
   if (!auth.basic.user.empty()) return http::Credentials::basic(auth.basic.user, auth.basic.password_file);
@@ -171,8 +177,10 @@ inventory::Options inventory_options_of(const settings::Settings& settings, cons
   options.topology_interval = settings.poll.topology_interval;
   options.abandoned_after = settings.detect.abandoned_after;
   options.stuck_after = settings.detect.stuck_after;
-  options.topic_requests_per_second = settings.poll.topic_requests_per_second / cluster.shards;
-  options.metadata_requests_per_second = settings.poll.metadata_requests_per_second / cluster.shards;
+  options.topic_requests_per_second =
+      settings.poll.topic_requests_per_second.value_or(kServeTopicRate) / cluster.shards;
+  options.metadata_requests_per_second =
+      settings.poll.metadata_requests_per_second.value_or(kServeMetadataRate) / cluster.shards;
   options.healthy_sample_ratio = settings.poll.healthy_sample_ratio;
   options.max_tracked_objects = static_cast<std::size_t>(settings.poll.max_tracked_objects);
   options.load_topics = settings.poll.load_topics;
@@ -183,12 +191,16 @@ inventory::Options inventory_options_of(const settings::Settings& settings, cons
   return options;
 }
 
-collect::PollOptions poll_options_of(const settings::Settings& settings, const settings::Cluster& cluster) {
+collect::PollOptions poll_options_of(const settings::Settings& settings, const settings::Cluster& cluster,
+                                     bool single_scan) {
   collect::PollOptions options;
   // The configured request rates apply to the whole cluster, so divide them among the Tidemark processes (shards) that
   // monitor it.
-  options.topic_requests_per_second = settings.poll.topic_requests_per_second / cluster.shards;
-  options.metadata_requests_per_second = settings.poll.metadata_requests_per_second / cluster.shards;
+  options.topic_requests_per_second =
+      settings.poll.topic_requests_per_second.value_or(single_scan ? kScanRate : kServeTopicRate) / cluster.shards;
+  options.metadata_requests_per_second =
+      settings.poll.metadata_requests_per_second.value_or(single_scan ? kScanRate : kServeMetadataRate) /
+      cluster.shards;
   options.requests_in_flight = settings.poll.requests_in_flight;
   options.max_topic_bytes = static_cast<std::size_t>(settings.poll.max_topic_bytes);
   options.time_budget = settings.poll.interval * 9 / 10;

@@ -42,6 +42,7 @@ Result<std::unique_ptr<restore::PrometheusHistoryClient>> history_client_of(boos
 
 inventory::Options inventory_options_of(const settings::Settings& settings, const settings::Cluster& cluster,
                                         const Connection& connection);
-collect::PollOptions poll_options_of(const settings::Settings& settings, const settings::Cluster& cluster);
+collect::PollOptions poll_options_of(const settings::Settings& settings, const settings::Cluster& cluster,
+                                     bool single_scan);
 
 }  // namespace tidemark::daemon

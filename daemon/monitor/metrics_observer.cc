@@ -56,8 +56,8 @@ void MetricsObserver::on_broker_stats_end() {
   if (next_ != nullptr) next_->on_broker_stats_end();
 }
 
-void MetricsObserver::on_progress(std::size_t inspected, std::size_t waiting) {
-  if (next_ != nullptr) next_->on_progress(inspected, waiting);
+void MetricsObserver::on_progress(const std::string& queue, std::size_t completed, std::size_t remaining) {
+  if (next_ != nullptr) next_->on_progress(queue, completed, remaining);
 }
 
 }  // namespace tidemark::daemon

@@ -31,7 +31,7 @@ class MetricsObserver final : public collect::Observer {
   void on_broker_stats_topic(std::span<const std::string> path, std::string_view object) override;
   void on_broker_stats_end() override;
   bool is_recording() const override { return next_ != nullptr && next_->is_recording(); }
-  void on_progress(std::size_t inspected, std::size_t waiting) override;
+  void on_progress(const std::string& queue, std::size_t completed, std::size_t remaining) override;
 
  private:
   void apply(std::function<void()> update);

@@ -7,7 +7,9 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <type_traits>
 
+#include "base/units.h"
 #include "daemon/cli/output.h"
 #include "daemon/commands/commands.h"
 
@@ -33,6 +35,18 @@ void add_filter(CLI::App& command, FilterArguments& filter) {
   add_text(command, "--topic", "TOPIC", filter.topic, "Include only this topic and its partitions");
 }
 
+// Must be added after --set, because CLI11 stores options in the order of their definition.
+void add_abandoned_after(CLI::App& command, ConfigArguments& common) {
+  const auto store = [&common](const std::string& text) {
+    if (const auto length = parse_duration(text); !length)
+      throw CLI::ValidationError("--abandoned-after", length.error().text());
+    common.sets.push_back("detect.abandoned_after=" + text);
+  };
+  command
+      .add_option_function<std::string>("--abandoned-after", store, "Inactivity that counts as abandoned (default: 8d)")
+      ->type_name("TIME");
+}
+
 void add_output(CLI::App& command, OutputArguments& output) {
   command.add_option("--format", output.format, "Output format (default: table)")
       ->check(CLI::IsMember({"table", "json", "csv", "prometheus", "nagios"}));
@@ -49,12 +63,14 @@ CLI::Option* add_until(CLI::App& command, Recording& recording) {
 
 void add_options(CLI::App& command, ServeArguments& serve) {
   add_url(command, serve.common);
+  add_abandoned_after(command, serve.common);
   command.add_flag("--enable-reload", serve.enable_reload, "Allow unauthenticated reloads with POST /-/reload");
 }
 
 void add_options(CLI::App& command, ScanArguments& scan) {
   add_cluster(command, scan.common);
   add_filter(command, scan.filter);
+  add_abandoned_after(command, scan.common);
   add_output(command, scan.output);
 }
 
@@ -63,6 +79,7 @@ void add_options(CLI::App& command, CheckArguments& check) { add_url(command, ch
 void add_options(CLI::App& command, PlanArguments& plan) {
   add_cluster(command, plan.common);
   add_filter(command, plan.filter);
+  add_abandoned_after(command, plan.common);
   add_text(command, "--from", "FILE", plan.from.file, "Read a recording instead of a cluster")->excludes("--cluster");
   add_until(command, plan.from)->needs("--from");
   command.add_option("--via", plan.via, "Tool that the script calls (default: pulsar-admin)")
@@ -93,6 +110,7 @@ void add_options(CLI::App& command, ReplayArguments& replay) {
   add_until(command, replay.recording);
   command.add_flag("--each", replay.each, "Print the findings of every poll instead of only the last");
   add_filter(command, replay.filter);
+  add_abandoned_after(command, replay.common);
   add_output(command, replay.output);
   command.footer(
       "By default, replay reports held_without_cursor for any size and cause.\n"
@@ -109,6 +127,60 @@ void add_options(CLI::App& command, DemoArguments& demo) {
   command.add_option("--seed", demo.seed, "Random seed of the simulated cluster");
 }
 
+// Returns the arguments given to `command` that each other command accepts too. They are safe to print: options and
+// configuration keys only name the files that hold secrets, and a URL with a password is rejected.
+ReusableArguments reusable_arguments(const CLI::App& command) {
+  ReusableArguments reusable;
+  for (const auto* other : command.get_parent()->get_subcommands({})) {
+    auto& given = reusable[other->get_name()];
+    for (const auto* option : command.get_options()) {
+      const auto name = option->get_name();
+      if (name == "--format" || other->get_option_no_throw(name) == nullptr) continue;
+      for (const auto& value : option->results()) {
+        if (option->get_positional()) {
+          given.insert(given.begin(), GivenArgument{"", value});
+        } else if (option->get_expected_max() == 0) {
+          if (option->as<bool>()) given.push_back({name, ""});
+        } else if (!value.empty()) {
+          given.push_back({name, value});
+        }
+      }
+    }
+  }
+  return reusable;
+}
+
+void add_examples(CLI::App& app) {
+  const auto add = [](CLI::App* command, const std::string& examples) {
+    const auto notes = command->get_footer();
+    command->footer(notes + (notes.empty() ? "" : "\n\n") + "Examples:" + examples);
+  };
+  add(&app, R"(
+  tidemark demo
+  tidemark scan http://localhost:8080
+  tidemark scan --help)");
+  add(app.get_subcommand("scan"), R"(
+  tidemark scan http://localhost:8080
+  tidemark scan http://localhost:8080 --tenant shop --abandoned-after 2d
+  tidemark scan http://localhost:8080 --format json > findings.json
+
+The largest backlogs are inspected first. Ctrl-C prints the results so far.)");
+  add(app.get_subcommand("serve"), R"(
+  tidemark serve http://localhost:8080
+  tidemark serve --config tidemark.yml)");
+  add(app.get_subcommand("plan"), R"(
+  tidemark plan http://localhost:8080 --abandoned-after 30d --out plan.yaml
+  tidemark plan http://localhost:8080 --what-if expire=7d)");
+  add(app.get_subcommand("check"), R"(
+  tidemark check http://localhost:8080
+  tidemark check --config tidemark.yml)");
+  add(app.get_subcommand("record"), R"(
+  tidemark record http://localhost:8080 --out cluster.ndjson
+  tidemark record --from cluster.ndjson --anonymize --out public.ndjson)");
+  add(app.get_subcommand("replay"), R"(
+  tidemark replay cluster.ndjson --abandoned-after 30d)");
+}
+
 // Registers a subcommand. If it is selected, parsing runs it and stores its exit code in `status`.
 template <class Arguments>
 void add_command(CLI::App& app, int& status, const char* name, const char* help) {
@@ -117,12 +189,15 @@ void add_command(CLI::App& app, int& status, const char* name, const char* help)
   add_text(command, "--config,-c", "FILE", arguments->common.config, "YAML configuration file");
   command
       .add_option("--set", arguments->common.sets,
-                  "Set a configuration key, e.g. detect.abandoned_after=2d (repeatable)")
+                  "Set a configuration key, e.g. detect.stuck_after=1h (repeatable)")
       ->type_name("KEY=VALUE")
       ->allow_extra_args(false)  // Take one value per --set, so that a URL after it stays positional.
       ->take_all();
   add_options(command, *arguments);
-  command.callback([arguments, &status] { status = run(*arguments); });
+  command.callback([&, arguments] {
+    if constexpr (std::is_same_v<Arguments, ScanArguments>) arguments->reusable = reusable_arguments(command);
+    status = run(*arguments);
+  });
 }
 
 // Detects --format nagios in a command line that failed to parse, so that the error can be reported as UNKNOWN.
@@ -149,6 +224,7 @@ int run_command_line(int argc, const char* const* argv) {
   add_command<RecordArguments>(app, status, "record", "Save a cluster's API responses for replay");
   add_command<ReplayArguments>(app, status, "replay", "Analyze a recording offline");
   add_command<DemoArguments>(app, status, "demo", "Try Tidemark on a simulated cluster");
+  add_examples(app);
   try {
     app.parse(argc, argv);
   } catch (const CLI::Success& help) {

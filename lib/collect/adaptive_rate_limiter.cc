@@ -14,28 +14,37 @@ constexpr double kSlowFactor = 4;
 constexpr double kMinSlowMs = 250;
 constexpr double kJitter = 0.2;
 constexpr int kMaxFailures = 5;
+constexpr int kMaxRejections = 30;
+// A broker's httpRequestsMaxPerSecond is shared with other clients, so the rate recovers slowly after HTTP 429: it
+// doubles in about 350 responses.
+constexpr double kThrottleRecovery = 0.998;
 
 bool is_overload(int status) { return status == 0 || status == 429 || status == 412 || status >= 500; }
 
 }  // namespace
 
-AdaptiveRateLimiter::AdaptiveRateLimiter(double requests_per_second, std::uint64_t seed)
-    : spacing_ms_(requests_per_second > 0 ? 1000 / requests_per_second : 0),
-      random_(static_cast<std::uint32_t>(seed)) {}
+AdaptiveRateLimiter::AdaptiveRateLimiter(double requests_per_second, std::uint64_t seed, bool follow_latency)
+    : spacing_ms_(requests_per_second > 0 ? 1000 / requests_per_second : 0), random_(static_cast<std::uint32_t>(seed)) {
+  if (follow_latency) latency_.emplace();
+}
 
 std::int64_t AdaptiveRateLimiter::next_slot(std::int64_t now) {
   const auto at = std::max(next_ms_, static_cast<double>(now));
   std::uniform_real_distribution<double> jitter(1 - kJitter, 1 + kJitter);
   // Back off from a struggling broker even if the rate is unlimited.
-  const auto pause = slowdown_ > 1 ? std::max(spacing_ms_, 10.0) * slowdown_ : spacing_ms_;
+  const auto after_errors = slowdown_ > 1 ? std::max(spacing_ms_, 10.0) * slowdown_ : spacing_ms_;
+  const auto pause = std::max({after_errors, throttled_ms_, latency_ ? latency_->spacing_ms() : 0.0});
   next_ms_ = at + pause * jitter(random_);
   return static_cast<std::int64_t>(at);
 }
 
-bool AdaptiveRateLimiter::is_unresponsive() const { return failures_ >= kMaxFailures; }
+bool AdaptiveRateLimiter::is_unresponsive() const { return failures_ >= kMaxFailures || rejections_ >= kMaxRejections; }
 
 void AdaptiveRateLimiter::on_response(int status, Duration took) {
   failures_ = status == 0 ? failures_ + 1 : 0;
+  rejections_ = status == 429 ? rejections_ + 1 : 0;
+  throttled_ms_ = rejections_ == 1 ? std::clamp(1.5 * throttled_ms_, 20.0, 200.0) : throttled_ms_ * kThrottleRecovery;
+  if (latency_ && status == 200) latency_->add(took);
   const auto ms = static_cast<double>(took.count());
   const bool slow = usual_ms_ > 0 && ms > kMinSlowMs && ms > kSlowFactor * usual_ms_;
   if (is_overload(status) || slow) {

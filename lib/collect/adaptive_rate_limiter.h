@@ -3,16 +3,19 @@
 // gradually restore it. Times are milliseconds on the caller's steady clock. Not thread-safe.
 
 #include <cstdint>
+#include <optional>
 #include <random>
 
 #include "base/time.h"
+#include "collect/latency_backoff.h"
 
 namespace tidemark::collect {
 
 class AdaptiveRateLimiter {
  public:
-  // A rate of 0 means unlimited. `seed` initializes the random jitter between requests.
-  explicit AdaptiveRateLimiter(double requests_per_second, std::uint64_t seed);
+  // A rate of 0 means unlimited. `seed` initializes the random jitter between requests. Set `follow_latency` if
+  // the rate is high enough to load a broker: a moderate rise in latency then also reduces it (see LatencyBackoff).
+  explicit AdaptiveRateLimiter(double requests_per_second, std::uint64_t seed, bool follow_latency);
 
   // Counts one request against the rate limit and returns when it may be sent, which is `now` or later.
   std::int64_t next_slot(std::int64_t now);
@@ -21,7 +24,7 @@ class AdaptiveRateLimiter {
   // the rate.
   void on_response(int status, Duration took);
 
-  // Whether the last five requests all failed without a response.
+  // Whether the last five requests all failed without a response, or the last 30 with HTTP 429.
   bool is_unresponsive() const;
 
  private:
@@ -29,6 +32,10 @@ class AdaptiveRateLimiter {
   double slowdown_ = 1;
   int failures_ = 0;     // consecutive requests without a response
   double usual_ms_ = 0;  // moving average of the latency of normal responses
+  int rejections_ = 0;   // consecutive HTTP 429 responses
+  // The time between requests that keeps them below the server's own rate limit, learned from HTTP 429.
+  double throttled_ms_ = 0;
+  std::optional<LatencyBackoff> latency_;
   double next_ms_ = 0;
   std::minstd_rand random_;
 };

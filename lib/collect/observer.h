@@ -39,8 +39,9 @@ class Observer {
   // and reads broker stats from one broker at a time.
   virtual bool is_recording() const { return false; }
 
-  // Reports how many topics this poll has read and how many are still queued.
-  virtual void on_progress(std::size_t /*completed*/, std::size_t /*queued*/) {}
+  // Reports that a queue of per-topic requests completed `completed` more items and has `remaining` items left. The
+  // queues run in parallel: one per broker, and one for metadata requests.
+  virtual void on_progress(const std::string& /*queue*/, std::size_t /*completed*/, std::size_t /*remaining*/) {}
 };
 
 }  // namespace tidemark::collect

@@ -18,6 +18,8 @@ using pulsar::Endpoint;
 // Each broker has a request queue, named by its ID. Metadata requests share this cluster-wide queue.
 constexpr const char* kMetadataQueue = "metadata";
 constexpr Duration kForever = std::chrono::hours{24 * 365};
+// The growing pauses between this many retries outlast the one-second window of a broker's rate limit.
+constexpr int kMaxRetries = 7;
 
 std::int64_t steady_ms() {
   return std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now().time_since_epoch()).count();
@@ -63,6 +65,10 @@ std::vector<inventory::Request> next_requests(inventory::RequestScheduler& sched
   return {};
 }
 
+std::size_t queue_length(const inventory::RequestScheduler& scheduler, const std::string& queue) {
+  return queue == kMetadataQueue ? scheduler.metadata_queue_length() : scheduler.inspection_queue_length(queue);
+}
+
 }  // namespace
 
 namespace asio = boost::asio;
@@ -85,7 +91,6 @@ asio::awaitable<std::shared_ptr<const model::Snapshot>> Poller::poll(TimeMs at) 
   at_ = at;
   started_ms_ = steady_ms();
   deadline_ms_ = started_ms_ + options_.time_budget.count();
-  completed_ = 0;
   new_problems_.clear();
   attempted_.clear();
   inventory_.begin_poll(at);
@@ -134,26 +139,33 @@ asio::awaitable<void> Poller::poll_topics() {
   for (const auto& broker : inventory_.state().topology.brokers()) {
     for (int i = 0; i < options_.requests_in_flight; ++i) tasks.spawn("topic requests", drain_queue(broker));
   }
-  tasks.spawn("metadata requests", drain_queue(kMetadataQueue));
+  const int metadata_in_flight = inventory_.options().single_scan ? options_.requests_in_flight : 1;
+  for (int i = 0; i < metadata_in_flight; ++i) tasks.spawn("metadata requests", drain_queue(kMetadataQueue));
   co_await tasks.idle(kForever);
 }
 
 asio::awaitable<void> Poller::drain_queue(std::string queue) {
   auto& scheduler = inventory_.scheduler();
   auto& limiter = limiter_of(queue);
+  observer_.on_progress(queue, 0, queue_length(scheduler, queue));
   // A one-time scan has no deadline, so it must give up on a broker that stopped responding.
   while (!should_stop() && !(inventory_.options().single_scan && limiter.is_unresponsive())) {
     auto requests = next_requests(scheduler, queue);
-    if (requests.empty()) co_return;
+    if (requests.empty()) break;
     for (auto& request : requests) {
-      const auto now = steady_ms();
-      const Duration delay{limiter.next_slot(now) - now};
-      if (delay.count() > 0) co_await timers_.sleep_for(delay);
+      co_await wait_for_slot(&limiter);
       if (stopped_) co_return;
       co_await send_buffered(std::move(request));
     }
-    observer_.on_progress(++completed_, scheduler.inspection_queue_length() + scheduler.metadata_queue_length());
+    observer_.on_progress(queue, 1, queue_length(scheduler, queue));
   }
+  observer_.on_progress(queue, 0, 0);
+}
+
+asio::awaitable<void> Poller::wait_for_slot(AdaptiveRateLimiter* limiter) {
+  const auto now = steady_ms();
+  const Duration delay{limiter->next_slot(now) - now};
+  if (delay.count() > 0) co_await timers_.sleep_for(delay);
 }
 
 asio::awaitable<void> Poller::send_all(std::vector<Request> requests, std::int64_t concurrency) {
@@ -177,7 +189,22 @@ asio::awaitable<void> Poller::send_from(std::shared_ptr<std::deque<Request>> req
   }
 }
 
+// A one-time scan has no next poll, so it retries a request that the server's rate limit rejected.
 asio::awaitable<Poller::Outcome> Poller::fetch(Request request, http::BodySink sink) {
+  auto& limiter = limiter_of(is_metadata(request.endpoint) ? kMetadataQueue : request.name);
+  for (int retries = inventory_.options().single_scan ? kMaxRetries : 0;; --retries) {
+    auto outcome = co_await fetch_once(request, sink);
+    const auto& exchange = outcome.exchange;
+    const bool rejected = exchange.status == 429;
+    if (exchange.took || rejected)
+      limiter.on_response(normalized_status(request.endpoint, exchange.status), exchange.took.value_or(Duration{0}));
+    if (!rejected || retries == 0 || limiter.is_unresponsive()) co_return outcome;
+    co_await wait_for_slot(&limiter);
+    if (stopped_) co_return outcome;
+  }
+}
+
+asio::awaitable<Poller::Outcome> Poller::fetch_once(Request request, http::BodySink sink) {
   attempted_.insert(problem_key(request, /*unreachable=*/false));
   attempted_.insert(problem_key(request, /*unreachable=*/true));
   const auto start = steady_ms();
@@ -209,8 +236,6 @@ asio::awaitable<void> Poller::send_buffered(Request request) {
   auto& exchange = outcome.exchange;
   if (exchange.status != 0) exchange.body = std::move(body);
   report(request, outcome.error);
-  auto& limiter = limiter_of(is_metadata(request.endpoint) ? kMetadataQueue : request.name);
-  limiter.on_response(normalized_status(request.endpoint, exchange.status), *exchange.took);
   observer_.on_exchange(exchange);
   report(request, with_url(request, inventory_.ingest(exchange)));
 }
@@ -259,7 +284,8 @@ bool Poller::should_stop() const {
 
 AdaptiveRateLimiter& Poller::limiter_of(const std::string& queue) {
   auto rate = queue == kMetadataQueue ? options_.metadata_requests_per_second : options_.topic_requests_per_second;
-  return limiters_.try_emplace(queue, rate, std::hash<std::string>{}(queue)).first->second;
+  return limiters_.try_emplace(queue, rate, std::hash<std::string>{}(queue), inventory_.options().single_scan)
+      .first->second;
 }
 
 std::optional<Error> Poller::with_url(const Request& request, const Result<void>& result) const {
@@ -267,7 +293,8 @@ std::optional<Error> Poller::with_url(const Request& request, const Result<void>
 }
 
 void Poller::report(const Request& request, const std::optional<Error>& error, std::int64_t invalid_parts) {
-  if (!error) return;
+  // A request that was cancelled after stop() is not a problem of the cluster.
+  if (!error || stopped_) return;
   if (is_decode_error(*error)) observer_.on_decode_error(request.endpoint, *error, invalid_parts);
   // Do not warn about a failed request to a discovered bookie, because its HTTP port is only a guess. Invalid responses
   // and failed ledger list requests are still reported.

@@ -69,6 +69,8 @@ class Poller {
   boost::asio::awaitable<void> stream_topic_list(Request request);
   boost::asio::awaitable<void> stream_broker_stats(Request request);
   boost::asio::awaitable<Outcome> fetch(Request request, http::BodySink sink);
+  boost::asio::awaitable<Outcome> fetch_once(Request request, http::BodySink sink);
+  boost::asio::awaitable<void> wait_for_slot(AdaptiveRateLimiter* limiter);
   bool should_stop() const;
   AdaptiveRateLimiter& limiter_of(const std::string& queue);
   std::optional<Error> with_url(const Request& request, const Result<void>& result) const;
@@ -89,7 +91,6 @@ class Poller {
   TimeMs at_ = 0;
   std::int64_t started_ms_ = 0;   // start of the poll on the steady clock
   std::int64_t deadline_ms_ = 0;  // end of the time budget on the steady clock
-  std::size_t completed_ = 0;
   bool stopped_ = false;
 };
 

@@ -3,6 +3,7 @@
 // empty string means "not set". Secrets are referenced by file path and never stored here.
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -67,10 +68,10 @@ struct Cluster {
 struct Poll {
   Duration interval = std::chrono::seconds{60};
   Duration topology_interval = std::chrono::minutes{10};
-  double topic_requests_per_second = 5;  // Rate limit per broker.
+  std::optional<double> topic_requests_per_second;  // Rate limit per broker. Empty means "auto".
   int max_tracked_objects = 5000000;
-  double metadata_requests_per_second = 20;  // Rate limit per cluster.
-  int requests_in_flight = 2;                // Concurrency limit per broker.
+  std::optional<double> metadata_requests_per_second;  // Rate limit per cluster. Empty means "auto".
+  int requests_in_flight = 2;                          // Concurrency limit per broker.
   Duration request_timeout = std::chrono::seconds{30};
   Duration broker_stats_idle_timeout = std::chrono::seconds{30};
   Duration broker_stats_timeout = std::chrono::minutes{5};

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -89,6 +90,21 @@ using DurationRange = Ranged<DurationTraits>;
 using Size = Ranged<SizeTraits>;
 using IntegerRange = Ranged<IntegerTraits>;
 using Real = Ranged<RealTraits>;
+
+// A number in `range`, or "auto", which is stored as an empty optional.
+struct RealOrAuto {
+  Real range;
+
+  Result<std::optional<double>> parse(std::string_view text) const {
+    if (text == "auto") return std::optional<double>{};
+    const auto value = range.parse(text);
+    if (!value) return value.error();
+    return std::optional(*value);
+  }
+  Result<void> check(std::optional<double> value) const { return value ? range.check(*value) : Result<void>{}; }
+  static std::string print(std::optional<double> value) { return value ? Real::print(*value) : "auto"; }
+  std::string describe() const { return range.describe() + ", or auto"; }
+};
 
 // Returns an error that lists the allowed values and suggests the closest one.
 Error not_one_of(std::string_view text, const std::vector<std::string>& words);

@@ -1,0 +1,59 @@
+#include "daemon/cli/next_step.h"
+
+#include <algorithm>
+#include <cctype>
+#include <string_view>
+
+#include "report/text/display_text.h"
+#include "report/text/table_layout.h"
+
+namespace tidemark::daemon {
+namespace {
+
+std::string quoted_if_needed(const std::string& word) {
+  const auto is_plain = [](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
+           std::string_view("-_./:=,+").find(c) != std::string_view::npos;
+  };
+  if (std::ranges::all_of(word, is_plain)) return word;
+  std::string text = "'";
+  for (const char c : report::escape_unprintable(word)) text += c == '\'' ? std::string("'\\''") : std::string(1, c);
+  return text + "'";
+}
+
+std::string wrapped_command(const std::string& command, const std::vector<GivenArgument>& arguments,
+                            std::size_t width) {
+  constexpr std::string_view kContinuation = " \\";
+  std::string text;
+  std::string line = "  tidemark " + command;
+  for (const auto& [name, value] : arguments) {
+    const auto words = " " + name + (name.empty() || value.empty() ? "" : " ") + quoted_if_needed(value);
+    if (width > 0 && report::columns(line + words) + kContinuation.size() > width) {
+      text.append(line).append(kContinuation).append("\n");
+      line = "   ";
+    }
+    line += words;
+  }
+  return text + line + "\n";
+}
+
+}  // namespace
+
+std::string next_step(const model::Evaluation& evaluation, bool requests_failed, const ReusableArguments& arguments,
+                      std::size_t width) {
+  const auto suggest = [&](const std::string& command, std::string_view sentence) {
+    auto given = arguments.at(command);
+    if (command == "plan") given.push_back({"--out", "plan.yaml"});
+    return "\n" + report::wrap(sentence, width) + wrapped_command(command, given, width);
+  };
+  const auto is_removable = [](const model::CursorVerdict& cursor) {
+    return cursor.kind == model::CursorKind::kSubscription && !cursor.silence &&
+           (cursor.state == model::State::kAbandoned || cursor.state == model::State::kUnused);
+  };
+  if (std::ranges::any_of(evaluation.cursors, is_removable))
+    return suggest("plan", "Next, write a cleanup plan to review. This deletes nothing:");
+  if (requests_failed) return suggest("check", "Next, find out why the data is incomplete:");
+  return suggest("serve", "Next, monitor the cluster to track how long subscriptions stay inactive:");
+}
+
+}  // namespace tidemark::daemon

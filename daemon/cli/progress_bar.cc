@@ -1,0 +1,76 @@
+#include "daemon/cli/progress_bar.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <chrono>
+#include <iostream>
+
+#include "base/units.h"
+#include "daemon/cli/output.h"
+#include "report/text/display_text.h"
+
+namespace tidemark::daemon {
+namespace {
+
+constexpr Duration kRedrawInterval{200};
+// A request that has been pending for this long is shown instead of the remaining time.
+constexpr Duration kStalledAfter{3000};
+
+Duration steady_time() {
+  return std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now().time_since_epoch());
+}
+
+}  // namespace
+
+void ProgressBar::show() {
+  if (isatty(STDERR_FILENO) == 0) return;
+  visible_ = true;
+  // A line that reaches the last column would wrap, and could then not be overwritten.
+  const auto width = terminal_width(STDERR_FILENO) - 1;
+  std::cerr << "\r" + report::shorten(line(width), width) + "\x1b[K" << std::flush;
+  timer_.expires_after(kRedrawInterval);
+  timer_.async_wait([this](const boost::system::error_code& cancelled) {
+    if (!cancelled) show();
+  });
+}
+
+void ProgressBar::hide() {
+  timer_.cancel();
+  if (visible_) std::cerr << "\r\x1b[K" << std::flush;
+  visible_ = false;
+}
+
+void ProgressBar::on_request_start(pulsar::Endpoint endpoint, const std::string& name) {
+  pending_.push_back({endpoint, name, steady_time()});
+}
+
+void ProgressBar::on_request_end(pulsar::Endpoint endpoint, const std::string& name) {
+  pending_.erase(std::ranges::find_if(
+      pending_, [&](const auto& request) { return request.endpoint == endpoint && request.server == name; }));
+}
+
+void ProgressBar::on_progress(const std::string& queue, std::size_t completed, std::size_t remaining) {
+  if (visible_) estimate_.update(queue, completed, remaining, steady_time());
+}
+
+std::string ProgressBar::line(std::size_t width) const {
+  const auto now = steady_time();
+  const auto fraction = estimate_.fraction();
+  const auto percent = static_cast<std::size_t>(100 * fraction.value_or(0));
+  if (!pending_.empty() && (!fraction || now - pending_.front().sent >= kStalledAfter)) {
+    const auto& oldest = pending_.front();
+    return fmt::format("{}: waiting for {} ({})", fraction ? fmt::format("{}% done", percent) : "Listing topics",
+                       report::escape_unprintable(oldest.server), pulsar::name_of(oldest.endpoint));
+  }
+  if (!fraction) return "Listing topics";
+  if (percent == 100) return "Evaluating subscriptions";
+  const auto cells = std::min<std::size_t>(40, width / 3);
+  auto text = fmt::format("Inspecting topics [{:-<{}}] {:2}%", std::string(cells * percent / 100, '#'), cells, percent);
+  if (const auto left = estimate_.time_left(now))
+    text += "  ETA " + format_duration(std::chrono::ceil<std::chrono::seconds>(*left));
+  return text;
+}
+
+}  // namespace tidemark::daemon

@@ -1,0 +1,175 @@
+"""Request order, backoff, interruption and terminal output of a one-time scan."""
+import contextlib
+import json
+import os
+import pty
+import re
+import select
+import shlex
+import signal
+import subprocess
+import termios
+
+import pytest
+
+from support.fake_broker import BROKER_STATS, Broker, Subscription, Topic, topic_path
+from support.program import BINARY, run, states
+from support.waiting import TIMEOUT, wait_until
+
+INSPECTION = r".*/(stats|internalStats)"
+ONE_AT_A_TIME = ("--set", "poll.requests_in_flight=1")
+
+
+def leaks(count):
+    """Returns topics t0, t1, ... with growing backlogs."""
+    return [Topic(f"t{i}", Subscription("gone", backlog=101 + i, idle_days=30), first_ledger=10 * (i + 1)) for i in range(count)]
+
+
+def abandoned(report):
+    return {topic for (topic, _), state in states(report).items() if state == "abandoned"}
+
+
+@contextlib.contextmanager
+def started(*arguments, output=subprocess.PIPE):
+    with subprocess.Popen([BINARY, *arguments], stdin=subprocess.DEVNULL, stdout=output, stderr=output, text=True) as process:
+        try:
+            yield process
+        finally:
+            process.kill()
+
+
+def test_largest_backlogs_are_inspected_first():
+    with Broker(leaks(5)) as broker:
+        run("scan", broker.url, *ONE_AT_A_TIME)
+        for endpoint in ("internalStats", "internal-info"):
+            assert [path.split("/")[-2] for path, _ in broker.requests_to(f".*/{endpoint}")] == ["t4", "t3", "t2", "t1", "t0"]
+
+
+class SlowingBroker(Broker):
+    """Delays inspections after the first 30, until three in a row arrive while no other is in flight."""
+
+    in_flight = 0
+    arrived_alone = 0
+
+    def response_for(self, path):
+        if re.fullmatch(INSPECTION, path) and len(self.requests_to(INSPECTION)) > 30 and self.arrived_alone < 3:
+            with self._lock:
+                self.arrived_alone = 0 if self.in_flight else self.arrived_alone + 1
+                self.in_flight += 1
+            self.closing.wait(0.8)
+            with self._lock:
+                self.in_flight -= 1
+        return super().response_for(path)
+
+
+def test_scan_backs_off_when_the_broker_slows_down():
+    # Without a backoff, the scan keeps two requests in flight until the end.
+    with SlowingBroker(leaks(40)) as broker:
+        result = run("scan", broker.url, "--format", "json")
+        assert broker.arrived_alone >= 3
+        assert len(abandoned(result.json())) == 40
+
+
+def test_requests_rejected_by_a_rate_limit_are_retried():
+    with Broker(leaks(3)) as broker:
+        for path in (BROKER_STATS, INSPECTION, ".*/internal-info"):
+            broker.override(path, status=429, times=2)
+        result = run("scan", broker.url, "--format", "json")
+        assert (abandoned(result.json()), result.err) == ({"t0", "t1", "t2"}, "")
+
+
+@pytest.fixture
+def stalling():
+    """A broker that answers for the two largest of five topics and then hangs."""
+    with Broker(leaks(5)) as broker:
+        broker.override(topic_path("t2", ".*"), hang=True)
+        yield broker
+
+
+def interrupt(process, broker):
+    wait_until(lambda: len(broker.requests_to(topic_path("t2", "(internalStats|internal-info)"))) == 2, "both queues reach t2")
+    process.send_signal(signal.SIGINT)
+
+
+def run_interrupted(broker, command, *arguments):
+    with started(command, broker.url, *ONE_AT_A_TIME, *arguments) as process:
+        interrupt(process, broker)
+        out, err = process.communicate(timeout=TIMEOUT)
+        assert process.returncode == 3, err
+        return out, err
+
+
+def test_interrupted_scan_prints_partial_json(stalling):
+    out, err = run_interrupted(stalling, "scan", "--format", "json")
+    report = json.loads(out)
+    assert report["partial"] is True
+    assert abandoned(report) == {"t4", "t3"}
+    assert "ok" not in states(report).values()
+    assert err == "tidemark: scan interrupted; the results are partial\n"
+
+
+@pytest.mark.parametrize("arguments", [["plan"], ["scan", "--format", "prometheus"]], ids=" ".join)
+def test_output_that_must_be_complete_is_not_written_after_an_interrupt(stalling, arguments):
+    assert run_interrupted(stalling, *arguments)[0] == ""
+
+
+def test_interrupted_recording_can_be_replayed(stalling, tmp_path):
+    assert "partial" in run_interrupted(stalling, "record", "--out", tmp_path / "recording")[1]
+    assert abandoned(run("replay", tmp_path / "recording", "--format", "json").json()) == {"t4", "t3"}
+
+
+@pytest.mark.parametrize("width", [80, 120])
+def test_terminal_shows_progress_and_a_partial_table(stalling, width):
+    ours, theirs = pty.openpty()
+    termios.tcsetwinsize(theirs, (24, width))
+    screen = bytearray()
+
+    def read_until(text):
+        def is_shown():
+            while select.select([ours], [], [], 0)[0]:
+                screen.extend(os.read(ours, 65536))
+            return text in screen
+        wait_until(is_shown, lambda: f"{text} in {screen}")
+
+    with open(ours, "rb"), open(theirs, "wb"), started("scan", stalling.url, *ONE_AT_A_TIME, output=theirs) as process:
+        read_until(b"%")
+        interrupt(process, stalling)
+        read_until(b"--out plan.yaml")
+        assert process.wait(TIMEOUT) == 3
+    text = re.sub(r"\x1b\[[\d;]*[mK]", "", screen.decode())
+    assert max(map(len, text.splitlines())) <= width
+    assert "PARTIAL: 2 abandoned" in text
+    assert "acme/shop/t4, acme/shop/t3" in text
+    assert "Incomplete data" not in text and "Evaluated 5 of 5" not in text
+
+
+def test_suggested_command_works_when_pasted(tmp_path):
+    token = tmp_path / "anna's token"
+    token.write_text("canary")
+    with Broker(token="canary") as broker:
+        shared = ["--set", f"clusters.0.auth.token_file={token}", "--tenant", "acme", "--abandoned-after", "2d"]
+        result = run("scan", *shared, "--strict", "--format", "table", broker.url)
+        assert "canary" not in result.out
+        command = shlex.split(result.out.splitlines()[-1])
+        assert command == ["tidemark", "plan", broker.url, *shared, "--out", "plan.yaml"]
+        subprocess.run([BINARY, *command[1:]], cwd=tmp_path, check=True, timeout=TIMEOUT)
+        assert "gone" in (tmp_path / "plan.yaml").read_text()
+
+
+def test_abandoned_after_decides_the_next_command(broker):
+    result = run("scan", broker.url, "--abandoned-after", "90d", "--set", "detect.abandoned_after=1d")
+    assert result.out.splitlines()[-1].startswith(f"  tidemark serve {broker.url}"), result
+    invalid = run("scan", broker.url, "--abandoned-after", "soon")
+    assert invalid.code == 2 and "--abandoned-after" in invalid.err and "soon" in invalid.err, invalid
+
+
+def test_failed_requests_suggest_check(broker):
+    broker.override(topic_path("orders", ".*"), status=403)
+    assert run("scan", broker.url).out.splitlines()[-1] == f"  tidemark check {broker.url}"
+
+
+@pytest.mark.parametrize("command", ["scan", "serve", "plan", "check", "record", "replay"])
+def test_help_examples_use_existing_options(command):
+    options, _, examples = run(command, "--help").out.partition("Examples:")
+    assert f"tidemark {command} " in examples
+    assert set(re.findall(r"--[a-z-]+", examples)) <= set(re.findall(r"--[a-z-]+", options))
