@@ -27,6 +27,7 @@ Added by --all:
   cluster      a real cluster with several brokers and bookies
   tls          a real two-broker cluster with TLS and JWT
   kubernetes   the Helm chart on a real kube-apiserver (needs micromamba, or the tools on PATH)
+  scan_bench   scan compared with a curl and jq loop on a real broker
   image        the container image (needs root)
   asan_slow    the slow tests that the asan stage leaves out
   tsan         unit, case and daemon tests under ThreadSanitizer
@@ -89,6 +90,7 @@ stage_kubernetes() {
   build default tidemark && run_pytest tests/integration/deploy/kubernetes
 }
 stage_image() { deploy/install.sh test image && tests/integration/deploy/image_test.sh; }
+stage_scan_bench() { run_e2e bench; }
 stage_tsan() { run_sanitized tsan thread; }
 stage_tidy() { deploy/install.sh build lint && tests/lint.sh tidy; }
 

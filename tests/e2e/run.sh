@@ -11,6 +11,7 @@ Usage: tests/e2e/run.sh COMMAND [VERSION...] [PYTEST_OPTION...]
   versions  all standalone tests, by default on every supported Pulsar version
   cluster   several brokers and bookies: failures, sidecars, full disks and slow rules
   tls       two brokers with TLS and JWT
+  bench     scan compared with a curl and jq loop on 1,000 leaking topics
   fetch     download Pulsar and its client library without running tests
   record    regenerate the recordings in tests/data/pulsar-VERSION
 
@@ -27,7 +28,7 @@ while [[ ${1:-} == [0-9]* ]]; do requested+=("$1") && shift; done
 case $command in
   smoke | cluster | tls) marker=$command ;;
   versions) marker="not cluster and not tls" versions=(4.0.7 2.8.2 2.10.5 3.0.7 4.2.4 5.0.1) ;;
-  fetch | record) ;;
+  bench | fetch | record) ;;
   *) usage ;;
 esac
 ((${#requested[@]} == 0)) || versions=("${requested[@]}")
@@ -43,6 +44,7 @@ export PYTHONPATH=$packages:$here/.. PYTHONDONTWRITEBYTECODE=1
 
 case $command in
   fetch) for version in "${versions[@]}"; do "$here/infra/jars.sh" "$version"; done ;;
+  bench) exec /usr/bin/python3 -m bench.scan_bench "${versions[0]}" "$@" ;;
   record) exec /usr/bin/python3 -m e2e.record "${requested[@]}" ;;
   *) exec /usr/bin/python3 -m pytest "$here" -v -ra --tb=short -m "$marker" "${versions[@]/#/--pulsar=}" "$@" ;;
 esac
