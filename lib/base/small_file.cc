@@ -1,0 +1,27 @@
+#include "base/small_file.h"
+
+#include <array>
+#include <cerrno>
+#include <cstdio>
+#include <memory>
+#include <system_error>
+
+namespace tidemark {
+
+Result<std::string> read_small_file(const std::string& path, const std::string& kind) {
+  const auto failure = [&](const std::string& reason) {
+    return Error{Errc::kConfig, path + ": cannot read the " + kind + ": " + reason};
+  };
+  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(std::fopen(path.c_str(), "rb"), &std::fclose);
+  if (!file) return failure(std::generic_category().message(errno));
+  std::string text;
+  std::array<char, 4096> block{};
+  while (std::feof(file.get()) == 0) {
+    text.append(block.data(), std::fread(block.data(), 1, block.size(), file.get()));
+    if (std::ferror(file.get()) != 0) return failure(std::generic_category().message(errno));
+    if (text.size() > std::size_t{1} << 20) return failure("it is larger than 1 MiB");
+  }
+  return text;
+}
+
+}  // namespace tidemark

@@ -1,0 +1,13 @@
+#pragma once
+
+#include <string>
+
+#include "base/result.h"
+
+namespace tidemark {
+
+// Reads a file or pipe of at most 1 MiB. Returns kConfig with the message "<path>: cannot read the <kind>: <reason>".
+// Blocking and thread-safe.
+Result<std::string> read_small_file(const std::string& path, const std::string& kind);
+
+}  // namespace tidemark
