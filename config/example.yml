@@ -2,8 +2,13 @@
 # Numbers, durations and booleans show the defaults. Names, URLs, paths and patterns are examples.
 # See docs/reference/configuration.md for details.
 
-# Address for metrics, the API and the web page. They have no authentication, so keep the port on a trusted network.
+# Address for metrics, the API and the web page. Without web.config_file, keep the port on a trusted network.
 listen: 0.0.0.0:10920
+web:
+  # TLS, client certificates and passwords in the Prometheus web configuration format. See docs/https.md.
+  config_file: /etc/tidemark/web.yml
+  # Serves only /-/healthy and /-/ready, without TLS or authentication.
+  probe_listen: 0.0.0.0:10921
 
 clusters:
   # Required: the admin URL of a broker or of a service in front of the brokers. Tidemark discovers the brokers and must
@@ -25,6 +30,7 @@ clusters:
       ca_file: /etc/tidemark/ca.pem
       # Disabling certificate verification exposes the token to interception.
       verify: true
+      verify_hostname: true
       # Client certificate and key for mutual TLS.
       cert_file: /etc/tidemark/tls.crt
       key_file: /etc/tidemark/tls.key
@@ -40,6 +46,17 @@ clusters:
     bookies:
       # Lists the bookies explicitly instead of discovering them.
       urls: [http://bookie-0.example:8000, http://bookie-1.example:8000]
+
+  - url: https://pulsar-cloud.example
+    name: cloud
+    auth:
+      # OAuth2 client credentials. Only key_file is required.
+      oauth2:
+        key_file: /run/secrets/tidemark/oauth2.json
+        issuer_url: https://login.example
+        audience: urn:example:pulsar
+        scope: admin
+        ca_file: /etc/tidemark/issuer-ca.pem
 
 # Polling frequency and limits. The defaults send each broker a few requests per second.
 poll:

@@ -6,7 +6,7 @@
 #   test    test frameworks, Prometheus and Alertmanager
 #   pulsar  Java and Maven, to run real Pulsar brokers
 #   lint    formatter and static analyzers
-#   node    Node.js and npm, to validate the Grafana dashboards
+#   node    Node.js and npm, to validate the Grafana dashboards and to run an OpenID Connect server
 #   image   tools that build the container image without a Docker engine
 set -euo pipefail
 
@@ -18,7 +18,7 @@ die() {
 # In "a|b", the first package that the system offers is used.
 declare -A groups=(
   [build]="g++ cmake ninja-build mold libboost-url-dev|libboost-url1.83-dev|libboost-url1.81-dev libcli11-dev libre2-dev
-    libsimdjson-dev libspdlog-dev libssl-dev libutf8proc-dev libxxhash-dev libyaml-cpp-dev
+    libsimdjson-dev libcrypt-dev libspdlog-dev libssl-dev libutf8proc-dev libxxhash-dev libyaml-cpp-dev
     libzstd-dev prometheus-cpp-dev rapidjson-dev zlib1g-dev"
   [test]="libcatch2-dev|catch2 ca-certificates curl git jq openssl python3-pytest python3-pytest-xdist python3-venv
     python3-yaml"

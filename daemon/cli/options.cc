@@ -37,6 +37,42 @@ bool is_selected(const settings::Cluster& cluster, const ConfigArguments& common
   return common.cluster.empty() || cluster.name == common.cluster || cluster.url == common.cluster;
 }
 
+// Returns the cluster that receives the credentials from the command line and the environment. Returns nullptr if that
+// is ambiguous, because credentials for one cluster must not be sent to the others.
+settings::Cluster* credentials_target(settings::Settings& settings, const ConfigArguments& common) {
+  if (settings.clusters.size() == 1) return &settings.clusters.front();
+  for (auto& cluster : settings.clusters) {
+    if (!common.cluster.empty() && is_selected(cluster, common)) return &cluster;
+  }
+  return nullptr;
+}
+
+Result<void> apply_client_conf(settings::Settings& settings, const ConfigArguments& common) {
+  const auto& path = common.credentials.client_conf;
+  if (path.empty()) return {};
+  const auto conf = load_client_conf(path);
+  if (!conf) return conf.error();
+  if (settings.clusters.empty()) settings.clusters.resize(1);
+  auto* cluster = credentials_target(settings, common);
+  if (cluster == nullptr) return {};  // Reported together with the other credential flags.
+  // A URL on the command line overrides webServiceUrl, like --admin-url in pulsar-admin.
+  if (common.url.empty() && !conf->url.empty() && !override_url(*cluster, conf->url)) {
+    return Error{Errc::kConfig, path + " is for " + conf->url + ", but " + common.config + " is for " +
+                                    urls::redact(cluster->url) + "; pass only one of --client-conf and --config"};
+  }
+  if (conf->auth != settings::Auth{}) cluster->auth = conf->auth;
+  if (conf->tls != settings::Tls{}) cluster->tls = conf->tls;
+  return {};
+}
+
+Result<void> apply_credential_flags(settings::Settings& settings, const ConfigArguments& common) {
+  if (auto* cluster = credentials_target(settings, common)) return apply_credentials(common.credentials, *cluster);
+  if (settings.clusters.empty() || common.credentials == CredentialArguments{}) return {};
+  return Error{Errc::kConfig,
+               "credential options apply to one cluster, but several are configured; select one with --cluster, or set "
+               "'auth' and 'tls' for each cluster in the configuration file"};
+}
+
 // Checks that the shard index can be derived from the host name for clusters that do not configure one.
 template <class Add>
 void validate_shards(const settings::Settings& settings, const ConfigArguments& common,
@@ -67,6 +103,7 @@ Result<settings::Settings> load_settings(const ConfigArguments& common, bool nee
     settings.clusters.resize(1);
     if (auto overridden = override_url(settings.clusters.front(), common.url); !overridden) return overridden.error();
   }
+  if (auto applied = apply_client_conf(settings, common); !applied) return applied.error();
   if (!need_cluster && settings.clusters.empty()) {
     settings.clusters.resize(1);
     settings.clusters.front().url = "http://recording";
@@ -75,6 +112,9 @@ Result<settings::Settings> load_settings(const ConfigArguments& common, bool nee
     if (auto done = settings::apply_set(settings, assignment); !done) {
       errors.add(done.error(), assignment.substr(0, assignment.find('=')));
     }
+  }
+  if (need_cluster) {
+    if (auto applied = apply_credential_flags(settings, common); !applied) return applied.error();
   }
   if (settings.clusters.empty() && !errors.affects("clusters")) {
     errors.add(

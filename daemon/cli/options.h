@@ -7,6 +7,7 @@
 
 #include "base/result.h"
 #include "base/time.h"
+#include "daemon/cli/credential_arguments.h"
 #include "inventory/options.h"
 #include "settings/settings.h"
 
@@ -21,6 +22,7 @@ struct ConfigArguments {
   std::vector<std::string> sets;
   std::string url;
   std::string cluster;  // Selects a configured cluster by name or URL.
+  CredentialArguments credentials = {};
 };
 
 struct FilterArguments {
@@ -46,8 +48,8 @@ struct Recording {
   bool report_all_held = false;
 };
 
-// Loads the configuration file, applies the URL and each --set, and validates the result. The error lists all invalid
-// keys. Commands that read a recording pass false for `need_cluster`.
+// Loads the configuration file, applies the URL, --client-conf, each --set and the credential flags in this order, and
+// validates the result. The error lists all invalid keys. Commands that read a recording pass false for `need_cluster`.
 Result<settings::Settings> load_settings(const ConfigArguments& common, bool need_cluster = true);
 
 // Returns the cluster selected by --cluster, which is optional if only one cluster is configured.

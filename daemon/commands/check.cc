@@ -14,6 +14,7 @@
 #include "daemon/cli/run_blocking.h"
 #include "daemon/commands/commands.h"
 #include "daemon/monitor/cluster_monitor.h"
+#include "daemon/server/web_config_watcher.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -193,6 +194,9 @@ int check_cluster(const settings::Cluster& cluster, ClusterCheck& check) {
 int run(const CheckArguments& arguments) {
   auto settings = load_settings(arguments.common);
   if (!settings) return fail(settings.error());
+  if (const auto& path = settings->web.config_file; !path.empty()) {
+    if (const auto loaded = WebConfigWatcher(path).load(); !loaded) return fail(loaded.error());
+  }
   std::vector<std::unique_ptr<ClusterCheck>> checks;
   for (const auto& cluster : settings->clusters) {
     auto check = prepare(*settings, cluster);

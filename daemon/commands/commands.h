@@ -14,6 +14,7 @@ namespace tidemark::daemon {
 struct ServeArguments {
   ConfigArguments common;
   bool enable_reload = false;
+  std::string web_config_file;
 };
 int run(const ServeArguments& arguments);
 

@@ -11,7 +11,8 @@
 namespace tidemark::daemon {
 
 int run(const ServeArguments& arguments) {
-  const auto& common = arguments.common;
+  auto common = arguments.common;
+  if (!arguments.web_config_file.empty()) common.sets.push_back("web.config_file=" + arguments.web_config_file);
   auto settings = load_settings(common);
   if (!settings) return fail(settings.error());
   log::set_level(settings->log.level);

@@ -115,7 +115,7 @@ Result<std::unique_ptr<ClusterMonitor>> ClusterMonitor::create(asio::any_io_exec
   auto connection = connection_of(settings, cluster);
   if (!connection) return connection.error();
   if (options.need_credentials) {
-    if (auto readable = connection->credentials.authorization(); !readable) return readable.error();
+    if (auto readable = connection->credentials.check(); !readable) return readable.error();
   }
   auto client = http::Client::create(io, connection->tls);
   if (!client) return client.error();
@@ -208,6 +208,7 @@ asio::awaitable<PollResult> ClusterMonitor::poll(TimeMs at) {
 
 void ClusterMonitor::stop() {
   poller_.stop();
+  fetcher_.stop();
   client_->close();
   if (prometheus_) prometheus_->stop();
 }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstdlib>
@@ -11,6 +12,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "http/client/oauth2.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -21,13 +23,28 @@ constexpr double kServeTopicRate = 5;
 constexpr double kServeMetadataRate = 20;
 constexpr double kScanRate = 500;
 
-http::Credentials credentials_of(const settings::Auth& auth) {
+http::Credentials credentials_of(const settings::Auth& auth, const settings::Tls& tls) {
+  const auto& secrets = auth.inline_secrets;
+  if (auth.uses_oauth2()) {
+    const auto& oauth2 = auth.oauth2;
+    const bool in_file = !oauth2.key_file.empty();
+    return http::Credentials::oauth2({.key_file = in_file ? oauth2.key_file : secrets.source,
+                                      .key = in_file ? "" : secrets.oauth2_key,
+                                      .issuer_url = oauth2.issuer_url,
+                                      .audience = oauth2.audience,
+                                      .scope = oauth2.scope,
+                                      .ca_file = oauth2.ca_file.empty() ? tls.ca_file : oauth2.ca_file});
+  }
   if (!auth.token_file.empty()) return http::Credentials::token_file(auth.token_file);
-  if (!auth.basic.user.empty()) return http::Credentials::basic(auth.basic.user, auth.basic.password_file);
+  if (!auth.basic.password_file.empty()) return http::Credentials::basic(auth.basic.user, auth.basic.password_file);
+  if (!secrets.password.empty()) return http::Credentials::fixed(auth.basic.user, secrets.password, secrets.source);
+  if (!secrets.token.empty()) return http::Credentials::fixed("", secrets.token, secrets.source);
   return {};
 }
 
-http::TlsOptions tls_of(const settings::Tls& tls) { return {tls.ca_file, tls.verify, tls.cert_file, tls.key_file}; }
+http::TlsOptions tls_of(const settings::Tls& tls) {
+  return {tls.ca_file, tls.verify, tls.cert_file, tls.key_file, tls.verify_hostname};
+}
 
 std::optional<int> parse_index(std::string_view text) {
   const auto number = parse_number<int>(text);
@@ -144,8 +161,15 @@ Result<Connection> connection_of(const settings::Settings& settings, const setti
     if (!bookie) return bookie.error();
     connection.bookies[bookie->origin.authority()] = bookie->origin;
   }
-  connection.credentials = credentials_of(cluster.auth);
+  connection.credentials = credentials_of(cluster.auth, cluster.tls);
   connection.tls = tls_of(cluster.tls);
+  connection.tls.ca_advice = "pass --ca-file ca.crt (tls.ca_file)";
+  if (!cluster.tls.ca_file.empty()) {
+    const auto index =
+        std::ranges::find(settings.clusters, cluster.url, &settings::Cluster::url) - settings.clusters.begin();
+    connection.tls.hostname_advice =
+        fmt::format(", or for a port forward pass --set clusters.{}.tls.verify_hostname=false", index);
+  }
   connection.fetch.request_timeout = settings.poll.request_timeout;
   connection.fetch.broker_stats_idle_timeout = settings.poll.broker_stats_idle_timeout;
   connection.fetch.broker_stats_timeout = settings.poll.broker_stats_timeout;
@@ -161,7 +185,7 @@ Result<std::unique_ptr<restore::PrometheusHistoryClient>> history_client_of(boos
   if (!base) return base.error().at("restore.prometheus_url");
   restore::ExportOptions options;
   options.base = *base;
-  options.credentials = credentials_of(restore.auth);
+  options.credentials = credentials_of(restore.auth, restore.tls);
   options.tls = tls_of(restore.tls);
   options.lookback = restore.lookback;
   options.timeout = restore.timeout;

@@ -20,8 +20,25 @@ CLI::Option* add_text(CLI::App& command, const char* name, const char* type, std
   return command.add_option(name, value, help)->type_name(type);
 }
 
+void add_credentials(CLI::App& command, CredentialArguments& credentials) {
+  const auto add = [&](const char* name, const char* type, std::string& value, const char* help) {
+    // The last value wins, so that the fix from an error message can be appended to the failed command.
+    add_text(command, name, type, value, help)->take_last()->group("Credentials");
+  };
+  add("--token-file", "FILE", credentials.token_file,
+      "File containing a Pulsar token (default: the token in $PULSAR_TOKEN)");
+  add("--ca-file", "FILE", credentials.ca_file, "PEM file of the CA that signed the brokers' certificates");
+  add("--client-conf", "FILE", credentials.client_conf, "Read the URL and credentials from Pulsar's client.conf");
+  add("--oauth2-key-file", "FILE", credentials.oauth2.key_file, "OAuth2 key file with client_id and client_secret");
+  add("--oauth2-issuer-url", "URL", credentials.oauth2.issuer_url, "OAuth2 issuer (default: from the key file)");
+  add("--oauth2-audience", "TEXT", credentials.oauth2.audience, "Audience of the OAuth2 token");
+  add("--oauth2-scope", "TEXT", credentials.oauth2.scope, "Scopes of the OAuth2 token");
+  add("--oauth2-ca-file", "FILE", credentials.oauth2.ca_file, "PEM file of the issuer's CA (default: --ca-file)");
+}
+
 void add_url(CLI::App& command, ConfigArguments& common) {
   add_text(command, "url", "URL", common.url, "Web service URL of any broker, e.g. http://localhost:8080");
+  add_credentials(command, common.credentials);
 }
 
 void add_cluster(CLI::App& command, ConfigArguments& common) {
@@ -64,7 +81,9 @@ CLI::Option* add_until(CLI::App& command, Recording& recording) {
 void add_options(CLI::App& command, ServeArguments& serve) {
   add_url(command, serve.common);
   add_abandoned_after(command, serve.common);
-  command.add_flag("--enable-reload", serve.enable_reload, "Allow unauthenticated reloads with POST /-/reload");
+  command.add_flag("--enable-reload", serve.enable_reload, "Allow reloads with POST /-/reload");
+  add_text(command, "--web.config.file", "FILE", serve.web_config_file,
+           "Prometheus web configuration file that enables TLS or authentication");
 }
 
 void add_options(CLI::App& command, ScanArguments& scan) {

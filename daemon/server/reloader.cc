@@ -30,6 +30,8 @@ void Reloader::reload() {
   }
   const auto& previous = current_->settings();
   if (settings->listen != previous.listen) log::warning("reload", "Changing listen requires a restart.");
+  if (settings->web != previous.web)
+    log::warning("reload", "Changing web.config_file or web.probe_listen requires a restart.");
   if (settings->state.path != previous.state.path) log::warning("reload", "Changing state.path requires a restart.");
   log::set_level(settings->log.level);
 }

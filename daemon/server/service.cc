@@ -6,9 +6,11 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <csignal>
 #include <exception>
+#include <functional>
 #include <utility>
 
 #include "base/log.h"
+#include "base/url.h"
 #include "daemon/server/routes.h"
 
 namespace tidemark::daemon {
@@ -19,6 +21,15 @@ namespace asio = boost::asio;
 // Shutdown waits this long for HTTP responses, and then this long again for the poll loops.
 constexpr Duration kDrainTimeout{2000};
 constexpr Duration kExpiryCheckInterval{250};
+constexpr Duration kWebConfigCheckInterval{1000};
+
+// Serves only the health endpoints, because Kubernetes probes cannot use client certificates or Secrets.
+http::ServerResponse respond_to_probe(const RouteContext& routes, const http::ServerRequest& request) {
+  if (request.path == "/-/healthy" || request.path == "/-/ready") return respond(routes, request);
+  http::ServerResponse response;
+  response.status = 404;
+  return response;
+}
 
 }  // namespace
 
@@ -46,6 +57,7 @@ Result<void> Service::start() {
   reloader_.start(std::move(*clusters));
   async::spawn(context_.io, "signals", supervise(handle_signals()));
   async::spawn(context_.io, "expiry", supervise(expire_series()));
+  if (web_config_) async::spawn(context_.io, "web configuration", supervise(watch_web_config()));
   return {};
 }
 
@@ -65,19 +77,29 @@ Result<void> Service::open_state_folder() {
 }
 
 Result<void> Service::listen() {
-  // The listen setting has already been validated as "host:port" or "[IPv6]:port".
-  const auto& address = initial_settings_.listen;
-  const auto colon = address.rfind(':');
-  const auto host = address.starts_with('[') ? address.substr(1, colon - 2) : address.substr(0, colon);
-  const auto port = static_cast<std::uint16_t>(std::stoi(address.substr(colon + 1)));
+  const auto& web = initial_settings_.web;
+  if (!web.config_file.empty()) {
+    if (auto loaded = web_config_.emplace(web.config_file).load(); !loaded) return loaded;
+  }
+  // Both listen addresses have already been validated.
+  const auto [host, port] = urls::parse_host_port(initial_settings_.listen).value();
   RouteContext routes{context_.cache, context_.metrics, {}};
   if (context_.options.enable_http_reload) routes.reload = [this] { reloader_.reload(); };
   http::ServerLimits limits;
   limits.workers = api_worker_.get_executor();
   const auto handler = [routes](const http::ServerRequest& request) { return respond(routes, request); };
-  auto server = http::Server::listen(context_.io, host, port, handler, std::move(limits));
+  auto server = http::Server::listen(context_.io, host, port.value(), handler, std::move(limits));
   if (!server) return server.error();
   server_ = std::move(*server);
+  if (web_config_) server_->set_policy(web_config_->policy());
+  if (!web.probe_listen.empty()) {
+    const auto address = urls::parse_host_port(web.probe_listen).value();
+    auto probes = http::Server::listen(context_.io, address.host, address.port.value(),
+                                       std::bind_front(respond_to_probe, routes));
+    if (!probes) return probes.error().at("web.probe_listen");
+    probe_server_ = std::move(*probes);
+    log::info("serve", fmt::format("Health probes enabled. port={}", probe_server_->port()));
+  }
   log::info("serve", fmt::format("HTTP server listening on {}, port {}", host, server_->port()));
   if (context_.options.on_listening) context_.options.on_listening(server_->port());
   return {};
@@ -116,10 +138,19 @@ asio::awaitable<void> Service::expire_series() {
   }
 }
 
+asio::awaitable<void> Service::watch_web_config() {
+  while (!stopping_) {
+    web_config_->reload();
+    server_->set_policy(web_config_->policy());
+    co_await timers_.sleep_for(kWebConfigCheckInterval);
+  }
+}
+
 void Service::stop() {
   if (std::exchange(stopping_, true)) return;
   timers_.close();
   server_->stop();
+  probe_server_.reset();
   signals_.cancel();
   async::spawn(context_.io, "shutdown", drain(reloader_.stop(kDrainTimeout)));
 }

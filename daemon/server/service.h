@@ -4,10 +4,12 @@
 #include <boost/asio/signal_set.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <memory>
+#include <optional>
 
 #include "async/spawn.h"
 #include "daemon/server/reloader.h"
 #include "daemon/server/service_context.h"
+#include "daemon/server/web_config_watcher.h"
 #include "http/server/server.h"
 
 namespace tidemark::daemon {
@@ -36,6 +38,7 @@ class Service {
   boost::asio::awaitable<void> supervise(boost::asio::awaitable<void> task);
   boost::asio::awaitable<void> handle_signals();
   boost::asio::awaitable<void> expire_series();
+  boost::asio::awaitable<void> watch_web_config();
   boost::asio::awaitable<void> drain(boost::asio::awaitable<bool> polls_stopped);
 
   boost::asio::io_context& io_;
@@ -44,7 +47,9 @@ class Service {
   Reloader reloader_{context_};
   // The thread that builds large HTTP API responses, so that API clients cannot delay polling or rule evaluation.
   boost::asio::thread_pool api_worker_{1};
+  std::optional<WebConfigWatcher> web_config_;
   std::unique_ptr<http::Server> server_;
+  std::unique_ptr<http::Server> probe_server_;  // Null unless web.probe_listen is set.
   boost::asio::signal_set signals_;
   async::Timers timers_;
   bool stopping_ = false;

@@ -21,7 +21,7 @@ namespace tidemark::daemon {
 struct ServiceOptions {
   // Reads the configuration again. If unset, reload requests are ignored.
   std::function<Result<settings::Settings>()> reload;
-  // Enables POST /-/reload, which is not authenticated.
+  // Enables POST /-/reload.
   bool enable_http_reload = false;
   // Called after a poll result has been published.
   std::function<void(const std::string& cluster, const PollResult& result)> on_poll;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "collect/denial.h"
 #include "pulsar/paths.h"
 
 namespace tidemark::collect {
@@ -49,7 +50,8 @@ Fetcher::Fetcher(http::Client& client, http::Credentials credentials, urls::Orig
 asio::awaitable<void> Fetcher::update_brokers(std::string cluster, std::vector<std::string> brokers) {
   brokers_.set_brokers(brokers);
   // If the credentials are unreadable, the requests that follow report the error.
-  const auto options = options_for({});
+  const inventory::Request to_broker{};
+  const auto options = co_await options_for(to_broker);
   if (options) co_await brokers_.discover_tls_ports(std::move(cluster), *options);
 }
 
@@ -79,7 +81,15 @@ Result<urls::Url> Fetcher::redirect_target(const inventory::Request& request, co
   return url;
 }
 
-Result<http::GetOptions> Fetcher::options_for(const inventory::Request& request) {
+Error Fetcher::status_error(const inventory::Request& request, const http::Head& head) const {
+  auto text = "GET " + url_of(request) + ": " + std::to_string(head.status);
+  if (head.status != 401 && head.status != 403) return {Errc::kHttpStatus, text};
+  if (request.target == model::Target::kBroker)
+    text += ", " + explain_denial(request.path, head, credentials_.identity(), SystemClock().now());
+  return {head.status == 401 ? Errc::kUnauthorized : Errc::kForbidden, text};
+}
+
+asio::awaitable<Result<http::GetOptions>> Fetcher::options_for(inventory::Request request) {
   http::GetOptions options;
   // The broker's configuration includes its own client token, which may be the same token that Tidemark uses.
   options.mask_credentials = request.path == pulsar::runtime_configuration_path();
@@ -93,11 +103,11 @@ Result<http::GetOptions> Fetcher::options_for(const inventory::Request& request)
     options.accept_gzip = options_.accept_gzip;
   }
   if (request.target == model::Target::kBroker) {
-    auto authorization = credentials_.authorization();
-    if (!authorization) return authorization.error();
+    auto authorization = co_await credentials_.authorization();
+    if (!authorization) co_return authorization.error();
     options.authorization = std::move(*authorization);
   }
-  return options;
+  co_return options;
 }
 
 asio::awaitable<Result<http::Response>> Fetcher::get(inventory::Request request) {
@@ -110,7 +120,7 @@ asio::awaitable<Result<http::Response>> Fetcher::get(inventory::Request request)
 }
 
 asio::awaitable<Result<http::Head>> Fetcher::stream(inventory::Request request, http::BodySink sink) {
-  const auto options = options_for(request);
+  const auto options = co_await options_for(request);
   if (!options) co_return options.error();
   urls::Url url(origin_of(request), request.path);
   for (int hop = 0; hop <= kMaxRedirects; ++hop) {
@@ -119,6 +129,8 @@ asio::awaitable<Result<http::Head>> Fetcher::stream(inventory::Request request, 
       brokers_.invalidate(request.name);
       co_return with_size_advice(request, head.error());
     }
+    if (head->status == 401 && !options->authorization.empty() && !is_missing_permission(*head))
+      credentials_.invalidate();
     if (!is_redirect(head->status)) co_return head;
     auto target = redirect_target(request, url.origin, head->location);
     if (!target) co_return target.error().at("GET " + url_without_query(url.origin, request));

@@ -40,6 +40,12 @@ class Fetcher {
   // The request's URL for use in messages. The query is omitted because it could contain secrets.
   std::string url_of(const inventory::Request& request) const;
 
+  // Returns the error for an unexpected HTTP status. For 401 and 403 from a broker, it gives the cause and the fix.
+  Error status_error(const inventory::Request& request, const http::Head& head) const;
+
+  // Cancels a request for an OAuth2 token. Close the client to cancel all other requests.
+  void stop() { credentials_.close(); }
+
   // Any HTTP status is a success. Fails on transport errors, unreadable credentials and rejected redirects.
   boost::asio::awaitable<Result<http::Response>> get(inventory::Request request);
   // Like get(), but passes the body of a 2xx response to `sink` as it arrives.
@@ -49,7 +55,7 @@ class Fetcher {
   urls::Origin origin_of(const inventory::Request& request) const;
   Result<urls::Url> redirect_target(const inventory::Request& request, const urls::Origin& from,
                                     const std::string& location) const;
-  Result<http::GetOptions> options_for(const inventory::Request& request);
+  boost::asio::awaitable<Result<http::GetOptions>> options_for(inventory::Request request);
 
   http::Client& client_;
   http::Credentials credentials_;

@@ -25,14 +25,6 @@ std::int64_t steady_ms() {
   return std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now().time_since_epoch()).count();
 }
 
-Error status_error(const std::string& url, int status) {
-  const auto text = fmt::format("GET {}: {}", url, status);
-  if (status == 401)
-    return {Errc::kUnauthorized, text + ", authentication failed or permission denied; run `tidemark check`"};
-  if (status == 403) return {Errc::kForbidden, text + ", permission denied; run `tidemark check`"};
-  return {Errc::kHttpStatus, text};
-}
-
 bool is_decode_error(const Error& error) {
   return error.code() == Errc::kMalformed || error.code() == Errc::kTruncated || error.code() == Errc::kTooLarge;
 }
@@ -225,7 +217,7 @@ asio::awaitable<Poller::Outcome> Poller::fetch_once(Request request, http::BodyS
   observer_.on_response(request.endpoint, head->status, took);
   if (request.target == model::Target::kBroker && head->date)
     inventory_.on_server_time(request.name, *head->date, at_ + elapsed, at_ + elapsed + took.count());
-  if (!is_expected(request, head->status)) outcome.error = status_error(fetcher_.url_of(request), head->status);
+  if (!is_expected(request, head->status)) outcome.error = fetcher_.status_error(request, *head);
   co_return outcome;
 }
 

@@ -108,7 +108,7 @@ asio::awaitable<Result<history::ExportedCursors>> PrometheusHistoryClient::fetch
 }
 
 asio::awaitable<Result<std::string>> PrometheusHistoryClient::send_query(std::string query, TimeMs moment, Task task) {
-  auto authorization = options_.credentials.authorization();
+  auto authorization = co_await options_.credentials.authorization();
   if (!authorization) co_return authorization.error();
   http::GetOptions get;
   get.authorization = *authorization;

@@ -40,6 +40,7 @@ std::vector<Key> access_rows(const std::string& path, In in) {
       row(name(".auth.basic.password_file"), in(&Peer::auth, &Auth::basic, &Basic::password_file), kFile, "File containing the basic authentication password, reloaded when it changes."),
       row(name(".tls.ca_file"), in(&Peer::tls, &Tls::ca_file), kFile, "PEM file of CA certificates to trust instead of the system trust store."),
       row(name(".tls.verify"), in(&Peer::tls, &Tls::verify), Flag{}, "Verify the server's certificate and host name; `false` exposes credentials to interception."),
+      row(name(".tls.verify_hostname"), in(&Peer::tls, &Tls::verify_hostname), Flag{}, "Verify that the certificate names the host; `false` is meant for a port forward with a private CA."),
       row(name(".tls.cert_file"), in(&Peer::tls, &Tls::cert_file), kFile, "PEM client certificate for mutual TLS."),
       row(name(".tls.key_file"), in(&Peer::tls, &Tls::key_file), kFile, "PEM private key of the client certificate."),
   };
@@ -58,6 +59,17 @@ std::vector<Key> cluster_rows() {
       row("clusters[].shard", in(&Cluster::shard), Text{is_shard}, "Zero-based shard index of this instance; defaults to the number at the end of the host name, as in a StatefulSet."),
       row("clusters[].bookies.urls[]", in(&Cluster::bookies, &Bookies::urls), Text{is_url, true}, "HTTP URLs of the bookies; if omitted, bookies are discovered through the broker."),
       row("clusters[].bookies.metrics_port", in(&Cluster::bookies, &Bookies::metrics_port), IntegerRange{1, 65535}, "HTTP port (`prometheusStatsHttpPort`) of discovered bookies; use `urls` if a host runs several bookies."),
+  };
+}
+
+std::vector<Key> oauth2_rows() {
+  const auto in = kInCluster;
+  return {
+      row("clusters[].auth.oauth2.key_file", in(&Cluster::auth, &Auth::oauth2, &OAuth2::key_file), kFile, "Pulsar's OAuth2 key file: JSON with `client_id`, `client_secret` and `issuer_url`."),
+      row("clusters[].auth.oauth2.issuer_url", in(&Cluster::auth, &Auth::oauth2, &OAuth2::issuer_url), Text{is_base_url}, "URL of the OpenID Connect issuer; overrides the URL in the key file."),
+      row("clusters[].auth.oauth2.audience", in(&Cluster::auth, &Auth::oauth2, &OAuth2::audience), kOptionalText, "Audience of the requested access token."),
+      row("clusters[].auth.oauth2.scope", in(&Cluster::auth, &Auth::oauth2, &OAuth2::scope), kOptionalText, "Space-separated scopes of the requested access token."),
+      row("clusters[].auth.oauth2.ca_file", in(&Cluster::auth, &Auth::oauth2, &OAuth2::ca_file), kFile, "PEM file of CAs to trust for the issuer in addition to the system trust store; defaults to `tls.ca_file`."),
   };
 }
 
@@ -95,6 +107,8 @@ std::vector<Key> poll_rows() {
 std::vector<Key> other_rows() {
   return {
       row("listen", at(&Settings::listen), Text{is_listen_address, true}, "IP address and port for metrics, the API and the web page; use `[::]:10920` for IPv6 or port 0 for any free port."),
+      row("web.config_file", at(&Settings::web, &Web::config_file), kFile, "Prometheus web configuration file that enables TLS and authentication on `listen`, reloaded when it changes."),
+      row("web.probe_listen", at(&Settings::web, &Web::probe_listen), Text{is_listen_address}, "Additional IP address and port that serves only `/-/healthy` and `/-/ready`, without TLS or authentication."),
       row("detect.abandoned_after", at(&Settings::detect, &Detect::abandoned_after), kWindow, "Time without consumers or activity after which a subscription is abandoned; the default allows for weekly jobs."),
       row("detect.stuck_after", at(&Settings::detect, &Detect::stuck_after), kWindow, "Time without progress after which a cursor with a backlog is considered stuck."),
       row("detect.internal_stuck_after", at(&Settings::detect, &Detect::internal_stuck_after), kWindow, "Time without progress after which an internal cursor with a backlog is stalled, unless a more specific check applies."),
@@ -131,8 +145,8 @@ std::vector<Key> other_rows() {
 const std::vector<Key>& keys() {
   static const std::vector<Key> all = [] {
     std::vector<Key> rows;
-    for (auto part : {cluster_rows(), access_rows<Cluster>("clusters[]", kInCluster), poll_rows(), other_rows(),
-                      restore_rows(), access_rows<Restore>("restore", kInRestore)}) {
+    for (auto part : {cluster_rows(), access_rows<Cluster>("clusters[]", kInCluster), oauth2_rows(), poll_rows(),
+                      other_rows(), restore_rows(), access_rows<Restore>("restore", kInRestore)}) {
       for (auto& key : part) rows.push_back(std::move(key));
     }
     return rows;

@@ -28,6 +28,7 @@ std::string secret_advice(std::string_view name) {
   for (const auto* word : {"token", "jwt", "secret", "api_key", "auth_params", "authParams", "bearer"}) {
     if (name == word) return "auth.token_file";
   }
+  if (name == "client_secret") return "auth.oauth2.key_file";
   if (name == "password" || name == "passphrase") return "auth.basic.password_file";
   return {};
 }

@@ -1,6 +1,6 @@
 #pragma once
 // The configuration and its defaults, structured like the YAML file. keys.cc documents and validates every member. An
-// empty string means "not set". Secrets are referenced by file path and never stored here.
+// empty string means "not set". Configuration keys refer to secrets only by file path.
 
 #include <cstdint>
 #include <optional>
@@ -28,12 +28,37 @@ struct Basic {
   std::string password_file;
 };
 
-// HTTP credentials: either a bearer token or basic authentication, but not both.
+// The OAuth2 client credentials flow.
+struct OAuth2 {
+  bool operator==(const OAuth2&) const = default;
+
+  std::string key_file;
+  std::string issuer_url;  // If empty, the URL in the key file is used.
+  std::string audience;
+  std::string scope;
+  std::string ca_file;  // If empty, Tls::ca_file is used.
+};
+
+// Secrets from $PULSAR_TOKEN or client.conf. They have no configuration key. Never log them.
+struct InlineSecrets {
+  bool operator==(const InlineSecrets&) const = default;
+
+  std::string source;  // The variable or file name, for error messages.
+  std::string token;
+  std::string password;
+  std::string oauth2_key;
+};
+
+// HTTP credentials: at most one of a bearer token, basic authentication and OAuth2.
 struct Auth {
   bool operator==(const Auth&) const = default;
 
   std::string token_file;
   Basic basic;
+  OAuth2 oauth2;
+  InlineSecrets inline_secrets;
+
+  bool uses_oauth2() const { return !oauth2.key_file.empty() || !inline_secrets.oauth2_key.empty(); }
 };
 
 struct Tls {
@@ -41,6 +66,7 @@ struct Tls {
 
   std::string ca_file;  // PEM file of trusted CAs. If empty, the system trust store is used.
   bool verify = true;
+  bool verify_hostname = true;
   std::string cert_file;
   std::string key_file;
 };
@@ -145,12 +171,21 @@ struct State {
   std::int64_t max_bytes = 1LL << 30;
 };
 
+// Protection of Tidemark's own port.
+struct Web {
+  bool operator==(const Web&) const = default;
+
+  std::string config_file;
+  std::string probe_listen;
+};
+
 struct Log {
   log::Level level = log::Level::kInfo;
 };
 
 struct Settings {
   std::string listen = "0.0.0.0:10920";
+  Web web;
   std::vector<Cluster> clusters;
   Poll poll;
   Detect detect;

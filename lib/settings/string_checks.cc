@@ -18,12 +18,20 @@ constexpr std::size_t kMaxPathLength = 1024;
 
 Error invalid_string(std::string text) { return {Errc::kConfig, std::move(text)}; }
 
-// Returns true if `text` looks like a token or PEM data rather than a file path.
+// Returns true if `text` looks like a token, a key or PEM data rather than a file path.
 bool looks_like_content(std::string_view text) {
-  for (const std::string_view start : {"eyJ", "token:", "-----"}) {
+  for (const std::string_view start : {"eyJ", "token:", "-----", "{", "data:"}) {
     if (text.substr(0, start.size()) == start) return true;
   }
   return text.size() > kMaxPathLength || !is_any_text(text);
+}
+
+// Returns the URL with Pulsar's default web service port for the first host of a pulsar:// or pulsar+ssl:// URL.
+std::string default_admin_url(std::string_view binary_url) {
+  const bool tls = binary_url.starts_with("pulsar+ssl");
+  const auto hosts = binary_url.substr(binary_url.find("://") + 3);
+  const auto first = urls::parse_host_port(hosts.substr(0, hosts.find_first_of(",;/?#")));
+  return urls::Origin(tls, first ? first->host : "HOST", tls ? 8443 : 8080).url();
 }
 
 }  // namespace
@@ -39,7 +47,9 @@ Result<void> is_base_url(std::string_view text) {
   if (text.find('@') != std::string_view::npos)
     return invalid(" must not contain a user name or password; set credentials under 'auth'");
   if (text.starts_with("pulsar://") || text.starts_with("pulsar+ssl://")) {
-    return invalid(" uses the Pulsar binary protocol; use the admin (web service) URL, e.g. http://HOST:8080");
+    return invalid_string(urls::redact(text) +
+                          " uses the Pulsar binary protocol; use the admin (web service) URL, by default " +
+                          default_admin_url(text));
   }
   if (const auto url = urls::parse_url(text); !url) {
     return text.find(',') == std::string_view::npos ? url.error() : invalid(" lists several hosts; specify only one");

@@ -42,12 +42,19 @@ void check_credentials(const Auth& auth, const Tls& tls, const std::string& loca
   const auto user = location + ".auth.basic.user";
   const auto password = location + ".auth.basic.password_file";
   const auto& basic = auth.basic;
-  if (basic.user.empty() != basic.password_file.empty()) {
+  if (basic.user.empty() != (basic.password_file.empty() && auth.inline_secrets.password.empty())) {
     validator.reject({user, password}, location + ".auth.basic: requires both 'user' and 'password_file'");
   }
   if (!basic.user.empty() && !auth.token_file.empty()) {
     validator.reject({user, location + ".auth.token_file"},
                      location + ".auth: 'token_file' and 'basic' are mutually exclusive; remove one");
+  }
+  const auto key = location + ".auth.oauth2.key_file";
+  if (!auth.uses_oauth2() && auth.oauth2 != OAuth2{}) {
+    validator.reject({key}, location + ".auth.oauth2: requires 'key_file' or --oauth2-key-file");
+  }
+  if (auth.uses_oauth2() && (!basic.user.empty() || !auth.token_file.empty())) {
+    validator.reject({key}, location + ".auth: 'oauth2' cannot be combined with 'token_file' or 'basic'; remove one");
   }
   if (tls.cert_file.empty() != tls.key_file.empty()) {
     validator.reject({location + ".tls.cert_file", location + ".tls.key_file"},

@@ -18,6 +18,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD_DIR = pathlib.Path(os.environ.get("TIDEMARK_BUILD_DIR") or ROOT / "build" / "default").resolve()
 BINARY = str(BUILD_DIR / "daemon" / "tidemark")
 SANITIZED = bool(os.environ.get("TIDEMARK_SANITIZE"))
+os.environ.pop("PULSAR_TOKEN", None)  # keeps a developer's own token out of the tests
 
 # Settings for fake brokers: a short poll interval and high request rate limits.
 FAST = {"poll.interval": "300ms", "poll.topic_requests_per_second": "1000", "poll.metadata_requests_per_second": "1000"}

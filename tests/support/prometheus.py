@@ -11,13 +11,15 @@ from support.waiting import wait_until
 class Prometheus:
     """Context manager. Scrapes `targets` (host:port) twice per second and stores its data in `folder`."""
 
+    scrape_options = {}  # additional keys of the scrape job, such as basic_auth
+
     def __init__(self, folder, targets, job="tidemark"):
         self.folder, self.targets, self.job = folder, targets, job
         with socket.create_server(("127.0.0.1", 0)) as free:
             self.url = f"http://127.0.0.1:{free.getsockname()[1]}"
 
     def __enter__(self):
-        jobs = [{"job_name": self.job, "scrape_interval": "500ms", "static_configs": [{"targets": self.targets}]}]
+        jobs = [{"job_name": self.job, "scrape_interval": "500ms", "static_configs": [{"targets": self.targets}], **self.scrape_options}]
         config = self.folder / "prometheus.yml"
         config.write_text(json.dumps({"scrape_configs": jobs}))
         self.log = open(self.folder / "prometheus.log", "wb")

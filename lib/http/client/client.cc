@@ -48,12 +48,15 @@ struct Call {
   std::string path;
   GetOptions options;
   BodySink sink;
+  std::string form;  // The body of a POST request. Empty for other methods.
   Clock::time_point started = Clock::now();
   Deadline connect_deadline;
   Deadline total_deadline;
 
+  std::string method() const { return form.empty() ? "GET" : "POST"; }
+
   // Describes the request for error messages. Omits the query, which may contain secrets.
-  std::string where() const { return "GET " + origin.url() + path.substr(0, path.find('?')); }
+  std::string where() const { return method() + " " + origin.url() + path.substr(0, path.find('?')); }
 
   Result<void> check() const {
     if (path.empty() || path.front() != '/' || !printable(path)) {
@@ -68,10 +71,15 @@ struct Call {
     const bool usual_port = origin.port == (origin.tls ? 443 : 80);
     auto host = origin.authority();
     if (usual_port) host.resize(host.rfind(':'));
-    std::string text = "GET " + path + " HTTP/1.1\r\nHost: " + host + "\r\nUser-Agent: tidemark\r\nAccept: */*\r\n";
+    std::string text =
+        method() + " " + path + " HTTP/1.1\r\nHost: " + host + "\r\nUser-Agent: tidemark\r\nAccept: */*\r\n";
     text += options.accept_gzip ? "Accept-Encoding: gzip\r\n" : "Accept-Encoding: identity\r\n";
     if (!options.authorization.empty()) text += "Authorization: " + options.authorization + "\r\n";
-    return text + "\r\n";
+    if (!form.empty()) {
+      text +=
+          "Content-Type: application/x-www-form-urlencoded\r\nContent-Length: " + std::to_string(form.size()) + "\r\n";
+    }
+    return text + "\r\n" + form;
   }
 
   // Returns the deadline for the next read or write.
@@ -157,7 +165,7 @@ asio::awaitable<Result<std::shared_ptr<Connection>>> Client::State::connect(Call
 asio::awaitable<AttemptResult> Client::State::exchange(std::shared_ptr<Connection> connection, CallPointer call) {
   AttemptResult outcome;
   const auto& authorization = call->options.authorization;
-  if (!authorization.empty()) warn_if_unencrypted(call->origin);
+  if (!authorization.empty() || !call->form.empty()) warn_if_unencrypted(call->origin);
   std::string buffered;
   BodySink sink = [&buffered](std::string_view bytes) -> Result<void> {
     buffered.append(bytes);
@@ -185,7 +193,7 @@ asio::awaitable<AttemptResult> Client::State::exchange(std::shared_ptr<Connectio
   // Do not reuse a connection that has unexpected bytes after the response.
   if (reader->keep_alive() && connection->buffer().data().empty()) pool.put(std::move(connection));
   auto& head = reader->head();
-  if (contains_secret(authorization, head.reason)) head.reason.clear();
+  if (contains_secret(authorization, head.reason) || contains_password(authorization, head.reason)) head.reason.clear();
   if (contains_secret(authorization, head.location)) head.location.clear();
   outcome.result = std::move(head);
   co_return outcome;
@@ -241,6 +249,13 @@ asio::awaitable<Result<Response>> Client::get(urls::Origin origin, std::string p
 asio::awaitable<Result<Head>> Client::stream(urls::Origin origin, std::string path, GetOptions options, BodySink sink) {
   return State::run(state_,
                     std::make_shared<Call>(std::move(origin), std::move(path), std::move(options), std::move(sink)));
+}
+
+asio::awaitable<Result<Response>> Client::post_form(urls::Origin origin, std::string path, std::string form,
+                                                    GetOptions options) {
+  auto call = std::make_shared<Call>(std::move(origin), std::move(path), std::move(options), nullptr);
+  call->form = std::move(form);
+  return State::collect(state_, std::move(call));
 }
 
 void Client::close() {

@@ -1,6 +1,6 @@
 #pragma once
-// An HTTP/1.1 client with connection pooling, timeouts and size limits. It deliberately supports only GET and does not
-// follow redirects. Use it only on the executor's thread.
+// An HTTP/1.1 client with connection pooling, timeouts and size limits. It does not follow redirects. Use it only on
+// the executor's thread.
 //
 // Store a BodySink callback in a variable before passing it to stream(): g++ 12 destroys a temporary lambda twice in a
 // co_await expression.
@@ -25,6 +25,10 @@ struct TlsOptions {
   bool verify = true;     // Verifies the certificate chain and host name.
   std::string cert_file;  // PEM client certificate chain. Requires key_file.
   std::string key_file;
+  bool verify_hostname = true;                // If false, any certificate from a trusted CA is accepted.
+  bool add_system_cas = false;                // Trusts the system trust store in addition to ca_file.
+  std::string ca_advice = "set tls.ca_file";  // Tells the user in an error message how to set ca_file.
+  std::string hostname_advice = {};           // Appended to the error for a certificate of another host.
 };
 
 struct GetOptions {
@@ -81,6 +85,9 @@ class Client {
   // get() buffers the body and stream() passes it to `sink`. `path` must be percent-encoded and may include a query.
   boost::asio::awaitable<Result<Response>> get(urls::Origin origin, std::string path, GetOptions options);
   boost::asio::awaitable<Result<Head>> stream(urls::Origin origin, std::string path, GetOptions options, BodySink sink);
+  // Like get(), but sends URL-encoded credentials with POST. Only for OAuth2 token requests.
+  boost::asio::awaitable<Result<Response>> post_form(urls::Origin origin, std::string path, std::string form,
+                                                     GetOptions options);
 
   void close();
 

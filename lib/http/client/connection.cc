@@ -1,18 +1,9 @@
-// Timeouts use beast::tcp_stream, which closes the socket at the deadline. Asio's `operation || timer` is unsuitable
-// because it waits for both operations to finish.
-
 #include "http/client/connection.h"
 
-#include <boost/asio/buffer.hpp>
 #include <boost/asio/error.hpp>
 #include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/redirect_error.hpp>
 #include <boost/asio/ssl/error.hpp>
-#include <boost/asio/ssl/stream.hpp>
-#include <boost/asio/use_awaitable.hpp>
-#include <boost/asio/write.hpp>
 #include <boost/beast/core/error.hpp>
-#include <boost/beast/core/tcp_stream.hpp>
 #include <optional>
 #include <string>
 #include <utility>
@@ -35,8 +26,7 @@ struct Connection::Streams {
   explicit Streams(asio::any_io_executor executor_in) : executor(std::move(executor_in)) {}
 
   asio::any_io_executor executor;
-  std::optional<beast::tcp_stream> tcp;  // The socket is recreated for every connection attempt.
-  std::optional<asio::ssl::stream<beast::tcp_stream&>> tls;
+  std::optional<Stream> stream;  // The socket is recreated for every connection attempt.
   bool closed = false;
 
   Error error_of(const error_code& ec) const {
@@ -56,7 +46,7 @@ Connection::~Connection() = default;
 
 void Connection::close() {
   streams_->closed = true;
-  if (streams_->tcp) streams_->tcp->close();
+  if (streams_->stream) streams_->stream->close();
 }
 
 asio::awaitable<Result<void>> Connection::connect(Addresses addresses, TlsContext tls, Deadline deadline) {
@@ -82,9 +72,9 @@ asio::awaitable<Result<void>> Connection::connect_to(std::string address, Deadli
   const tcp::endpoint endpoint(ip, origin_.port);
   if (!ec && streams_->closed) ec = asio::error::operation_aborted;
   if (!ec) {
-    auto& stream = streams_->tcp.emplace(streams_->executor);
+    auto& stream = streams_->stream.emplace(tcp::socket(streams_->executor));
     stream.expires_at(deadline);
-    co_await stream.async_connect(endpoint, asio::redirect_error(asio::use_awaitable, ec));
+    ec = co_await stream.connect(endpoint);
     // Disable Nagle's algorithm, which would only delay small requests.
     if (!ec) stream.socket().set_option(tcp::no_delay(true), ec);
   }
@@ -96,28 +86,22 @@ asio::awaitable<Result<void>> Connection::connect_to(std::string address, Deadli
 }
 
 asio::awaitable<Result<void>> Connection::handshake(TlsContext tls, Deadline deadline) {
-  auto& stream = streams_->tls.emplace(*streams_->tcp, *tls);
-  if (auto set = expect_host(stream.native_handle(), origin_.host); !set) co_return set;
-  error_code ec;
-  streams_->tcp->expires_at(deadline);
-  co_await stream.async_handshake(asio::ssl::stream_base::client, asio::redirect_error(asio::use_awaitable, ec));
+  auto& stream = *streams_->stream;
+  auto* session = stream.enable_tls(*tls->context);
+  if (auto set = expect_host(session, origin_.host, tls->options); !set) co_return set;
+  stream.expires_at(deadline);
+  const auto ec = co_await stream.handshake(Stream::Role::kClient);
   if (!ec) co_return Result<void>{};
   const auto error = streams_->error_of(ec);
   if (error.code() == Errc::kCancelled) co_return error;
   if (error.code() == Errc::kTimeout) co_return Error{Errc::kTimeout, "TLS handshake timed out"};
-  co_return explain_handshake(stream.native_handle(), origin_.host, ec);
+  co_return explain_handshake(session, origin_.host, tls->options, ec);
 }
 
 asio::awaitable<Result<void>> Connection::write(std::string_view bytes, Deadline deadline) {
   if (passed(deadline)) co_return timeout_error();
-  error_code ec;
-  const auto buffer = asio::buffer(bytes.data(), bytes.size());
-  streams_->tcp->expires_at(deadline);
-  if (streams_->tls) {
-    co_await asio::async_write(*streams_->tls, buffer, asio::redirect_error(asio::use_awaitable, ec));
-  } else {
-    co_await asio::async_write(*streams_->tcp, buffer, asio::redirect_error(asio::use_awaitable, ec));
-  }
+  streams_->stream->expires_at(deadline);
+  const auto ec = co_await streams_->stream->write(bytes);
   if (ec) co_return streams_->error_of(ec);
   co_return Result<void>{};
 }
@@ -125,20 +109,12 @@ asio::awaitable<Result<void>> Connection::write(std::string_view bytes, Deadline
 asio::awaitable<Result<std::size_t>> Connection::read(Deadline deadline) {
   // Check the deadline explicitly, because the timer may never fire while data keeps arriving.
   if (passed(deadline)) co_return timeout_error();
-  error_code ec;
-  std::size_t got = 0;
-  buffer_.compact();
-  const auto buffer = asio::buffer(buffer_.free_space(), buffer_.free_size());
-  streams_->tcp->expires_at(deadline);
-  if (streams_->tls) {
-    got = co_await streams_->tls->async_read_some(buffer, asio::redirect_error(asio::use_awaitable, ec));
-  } else {
-    got = co_await streams_->tcp->async_read_some(buffer, asio::redirect_error(asio::use_awaitable, ec));
-  }
+  const auto buffered = buffer_.data().size();
+  streams_->stream->expires_at(deadline);
+  const auto ec = co_await streams_->stream->read(&buffer_);
   if (ec == asio::error::eof && !streams_->closed) co_return std::size_t{0};
   if (ec) co_return streams_->error_of(ec);
-  buffer_.commit(got);
-  co_return got;
+  co_return buffer_.data().size() - buffered;
 }
 
 }  // namespace tidemark::http

@@ -1,39 +1,58 @@
 #pragma once
-// Builds the Authorization header from a token or password file. The file is reloaded when its modification time or
-// size changes. Errors never include its contents. Not thread-safe.
+// Builds the Authorization header from a token, a password or an OAuth2 client. Errors never include a secret. Copies
+// share their state. I/O thread only.
 
+#include <boost/asio/awaitable.hpp>
 #include <cstdint>
 #include <filesystem>
+#include <memory>
 #include <string>
 
 #include "base/result.h"
+#include "http/client/jwt.h"
 
 namespace tidemark::http {
 
+struct OAuth2Options;
+
+// Describes credentials for error messages. Contains no secret.
+struct Identity {
+  enum class Kind : std::uint8_t { kNone, kToken, kBasic, kOAuth2 };
+
+  Kind kind = Kind::kNone;
+  std::string source;  // The file or environment variable that holds the secret.
+  JwtClaims claims;    // From the last token that was used. For basic authentication, the subject is the user.
+};
+
 class Credentials {
  public:
-  Credentials() = default;  // Creates empty credentials, which send no Authorization header.
+  Credentials();  // Creates empty credentials, which send no Authorization header.
 
-  static Credentials token_file(std::filesystem::path path);
-  static Credentials basic(std::string user, std::filesystem::path password_file);
+  // A file is reloaded when its modification time or size changes, and a pipe is read once. Surrounding whitespace is
+  // removed from a token, and trailing whitespace from a password.
+  static Credentials token_file(const std::filesystem::path& path);
+  static Credentials basic(std::string user, const std::filesystem::path& password_file);
+  // A fixed password, or a fixed token if `user` is empty. `source` names its origin in error messages.
+  static Credentials fixed(std::string user, std::string secret, std::string source);
+  static Credentials oauth2(OAuth2Options options);
 
-  bool none() const { return kind_ == Kind::kNone; }
+  Identity identity() const;
 
-  // Returns "Bearer ...", "Basic ..." or an empty string. Trailing whitespace in the file is ignored. Returns kConfig
-  // if the file is unreadable, empty or contains control characters.
-  Result<std::string> authorization();
+  // Returns kConfig if the secret is unreadable, empty or contains control characters. Sends no request.
+  Result<void> check();
+
+  // Returns "Bearer ...", "Basic ..." or an empty string. Call it before each request. Fails like check(), and with
+  // kNetwork if the OAuth2 issuer provides no token. This object must outlive the call.
+  boost::asio::awaitable<Result<std::string>> authorization();
+
+  // Reports that a server did not accept the credentials, so that an OAuth2 token is renewed early.
+  void invalidate();
+  // Cancels requests to the OAuth2 issuer.
+  void close();
 
  private:
-  enum class Kind : std::uint8_t { kNone, kTokenFile, kBasic };
-
-  Result<void> refresh();
-
-  Kind kind_ = Kind::kNone;
-  std::string user_;
-  std::string secret_;
-  std::filesystem::path file_;
-  std::filesystem::file_time_type read_time_{};  // Modification time of the file when it was last read.
-  std::uintmax_t read_size_ = 0;
+  struct State;
+  std::shared_ptr<State> state_;
 };
 
 }  // namespace tidemark::http

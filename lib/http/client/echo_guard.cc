@@ -5,6 +5,8 @@
 #include <memory>
 #include <utility>
 
+#include "formats/text/base64.h"
+
 namespace tidemark::http {
 namespace {
 
@@ -69,6 +71,12 @@ void mask_secret(std::string_view authorization, std::string& text) {
 bool contains_secret(std::string_view authorization, std::string_view text) {
   const auto secret = secret_of(authorization);
   return !secret.empty() && text.find(secret) != std::string_view::npos;
+}
+
+bool contains_password(std::string_view authorization, std::string_view text) {
+  if (!authorization.starts_with("Basic ")) return false;
+  const auto login = formats::decode_base64(authorization.substr(6)).value_or("");
+  return text.find(login.substr(login.find(':') + 1)) != std::string_view::npos;
 }
 
 }  // namespace tidemark::http

@@ -19,4 +19,8 @@ void mask_secret(std::string_view authorization, std::string& text);
 // Returns true if `text` contains the secret in `authorization`.
 bool contains_secret(std::string_view authorization, std::string_view text);
 
+// Returns true if `text` contains the decoded password of basic authentication. Use it only for error responses,
+// because a password can be a word that also occurs in topic names.
+bool contains_password(std::string_view authorization, std::string_view text);
+
 }  // namespace tidemark::http

@@ -6,6 +6,7 @@
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
+#include <array>
 #include <boost/asio/error.hpp>
 #include <boost/asio/ip/address.hpp>
 #include <boost/asio/ssl/context.hpp>
@@ -35,10 +36,11 @@ Result<void> load_authorities(ssl::context& context, const TlsOptions& options) 
     return {};
   }
   context.set_verify_mode(ssl::verify_peer, ec);
-  if (options.ca_file.empty()) {
+  if (options.ca_file.empty() || options.add_system_cas) {
     context.set_default_verify_paths(ec);
     if (ec) return load_error("tls.ca_file", "(system trust store)", ec);
-  } else {
+  }
+  if (!options.ca_file.empty()) {
     context.load_verify_file(options.ca_file, ec);
     if (ec) return load_error("tls.ca_file", options.ca_file, ec);
   }
@@ -61,6 +63,16 @@ Result<void> load_client_certificate(ssl::context& context, const TlsOptions& op
   return {};
 }
 
+// Names the CA that signed the last certificate in the server's chain.
+std::string signer_of(ssl_st* session) {
+  auto* chain = SSL_get_peer_cert_chain(session);
+  const int length = sk_X509_num(chain);
+  if (length <= 0) return "the CA that signed it";
+  std::array<char, 200> name{};  // OpenSSL escapes unprintable characters.
+  X509_NAME_oneline(X509_get_issuer_name(sk_X509_value(chain, length - 1)), name.data(), static_cast<int>(name.size()));
+  return std::string("the CA '") + name.data() + "'";
+}
+
 }  // namespace
 
 Result<TlsContext> make_tls_context(const TlsOptions& options) {
@@ -68,17 +80,17 @@ Result<TlsContext> make_tls_context(const TlsOptions& options) {
   SSL_CTX_set_min_proto_version(context->native_handle(), TLS1_2_VERSION);
   if (auto loaded = load_authorities(*context, options); !loaded) return loaded.error();
   if (auto loaded = load_client_certificate(*context, options); !loaded) return loaded.error();
-  return context;
+  return std::make_shared<const ClientTls>(ClientTls{std::move(context), options});
 }
 
-Result<void> expect_host(ssl_st* session, const std::string& host) {
+Result<void> expect_host(ssl_st* session, const std::string& host, const TlsOptions& options) {
   const bool address = is_address(host);
   // RFC 6066 forbids IP addresses in SNI. SSL_ctrl is called directly because OpenSSL's macro uses a C-style cast.
   if (!address && SSL_ctrl(session, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name,
                            const_cast<char*>(host.c_str())) != 1) {
     return Error{Errc::kTls, "the host name cannot be used with TLS"};
   }
-  if ((SSL_get_verify_mode(session) & SSL_VERIFY_PEER) == 0) return {};
+  if (!options.verify || !options.verify_hostname) return {};
   auto* parameters = SSL_get0_param(session);
   X509_VERIFY_PARAM_set_hostflags(parameters, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
   const int set = address ? X509_VERIFY_PARAM_set1_ip_asc(parameters, host.c_str())
@@ -87,12 +99,13 @@ Result<void> expect_host(ssl_st* session, const std::string& host) {
   return {};
 }
 
-Error explain_handshake(ssl_st* session, const std::string& host, const boost::system::error_code& ec) {
+Error explain_handshake(ssl_st* session, const std::string& host, const TlsOptions& options,
+                        const boost::system::error_code& ec) {
   const long status = SSL_get_verify_result(session);
   const bool verifying = (SSL_get_verify_mode(session) & SSL_VERIFY_PEER) != 0;
   if (verifying && (status == X509_V_ERR_HOSTNAME_MISMATCH || status == X509_V_ERR_IP_ADDRESS_MISMATCH)) {
-    return {Errc::kTls,
-            "the server's certificate is not valid for '" + host + "'; use a host name listed in the certificate"};
+    return {Errc::kTls, "the server's certificate is not valid for '" + host +
+                            "'; use a host name listed in the certificate" + options.hostname_advice};
   }
   if (verifying && (status == X509_V_ERR_CERT_HAS_EXPIRED || status == X509_V_ERR_CERT_NOT_YET_VALID)) {
     return {Errc::kTls, std::string("the server's certificate is outside its validity period: ") +
@@ -100,8 +113,8 @@ Error explain_handshake(ssl_st* session, const std::string& host, const boost::s
   }
   if (verifying && status != X509_V_OK) {
     return {Errc::kTls, std::string("the server's certificate cannot be verified (") +
-                            X509_verify_cert_error_string(status) +
-                            "); set tls.ca_file to the CA certificate that signed it"};
+                            X509_verify_cert_error_string(status) + "); " + options.ca_advice +
+                            " with the certificate of " + signer_of(session)};
   }
   if (ec == asio::error::eof || ec == asio::error::connection_reset || ec == ssl::error::stream_truncated) {
     return {Errc::kTls, "the server closed the connection during the TLS handshake"};

@@ -7,23 +7,25 @@
 
 #include "base/result.h"
 #include "http/client/client.h"
-
-struct ssl_st;  // OpenSSL's SSL type.
-namespace boost::asio::ssl {
-class context;  // NOLINT(readability-identifier-naming): declared by Asio
-}
+#include "http/stream.h"
 
 namespace tidemark::http {
 
-using TlsContext = std::shared_ptr<boost::asio::ssl::context>;
+// An OpenSSL context and the options from which it was created.
+struct ClientTls {
+  std::shared_ptr<boost::asio::ssl::context> context;
+  TlsOptions options;
+};
+using TlsContext = std::shared_ptr<const ClientTls>;
 
 // Creates a context for TLS 1.2 or later. Returns kConfig if a certificate or key file cannot be loaded.
 Result<TlsContext> make_tls_context(const TlsOptions& options);
 
 // Sets the host name for SNI and certificate verification. Call before the handshake.
-Result<void> expect_host(ssl_st* session, const std::string& host);
+Result<void> expect_host(ssl_st* session, const std::string& host, const TlsOptions& options);
 
 // Returns a kTls error that explains a failed handshake and suggests a fix.
-Error explain_handshake(ssl_st* session, const std::string& host, const boost::system::error_code& ec);
+Error explain_handshake(ssl_st* session, const std::string& host, const TlsOptions& options,
+                        const boost::system::error_code& ec);
 
 }  // namespace tidemark::http

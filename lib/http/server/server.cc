@@ -8,8 +8,6 @@
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
-#include <boost/asio/write.hpp>
-#include <boost/beast/core/tcp_stream.hpp>
 #include <boost/beast/http/empty_body.hpp>
 #include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/rfc7230.hpp>
@@ -27,6 +25,9 @@
 #include "http/beast_quirk.h"
 #include "http/http_date.h"
 #include "http/read_buffer.h"
+#include "http/server/access_policy.h"
+#include "http/server/server_tls.h"
+#include "http/stream.h"
 
 namespace tidemark::http {
 namespace {
@@ -41,6 +42,7 @@ using RequestParser = beast::http::request_parser<beast::http::string_body>;
 
 constexpr std::size_t kMinBuffer = std::size_t{16} * 1024;
 constexpr Duration kAcceptPause{100};  // Delay before retrying a failed accept, e.g. when out of file descriptors.
+constexpr Duration kHandshakeTimeout{10'000};
 constexpr Duration kLinger{1'000};
 constexpr Duration kCloseGrace{1'000};
 constexpr std::size_t kMaxDropped = std::size_t{1} << 20;
@@ -48,18 +50,23 @@ constexpr std::size_t kMaxWrite = std::size_t{64} * 1024;
 
 // One client connection.
 struct Session {
-  Session(tcp::socket socket, const ServerLimits& limits_in)
-      : limits(limits_in), stream(std::move(socket)), buffer(std::max(limits.head_bytes, kMinBuffer)) {}
+  Session(tcp::socket socket, const ServerLimits& limits_in, std::shared_ptr<AccessPolicy> policy_in)
+      : limits(limits_in),
+        policy(std::move(policy_in)),
+        stream(std::move(socket)),
+        buffer(std::max(limits.head_bytes, kMinBuffer)) {}
 
-  asio::awaitable<error_code> read();
+  asio::awaitable<bool> handshake();
   asio::awaitable<bool> write(std::string_view bytes);
   asio::awaitable<std::optional<ServerRequest>> read_request();
   asio::awaitable<bool> send(ServerResponse response, bool header_only);
   asio::awaitable<void> reject(int status);
+  asio::awaitable<void> linger();
   int parse_buffered(RequestParser& parser);
 
   ServerLimits limits;
-  beast::tcp_stream stream;
+  std::shared_ptr<AccessPolicy> policy;
+  Stream stream;
   ReadBuffer buffer;
   bool close_on_stop = false;  // True if the server can close this connection without waiting for a response.
   bool keep_alive = false;
@@ -107,21 +114,37 @@ ServerResponse internal_error(const ServerRequest& request) {
   return text_response(500, "Internal server error. See the Tidemark log for details.");
 }
 
-asio::awaitable<error_code> Session::read() {
-  error_code ec;
-  buffer.compact();
-  const auto space = asio::buffer(buffer.free_space(), buffer.free_size());
-  const auto got = co_await stream.async_read_some(space, asio::redirect_error(asio::use_awaitable, ec));
-  buffer.commit(got);
-  co_return ec;
+ServerResponse denied_response(int status) {
+  auto response = text_response(status, status == 401 ? "Unauthorized" : "Too Many Requests");
+  if (status == 401) response.headers.emplace_back("WWW-Authenticate", "Basic realm=\"Tidemark\"");
+  return response;
+}
+
+// Performs the TLS handshake if the policy requires one. Returns false if the client is rejected.
+asio::awaitable<bool> Session::handshake() {
+  const auto& config = policy->config().tls;
+  if (!config) co_return true;
+  auto* tls = stream.enable_tls(*policy->tls_context());
+  close_on_stop = true;
+  stream.expires_after(kHandshakeTimeout);
+  const auto ec = co_await stream.handshake(Stream::Role::kServer);
+  if (!ec && is_client_allowed(tls, *config)) co_return true;
+  const auto reason = ec ? ec.message() : "the certificate has no name from client_allowed_sans";
+  log::debug("http", "TLS client rejected. error=\"" + reason + "\"");
+  stream.disable_tls();
+  if (is_plain_http(ec)) {
+    auto response = text_response(400, "This port requires TLS. Use an https:// URL.");
+    co_await send(std::move(response), false);
+  }
+  co_await linger();
+  co_return false;
 }
 
 asio::awaitable<bool> Session::write(std::string_view bytes) {
   error_code ec;
   for (std::size_t offset = 0; offset < bytes.size() && !ec; offset += kMaxWrite) {
-    const auto data = asio::buffer(bytes.data() + offset, std::min(kMaxWrite, bytes.size() - offset));
     stream.expires_after(limits.idle);
-    co_await asio::async_write(stream, data, asio::redirect_error(asio::use_awaitable, ec));
+    ec = co_await stream.write(bytes.substr(offset, kMaxWrite));
   }
   co_return !ec;
 }
@@ -156,7 +179,7 @@ asio::awaitable<std::optional<ServerRequest>> Session::read_request() {
       co_return std::nullopt;
     }
     if (parser.is_done()) break;
-    const auto ec = co_await read();
+    const auto ec = co_await stream.read(&buffer);
     if (ec) co_return std::nullopt;
     close_on_stop = false;
   }
@@ -169,6 +192,10 @@ asio::awaitable<bool> Session::send(ServerResponse response, bool header_only) {
   if (response.custom_writer && !header_only) {
     close_on_stop = true;
     co_return co_await response.custom_writer(stream.socket());
+  }
+  for (const auto& configured : policy->config().headers) {
+    std::erase_if(response.headers, [&](const auto& own) { return own.first == configured.first; });
+    response.headers.emplace_back(configured);
   }
   response.headers.emplace_back("Date", format_http_date(SystemClock().now()));
   if (!keep_alive) response.headers.emplace_back("Connection", "close");
@@ -183,7 +210,11 @@ asio::awaitable<void> Session::reject(int status) {
   if (status == 405) response.headers.emplace_back("Allow", "GET, HEAD, POST, PUT");
   keep_alive = false;
   co_await send(std::move(response), false);
-  // Discard the rest of the request. Closing a socket with unread data resets it, and the client may lose the response.
+  co_await linger();
+}
+
+// Discards the rest of the request. Closing a socket with unread data resets it, and the client may lose the response.
+asio::awaitable<void> Session::linger() {
   error_code ec;
   stream.socket().shutdown(tcp::socket::shutdown_send, ec);
   stream.expires_after(kLinger);
@@ -191,7 +222,7 @@ asio::awaitable<void> Session::reject(int status) {
   while (!ec && dropped < kMaxDropped) {
     dropped += buffer.data().size();
     buffer.consume(buffer.data().size());
-    ec = co_await read();
+    ec = co_await stream.read(&buffer);
   }
 }
 
@@ -231,12 +262,14 @@ struct Server::State : std::enable_shared_from_this<Server::State> {
   async::Tasks tasks;
   Handler handler;
   ServerLimits limits;
+  std::shared_ptr<AccessPolicy> policy = std::make_shared<AccessPolicy>();
   std::uint16_t port = 0;
   std::set<std::shared_ptr<Session>> sessions;
   bool stopping = false;
 
   error_code open(const tcp::endpoint& endpoint);
   void stop();
+  void close_idle();
   void close_all();
   asio::awaitable<ServerResponse> respond(ServerRequest request);
 
@@ -258,6 +291,10 @@ void Server::State::stop() {
   stopping = true;
   error_code ec;
   acceptor.close(ec);
+  close_idle();
+}
+
+void Server::State::close_idle() {
   for (const auto& session : sessions) {
     if (session->close_on_stop) session->stream.close();
   }
@@ -281,27 +318,32 @@ asio::awaitable<void> Server::State::accept_loop(std::shared_ptr<State> self) {
     }
     if (self->sessions.size() >= self->limits.connections) continue;  // Destroying the socket closes it.
     socket.set_option(tcp::no_delay(true), ec);
-    auto session = std::make_shared<Session>(std::move(socket), self->limits);
+    auto session = std::make_shared<Session>(std::move(socket), self->limits, self->policy);
     self->sessions.insert(session);
     self->tasks.spawn("http session", serve(self, std::move(session)));
   }
 }
 
 asio::awaitable<void> Server::State::serve(std::shared_ptr<State> self, std::shared_ptr<Session> session) {
-  do {
+  bool usable = co_await session->handshake();
+  while (usable) {
     auto request = co_await session->read_request();
     if (!request) break;
     const bool header_only = request->method == "HEAD";
     auto response = co_await self->respond(std::move(*request));
-    if (self->stopping) session->keep_alive = false;
+    const auto must_close = [&] { return self->stopping || session->policy != self->policy; };
+    if (must_close()) session->keep_alive = false;
     const bool sent = co_await session->send(std::move(response), header_only);
-    if (!sent) break;
-  } while (session->keep_alive && !self->stopping);
+    usable = sent && session->keep_alive && !must_close();
+  }
   session->stream.close();
   self->sessions.erase(session);
 }
 
 asio::awaitable<ServerResponse> Server::State::respond(ServerRequest request) {
+  const auto current = policy;  // Keeps the policy alive if it is replaced during the password check.
+  const int admission = co_await current->admit(request.authorization);
+  if (admission != 200) co_return denied_response(admission);
   if (!handler) co_return text_response(503, "Server is shutting down.");
   ServerResponse response;
   try {
@@ -344,6 +386,12 @@ Server::~Server() {
 
 std::uint16_t Server::port() const { return state_->port; }
 std::size_t Server::connections() const { return state_->sessions.size(); }
+
+void Server::set_policy(std::shared_ptr<AccessPolicy> policy) {
+  if (policy == state_->policy) return;
+  state_->policy = std::move(policy);
+  state_->close_idle();
+}
 
 void Server::stop() { state_->stop(); }
 

@@ -1,5 +1,5 @@
 #pragma once
-// An HTTP/1.1 server without TLS. Each connection is a coroutine on the executor's thread. Not thread-safe.
+// An HTTP/1.1 server. Each connection is a coroutine on the executor's thread. Not thread-safe.
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
@@ -17,6 +17,8 @@
 #include "base/time.h"
 
 namespace tidemark::http {
+
+class AccessPolicy;
 
 struct ServerRequest {
   std::string method;
@@ -39,6 +41,7 @@ struct ServerResponse {
 
   // An optional callback that writes the whole response directly to the socket. It returns true if the connection can
   // be reused. It is not called for HEAD requests. Server::stop() closes the socket without waiting for it.
+  // It bypasses TLS, so only the simulator uses it.
   std::function<boost::asio::awaitable<bool>(boost::asio::ip::tcp::socket&)> custom_writer;
 
   bool allows_body() const { return status >= 200 && status != 204 && status != 304; }
@@ -76,6 +79,10 @@ class Server {
 
   std::uint16_t port() const;
   std::size_t connections() const;
+
+  // Sets the TLS settings and users. Call it directly after listen(), and again when they change. Connections that were
+  // accepted under another policy are closed after their current request.
+  void set_policy(std::shared_ptr<AccessPolicy> policy);
 
   // Stops accepting connections and closes idle ones. Requests in progress are completed.
   void stop();

@@ -1,6 +1,7 @@
 #include "http/client/credentials.h"
 
 #include "support/catch.h"
+#include "unit/http/io_run.h"
 #include "unit/http/samples.h"
 
 namespace credentials_test {
@@ -9,26 +10,28 @@ using namespace tidemark;
 using namespace tidemark::http;
 using tidemark::test::TempFolder;
 
+Result<std::string> header_of(Credentials& credentials) { return test::Io().run(credentials.authorization()); }
+
 TEST_CASE("no credentials") {
   Credentials none;
-  CHECK(none.none());
-  CHECK(none.authorization().value().empty());
+  CHECK(none.identity().kind == Identity::Kind::kNone);
+  CHECK(header_of(none).value().empty());
 }
 
 TEST_CASE("a token file is read again when it changed") {
   TempFolder folder;
   const auto path = folder.write("token", "first\n");
   auto token = Credentials::token_file(path);
-  CHECK(token.authorization().value() == "Bearer first");
-  CHECK(token.authorization().value() == "Bearer first");
+  CHECK(header_of(token).value() == "Bearer first");
+  CHECK(header_of(token).value() == "Bearer first");
 
   folder.write("token", "the second one\r\n");  // Changes the file size.
-  CHECK(token.authorization().value() == "Bearer the second one");
+  CHECK(header_of(token).value() == "Bearer the second one");
 
   folder.write("token", "the third one\r\n");
   folder.write("token", "the fourth 1\r\n\n");  // Keeps the size, so only the modification time changes.
   std::filesystem::last_write_time(path, std::filesystem::file_time_type::clock::now() + std::chrono::hours(1));
-  CHECK(token.authorization().value() == "Bearer the fourth 1");
+  CHECK(header_of(token).value() == "Bearer the fourth 1");
 }
 
 TEST_CASE("a token is reloaded after a Kubernetes-style symlink swap") {
@@ -37,16 +40,16 @@ TEST_CASE("a token is reloaded after a Kubernetes-style symlink swap") {
   folder.write("v2", "newer\n");
   std::filesystem::create_symlink(folder.file("v1"), folder.file("token"));
   auto token = Credentials::token_file(folder.file("token"));
-  CHECK(token.authorization().value() == "Bearer old");
+  CHECK(header_of(token).value() == "Bearer old");
   std::filesystem::create_symlink(folder.file("v2"), folder.file("next"));
   std::filesystem::rename(folder.file("next"), folder.file("token"));
-  CHECK(token.authorization().value() == "Bearer newer");
+  CHECK(header_of(token).value() == "Bearer newer");
 }
 
 TEST_CASE("credential errors name the file but not its contents") {
   TempFolder folder;
   const auto check = [](Credentials credentials, const std::string& name) {
-    const auto got = credentials.authorization();
+    const auto got = header_of(credentials);
     REQUIRE(got.has_error());
     CHECK(got.error().code() == Errc::kConfig);
     CHECK(got.error().text().find(name) != std::string::npos);
@@ -62,7 +65,7 @@ TEST_CASE("credential errors name the file but not its contents") {
   // A deleted token file must produce an error instead of the cached token.
   const auto path = folder.write("gone", "hunter2");
   auto token = Credentials::token_file(path);
-  CHECK(token.authorization().has_value());
+  CHECK(header_of(token).has_value());
   std::filesystem::remove(path);
   check(token, "gone");
 }
@@ -70,7 +73,7 @@ TEST_CASE("credential errors name the file but not its contents") {
 TEST_CASE("basic authentication encodes the user and password") {
   TempFolder folder;
   auto basic = Credentials::basic("Aladdin", folder.write("password", "open sesame\n"));
-  CHECK(basic.authorization().value() == "Basic QWxhZGRpbjpvcGVuIHNlc2FtZQ==");
+  CHECK(header_of(basic).value() == "Basic QWxhZGRpbjpvcGVuIHNlc2FtZQ==");
 }
 
 }  // namespace credentials_test

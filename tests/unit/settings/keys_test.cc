@@ -65,7 +65,7 @@ TEST_CASE("paths are unique and no key is also a group") {
   }
   CHECK(children("origins[]") == std::vector<std::string>{"pattern", "origin"});
   CHECK(children("clusters") == std::vector<std::string>{"[]"});
-  CHECK(children("clusters[].auth") == std::vector<std::string>{"token_file", "basic"});
+  CHECK(children("clusters[].auth") == std::vector<std::string>{"token_file", "basic", "oauth2"});
   CHECK(children("poll.inter").empty());
 }
 

@@ -64,7 +64,7 @@ class Scan(unittest.TestCase):
                 result = scan(self.broker.url)
                 self.assert_unreachable(result, self.broker.url + BROKER_STATS, f": {status}")
                 if status in (401, 403):
-                    self.assertIn("tidemark check", result.err)
+                    self.assertIn("--token-file" if status == 401 else "superUserRoles", result.err)
 
     def test_one_endpoint_fails(self):
         for endpoint, path in {**TOPOLOGY, **TOPIC_PATHS}.items():

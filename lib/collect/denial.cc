@@ -1,0 +1,86 @@
+#include "collect/denial.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+
+#include "base/url.h"
+#include "formats/json/flat_object.h"
+
+namespace tidemark::collect {
+namespace {
+
+// Returns `name` if it is safe inside shell and jq quotes, and otherwise the placeholder.
+std::string quotable_or(const std::string& name, const char* placeholder) {
+  const bool safe = std::ranges::all_of(name, [](unsigned char c) {
+    return std::isalnum(c) != 0 || std::string_view("-_.:=@/").find(static_cast<char>(c)) != std::string_view::npos;
+  });
+  return safe && !name.empty() && name.size() <= 200 && name.front() != '-' ? name : placeholder;
+}
+
+// Returns the tenant whose admins may request `path`, or an empty string if the path requires a super-user.
+std::string tenant_in_path(std::string_view path) {
+  for (const std::string_view prefix :
+       {"/admin/v2/namespaces/", "/admin/v2/persistent/", "/admin/v2/schemas/", "/admin/v2/tenants/"}) {
+    if (!path.starts_with(prefix)) continue;
+    path.remove_prefix(prefix.size());
+    return urls::form_decode(path.substr(0, path.find_first_of("/?")));
+  }
+  return {};
+}
+
+std::string explain_permission(std::string_view path, const std::string& role) {
+  const auto subject = role == "ROLE" ? "the role" : "role '" + role + "'";
+  const auto tenant = tenant_in_path(path);
+  if (tenant.empty()) {
+    return "permission denied: " + subject +
+           " is not a super-user; pass --tenant TENANT if it is a tenant admin, or add it to superUserRoles in "
+           "broker.conf";
+  }
+  // --admin-roles replaces the whole list, so the command must include the current admins.
+  return fmt::format(
+      "permission denied: {0} is not an admin of tenant '{1}'; a super-user can add it with `pulsar-admin tenants "
+      "update {1} --admin-roles \"$(pulsar-admin tenants get {1} | jq -r '.adminRoles + [\"{2}\"] | join(\",\")')\"`",
+      subject, quotable_or(tenant, "TENANT"), role);
+}
+
+}  // namespace
+
+bool is_missing_permission(const http::Head& response) {
+  if (response.status != 401) return response.status == 403;
+  // The authentication filter responds with Jetty's error page. Authorization checks respond with a JSON reason.
+  auto body = formats::read_flat_object(response.reason).value_or(formats::FlatObject{});
+  const auto& reason = body["reason"];
+  return !reason.empty() && !reason.ends_with("Unauthorized") && reason.find("uthenticat") == std::string::npos;
+}
+
+std::string explain_denial(std::string_view path, const http::Head& response, const http::Identity& identity,
+                           TimeMs now_ms) {
+  using Kind = http::Identity::Kind;
+  const auto role = quotable_or(identity.claims.subject, "ROLE");
+  if (is_missing_permission(response)) return explain_permission(path, role);
+  switch (identity.kind) {
+    case Kind::kNone:
+      return "authentication is required; pass --token-file FILE (auth.token_file) or --client-conf FILE, or set "
+             "PULSAR_TOKEN";
+    case Kind::kBasic:
+      return "authentication failed; check the user name and the password in " + identity.source;
+    case Kind::kOAuth2:
+      return "authentication failed: the OAuth2 token was rejected; check that the brokers trust the issuer and accept "
+             "--oauth2-audience (auth.oauth2.audience)";
+    case Kind::kToken:
+      break;
+  }
+  const auto expiry = identity.claims.expires_ms;
+  if (expiry && *expiry <= response.date.value_or(now_ms)) {
+    return fmt::format(
+        "the token in {} expired at {}; create a new one with the cluster's key, `pulsar tokens create --secret-key "
+        "secret.key --subject {} > new.jwt`, and pass --token-file new.jwt",
+        identity.source, format_iso8601(*expiry), role);
+  }
+  return "authentication failed: the token in " + identity.source +
+         " was rejected; pass --token-file FILE with a token that was issued for this cluster";
+}
+
+}  // namespace tidemark::collect

@@ -1,0 +1,176 @@
+#include "http/client/oauth2.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/asio/this_coro.hpp>
+#include <filesystem>
+#include <utility>
+
+#include "base/log.h"
+#include "base/small_file.h"
+#include "base/text.h"
+#include "formats/json/flat_object.h"
+#include "http/client/client.h"
+#include "http/client/jwt.h"
+
+namespace tidemark::http {
+namespace {
+
+constexpr Duration kIssuerTimeout{15'000};
+constexpr TimeMs kRetryDelayMs = 5'000;
+constexpr TimeMs kEarlyRenewalDelayMs = 30'000;
+constexpr TimeMs kDefaultLifetimeMs = 300'000;  // Assumed if neither the response nor the token has an expiry.
+
+std::string without_query(const urls::Url& url) { return url.origin.url() + url.path.substr(0, url.path.find('?')); }
+
+// Reports only standard error codes, because the issuer's free text could repeat the client secret.
+std::string explain_refusal(const Head& head, const std::string& key_file) {
+  auto body = formats::read_flat_object(head.reason).value_or(formats::FlatObject{});
+  const auto& code = body["error"];
+  if (code == "unauthorized_client" || code == "unsupported_grant_type" || code == "invalid_grant")
+    return code + "; check client_secret in " + key_file + " and that the client may use the client_credentials grant";
+  if (code == "invalid_client" || head.status == 401)
+    return "invalid_client; check client_id and client_secret in " + key_file;
+  if (code == "invalid_scope" || code == "invalid_target" || code == "invalid_request" || code == "access_denied")
+    return code + "; check --oauth2-audience and --oauth2-scope (auth.oauth2.audience and auth.oauth2.scope)";
+  return "unexpected response; see the issuer's log";
+}
+
+Result<urls::Url> token_endpoint(const urls::Url& discovery, const Response& response) {
+  auto metadata = formats::read_flat_object(response.body).value_or(formats::FlatObject{});
+  auto url = urls::parse_url(metadata["token_endpoint"]);
+  if (!url) {
+    return Error{Errc::kNetwork, fmt::format("GET {}: HTTP {} without a token_endpoint; check the issuer URL",
+                                             without_query(discovery), response.head.status)};
+  }
+  if (discovery.origin.tls && !url->origin.tls) {
+    return Error{Errc::kNetwork, "the HTTPS issuer lists the unencrypted token endpoint " + url->origin.url() +
+                                     "; configure the issuer to advertise its https:// address"};
+  }
+  return url;
+}
+
+}  // namespace
+
+struct OAuth2Client::Grant {
+  urls::Url discovery;
+  std::string form;  // The body of the token request. Contains the client secret.
+};
+
+OAuth2Client::OAuth2Client(OAuth2Options options, const tidemark::Clock& clock)
+    : options_(std::move(options)), clock_(clock) {}
+
+Result<OAuth2Client::Grant> OAuth2Client::read_grant() {
+  Result<std::string> text = options_.key;
+  if (options_.key.empty()) text = read_small_file(options_.key_file, "OAuth2 key file");
+  if (!text) return text.error();
+  std::error_code ignored;
+  if (std::filesystem::is_other(options_.key_file, ignored)) options_.key = *text;  // A pipe can be read only once.
+  auto key = formats::read_flat_object(*text).value_or(formats::FlatObject{});
+  if (key["client_id"].empty() || key["client_secret"].empty())
+    return Error{Errc::kConfig, options_.key_file + ": the OAuth2 key must be JSON with client_id and client_secret"};
+  if (!options_.issuer_url.empty()) key["issuer_url"] = options_.issuer_url;
+  if (!options_.audience.empty()) key["audience"] = options_.audience;
+  if (!options_.scope.empty()) key["scope"] = options_.scope;
+  const auto& issuer = key["issuer_url"];
+  auto discovery =
+      urls::parse_url(issuer.substr(0, issuer.find_last_not_of('/') + 1) + "/.well-known/openid-configuration");
+  if (!discovery) {
+    return Error{Errc::kConfig, options_.key_file +
+                                    ": the OAuth2 key has no valid issuer_url; pass --oauth2-issuer-url URL "
+                                    "(auth.oauth2.issuer_url)"};
+  }
+  Grant grant{std::move(*discovery), "grant_type=client_credentials"};
+  for (const auto* name : {"client_id", "client_secret", "audience", "scope"}) {
+    if (!key[name].empty()) grant.form += fmt::format("&{}={}", name, urls::form_encode(key[name]));
+  }
+  return grant;
+}
+
+Result<void> OAuth2Client::check() {
+  if (const auto grant = read_grant(); !grant) return grant.error();
+  return {};
+}
+
+Result<void> OAuth2Client::store(const std::string& response, TimeMs requested_ms) {
+  auto members = formats::read_flat_object(response).value_or(formats::FlatObject{});
+  const auto& received = members["access_token"];
+  if (received.empty() || has_control_character(received))
+    return Error{Errc::kNetwork, "the response has no valid access_token; check the issuer URL"};
+  auto lifetime_ms = kDefaultLifetimeMs;
+  if (const auto seconds = parse_number<std::uint32_t>(members["expires_in"]); seconds && *seconds > 0) {
+    lifetime_ms = TimeMs{*seconds} * 1000;
+  } else if (const auto expiry = read_jwt_claims(received).expires_ms; expiry && *expiry > clock_.now()) {
+    lifetime_ms = *expiry - clock_.now();
+  }
+  token_ = received;
+  renew_ms_ = requested_ms + lifetime_ms / 2;
+  expires_ms_ = requested_ms + lifetime_ms;
+  return {};
+}
+
+boost::asio::awaitable<Result<void>> OAuth2Client::renew() {
+  const auto grant = read_grant();
+  if (!grant) co_return grant.error();
+  // The issuer gets its own client, so that it sees no client certificate and is verified even if brokers are not.
+  TlsOptions tls;
+  tls.ca_file = options_.ca_file;
+  tls.add_system_cas = true;
+  tls.ca_advice = "pass --oauth2-ca-file ca.crt (auth.oauth2.ca_file)";
+  const auto executor = co_await boost::asio::this_coro::executor;
+  auto created = Client::create(executor, tls);
+  if (!created) co_return created.error();
+  const std::shared_ptr<Client> client = std::move(*created);
+  client_ = client;
+  GetOptions request;
+  request.total = kIssuerTimeout;
+  request.max_body = std::size_t{1} << 20;
+  const auto metadata = co_await client->get(grant->discovery.origin, grant->discovery.path, request);
+  if (!metadata) co_return metadata.error();
+  const auto url = token_endpoint(grant->discovery, *metadata);
+  if (!url) co_return url.error();
+  const auto requested_ms = clock_.steady();
+  const auto response = co_await client->post_form(url->origin, url->path, grant->form, request);
+  if (!response) co_return response.error();
+  const auto where = fmt::format("POST {}: HTTP {}", without_query(*url), response->head.status);
+  if (response->head.status != 200)
+    co_return Error(Errc::kNetwork, where + ", " + explain_refusal(response->head, options_.key_file));
+  auto stored = store(response->body, requested_ms);
+  if (!stored) co_return stored.error().at(where);
+  co_return stored;
+}
+
+boost::asio::awaitable<Result<std::string>> OAuth2Client::token() {
+  while (!waiters_.expired() && clock_.steady() >= expires_ms_) {
+    // Do not hold the timers while waiting: their destruction at the end of the renewal ends the wait.
+    auto wait = waiters_.lock()->sleep_for(kIssuerTimeout);
+    co_await std::move(wait);
+  }
+  if (!closed_ && waiters_.expired() && clock_.steady() >= renew_ms_) {
+    const auto executor = co_await boost::asio::this_coro::executor;
+    const auto waiters = std::make_shared<async::Timers>(executor);
+    waiters_ = waiters;
+    const auto renewed = co_await renew();
+    attempted_ms_ = clock_.steady();
+    const bool failed_before = std::exchange(last_error_, {}).code() != Errc::kNone;
+    if (renewed) co_return token_;
+    renew_ms_ = attempted_ms_ + kRetryDelayMs;
+    last_error_ = Error(Errc::kNetwork, "cannot get an OAuth2 token: " + renewed.error().text());
+    // Callers see no error while the current token is valid, so warn before it expires.
+    if (!failed_before && !closed_ && attempted_ms_ < expires_ms_)
+      log::warning("oauth2", "Token renewal failed; using the current token. error=\"" + renewed.error().text() + "\"");
+  }
+  if (closed_) co_return Error(Errc::kCancelled, "shutting down");
+  if (clock_.steady() >= expires_ms_ && last_error_.code() != Errc::kNone) co_return last_error_;
+  co_return token_;
+}
+
+void OAuth2Client::invalidate() { renew_ms_ = std::min(renew_ms_, attempted_ms_ + kEarlyRenewalDelayMs); }
+
+void OAuth2Client::close() {
+  closed_ = true;
+  if (const auto client = client_.lock()) client->close();
+}
+
+}  // namespace tidemark::http

@@ -1,0 +1,67 @@
+#pragma once
+// The OAuth2 client credentials flow (RFC 6749, section 4.4), with the same key file, OpenID discovery and request as
+// Pulsar's AuthenticationOAuth2 plugin.
+
+#include <boost/asio/awaitable.hpp>
+#include <memory>
+#include <string>
+
+#include "async/spawn.h"
+#include "base/result.h"
+#include "base/time.h"
+#include "base/url.h"
+
+namespace tidemark::http {
+
+class Client;
+
+struct OAuth2Options {
+  std::string key_file;    // JSON with client_id, client_secret and issuer_url. Read before each token request.
+  std::string key;         // If not empty, the content of the key. `key_file` then only names its source in errors.
+  std::string issuer_url;  // Overrides the key's issuer_url.
+  std::string audience;
+  std::string scope;
+  std::string ca_file;  // CAs to trust for the issuer in addition to the system trust store.
+};
+
+// Obtains access tokens and caches them. Errors never contain the client secret or a token. I/O thread only.
+class OAuth2Client {
+ public:
+  // `clock` must outlive the client.
+  OAuth2Client(OAuth2Options options, const tidemark::Clock& clock);
+
+  // Returns kConfig if the key is unreadable or incomplete. Sends no request.
+  Result<void> check();
+
+  // Returns a valid access token. A token is renewed after half of its lifetime, and is used until it expires if the
+  // issuer is down. Concurrent calls share one request. Failures of the issuer are returned as kNetwork.
+  boost::asio::awaitable<Result<std::string>> token();
+
+  // Renews the token early, for example after the issuer replaced its signing key. Limited to twice per minute.
+  void invalidate();
+
+  // Makes current and later token requests fail with kCancelled.
+  void close();
+
+ private:
+  struct Grant;
+
+  Result<Grant> read_grant();
+  boost::asio::awaitable<Result<void>> renew();
+  Result<void> store(const std::string& response, TimeMs requested_ms);
+
+  OAuth2Options options_;
+  const tidemark::Clock& clock_;
+  std::string token_;
+  Error last_error_;
+  // These times are on the steady clock.
+  TimeMs attempted_ms_ = 0;
+  TimeMs renew_ms_ = 0;
+  TimeMs expires_ms_ = 0;
+  // The coroutine that renews the token owns both objects.
+  std::weak_ptr<Client> client_;
+  std::weak_ptr<async::Timers> waiters_;
+  bool closed_ = false;
+};
+
+}  // namespace tidemark::http

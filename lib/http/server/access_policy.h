@@ -1,0 +1,43 @@
+#pragma once
+
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/awaitable.hpp>
+#include <memory>
+#include <string>
+
+#include "base/result.h"
+#include "base/time.h"
+#include "http/server/password_checker.h"
+#include "http/server/web_config.h"
+#include "http/stream.h"
+
+namespace tidemark::http {
+
+// Applies one version of the web configuration to connections and requests. I/O thread only.
+class AccessPolicy {
+ public:
+  AccessPolicy() = default;  // Allows all requests, without TLS.
+
+  // `password_worker` runs bcrypt. Join its threads before destroying the io_context. Returns kConfig if the TLS
+  // settings are invalid.
+  static Result<std::shared_ptr<AccessPolicy>> create(WebConfig config, boost::asio::any_io_executor password_worker);
+
+  const WebConfig& config() const { return config_; }
+  boost::asio::ssl::context* tls_context() const { return tls_.get(); }  // Null if TLS is off.
+
+  // Returns 200 if a request with this Authorization header may proceed, and otherwise the HTTP status 401 or 429.
+  // The policy must outlive the call.
+  boost::asio::awaitable<int> admit(std::string authorization);
+
+ private:
+  bool within_rate_limit();
+
+  WebConfig config_;
+  std::shared_ptr<boost::asio::ssl::context> tls_;
+  std::shared_ptr<PasswordChecker> passwords_;  // Null if no password is required.
+  boost::asio::any_io_executor password_worker_;
+  int pending_checks_ = 0;
+  TimeMs bucket_full_ms_ = 0;  // The steady time at which the rate limit's token bucket is full again.
+};
+
+}  // namespace tidemark::http

@@ -1,0 +1,66 @@
+#include "http/server/password_checker.h"
+
+#include <crypt.h>
+#include <openssl/crypto.h>
+#include <openssl/sha.h>
+#include <strings.h>
+
+#include <algorithm>
+#include <cctype>
+#include <memory>
+
+#include "base/text.h"
+#include "formats/text/base64.h"
+
+namespace tidemark::http {
+namespace {
+
+std::string sha256(std::string_view text) {
+  std::string digest(SHA256_DIGEST_LENGTH, '\0');
+  const auto* done = SHA256(reinterpret_cast<const unsigned char*>(text.data()), text.size(),
+                            reinterpret_cast<unsigned char*>(digest.data()));
+  return done != nullptr ? digest : std::string();
+}
+
+// Compares in constant time. Empty values, which indicate a failure, never match.
+bool same_hash(std::string_view a, std::string_view b) {
+  return !a.empty() && a.size() == b.size() && CRYPTO_memcmp(a.data(), b.data(), a.size()) == 0;
+}
+
+}  // namespace
+
+bool is_bcrypt_hash(std::string_view text) {
+  // The format is "$2y$", a two-digit cost, "$", and 53 characters of salt and hash.
+  if (text.size() != 60 || text[6] != '$') return false;
+  const auto cost = parse_number<int>(text.substr(4, 2)).value_or(0);
+  const auto is_digit = [](unsigned char c) { return std::isalnum(c) != 0 || c == '.' || c == '/'; };
+  return (text.starts_with("$2a$") || text.starts_with("$2b$") || text.starts_with("$2y$")) && cost >= 4 &&
+         cost <= 31 && std::ranges::all_of(text.substr(7), is_digit);
+}
+
+bool PasswordChecker::is_cached(std::string_view authorization) const {
+  const auto digest = sha256(authorization);
+  const std::lock_guard lock(mutex_);
+  return std::ranges::any_of(accepted_, [&](const auto& entry) { return same_hash(entry.second, digest); });
+}
+
+bool PasswordChecker::verify(std::string_view authorization) {
+  if (is_cached(authorization)) return true;
+  constexpr std::string_view kScheme = "Basic ";
+  if (strcasecmp(std::string(authorization.substr(0, kScheme.size())).c_str(), "Basic ") != 0) return false;
+  const auto login = formats::decode_base64(authorization.substr(kScheme.size())).value_or("");
+  const auto colon = login.find(':');
+  // crypt_r() would ignore everything after a null byte.
+  if (colon == std::string::npos || login.find('\0') != std::string::npos) return false;
+  const auto user = hashes_.find(login.substr(0, colon));
+  // Also hash the password of an unknown user, so that the response time does not reveal which users exist.
+  const auto& expected = (user != hashes_.end() ? user : hashes_.begin())->second;
+  const auto scratch = std::make_unique<crypt_data>();
+  const char* actual = crypt_r(login.c_str() + colon + 1, expected.c_str(), scratch.get());
+  if (actual == nullptr || !same_hash(actual, expected) || user == hashes_.end()) return false;
+  const std::lock_guard lock(mutex_);
+  accepted_[user->first] = sha256(authorization);
+  return true;
+}
+
+}  // namespace tidemark::http

@@ -1,0 +1,171 @@
+#include "http/server/web_config.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <openssl/ssl.h>
+#include <yaml-cpp/yaml.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <utility>
+
+#include "base/small_file.h"
+#include "base/text.h"
+#include "base/units.h"
+#include "http/server/password_checker.h"
+
+namespace tidemark::http {
+namespace {
+
+// Converts the YAML document. After an error it continues with default values, and reports only the first error.
+class WebConfigReader {
+ public:
+  explicit WebConfigReader(std::string path) : path_(std::move(path)) {}
+
+  Result<WebConfig> read(const YAML::Node& document) {
+    WebConfig config;
+    auto root = section(document, {"tls_server_config", "http_server_config", "basic_auth_users", "rate_limit"});
+    config.tls = read_tls(root["tls_server_config"]);
+    for (const auto& [user, hash] : section(root["basic_auth_users"], {})) {
+      config.users[user] = text(hash);
+      if (!is_bcrypt_hash(config.users[user]))
+        reject(hash, "the password must be a bcrypt hash; create one with `htpasswd -nBC 10 USER`");
+    }
+    // The server supports only HTTP/1.1, to which all clients fall back, so http2 has no effect.
+    auto server = section(root["http_server_config"], {"http2", "headers"});
+    for (const auto& [name, value] :
+         section(server["headers"], {"Content-Security-Policy", "Strict-Transport-Security", "X-Content-Type-Options",
+                                     "X-Frame-Options", "X-XSS-Protection"})) {
+      if (has_control_character(text(value))) reject(value, "a header value must be a single line");
+      if (!text(value).empty()) config.headers[name] = text(value);
+    }
+    read_rate_limit(root["rate_limit"], config);
+    if (error_) return *error_;
+    return config;
+  }
+
+ private:
+  using Section = std::map<std::string, YAML::Node>;  // operator[] gives a null node for a missing key.
+  using Names = std::vector<std::string_view>;
+
+  void reject(const YAML::Node& node, const std::string& problem) {
+    if (!error_) error_ = Error{Errc::kConfig, fmt::format("{}:{}: {}", path_, node.Mark().line + 1, problem)};
+  }
+
+  // Returns the members of a mapping. An empty `known` list allows any key.
+  Section section(const YAML::Node& node, const Names& known) {
+    Section members;
+    if (!node.IsMap()) {
+      if (!node.IsNull()) reject(node, "expected lines of the form 'key: value'");
+      return members;
+    }
+    for (const auto& member : node) {
+      const auto name = text(member.first);
+      if (!known.empty() && std::ranges::count(known, name) == 0)
+        reject(member.first, fmt::format("unknown key; expected one of {}", fmt::join(known, ", ")));
+      if (!members.emplace(name, member.second).second) reject(member.first, "duplicate key; remove one");
+    }
+    return members;
+  }
+
+  std::string text(const YAML::Node& node) {
+    if (node.IsScalar()) return node.Scalar();
+    if (!node.IsNull()) reject(node, "expected a single value");
+    return {};
+  }
+
+  std::vector<std::string> list(const YAML::Node& node) {
+    std::vector<std::string> items;
+    if (node.IsSequence()) {
+      for (const auto& item : node) items.push_back(text(item));
+    } else if (!node.IsNull()) {
+      reject(node, "expected a list");
+    }
+    return items;
+  }
+
+  // Returns one of `names`. The first is the default.
+  std::string_view choice(const YAML::Node& node, const Names& names) {
+    const auto value = text(node);
+    if (const auto found = std::ranges::find(names, value); found != names.end()) return *found;
+    if (!value.empty()) reject(node, fmt::format("expected one of {}", fmt::join(names, ", ")));
+    return names.front();
+  }
+
+  // Returns PEM text that is given either inline as `name` or in the file `name`_file.
+  std::string pem(Section& tls, const std::string& name) {
+    const auto& node = tls[name + "_file"];
+    const auto file = text(node);
+    if (file.empty()) return text(tls[name]);
+    if (!text(tls[name]).empty()) reject(node, fmt::format("set only one of {0} and {0}_file", name));
+    if (file.find("-----") != std::string::npos || file.starts_with("LS0t") || has_control_character(file))
+      reject(node, "expected a file path; put inline PEM text in '" + name + "'");  // "LS0t" is "---" in base64.
+    const auto content = read_small_file((std::filesystem::path(path_).parent_path() / file).string(), name + "_file");
+    if (!content) reject(node, content.error().text());
+    if (content && content->empty()) reject(node, file + " is empty");
+    return content ? *content : std::string();
+  }
+
+  std::optional<ServerTlsConfig> read_tls(const YAML::Node& node) {
+    auto tls = section(node, {"cert", "cert_file", "key", "key_file", "client_auth_type", "client_ca", "client_ca_file",
+                              "client_allowed_sans", "min_version", "max_version", "cipher_suites", "curve_preferences",
+                              "prefer_server_cipher_suites"});
+    if (tls.empty()) return std::nullopt;
+    ServerTlsConfig config;
+    config.cert = pem(tls, "cert");
+    config.key = pem(tls, "key");
+    if (config.cert.empty() || config.key.empty()) reject(node, "tls_server_config requires cert_file and key_file");
+    config.client_ca = pem(tls, "client_ca");
+    const auto policy =
+        choice(tls["client_auth_type"], {"NoClientCert", "RequestClientCert", "RequireAnyClientCert",
+                                         "RequireClientCert", "VerifyClientCertIfGiven", "RequireAndVerifyClientCert"});
+    config.request_client_cert = policy != "NoClientCert";
+    config.require_client_cert = policy.starts_with("Require");
+    config.verify_client_cert = policy.find("Verify") != std::string_view::npos;
+    config.client_allowed_sans = list(tls["client_allowed_sans"]);
+    if (config.verify_client_cert && config.client_ca.empty())
+      reject(tls["client_auth_type"], "verifying client certificates requires client_ca_file");
+    if (!config.client_ca.empty() && !config.request_client_cert)
+      reject(node, "the client CA has no effect; add 'client_auth_type: RequireAndVerifyClientCert'");
+    if (tls["client_allowed_sans"].IsSequence() && (config.client_allowed_sans.empty() || !config.require_client_cert))
+      reject(node, "client_allowed_sans requires at least one name and 'client_auth_type: RequireAndVerifyClientCert'");
+    const auto version = [](std::string_view name) { return name == "TLS13" ? TLS1_3_VERSION : TLS1_2_VERSION; };
+    config.min_version = version(choice(tls["min_version"], {"TLS12", "TLS13", "TLS10", "TLS11"}));
+    config.max_version = version(choice(tls["max_version"], {"TLS13", "TLS12"}));
+    if (config.min_version > config.max_version) reject(tls["min_version"], "min_version exceeds max_version");
+    config.cipher_suites = list(tls["cipher_suites"]);
+    config.curve_preferences = list(tls["curve_preferences"]);
+    config.prefer_server_cipher_suites = choice(tls["prefer_server_cipher_suites"], {"true", "false"}) == "true";
+    return config;
+  }
+
+  void read_rate_limit(const YAML::Node& node, WebConfig& config) {
+    auto limit = section(node, {"interval", "burst"});
+    const auto given = text(limit["interval"]);
+    if (given.empty() || given == "0" || given == "0s") return;
+    const auto interval = parse_duration(given);
+    config.rate_burst = parse_number<int>(text(limit["burst"])).value_or(0);
+    if (!interval || *interval > std::chrono::hours{24} || config.rate_burst < 1)
+      return reject(node, "rate_limit requires an interval from 1ms to 24h and a burst of at least 1");
+    config.rate_interval = *interval;
+  }
+
+  std::string path_;
+  std::optional<Error> error_;
+};
+
+}  // namespace
+
+Result<WebConfig> load_web_config(const std::string& path) {
+  const auto text = read_small_file(path, "web configuration file");
+  if (!text) return text.error();
+  try {
+    return WebConfigReader(path).read(YAML::Load(*text));
+  } catch (const YAML::Exception& error) {
+    // The parser's message is omitted because it can quote the file.
+    return Error{Errc::kConfig,
+                 fmt::format("{}:{}: invalid YAML; check the indentation and quotes", path, error.mark.line + 1)};
+  }
+}
+
+}  // namespace tidemark::http

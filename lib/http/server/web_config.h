@@ -1,0 +1,47 @@
+#pragma once
+// Reads the web configuration file that Prometheus and its exporters accept as --web.config.file. See
+// https://prometheus.io/docs/prometheus/latest/configuration/https/.
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "base/time.h"
+
+namespace tidemark::http {
+
+// The tls_server_config section, with the content of the files that it names.
+struct ServerTlsConfig {
+  bool operator==(const ServerTlsConfig&) const = default;
+
+  std::string cert;       // PEM certificate chain.
+  std::string key;        // PEM private key. Never log it.
+  std::string client_ca;  // PEM certificates.
+  bool request_client_cert = false;
+  bool require_client_cert = false;
+  bool verify_client_cert = false;
+  std::vector<std::string> client_allowed_sans;
+  int min_version = 0;  // OpenSSL constants such as TLS1_2_VERSION.
+  int max_version = 0;
+  std::vector<std::string> cipher_suites;      // IANA names.
+  std::vector<std::string> curve_preferences;  // Go names such as CurveP256.
+  bool prefer_server_cipher_suites = true;
+};
+
+struct WebConfig {
+  bool operator==(const WebConfig&) const = default;
+
+  std::optional<ServerTlsConfig> tls;
+  std::map<std::string, std::string> users;    // bcrypt hashes by user name. Never log a hash.
+  std::map<std::string, std::string> headers;  // Added to every response.
+  Duration rate_interval{0};                   // Minimum average time between requests; 0 means no limit.
+  int rate_burst = 1;
+};
+
+// Reads the file and the PEM files that it names, which are relative to its folder. Returns kConfig with the file and
+// line of the first error. Errors contain no keys, hashes or passwords. Blocking and thread-safe.
+Result<WebConfig> load_web_config(const std::string& path);
+
+}  // namespace tidemark::http

@@ -1,0 +1,81 @@
+// Timeouts use beast::tcp_stream, which closes the socket at the deadline. Asio's `operation || timer` is unsuitable
+// because it waits for both operations to finish.
+
+#include "http/stream.h"
+
+#include <boost/asio/buffer.hpp>
+#include <boost/asio/redirect_error.hpp>
+#include <boost/asio/ssl/stream.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <boost/beast/core/tcp_stream.hpp>
+#include <optional>
+#include <utility>
+
+namespace tidemark::http {
+
+namespace asio = boost::asio;
+using boost::system::error_code;
+
+struct Stream::Layers {
+  explicit Layers(asio::ip::tcp::socket socket) : tcp(std::move(socket)) {}
+
+  boost::beast::tcp_stream tcp;
+  std::optional<asio::ssl::stream<boost::beast::tcp_stream&>> tls;
+};
+
+Stream::Stream(asio::ip::tcp::socket socket) : layers_(std::make_unique<Layers>(std::move(socket))) {}
+Stream::~Stream() = default;
+
+void Stream::expires_at(std::chrono::steady_clock::time_point deadline) { layers_->tcp.expires_at(deadline); }
+asio::ip::tcp::socket& Stream::socket() { return layers_->tcp.socket(); }
+void Stream::close() { layers_->tcp.close(); }
+
+ssl_st* Stream::enable_tls(asio::ssl::context& context) {
+  return layers_->tls.emplace(layers_->tcp, context).native_handle();
+}
+
+void Stream::disable_tls() { layers_->tls.reset(); }
+
+Stream::Operation Stream::connect(asio::ip::tcp::endpoint endpoint) {
+  error_code ec;
+  co_await layers_->tcp.async_connect(endpoint, asio::redirect_error(asio::use_awaitable, ec));
+  co_return ec;
+}
+
+Stream::Operation Stream::handshake(Role role) {
+  error_code ec;
+  const auto side = role == Role::kServer ? asio::ssl::stream_base::server : asio::ssl::stream_base::client;
+  co_await layers_->tls->async_handshake(side, asio::redirect_error(asio::use_awaitable, ec));
+  co_return ec;
+}
+
+Stream::Operation Stream::read(ReadBuffer* buffer) {
+  error_code ec;
+  std::size_t got = 0;
+  buffer->compact();
+  const auto space = asio::buffer(buffer->free_space(), buffer->free_size());
+  if (layers_->tls) {
+    got = co_await layers_->tls->async_read_some(space, asio::redirect_error(asio::use_awaitable, ec));
+  } else {
+    got = co_await layers_->tcp.async_read_some(space, asio::redirect_error(asio::use_awaitable, ec));
+  }
+  buffer->commit(got);
+  co_return ec;
+}
+
+Stream::Operation Stream::write(std::string_view bytes) {
+  error_code ec;
+  auto rest = asio::buffer(bytes.data(), bytes.size());
+  while (!ec && rest.size() > 0) {
+    std::size_t sent = 0;
+    if (layers_->tls) {
+      sent = co_await layers_->tls->async_write_some(rest, asio::redirect_error(asio::use_awaitable, ec));
+    } else {
+      sent = co_await layers_->tcp.async_write_some(rest, asio::redirect_error(asio::use_awaitable, ec));
+    }
+    rest += sent;
+  }
+  co_return ec;
+}
+
+}  // namespace tidemark::http

@@ -1,0 +1,50 @@
+#pragma once
+// A TCP or TLS stream with a deadline. The client and the server share it, so that the slow Asio and Beast stream
+// templates are compiled only once.
+
+#include <boost/asio/awaitable.hpp>
+#include <boost/asio/ip/tcp.hpp>
+#include <chrono>
+#include <memory>
+#include <string_view>
+
+#include "http/read_buffer.h"
+
+struct ssl_st;  // OpenSSL's SSL type.
+namespace boost::asio::ssl {
+class context;  // NOLINT(readability-identifier-naming): declared by Asio
+}
+
+namespace tidemark::http {
+
+// Run one operation at a time, on the I/O thread. The Stream and the arguments must outlive the operation.
+class Stream {
+ public:
+  using Operation = boost::asio::awaitable<boost::system::error_code>;
+  enum class Role { kClient, kServer };
+
+  explicit Stream(boost::asio::ip::tcp::socket socket);
+  ~Stream();
+
+  // Sets the time at which later operations close the socket and fail with beast::error::timeout.
+  void expires_at(std::chrono::steady_clock::time_point deadline);
+  void expires_after(std::chrono::milliseconds timeout) { expires_at(std::chrono::steady_clock::now() + timeout); }
+
+  // Makes read() and write() use TLS. Returns the session, which the Stream owns. Call handshake() next.
+  ssl_st* enable_tls(boost::asio::ssl::context& context);
+  void disable_tls();
+
+  Operation connect(boost::asio::ip::tcp::endpoint endpoint);
+  Operation handshake(Role role);
+  Operation read(ReadBuffer* buffer);       // Appends the next available bytes to `buffer`.
+  Operation write(std::string_view bytes);  // Writes all bytes.
+
+  boost::asio::ip::tcp::socket& socket();
+  void close();  // Also cancels the operation in progress.
+
+ private:
+  struct Layers;
+  std::unique_ptr<Layers> layers_;
+};
+
+}  // namespace tidemark::http

@@ -1,0 +1,142 @@
+"""Credentials from flags, PULSAR_TOKEN, client.conf and OAuth2, and the errors for wrong ones."""
+import json
+import pathlib
+import re
+import subprocess
+
+import pytest
+
+from support.fake_broker import Broker
+from support.program import BINARY, FAST, Daemon, options, run
+from support.security import Authority, Issuer, encode, unsigned_jwt
+from support.waiting import wait_until
+
+TOKEN = unsigned_jwt(sub="watcher")
+PLUGIN = "authPlugin=org.apache.pulsar.client.impl.auth."
+
+
+@pytest.fixture(autouse=True)
+def in_temporary_folder(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+
+
+@pytest.fixture
+def broker():
+    with Broker(token=TOKEN) as running:
+        yield running
+
+
+def write(name, text):
+    pathlib.Path(name).write_text(text)
+    return str(pathlib.Path(name).resolve())
+
+
+def assert_scans(*arguments):
+    result = run("scan", *arguments, *options(FAST))
+    assert result.code == 1 and "abandoned" in result.out, result
+
+
+def error_line(code, *arguments):
+    result = run("scan", *arguments, *options(FAST))
+    assert (result.code, result.out, len(result.err.splitlines())) == (code, "", 1), result
+    return result.err
+
+
+def test_token_precedence(broker, monkeypatch):
+    assert "PULSAR_TOKEN" in error_line(3, broker.url)
+    monkeypatch.setenv("PULSAR_TOKEN", TOKEN + "\n")
+    assert_scans(broker.url)
+    conf = write("client.conf", f"{PLUGIN}AuthenticationToken\nauthParams=token:another-token")
+    assert f"the token in {conf} was rejected" in error_line(3, broker.url, "--client-conf", conf)
+    assert_scans(broker.url, "--client-conf", conf, "--token-file", write("token", TOKEN))
+
+
+def test_secrets_from_a_pipe(broker):
+    with Issuer(TOKEN) as issuer:
+        for flag, text in {"--token-file": TOKEN, "--oauth2-key-file": issuer.key()}.items():
+            result = subprocess.run([BINARY, "scan", broker.url, flag, "/dev/stdin", *options(FAST)], input=text, text=True, capture_output=True)
+            assert "abandoned" in result.stdout, result
+
+
+def test_one_token_is_not_sent_to_several_clusters(broker, monkeypatch):
+    monkeypatch.setenv("PULSAR_TOKEN", TOKEN)
+    with Broker() as other:
+        config = write("two.yml", json.dumps({"clusters": [{"name": "a", "url": other.url}, {"name": "b", "url": broker.url}]}))
+        assert run("check", "--config", config, "--token-file", write("token", TOKEN)).code == 2
+        run("check", "--config", config, *options(FAST))
+        assert_scans("--config", config, "--cluster", "b")
+        assert {header for _, header in other.requests} == {None}
+
+
+def test_client_conf_with_a_client_certificate(tmp_path):
+    ca = Authority(tmp_path)
+    certificate, key = ca.issue("client")
+    with Broker(tls=ca.server("DNS:elsewhere", require_client=True)) as broker:
+        text = f"webServiceUrl={broker.url}/\ntlsTrustCertsFilePath={ca.path}\n{PLUGIN}AuthenticationTls\nauthParams=tlsCertFile:{certificate},tlsKeyFile:{key}\n"
+        assert_scans("--client-conf", write("client.conf", text + "tlsEnableHostnameVerification=false"))
+        assert "cannot be verified" in error_line(3, "--client-conf", "client.conf", "--ca-file", Authority(tmp_path, "other").path)
+        line = error_line(3, "--client-conf", write("client.conf", text))
+        assert_scans("--client-conf", "client.conf", *re.search(r"--set \S+", line)[0].split())
+
+
+def test_wrong_ca_names_the_right_one(tmp_path):
+    with Broker(tls=Authority(tmp_path).server()) as broker:
+        command = [broker.url, "--ca-file", Authority(tmp_path, "other").path]
+        line = error_line(3, *command)
+        assert "'/CN=ca'" in line
+        assert_scans(*command, *re.search(r"--ca-file \S+", line)[0].split())
+
+
+@pytest.mark.parametrize("given, suggested", [("pulsar://a:6650,b:6650", "http://a:8080"), ("pulsar+ssl://[::1]:6651/", "https://[::1]:8443")])
+def test_binary_url_suggests_the_admin_url(given, suggested):
+    assert error_line(2, given).split()[-1] == suggested
+
+
+@pytest.mark.parametrize("role, shown", [("ops@example", "ops@example"), ("$(reboot)", "ROLE")])
+def test_expired_token(broker, role, shown):
+    line = error_line(3, broker.url, "--token-file", write("token", unsigned_jwt(sub=role, exp=1700000000)))
+    assert "expired at 2023-11-14T22:13:20Z" in line and f"--subject {shown} >" in line
+
+
+def test_missing_permission(broker):
+    broker.override("/admin/v2/(?!clusters$).*", status=401, body='{"reason":"This operation requires super-user access"}')
+    line = error_line(3, broker.url, "--token-file", write("token", TOKEN))
+    assert "role 'watcher' is not a super-user" in line and "--tenant" in line
+
+
+def test_oauth2_requests_one_token_like_pulsar(broker):
+    with Issuer(TOKEN) as issuer:
+        assert_scans(broker.url, "--oauth2-key-file", write("key.json", issuer.key()), "--oauth2-audience", "urn:a", "--oauth2-scope", "b c")
+        params = {"issuerUrl": issuer.url, "audience": "urn:a", "scope": "b c",
+                  "privateKey": "data:application/json;base64," + encode(issuer.key(issuer_url="http://127.0.0.1:1"))}
+        assert_scans(broker.url, "--client-conf", write("client.conf", f"{PLUGIN}oauth2.AuthenticationOAuth2\nauthParams={json.dumps(params)}"))
+        assert issuer.grants == 2 * [{"grant_type": "client_credentials", "client_id": "tidemark", "client_secret": issuer.secret,
+                                      "audience": "urn:a", "scope": "b c"}]
+
+
+@pytest.mark.parametrize("change, code, words", [({"client_secret": "wrong"}, 3, "invalid_client"), ({"client_id": ""}, 2, "client_id"),
+                                                 ({"issuer_url": ""}, 2, "--oauth2-issuer-url")])
+def test_bad_oauth2_key(broker, change, code, words):
+    with Issuer(TOKEN) as issuer:
+        line = error_line(code, broker.url, "--oauth2-key-file", write("key.json", issuer.key(**change)))
+    assert words in line and "key.json" in line and broker.requests == []
+
+
+def test_client_secret_is_sent_only_over_verified_tls(broker, tmp_path):
+    ca = Authority(tmp_path)
+    with Issuer(TOKEN, tls=ca.server()) as issuer, Issuer(TOKEN) as plain:
+        command = [broker.url, "--oauth2-key-file", write("key.json", issuer.key()), "--set", "clusters.0.tls.verify=false"]
+        command += re.search(r"--oauth2-ca-file \S+", error_line(3, *command))[0].split()
+        assert issuer.grants == []
+        assert_scans(*command)
+        issuer.token_endpoint = plain.token_endpoint
+        assert "unencrypted token endpoint" in error_line(3, *command)
+        assert plain.grants == []
+
+
+def test_hanging_issuer_blocks_neither_the_port_nor_shutdown(broker):
+    with Issuer(TOKEN) as issuer:
+        issuer.responding.clear()
+        with Daemon(broker.url, arguments=["--oauth2-key-file", write("key.json", issuer.key())]) as daemon:
+            wait_until(lambda: issuer.grants, "a token request")
+            assert daemon.get("/-/healthy")[0] == 200
