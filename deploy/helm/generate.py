@@ -53,7 +53,7 @@ def config_keys():
     """Returns (key, default, type) for each configuration key that the chart does not set itself."""
     reference = (ROOT / "docs/reference/configuration.md").read_text()
     rows = re.findall(r"^\| `(\S+)` \| `?(.+?)`? \| (.+?) \|", reference, re.M)
-    return [row for row in rows if not row[0].startswith(("clusters", "listen", "state.path"))]
+    return [row for row in rows if not row[0].startswith(("clusters", "listen", "web.", "state.path"))]
 
 
 def key_schema(name, kind):
@@ -89,13 +89,17 @@ def values_schema():
                      pullPolicy={"enum": ["Always", "IfNotPresent", "Never"]}),
         imagePullSecrets=array(record(name=NAME)),
         pulsar=record(url=PULSAR_URL, clusterName=STRING, tokenSecret=secret_key, caSecret=secret_key,
+                      oauth2=record(keySecret=secret_key, issuerUrl=matching(f"|{BASE_URL}"), audience=STRING, scope=STRING),
                       bookies=record(metricsPort=integer(1, 65535), urls=array(matching(ORIGIN)))),
+        web=record(configSecret=secret_key, tlsSecret=record(name=NAME), clientCaSecret=secret_key),
         mode={"enum": MODES},
         shards=integer(2, 1000),
         sidecar=record(brokerPort=integer(1, 65535), podLabels={**STRING_MAP, "minProperties": 1}),
         config=config_schema(),
         persistence=record(enabled=BOOLEAN, size=BYTES, storageClass=NAME),
-        monitoring=record(operator={"enum": ["auto", "prometheus", "victoriametrics", "none"]}, interval=DURATION, labels=STRING_MAP),
+        monitoring=record(operator={"enum": ["auto", "prometheus", "victoriametrics", "none"]}, interval=DURATION, labels=STRING_MAP,
+                          basicAuth=record(username=secret_key, password=secret_key),
+                          tlsConfig=fields("ca cert insecureSkipVerify keySecret serverName")),
         rules=record(enabled=BOOLEAN, runbookBaseUrl=matching(f"|{BASE_URL}")),
         dashboards=record(enabled=BOOLEAN, labels=STRING_MAP, annotations=STRING_MAP),
         networkPolicy=record(enabled=BOOLEAN, ingressFrom={**array(fields("ipBlock namespaceSelector podSelector")), "minItems": 1},

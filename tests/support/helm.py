@@ -60,6 +60,8 @@ def mount_volumes(container, volumes, objects, secrets, root):
         folder.mkdir(parents=True, exist_ok=True)
         for source in sources.get(mount["name"], []):
             if secret := source.get("secret"):
+                if secret.get("optional") and secret["name"] not in secrets:
+                    continue
                 files = {item["path"]: secrets[secret["name"]][item["key"]] for item in secret["items"]}
             else:
                 files = objects[f"ConfigMap/{source['configMap']['name']}"]["data"]

@@ -62,6 +62,14 @@ broker:
               optional: true
               items:
                 - {key: TOKEN, path: token}
+          # These Secrets are needed only if the Tidemark release sets pulsar.oauth2 or web. Use the same names in both.
+          - secret: {name: tidemark-oauth2, optional: true, items: [{key: key.json, path: oauth2.json}]}
+          - secret: {name: pulsar-ca-tls, optional: true, items: [{key: ca.crt, path: ca.crt}]}
+          - secret: {name: tidemark-web, optional: true, items: [{key: web.yml, path: web.yml}]}
+          - secret:
+              name: tidemark-tls
+              optional: true
+              items: [{key: tls.crt, path: tls.crt}, {key: tls.key, path: tls.key}, {key: ca.crt, path: client-ca.crt}]
     # Do not set sizeLimit: exceeding it evicts the broker pod. Tidemark's state.max_bytes limits the size instead.
     - name: tidemark-state
       emptyDir: {}

@@ -15,6 +15,16 @@ pulsar:
   tokenSecret:
     name: ""
     key: TOKEN
+  # OAuth2 client credentials, as an alternative to a token.
+  oauth2:
+    # Existing Secret with Pulsar's key file: JSON with client_id, client_secret and issuer_url.
+    keySecret:
+      name: ""
+      key: key.json
+    # Overrides the URL in the key file. The issuer's certificate must be from a public CA or from caSecret.
+    issuerUrl: ""
+    audience: ""
+    scope: ""
   # Existing Secret with the CA certificate of the brokers. Only this key is mounted.
   caSecret:
     name: ""
@@ -23,6 +33,20 @@ pulsar:
     metricsPort: 8000
     # HTTP URLs of the bookies. If empty, they are discovered through the brokers.
     urls: []
+
+# TLS and authentication for Tidemark's own port; see docs/https.md. Changes to these Secrets need no restart.
+web:
+  # Existing Secret with a Prometheus web configuration file. If set, the probes use the separate port 10921.
+  configSecret:
+    name: ""
+    key: web.yml
+  # Existing Secret of type kubernetes.io/tls. The web configuration refers to its files as tls.crt and tls.key.
+  tlsSecret:
+    name: ""
+  # Existing Secret with the CA of the client certificates. The web configuration refers to it as client-ca.crt.
+  clientCaSecret:
+    name: ""
+    key: ca.crt
 
 # single:            one pod monitors the whole cluster.
 # sharded:           several pods divide the namespaces between them.
@@ -38,7 +62,7 @@ sidecar:
   podLabels:
     component: broker
 
-# Any key of docs/reference/configuration.md except clusters, listen and state.path. Also applies to the sidecars.
+# Any key of docs/reference/configuration.md except clusters, listen, web and state.path. Also applies to the sidecars.
 config:
   # Raise these limits together with resources.limits.memory.
   poll:
@@ -72,6 +96,9 @@ monitoring:
   interval: 30s
   # Labels for the scrape and rule objects. kube-prometheus-stack selects them by `release: ITS_RELEASE_NAME`.
   labels: {}
+  # Credentials for scraping a protected port, in the format of a PodMonitor endpoint. A tlsConfig selects HTTPS.
+  basicAuth: {}
+  tlsConfig: {}
 
 # Rules and dashboards cover all Pulsar clusters. If several releases share a Prometheus, enable them in only one.
 rules:
@@ -90,7 +117,7 @@ networkPolicy:
   # Peers that may read the metrics, API and web page. The default is every pod in the same namespace.
   ingressFrom:
     - podSelector: {}
-  # Egress rules, which must allow DNS, all brokers and bookies, and config.restore.prometheus_url. If empty, egress is unrestricted.
+  # Egress rules, which must allow DNS, all brokers and bookies, the OAuth2 issuer and config.restore.prometheus_url. If empty, egress is unrestricted.
   egress: []
 
 # These defaults satisfy the `restricted` Pod Security profile.

@@ -71,7 +71,26 @@ clusters:
     {{- if $values.pulsar.tokenSecret.name }}
     auth:
       token_file: /etc/tidemark/token
+    {{- else if $values.pulsar.oauth2.keySecret.name }}
+    auth:
+      oauth2:
+        key_file: /etc/tidemark/oauth2.json
+        {{- range $key, $name := dict "issuer_url" "issuerUrl" "audience" "audience" "scope" "scope" }}
+        {{- with get $values.pulsar.oauth2 $name }}
+        {{ $key }}: {{ quote . }}
+        {{- end }}
+        {{- end }}
+        {{- if $values.pulsar.caSecret.name }}
+        ca_file: /etc/tidemark/ca.crt
+        {{- end }}
     {{- end }}
+{{- if $values.web.configSecret.name }}
+web:
+  config_file: /etc/tidemark/web.yml
+  {{- if not .sidecar }}
+  probe_listen: 0.0.0.0:10921
+  {{- end }}
+{{- end }}
 {{ merge (dict "state" (dict "path" "/var/lib/tidemark")) (deepCopy $values.config) | toYaml }}
 {{- end }}
 
@@ -106,7 +125,12 @@ volumes:
       sources:
         - configMap:
             name: {{ include "tidemark.fullname" . }}
-        {{- range $path, $secret := dict "token" .Values.pulsar.tokenSecret "ca.crt" .Values.pulsar.caSecret }}
+        {{- $web := .Values.web }}
+        {{- $files := dict "token" .Values.pulsar.tokenSecret "ca.crt" .Values.pulsar.caSecret "oauth2.json" .Values.pulsar.oauth2.keySecret "web.yml" $web.configSecret "client-ca.crt" $web.clientCaSecret }}
+        {{- range list "tls.crt" "tls.key" }}
+        {{- $_ := set $files . (dict "name" $web.tlsSecret.name "key" .) }}
+        {{- end }}
+        {{- range $path, $secret := $files }}
         {{- if $secret.name }}
         - secret:
             name: {{ quote $secret.name }}

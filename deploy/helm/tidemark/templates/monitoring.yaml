@@ -20,6 +20,13 @@ spec:
     - port: tidemark
       path: /metrics
       interval: {{ $.Values.monitoring.interval }}
+      {{- with $.Values.monitoring.tlsConfig }}
+      scheme: https
+      tlsConfig: {{ toJson . }}
+      {{- end }}
+      {{- with $.Values.monitoring.basicAuth }}
+      basicAuth: {{ toJson . }}
+      {{- end }}
       {{ $prometheus | ternary "relabelings" "relabelConfigs" }}:
         # Unlike the pod's address, its name stays the same after a restart.
         - action: replace

@@ -26,13 +26,19 @@ spec:
           ports:
             - name: tidemark
               containerPort: 10920
+            {{- $probePort := "tidemark" }}
+            {{- if .Values.web.configSecret.name }}
+            {{- $probePort = "probes" }}
+            - name: probes
+              containerPort: 10921
+            {{- end }}
           livenessProbe:
-            httpGet: {path: /-/healthy, port: tidemark}
+            httpGet: {path: /-/healthy, port: {{ $probePort }}}
             periodSeconds: 30
             timeoutSeconds: 5
             failureThreshold: 4
           readinessProbe:
-            httpGet: {path: /-/ready, port: tidemark}
+            httpGet: {path: /-/ready, port: {{ $probePort }}}
             periodSeconds: 5
             timeoutSeconds: 5
           terminationMessagePolicy: FallbackToLogsOnError

@@ -24,8 +24,22 @@
     {{- end -}}
   {{- end -}}
 {{- end -}}
-{{- if and .Values.pulsar.caSecret.name (hasPrefix "http://" .Values.pulsar.url) -}}
+{{- if and .Values.pulsar.caSecret.name (not .Values.pulsar.oauth2.keySecret.name) (hasPrefix "http://" .Values.pulsar.url) -}}
   {{- fail "pulsar.caSecret is set, but pulsar.url does not use TLS. Use an https:// URL." -}}
+{{- end -}}
+
+{{- $oauth2 := .Values.pulsar.oauth2 -}}
+{{- if and $oauth2.keySecret.name .Values.pulsar.tokenSecret.name -}}
+  {{- fail "Set only one of pulsar.tokenSecret and pulsar.oauth2.keySecret" -}}
+{{- end -}}
+{{- if and (or $oauth2.issuerUrl $oauth2.audience $oauth2.scope) (not $oauth2.keySecret.name) -}}
+  {{- fail "pulsar.oauth2 requires pulsar.oauth2.keySecret.name" -}}
+{{- end -}}
+{{- if and (or .Values.web.tlsSecret.name .Values.web.clientCaSecret.name) (not .Values.web.configSecret.name) -}}
+  {{- fail "web.tlsSecret and web.clientCaSecret have no effect without web.configSecret. See docs/https.md." -}}
+{{- end -}}
+{{- if and .Values.web.tlsSecret.name (not .Values.monitoring.tlsConfig) (ne (include "tidemark.operator" .) "none") -}}
+  {{- fail "web.tlsSecret is set, so scrapes need monitoring.tlsConfig. See docs/https.md." -}}
 {{- end -}}
 
 {{- $interval := include "tidemark.baseUnits" .Values.monitoring.interval | float64 -}}

@@ -1,5 +1,6 @@
 """Renders the Helm chart without a cluster."""
 import json
+import re
 import runpy
 
 import pytest
@@ -7,7 +8,9 @@ import yaml
 
 from support.fake_broker import Broker, refusing_url
 from support.helm import CHART, HELM_DIR, MODES, REQUIRED, TLS_EXAMPLE, mount_volumes, render, run_tool, sidecar_overlay, tool
-from support.program import ROOT, run
+from support.program import ROOT, Daemon, run
+from support.security import Authority, Issuer, bcrypt, fetch
+from support.waiting import wait_until
 
 GENERATOR = runpy.run_path(str(HELM_DIR / "generate.py"))
 OPERATORS = [("monitoring.coreos.com/v1", "PodMonitor", "PrometheusRule"), ("operator.victoriametrics.com/v1beta1", "VMPodScrape", "VMRule")]
@@ -89,6 +92,10 @@ def test_only_sidecar_mode_sets_the_role_label(mode, expected):
     ("monitoring.interval=5m", "monitoring.interval"),
     ("resources.limits.memory=512m", "resources.limits.memory"),
     ("persistence.size=500m", "persistence.size"),
+    ("pulsar.oauth2.audience=a", "pulsar.oauth2.keySecret"),
+    ("pulsar.oauth2.keySecret.name=a,pulsar.tokenSecret.name=b", "only one of"),
+    ("web.tlsSecret.name=a", "web.configSecret"),
+    ("web.tlsSecret.name=a,web.configSecret.name=b,monitoring.operator=prometheus", "monitoring.tlsConfig"),
     ("fullnameOverride=a.b", "fullnameOverride"),
 ])
 def test_values_that_cannot_work_are_rejected(setting, message):
@@ -127,6 +134,35 @@ def test_helm_test_command_passes_only_if_pulsar_is_readable(mode, tmp_path):
         denied = check(broker.url, "wrong-token")
         assert denied.code != 0 and "401" in denied.out + denied.err
     assert check(refusing_url(), "correct-token").code == 3
+
+
+@pytest.mark.parametrize("api, scrape, suffix", [(*OPERATORS[0][:2], ""), (*OPERATORS[1][:2], "-sidecar")])
+def test_protected_pod_with_oauth2_can_be_probed_and_scraped(api, scrape, suffix, tmp_path):
+    ca = Authority(tmp_path)
+    cert, key = ca.issue("tls")
+    web = {"basic_auth_users": {"prometheus": bcrypt("secret")}, "tls_server_config": {
+        "cert_file": "tls.crt", "key_file": "tls.key", "client_ca_file": "client-ca.crt", "client_auth_type": "RequireAndVerifyClientCert"}}
+    with Broker(token="access-token") as broker, Issuer("access-token") as issuer:
+        secrets = {"tidemark-oauth2": {"key.json": issuer.key()},
+                   "tidemark-web": {"web.yml": json.dumps(web), "username": "prometheus", "password": "secret"},
+                   "tidemark-tls": {"tls.crt": cert.read_text(), "tls.key": key.read_text(), "ca.crt": ca.path.read_text()}}
+        objects = render("--values", HELM_DIR / "examples/https.yaml", "--api-versions", f"{api}/{scrape}", "--set", f"pulsar.url={broker.url}",
+                         mode="sidecar-companion", sidecar={"brokerPort": broker.port}, web={"clientCaSecret": {"name": "tidemark-tls"}},
+                         pulsar={"oauth2": {"keySecret": {"name": "tidemark-oauth2"}, "audience": "urn:pulsar"}})
+        pod = objects["StatefulSet/tidemark"]["spec"]["template"]["spec"]
+        container, volumes = sidecar_overlay() if suffix else (pod["containers"][0], pod["volumes"])
+        mount_volumes(container, volumes, objects, secrets, tmp_path)
+        config = (tmp_path / "etc/tidemark/tidemark.yml").read_text()
+        [endpoint] = objects[f"{scrape}/tidemark{suffix}"]["spec"]["podMetricsEndpoints"]
+        assert endpoint["scheme"] == "https" and endpoint["tlsConfig"]["ca"]["secret"] == {"name": "tidemark-tls", "key": "ca.crt"}
+        login = ":".join(secrets[item["name"]][item["key"]] for item in map(endpoint["basicAuth"].get, ("username", "password")))
+        with Daemon(None, config, overrides={"listen": "127.0.0.1:0", "web.probe_listen": "127.0.0.1:0"}) as daemon:
+            wait_until(lambda: re.search(r"(?m)^tidemark_up\S* 1$", fetch(daemon.port, endpoint["path"], login, ca.client(cert, key))[2]), "a poll")
+            assert fetch(daemon.port, tls=ca.client(cert, key))[0] == 401 and issuer.grants[0]["audience"] == "urn:pulsar"
+            ports = {port["name"]: port["containerPort"] for port in container["ports"]}
+            for probe in [] if suffix else [container[name]["httpGet"] for name in ("livenessProbe", "readinessProbe")]:
+                assert yaml.safe_load(config)["web"]["probe_listen"] == f"0.0.0.0:{ports[probe['port']]}"
+                assert fetch(int(re.search(r"probes enabled. port=(\d+)", daemon.log_text())[1]), probe["path"])[0] == 200
 
 
 def test_chart_and_program_accept_every_config_key_with_its_default(broker, tmp_path):
