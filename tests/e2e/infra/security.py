@@ -9,11 +9,11 @@ import subprocess
 TENANT_ADMIN_ROLE = "tenant-admin"  # administers every tenant that Admin.make_namespace creates
 
 
-def make_token(key, role):
+def make_token(key, role, **claims):
     """Returns an HS256 JWT like the one from `pulsar tokens create`."""
     def encode(data):
         return base64.urlsafe_b64encode(data).rstrip(b"=")
-    signed = encode(b'{"alg":"HS256"}') + b"." + encode(json.dumps({"sub": role}).encode())
+    signed = encode(b'{"alg":"HS256"}') + b"." + encode(json.dumps({"sub": role, **claims}).encode())
     return (signed + b"." + encode(hmac.new(key, signed, hashlib.sha256).digest())).decode()
 
 
