@@ -95,6 +95,8 @@ TEST_CASE("an unloaded topic gets only an internal-info request") {
   feed_broker_stats(inventory, kStart, broker_stats_of({{kOther, {{"live", 0, 1}}}}));
   inventory.reconcile();
   CHECK_FALSE(inspected_topics(inventory).contains(kOrders));
+  // The loaded topic reports a backlog size, so it comes first.
+  CHECK(inventory.scheduler().next_metadata_request().value().path == pulsar::internal_info_path(kOther));
   const auto info = inventory.scheduler().next_metadata_request();
   REQUIRE(info);
   CHECK(info->path == pulsar::internal_info_path(kOrders));
