@@ -11,8 +11,7 @@ web:
   probe_listen: 0.0.0.0:10921
 
 clusters:
-  # Required: the admin URL of a broker or of a service in front of the brokers. Tidemark discovers the brokers and must
-  # be able to reach each one directly.
+  # Required: the admin URL of a broker, a Pulsar proxy or a load balancer.
   - url: https://pulsar.example:8443
     # Value of the pulsar_cluster label. Required if more than one cluster is configured.
     name: blue
@@ -40,6 +39,8 @@ clusters:
 
   - url: http://pulsar-green.example:8080
     name: green
+    # Monitors only this tenant. Required with a tenant admin's credentials.
+    tenant: acme
     auth:
       # HTTP basic authentication. Cannot be combined with token_file.
       basic: {user: watcher, password_file: /run/secrets/tidemark/password}
@@ -88,6 +89,8 @@ poll:
   compression: none
   # Loading an unloaded topic gives exact stats, but writes metadata and resets its last-activity timestamps.
   load_topics: false
+  # Skips namespaces without a loaded topic. Reading one makes Pulsar 4 load its __change_events topic.
+  skip_unloaded_namespaces: false
   # Fraction of topic_requests_per_second used to inspect apparently healthy topics in rotation.
   healthy_sample_ratio: 0.02
 

@@ -113,6 +113,11 @@ Result<settings::Settings> load_settings(const ConfigArguments& common, bool nee
       errors.add(done.error(), assignment.substr(0, assignment.find('=')));
     }
   }
+  for (auto& cluster : settings.clusters) {
+    if (!common.tenant.empty()) cluster.tenant = common.tenant;
+    if (cluster.tenant.find('/') != std::string::npos)
+      errors.add({Errc::kConfig, "tenant '" + cluster.tenant + "' has a slash; name a tenant, not a namespace"});
+  }
   if (need_cluster) {
     if (auto applied = apply_credential_flags(settings, common); !applied) return applied.error();
   }

@@ -18,6 +18,7 @@ enum Exit : int { kClean = 0, kFindings = 1, kUsage = 2, kUnreachable = 3, kPart
 
 // The command-line arguments that select and override the configuration.
 struct ConfigArguments {
+  std::string tenant;  // Overrides clusters[].tenant of every cluster.
   std::string config;
   std::vector<std::string> sets;
   std::string url;

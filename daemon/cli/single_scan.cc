@@ -10,12 +10,17 @@
 #include "daemon/cli/progress_bar.h"
 #include "daemon/cli/run_blocking.h"
 #include "daemon/cli/saved_state.h"
+#include "daemon/monitor/access_text.h"
 #include "report/text/display_text.h"
 
 namespace tidemark::daemon {
 namespace {
 
 std::string first_problem(const PollResult& result) {
+  // For a tenant admin, a wrong tenant name explains more than the denied broker stats.
+  for (const auto& [key, text] : result.problems) {
+    if (key.ends_with(std::string(" ") + pulsar::name_of(pulsar::Endpoint::kNamespaces))) return text;
+  }
   for (const auto& broker : result.snapshot->brokers) {
     if (!broker.problem.empty()) return broker.problem;
   }
@@ -92,8 +97,11 @@ Result<PollResult> scan_once(const settings::Settings& settings, const settings:
       result.evaluation->coverage.listed > 0)
     return result;
   if (interrupted) return Error{Errc::kCancelled, "scan interrupted; no results"};
+  const auto& cluster_state = running->inventory().state();
   if (!result.reached()) return Error{Errc::kNetwork, first_problem(result)};
-  if (auto error = empty_scan_error(filter, result)) return *error;
+  for (const auto& notice : access_notices(cluster_state))
+    std::cerr << "tidemark: " << report::escape_unprintable(notice) << std::endl;
+  if (auto error = empty_scan_error(cluster_state.options.filter, result)) return *error;
   return result;
 }
 

@@ -13,6 +13,7 @@
 #include "daemon/cli/options.h"
 #include "daemon/cli/run_blocking.h"
 #include "daemon/commands/commands.h"
+#include "daemon/monitor/access_text.h"
 #include "daemon/monitor/cluster_monitor.h"
 #include "daemon/server/web_config_watcher.h"
 
@@ -65,6 +66,7 @@ class EndpointObserver final : public collect::Observer {
   void on_response(Endpoint endpoint, int status, Duration) override {
     auto& responses = responses_[endpoint];
     if (!responses.status || status == 200) responses.status = status;
+    if (status == 307) responses.error = "some topics are on unreachable brokers; use the Pulsar proxy's URL";
     if (status != 401 && status != 403) return;
     ++responses.denials;
     responses.denial_status = status;
@@ -159,13 +161,20 @@ int check_cluster(const settings::Cluster& cluster, ClusterCheck& check) {
   if (const auto& version = result.snapshot->version; !version.empty())
     std::cout << " is cluster " << result.snapshot->cluster << ", Pulsar " << version;
   std::cout << "\n";
+  const auto& state = running->inventory().state();
+  if (result.reached()) {
+    std::cout << "  " << describe_access(state) << "\n";
+    for (const auto& limit : access_limits(state)) std::cout << "  cannot see: " << limit << "\n";
+  }
   Tally tally;
   const bool uses_broker_stats = running->inventory().options().scope.sees_loaded_topics();
   const auto unused_endpoint = uses_broker_stats ? Endpoint::kLoadedTopics : Endpoint::kBrokerStats;
   for (const auto& info : kEndpoints) {
-    if (info.endpoint != unused_endpoint) print_endpoint(info, check.observer, tally);
+    if (info.endpoint != unused_endpoint && !state.access.lacks(info.endpoint))
+      print_endpoint(info, check.observer, tally);
   }
   for (const auto& broker : result.snapshot->brokers) {
+    if (state.access.is_per_topic() && broker.reachable) continue;
     std::cout << fmt::format("  {}  broker {}: {}\n", broker.partial ? "FAIL" : "ok  ", broker.name,
                              broker.problem.empty() ? counted(broker.topics, "topic") + " loaded" : broker.problem);
   }

@@ -31,14 +31,17 @@ int run(const ScanArguments& arguments) {
   const PrintablePoll printable{
       *result->snapshot,           *result->evaluation, problems, result->partial() || !problems.empty(), false,
       metric_limits_of(*settings), result->interrupted};
-  print_findings(printable, arguments.output);
+  // Without broker stats, a failed request can hide any number of subscriptions, so the scan must not look clean.
+  auto output = arguments.output;
+  output.strict = output.strict || (result->access != inventory::AccessMode::kDirect && !problems.empty());
+  print_findings(printable, output);
   if (arguments.output.format == "table") {
     std::cout << next_step(*result->evaluation, !problems.empty(), arguments.reusable, terminal_options().width)
               << std::flush;
   } else if (result->interrupted) {
     std::cerr << "tidemark: scan interrupted; the results are partial\n";
   }
-  return exit_status(printable, arguments.output);
+  return exit_status(printable, output);
 }
 
 }  // namespace tidemark::daemon

@@ -64,7 +64,7 @@ report::HistoryUsage history_usage(history::History& history) {
 
 inventory::Options with_overrides(inventory::Options options, const MonitorOptions& overrides) {
   options.single_scan = overrides.single_scan;
-  options.filter = overrides.filter;
+  if (!overrides.filter.tenant_name().empty()) options.filter = overrides.filter;
   const auto scale = [&](Duration length) {
     return Duration{static_cast<std::int64_t>(static_cast<double>(length.count()) * overrides.time_scale)};
   };
@@ -193,6 +193,7 @@ asio::awaitable<PollResult> ClusterMonitor::poll(TimeMs at) {
   result.snapshot = co_await poller_.poll(at);
   observer_.set_cluster(result.snapshot->cluster);
   result.problems = poller_.problems();
+  result.access = inventory_.state().access.mode();
   add_bookies_problem(result.problems);
   if (inventory_.release_new_topic_count() > 0) restore_needed_ = true;
   co_await restore(result.snapshot);

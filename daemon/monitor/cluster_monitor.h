@@ -32,6 +32,7 @@ struct PollResult {
   std::shared_ptr<const model::Snapshot> snapshot;
   std::shared_ptr<const model::Evaluation> evaluation;
   std::map<std::string, std::string> problems;  // Error messages, keyed by "HOST ENDPOINT".
+  inventory::AccessMode access = inventory::AccessMode::kDirect;
   Duration took{0};
   Duration clock_shift{0};   // How far stored timestamps were shifted after a system clock change.
   bool interrupted = false;  // True if a signal ended a one-time scan early.

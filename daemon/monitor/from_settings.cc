@@ -208,6 +208,8 @@ inventory::Options inventory_options_of(const settings::Settings& settings, cons
   options.healthy_sample_ratio = settings.poll.healthy_sample_ratio;
   options.max_tracked_objects = static_cast<std::size_t>(settings.poll.max_tracked_objects);
   options.load_topics = settings.poll.load_topics;
+  options.skip_unloaded_namespaces = settings.poll.skip_unloaded_namespaces;
+  options.filter.tenant = cluster.tenant;
   options.scope = connection.scope;
   for (const auto& [authority, origin] : connection.bookies) options.bookies.push_back(authority);
   options.ledger_list_interval = settings.poll.ledger_list_interval;

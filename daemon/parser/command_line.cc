@@ -37,7 +37,7 @@ void add_credentials(CLI::App& command, CredentialArguments& credentials) {
 }
 
 void add_url(CLI::App& command, ConfigArguments& common) {
-  add_text(command, "url", "URL", common.url, "Web service URL of any broker, e.g. http://localhost:8080");
+  add_text(command, "url", "URL", common.url, "Web service URL of a broker or proxy, e.g. http://localhost:8080");
   add_credentials(command, common.credentials);
 }
 
@@ -46,8 +46,12 @@ void add_cluster(CLI::App& command, ConfigArguments& common) {
   add_text(command, "--cluster", "NAME", common.cluster, "Select a configured cluster by name or URL");
 }
 
+void add_tenant(CLI::App& command, std::string& tenant) {
+  add_text(command, "--tenant", "TENANT", tenant, "Include only this tenant; required for a tenant admin");
+}
+
 void add_filter(CLI::App& command, FilterArguments& filter) {
-  add_text(command, "--tenant", "TENANT", filter.tenant, "Include only this tenant");
+  add_tenant(command, filter.tenant);
   add_text(command, "--namespace", "TENANT/NS", filter.ns, "Include only this namespace");
   add_text(command, "--topic", "TOPIC", filter.topic, "Include only this topic and its partitions");
 }
@@ -81,6 +85,7 @@ CLI::Option* add_until(CLI::App& command, Recording& recording) {
 void add_options(CLI::App& command, ServeArguments& serve) {
   add_url(command, serve.common);
   add_abandoned_after(command, serve.common);
+  add_tenant(command, serve.common.tenant);
   command.add_flag("--enable-reload", serve.enable_reload, "Allow reloads with POST /-/reload");
   add_text(command, "--web.config.file", "FILE", serve.web_config_file,
            "Prometheus web configuration file that enables TLS or authentication");
@@ -93,7 +98,10 @@ void add_options(CLI::App& command, ScanArguments& scan) {
   add_output(command, scan.output);
 }
 
-void add_options(CLI::App& command, CheckArguments& check) { add_url(command, check.common); }
+void add_options(CLI::App& command, CheckArguments& check) {
+  add_url(command, check.common);
+  add_tenant(command, check.common.tenant);
+}
 
 void add_options(CLI::App& command, PlanArguments& plan) {
   add_cluster(command, plan.common);

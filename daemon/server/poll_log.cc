@@ -15,6 +15,7 @@ void PollLog::update(const ClusterMonitor& monitor, const PollResult& result, co
   cluster_ = monitor.name();
   log_limits(monitor.history_use(), *result.snapshot, settings);
   log_problems(result.problems);
+  log_access(result);
   log_clocks(result);
   for (const auto& message : monitor.expired_silences(result.snapshot->at_ms)) {
     if (expired_silences_.insert(message).second) log::warning("silences", message + " cluster=" + cluster_);
@@ -59,6 +60,16 @@ void PollLog::log_problems(const std::map<std::string, std::string>& problems) {
     log::info("poll", fmt::format("Request recovered. cluster={} request=\"{}\"", cluster_, key));
     return true;
   });
+}
+
+void PollLog::log_access(const PollResult& result) {
+  if (std::exchange(access_, result.access) != result.access) {
+    log::info("poll", fmt::format("Selected access mode; `tidemark check` explains it. cluster={} mode={}", cluster_,
+                                  name_of(access_)));
+  }
+  const auto loads = result.snapshot->triggered_topic_loads;
+  if (const auto added = loads - std::exchange(topic_loads_, loads); added > 0)
+    log::info("poll", fmt::format("Requests caused topic loads. cluster={} topics={}", cluster_, added));
 }
 
 void PollLog::log_clocks(const PollResult& result) {

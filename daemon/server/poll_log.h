@@ -20,6 +20,7 @@ class PollLog {
  private:
   void log_limits(const report::HistoryUsage& use, const model::Snapshot& snapshot, const settings::Settings& settings);
   void log_problems(const std::map<std::string, std::string>& problems);
+  void log_access(const PollResult& result);
   void log_clocks(const PollResult& result);
 
   std::string cluster_;
@@ -27,6 +28,8 @@ class PollLog {
   // When each configured size limit, such as "history.max_bytes", was last reached. Prevents repeated warnings.
   std::map<std::string, TimeMs> limits_reached_;
   std::set<std::string> expired_silences_;
+  inventory::AccessMode access_ = inventory::AccessMode::kDirect;
+  std::int64_t topic_loads_ = 0;
   bool clock_skew_ = false;
 };
 

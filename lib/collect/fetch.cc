@@ -1,6 +1,7 @@
 #include "collect/fetch.h"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "collect/denial.h"
@@ -14,6 +15,17 @@ constexpr int kMaxRedirects = 5;
 constexpr std::size_t kMaxStreamedBytes = std::size_t{1} << 40;
 
 bool is_redirect(int status) { return status == 301 || status == 302 || status == 307 || status == 308; }
+
+// Recognizes Pulsar's redirect to the owner of a topic, as opposed to one to a login page or another cluster.
+bool is_owner_redirect(const inventory::Request& request, const urls::Url& target) {
+  const auto from = pulsar::parse_path(request.path);
+  const auto to = pulsar::parse_path(target.path);
+  const bool same_path = request.path.substr(0, request.path.find('?')) == target.path.substr(0, target.path.find('?'));
+  // The broker can encode the topic name differently.
+  const bool same_route = !from.topic.empty() && from.topic == to.topic && from.endpoint == to.endpoint;
+  return request.target == model::Target::kBroker && (same_path || same_route) &&
+         target.path.find("authoritative=", target.path.find('?')) != std::string::npos;
+}
 
 std::string url_without_query(const urls::Origin& origin, const inventory::Request& request) {
   return origin.url() + request.path.substr(0, request.path.find('?'));
@@ -75,13 +87,20 @@ Result<urls::Url> Fetcher::redirect_target(const inventory::Request& request, co
     return Error{Errc::kHttpStatus, "redirect to " + url->origin.url() + " not followed: " + reason};
   };
   if (from.tls && !url->origin.tls) return reject("it would downgrade HTTPS to HTTP");
-  if (!brokers_.contains(url->origin)) return reject("not a broker of this cluster");
+  if (!brokers_.contains(url->origin) && !(follow_owners_ && is_owner_redirect(request, *url)))
+    return reject("not a broker of this cluster");
   if (request.endpoint == pulsar::Endpoint::kBrokerStats && url->origin != from)
     return reject("it would return the stats of another broker");
   return url;
 }
 
 Error Fetcher::status_error(const inventory::Request& request, const http::Head& head) const {
+  if (is_redirect(head.status)) {
+    return {
+        Errc::kHttpStatus,
+        "the broker that owns a topic is unreachable: " + head.reason +
+            ". If the URL leads to only one broker, as kubectl port-forward does, use the Pulsar proxy's URL instead"};
+  }
   auto text = "GET " + url_of(request) + ": " + std::to_string(head.status);
   if (head.status != 401 && head.status != 403) return {Errc::kHttpStatus, text};
   if (request.target == model::Target::kBroker)
@@ -122,19 +141,59 @@ asio::awaitable<Result<http::Response>> Fetcher::get(inventory::Request request)
 asio::awaitable<Result<http::Head>> Fetcher::stream(inventory::Request request, http::BodySink sink) {
   const auto options = co_await options_for(request);
   if (!options) co_return options.error();
+  auto head = co_await send_to_owner(std::move(request), *options, std::move(sink));
+  co_return head;
+}
+
+asio::awaitable<Result<http::Head>> Fetcher::send_to_owner(inventory::Request request, http::GetOptions options,
+                                                           http::BodySink sink) {
+  // A load balancer that picks brokers at random misses the owner in this many attempts with a probability below 1e-5.
+  constexpr std::size_t kAttemptsPerBroker = 16;
+  const auto started = UnreachableBrokers::Clock::now();
+  for (std::size_t attempt = 1;; ++attempt) {
+    auto head = co_await follow_redirects(request, options, sink);
+    if (!head || !is_redirect(head->status)) co_return head;
+    const auto owner = urls::parse_url(head->location);
+    if (!owner || !not_selected_.reason(owner->origin).empty()) co_return head;
+    if (attempt >= kAttemptsPerBroker * std::max(brokers_.size(), unreachable_.size() + 1)) {
+      not_selected_.add(owner->origin, head->reason, started);
+      co_return head;
+    }
+    // Without the random reuse, concurrent requests can stay in step with a round-robin load balancer.
+    options.new_connection = random_() % 4 != 0;
+  }
+}
+
+// Returns a redirect response only if it points to an unreachable owner; see follow_owner_redirects().
+asio::awaitable<Result<http::Head>> Fetcher::follow_redirects(inventory::Request request, http::GetOptions options,
+                                                              http::BodySink sink) {
   urls::Url url(origin_of(request), request.path);
+  bool connect_failed = false;
+  options.on_connect_failure = [&connect_failed] { connect_failed = true; };
+  std::optional<http::Head> redirect;
   for (int hop = 0; hop <= kMaxRedirects; ++hop) {
-    auto head = co_await client_.stream(url.origin, url.path, *options, sink);
+    const auto started = UnreachableBrokers::Clock::now();
+    auto head = co_await client_.stream(url.origin, url.path, options, sink);
     if (!head) {
+      if (connect_failed && request.target == model::Target::kBroker)
+        unreachable_.add(url.origin, head.error().text(), started);
+      if (connect_failed && redirect) {
+        redirect->reason = head.error().text();
+        co_return *redirect;
+      }
       brokers_.invalidate(request.name);
       co_return with_size_advice(request, head.error());
     }
-    if (head->status == 401 && !options->authorization.empty() && !is_missing_permission(*head))
+    if (head->status == 401 && !options.authorization.empty() && !is_missing_permission(*head))
       credentials_.invalidate();
     if (!is_redirect(head->status)) co_return head;
     auto target = redirect_target(request, url.origin, head->location);
     if (!target) co_return target.error().at("GET " + url_without_query(url.origin, request));
     url = std::move(*target);
+    if (!follow_owners_ || url.origin == origin_of(request)) continue;
+    redirect = *head;
+    redirect->reason = unreachable_.reason(url.origin);
+    if (!redirect->reason.empty()) co_return *redirect;
   }
   co_return Error{Errc::kHttpStatus, "GET " + url_without_query(url.origin, request) + ": too many redirects"};
 }

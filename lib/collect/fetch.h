@@ -2,12 +2,14 @@
 
 #include <boost/asio/awaitable.hpp>
 #include <map>
+#include <random>
 #include <string>
 #include <vector>
 
 #include "base/result.h"
 #include "base/url.h"
 #include "collect/broker_directory.h"
+#include "collect/unreachable_brokers.h"
 #include "http/client/client.h"
 #include "http/client/credentials.h"
 #include "inventory/schedule/request.h"
@@ -37,6 +39,15 @@ class Fetcher {
   // Sets the broker IDs of the Pulsar cluster and discovers their TLS ports if needed. Calls must not overlap.
   boost::asio::awaitable<void> update_brokers(std::string cluster, std::vector<std::string> brokers);
 
+  // Enable this if brokers cannot be listed or reached. A redirect to a topic's owner is then followed even if that
+  // broker is not listed. If the owner is unreachable, the request is repeated at the original URL until a load
+  // balancer selects the owner. If that fails too, the result is HTTP 307 with the connection error in Head::reason.
+  void follow_owner_redirects(bool enabled) { follow_owners_ = enabled; }
+  // Whether an attempt to connect to the request's server has just failed.
+  bool is_unreachable(const inventory::Request& request) const {
+    return !unreachable_.reason(origin_of(request)).empty();
+  }
+
   // The request's URL for use in messages. The query is omitted because it could contain secrets.
   std::string url_of(const inventory::Request& request) const;
 
@@ -52,6 +63,10 @@ class Fetcher {
   boost::asio::awaitable<Result<http::Head>> stream(inventory::Request request, http::BodySink sink);
 
  private:
+  boost::asio::awaitable<Result<http::Head>> follow_redirects(inventory::Request request, http::GetOptions options,
+                                                              http::BodySink sink);
+  boost::asio::awaitable<Result<http::Head>> send_to_owner(inventory::Request request, http::GetOptions options,
+                                                           http::BodySink sink);
   urls::Origin origin_of(const inventory::Request& request) const;
   Result<urls::Url> redirect_target(const inventory::Request& request, const urls::Origin& from,
                                     const std::string& location) const;
@@ -62,6 +77,10 @@ class Fetcher {
   BrokerDirectory brokers_;
   std::map<std::string, urls::Origin> bookies_;
   FetchOptions options_;
+  bool follow_owners_ = false;
+  UnreachableBrokers unreachable_;   // brokers that accept no connection at their advertised address
+  UnreachableBrokers not_selected_;  // brokers that repeated requests to the configured URL did not reach either
+  std::minstd_rand random_;
 };
 
 }  // namespace tidemark::collect

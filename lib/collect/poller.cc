@@ -34,6 +34,12 @@ bool is_metadata(Endpoint endpoint) {
          endpoint == Endpoint::kPartitions;
 }
 
+// In the per-topic access modes, internal-info is sent together with the topic's other requests.
+std::string queue_of(const inventory::Request& request, const inventory::AccessDetector& access) {
+  const bool in_sweep = access.is_per_topic() && request.endpoint == Endpoint::kInternalInfo;
+  return is_metadata(request.endpoint) && !in_sweep ? kMetadataQueue : request.name;
+}
+
 // Brokers return HTTP 500 instead of 404 for the internal-info of a deleted topic.
 int normalized_status(Endpoint endpoint, int status) {
   return endpoint == Endpoint::kInternalInfo && status == 500 ? 404 : status;
@@ -91,12 +97,44 @@ asio::awaitable<std::shared_ptr<const model::Snapshot>> Poller::poll(TimeMs at) 
   const auto concurrency = observer_.is_recording() ? 1 : std::ssize(requests);
   co_await send_all(std::move(requests), concurrency);
   inventory_.reconcile();
+  apply_access_mode();
   // As a broker sidecar, Tidemark learns the namespaces from broker stats, so it requests their policies afterward.
   if (!inventory_.options().scope.discovers()) co_await poll_topology();
   co_await poll_bookies();
   co_await poll_topics();
   update_problems();
   co_return inventory_.end_poll();
+}
+
+// Drops the errors that led to a per-topic access mode, because they are normal in that mode.
+void Poller::apply_access_mode() {
+  const auto& state = inventory_.state();
+  fetcher_.follow_owner_redirects(state.access.is_per_topic());
+  if (!state.access.is_per_topic()) return;
+  const auto is_normal = [&](const auto& problem) {
+    const auto& key = problem.first;
+    for (const auto endpoint : {Endpoint::kBrokerStats, Endpoint::kBrokers, Endpoint::kRuntimeConfiguration,
+                                Endpoint::kBookies, Endpoint::kTenants}) {
+      if (key.substr(key.rfind(' ') + 1) == pulsar::name_of(endpoint)) return state.access.lacks(endpoint);
+    }
+    const auto server = key.substr(0, key.rfind(' '));
+    return server != state.options.seed && std::ranges::count(state.topology.brokers(), server) > 0;
+  };
+  std::erase_if(problems_, is_normal);
+  std::erase_if(new_problems_, is_normal);
+}
+
+// These requests are sent only for their side effect, so they are not recorded.
+asio::awaitable<void> Poller::send_preloads(Request next) {
+  const auto requests = inventory_.scheduler().preloads_before(next);
+  for (const auto& request : requests) {
+    std::string body;
+    auto sink = append_to(body);
+    auto outcome = co_await fetch(request, std::move(sink));
+    outcome.exchange.body = std::move(body);
+    inventory_.ingest_preload(outcome.exchange);
+    if (!inventory_.scheduler().should_send(next)) report(request, outcome.error);
+  }
 }
 
 asio::awaitable<void> Poller::poll_topology() {
@@ -128,8 +166,11 @@ asio::awaitable<void> Poller::poll_topics() {
   // Per-topic requests get at least a quarter of the poll's time budget, even if earlier requests used all of it.
   deadline_ms_ = std::max(deadline_ms_, steady_ms() + options_.time_budget.count() / 4);
   async::Tasks tasks(executor_);
-  for (const auto& broker : inventory_.state().topology.brokers()) {
-    for (int i = 0; i < options_.requests_in_flight; ++i) tasks.spawn("topic requests", drain_queue(broker));
+  // In the per-topic access modes, a scan's topic queue also does the work of the metadata queue.
+  const bool both = inventory_.options().single_scan && inventory_.state().access.is_per_topic();
+  const int in_flight = (both ? 2 : 1) * options_.requests_in_flight;
+  for (const auto& broker : inventory_.scheduler().inspection_servers()) {
+    for (int i = 0; i < in_flight; ++i) tasks.spawn("topic requests", drain_queue(broker));
   }
   const int metadata_in_flight = inventory_.options().single_scan ? options_.requests_in_flight : 1;
   for (int i = 0; i < metadata_in_flight; ++i) tasks.spawn("metadata requests", drain_queue(kMetadataQueue));
@@ -145,6 +186,8 @@ asio::awaitable<void> Poller::drain_queue(std::string queue) {
     auto requests = next_requests(scheduler, queue);
     if (requests.empty()) break;
     for (auto& request : requests) {
+      co_await send_preloads(request);
+      if (!scheduler.should_send(request)) continue;
       co_await wait_for_slot(&limiter);
       if (stopped_) co_return;
       co_await send_buffered(std::move(request));
@@ -183,7 +226,7 @@ asio::awaitable<void> Poller::send_from(std::shared_ptr<std::deque<Request>> req
 
 // A one-time scan has no next poll, so it retries a request that the server's rate limit rejected.
 asio::awaitable<Poller::Outcome> Poller::fetch(Request request, http::BodySink sink) {
-  auto& limiter = limiter_of(is_metadata(request.endpoint) ? kMetadataQueue : request.name);
+  auto& limiter = limiter_of(queue_of(request, inventory_.state().access));
   for (int retries = inventory_.options().single_scan ? kMaxRetries : 0;; --retries) {
     auto outcome = co_await fetch_once(request, sink);
     const auto& exchange = outcome.exchange;
@@ -207,6 +250,7 @@ asio::awaitable<Poller::Outcome> Poller::fetch_once(Request request, http::BodyS
   observer_.on_request_end(request.endpoint, request.name);
   const Duration took{steady_ms() - start};
   Outcome outcome{{at_, request.target, request.name, request.path, head ? head->status : 0, {}}, {}};
+  outcome.exchange.per_topic = inventory_.state().access.is_per_topic();
   if (!inventory::is_streamed(request.endpoint)) outcome.exchange.took = took;
   if (!head) {
     outcome.error = head.error();
@@ -267,6 +311,8 @@ asio::awaitable<void> Poller::stream_broker_stats(Request request) {
   if (!outcome.error) outcome.error = with_url(request, reader.finish());
   if (started) observer_.on_broker_stats_end();
   report(request, outcome.error, std::max<std::int64_t>(1, reader.rejected()));
+  const int status = outcome.exchange.status;
+  inventory_.on_broker_stats_result(status, status == 0 && fetcher_.is_unreachable(request));
   inventory_.end_broker_stats(outcome.exchange, outcome.error, reader.skipped());
 }
 

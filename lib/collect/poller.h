@@ -62,6 +62,8 @@ class Poller {
   boost::asio::awaitable<void> poll_topology();
   boost::asio::awaitable<void> poll_bookies();
   boost::asio::awaitable<void> poll_topics();
+  boost::asio::awaitable<void> send_preloads(Request next);
+  void apply_access_mode();
   boost::asio::awaitable<void> drain_queue(std::string queue);
   boost::asio::awaitable<void> send_all(std::vector<Request> requests, std::int64_t concurrency);
   boost::asio::awaitable<void> send_from(std::shared_ptr<std::deque<Request>> requests);

@@ -4,6 +4,9 @@
 #include <string>
 #include <utility>
 
+#include "inventory/access/access_detector.h"
+#include "inventory/access/namespace_loads.h"
+#include "inventory/access/sweep_timer.h"
 #include "inventory/bookies.h"
 #include "inventory/broker_health.h"
 #include "inventory/clock_offset.h"
@@ -26,6 +29,9 @@ struct ClusterState {
   Topology topology{options};
   TopicCache topics{options, topology};
   LedgerScan ledger_scan{options};
+  AccessDetector access{options, topology};
+  SweepTimer sweep_timer;
+  NamespaceLoads namespace_loads;
   BrokerHealth brokers;
   ClockOffset clocks;
   Bookies bookies;

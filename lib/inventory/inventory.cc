@@ -118,6 +118,7 @@ void drop_unlisted(ClusterState& state) {
   const auto& listed = state.topology.brokers();
   state.brokers.retain(listed);
   state.clocks.retain([&](const auto& id) { return id == state.options.seed || std::ranges::count(listed, id) > 0; });
+  state.namespace_loads.retain([&](const auto& ns) { return state.topology.lists(ns); });
   state.list_check.retain([&](const auto& ns) { return state.topology.lists(ns); });
 }
 
@@ -137,6 +138,7 @@ void Inventory::begin_poll(TimeMs now) {
   reconciled_ = false;
   state_.topology.begin_poll(now);
   state_.brokers.begin_poll(now);
+  state_.namespace_loads.begin_poll(now);
   state_.topics.begin_poll(now);
   state_.bookies.begin_poll(now);
   state_.ledger_scan.begin_poll(now);
@@ -145,6 +147,7 @@ void Inventory::begin_poll(TimeMs now) {
 void Inventory::reconcile() {
   if (std::exchange(reconciled_, true)) return;
   if (scheduler_) drop_unlisted(state_);
+  state_.access.decide(state_.now, state_.brokers.reached_ms() == state_.now);
   ingester_.resolve_owners();
   state_.brokers.assess();
   if (state_.brokers.stats_complete()) state_.topics.mark_missing();
@@ -173,6 +176,7 @@ std::shared_ptr<const model::Snapshot> Inventory::end_poll() {
 
 Result<void> Inventory::ingest(const model::Exchange& exchange) {
   const auto route = pulsar::parse_path(exchange.path);
+  if (!scheduler_) state_.access.replay(exchange.per_topic);
   if (route.endpoint == Endpoint::kLedgerList) {
     return if_decoded(state_.ledger_scan.ingest_page(exchange), [&](bool last_page) {
       if (last_page) begin_ledger_audit(state_);
@@ -220,6 +224,7 @@ void Inventory::end_broker_stats(const model::Exchange& exchange, const std::opt
 }
 
 void Inventory::ingest_listed_topic(const std::string& topic) {
+  state_.namespace_loads.on_listed(topic);
   if (auto* entry = state_.topics.admit(topic, TopicCache::Source::kTopicList)) entry->listed_ms = state_.now;
 }
 
@@ -230,6 +235,11 @@ void Inventory::end_topic_list(const model::Exchange& exchange, bool valid) {
   if (complete) state_.list_check.ingest_topics(ns, state_.now);
   state_.topology.on_result(exchange, valid);
   state_.brokers.record_timing(exchange, /*streamed=*/true);
+}
+
+void Inventory::ingest_preload(const model::Exchange& exchange) {
+  const auto poll_start_ms = state_.now + state_.clocks.of(exchange.name).count();
+  if (state_.namespace_loads.on_preload(exchange, poll_start_ms)) ++state_.triggered_topic_loads;
 }
 
 void Inventory::on_request_sent(const Request& request, TimeMs sent) {

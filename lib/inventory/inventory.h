@@ -44,11 +44,17 @@ class Inventory {
   }
   void end_broker_stats(const model::Exchange& exchange, const std::optional<Error>& error,
                         const pulsar::SkippedTopics& skipped);
+  // Records the outcome of a live broker stats request. reconcile() selects the access mode from these outcomes.
+  void on_broker_stats_result(int status, bool connect_failed) {
+    state_.access.on_broker_stats(status, connect_failed);
+  }
 
   // Ingest a topic list name by name. `valid` is false if the body could not be decoded to its end.
   void ingest_listed_topic(const std::string& topic);
   void end_topic_list(const model::Exchange& exchange, bool valid);
 
+  // Ingests the result of a request from RequestScheduler::preloads_before().
+  void ingest_preload(const model::Exchange& exchange);
   // Records when a request was sent, to detect topic loads that it caused.
   void on_request_sent(const Request& request, TimeMs sent);
   // Records the Date header of a response, to measure the broker's clock offset.

@@ -15,6 +15,8 @@ struct Filter {
   std::string ns;     // in the form "tenant/namespace"
   std::string topic;  // full topic name; also matches the topic's partitions
 
+  // The only tenant that can match, or an empty string if there is no filter.
+  std::string tenant_name() const;
   bool matches_tenant(const std::string& name) const;
   bool matches_namespace(const std::string& name) const;
   bool matches_topic(const std::string& name) const;
@@ -36,6 +38,7 @@ struct Options {
   double healthy_sample_ratio = 0.02;
   std::size_t max_tracked_objects = 5000000;  // limit on topics plus subscriptions
   bool load_topics = false;
+  bool skip_unloaded_namespaces = false;
   model::MonitoringScope scope;      // the part of the cluster that this instance monitors
   bool single_scan = false;          // one-time scan: all requests go into one poll, without a time limit
   bool replay = false;               // responses come from a recording, so no requests are scheduled

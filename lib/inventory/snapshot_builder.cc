@@ -12,8 +12,9 @@ void add_topics(ClusterState& state, model::Snapshot& snapshot) {
                                 state.topology.stats_period(),
                                 &state.clocks,
                                 state.brokers.stats_complete(),
-                                state.brokers.has_stats(),
-                                snapshot.defaults.cursor_names};
+                                state.brokers.has_stats() && !state.access.is_per_topic(),
+                                snapshot.defaults.cursor_names,
+                                state.access.is_per_topic() ? std::optional(2 * snapshot.interval) : std::nullopt};
   const bool clocks_changed = state.clocks.release_changed();
   for (auto& [name, entry] : state.topics.entries()) {
     if (clocks_changed) entry.view.reset();
@@ -28,6 +29,22 @@ void add_topics(ClusterState& state, model::Snapshot& snapshot) {
     snapshot.topics.push_back(entry.view);
   }
   for (auto& [name, ns] : snapshot.namespaces) ns.untracked_topics = ns.deleted ? 0 : state.topics.rejected_in(name);
+}
+
+// Without broker stats, the configured URL is the only server whose health is known.
+void apply_per_topic_access(const ClusterState& state, model::Snapshot& snapshot) {
+  snapshot.interval = std::max(snapshot.interval, state.sweep_timer.period());
+  snapshot.reached_ms = state.metadata_read_ms;
+  model::BrokerView server;
+  server.name = state.options.seed;
+  server.reachable = snapshot.reached_ms == state.now;
+  server.partial = !server.reachable;
+  server.clock_offset = state.clocks.of(server.name);
+  if (!server.reachable) {
+    server.problem = "no namespace or topic could be read through " + server.name;
+    server.degraded_since_ms = snapshot.reached_ms;
+  }
+  snapshot.brokers = {server};
 }
 
 }  // namespace
@@ -49,6 +66,7 @@ std::shared_ptr<model::Snapshot> build_snapshot(ClusterState& state) {
   snapshot->clock_offset = state.clocks.value();
   snapshot->clock_measured = state.clocks.measured();
   snapshot->brokers = state.brokers.views(state.clocks);
+  if (state.access.is_per_topic()) apply_per_topic_access(state, *snapshot);
   snapshot->bookies = state.bookies.views();
   snapshot->ledgers = state.ledger_scan.result();
   snapshot->ledgers_before = state.ledger_scan.previous_result();

@@ -12,6 +12,11 @@ constexpr Duration kPartitionedListInterval{3600000};
 
 }  // namespace
 
+std::string Filter::tenant_name() const {
+  if (const auto name = model::parse_topic(topic)) return std::string(name->tenant);
+  return ns.empty() ? tenant : ns.substr(0, ns.find('/'));
+}
+
 bool Filter::matches_tenant(const std::string& name) const {
   if (!topic.empty()) return topic.find("://" + name + "/") != std::string::npos;
   if (!ns.empty()) return ns.starts_with(name + "/");
@@ -63,6 +68,7 @@ void Topology::begin_poll(TimeMs now) {
 
 void Topology::on_result(const model::Exchange& exchange, bool valid) {
   const auto status = exchange.status;
+  if (exchange.path == pulsar::tenants_path()) tenants_denied_ = status == 401 || status == 403;
   if (status == 0 || status == 429 || status >= 500 || (status == 200 && !valid)) {
     failed_.insert(exchange.path);
   } else if (std::exchange(probing_, false)) {
@@ -126,6 +132,9 @@ std::vector<Request> Topology::next_requests() {
     return requests;
   }
   add_request(requests, pulsar::Endpoint::kTenants, pulsar::tenants_path());
+  // A tenant admin cannot list tenants, but can read the one that the user names.
+  if (const auto named = options_.filter.tenant_name(); tenants_denied_ && !named.empty())
+    add_request(requests, pulsar::Endpoint::kNamespaces, pulsar::namespaces_path(named));
   for (const auto& tenant : tenants_) {
     if (options_.filter.matches_tenant(tenant))
       add_request(requests, pulsar::Endpoint::kNamespaces, pulsar::namespaces_path(tenant));
@@ -141,6 +150,7 @@ void Topology::ingest_brokers(std::vector<std::string> brokers) {
   if (brokers.empty()) return;
   std::sort(brokers.begin(), brokers.end());
   brokers_ = std::move(brokers);
+  has_broker_list_ = true;
 }
 
 void Topology::ingest_defaults(model::BrokerDefaults defaults) {

@@ -53,6 +53,9 @@ class Topology {
 
   // The broker IDs. Until the broker list is read, this holds the address of the configured URL.
   const std::vector<std::string>& brokers() const { return brokers_; }
+  bool has_broker_list() const { return has_broker_list_; }
+  // Whether the namespaces of at least one tenant have been listed.
+  bool has_namespace_list() const { return !namespaces_of_.empty(); }
   const std::vector<std::string>& bookies() const { return bookies_; }
   // A host that runs several bookies, or "". The default metrics port reaches only one of those bookies.
   const std::string& shared_bookie_host() const { return shared_bookie_host_; }
@@ -93,6 +96,8 @@ class Topology {
   bool probing_ = false;       // whether this poll retries a failed topology request
   std::string reported_name_;  // the cluster name that Pulsar reports; empty until known
   std::string label_;
+  bool has_broker_list_ = false;
+  bool tenants_denied_ = false;
   std::string version_;
   std::vector<std::string> brokers_;
   std::vector<std::string> bookies_;

@@ -22,6 +22,7 @@ struct Exchange {
   std::string body;                   // response body; empty if it was decoded while streaming
   std::optional<Duration> took = {};  // request duration; empty if not measured
   bool timed_out = false;
+  bool per_topic = false;  // topics were being read one by one, because broker stats were unavailable
 };
 
 }  // namespace tidemark::model

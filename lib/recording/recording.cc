@@ -109,6 +109,7 @@ void RecordingWriter::write(const model::Exchange& exchange) {
   out_ << body_of(exchange);
   if (exchange.took) out_ << R"(,"took_ms":)" << exchange.took->count();
   if (exchange.timed_out) out_ << R"(,"timed_out":true)";
+  if (exchange.per_topic) out_ << R"(,"per_topic":true)";
   out_ << "}\n";
 }
 
@@ -197,6 +198,7 @@ Result<model::Exchange> RecordingReader::parse_line(std::string_view line, const
   if (const auto took = parse_number<std::int64_t>((*members)["took_ms"]); took && *took >= 0)
     exchange.took = Duration{*took};
   exchange.timed_out = (*members)["timed_out"] == "true";
+  exchange.per_topic = (*members)["per_topic"] == "true";
   exchange.name = text_or_empty((*members)["name"]);
   exchange.path = text_or_empty((*members)["path"]);
   const auto& body = (*members)["body"];

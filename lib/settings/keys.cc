@@ -54,6 +54,7 @@ std::vector<Key> cluster_rows() {
   return {
       row("clusters[].url", in(&Cluster::url), Text{is_url, true}, "Admin URL of a broker or of a service in front of the brokers."),
       row("clusters[].name", in(&Cluster::name), kOptionalText, "Value of the `pulsar_cluster` label; required for multiple clusters, otherwise read from the cluster."),
+      row("clusters[].tenant", in(&Cluster::tenant), kOptionalText, "Monitor only this tenant; required with a tenant admin's credentials."),
       row("clusters[].mode", in(&Cluster::mode), kMode, "What to monitor: everything (`cluster`), the topics loaded on the broker at `url` (`sidecar`), or unloaded topics, bookies and policies (`sidecar_companion`)."),
       row("clusters[].shards", in(&Cluster::shards), IntegerRange{1, 1000}, "Number of Tidemark instances that divide the cluster's namespaces between them."),
       row("clusters[].shard", in(&Cluster::shard), Text{is_shard}, "Zero-based shard index of this instance; defaults to the number at the end of the host name, as in a StatefulSet."),
@@ -99,6 +100,7 @@ std::vector<Key> poll_rows() {
       row("poll.max_response_bytes", in(&Poll::max_response_bytes), kCap, "Maximum size of a response other than broker stats."),
       row("poll.compression", in(&Poll::compression), kCompression, "Compression of broker stats; `gzip` (Pulsar 3.0 or later) saves bandwidth but costs broker CPU."),
       row("poll.load_topics", in(&Poll::load_topics), Flag{}, "Load unloaded topics to get exact stats, which writes metadata and resets their last-activity timestamps."),
+      row("poll.skip_unloaded_namespaces", in(&Poll::skip_unloaded_namespaces), Flag{}, "Report namespaces without a loaded topic as unknown, because reading them makes Pulsar 4 load their `__change_events` topic."),
       row("poll.healthy_sample_ratio", in(&Poll::healthy_sample_ratio), Real{0, 1}, "Fraction of `poll.topic_requests_per_second` used to inspect apparently healthy topics in rotation."),
       row("poll.ledger_list_interval", in(&Poll::ledger_list_interval), DurationRange{0s, 24h * 30}, "How often to list all ledgers for `orphan_ledgers` (`0s` disables it); listing can exhaust a small bookie's memory."),
   };

@@ -83,6 +83,7 @@ struct Cluster {
 
   std::string name;  // If empty, the name is read from the cluster.
   std::string url;
+  std::string tenant;  // If not empty, only this tenant is monitored.
   Mode mode = Mode::kCluster;
   int shards = 1;
   std::string shard;  // Zero-based shard index. If empty, the numeric suffix of the host name is used.
@@ -105,6 +106,7 @@ struct Poll {
   std::int64_t max_response_bytes = 64LL << 20;
   Compression compression = Compression::kNone;
   bool load_topics = false;
+  bool skip_unloaded_namespaces = false;
   double healthy_sample_ratio = 0.02;
   Duration ledger_list_interval{0};  // How often to list all BookKeeper ledgers to find orphaned ones; 0 means never.
 };

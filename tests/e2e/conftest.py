@@ -1,6 +1,8 @@
 """Fixtures that start real Pulsar processes. Each test module gets fresh processes for each Pulsar version."""
 import pathlib
 import signal
+import time
+import types
 
 import pytest
 
@@ -10,6 +12,7 @@ from e2e.infra.client import Admin, Clients  # noqa: E402
 from e2e.infra.cluster import Cluster  # noqa: E402
 from e2e.infra.standalone import Standalone  # noqa: E402
 from e2e.infra.workload import Workload  # noqa: E402
+from support.waiting import wait_until  # noqa: E402
 
 DEFAULT_VERSION = "4.0.7"
 ALL_SKIPPED = 77  # the exit status that tests/run.sh reports as a skipped stage
@@ -86,6 +89,29 @@ def secure_cluster(version):
     # The bookie shares the machine's disk, which may be nearly full.
     with Cluster(version, secure=True, bookie_config={"diskUsageThreshold": 0.999, "diskUsageWarnThreshold": 0.99}) as running:
         yield running
+
+
+@pytest.fixture(scope="module")
+def secure_topics(secure_cluster):
+    """Eight topics with an abandoned subscription. On each broker one is unloaded and the others also have a live consumer."""
+    bundles = secure_cluster.spread_topics("acme/secure", "old", 250)
+    owners = {topic: wait_until(lambda: secure_cluster.owner(topic), f"the owner of {topic}") for group in bundles for topic in group}
+    loaded, unloaded = [], []
+    for broker in secure_cluster.brokers:
+        first, *others = [topic for topic, owner in owners.items() if owner is broker]
+        assert others, f"{broker.name} must own at least two topics"
+        Admin(broker).unload_and_wait(first)
+        unloaded.append(first)
+        loaded += others
+    with Clients(secure_cluster.brokers[0]) as clients:
+        consumers = [clients.live(topic, "live") for topic in loaded]
+        created = time.time()
+
+        def caught_up(topic):
+            return Admin(owners[topic]).broker_stats()[topic]["subscriptions"].get("live", {}).get("msgBacklog") == 0
+        wait_until(lambda: all(map(caught_up, loaded)), "broker stats show that the consumers have caught up", every=0.5)
+        wait_until(lambda: time.time() - created > 7, "all subscriptions are older than detect.abandoned_after")
+        yield types.SimpleNamespace(loaded=loaded, unloaded=unloaded, consumers=consumers)
 
 
 @pytest.fixture(scope="module")

@@ -10,7 +10,7 @@ Usage: tests/e2e/run.sh COMMAND [VERSION...] [PYTEST_OPTION...]
   smoke     scan and reclaimable bytes on one standalone broker
   versions  all standalone tests, by default on every supported Pulsar version
   cluster   several brokers and bookies: failures, sidecars, full disks and slow rules
-  tls       two brokers with TLS and JWT
+  tls       two brokers and a proxy with TLS and JWT, in every access mode
   bench     scan compared with a curl and jq loop on 1,000 leaking topics
   oauth2    an OpenID Connect server, and the fixes that authentication errors suggest
   fetch     download Pulsar and its client library without running tests

@@ -1,12 +1,9 @@
 """HTTPS with a token on two brokers that also have plain ports. The broker list contains only the plain ports."""
 import pathlib
-import time
-import types
 
 import pytest
 
 from e2e.infra import monitor
-from e2e.infra.client import Admin, Clients
 from support.helm import TLS_EXAMPLE, mount_volumes, render
 from support.program import Daemon, Report, options, run
 from support.waiting import wait_until
@@ -14,27 +11,9 @@ from support.waiting import wait_until
 pytestmark = pytest.mark.tls
 
 
-@pytest.fixture(scope="module")
-def topics(secure_cluster):
-    """Eight topics with an abandoned subscription. On each broker one is unloaded and the others also have a live consumer."""
-    bundles = secure_cluster.spread_topics("acme/secure", "old", 250)
-    owners = {topic: wait_until(lambda: secure_cluster.owner(topic), f"the owner of {topic}") for group in bundles for topic in group}
-    loaded, unloaded = [], []
-    for broker in secure_cluster.brokers:
-        first, *others = [topic for topic, owner in owners.items() if owner is broker]
-        assert others, f"{broker.name} must own at least two topics"
-        Admin(broker).unload_and_wait(first)
-        unloaded.append(first)
-        loaded += others
-    with Clients(secure_cluster.brokers[0]) as clients:
-        consumers = [clients.live(topic, "live") for topic in loaded]
-        created = time.time()
-
-        def caught_up(topic):
-            return Admin(owners[topic]).broker_stats()[topic]["subscriptions"].get("live", {}).get("msgBacklog") == 0
-        wait_until(lambda: all(map(caught_up, loaded)), "broker stats show that the consumers have caught up", every=0.5)
-        wait_until(lambda: time.time() - created > 7, "all subscriptions are older than detect.abandoned_after")
-        yield types.SimpleNamespace(loaded=loaded, unloaded=unloaded, consumers=consumers)
+@pytest.fixture
+def topics(secure_topics):
+    return secure_topics
 
 
 @pytest.fixture

@@ -203,7 +203,7 @@ asio::awaitable<Result<Head>> Client::State::run(std::shared_ptr<State> self, Ca
   if (auto ok = call->check(); !ok) co_return ok.error();
   if (self->closed) co_return Error(Errc::kCancelled, call->where() + ": shutting down");
   AttemptResult outcome;
-  if (auto pooled = self->pool.take(call->origin)) {
+  if (auto pooled = call->options.new_connection ? nullptr : self->pool.take(call->origin)) {
     outcome = co_await self->exchange(std::move(pooled), call);
   } else {
     outcome.no_response = true;
@@ -211,6 +211,7 @@ asio::awaitable<Result<Head>> Client::State::run(std::shared_ptr<State> self, Ca
   // The server may have closed the pooled connection, so retry once on a new one.
   if (outcome.no_response) {
     auto fresh = co_await self->connect(call);
+    if (!fresh && call->options.on_connect_failure) call->options.on_connect_failure();
     if (!fresh) co_return fresh.error().at(call->where());
     outcome = co_await self->exchange(std::move(*fresh), call);
   }

@@ -39,6 +39,9 @@ struct GetOptions {
   Duration total{30'000};                        // Timeout for the whole request.
   std::size_t max_body = std::size_t{64} << 20;  // Maximum decompressed size of a 2xx body, in bytes.
   bool accept_gzip = false;
+  bool new_connection = false;  // Bypasses pooled connections, so that a load balancer selects a server again.
+  // Optional. Called if the request fails during DNS lookup, TCP connect or TLS handshake, and so was not delivered.
+  std::function<void()> on_connect_failure;
   // If true, credentials that appear in the response body are replaced with asterisks instead of failing the request.
   // This requires buffering the whole body.
   bool mask_credentials = false;

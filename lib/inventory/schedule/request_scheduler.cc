@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <iterator>
 #include <set>
 #include <tuple>
 #include <utility>
@@ -23,6 +24,7 @@ std::int64_t known_backlog_bytes(const TopicCacheEntry& entry) {
 using pulsar::Endpoint;
 
 std::vector<Request> RequestScheduler::broker_stats_requests() const {
+  if (!state_.access.wants_broker_stats(state_.now)) return {};
   const bool names_only = !state_.options.scope.sees_loaded_topics();
   const auto endpoint = names_only ? Endpoint::kLoadedTopics : Endpoint::kBrokerStats;
   const auto path = names_only ? pulsar::loaded_topics_path() : pulsar::broker_stats_path();
@@ -34,8 +36,11 @@ std::vector<Request> RequestScheduler::broker_stats_requests() const {
 void RequestScheduler::rebuild_queues() {
   inspections_.clear();
   for (auto* queue : {&infos_, &schemas_, &partitions_}) queue->clear();
-  queue_candidates();
-  queue_infos();
+  sweep_.rebuild();
+  if (!state_.access.is_per_topic()) {
+    queue_candidates();
+    queue_infos();
+  }
   // A one-time scan neither samples healthy topics nor checks partition counts. Both need later polls to compare with.
   if (!state_.options.single_scan) {
     queue_healthy_samples();
@@ -43,7 +48,7 @@ void RequestScheduler::rebuild_queues() {
   } else {
     // Only the partitioned topic's metadata shows that an unloaded partition belongs to a shadow topic.
     std::set<std::string_view> parents;
-    for (const auto& topic : infos_) {
+    for (const auto& topic : state_.access.is_per_topic() ? sweep_.queue() : infos_) {
       const auto name = model::parse_topic(topic);
       if (name && name->partition && parents.insert(name->parent).second) partitions_.emplace_back(name->parent);
     }
@@ -139,13 +144,67 @@ bool RequestScheduler::needs_backlog_age(const TopicCacheEntry& entry) const {
 }
 
 std::vector<Request> RequestScheduler::next_inspection(const std::string& broker) {
+  if (state_.access.is_per_topic()) return next_in_sweep();
   auto& queue = inspections_[broker];
   if (queue.empty() || is_paused(broker)) return {};
   const auto& entry = *queue.front();
   queue.pop_front();
+  return inspection_of(entry, broker);
+}
+
+// Returns every request that the next topic may need. should_send() drops the unnecessary ones.
+std::vector<Request> RequestScheduler::next_in_sweep() {
+  const auto topic = sweep_.next();
+  if (!topic) return {};
+  const auto& server = state_.options.seed;
+  std::vector<Request> requests;
+  const auto add_info = [&](const std::string& name) {
+    requests.push_back({Endpoint::kInternalInfo, model::Target::kBroker, server, pulsar::internal_info_path(name)});
+  };
+  const std::string ns{model::parse_topic(*topic)->ns};
+  const auto events = state_.namespace_loads.events_topic(ns);
+  if (!events.empty() && events != *topic && !state_.namespace_loads.has_read_events(ns)) add_info(events);
+  add_info(*topic);
+  if (const auto entry = state_.topics.entries().find(*topic); entry != state_.topics.entries().end())
+    std::ranges::move(inspection_of(entry->second, server), std::back_inserter(requests));
+  return requests;
+}
+
+std::vector<std::string> RequestScheduler::inspection_servers() const {
+  return state_.access.is_per_topic() ? std::vector{state_.options.seed} : state_.topology.brokers();
+}
+
+bool RequestScheduler::should_send(const Request& request) const {
+  const bool per_topic = state_.access.is_per_topic();
+  const auto route = pulsar::parse_path(request.path);
+  const auto& loads = state_.namespace_loads;
+  const bool skips = state_.options.skip_unloaded_namespaces || loads.preload_failed(route.ns);
+  if (skips && loads.is_unloaded(route.ns, per_topic))
+    return route.endpoint == Endpoint::kInternalInfo && route.topic == loads.events_topic(route.ns);
+  const bool loads_topic = route.endpoint == Endpoint::kStats || route.endpoint == Endpoint::kInternalStats;
+  return !per_topic || !loads_topic || sweep_.should_request(route);
+}
+
+std::vector<Request> RequestScheduler::preloads_before(const Request& request) const {
+  if (request.endpoint != Endpoint::kInternalInfo || !should_send(request)) return {};
+  const auto version = model::parse_version(state_.topology.version());
+  if (version && version->major < 4) return {};
+  const auto route = pulsar::parse_path(request.path);
+  const auto& loads = state_.namespace_loads;
+  // Without broker stats, the namespaces of a crashed broker look loaded, so every namespace is preloaded.
+  const bool may_be_unloaded = state_.access.is_per_topic() || loads.is_unloaded(route.ns, /*per_topic=*/false);
+  if (!may_be_unloaded || route.topic == loads.events_topic(route.ns)) return {};
+  std::vector<Request> requests;
+  for (const auto& topic : loads.pending_preloads(route.ns))
+    requests.push_back(
+        {Endpoint::kInternalStats, model::Target::kBroker, request.name, pulsar::internal_stats_path(topic)});
+  return requests;
+}
+
+std::vector<Request> RequestScheduler::inspection_of(const TopicCacheEntry& entry, const std::string& server) const {
   const auto stats_path = needs_backlog_age(entry) ? pulsar::stats_with_earliest_path : pulsar::stats_path;
-  return {{Endpoint::kInternalStats, model::Target::kBroker, broker, pulsar::internal_stats_path(entry.name)},
-          {Endpoint::kStats, model::Target::kBroker, broker, stats_path(entry.name)}};
+  return {{Endpoint::kInternalStats, model::Target::kBroker, server, pulsar::internal_stats_path(entry.name)},
+          {Endpoint::kStats, model::Target::kBroker, server, stats_path(entry.name)}};
 }
 
 std::optional<Request> RequestScheduler::next_metadata_request() {
@@ -161,12 +220,13 @@ std::optional<Request> RequestScheduler::next_metadata_request() {
 }
 
 std::size_t RequestScheduler::inspection_queue_length() const {
-  std::size_t count = 0;
+  std::size_t count = sweep_.queue().size();
   for (const auto& [broker, queue] : inspections_) count += queue.size();
   return count;
 }
 
 std::size_t RequestScheduler::inspection_queue_length(const std::string& broker) const {
+  if (state_.access.is_per_topic()) return sweep_.queue().size();
   const auto queue = inspections_.find(broker);
   return queue == inspections_.end() ? 0 : queue->second.size();
 }

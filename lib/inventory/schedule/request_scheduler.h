@@ -9,6 +9,7 @@
 
 #include "inventory/cluster_state.h"
 #include "inventory/schedule/request.h"
+#include "inventory/schedule/topic_sweep.h"
 
 namespace tidemark::inventory {
 
@@ -24,7 +25,7 @@ class RequestScheduler {
   std::vector<Request> bookie_requests() { return state_.bookies.due(state_.topology.bookies()); }
   std::optional<Request> next_ledger_page() { return state_.ledger_scan.next_page(state_.topology.bookies()); }
 
-  // One request per broker for the topics that it has loaded.
+  // One request per broker for the topics that it has loaded. Usually empty in the per-topic access modes.
   std::vector<Request> broker_stats_requests() const;
 
   // Rebuilds the queues of per-topic stats and metadata requests from the broker stats of the current poll. Among
@@ -38,6 +39,13 @@ class RequestScheduler {
   std::vector<Request> next_inspection(const std::string& broker);
   // The next internal-info, schema or partition count request. Any broker can serve these.
   std::optional<Request> next_metadata_request();
+  // The servers to pass to next_inspection(): all brokers, or only the configured URL in the per-topic access modes.
+  std::vector<std::string> inspection_servers() const;
+  // Call just before sending a request from these queues. Returns false if earlier responses show that the request is
+  // unnecessary or would load a topic.
+  bool should_send(const Request& request) const;
+  // The requests that must complete first so that `request` does not load a bundle of topics; see NamespaceLoads.
+  std::vector<Request> preloads_before(const Request& request) const;
 
   std::size_t inspection_queue_length() const;
   std::size_t inspection_queue_length(const std::string& broker) const;
@@ -49,6 +57,8 @@ class RequestScheduler {
   void queue_candidates();
   void queue_healthy_samples();
   void queue_infos();
+  std::vector<Request> next_in_sweep();
+  std::vector<Request> inspection_of(const TopicCacheEntry& entry, const std::string& server) const;
   bool is_paused(const std::string& broker) const {
     return !state_.options.single_scan && state_.brokers.is_backing_off(broker);
   }
@@ -62,6 +72,7 @@ class RequestScheduler {
   std::deque<std::string> schemas_;
   std::deque<std::string> partitions_;
   std::string last_sampled_topic_;
+  TopicSweep sweep_{state_};
 };
 
 }  // namespace tidemark::inventory

@@ -28,6 +28,11 @@ Loaded loaded_without_broker_stats(const TopicCacheEntry& entry, TimeMs now) {
   return Loaded::kUnknown;
 }
 
+Loaded loaded_by_hint(const TopicCacheEntry& entry, TimeMs now, Duration max_age) {
+  if (entry.load_hint == pulsar::LoadHint::kUnloaded) return Loaded::kNo;
+  return Duration{now - entry.stats.at_ms} <= max_age ? Loaded::kYes : Loaded::kUnknown;
+}
+
 void fill_counters(const TopicCacheEntry& entry, TopicView& view) {
   const auto copy_counters = [&](const auto& source) {
     view.total_bytes = source.storage_bytes;
@@ -72,6 +77,7 @@ void fill_internal(const TopicCacheEntry& entry, TopicView& view) {
 }  // namespace
 
 Loaded loaded_state(const TopicCacheEntry& entry, const AssembleContext& context) {
+  if (context.per_topic_max_age) return loaded_by_hint(entry, context.now, *context.per_topic_max_age);
   if (!context.has_broker_stats) return loaded_without_broker_stats(entry, context.now);
   if (std::max({entry.broker_stats.at_ms, entry.stats.at_ms, entry.internal.at_ms}) == context.now) return Loaded::kYes;
   if (!entry.missing_since_ms) return Loaded::kUnknown;

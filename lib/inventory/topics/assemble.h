@@ -3,6 +3,7 @@
 // from the same poll, because brokers refresh those stats only once per stats period.
 
 #include <memory>
+#include <optional>
 
 #include "base/time.h"
 #include "inventory/clock_offset.h"
@@ -19,6 +20,8 @@ struct AssembleContext {
   // Whether broker stats are available. Without them, only per-topic responses show whether a topic is loaded.
   bool has_broker_stats = false;
   model::CursorNames cursor_names = {};
+  // Set in the per-topic access modes: how long a stats response shows that its topic is loaded.
+  std::optional<Duration> per_topic_max_age = {};
 };
 
 // Whether a broker has the topic loaded. Returns kUnknown unless the responses prove one or the other.

@@ -15,6 +15,7 @@
 #include "pulsar/broker_stats.h"
 #include "pulsar/internal_info.h"
 #include "pulsar/internal_stats.h"
+#include "pulsar/load_state.h"
 #include "pulsar/topic_stats.h"
 
 namespace tidemark::inventory {
@@ -96,6 +97,8 @@ struct TopicCacheEntry {
   std::set<std::string> outdated_positions;  // cursors whose backlog shrank after their position was read
   // Whether a cursor moved backwards. While this is set, any acknowledgement triggers a new internalStats request.
   bool rewound = false;
+  // Whether the topic is loaded according to its latest per-topic response. Used if there are no broker stats.
+  pulsar::LoadHint load_hint = pulsar::LoadHint::kUnknown;
 
   // A counter that increases each time a broker is seen to reload the topic.
   std::uint64_t epoch = 0;

@@ -25,10 +25,28 @@ std::optional<TimeMs> last_load_ms(const TopicCacheEntry& entry) {
   return oldest;
 }
 
+// Like last_load_ms() without broker stats. Empty unless the topic has opened a ledger since its internal-info was
+// read.
+std::optional<TimeMs> load_after_info_ms(const TopicCacheEntry& entry) {
+  if (!entry.info.response) return std::nullopt;
+  const auto& info = *entry.info.response;
+  const auto& internal = *entry.internal.response;
+  if (info.ledgers.empty() || internal.ledgers.empty() || internal.cursors.empty()) return std::nullopt;
+  if (internal.ledgers.back().id == info.ledgers.back().id) return std::nullopt;
+  return std::ranges::min_element(internal.cursors, {}, &pulsar::InternalCursor::ledger_switched_ms)
+      ->ledger_switched_ms;
+}
+
+bool has_durable_consumer(const pulsar::TopicStats& stats) {
+  return std::ranges::any_of(stats.subscriptions,
+                             [](const auto& item) { return item.durable && !item.consumers.empty(); });
+}
+
 }  // namespace
 
 void TopicIngester::ingest_summary(const std::string& broker, pulsar::BrokerStatsTopic topic) {
   state_.brokers.count_topic(broker);
+  state_.namespace_loads.on_loaded(topic.name);
   auto* entry = state_.topics.admit(topic.name, TopicCache::Source::kBrokerStats);
   if (entry == nullptr) return;
   if (!state_.options.scope.sees_loaded_topics()) return entry->mark_loaded(broker, state_.now);
@@ -65,15 +83,20 @@ void TopicIngester::apply_summary(TopicCacheEntry& entry, const std::string& bro
 Result<void> TopicIngester::ingest(const model::Exchange& exchange, const pulsar::Route& route) {
   const bool is_info = route.endpoint == pulsar::Endpoint::kInternalInfo;
   // The ledger scan also requests internal-info for unlisted topics. That must not add them to the cache.
-  if (is_info && !state_.options.replay && !state_.topics.entries().contains(route.topic)) return {};
-  auto* entry = state_.topics.admit(route.topic);
-  if (entry == nullptr) return {};
+  const bool unlisted = is_info && !state_.options.replay && !state_.topics.entries().contains(route.topic);
+  auto* entry = unlisted ? nullptr : state_.topics.admit(route.topic);
+  if (entry == nullptr) {
+    // __change_events shows whether its namespace is loaded, even if a filter excludes it.
+    const bool is_events =
+        is_info && exchange.status == 200 && route.topic == state_.namespace_loads.events_topic(route.ns);
+    return is_events ? ingest_info(nullptr, exchange, route) : Result<void>{};
+  }
   if (exchange.status != 200) {
     ingest_failure(*entry, exchange, route.endpoint);
     return {};
   }
   if (route.endpoint == pulsar::Endpoint::kStats) return ingest_stats(*entry, exchange);
-  return is_info ? ingest_info(*entry, exchange) : ingest_internal(*entry, exchange);
+  return is_info ? ingest_info(entry, exchange, route) : ingest_internal(*entry, exchange);
 }
 
 Result<void> TopicIngester::ingest_stats(TopicCacheEntry& entry, const model::Exchange& exchange) {
@@ -84,6 +107,7 @@ Result<void> TopicIngester::ingest_stats(TopicCacheEntry& entry, const model::Ex
   if (!stats) return stats.error();
   if (pulsar::requests_earliest_time(exchange.path)) entry.backlog_age_read_ms = state_.now;
   entry.ingest_stats(std::move(*stats), state_.now);
+  entry.load_hint = pulsar::LoadHint::kLoaded;
   entry.info_schedule.forced = entry.lacks_creation_time();
   return {};
 }
@@ -92,13 +116,14 @@ Result<void> TopicIngester::ingest_internal(TopicCacheEntry& entry, const model:
   auto internal = pulsar::decode_internal_stats(exchange.body);
   entry.schedule.failures = internal ? 0 : entry.schedule.failures + 1;
   if (!internal) return internal.error();
-  state_.brokers.count_success(exchange.name);
+  const bool per_topic = state_.access.is_per_topic();
+  if (!per_topic) state_.brokers.count_success(exchange.name);
   entry.ingest_internal(std::move(*internal), state_.now);
-  if (state_.options.replay || entry.broker_stats.at_ms != state_.now) return {};
+  if (state_.options.replay || (!per_topic && entry.broker_stats.at_ms != state_.now)) return {};
 
   // If the topic was loaded after the request was sent, the request caused the load. Count each load once.
   const auto sent_ms = std::max(state_.now, entry.requested_ms - kClockToleranceMs);
-  const auto load_ms = last_load_ms(entry);
+  const auto load_ms = per_topic ? load_after_info_ms(entry) : last_load_ms(entry);
   if (load_ms >= sent_ms + state_.clocks.of(exchange.name).count() && load_ms > entry.triggered_load_ms) {
     entry.triggered_load_ms = load_ms;
     ++state_.triggered_topic_loads;
@@ -106,13 +131,32 @@ Result<void> TopicIngester::ingest_internal(TopicCacheEntry& entry, const model:
   return {};
 }
 
-Result<void> TopicIngester::ingest_info(TopicCacheEntry& entry, const model::Exchange& exchange) {
-  schedule_after_info(entry, state_.now, intervals_);
+Result<void> TopicIngester::ingest_info(TopicCacheEntry* entry, const model::Exchange& exchange,
+                                        const pulsar::Route& route) {
+  if (entry != nullptr) schedule_after_info(*entry, state_.now, intervals_);
   auto info = pulsar::decode_internal_info(exchange.body);
   if (!info) return info.error();
   state_.metadata_read_ms = state_.now;
-  if (state_.topics.reserve(entry, info->cursors.size())) entry.ingest_info(std::move(*info), state_.now);
+  state_.namespace_loads.on_info(route.ns, route.topic, *info);
+  if (entry == nullptr || !state_.topics.reserve(*entry, info->cursors.size())) return {};
+  if (state_.access.is_per_topic()) update_load_hint(*entry, *info);
+  entry->ingest_info(std::move(*info), state_.now);
   return {};
+}
+
+void TopicIngester::update_load_hint(TopicCacheEntry& entry, const pulsar::InternalInfo& info) {
+  using pulsar::LoadHint;
+  // __change_events is read out of turn, so it does not show the progress of a sweep.
+  if (!entry.system) state_.sweep_timer.on_topic_read(state_.now, state_.previous_poll_ms, entry.info.at_ms);
+  entry.load_hint = pulsar::infer_load_state(info);
+  // A property update can make a loaded topic look unloaded. Keep reading the stats of a topic that had consumers, at
+  // the risk of one load, so that a live subscription is not reported.
+  if (entry.load_hint == LoadHint::kUnloaded && entry.stats.response && has_durable_consumer(*entry.stats.response))
+    entry.load_hint = LoadHint::kLoaded;
+  if (entry.load_hint != LoadHint::kUnknown || state_.options.load_topics) return;
+  // These responses will not be refreshed, so their readers and counters would be reported forever.
+  entry.stats = {};
+  entry.internal = {};
 }
 
 void TopicIngester::ingest_failure(TopicCacheEntry& entry, const model::Exchange& exchange, pulsar::Endpoint endpoint) {

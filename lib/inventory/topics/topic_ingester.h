@@ -34,7 +34,8 @@ class TopicIngester {
   void apply_summary(TopicCacheEntry& entry, const std::string& broker, pulsar::BrokerStatsTopic topic);
   Result<void> ingest_stats(TopicCacheEntry& entry, const model::Exchange& exchange);
   Result<void> ingest_internal(TopicCacheEntry& entry, const model::Exchange& exchange);
-  Result<void> ingest_info(TopicCacheEntry& entry, const model::Exchange& exchange);
+  Result<void> ingest_info(TopicCacheEntry* entry, const model::Exchange& exchange, const pulsar::Route& route);
+  void update_load_hint(TopicCacheEntry& entry, const pulsar::InternalInfo& info);
   void ingest_failure(TopicCacheEntry& entry, const model::Exchange& exchange, pulsar::Endpoint endpoint);
 
   ClusterState& state_;

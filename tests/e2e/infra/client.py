@@ -114,6 +114,15 @@ class Admin:
             return False
         wait_until(try_unload, f"{topic} stays unloaded", 120)
 
+    def unload_namespace(self, namespace, loaded_topics):
+        """Retries until `loaded_topics()` stays without the namespace. A broker's own reader can load one bundle again."""
+        def try_unload():
+            self.call("PUT", f"namespaces/{namespace}/unload")
+            started = time.monotonic()
+            wait_until(lambda: time.monotonic() > started + 5, "two stats intervals have passed")
+            return not any(topic.startswith(f"persistent://{namespace}/") for topic in loaded_topics())
+        wait_until(try_unload, f"{namespace} stays unloaded", 180)
+
     def stats(self, topic):
         # Pulsar 2.x reports backlogSize as 0 without subscriptionBacklogSize=true.
         return self.call("GET", f"{path_of(topic)}/stats?getPreciseBacklog=true&subscriptionBacklogSize=true")

@@ -98,7 +98,7 @@ def test_port_lookup_cannot_divert_the_token(cluster):
         for url in (cluster.plain[1].url, f"https://localhost:{other_host.port}"):
             cluster.redirect_lookup(1, url)
             result = scan(cluster.url, *cluster.arguments, poll__request_timeout="3s")
-            assert result.code == 3, result
+            assert "access mode: proxy" in result.err and states(result.json()) == ALL_ABANDONED, result
         assert other_host.requests == []
 
 

@@ -1,0 +1,46 @@
+#include "daemon/monitor/access_text.h"
+
+#include <fmt/format.h>
+
+#include "base/units.h"
+
+namespace tidemark::daemon {
+
+std::string describe_access(const inventory::ClusterState& state) {
+  const auto mode = state.access.mode();
+  if (mode == inventory::AccessMode::kDirect) return "access mode: direct (reading the stats of each broker)";
+  const auto tenant = state.options.filter.tenant_name();
+  const auto* reason = mode == inventory::AccessMode::kProxy ? "no broker is reachable at its advertised address"
+                                                             : "the role may not read broker stats";
+  return fmt::format("access mode: {} ({}; reading each topic{} through {})", name_of(mode), reason,
+                     tenant.empty() ? "" : " of tenant " + tenant, state.options.seed);
+}
+
+std::vector<std::string> access_limits(const inventory::ClusterState& state) {
+  std::vector<std::string> limits;
+  if (const auto tenant = state.options.filter.tenant_name(); !tenant.empty())
+    limits.push_back("tenants other than " + tenant);
+  if (state.options.skip_unloaded_namespaces)
+    limits.emplace_back("namespaces without a loaded topic, because poll.skip_unloaded_namespaces is set");
+  if (!state.access.is_per_topic()) return limits;
+  limits.emplace_back("the health of individual brokers");
+  limits.emplace_back("whether a topic is loaded; this is inferred, so the topics of a crashed broker get loaded");
+  limits.emplace_back("producers and readers of topics that have no subscription");
+  if (!state.topology.defaults().retention)
+    limits.emplace_back("the brokers' default retention, TTL and subscription expiration");
+  if (state.topology.bookies().empty()) limits.emplace_back("bookie disks, unless clusters[].bookies.urls is set");
+  return limits;
+}
+
+std::vector<std::string> access_notices(const inventory::ClusterState& state) {
+  std::vector<std::string> notices;
+  if (state.access.is_per_topic())
+    notices.push_back(describe_access(state) + "; `tidemark check` lists what it cannot see");
+  if (state.triggered_topic_loads > 0 && !state.options.load_topics) {
+    notices.push_back("this run made the brokers load " + counted(state.triggered_topic_loads, "topic") +
+                      ", including system topics; see docs/connecting.md#topic-loads");
+  }
+  return notices;
+}
+
+}  // namespace tidemark::daemon

@@ -1,0 +1,54 @@
+#include "inventory/access/access_detector.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace tidemark::inventory {
+
+const char* name_of(AccessMode mode) {
+  if (mode == AccessMode::kDirect) return "direct";
+  return mode == AccessMode::kProxy ? "proxy" : "tenant-admin";
+}
+
+void AccessDetector::on_broker_stats(int status, bool connect_failed) {
+  ++results_.requests;
+  if (status == 401 || status == 403) ++results_.denied;
+  if (connect_failed) ++results_.unreachable;
+}
+
+void AccessDetector::decide(TimeMs now, bool succeeded) {
+  const auto results = std::exchange(results_, Results{});
+  // Sidecars divide topics by broker, which needs broker stats.
+  if (results.requests == 0 || options_.scope.mode != model::DeploymentMode::kCluster) return;
+  // A single broker is always contacted through the configured URL, so its own address is never tested.
+  const auto& brokers = topology_.brokers();
+  const bool advertised = brokers.size() > 1;
+  if (succeeded) {
+    mode_ = AccessMode::kDirect;
+    was_permitted_ = true;
+    had_route_ = had_route_ || advertised;
+    retry_interval_ = Duration{0};
+    return;
+  }
+  if (!topology_.has_namespace_list()) return;
+  // A role that lists all brokers and tenants is meant to be a super-user, so its denial is reported as an error.
+  const bool limited_role = !topology_.has_broker_list() || !options_.filter.tenant_name().empty();
+  const bool url_is_broker = std::ranges::count(brokers, options_.seed) > 0;
+  if (results.denied == results.requests && limited_role && !was_permitted_) mode_ = AccessMode::kTenantAdmin;
+  if (results.unreachable == results.requests && advertised && !url_is_broker && !had_route_)
+    mode_ = AccessMode::kProxy;
+  if (!is_per_topic()) return;
+  retry_ms_ = now + retry_interval_.count();
+  retry_interval_ = std::min(2 * std::max(retry_interval_, options_.interval), options_.topology_interval);
+}
+
+bool AccessDetector::lacks(pulsar::Endpoint endpoint) const {
+  using pulsar::Endpoint;
+  if (endpoint == Endpoint::kBrokerStats) return is_per_topic();
+  if (mode_ != AccessMode::kTenantAdmin) return false;
+  if (endpoint == Endpoint::kTenants) return !options_.filter.tenant_name().empty();
+  return endpoint == Endpoint::kBrokers || endpoint == Endpoint::kRuntimeConfiguration ||
+         endpoint == Endpoint::kBookies;
+}
+
+}  // namespace tidemark::inventory

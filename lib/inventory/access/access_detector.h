@@ -1,0 +1,58 @@
+#pragma once
+
+#include "base/time.h"
+#include "inventory/options.h"
+#include "inventory/topology.h"
+
+namespace tidemark::inventory {
+
+// How topics are read. Every mode except kDirect sends per-topic requests to the configured URL.
+enum class AccessMode {
+  kDirect,       // broker stats are read from every broker
+  kProxy,        // the configured URL responds, but no broker is reachable at its advertised address
+  kTenantAdmin,  // the role may read topics, but not broker stats
+};
+
+// Returns "direct", "proxy" or "tenant-admin".
+const char* name_of(AccessMode mode);
+
+// Selects the access mode from the results of broker stats requests. Per-topic requests are expensive, so a failure
+// of something that has worked before counts as an outage and does not change the mode.
+class AccessDetector {
+ public:
+  // Both arguments must outlive the detector.
+  AccessDetector(const Options& options, const Topology& topology) : options_(options), topology_(topology) {}
+
+  // Whether to request broker stats in the poll at `now`. The per-topic modes retry them at growing intervals, up to
+  // Options::topology_interval.
+  bool wants_broker_stats(TimeMs now) const { return !is_per_topic() || now >= retry_ms_; }
+  // Records the result of one broker stats request. `status` is 0 if there was no response.
+  void on_broker_stats(int status, bool connect_failed);
+  // Call after the last broker stats response of a poll. `succeeded` is whether any broker returned its stats.
+  void decide(TimeMs now, bool succeeded);
+  // Adopts the mode of a recorded response. A recording does not distinguish the two per-topic modes.
+  void replay(bool per_topic) { mode_ = per_topic ? AccessMode::kProxy : AccessMode::kDirect; }
+
+  AccessMode mode() const { return mode_; }
+  bool is_per_topic() const { return mode_ != AccessMode::kDirect; }
+  // Whether the current mode is expected to lack access to this endpoint, so that a failure is not an error.
+  bool lacks(pulsar::Endpoint endpoint) const;
+
+ private:
+  struct Results {
+    int requests = 0;
+    int denied = 0;
+    int unreachable = 0;
+  };
+
+  const Options& options_;
+  const Topology& topology_;
+  AccessMode mode_ = AccessMode::kDirect;
+  Results results_;
+  bool was_permitted_ = false;  // broker stats have been read at least once
+  bool had_route_ = false;      // a broker has been reached at its advertised address
+  Duration retry_interval_{0};
+  TimeMs retry_ms_ = 0;
+};
+
+}  // namespace tidemark::inventory

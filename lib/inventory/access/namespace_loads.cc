@@ -1,0 +1,81 @@
+#include "inventory/access/namespace_loads.h"
+
+#include <utility>
+
+#include "model/names.h"
+#include "pulsar/internal_stats.h"
+#include "pulsar/load_state.h"
+#include "pulsar/paths.h"
+
+namespace tidemark::inventory {
+
+void NamespaceLoads::begin_poll(TimeMs now) {
+  now_ = now;
+  loaded_prefix_.clear();
+}
+
+void NamespaceLoads::on_listed(std::string_view topic) {
+  const auto name = model::parse_topic(topic);
+  if (!name) return;
+  auto known = namespaces_.find(name->ns);
+  if (known == namespaces_.end()) known = namespaces_.try_emplace(std::string(name->ns)).first;
+  if (name->parent.ends_with("/__change_events")) known->second.events.try_emplace(std::string(topic));
+}
+
+void NamespaceLoads::on_loaded(std::string_view topic) {
+  if (!loaded_prefix_.empty() && topic.substr(0, topic.rfind('/') + 1) == loaded_prefix_) return;
+  const auto name = model::parse_topic(topic);
+  if (!name) return;
+  loaded_prefix_ = topic.substr(0, topic.rfind('/') + 1);
+  if (const auto known = namespaces_.find(name->ns); known != namespaces_.end()) known->second.seen_loaded_ms = now_;
+}
+
+void NamespaceLoads::on_info(const std::string& ns, const std::string& topic, const pulsar::InternalInfo& info) {
+  if (topic != events_topic(ns)) return;
+  auto& known = namespaces_[ns];
+  known.events_read_ms = now_;
+  known.events_unloaded = pulsar::infer_load_state(info) == pulsar::LoadHint::kUnloaded;
+}
+
+void NamespaceLoads::retain(const std::function<bool(const std::string&)>& keep) {
+  std::erase_if(namespaces_, [&](const auto& item) { return !keep(item.first); });
+}
+
+const NamespaceLoads::Namespace& NamespaceLoads::find(const std::string& ns) const {
+  static const Namespace kUnlisted;
+  const auto known = namespaces_.find(ns);
+  return known == namespaces_.end() ? kUnlisted : known->second;
+}
+
+std::string NamespaceLoads::events_topic(const std::string& ns) const {
+  const auto& events = find(ns).events;
+  return events.empty() ? std::string{} : events.begin()->first;
+}
+
+bool NamespaceLoads::is_unloaded(const std::string& ns, bool per_topic) const {
+  return per_topic ? find(ns).events_unloaded : namespaces_.contains(ns) && find(ns).seen_loaded_ms != now_;
+}
+
+std::vector<std::string> NamespaceLoads::pending_preloads(const std::string& ns) const {
+  std::vector<std::string> topics;
+  for (const auto& [topic, preload] : find(ns).events) {
+    if (preload.poll_ms != now_) topics.push_back(topic);
+  }
+  return topics;
+}
+
+bool NamespaceLoads::on_preload(const model::Exchange& exchange, TimeMs sent_ms) {
+  const auto route = pulsar::parse_path(exchange.path);
+  auto& known = namespaces_[route.ns];
+  auto& preload = known.events[route.topic];
+  preload.poll_ms = now_;
+  // A broker acquires the bundle before it opens the topic, so HTTP 404 and 500 are not failures.
+  const auto status = exchange.status;
+  if (status == 0 || status == 307 || status == 429 || status > 500) known.preload_failed_ms = now_;
+  if (status != 200) return false;
+  const auto stats = pulsar::decode_internal_stats(exchange.body);
+  const auto created_ms = stats ? stats->last_ledger_created_ms.value_or(0) : 0;
+  return std::exchange(preload.ledger_created_ms, created_ms) != created_ms && created_ms >= sent_ms;
+}
+
+}  // namespace tidemark::inventory

@@ -1,0 +1,67 @@
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/time.h"
+#include "model/exchange.h"
+#include "pulsar/internal_info.h"
+
+namespace tidemark::inventory {
+
+// Tracks which namespaces have no loaded topic, so that they can be read without loading their topics.
+//
+// To serve internal-info, Pulsar 4 connects a reader to the namespace's __change_events topic. If that topic's bundle
+// has no owner, the reader's lookup makes a broker acquire the bundle and load all its topics. An admin request
+// acquires a bundle without that effect. Tidemark therefore first "preloads" __change_events by requesting its
+// internalStats. The internal-info of __change_events itself loads nothing.
+class NamespaceLoads {
+ public:
+  void begin_poll(TimeMs now);
+  // Call these for every topic in a topic list, in broker stats and in an internal-info response, including topics that
+  // a filter excludes.
+  void on_listed(std::string_view topic);
+  void on_loaded(std::string_view topic);
+  void on_info(const std::string& ns, const std::string& topic, const pulsar::InternalInfo& info);
+  void retain(const std::function<bool(const std::string& ns)>& keep);
+
+  // The namespace's __change_events topic, or its first partition. Empty if the namespace has none.
+  std::string events_topic(const std::string& ns) const;
+  // Whether the internal-info of events_topic() has been read in this poll.
+  bool has_read_events(const std::string& ns) const { return find(ns).events_read_ms == now_; }
+  // Whether no topic of the namespace is loaded. In `per_topic` mode, this is inferred from events_topic().
+  bool is_unloaded(const std::string& ns, bool per_topic) const;
+
+  // The partitions of __change_events that have not been preloaded in this poll.
+  std::vector<std::string> pending_preloads(const std::string& ns) const;
+  // Records the result of a preload request. Returns true, once per load, if the topic was loaded after `sent_ms` on
+  // the broker's clock.
+  bool on_preload(const model::Exchange& exchange, TimeMs sent_ms);
+  // Whether a preload request of this poll did not reach a broker that could acquire the bundle.
+  bool preload_failed(const std::string& ns) const { return find(ns).preload_failed_ms == now_; }
+
+ private:
+  struct Preload {
+    TimeMs poll_ms = 0;
+    TimeMs ledger_created_ms = 0;  // a load creates a ledger
+  };
+  struct Namespace {
+    std::map<std::string, Preload> events;  // __change_events or its partitions
+    TimeMs seen_loaded_ms = 0;              // last poll in which broker stats contained one of its topics
+    TimeMs events_read_ms = 0;
+    TimeMs preload_failed_ms = 0;
+    bool events_unloaded = false;
+  };
+
+  // Returns an empty Namespace if no topic of `ns` has been listed.
+  const Namespace& find(const std::string& ns) const;
+
+  std::map<std::string, Namespace, std::less<>> namespaces_;
+  std::string loaded_prefix_;  // "persistent://tenant/namespace/" of the last on_loaded() call, to skip most lookups
+  TimeMs now_ = 0;
+};
+
+}  // namespace tidemark::inventory

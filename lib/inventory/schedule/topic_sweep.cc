@@ -1,0 +1,38 @@
+#include "inventory/schedule/topic_sweep.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace tidemark::inventory {
+
+void TopicSweep::rebuild() {
+  queue_.clear();
+  if (!state_.access.is_per_topic()) return;
+  for (const auto& [name, entry] : state_.topics.entries()) {
+    // Each "not found" triggers a topology refresh, so a topic without metadata is retried only rarely.
+    const bool waiting = entry.lacks_metadata(state_.metadata_read_ms) &&
+                         Duration{state_.now - entry.not_found_ms} < state_.options.topology_interval;
+    if (!waiting) queue_.push_back(name);
+  }
+  std::rotate(queue_.begin(), std::ranges::upper_bound(queue_, last_topic_), queue_.end());
+  // Without topics, only topology requests show that the cluster still responds.
+  if (queue_.empty()) state_.topology.refresh_soon();
+}
+
+std::optional<std::string> TopicSweep::next() {
+  if (queue_.empty()) return std::nullopt;
+  last_topic_ = std::move(queue_.front());
+  queue_.pop_front();
+  return last_topic_;
+}
+
+bool TopicSweep::should_request(const pulsar::Route& route) const {
+  const auto found = state_.topics.entries().find(route.topic);
+  if (found == state_.topics.entries().end()) return false;
+  const auto& entry = found->second;
+  if (route.endpoint == pulsar::Endpoint::kStats) return entry.internal.at_ms == state_.now;
+  if (state_.options.load_topics) return !entry.oversized;
+  return entry.info.at_ms == state_.now && entry.load_hint == pulsar::LoadHint::kLoaded;
+}
+
+}  // namespace tidemark::inventory

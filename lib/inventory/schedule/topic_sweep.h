@@ -1,0 +1,32 @@
+#pragma once
+
+#include <cstddef>
+#include <deque>
+#include <optional>
+#include <string>
+
+#include "inventory/cluster_state.h"
+
+namespace tidemark::inventory {
+
+// Selects the topics to read when broker stats are unavailable: all topics in rotation, each at most once per poll.
+class TopicSweep {
+ public:
+  // `state` must outlive the sweep.
+  explicit TopicSweep(ClusterState& state) : state_(state) {}
+
+  // Queues every topic, starting where the previous poll stopped. Empties the queue if broker stats are available.
+  void rebuild();
+  std::optional<std::string> next();
+  const std::deque<std::string>& queue() const { return queue_; }
+
+  // Whether to request the stats or internalStats of a topic, given the responses for it in this poll.
+  bool should_request(const pulsar::Route& route) const;
+
+ private:
+  ClusterState& state_;
+  std::deque<std::string> queue_;
+  std::string last_topic_;
+};
+
+}  // namespace tidemark::inventory

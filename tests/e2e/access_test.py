@@ -1,0 +1,111 @@
+"""Direct, proxy, load balancer and tenant admin access to two brokers with TLS and JWT."""
+import contextlib
+
+import pytest
+
+from e2e.infra import monitor
+from e2e.infra.client import Admin, get
+from e2e.infra.load_guard import LoadGuard, fingerprint
+from e2e.infra.network import only_route_to
+from support.program import Report, options, run
+from support.waiting import wait_until
+
+pytestmark = pytest.mark.tls
+
+
+@pytest.fixture
+def connect(secure_cluster, proxy, tmp_path):
+    """A context manager that yields (URL, settings) for a route and a role. Only the direct route can reach the brokers."""
+    @contextlib.contextmanager
+    def connected(route, role):
+        brokers = [broker.tls_url for broker in secure_cluster.brokers]
+        (tmp_path / "token").write_text(getattr(secure_cluster.tokens, role))
+        settings = {"clusters.0.auth.token_file": tmp_path / "token", "clusters.0.tls.ca_file": secure_cluster.certificate.path,
+                    "poll.topic_requests_per_second": 100}
+        targets = {"proxy": [proxy.tls_url], "load_balancer": brokers, "port_forward": brokers[:1]}.get(route)
+        with only_route_to(*targets) if targets else contextlib.nullcontext(brokers[0]) as url:
+            assert (get(f"{secure_cluster.brokers[0].url}/admin/v2/clusters", secure_cluster.token) is None) == bool(targets)
+            yield url, settings
+    return connected
+
+
+def states(report):
+    return {key: cursor["state"] for key, cursor in report.cursors.items() if key[1] in ("old", "live")}
+
+
+def expected_states(topics):
+    return {**{(topic, "old"): "abandoned" for topic in topics.loaded + topics.unloaded}, **{(topic, "live"): "ok" for topic in topics.loaded}}
+
+
+@pytest.mark.parametrize("role", ["admin", "tenant_admin"])
+@pytest.mark.parametrize("route", ["direct", "proxy", "load_balancer"])
+def test_every_command_finds_all_abandoned_subscriptions_and_no_live_one(secure_cluster, secure_topics, connect, tmp_path, route, role):
+    expected = expected_states(secure_topics)
+    tenant = ["--tenant", "acme"] if role == "tenant_admin" else []
+    mode = "tenant-admin" if tenant else "direct" if route == "direct" else "proxy"
+    threshold = options({"detect.abandoned_after": "5s"})
+    with LoadGuard(Admin(secure_cluster.brokers[0]), secure_topics.unloaded), connect(route, role) as (url, settings):
+        arguments = [url, *tenant, *options(settings)]
+        result = monitor.scan(*arguments, "--strict", "--fail-on", "never")
+        assert result.code == 0, result
+        report = Report(result.json())
+        assert states(report) == expected
+        assert not any(report.rules_of(topic, "live") for topic in secure_topics.loaded)
+
+        result = run("check", *arguments)
+        assert result.code == 0 and f"access mode: {mode}" in result.out, result
+
+        result = run("plan", *arguments, *threshold, "--format", "json")
+        assert result.code == 0 and all(topic in result.out for topic, _ in expected), result
+
+        assert run("record", *arguments, "--out", tmp_path / "recording").code == 0
+        assert states(Report(run("replay", tmp_path / "recording", *threshold, "--format", "json").json())) == expected
+
+        with monitor.daemon(url, settings={**settings, **({"clusters.0.tenant": "acme"} if tenant else {})}) as daemon:
+            daemon.wait_ready()
+            daemon.follow(lambda current: states(current) == expected, "all subscriptions are classified")
+            assert (daemon.total("tidemark_up"), monitor.topics_loaded_by(daemon)) == (1, 0)
+
+
+def test_port_forward_to_one_broker_reports_the_other_brokers_topics_as_unknown(secure_cluster, secure_topics, connect):
+    hidden = Admin(secure_cluster.brokers[1]).broker_stats()
+    with connect("port_forward", "admin") as (url, settings):
+        result = monitor.scan(url, *options(settings), "--fail-on", "never")
+    assert result.code == 4 and "use the Pulsar proxy's URL" in result.err, result
+    assert states(Report(result.json())) == {key: "unknown" if key[0] in hidden else state for key, state in expected_states(secure_topics).items()}
+
+
+@pytest.mark.parametrize("route", ["direct", "proxy"])
+def test_unloaded_namespace_stays_unloaded(secure_cluster, secure_topics, connect, route):
+    admin, namespace = Admin(secure_cluster.brokers[0]), f"cold/{route}"
+    topics = sum(secure_cluster.spread_topics(namespace, "idle", 150), [])
+    admin.unload_namespace(namespace, secure_cluster.loaded_topics)
+    with connect(route, "admin") as (url, settings):
+        result = monitor.scan(url, *options(settings), "--namespace", namespace, abandoned_after="1s")
+    assert {Report(result.json()).state(topic, "idle") for topic in topics} == {"abandoned"} and "load 1 topic," in result.err, result
+    wait_until(lambda: f"persistent://{namespace}/__change_events" in secure_cluster.loaded_topics(), "new broker stats")
+    assert not secure_cluster.loaded_topics() & set(topics)
+
+
+def test_topics_of_a_crashed_broker_are_loaded_once_and_counted(secure_cluster, secure_topics, connect):
+    """Runs last, because it kills a broker."""
+    survivor, victim = secure_cluster.brokers
+    admin = Admin(survivor)
+    topics = sum(secure_cluster.spread_topics("crash/ns", "idle", 150), [])
+    # The broker's own reader reloads the bundle of __change_events, so use another bundle.
+    events_bundle = secure_cluster.bundle("persistent://crash/ns/__change_events")
+    topic = next(topic for topic in topics if secure_cluster.owner(topic) is victim and secure_cluster.bundle(topic) != events_bundle)
+    victim.kill()
+    wait_until(lambda: admin.call("GET", f"brokers/{survivor.cluster}") == [survivor.address], "the broker's session expires", 120, every=1)
+    wait_until(lambda: "persistent://crash/ns/__change_events" in admin.broker_stats(), "the namespace is readable", 120, every=1)
+
+    def scan():
+        with connect("proxy", "tenant_admin") as (url, settings):
+            result = monitor.scan(url, *options(settings), "--topic", topic, abandoned_after="1h")
+        assert Report(result.json()).state(topic, "idle") == "idle", result
+        return result.err
+
+    before = fingerprint(admin, topic)
+    assert "load 1 topic," in scan()
+    assert fingerprint(admin, topic) != before
+    assert "made the brokers load" not in scan()

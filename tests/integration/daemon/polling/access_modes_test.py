@@ -1,0 +1,183 @@
+"""Every command works through a proxy, through a load balancer and as a tenant admin, without loading topics."""
+import json
+import time
+
+import pytest
+
+from support.fake_broker import BROKER_STATS, DAY, TOPOLOGY, Broker, Subscription, Topic, iso, refusing_url, topic_path
+from support.program import FAST, options, run, scan, states
+from support.waiting import wait_until
+
+EXPECTED = {("orders", "gone"): "abandoned", ("orders", "live"): "ok", ("payments", "billing"): "ok", ("archive", "old"): "abandoned"}
+STATS = "(stats|internalStats)"
+DENIED = {"status": 401, "body": '{"reason":"This operation requires super-user access"}'}
+
+
+class UnloadedTopic(Topic):
+    def __init__(self, *arguments, **keywords):
+        super().__init__(*arguments, parked=True, **keywords)
+
+    def internal_info(self):
+        return {**super().internal_info(), "modificationDate": iso(time.time() - 50 * DAY)}
+
+
+def restrict(broker, mode):
+    """Makes `broker` behave as in the given access mode. Returns the arguments that this mode needs."""
+    broker.topics.append(UnloadedTopic("archive", Subscription("old", backlog=120)))
+    broker.loaded = ["orders", "payments"]
+    if mode == "proxy":
+        broker.brokers = [refusing_url().removeprefix("http://") for _ in range(2)]
+    if mode != "tenant-admin":
+        return []
+    for path in (BROKER_STATS, *(TOPOLOGY[name] for name in ("runtime_configuration", "brokers", "bookies", "tenants"))):
+        broker.override(path, **DENIED)
+    return ["--tenant", "acme"]
+
+
+def redirect(broker, topic, owner, query="?authoritative=false", **fault):
+    for endpoint in ("stats", "internalStats"):
+        path = topic_path(topic, endpoint)
+        broker.override(path, status=307, body="", location=owner + path + query, **fault)
+
+
+@pytest.mark.parametrize("mode", ["direct", "proxy", "tenant-admin"])
+def test_every_command_detects_the_mode(broker, serve, tmp_path, mode):
+    tenant = restrict(broker, mode)
+    arguments = [broker.url, *tenant, *options({**FAST, "poll.interval": "60s"})]
+    result = run("scan", *arguments, "--format", "json", "--strict", "--fail-on", "never")
+    assert (result.code, states(result.json())) == (0, EXPECTED), result
+    assert [f"access mode: {mode}" in line for line in result.err.splitlines()] == [True] * (mode != "direct")
+
+    result = run("check", *arguments)
+    assert result.code == 0 and f"access mode: {mode}" in result.out, result
+    assert ("cannot see: the health of individual brokers" in result.out) == (mode != "direct")
+    assert ("cannot see: tenants other than acme" in result.out) == bool(tenant)
+
+    result = run("plan", *arguments, "--format", "json")
+    assert result.code == 0 and '"gone"' in result.out and '"billing"' not in result.out, result
+
+    for anonymize in ([], ["--anonymize"]):
+        assert run("record", *arguments, "--out", tmp_path / "recording", *anonymize).code == 0
+        replayed = states(run("replay", tmp_path / "recording", "--format", "json").json())
+        assert sorted(replayed.values()) == sorted(EXPECTED.values()) and (anonymize or replayed == EXPECTED)
+
+    daemon = serve(broker.url, arguments=tenant, poll__topology_interval="300ms")
+    daemon.wait_states(gone="abandoned", old="abandoned", live="ok")
+    daemon.wait_polls(2)
+    assert (daemon.total("tidemark_up"), daemon.total("tidemark_brokers_partial"), daemon.log_lines(" warning ")) == (1, 0, [])
+    assert len(daemon.log_lines(f"mode={mode}")) == (mode != "direct")
+    assert broker.requests_to(topic_path("archive", STATS)) == []
+
+
+@pytest.mark.parametrize("arguments, advice", [([], "--tenant"), (["--tenant", "typo"], "namespaces/typo")])
+def test_tenant_admin_must_name_the_right_tenant(broker, arguments, advice):
+    restrict(broker, "tenant-admin")
+    result = scan(broker.url, *arguments)
+    assert (result.code, result.out, len(result.err.splitlines())) == (3, "", 1) and advice in result.err, result
+
+
+@pytest.mark.parametrize("query, state", [("?authoritative=false", "abandoned"), ("?login=1", "unknown")])
+def test_tenant_admin_follows_only_redirects_to_a_topic_owner(broker, query, state):
+    restrict(broker, "tenant-admin")
+    with Broker() as other:
+        redirect(broker, "orders", other.url, query)
+        assert states(scan(broker.url, "--namespace", "acme/shop").json())["orders", "gone"] == state
+        assert bool(other.requests) == (state == "abandoned")
+
+
+def test_load_balancer_is_retried_until_it_selects_the_owner(broker):
+    restrict(broker, "proxy")
+    redirect(broker, "orders", f"http://{broker.brokers[0]}", times=5)
+    result = scan(broker.url, "--fail-on", "never")
+    assert (result.code, states(result.json())) == (0, EXPECTED), result
+    # With this parameter, a broker would take over an unowned bundle.
+    assert not [path for path, _ in broker.requests if "authoritative" in path]
+
+
+def test_port_forward_to_one_broker_is_partial(broker):
+    restrict(broker, "proxy")
+    redirect(broker, "orders", f"http://{broker.brokers[0]}")
+    result = scan(broker.url, "--fail-on", "never")
+    assert result.code == 4 and "use the Pulsar proxy's URL" in result.err, result
+    assert states(result.json()) == {**EXPECTED, ("orders", "gone"): "unknown", ("orders", "live"): "unknown"}
+    assert run("check", broker.url, *options({**FAST, "poll.interval": "60s"})).code == 1
+
+
+def test_brokers_that_become_reachable_end_proxy_mode_and_an_outage_does_not_restart_it(broker, serve):
+    restrict(broker, "proxy")
+    unreachable = broker.brokers
+    daemon = serve(broker.url, poll__topology_interval="300ms")
+    daemon.wait_states(gone="abandoned")
+    with Broker() as first, Broker(topics=[]) as second:
+        broker.brokers = [first.authority, second.authority]
+        wait_until(lambda: daemon.log_lines("mode=direct"), "direct mode")
+        daemon.wait_states(gone="abandoned", live="ok")
+        broker.brokers = unreachable
+        wait_until(lambda: daemon.total("tidemark_up") == 0, "the outage is reported")
+    before = len(broker.requests_to(f".*/{STATS}"))
+    daemon.wait_polls(3)
+    assert (daemon.total("tidemark_up"), len(broker.requests_to(f".*/{STATS}"))) == (0, before)
+
+
+@pytest.mark.parametrize("fault", [{"status": 503}, {"hang": True}])
+def test_overloaded_brokers_do_not_cause_per_topic_requests(broker, fault):
+    with Broker() as first, Broker() as second:
+        broker.brokers = [first.authority, second.authority]
+        for overloaded in (first, second):
+            overloaded.override(BROKER_STATS, **fault)
+        assert scan(broker.url, poll__broker_stats_idle_timeout="500ms").code == 3
+    assert broker.requests_to(f".*/{STATS}") == []
+
+
+def test_sweep_that_takes_several_polls_covers_every_topic_until_an_outage(broker, serve):
+    broker.topics = [Topic(f"t{i}", Subscription(f"s{i}", backlog=120, idle_days=30)) for i in range(12)]
+    restrict(broker, "proxy")
+    daemon = serve(broker.url, poll__interval="100ms", poll__topic_requests_per_second="30")
+    daemon.wait_states(**{f"s{i}": "abandoned" for i in range(12)})
+    broker.override(".*", status=403)
+    daemon.wait_states(s0="unknown", old="unknown")
+    assert daemon.total("tidemark_up") == 0
+
+
+def test_live_topic_that_starts_to_look_unloaded_is_still_read(broker, serve):
+    restrict(broker, "proxy")
+    daemon = serve(broker.url)
+    daemon.wait_states(billing="ok")
+    broker.topics[1] = UnloadedTopic("payments", *broker.topics[1].subscriptions, first_ledger=20)
+    before = len(broker.requests_to(topic_path("payments", "stats")))
+    wait_until(lambda: len(broker.requests_to(topic_path("payments", "stats"))) > before + 2, "more stats requests")
+    daemon.wait_states(billing="ok")
+
+
+@pytest.mark.parametrize("mode", ["direct", "proxy"])
+class TestUnloadedNamespace:
+    PRELOAD = topic_path("__change_events", "internalStats", "acme/cold")
+    INFO = topic_path("Logs", "internal-info", "acme/cold")
+
+    @pytest.fixture(autouse=True)
+    def namespace(self, broker, mode):
+        restrict(broker, mode)
+        events = UnloadedTopic("__change_events", Subscription("__compaction"), ns="acme/cold")
+        broker.topics += [events, UnloadedTopic("Logs", Subscription("old", backlog=120), ns="acme/cold")]
+        broker.override(self.PRELOAD, pieces=lambda _: [json.dumps({**events.internal_stats(), "lastLedgerCreatedTimestamp": iso(time.time())}).encode()])
+
+    @pytest.mark.parametrize("arguments", [[], ["--topic", "acme/cold/Logs"]])
+    def test_system_topic_is_loaded_first_and_counted(self, broker, arguments):
+        result = scan(broker.url, *arguments)
+        assert states(result.json())["Logs", "old"] == "abandoned" and "load 1 topic," in result.err, result
+        assert [path for path, _ in broker.requests_to(f"{self.PRELOAD}|{self.INFO}")] == [self.PRELOAD, self.INFO]
+
+    def test_not_read_if_that_fails(self, broker):
+        broker.override(self.PRELOAD, status=503)
+        result = scan(broker.url, "--strict", "--fail-on", "never")
+        assert result.code == 4 and self.PRELOAD in result.err and broker.requests_to(self.INFO) == [], result
+
+    def test_pulsar_3_loads_nothing(self, broker):
+        broker.override(TOPOLOGY["version"], body="3.0.7")
+        assert states(scan(broker.url).json())["Logs", "old"] == "abandoned"
+        assert broker.requests_to(self.PRELOAD) == []
+
+    def test_skipped_on_request(self, broker):
+        report = scan(broker.url, poll__skip_unloaded_namespaces="true").json()
+        assert EXPECTED.items() <= states(report).items() and report["coverage"]["unknown"] >= 1
+        assert broker.requests_to(f"{self.PRELOAD}|{self.INFO}") == []

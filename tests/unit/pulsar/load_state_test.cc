@@ -1,0 +1,39 @@
+#include "pulsar/load_state.h"
+
+#include "support/catch.h"
+
+namespace load_state_test {
+
+using namespace tidemark;
+using pulsar::LoadHint;
+
+pulsar::InfoCursor cursor(TimeMs created_ms, std::optional<TimeMs> modified_ms, std::int64_t ledger = -1) {
+  pulsar::InfoCursor result;
+  result.created_ms = created_ms;
+  result.modified_ms = modified_ms;
+  result.cursor_ledger = ledger;
+  return result;
+}
+
+LoadHint infer(TimeMs topic_modified_ms, std::vector<pulsar::InfoCursor> cursors) {
+  pulsar::InternalInfo info;
+  info.modified_ms = topic_modified_ms;
+  info.cursors = std::move(cursors);
+  return pulsar::infer_load_state(info);
+}
+
+TEST_CASE("a topic is unloaded only if all its cursors were closed together after its last change") {
+  CHECK(infer(100, {cursor(1, 200), cursor(150, 210)}) == LoadHint::kUnloaded);
+  CHECK(infer(300, {cursor(1, 200)}) == LoadHint::kLoaded);
+  CHECK(infer(100, {cursor(1, 200), cursor(1, 200, 7)}) == LoadHint::kLoaded);
+  CHECK(infer(100, {cursor(1, 200), cursor(200, 200)}) == LoadHint::kLoaded);
+  CHECK(infer(100, {cursor(1, 200), cursor(1, 3600000)}) == LoadHint::kLoaded);
+}
+
+TEST_CASE("without cursors or dates, it is unknown whether a topic is loaded") {
+  CHECK(infer(100, {}) == LoadHint::kUnknown);
+  CHECK(infer(0, {cursor(0, 0)}) == LoadHint::kUnknown);
+  CHECK(infer(100, {cursor(1, std::nullopt)}) == LoadHint::kUnknown);
+}
+
+}  // namespace load_state_test
