@@ -11,7 +11,9 @@ pulsar:
   url: ""
   # Value of the pulsar_cluster label, by default read from Pulsar. Set it to keep the history when the URL changes.
   clusterName: ""
-  # Existing Secret with a superuser token. A rotated token is used without a restart.
+  # Monitors only this tenant. Required with a tenant admin's credentials.
+  tenant: ""
+  # Existing Secret with a superuser or tenant admin token. A rotated token is used without a restart.
   tokenSecret:
     name: ""
     key: TOKEN

@@ -65,6 +65,9 @@ clusters:
       ca_file: /etc/tidemark/ca.crt
     {{- end }}
   {{- end }}
+    {{- with $values.pulsar.tenant }}
+    tenant: {{ quote . }}
+    {{- end }}
     {{- with $values.pulsar.clusterName }}
     name: {{ quote . }}
     {{- end }}

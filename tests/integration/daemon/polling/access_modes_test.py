@@ -64,7 +64,8 @@ def test_every_command_detects_the_mode(broker, serve, tmp_path, mode):
     daemon = serve(broker.url, arguments=tenant, poll__topology_interval="300ms")
     daemon.wait_states(gone="abandoned", old="abandoned", live="ok")
     daemon.wait_polls(2)
-    assert (daemon.total("tidemark_up"), daemon.total("tidemark_brokers_partial"), daemon.log_lines(" warning ")) == (1, 0, [])
+    wait_until(lambda: (daemon.total("tidemark_up"), daemon.total("tidemark_brokers_partial")) == (1, 0), "a complete poll")
+    assert daemon.log_lines(" warning ") == []
     assert len(daemon.log_lines(f"mode={mode}")) == (mode != "direct")
     assert broker.requests_to(topic_path("archive", STATS)) == []
 
@@ -136,7 +137,7 @@ def test_sweep_that_takes_several_polls_covers_every_topic_until_an_outage(broke
     daemon.wait_states(**{f"s{i}": "abandoned" for i in range(12)})
     broker.override(".*", status=403)
     daemon.wait_states(s0="unknown", old="unknown")
-    assert daemon.total("tidemark_up") == 0
+    wait_until(lambda: daemon.total("tidemark_up") == 0, "the outage is reported")
 
 
 def test_live_topic_that_starts_to_look_unloaded_is_still_read(broker, serve):

@@ -178,3 +178,8 @@ def test_chart_and_program_accept_every_config_key_with_its_default(broker, tmp_
     config["state"]["path"] = "/var/lib/tidemark"
     assert config.items() <= yaml.safe_load(objects["ConfigMap/tidemark"]["data"]["tidemark.yml"]).items()
     assert run_test_pod(objects, tmp_path).code == 0
+
+
+def test_tenant_is_set_on_the_cluster():
+    objects = render(*TLS_EXAMPLE, "--set", "pulsar.tenant=acme")
+    assert yaml.safe_load(objects["ConfigMap/tidemark"]["data"]["tidemark.yml"])["clusters"][0]["tenant"] == "acme"
