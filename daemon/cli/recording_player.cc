@@ -82,8 +82,8 @@ class Player {
     if (!current_poll_ms_) return;
     result_.snapshot = inventory_->end_poll();
     const auto& snapshot = *result_.snapshot;
-    has_cluster_data_ =
-        has_cluster_data_ || snapshot.reached_ms != 0 || !snapshot.topics.empty() || !snapshot.bookies.empty();
+    has_cluster_data_ = has_cluster_data_ || snapshot.reached_ms != 0 || !snapshot.topics.empty() ||
+                        !snapshot.bookies.empty() || !snapshot.namespaces.empty();
     result_.evaluation = detect::evaluate(snapshot, history_, patterns_, thresholds_);
     ++result_.polls;
     if (on_poll_) on_poll_(result_);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <utility>
 
 #include "detect/cursor/states.h"
@@ -74,7 +75,9 @@ void record_backlog_counter(const CursorContext& c, history::CursorHistory& hist
   if (!same_poll || !all_ranges || !c.position_fresh) return;
   if (!c.pin.entries || !cursor.backlog_entries) return;
   const auto acked = c.hole ? c.hole->acked_entries_behind : 0;
-  history.compare_counter({at, *cursor.backlog_entries - (*c.pin.entries - acked), *c.pin.entries, acked});
+  constexpr double kSecondsBetweenRequests = 5;  // generous, because traffic comes in bursts
+  const auto in_flight = std::ceil(kSecondsBetweenRequests * std::max(c.topic.rate_in, cursor.rate_out));
+  history.compare_counter({at, *cursor.backlog_entries - (*c.pin.entries - acked), *c.pin.entries, acked}, in_flight);
 }
 
 std::shared_ptr<const model::Tie> tie_of(const TrimView& trim, const std::vector<std::size_t>& tied,

@@ -32,6 +32,9 @@ struct Hole {
   std::int64_t holes = 0;                 // number of acknowledgment holes in the subscription
   std::int64_t acked_entries_behind = 0;  // entries acknowledged after the mark-delete position
   std::optional<std::string> holder;      // the consumer that holds the unacknowledged entries, if known
+  // True if the broker lists an acknowledged range that it should have discarded or that is impossible: one that ends
+  // at or before the mark-delete position, or before its own start.
+  bool inconsistent_ranges = false;
 };
 
 // Lowers a finding to `info` severity. A silence without `until_ms` never expires.

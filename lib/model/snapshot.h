@@ -149,6 +149,7 @@ struct TopicView {
   std::optional<std::int64_t> publishers;
   double rate_in = 0;
   std::int64_t open_transactions = 0;
+  std::int64_t ended_transactions = 0;      // transactions committed or aborted since the topic was loaded
   std::optional<std::int64_t> quota_bytes;  // effective backlog quota from topic stats; -1 means unlimited
   std::optional<std::int64_t> quota_seconds;
   std::optional<TimeMs> last_ledger_created_ms;

@@ -76,6 +76,8 @@ const Shape<TopicStats>& topic_shape() {
         .for_each<&T::publishers>("publishers", publisher)
         .value<&T::rate_in>("msgRateIn")
         .value<&T::open_transactions>("ongoingTxnCount")
+        .value<&T::committed_transactions>("committedTxnCount")
+        .value<&T::aborted_transactions>("abortedTxnCount")
         .value<&T::owner_broker>("ownerBroker")
         .value<&T::quota_bytes>("backlogQuotaLimitSize")
         .value<&T::quota_seconds>("backlogQuotaLimitTime")

@@ -54,8 +54,10 @@ struct TopicStats {
   std::int64_t bytes_in = 0;
   std::int64_t publishers = 0;
   double rate_in = 0;
-  std::int64_t open_transactions = 0;  // number of open transactions (Pulsar 3.0 and later)
-  std::string owner_broker;            // broker that owns the topic (Pulsar 3.0 and later)
+  std::int64_t open_transactions = 0;       // number of open transactions (Pulsar 3.0 and later)
+  std::int64_t committed_transactions = 0;  // since the topic was loaded
+  std::int64_t aborted_transactions = 0;    // since the topic was loaded
+  std::string owner_broker;                 // broker that owns the topic (Pulsar 3.0 and later)
   // Effective backlog quotas, reported by Pulsar 3.0 and later. -1 means unlimited.
   std::optional<std::int64_t> quota_bytes;
   std::optional<std::int64_t> quota_seconds;

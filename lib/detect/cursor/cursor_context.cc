@@ -18,10 +18,11 @@ bool topic_is_fresh(const model::Snapshot& snapshot, const model::TopicView& top
 
 // True if the backlog consists of entries published after the ledger list was last fetched.
 bool backlog_is_newer_than_ledgers(const model::Snapshot& snapshot, const model::TopicView& topic,
-                                   const model::CursorView& cursor) {
+                                   const model::CursorView& cursor, const history::CursorHistory& history) {
   const auto ledgers_ms = topic.internal_at_ms != 0 ? topic.internal_at_ms : topic.info_at_ms;
   const auto counted_ms = cursor.backlog_at_ms - 1000 * snapshot.defaults.stats_period_seconds.value_or(60);
-  return cursor.backlog_entries.value_or(0) > 0 && counted_ms > ledgers_ms;
+  return cursor.backlog_entries.value_or(0) > std::max<std::int64_t>(0, history.counter_error) &&
+         counted_ms > ledgers_ms;
 }
 
 bool position_is_fresh(const model::Snapshot& snapshot, const model::TopicView& topic,
@@ -84,7 +85,7 @@ CursorContext make_cursor_context(const model::Snapshot& snapshot, const model::
     context.pin = retention::pinned(topic.ledgers, *cursor.mark_delete);
     context.hole = find_hole(topic.ledgers, *cursor.mark_delete, cursor.acked);
     context.pins = retention::pins_entries(topic.ledgers, *cursor.mark_delete);
-    if (context.pins == false && backlog_is_newer_than_ledgers(snapshot, topic, cursor)) {
+    if (context.pins == false && backlog_is_newer_than_ledgers(snapshot, topic, cursor, history)) {
       context.pin = {};
       context.pins.reset();
     }

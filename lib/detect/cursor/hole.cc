@@ -86,6 +86,8 @@ std::optional<model::Hole> find_hole(const model::Ledgers& ledgers, const model:
     reached = run.last;
   }
   if (hole.holes == 0) return std::nullopt;
+  hole.inconsistent_ranges = std::ranges::any_of(
+      acked, [&](const auto& range) { return range.through <= mark_delete || range.through < range.after; });
   return hole;
 }
 

@@ -1,5 +1,7 @@
 // The `lagging` state: the backlog did not shrink during detect.lag_window and, at the current publish rate, amounts to
 // more than detect.lag_floor.
+#include <algorithm>
+
 #include "detect/cursor/states.h"
 
 namespace tidemark::detect::states {
@@ -22,9 +24,18 @@ bool counts_are_comparable(const CursorContext& c) {
   return !some_delayed || c.cursor.stats_at_ms == c.cursor.backlog_at_ms;
 }
 
+// Returns by how many entries the broker's backlog counter exceeded the backlog computed from the cursor's position.
+std::int64_t overcounted_entries(const CursorContext& c) {
+  const auto& check = c.history.counter;
+  if (check.at != c.cursor.position_at_ms) return 0;
+  return std::max<std::int64_t>(0, c.position_fresh ? check.excess : c.history.counter_error);
+}
+
 }  // namespace
 
 bool is_lagging(const CursorContext& c) {
+  // A consumer that waits for a transaction is not slow. It becomes `stalled` after detect.stuck_after.
+  if (waits_for_transaction(c, Duration{1})) return false;
   // Keep the previous poll's result until one response has both the backlog and the number of delayed messages.
   if (!counts_are_comparable(c)) return can_lag(c) && was_lagging(c);
   // Measure detect.lag_window back from when the backlog was last read, so that time without data does not count.
@@ -32,13 +43,14 @@ bool is_lagging(const CursorContext& c) {
   if (!can_lag(c) || !start || !c.cursor.backlog_entries) return false;
   const auto left = static_cast<double>(*c.cursor.backlog_entries - c.history.delayed_entries.value_or(0));
   const double factor = was_lagging(c) ? kLagHysteresis : 1;
-  if (left <= 0 || left < factor * static_cast<double>(start->value)) return false;
+  const auto actual = left - static_cast<double>(overcounted_entries(c));
+  if (actual <= 0 || left < factor * static_cast<double>(start->value)) return false;
   // Convert published messages to entries, the unit of the backlog.
   const auto published = c.topic.messages_in.value_or(0) - start->counter;
   const auto entries = static_cast<double>(published) * c.topic.entries_per_message.value_or(1);
   if (entries <= 0) return true;
   const auto window_ms = static_cast<double>(c.cursor.backlog_at_ms - start->at);
-  return left / entries * window_ms > factor * static_cast<double>(c.thresholds.lag_floor.count());
+  return actual / entries * window_ms > factor * static_cast<double>(c.thresholds.lag_floor.count());
 }
 
 }  // namespace tidemark::detect::states

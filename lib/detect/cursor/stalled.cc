@@ -52,16 +52,25 @@ bool has_undispatched_entries(const CursorContext& c) {
   return unread && c.cursor.backlog_entries.value_or(0) > c.history.delayed_entries.value_or(0);
 }
 
+// True if a consumer is ready for entries that the broker has not dispatched, and has been from `since` for `length`.
+bool awaits_dispatch(const CursorContext& c, TimeMs since, Duration length) {
+  if (!c.consumers_fresh || !c.details_fresh || !c.position_fresh || c.cursor.rate_out > 0) return false;
+  return since != 0 && c.history.dispatch_ms - since >= length.count() && has_undispatched_entries(c) &&
+         has_available_permits(c.cursor);
+}
+
 bool dispatch_stalled(const CursorContext& c) {
-  if (!c.consumers_fresh || !c.details_fresh || !c.position_fresh || c.topic.open_transactions > 0 ||
-      c.cursor.rate_out > 0)
-    return false;
-  const auto since = c.history.dispatch_unchanged_since_ms;
-  return since != 0 && c.history.dispatch_ms - since >= c.thresholds.stuck_after.count() &&
-         has_undispatched_entries(c) && has_available_permits(c.cursor);
+  // On a quiet topic, a transaction that has just begun looks like a long stall, so only its own time counts.
+  if (c.topic.open_transactions > 0 && c.history.state != model::State::kStalled)
+    return waits_for_transaction(c, c.thresholds.stuck_after);
+  return awaits_dispatch(c, c.history.dispatch_unchanged_since_ms, c.thresholds.stuck_after);
 }
 
 }  // namespace
+
+bool waits_for_transaction(const CursorContext& c, Duration length) {
+  return awaits_dispatch(c, c.history.transaction_wait_since_ms, length);
+}
 
 bool has_available_permits(const model::CursorView& cursor) {
   const auto& list = cursor.consumer_list;

@@ -20,4 +20,8 @@ bool is_lagging(const CursorContext& c);
 // True if a consumer that is eligible for dispatch has available permits. Failover standby consumers are ignored.
 bool has_available_permits(const model::CursorView& cursor);
 
+// True if, for at least `length`, the subscription's consumers were ready but received nothing while the topic had an
+// open transaction. A broker dispatches no entry that follows the first entry of an open transaction.
+bool waits_for_transaction(const CursorContext& c, Duration length);
+
 }  // namespace tidemark::detect::states

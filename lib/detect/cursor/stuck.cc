@@ -25,6 +25,13 @@ bool can_be_stuck(const CursorContext& c) {
          (c.cursor.kind == model::CursorKind::kSubscription || c.cursor.kind == model::CursorKind::kReplicator);
 }
 
+// A long transaction may hold the missing acknowledgments. Short ones cannot explain a lasting hole, even if they
+// overlap so that one is always open.
+bool has_long_transaction(const CursorContext& c) {
+  return c.topic.open_transactions > 0 &&
+         (c.topic.ended_transactions == 0 || waits_for_transaction(c, c.thresholds.stuck_after));
+}
+
 }  // namespace
 
 bool is_unacked_blocked(const CursorContext& c) {
@@ -33,7 +40,7 @@ bool is_unacked_blocked(const CursorContext& c) {
 }
 
 bool is_ack_hole(const CursorContext& c) {
-  if (!can_be_stuck(c) || !c.hole || c.topic.open_transactions > 0) return false;
+  if (!can_be_stuck(c) || !c.hole || has_long_transaction(c)) return false;
   // Two kinds of holes are expected: delayed messages, and those left when Pulsar 2.x acknowledges replication markers.
   const bool delayed = c.history.delayed_entries.value_or(0) >= c.hole->entries;
   const bool markers = c.cursor.replicated && c.snapshot.version.starts_with("2.");

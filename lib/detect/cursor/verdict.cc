@@ -14,6 +14,7 @@ namespace {
 using model::State;
 
 constexpr std::size_t kTypicalEvidenceSize = 10;
+constexpr std::string_view kOpenTransaction = "open_transaction";
 
 bool is_recent(const CursorContext& c, std::optional<TimeMs> at) {
   return at && c.now - *at < c.thresholds.abandoned_after.count();
@@ -120,6 +121,9 @@ void add_stall_facts(const CursorContext& c, model::Evidence& facts) {
   facts.emplace_back("false_block", false_block(c.cursor));
   facts.emplace_back("read_position", model::to_string(c.cursor.read_position.value_or(model::Position{})));
   facts.emplace_back("nothing_dispatched_since_ms", c.history.dispatch_unchanged_since_ms);
+  if (!states::waits_for_transaction(c, c.thresholds.stuck_after)) return;
+  facts.emplace_back("cause", kOpenTransaction);
+  facts.emplace_back("open_transactions", c.topic.open_transactions);
 }
 
 void add_lag_facts(const CursorContext& c, model::Evidence& facts) {
@@ -188,6 +192,13 @@ std::string summary_of(const model::CursorVerdict& verdict) {
           counted(verdict.hole ? verdict.hole->acked_entries_behind : 0, "acknowledged entry", "acknowledged entries"),
           age_text(verdict), pinned);
     case State::kStalled:
+      if (std::ranges::count(verdict.evidence, model::Fact(kOpenTransaction), &model::Evidence::value_type::second) >
+          0) {
+        return fmt::format(
+            "An open transaction blocks dispatch until it is committed or aborted. Cursor has not advanced for {} and "
+            "pins {}.",
+            age_text(verdict), pinned);
+      }
       return fmt::format(
           "Cursor has a backlog but has not advanced for {}. Pins {}.{}", age_text(verdict), pinned,
           verdict.severity == model::Severity::kCritical ? " Bookie disks are forecast to fill up." : "");

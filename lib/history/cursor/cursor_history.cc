@@ -94,6 +94,9 @@ void CursorHistory::observe_dispatch(const model::TopicView& topic, const model:
   const bool same =
       topic.epoch == stats_epoch && cursor.read_position == read_position && cursor.messages_out == messages_out;
   if (!same) dispatch_unchanged_since_ms = at;
+  const bool waits = topic.open_transactions > 0 && cursor.read_position <= topic.last_confirmed;
+  if (!waits || !same) transaction_wait_since_ms = 0;
+  if (waits && transaction_wait_since_ms == 0) transaction_wait_since_ms = at;
   dispatch_ms = at;
   read_position = cursor.read_position;
   messages_out = cursor.messages_out;
@@ -128,11 +131,12 @@ void CursorHistory::observe_persistence(const model::TopicView& topic, const mod
   const bool open = cursor.cursor_state == "Open";
   const bool written =
       cursor.cursor_ledger != cursor_ledger_ || cursor.cursor_ledger_last_entry != cursor_ledger_last_entry_;
-  if (first || open || persisting_ || written) {
+  if (first || open || written) {
     unsaved_from.reset();
   } else if (!unsaved_from && model::entries_between(topic.ledgers, *mark_delete, at_end, *cursor.mark_delete) > 0) {
     unsaved_from = mark_delete;
   }
+  unsaved_unconfirmed = unsaved_from && persisting_;
   persistence_ms_ = cursor.position_at_ms;
   persistence_epoch_ = topic.epoch;
   persisting_ = open;
@@ -140,14 +144,16 @@ void CursorHistory::observe_persistence(const model::TopicView& topic, const mod
   cursor_ledger_last_entry_ = cursor.cursor_ledger_last_entry;
 }
 
-void CursorHistory::compare_counter(const CounterCheck& check) {
+void CursorHistory::compare_counter(const CounterCheck& check, double in_flight) {
   if (check.at <= counter.at) return;
   counter_error = 0;
-  const bool comparable = counter.at != 0 && counter.at >= frozen_since_ms && check.acked == counter.acked;
-  if (comparable && (check.excess > 0) == (counter.excess > 0)) {
+  if (counter.at != 0 && check.acked == counter.acked && (check.excess > 0) == (counter.excess > 0)) {
     const auto smallest = std::min(std::llabs(check.excess), std::llabs(counter.excess));
     const auto published = std::llabs(check.behind - counter.behind);
-    if (smallest > published) counter_error = check.excess;
+    const bool moved = counter.at < frozen_since_ms;
+    const bool steady = static_cast<double>(std::llabs(check.excess - counter.excess)) <= in_flight;
+    if (moved ? steady && static_cast<double>(smallest) > in_flight : smallest > published)
+      counter_error = check.excess;
   }
   counter = check;
 }

@@ -183,6 +183,8 @@ struct CursorHistory {
   std::optional<std::int64_t> messages_out;
   TimeMs dispatch_ms = 0;  // when read_position and messages_out were last read
   TimeMs dispatch_unchanged_since_ms = 0;
+  // Since when every inspection found an open transaction, undispatched entries and no dispatch progress.
+  TimeMs transaction_wait_since_ms = 0;
   std::optional<TimeMs> disconnected_since_ms;  // set while a replicator is disconnected
 
   // Backlog, in entries.
@@ -194,6 +196,8 @@ struct CursorHistory {
 
   // Evidence of broker faults: cursor advances that were not persisted, and an incorrect backlog counter.
   std::optional<model::Position> unsaved_from;  // last persisted position, if later advances were not persisted
+  // True while only one inspection has shown the unpersisted advance. A normal ledger switch can look the same.
+  bool unsaved_unconfirmed = false;
   CounterCheck counter;
   std::int64_t counter_error = 0;  // error of the broker's backlog counter, in entries
 
@@ -212,8 +216,9 @@ struct CursorHistory {
   std::vector<LastFinding> last_findings;  // findings of cursor-level rules
 
   // Records the error of the broker's backlog counter once two consecutive checks confirm it. The error must exceed the
-  // number of entries published between the checks.
-  void compare_counter(const CounterCheck& check);
+  // number of entries published between the checks. If the cursor moved, the error must instead be steady and exceed
+  // `in_flight`, the number of entries that can arrive or be acknowledged between the two requests of one check.
+  void compare_counter(const CounterCheck& check, double in_flight = 0);
 
   // Restarts the cursor's observed idle time after a monitoring gap, because a consumer may have connected unnoticed. A
   // cursor with a deliverable backlog keeps its idle time, because a consumer would have advanced it.
@@ -286,6 +291,8 @@ struct CursorHistory {
     archive.list(last_findings,
                  [](Archive& nested, LastFinding& item, const auto& /*before*/) { item.fields(nested); });
     if (expiry) expiry->later_fields(archive);
+    archive.time(transaction_wait_since_ms);
+    archive.flag(unsaved_unconfirmed);
   }
 
  private:

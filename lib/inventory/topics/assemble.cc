@@ -47,6 +47,7 @@ void fill_counters(const TopicCacheEntry& entry, TopicView& view) {
   if (stats != nullptr && entry.stats.at_ms >= entry.broker_stats.at_ms) copy_counters(*stats);
   if (stats != nullptr) {
     view.open_transactions = stats->open_transactions;
+    view.ended_transactions = stats->committed_transactions + stats->aborted_transactions;
     view.quota_bytes = stats->quota_bytes;
     view.quota_seconds = stats->quota_seconds;
     view.dead_letter_producer = stats->dead_letter_producer;

@@ -52,6 +52,7 @@ void write_hole(JsonWriter& json, const model::SharedOptional<model::Hole>& hole
   json.member("holes", hole->holes);
   json.member("acked_entries_behind", hole->acked_entries_behind);
   json.member("holder", hole->holder);
+  json.member("inconsistent_ranges", hole->inconsistent_ranges);
   json.end_object();
 }
 

@@ -168,6 +168,27 @@ void unloaded(const TopicContext& c, const retention::Unpinned& held, RuleOutput
   report(c, kUnloaded, held.deletable, facts, out);
 }
 
+// Names the durable cursors that are on the last entry of a closed ledger that no cursor needs.
+void add_boundary_cursors(const TopicContext& c, model::Evidence& evidence) {
+  constexpr std::int64_t kMaxNames = 20;
+  const auto& topic = c.trim->topic;
+  const auto& ledgers = *topic.ledgers;
+  std::string names;
+  std::int64_t count = 0;
+  if (topic.durable.empty()) return;
+  const auto needed = ledgers.normalise(std::ranges::min(topic.durable));
+  for (std::size_t i = 0; i < topic.durable.size(); ++i) {
+    const auto& position = topic.durable[i];
+    const bool open = c.topic.ledger_open && position.ledger_id == ledgers.list().back().id;
+    if (open || position > needed || ledgers.find(position.ledger_id) == nullptr ||
+        !model::at_end_of_ledger(ledgers, position))
+      continue;
+    if (++count <= kMaxNames) names += (count > 1 ? ", " : "") + c.topic.cursors[c.trim->cursor_of[i]].name;
+  }
+  evidence.emplace_back("cursors", std::move(names));
+  evidence.emplace_back("cursor_count", count);
+}
+
 void check(const TopicContext& c, RuleOutput& out) {
   if (!c.trim || !is_fresh(c)) return;
   auto held = retention::unpinned(c.trim->topic);
@@ -177,7 +198,7 @@ void check(const TopicContext& c, RuleOutput& out) {
     // The last ledger is full and closed. The broker creates the next one only when a message is published.
     held.boundary += std::exchange(held.last, 0);
   }
-  report(c, kBoundary, held.boundary, [](model::Evidence&) {}, out);
+  report(c, kBoundary, held.boundary, [&](model::Evidence& evidence) { add_boundary_cursors(c, evidence); }, out);
   last_ledger(c, held, out);
   released(c, held, out);
 }
