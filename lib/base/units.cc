@@ -128,4 +128,10 @@ std::string format_bytes(std::int64_t bytes) {
   return fmt::format("{:.1f} {}", value, kNames[step]);
 }
 
+std::string format_stored_bytes(std::int64_t total, std::int64_t offloaded) {
+  if (offloaded <= 0) return format_bytes(total);
+  return fmt::format("{} ({} on bookies, {} offloaded)", format_bytes(total), format_bytes(total - offloaded),
+                     format_bytes(offloaded));
+}
+
 }  // namespace tidemark

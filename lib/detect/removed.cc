@@ -46,6 +46,8 @@ void track_leftovers(const Leftovers& c, std::span<history::CursorHistory* const
     const auto at = c.trim.cursor_of[c.leftovers[i]];
     if (!c.cursors[at].position_fresh) continue;
     const auto& verdict = c.verdicts[at];
+    cursors[at]->offloaded.reclaimable = offloaded_of(verdict).reclaimable;
+    cursors[at]->offloaded.topic_reclaimable = offloaded_of(verdict).topic_reclaimable;
     cursors[at]->leftover = {verdict.reclaimable_bytes, verdict.topic_reclaimable_bytes, behind[i],
                              tracker.due_bytes().value_or(0), tracker.settled_bytes()};
   }
@@ -96,6 +98,10 @@ bool add_removed(std::string_view topic, const history::Topic& topic_history, Ti
     removed.pinned_bytes = history.pin_bytes;
     if (history.leftover && topic_history.topic_level.reclaim)
       add_reclaim_progress(*history.leftover, *topic_history.topic_level.reclaim, removed);
+    // Brokers both offload and delete the oldest ledgers first.
+    const std::optional offloaded = history.offloaded.topic_reclaimable;
+    removed.removed_reclaimable_offloaded_bytes = std::min(removed.removed_reclaimable_bytes, offloaded);
+    removed.freed_offloaded_bytes = std::min(removed.freed_bytes, offloaded);
     out.removed.push_back(std::move(removed));
   }
   return any;

@@ -92,6 +92,19 @@ std::shared_ptr<const model::Tie> tie_of(const TrimView& trim, const std::vector
   return tie;
 }
 
+// Adds to the verdicts of a topic how much of their reclaimable bytes is in tiered storage.
+void fill_offloaded(const TrimView& trim, const std::vector<std::size_t>& removable,
+                    std::span<model::CursorVerdict> verdicts) {
+  if (std::ranges::none_of(trim.topic.ledgers->list(), &model::Ledger::offloaded)) return;
+  const auto part = retention::offloaded_part(trim.topic);
+  const auto by_slowest = retention::slowest(part).bytes.value_or(0);
+  const auto together = retention::reclaimable_together(part, removable).value_or(0);
+  for (auto& verdict : verdicts) {
+    const bool frees = verdict.reclaimable_bytes.value_or(0) > 0;
+    verdict.offloaded = model::OffloadedBytes{offloaded_of(verdict).pinned, frees ? by_slowest : 0, together};
+  }
+}
+
 // Fills `verdict` with the cursor's last known state and severity. Used when this poll could not determine the state.
 void retain_last_verdict(const CursorContext& c, model::CursorVerdict& verdict) {
   const auto& history = c.history;
@@ -105,6 +118,9 @@ void retain_last_verdict(const CursorContext& c, model::CursorVerdict& verdict) 
   if (verdict.mark_delete || !history.mark_delete || may_have_moved) return;
   verdict.mark_delete = history.mark_delete;
   verdict.pinned_bytes = history.pin_bytes;
+  if (history.offloaded.pinned > 0)
+    verdict.offloaded =
+        history.leftover ? history.offloaded : model::OffloadedBytes{.pinned = history.offloaded.pinned};
   verdict.stale = true;
   if (!history.leftover) return;
   verdict.reclaimable_bytes = history.leftover->reclaimable_bytes;
@@ -119,6 +135,7 @@ void store_verdict(const CursorContext& c, const model::CursorVerdict& verdict, 
                    history::CursorHistory& history) {
   if (c.position_fresh && c.pin.bytes) {
     history.pin_bytes = c.pin.bytes;
+    history.offloaded.pinned = c.pin.offloaded_bytes;
     history.pinned_bytes.add({c.snapshot.at_ms, *c.pin.bytes}, c.thresholds.abandoned_after);
   }
   if (verdict.state == State::kUnknown) return;
@@ -172,7 +189,9 @@ void TopicEvaluator::run_rules(const history::Topic& topic_history) {
   findings_.clear();
   for (const auto& cursor : cursors_) classify(cursor, out_.cursors.emplace_back());
   if (slowest_) fill_reclaimable();
+  const bool shadow = !slowest_ && protections_.is_shadow(*topic_);
   for (auto& verdict : verdicts()) {
+    verdict.on_shadow_topic = shadow;
     const auto state = counted_state(verdict);
     if (!model::descriptor_of(state).is_finding) continue;
     add_storage_evidence(verdict);
@@ -292,6 +311,7 @@ void TopicEvaluator::fill_reclaimable() {
   }
   const auto together = retention::reclaimable_together(trim_.topic, removable);
   for (auto& verdict : verdicts()) verdict.topic_reclaimable_bytes = together;
+  fill_offloaded(trim_, removable, verdicts());
   if (removable.empty()) return;
   const auto copies = model::write_quorum_of(snapshot_, *topic_).value;
   if (!copies || *copies < 1) return;

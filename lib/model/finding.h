@@ -60,6 +60,7 @@ struct CursorVerdict {
   Severity severity = Severity::kInfo;
   Drain drain = Drain::kNone;
   Origin origin = Origin::kNamed;
+  bool on_shadow_topic = false;  // the pinned bytes belong to the source topic, so totals must not count them
   EvidenceKind evidence_kind = EvidenceKind::kBounded;
   bool stale = false;  // true if the cursor's values come from an earlier poll
   // True if this poll restored the cursor's finding from metrics stored in Prometheus.
@@ -84,6 +85,8 @@ struct CursorVerdict {
   OptionalInt64 reclaimable_bytes;
   // Bytes freed by removing all of the topic's abandoned and unused cursors, except silenced ones.
   OptionalInt64 topic_reclaimable_bytes;
+  // Set if the topic has ledgers in tiered storage. The byte counts above include them.
+  SharedOptional<OffloadedBytes> offloaded;
   // The topic's slowest cursors, if there are several and this cursor is one of them. Otherwise null.
   std::shared_ptr<const Tie> tie;
   SharedOptional<Hole> hole;
@@ -94,6 +97,11 @@ struct CursorVerdict {
 // firing during a broker outage.
 inline State counted_state(const CursorVerdict& verdict) {
   return verdict.state == State::kUnknown ? verdict.last_state.value_or(State::kUnknown) : verdict.state;
+}
+
+// Returns the cursor's bytes in tiered storage, which are zero if nothing is offloaded.
+inline OffloadedBytes offloaded_of(const CursorVerdict& verdict) {
+  return verdict.offloaded.value_or(OffloadedBytes{});
 }
 
 // A problem reported by a rule or implied by a cursor state.
@@ -130,6 +138,9 @@ struct RemovedCursor {
   std::optional<std::int64_t> freed_bytes;
   // If the topic was deleted, the number of freed bytes that were in its open ledger.
   std::optional<std::int64_t> freed_open_bytes;
+  // The parts of `removed_reclaimable_bytes` and `freed_bytes` that were in tiered storage.
+  std::optional<std::int64_t> removed_reclaimable_offloaded_bytes = {};
+  std::optional<std::int64_t> freed_offloaded_bytes = {};
 };
 
 // Bytes that no durable cursor needs, keyed by the reason why they are still stored. Keys must be string literals.

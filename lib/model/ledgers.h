@@ -20,6 +20,15 @@ struct Ledger {
   bool offloaded = false;
 };
 
+// The parts of a cursor's pinned and reclaimable bytes that are in tiered storage. The rest is on the bookies.
+struct OffloadedBytes {
+  std::int64_t pinned = 0;
+  std::int64_t reclaimable = 0;
+  std::int64_t topic_reclaimable = 0;
+
+  bool operator==(const OffloadedBytes&) const = default;
+};
+
 // Ledgers sorted by ID. The broker never trims the last one. Entry and byte counts are clamped so that they are
 // non-negative and their sum cannot exceed 2^62.
 class Ledgers {

@@ -39,6 +39,7 @@ void add_partition(LogicalSubscription& merged, const model::CursorVerdict& verd
     merged.state = state;
   }
   merged.partitions.push_back(&verdict);
+  merged.offloaded.add({offloaded_of(verdict).pinned, offloaded_of(verdict).reclaimable});
   merged.backlog_entries = plus(merged.backlog_entries, verdict.backlog_entries);
   merged.pinned_bytes = plus(merged.pinned_bytes, verdict.pinned_bytes);
   merged.reclaimable_bytes = plus(merged.reclaimable_bytes, verdict.reclaimable_bytes);

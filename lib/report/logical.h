@@ -28,6 +28,26 @@ struct TopicLocation {
 };
 TopicLocation location_of(std::string_view topic);
 
+// The parts of a total's `pinned_bytes` and `reclaimable_bytes` that are in tiered storage.
+struct OffloadedSum {
+  std::int64_t pinned = 0;
+  std::int64_t reclaimable = 0;
+
+  void add(const OffloadedSum& other) {
+    pinned += other.pinned;
+    reclaimable += other.reclaimable;
+  }
+};
+
+// A byte count split by where the data is stored. Both parts are empty if the total is unknown.
+struct StorageSplit {
+  std::optional<std::int64_t> bookie;
+  std::optional<std::int64_t> offloaded;
+};
+inline StorageSplit split_storage(std::optional<std::int64_t> total, std::int64_t offloaded) {
+  return total ? StorageSplit{*total - offloaded, offloaded} : StorageSplit{};
+}
+
 // A subscription merged across its partitions. It points into an Evaluation, which must outlive it.
 struct LogicalSubscription {
   TopicLocation location;
@@ -39,6 +59,7 @@ struct LogicalSubscription {
   std::optional<std::int64_t> pinned_bytes;
   std::optional<std::int64_t> reclaimable_bytes;
   std::optional<std::int64_t> topic_reclaimable_bytes;
+  OffloadedSum offloaded;
 };
 
 // Returns the subscriptions in topic order. Readers are omitted because they do not pin storage.

@@ -45,6 +45,7 @@ GroupRow row_of(Subscriptions members, const Sums& sums, TimeMs now) {
   if (const auto sum = sums.groups.find({row.ns, row.group}); sum != sums.groups.end()) {
     row.pinned_bytes = sum->second.pinned_bytes;
     row.reclaimable_bytes = sum->second.reclaimable_bytes;
+    row.offloaded = sum->second.offloaded;
   }
   return row;
 }
@@ -104,6 +105,7 @@ Overview overview_of(const model::Evaluation& evaluation) {
   Overview overview;
   overview.pinned_bytes = sums.pinned_bytes;
   overview.reclaimable_bytes = sums.reclaimable_bytes;
+  overview.offloaded = sums.offloaded;
   overview.pinned_complete = sums.pinned_complete;
   overview.unsized_topics = sums.unsized_topics;
   count_states(overview, all);

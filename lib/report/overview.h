@@ -34,6 +34,7 @@ struct GroupRow {
   std::optional<Duration> max_age;
   std::optional<std::int64_t> pinned_bytes;
   std::optional<std::int64_t> reclaimable_bytes;
+  OffloadedSum offloaded;
 };
 
 struct SubscriptionRow {
@@ -48,6 +49,7 @@ struct Overview {
   std::size_t subscriptions = 0;
   std::optional<std::int64_t> pinned_bytes;
   std::optional<std::int64_t> reclaimable_bytes;
+  OffloadedSum offloaded;
   bool pinned_complete = true;                   // False if pinned_bytes is only a lower bound.
   std::size_t unsized_topics = 0;                // Topics whose reclaimable bytes are unknown.
   std::map<model::State, std::size_t> internal;  // Broker-internal cursors with a finding, per state.

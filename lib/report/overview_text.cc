@@ -65,7 +65,9 @@ std::string age_text(const GroupRow& group) {
   return (group.bounded ? ">= " : "") + (shortest == longest ? shortest : shortest + " to " + longest);
 }
 
-std::string bytes_text(std::optional<std::int64_t> bytes) { return bytes ? format_bytes(*bytes) : "-"; }
+std::string bytes_text(std::optional<std::int64_t> bytes, std::int64_t offloaded) {
+  return bytes ? format_stored_bytes(*bytes, offloaded) : "-";
+}
 
 std::string state_text(const LogicalSubscription& subscription) {
   std::string text{model::name_of(subscription.state)};
@@ -81,8 +83,10 @@ std::string summary_text(const Overview& overview) {
   if (!overview.internal.empty()) text += "; internal cursors: " + counts_text(overview.internal);
   if (overview.subscriptions == 0 && overview.internal.empty()) return text + ".";
   const auto* qualifier = overview.pinned_complete ? "" : "at least ";
-  if (overview.pinned_bytes) text += fmt::format("; {}{} pinned", qualifier, bytes_text(overview.pinned_bytes));
-  if (overview.reclaimable_bytes) text += ", " + bytes_text(overview.reclaimable_bytes) + " reclaimable";
+  if (overview.pinned_bytes)
+    text += fmt::format("; {}{} pinned", qualifier, bytes_text(overview.pinned_bytes, overview.offloaded.pinned));
+  if (overview.reclaimable_bytes)
+    text += ", " + bytes_text(overview.reclaimable_bytes, overview.offloaded.reclaimable) + " reclaimable";
   if (overview.unsized_topics > 0) {
     text += fmt::format("; reclaimable bytes unknown for {}", counted(overview.unsized_topics, "topic"));
   }
@@ -112,6 +116,8 @@ std::string reason_text(const LogicalSubscription& subscription, std::string_vie
   if (is_sentence) text.pop_back();
   if (worst.drain == model::Drain::kTtl) text += "; only message TTL advances the cursor";
   if (worst.drain == model::Drain::kEviction) text += "; only backlog quota eviction advances the cursor";
+  if (subscription.offloaded.reclaimable > 0)
+    text += "; reclaimable " + bytes_text(subscription.reclaimable_bytes, subscription.offloaded.reclaimable);
   if (worst.tie) {
     text += "; to free the storage, also delete " + names_text(tied_with(worst), worst.tie->count - 1);
   }
@@ -129,6 +135,9 @@ std::string members_text(const GroupRow& group) {
   std::vector<std::pair<model::State, std::size_t>> counts(group.counts.begin(), group.counts.end());
   std::ranges::sort(counts, [](const auto& a, const auto& b) { return is_worse(a.first, b.first); });
   auto text = fmt::format("{} on {}", counts_text(counts), counted(group.topics.size(), "topic"));
+  if (group.offloaded.pinned > 0) text += "; pinned " + bytes_text(group.pinned_bytes, group.offloaded.pinned);
+  if (group.offloaded.reclaimable > 0)
+    text += "; reclaimable " + bytes_text(group.reclaimable_bytes, group.offloaded.reclaimable);
   if (group.silenced > 0) text += fmt::format("; {} silenced", group.silenced);
   if (group.owner) text += fmt::format("; owner {}", *group.owner);
   return text;

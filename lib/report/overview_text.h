@@ -20,7 +20,8 @@ std::string age_text(const model::CursorVerdict& verdict, TimeMs now);
 // Formats the shortest and longest inactive time of a group's subscriptions, such as ">= 8d to 41d".
 std::string age_text(const GroupRow& group);
 
-std::string bytes_text(std::optional<std::int64_t> bytes);  // Returns "-" for an unknown size.
+std::string bytes_text(std::optional<std::int64_t> bytes,
+                       std::int64_t offloaded = 0);  // Returns "-" for an unknown size.
 
 // Returns the state name, followed by "(last known)" or "(silenced)" where that applies.
 std::string state_text(const LogicalSubscription& subscription);

@@ -14,6 +14,16 @@ std::optional<std::int64_t> larger(std::optional<std::int64_t> a, std::optional<
   return a < b ? b : a;  // An empty optional compares less than any value.
 }
 
+// Raises a topic's pinned bytes to those of `cursor`. A shadow topic stores nothing, so it counts as 0.
+void include_pinned(const model::CursorVerdict& cursor, std::optional<std::int64_t>& bytes, OffloadedSum& offloaded) {
+  if (cursor.on_shadow_topic) {
+    bytes = 0;
+    return;
+  }
+  bytes = larger(bytes, cursor.pinned_bytes);
+  offloaded.pinned = std::max(offloaded.pinned, offloaded_of(cursor).pinned);
+}
+
 TopicSum sum_of_topic(Cursors cursors) {
   TopicSum sum;
   sum.topic = cursors.front().topic;
@@ -24,7 +34,8 @@ TopicSum sum_of_topic(Cursors cursors) {
     if (cursor.kind == model::CursorKind::kSubscription) ++sum.subscriptions;
     if (is_leftover(counted_state(cursor)) && !cursor.silence) sum.has_leftovers = true;
     if (!cursor.pinned_bytes && cursor.state != model::State::kOk) sum.pinned_complete = false;
-    sum.pinned_bytes = larger(sum.pinned_bytes, cursor.pinned_bytes);
+    include_pinned(cursor, sum.pinned_bytes, sum.offloaded);
+    sum.offloaded.reclaimable = std::max(sum.offloaded.reclaimable, offloaded_of(cursor).topic_reclaimable);
     sum.reclaimable_bytes = larger(sum.reclaimable_bytes, cursor.topic_reclaimable_bytes);
   }
   return sum;
@@ -60,12 +71,16 @@ void add_groups(Sums& sums, Cursors cursors, const TopicSum& topic) {
     auto& sum = sums.groups[{topic.location.ns, group}];
     sum.tenant = topic.location.tenant;
     std::optional<std::int64_t> pinned;
-    for (const auto* member : members) pinned = larger(pinned, member->pinned_bytes);
+    OffloadedSum offloaded;
+    for (const auto* member : members) include_pinned(*member, pinned, offloaded);
+    sum.offloaded.add(offloaded);
     sum.pinned_bytes = plus(sum.pinned_bytes, pinned);
     const auto& group_leftovers = leftovers[group];
     if (group_leftovers.empty()) continue;
     const auto freed = group_leftovers.size() == all_leftovers ? topic.reclaimable_bytes : freed_by(group_leftovers);
     sum.reclaimable_bytes = plus(sum.reclaimable_bytes, freed);
+    // Brokers both offload and delete the oldest ledgers first.
+    sum.offloaded.reclaimable += std::min(freed.value_or(0), topic.offloaded.reclaimable);
   }
 }
 
@@ -82,12 +97,14 @@ void add_topic(Sums& sums, Cursors cursors) {
   ns.tenant = topic.location.tenant;
   ns.pinned_bytes = plus(ns.pinned_bytes, topic.pinned_bytes);
   ns.reclaimable_bytes = plus(ns.reclaimable_bytes, topic.reclaimable_bytes);
+  ns.offloaded.add(topic.offloaded);
   add_oldest(ns, cursors);
   add_groups(sums, cursors, topic);
   sums.pinned_bytes = plus(sums.pinned_bytes, topic.pinned_bytes);
   sums.reclaimable_bytes = plus(sums.reclaimable_bytes, topic.reclaimable_bytes);
   sums.pinned_complete = sums.pinned_complete && topic.pinned_complete;
   sums.unsized_topics += topic.has_leftovers && !topic.reclaimable_bytes ? 1U : 0U;
+  sums.offloaded.add(topic.offloaded);
   sums.topics.push_back(topic);
 }
 

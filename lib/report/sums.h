@@ -22,6 +22,7 @@ struct TopicSum {
   std::optional<std::int64_t> pinned_bytes;  // Bytes pinned by the slowest cursor.
   // Bytes freed by deleting the topic's abandoned and unused subscriptions, except silenced ones.
   std::optional<std::int64_t> reclaimable_bytes;
+  OffloadedSum offloaded;
   bool has_leftovers = false;
   bool pinned_complete = true;  // False if the pinned bytes of an unhealthy cursor are unknown.
   bool stale = false;           // True if the broker stats for any durable cursor of this topic are out of date.
@@ -31,6 +32,7 @@ struct NamespaceSum {
   std::string_view tenant;
   std::optional<std::int64_t> pinned_bytes;
   std::optional<std::int64_t> reclaimable_bytes;
+  OffloadedSum offloaded;
   std::optional<TimeMs> oldest_abandoned_ms;  // Last activity of the oldest abandoned subscription.
 };
 
@@ -40,6 +42,7 @@ struct GroupSum {
   std::optional<std::int64_t> pinned_bytes;
   // Lower bound on the bytes freed by deleting the group's abandoned and unused subscriptions, except silenced ones.
   std::optional<std::int64_t> reclaimable_bytes;
+  OffloadedSum offloaded;
 };
 
 // Identifies a group of similarly named subscriptions as (namespace, group name).
@@ -53,6 +56,7 @@ struct Sums {
   std::map<GroupKey, GroupSum> groups;
   std::optional<std::int64_t> pinned_bytes;
   std::optional<std::int64_t> reclaimable_bytes;
+  OffloadedSum offloaded;
   bool pinned_complete = true;  // False if pinned_bytes is only a lower bound.
   // Number of topics that have subscriptions to clean up but whose reclaimable bytes are unknown.
   std::size_t unsized_topics = 0;

@@ -8,15 +8,19 @@ Pin pinned(const model::Ledgers& ledgers, const model::Position& mark_delete) {
   const auto from = ledgers.normalise(mark_delete);
   std::int64_t entries = 0;
   std::int64_t bytes = 0;
+  std::int64_t offloaded = 0;
   for (const auto& ledger : ledgers.list()) {
     if (ledger.id < from.ledger_id) continue;
     if (!ledger.entries || !ledger.bytes) return {};
     const auto passed =
         ledger.id == from.ledger_id ? std::clamp<std::int64_t>(from.entry_id + 1, 0, *ledger.entries) : 0;
     entries += *ledger.entries - passed;
-    if (passed < *ledger.entries) bytes += *ledger.bytes - *ledger.bytes / *ledger.entries * passed;
+    if (passed == *ledger.entries) continue;
+    const auto rest = *ledger.bytes - *ledger.bytes / *ledger.entries * passed;
+    bytes += rest;
+    if (ledger.offloaded) offloaded += rest;
   }
-  return {entries, bytes};
+  return {entries, bytes, offloaded};
 }
 
 std::optional<bool> pins_entries(const model::Ledgers& ledgers, const model::Position& mark_delete) {

@@ -13,6 +13,7 @@ namespace tidemark::retention {
 struct Pin {
   std::optional<std::int64_t> entries;  // entries after the mark-delete position, acknowledged or not
   std::optional<std::int64_t> bytes;    // size of one replica of the entries after the mark-delete position
+  std::int64_t offloaded_bytes = 0;     // the part of `bytes` that is in tiered storage
 };
 
 // Returns the number and size of the entries after a cursor's mark-delete position. Both are empty if the size of a

@@ -93,7 +93,7 @@ std::optional<std::int64_t> trimmed(const Topic& topic, std::int64_t bound, std:
   walk(topic, bound, [&](const model::Ledger& ledger, std::optional<bool> deletable) {
     if (!deletable) {
       deleted.reset();
-    } else if (*deletable) {
+    } else if (*deletable && (ledger.offloaded || !topic.offloaded_only)) {
       *deleted += *ledger.bytes * (ledger.offloaded ? 1 : copies);
     }
   });
@@ -226,9 +226,11 @@ Unpinned unpinned(const Topic& topic) {
     const auto bytes = ledger.bytes.value_or(0);
     if (deletable == false) {
       held.retained += bytes;
+      if (ledger.offloaded) held.retained_offloaded += bytes;
       if (ledger.id >= bound) held.boundary -= bytes;
     } else if (deletable == true && ledger.id < bound) {
       held.deletable += bytes;
+      if (ledger.offloaded) held.deletable_offloaded += bytes;
       held.deletable_ids.push_back(ledger.id);
     }
   });

@@ -27,7 +27,14 @@ struct Topic {
   // last ledger is closed with a new timestamp, and cursors skip fully acknowledged ledgers. Predictions omit the last
   // ledger if its size is unknown.
   bool unloaded = false;
+  bool offloaded_only = false;  // see offloaded_part()
 };
+
+// Returns a copy of `topic` for which the predictions of freed bytes count only ledgers in tiered storage.
+inline Topic offloaded_part(Topic topic) {
+  topic.offloaded_only = true;
+  return topic;
+}
 
 // A topic's slowest cursors, which all need the same oldest ledger. No storage is freed until all of them are removed.
 struct Slowest {
@@ -63,6 +70,8 @@ std::int64_t bound_of(const Topic& topic, const model::Position& mark_delete);
 struct Unpinned {
   std::int64_t retained = 0;                // bytes of closed ledgers kept by the retention policy
   std::int64_t deletable = 0;               // bytes of closed ledgers that the next trim will delete
+  std::int64_t retained_offloaded = 0;      // the part of `retained` that is in tiered storage
+  std::int64_t deletable_offloaded = 0;     // the part of `deletable` that is in tiered storage
   std::vector<std::int64_t> deletable_ids;  // IDs of the deletable ledgers
   // Bytes of fully acknowledged ledgers that Pulsar 2.x keeps because a cursor is still on their last entry.
   std::int64_t boundary = 0;

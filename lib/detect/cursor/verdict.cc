@@ -167,8 +167,8 @@ std::string lagging_text(const model::CursorVerdict& verdict) {
 }
 
 std::string summary_of(const model::CursorVerdict& verdict) {
-  const auto pinned =
-      verdict.pinned_bytes ? format_bytes(*verdict.pinned_bytes) : std::string("an unknown amount of storage");
+  const auto pinned = verdict.pinned_bytes ? format_stored_bytes(*verdict.pinned_bytes, offloaded_of(verdict).pinned)
+                                           : std::string("an unknown amount of storage");
   switch (verdict.state) {
     case State::kAbandoned:
       return fmt::format("No consumer and no activity for {}. Pins {}.", age_text(verdict), pinned);
@@ -229,6 +229,8 @@ void fill_verdict(const CursorContext& c, State state, model::CursorVerdict& ver
   if (verdict.mark_delete) {
     verdict.pinned_entries = c.pin.entries;
     verdict.pinned_bytes = c.pin.bytes;
+    if (c.pin.offloaded_bytes > 0 && c.cursor.kind != model::CursorKind::kReader)
+      verdict.offloaded = model::OffloadedBytes{.pinned = c.pin.offloaded_bytes};
   }
   // Internal cursors, such as the compactor's, have no consumer count. Use the age of the topic's statistics to decide
   // whether their data is stale.
@@ -267,6 +269,15 @@ void add_storage_evidence(model::CursorVerdict& verdict) {
   if (verdict.pinned_bytes) verdict.evidence.emplace_back("pinned_bytes", *verdict.pinned_bytes);
   if (verdict.topic_reclaimable_bytes)
     verdict.evidence.emplace_back("topic_reclaimable_bytes", *verdict.topic_reclaimable_bytes);
+  if (verdict.offloaded && verdict.pinned_bytes) {
+    verdict.evidence.emplace_back("pinned_bookie_bytes", *verdict.pinned_bytes - verdict.offloaded->pinned);
+    verdict.evidence.emplace_back("pinned_offloaded_bytes", verdict.offloaded->pinned);
+  }
+  if (verdict.offloaded && verdict.topic_reclaimable_bytes) {
+    const auto offloaded = verdict.offloaded->topic_reclaimable;
+    verdict.evidence.emplace_back("topic_reclaimable_bookie_bytes", *verdict.topic_reclaimable_bytes - offloaded);
+    verdict.evidence.emplace_back("topic_reclaimable_offloaded_bytes", offloaded);
+  }
   if (verdict.owner) verdict.evidence.emplace_back("owner", *verdict.owner);
 }
 

@@ -212,6 +212,7 @@ struct CursorHistory {
   SampleWindow pinned_bytes;
   // Bytes that deleting this abandoned or unused subscription should free. The value is kept after the deletion.
   std::optional<Leftover> leftover;
+  model::OffloadedBytes offloaded;  // the parts of `pin_bytes` and `leftover` that are in tiered storage
   std::optional<SubscriptionAnnotations> annotations;
   std::vector<LastFinding> last_findings;  // findings of cursor-level rules
 
@@ -293,6 +294,9 @@ struct CursorHistory {
     if (expiry) expiry->later_fields(archive);
     archive.time(transaction_wait_since_ms);
     archive.flag(unsaved_unconfirmed);
+    archive.number(offloaded.pinned);
+    archive.number(offloaded.reclaimable);
+    archive.number(offloaded.topic_reclaimable);
   }
 
  private:

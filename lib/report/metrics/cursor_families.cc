@@ -26,6 +26,25 @@ void per_topic(Samples& out, const MetricSource& source) {
   for (const auto& [topic, labels] : source.topics) out.add(labels, topic->*field);
 }
 
+// Zero is not exported, so that clusters without tiered storage do not pay for these series.
+void add_offloaded(Samples& out, const LabelSet& labels, std::int64_t bytes) {
+  if (bytes > 0) out.add(labels, bytes);
+}
+
+template <auto field>
+void cursor_offloaded(Samples& out, const MetricSource& source) {
+  for (const auto& [cursor, labels] : source.cursors) add_offloaded(out, labels, offloaded_of(*cursor).*field);
+}
+
+void topic_offloaded(Samples& out, const MetricSource& source) {
+  for (const auto& [topic, labels] : source.topics) add_offloaded(out, labels, topic->offloaded.reclaimable);
+}
+
+void group_offloaded(Samples& out, const MetricSource& source) {
+  for (const auto& [key, labels] : source.groups)
+    add_offloaded(out, labels, source.sums.groups.at(key).offloaded.reclaimable);
+}
+
 void cursor_age(Samples& out, const MetricSource& source) {
   for (const auto& [cursor, labels] : source.cursors) out.add(labels, seconds(cursor->age_low_ms.get()));
 }
@@ -90,9 +109,15 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_cursor_pinned_bytes",
      "Bytes stored after the cursor's mark-delete position. Other cursors may pin the same bytes.",
      per_cursor<&model::CursorVerdict::pinned_bytes>},
+    {"tidemark_cursor_pinned_offloaded_bytes",
+     "Part of tidemark_cursor_pinned_bytes that is in tiered storage. Absent if 0.",
+     cursor_offloaded<&model::OffloadedBytes::pinned>},
     {"tidemark_cursor_reclaimable_bytes",
      "Bytes freed by deleting this cursor. Cursors that must be deleted together all report the same bytes.",
      per_cursor<&model::CursorVerdict::reclaimable_bytes>},
+    {"tidemark_cursor_reclaimable_offloaded_bytes",
+     "Part of tidemark_cursor_reclaimable_bytes that is in tiered storage. Absent if 0.",
+     cursor_offloaded<&model::OffloadedBytes::reclaimable>},
     {"tidemark_cursor_mark_delete_ledger_id", "Ledger ID of the cursor's mark-delete position.",
      mark_delete<&model::Position::ledger_id>},
     {"tidemark_cursor_mark_delete_entry_id",
@@ -100,11 +125,15 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
      mark_delete<&model::Position::entry_id>},
     {"tidemark_topic_reclaimable_bytes", "Bytes freed by deleting all abandoned and unused subscriptions of the topic.",
      per_topic<&TopicSum::reclaimable_bytes>},
+    {"tidemark_topic_reclaimable_offloaded_bytes",
+     "Part of tidemark_topic_reclaimable_bytes that is in tiered storage. Absent if 0.", topic_offloaded},
     {"tidemark_topic_subscriptions", "Number of durable subscriptions on a topic that has findings.",
      per_topic<&TopicSum::subscriptions>},
     {"tidemark_group_reclaimable_bytes",
      "Lower bound on the bytes freed by deleting all abandoned and unused subscriptions of the group.",
      group_reclaimable},
+    {"tidemark_group_reclaimable_offloaded_bytes",
+     "Part of tidemark_group_reclaimable_bytes that is in tiered storage. Absent if 0.", group_offloaded},
     {"tidemark_group_subscriptions",
      "Abandoned and unused subscriptions that are not silenced. A subscription on a partitioned topic counts once.",
      group_subscriptions},

@@ -86,6 +86,18 @@ void per_namespace(Samples& out, const MetricSource& source) {
   for (const auto& [ns, sum] : source.sums.namespaces) out.add(source.namespace_labels(ns), sum.*field);
 }
 
+template <auto part>
+void pinned_part(Samples& out, const MetricSource& source) {
+  for (const auto& [ns, sum] : source.sums.namespaces)
+    out.add(source.namespace_labels(ns), split_storage(sum.pinned_bytes, sum.offloaded.pinned).*part);
+}
+
+template <auto part>
+void reclaimable_part(Samples& out, const MetricSource& source) {
+  for (const auto& [ns, sum] : source.sums.namespaces)
+    out.add(source.namespace_labels(ns), split_storage(sum.reclaimable_bytes, sum.offloaded.reclaimable).*part);
+}
+
 void oldest_abandoned(Samples& out, const MetricSource& source) {
   for (const auto& [ns, sum] : source.sums.namespaces)
     out.add(source.namespace_labels(ns), seconds(sum.oldest_abandoned_ms));
@@ -139,16 +151,31 @@ constexpr auto kNamespaceFamilies = std::to_array<FamilyDefinition>({
      sum_loaded_topics<publish_throughput>},
     {"tidemark_namespace_pinned_bytes", "Bytes pinned by the slowest cursor of each topic in the namespace.",
      per_namespace<&NamespaceSum::pinned_bytes>},
+    {"tidemark_namespace_pinned_bookie_bytes", "Part of tidemark_namespace_pinned_bytes that is on the bookies.",
+     pinned_part<&StorageSplit::bookie>},
+    {"tidemark_namespace_pinned_offloaded_bytes", "Part of tidemark_namespace_pinned_bytes that is in tiered storage.",
+     pinned_part<&StorageSplit::offloaded>},
     {"tidemark_namespace_reclaimable_bytes",
      "Bytes freed by deleting all abandoned and unused subscriptions of the namespace.",
      per_namespace<&NamespaceSum::reclaimable_bytes>},
+    {"tidemark_namespace_reclaimable_bookie_bytes",
+     "Part of tidemark_namespace_reclaimable_bytes that is on the bookies.", reclaimable_part<&StorageSplit::bookie>},
+    {"tidemark_namespace_reclaimable_offloaded_bytes",
+     "Part of tidemark_namespace_reclaimable_bytes that is in tiered storage.",
+     reclaimable_part<&StorageSplit::offloaded>},
     {"tidemark_namespace_held_bytes", "Bytes that are still stored although no durable cursor pins them.", held_bytes},
     {"tidemark_namespace_removed_reclaimable_bytes",
      "Bytes expected to be freed by the abandoned and unused subscriptions deleted in the last 24 hours.",
      removed_bytes<&model::RemovedCursor::removed_reclaimable_bytes>},
+    {"tidemark_namespace_removed_reclaimable_offloaded_bytes",
+     "Part of tidemark_namespace_removed_reclaimable_bytes that is in tiered storage.",
+     removed_bytes<&model::RemovedCursor::removed_reclaimable_offloaded_bytes>},
     {"tidemark_namespace_removed_freed_bytes",
      "Bytes freed so far by the abandoned and unused subscriptions deleted in the last 24 hours.",
      removed_bytes<&model::RemovedCursor::freed_bytes>},
+    {"tidemark_namespace_removed_freed_offloaded_bytes",
+     "Part of tidemark_namespace_removed_freed_bytes that is in tiered storage.",
+     removed_bytes<&model::RemovedCursor::freed_offloaded_bytes>},
     {"tidemark_namespace_removed_freed_open_bytes",
      "Part of tidemark_namespace_removed_freed_bytes that was in the open ledgers of deleted topics.",
      removed_bytes<&model::RemovedCursor::freed_open_bytes>},

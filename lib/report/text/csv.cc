@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "formats/text/utf8.h"
+#include "report/logical.h"
 #include "report/summaries.h"
 
 namespace tidemark::report {
@@ -19,7 +20,9 @@ constexpr std::string_view kHeader =
     "age_low_seconds,age_high_seconds,evidence,mark_delete_ledger_id,mark_delete_entry_id,last_confirmed_ledger_id,"
     "last_confirmed_entry_id,consumers,backlog_entries,pinned_entries,pinned_bytes,reclaimable_bytes,"
     "topic_reclaimable_bytes,reclaimable_shared_with_count,hole_first_ledger_id,hole_first_entry_id,hole_entries,"
-    "hole_holder,stale,summary,exception,exception_until_ms";
+    "hole_holder,stale,summary,exception,exception_until_ms,pinned_bookie_bytes,pinned_offloaded_bytes,"
+    "reclaimable_bookie_bytes,reclaimable_offloaded_bytes,topic_reclaimable_bookie_bytes,"
+    "topic_reclaimable_offloaded_bytes";
 
 // Appends comma-separated fields to a string. Use text() for untrusted values; raw() does not escape.
 class Row {
@@ -38,6 +41,7 @@ class Row {
   Row& number(const std::optional<Number>& value) {
     return raw(value ? fmt::format("{}", *value) : "");
   }
+  Row& split(const StorageSplit& bytes) { return number(bytes.bookie).number(bytes.offloaded); }
   Row& seconds(const std::optional<std::int64_t>& ms) {
     return raw(ms ? fmt::format("{}", static_cast<double>(*ms) / 1000) : "");
   }
@@ -75,6 +79,10 @@ void write_row(std::string& out, TimeMs at, const model::CursorVerdict& cursor, 
   row.raw(cursor.stale ? "true" : "false").text(summary);
   row.text(cursor.silence ? cursor.silence->reason : std::string_view{});
   row.number(cursor.silence ? cursor.silence->until_ms : std::nullopt);
+  const auto offloaded = offloaded_of(cursor);
+  row.split(split_storage(cursor.pinned_bytes, offloaded.pinned));
+  row.split(split_storage(cursor.reclaimable_bytes, offloaded.reclaimable));
+  row.split(split_storage(cursor.topic_reclaimable_bytes, offloaded.topic_reclaimable));
   out += kLineEnd;
 }
 

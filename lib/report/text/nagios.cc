@@ -58,6 +58,12 @@ std::string performance_data(const model::Evaluation& evaluation, const Overview
   add("findings_warning", std::to_string(count_of(evaluation, model::Severity::kWarning)));
   add("findings_info", std::to_string(count_of(evaluation, model::Severity::kInfo)));
   add("topics_unknown", std::to_string(evaluation.coverage.unknown));
+  const auto add_split = [&add](const std::string& name, const StorageSplit& split) {
+    add(name + "_bookie_bytes", performance_value(split.bookie, "B"));
+    add(name + "_offloaded_bytes", performance_value(split.offloaded, "B"));
+  };
+  add_split("pinned", split_storage(overview.pinned_bytes, overview.offloaded.pinned));
+  add_split("reclaimable", split_storage(overview.reclaimable_bytes, overview.offloaded.reclaimable));
   return text;
 }
 

@@ -41,7 +41,8 @@ TableRow row_of(const GroupRow& group, const TableOptions& options) {
   row.names = {std::string(group.group), std::string(group.ns)};
   row.values = {std::to_string(group.members), age_text(group), bytes_text(group.pinned_bytes),
                 bytes_text(group.reclaimable_bytes), model::name_of(group.origin)};
-  if (group.counts.size() > 1 || group.topics.size() > 1 || group.silenced > 0 || group.owner)
+  if (group.counts.size() > 1 || group.topics.size() > 1 || group.silenced > 0 || group.owner ||
+      group.offloaded.pinned > 0)
     row.notes = {members_text(group)};
   row.notes.push_back(group_topics_text(group, options));
   return row;
@@ -100,6 +101,11 @@ TableRow row_of(const model::RemovedCursor& removed, const TableOptions& options
   row.names = {topic_text(removed.topic, options), removed.cursor};
   row.values = {bytes_text(removed.removed_reclaimable_bytes), bytes_text(removed.freed_bytes),
                 bytes_text(removed.freed_open_bytes)};
+  if (const auto offloaded = removed.removed_reclaimable_offloaded_bytes.value_or(0); offloaded > 0) {
+    row.notes.emplace_back() =
+        fmt::format("Expected {}; freed {}.", bytes_text(removed.removed_reclaimable_bytes, offloaded),
+                    bytes_text(removed.freed_bytes, removed.freed_offloaded_bytes.value_or(0)));
+  }
   return row;
 }
 

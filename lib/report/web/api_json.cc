@@ -56,12 +56,25 @@ void write_hole(JsonWriter& json, const model::SharedOptional<model::Hole>& hole
   json.end_object();
 }
 
+void write_split(JsonWriter& json, std::string_view bookie_key, std::string_view offloaded_key,
+                 const StorageSplit& bytes) {
+  json.member(bookie_key, bytes.bookie);
+  json.member(offloaded_key, bytes.offloaded);
+}
+
 void write_bytes(JsonWriter& json, const model::CursorVerdict& cursor) {
   json.member("backlog_entries", cursor.backlog_entries.get());
   json.member("pinned_entries", cursor.pinned_entries.get());
   json.member("pinned_bytes", cursor.pinned_bytes.get());
   json.member("reclaimable_bytes", cursor.reclaimable_bytes.get());
   json.member("topic_reclaimable_bytes", cursor.topic_reclaimable_bytes.get());
+  const auto offloaded = offloaded_of(cursor);
+  write_split(json, "pinned_bookie_bytes", "pinned_offloaded_bytes",
+              split_storage(cursor.pinned_bytes, offloaded.pinned));
+  write_split(json, "reclaimable_bookie_bytes", "reclaimable_offloaded_bytes",
+              split_storage(cursor.reclaimable_bytes, offloaded.reclaimable));
+  write_split(json, "topic_reclaimable_bookie_bytes", "topic_reclaimable_offloaded_bytes",
+              split_storage(cursor.topic_reclaimable_bytes, offloaded.topic_reclaimable));
   json.key("reclaimable_shared_with");
   json.begin_array();
   for (const auto& name : tied_with(cursor)) json.value(name);
@@ -177,6 +190,11 @@ void write_removed(JsonWriter& json, const std::vector<model::RemovedCursor>& re
     json.member("removed_reclaimable_bytes", cursor.removed_reclaimable_bytes);
     json.member("freed_bytes", cursor.freed_bytes);
     json.member("freed_open_bytes", cursor.freed_open_bytes);
+    write_split(
+        json, "removed_reclaimable_bookie_bytes", "removed_reclaimable_offloaded_bytes",
+        split_storage(cursor.removed_reclaimable_bytes, cursor.removed_reclaimable_offloaded_bytes.value_or(0)));
+    write_split(json, "freed_bookie_bytes", "freed_offloaded_bytes",
+                split_storage(cursor.freed_bytes, cursor.freed_offloaded_bytes.value_or(0)));
     json.end_object();
   }
   json.end_array();

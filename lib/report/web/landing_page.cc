@@ -43,8 +43,8 @@ std::vector<Cell> group_cells(const GroupRow& group) {
           {"Namespace", std::string(group.ns)},
           {"Count", std::to_string(group.members), "number"},
           {"Age", age_text(group), "number"},
-          {"Pinned", bytes_text(group.pinned_bytes), "number"},
-          {"Reclaimable", bytes_text(group.reclaimable_bytes), "number"},
+          {"Pinned", bytes_text(group.pinned_bytes, group.offloaded.pinned), "number"},
+          {"Reclaimable", bytes_text(group.reclaimable_bytes, group.offloaded.reclaimable), "number"},
           {"Origin", model::name_of(group.origin)}};
 }
 

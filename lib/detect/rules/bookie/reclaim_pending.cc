@@ -57,9 +57,11 @@ void pending_after_removals(const ClusterContext& c, std::int64_t bookies_with_g
   auto& finding = out.add(c.snapshot.cluster);
   finding.level = model::Level::kCluster;
   std::int64_t to_free = 0;
+  std::int64_t offloaded = 0;
   std::int64_t freed = 0;
   for (const auto& [topic, first] : removals.by_topic) {
     to_free += *first->removed_reclaimable_bytes;
+    offloaded += first->removed_reclaimable_offloaded_bytes.value_or(0);
     freed += first->freed_bytes.value_or(0);
     finding.since_ms = std::min(finding.since_ms.value_or(first->removed_ms), first->removed_ms);
   }
@@ -67,7 +69,7 @@ void pending_after_removals(const ClusterContext& c, std::int64_t bookies_with_g
   for (const auto& bookie : c.snapshot.bookies) live += bookie.live_bytes.value_or(0);
   const bool trimmed = freed >= to_free;
   finding.summary = fmt::format("Removing {} should free {}. {}", counted(removals.subscriptions, "subscription"),
-                                format_bytes(to_free),
+                                format_stored_bytes(to_free, offloaded),
                                 trimmed ? "Brokers have deleted the ledgers, and bookies are reclaiming the space."
                                         : fmt::format("Brokers have deleted {} so far.", format_bytes(freed)));
   finding.evidence = {{"cause", std::string_view(trimmed ? "reclaiming" : "trim")},
@@ -77,6 +79,7 @@ void pending_after_removals(const ClusterContext& c, std::int64_t bookies_with_g
                       {"freed_bytes", freed},
                       {"live_bytes_on_bookies", live},
                       {"bookies_with_garbage", bookies_with_garbage}};
+  if (offloaded > 0) finding.evidence.emplace_back("to_free_offloaded_bytes", offloaded);
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {

@@ -40,7 +40,7 @@ std::string_view only_group(std::span<const model::CursorVerdict> cursors) {
 std::int64_t physical_bytes(const ClusterContext& c, const model::CursorVerdict& verdict) {
   const auto* topic = model::find_topic(c.snapshot, verdict.topic.view());
   if (topic == nullptr) return 0;
-  const auto bytes = verdict.topic_reclaimable_bytes.value_or(0) - offloaded_bytes(*topic);
+  const auto bytes = verdict.topic_reclaimable_bytes.value_or(0) - offloaded_of(verdict).topic_reclaimable;
   return std::max<std::int64_t>(0, bytes) *
          std::max<std::int64_t>(1, model::write_quorum_of(c.snapshot, *topic).value.value_or(1));
 }

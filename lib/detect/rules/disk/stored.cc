@@ -77,6 +77,8 @@ std::optional<std::int64_t> total_of(const model::TopicView& topic) {
 }
 
 void add(const model::TopicView& topic, std::span<const model::CursorVerdict> cursors, Sums& sums) {
+  // A shadow topic reports the ledgers of its source topic.
+  if (!topic.shadow_source.empty() || (!cursors.empty() && cursors.front().on_shadow_topic)) return;
   ++sums.topics;
   const auto reported = total_of(topic);
   if (!reported) {

@@ -43,16 +43,19 @@ constexpr Cause kPendingTrim{"pending_trim", Severity::kInfo, false,
 
 // Adds `bytes` to the namespace's total of acknowledged data still stored for `cause`. Also reports a finding, unless
 // the size is small or the cause is normal and not configured to be reported. `facts` adds evidence to the finding.
+// `offloaded` is the part of `bytes` that is in tiered storage.
 template <class Facts>
-void report(const TopicContext& c, const Cause& cause, std::int64_t bytes, Facts facts, RuleOutput& out) {
+void report(const TopicContext& c, const Cause& cause, std::int64_t bytes, Facts facts, RuleOutput& out,
+            std::int64_t offloaded = 0) {
   if (bytes <= 0) return;
   out.measurements.held_by_namespace[c.topic.ns][cause.name] += bytes;
   if (bytes < c.thresholds.held_min_bytes) return;
   if (cause.expected && !c.thresholds.report_gauges) return;
   auto& finding = out.add_topic(c.topic);
   finding.severity = cause.severity;
-  finding.summary = fmt::format("{} {}", format_bytes(bytes), cause.text);
+  finding.summary = fmt::format("{} {}", format_stored_bytes(bytes, offloaded), cause.text);
   finding.evidence = {{"cause", std::string(cause.name)}, {"bytes", bytes}};
+  if (offloaded > 0) finding.evidence.emplace_back("offloaded_bytes", offloaded);
   facts(finding.evidence);
 }
 
@@ -108,7 +111,7 @@ void retained(const TopicContext& c, const retention::Unpinned& held, RuleOutput
     evidence.emplace_back("retention_megabytes", retention.value->megabytes);
     evidence.emplace_back("retention_source", std::string(model::name_of(retention.source)));
   };
-  report(c, kRetention, held.retained, facts, out);
+  report(c, kRetention, held.retained, facts, out, held.retained_offloaded);
 }
 
 // Returns a reader that has not yet passed `ledger`, or nullptr.
@@ -165,7 +168,7 @@ void unloaded(const TopicContext& c, const retention::Unpinned& held, RuleOutput
   const auto facts = [&](model::Evidence& evidence) {
     if (c.topic.absent_at_ms != 0) evidence.emplace_back("not_loaded_at_ms", c.topic.absent_at_ms);
   };
-  report(c, kUnloaded, held.deletable, facts, out);
+  report(c, kUnloaded, held.deletable, facts, out, held.deletable_offloaded);
 }
 
 // Names the durable cursors that are on the last entry of a closed ledger that no cursor needs.
