@@ -83,7 +83,7 @@ VARIABLES = [variable("cluster", "tidemark_snapshot_timestamp_seconds", "pulsar_
 
 def reclaimable_storage():
     return stat_panel("Reclaimable storage", "Storage freed by deleting all abandoned and unused subscriptions that are not silenced. "
-                      "Replicas are not counted.", total("namespace_reclaimable_bytes"), "bytes")
+                      "Includes tiered storage. Replicas are not counted.", total("namespace_reclaimable_bytes"), "bytes")
 
 
 def abandoned_subscriptions():
@@ -139,6 +139,8 @@ def overview():
         [table_panel("Worst namespaces", "Namespaces sorted by reclaimable storage. Click a namespace to see its subscriptions.",
                      {"pulsar_namespace": "Namespace"},
                      Query("Reclaimable", total("namespace_reclaimable_bytes", BY_NAMESPACE), "bytes"),
+                     Query("On bookies", total("namespace_reclaimable_bookie_bytes", BY_NAMESPACE), "bytes"),
+                     Query("Offloaded", total("namespace_reclaimable_offloaded_bytes", BY_NAMESPACE), "bytes"),
                      Query("Pinned", total("namespace_pinned_bytes", BY_NAMESPACE), "bytes"),
                      Query("Abandoned", ABANDONED), Query("Oldest cursor", cursor_age, "s")),
          graph_panel("Reclaimable storage by namespace", "The ten namespaces in which a cleanup would free the most storage.",
@@ -162,6 +164,7 @@ def namespace():
                      {"topic": "Topic", "subscription": "Subscription", "state": "State"},
                      Query("Pinned", per_cursor("pinned_bytes"), "bytes"),
                      Query("Reclaimable", per_cursor("reclaimable_bytes"), "bytes"),
+                     Query("Of which offloaded", per_cursor("reclaimable_offloaded_bytes") + " or 0 * " + per_cursor("reclaimable_bytes"), "bytes"),
                      Query("Inactive for at least", per_cursor("age_seconds"), "s"),
                      Query("Backlog entries", per_cursor("backlog_entries")),
                      Query("Time in state", "time() - " + per_cursor("state_since_timestamp_seconds", f"{BY_CURSOR}, state"), "s"))],
@@ -172,6 +175,8 @@ def namespace():
         [table_panel("Groups", "Abandoned and unused subscriptions, grouped by name with the generated part replaced by *. "
                      "Silenced subscriptions are not counted.", {"pulsar_namespace": "Namespace", "group": "Group"},
                      Query("Reclaimable at least", total("group_reclaimable_bytes", BY_GROUP), "bytes"),
+                     Query("Of which offloaded", total("group_reclaimable_offloaded_bytes", BY_GROUP) + " or 0 * "
+                           + total("group_reclaimable_bytes", BY_GROUP), "bytes"),
                      Query("Subscriptions", leftover_count(BY_GROUP))),
          table_panel("Owners", "Abandoned and unused subscriptions by owner. The owner is empty if it is unknown. "
                      "Silenced subscriptions are not counted.",
@@ -182,9 +187,11 @@ def namespace():
                      "previous 24 hours. Bookie disk usage falls later, after garbage collection and compaction.",
                      Query("Expected", total("namespace_removed_reclaimable_bytes"), "bytes"),
                      Query("Freed", total("namespace_removed_freed_bytes"), "bytes")),
-         graph_panel("Pinned and reclaimable storage", "Both fall after a cleanup. If they rise again, a client is still leaking subscriptions.",
-                     Query("Pinned", total("namespace_pinned_bytes"), "bytes"),
-                     Query("Reclaimable", total("namespace_reclaimable_bytes"), "bytes")),
+         graph_panel("Pinned and reclaimable storage", "These fall after a cleanup. If they rise again, a client is still leaking subscriptions.",
+                     Query("Pinned on bookies", total("namespace_pinned_bookie_bytes"), "bytes"),
+                     Query("Pinned in tiered storage", total("namespace_pinned_offloaded_bytes"), "bytes"),
+                     Query("Reclaimable on bookies", total("namespace_reclaimable_bookie_bytes"), "bytes"),
+                     Query("Reclaimable in tiered storage", total("namespace_reclaimable_offloaded_bytes"), "bytes")),
          graph_panel("Storage held for other reasons", "Storage that no durable cursor pins, by cause. Deleting subscriptions does not free it.",
                      Query("{{cause}}", total("namespace_held_bytes", "cause"), "bytes"), stacked=True)])
 

@@ -78,6 +78,8 @@ groups:
             space.
             {{- with printf `sum(tidemark_group_reclaimable_bytes{pulsar_cluster=%q,pulsar_namespace=%q,group=%q})` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query }}
             Unsubscribing would free {{ . | first | value | humanize1024 }}B.{{ end }}
+            {{- with printf `sum(tidemark_group_reclaimable_offloaded_bytes{pulsar_cluster=%q,pulsar_namespace=%q,group=%q})` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query }}
+            Of that, {{ . | first | value | humanize1024 }}B is in tiered storage.{{ end }}
             {{- with printf `topk(1, tidemark_topic_reclaimable_bytes{pulsar_cluster=%q,pulsar_namespace=%q} > 0)` $labels.pulsar_cluster $labels.pulsar_namespace | query }}
             Worst topic in the namespace: {{ . | first | label "topic" }} ({{ . | first | value | humanize1024 }}B).{{ end }}
           runbook_url: https://runbooks.example.com/tidemark/abandoned.md#abandoned

@@ -48,6 +48,8 @@ int normalized_status(Endpoint endpoint, int status) {
 // HTTP 404 is normal for a topic that was just deleted, and for a bookie whose admin API is disabled.
 bool is_expected(const inventory::Request& request, int status) {
   const auto endpoint = request.endpoint;
+  if (endpoint == Endpoint::kTopicRetention || endpoint == Endpoint::kTopicTtl)
+    return status == 200 || inventory::means_no_topic_policy(status);
   if (normalized_status(endpoint, status) != 404) return status == 200;
   if (request.target == model::Target::kBookie) return endpoint != Endpoint::kBookieMetrics;
   return endpoint == Endpoint::kStats || endpoint == Endpoint::kInternalStats || is_metadata(endpoint);

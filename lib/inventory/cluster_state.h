@@ -14,6 +14,7 @@
 #include "inventory/options.h"
 #include "inventory/topics/list_check.h"
 #include "inventory/topics/topic_cache.h"
+#include "inventory/topics/topic_policy_cache.h"
 #include "inventory/topology.h"
 
 namespace tidemark::inventory {
@@ -36,7 +37,7 @@ struct ClusterState {
   ClockOffset clocks;
   Bookies bookies;
   ListCheck list_check;
-  std::map<std::string, model::TopicPolicies, std::less<>> topic_policies;
+  TopicPolicyCache topic_policies;
 
   TimeMs now = 0;  // start of the current poll
   TimeMs previous_poll_ms = 0;

@@ -91,14 +91,6 @@ Result<void> ingest_topology(ClusterState& state, const model::Exchange& exchang
   }
 }
 
-// HTTP 204 or an empty body means that the topic does not override the policy.
-Result<void> ingest_topic_policy(ClusterState& state, const model::Exchange& exchange, const pulsar::Route& route) {
-  if (exchange.status != 200 && exchange.status != 204) return {};
-  const auto name = model::parse_topic(route.topic);
-  if (!name || !state.options.filter.matches_topic(route.topic)) return {};
-  return pulsar::decode_topic_policy(route.endpoint, exchange.body, state.topic_policies[std::string(name->parent)]);
-}
-
 Result<void> ingest_partition_count(ClusterState& state, const model::Exchange& exchange, const pulsar::Route& route) {
   const auto record = [&](const pulsar::PartitionedMetadata& metadata) {
     state.list_check.ingest_count(route.ns, route.topic, metadata.partitions, state.now);
@@ -190,9 +182,12 @@ Result<void> Inventory::ingest(const model::Exchange& exchange) {
   switch (route.endpoint) {
     case Endpoint::kStats:
     case Endpoint::kInternalStats:
-    case Endpoint::kInternalInfo:
+    case Endpoint::kInternalInfo: {
       state_.ledger_scan.on_topic_response(route, exchange.status);
-      return ingester_.ingest(exchange, route);
+      auto result = ingester_.ingest(exchange, route);
+      if (scheduler_ && exchange.status == 200) scheduler_->queue_policies(route, exchange.name);
+      return result;
+    }
     case Endpoint::kPartitions:
       return ingest_partition_count(state_, exchange, route);
     case Endpoint::kSchemaMetadata:
@@ -201,7 +196,7 @@ Result<void> Inventory::ingest(const model::Exchange& exchange) {
     case Endpoint::kTopicTtl:
     case Endpoint::kTopicQuotas:
     case Endpoint::kTopicCompaction:
-      return ingest_topic_policy(state_, exchange, route);
+      return state_.topic_policies.ingest(exchange, route);
     default: {
       auto result = ingest_topology(state_, exchange, route);
       state_.topology.on_result(exchange, result.has_value());

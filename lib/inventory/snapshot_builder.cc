@@ -62,7 +62,7 @@ std::shared_ptr<model::Snapshot> build_snapshot(ClusterState& state) {
   snapshot->version = state.topology.version();
   snapshot->namespaces = state.topology.namespaces();
   snapshot->defaults = state.topology.defaults();
-  snapshot->topic_policies = state.topic_policies;
+  snapshot->topic_policies = state.topic_policies.resolve(state.topology);
   snapshot->clock_offset = state.clocks.value();
   snapshot->clock_measured = state.clocks.measured();
   snapshot->brokers = state.brokers.views(state.clocks);

@@ -85,7 +85,9 @@ const char* name_of(PolicySource source) { return kSources[static_cast<std::size
 
 Policy<Retention> retention_of(const Snapshot& snapshot, const TopicView& topic) {
   const auto& ns = namespace_of(snapshot, topic);
-  return first_of(topic_policies_of(snapshot, topic).retention, ns, ns.retention, snapshot.defaults.retention);
+  const auto& own = topic_policies_of(snapshot, topic);
+  if (own.retention_unknown) return {};
+  return first_of(own.retention, ns, ns.retention, snapshot.defaults.retention);
 }
 
 Policy<std::int64_t> ttl_seconds_of(const Snapshot& snapshot, const TopicView& topic) {

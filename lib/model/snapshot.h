@@ -116,6 +116,7 @@ struct TopicPolicies {
   std::optional<std::int64_t> ttl_seconds;
   std::optional<std::int64_t> compaction_threshold_bytes;
   std::optional<BacklogQuota> quota;
+  bool retention_unknown = false;  // the request for the retention policy is pending or has failed
 };
 
 enum class Loaded { kUnknown, kYes, kNo };

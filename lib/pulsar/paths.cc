@@ -263,9 +263,14 @@ bool requests_earliest_time(std::string_view path) { return path.find(kEarliest)
 std::string internal_stats_path(std::string_view topic) { return topic_path(topic, "internalStats"); }
 std::string internal_info_path(std::string_view topic) { return topic_path(topic, "internal-info"); }
 std::string partitions_path(std::string_view topic) { return topic_path(topic, "partitions"); }
-std::string topic_policy_path(std::string_view topic, Endpoint policy) {
+PolicyQuery policy_query_of(std::string_view path) {
+  if (path.find("isGlobal=true") != std::string_view::npos) return PolicyQuery::kGlobal;
+  return path.find("applied=true") != std::string_view::npos ? PolicyQuery::kApplied : PolicyQuery::kLocal;
+}
+std::string topic_policy_path(std::string_view topic, Endpoint policy, PolicyQuery query) {
+  constexpr std::array kQueries{"", "?applied=true", "?isGlobal=true"};
   for (const auto& [endpoint, resource] : kTopicPolicies) {
-    if (policy == endpoint) return topic_path(topic, resource);
+    if (policy == endpoint) return topic_path(topic, resource) + kQueries.at(static_cast<std::size_t>(query));
   }
   return {};
 }

@@ -25,7 +25,7 @@ enum class Endpoint {
   kInternalInfo,
   kPartitions,      // partition count of a topic
   kSchemaMetadata,  // schema ledgers of a topic; Pulsar 4.0+
-  // The next four are topic-level policies. Tidemark never requests them, but decodes them if a recording has them.
+  // The next four are topic-level policies. Quotas and compaction thresholds are only read from recordings.
   kTopicRetention,
   kTopicTtl,
   kTopicQuotas,
@@ -76,8 +76,15 @@ std::string internal_stats_path(std::string_view topic);
 std::string internal_info_path(std::string_view topic);
 // Path of a topic's partition count. Requesting it does not auto-create the topic.
 std::string partitions_path(std::string_view topic);
+// Which value a topic policy request returns.
+enum class PolicyQuery {
+  kLocal,    // the topic's own policy in this cluster, if any
+  kApplied,  // the same, or else the policy of the namespace or broker
+  kGlobal,   // the topic's policy for all replicated clusters, if any
+};
+PolicyQuery policy_query_of(std::string_view path);
 // Path of the topic-level policy that `policy` selects. For a partition, pass the name of the partitioned topic.
-std::string topic_policy_path(std::string_view topic, Endpoint policy);
+std::string topic_policy_path(std::string_view topic, Endpoint policy, PolicyQuery query = PolicyQuery::kLocal);
 std::string schema_metadata_path(std::string_view topic);
 std::string bookies_path();
 std::string bookie_metrics_path();

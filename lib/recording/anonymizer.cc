@@ -116,7 +116,7 @@ std::string Anonymizer::path(std::string_view path) {
     case Endpoint::kTopicTtl:
     case Endpoint::kTopicQuotas:
     case Endpoint::kTopicCompaction:
-      return pulsar::topic_policy_path(topic(), route.endpoint);
+      return pulsar::topic_policy_path(topic(), route.endpoint, pulsar::policy_query_of(path));
     case Endpoint::kBookies:
       return pulsar::bookies_path();
     case Endpoint::kBookieMetrics:

@@ -14,6 +14,7 @@ CLUSTER = "fake"
 DAY = 86400
 BROKER_STATS = "/admin/v2/broker-stats/topics"
 LOADED_TOPICS = "/admin/v2/broker-stats/bookieops"
+INHERITED = {"retention": {"retentionTimeInMinutes": 0, "retentionSizeInMB": 0}, "messageTTL": 0}
 
 
 def topic_name(local, ns=NAMESPACE):
@@ -80,6 +81,7 @@ class Topic:
     def __init__(self, local, *subscriptions, first_ledger=10, ns=NAMESPACE, parked=False):
         self.local, self.first, self.ns, self.parked = local, first_ledger, ns, parked
         self.subscriptions = list(subscriptions)
+        self.policies = {}  # topic-level "retention" and "messageTTL"
 
     @property
     def name(self):
@@ -307,6 +309,10 @@ class Broker:
             for endpoint, make in endpoints.items():
                 if path == topic_path(item.local, endpoint, item.ns):
                     return 200, "application/json", json.dumps(make()).encode()
+        parent, _, policy = path.rpartition("/")
+        for item in self.topics if policy in INHERITED else []:
+            if parent + "/" == topic_path(item.local.partition("-partition-")[0], "", item.ns):
+                return 200, "application/json", json.dumps(item.policies.get(policy, INHERITED[policy])).encode()
         return 404, "application/json", b'{"reason":"no such thing"}'
 
     def _handle(self, handler):

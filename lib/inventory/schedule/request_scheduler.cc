@@ -34,6 +34,7 @@ std::vector<Request> RequestScheduler::broker_stats_requests() const {
 }
 
 void RequestScheduler::rebuild_queues() {
+  policies_.begin_poll();
   inspections_.clear();
   for (auto* queue : {&infos_, &schemas_, &partitions_}) queue->clear();
   sweep_.rebuild();
@@ -41,6 +42,10 @@ void RequestScheduler::rebuild_queues() {
     queue_candidates();
     queue_infos();
   }
+  // An empty __change_events topic makes the policy requests of its namespace unnecessary, so inspect it first.
+  for (auto& [broker, queue] : inspections_)
+    std::ranges::stable_partition(queue, [](const auto* entry) { return entry->system; });
+
   // A one-time scan neither samples healthy topics nor checks partition counts. Both need later polls to compare with.
   if (!state_.options.single_scan) {
     queue_healthy_samples();
@@ -140,10 +145,12 @@ bool RequestScheduler::needs_backlog_age(const TopicCacheEntry& entry) const {
   const auto version = model::parse_version(topology.version());
   const auto ns = topology.namespaces().find(entry.ns);
   if (!version || *version < model::Version{2, 10, 0} || ns == topology.namespaces().end()) return false;
-  return model::ttl_seconds_of(ns->second, topology.defaults()).value.value_or(0) > 0;
+  const auto inherited = model::ttl_seconds_of(ns->second, topology.defaults()).value.value_or(0);
+  return state_.topic_policies.ttl_seconds(model::parse_topic(entry.name)->parent).value_or(inherited) > 0;
 }
 
 std::vector<Request> RequestScheduler::next_inspection(const std::string& broker) {
+  if (auto policies = policies_.take_for(broker); !policies.empty()) return policies;
   if (state_.access.is_per_topic()) return next_in_sweep();
   auto& queue = inspections_[broker];
   if (queue.empty() || is_paused(broker)) return {};
@@ -208,6 +215,7 @@ std::vector<Request> RequestScheduler::inspection_of(const TopicCacheEntry& entr
 }
 
 std::optional<Request> RequestScheduler::next_metadata_request() {
+  if (auto policy = policies_.take_for_any_broker()) return policy;
   const auto pop = [&](std::deque<std::string>& topics, Endpoint endpoint, auto path_of) {
     Request request{endpoint, model::Target::kBroker, state_.options.seed, path_of(topics.front())};
     topics.pop_front();

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "inventory/cluster_state.h"
+#include "inventory/schedule/policy_requests.h"
 #include "inventory/schedule/request.h"
 #include "inventory/schedule/topic_sweep.h"
 
@@ -33,6 +34,9 @@ class RequestScheduler {
   void rebuild_queues();
   // Queues the requests that the ledger scan is waiting for.
   void queue_ledger_references();
+  // Queues the topic policy requests that a per-topic response from `broker` calls for. next_inspection() and
+  // next_metadata_request() return them ahead of other requests.
+  void queue_policies(const pulsar::Route& route, const std::string& broker) { policies_.queue_after(route, broker); }
 
   // The internalStats and stats requests for the broker's next topic, to be sent in that order. Empty if no topic is
   // queued or requests to the broker are paused.
@@ -65,6 +69,7 @@ class RequestScheduler {
   bool needs_backlog_age(const TopicCacheEntry& entry) const;
 
   ClusterState& state_;
+  PolicyRequests policies_{state_};
   // Topics waiting for stats and internalStats requests, by broker. The pointers stay valid because the queues are
   // rebuilt after every cache eviction.
   std::map<std::string, std::deque<const TopicCacheEntry*>> inspections_;

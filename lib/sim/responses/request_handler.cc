@@ -106,6 +106,8 @@ class Request {
     const std::string topic = "persistent://" + ns + '/' + parts_[5];
     if (parts_[6] == "internal-info") return internal_info(topic);
     if (parts_[6] == "partitions") return partitions(topic);
+    // Simulated topics have no policies of their own, as with topicLevelPoliciesEnabled=false.
+    if (parts_[6] == "retention" || parts_[6] == "messageTTL") return reason(405, "Topic level policies is disabled");
     if (parts_[6] == "stats" || parts_[6] == "internalStats" || parts_[6] == "subscriptions")
       return loaded_topic_endpoint(topic);
     return not_found();

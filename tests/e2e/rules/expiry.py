@@ -11,8 +11,9 @@ MESSAGES = 250  # two closed ledgers and an open one
 class TtlOverdue(Scenario):
     def play(self):
         kept, expiring = (self.new_topic(name, ["left"], MESSAGES) for name in ("kept", "expiring"))
-        own = f"{path_of(kept)}/messageTTL"
-        self.admin.call("POST", f"{own}?messageTTL=0")
+        # Tidemark reads global policies only in replicated namespaces, so this one imitates a broker that fails to expire messages.
+        own = f"{path_of(kept)}/messageTTL?isGlobal=true"
+        self.admin.call("POST", f"{own}&messageTTL=0")
         wait_until(lambda: self.admin.call("GET", own) == 0, "the topic policy is applied", 60)
         self.admin.set_policy(self.namespace, "messageTTL", TTL_SECONDS)
         self.expect([Finding("ttl_overdue", kept, expired=0), Finding("ttl_overdue", expiring, present=False)], polls=5)

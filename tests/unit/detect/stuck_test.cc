@@ -64,6 +64,11 @@ TEST_CASE("a hole that persists for stuck_after is reported as ack_hole") {
     bench.seen.topic.open_transactions = 1;
     CHECK(bench.state(kStart + 31 * kMinute, {101, 19}, 2) == State::kOk);
   }
+  SECTION("transactions that end do not explain the hole") {
+    bench.seen.topic.open_transactions = 1;
+    bench.seen.topic.ended_transactions = 284;
+    CHECK(bench.state(kStart + 31 * kMinute, {101, 19}, 2) == State::kAckHole);
+  }
   SECTION("replicators are also checked") {
     bench.seen.cursor.kind = model::CursorKind::kReplicator;
     CHECK(bench.state(kStart + 31 * kMinute, {101, 19}, 0) == State::kAckHole);
@@ -167,9 +172,20 @@ TEST_CASE("a subscription is stalled if nothing is dispatched despite available 
     cursor.active_consumer = "";
     CHECK(bench.state(kStart + 31 * kMinute, {101, 19}, 1) == State::kOk);
   }
+  SECTION("a short transaction neither hides nor explains a stall") {
+    REQUIRE(later().state == State::kStalled);
+    bench.seen.topic.open_transactions = 1;
+    const auto verdict = bench.poll(kStart + 31 * kMinute, {101, 19}, 1).cursors.at(0);
+    CHECK(verdict.state == State::kStalled);
+    CHECK(fact(verdict, "cause") == model::Fact{});
+  }
   SECTION("an open transaction blocks dispatch") {
     bench.seen.topic.open_transactions = 1;
     CHECK(later().state == State::kOk);
+    CHECK(bench.state(kStart + 59 * kMinute, {101, 19}, 1) == State::kOk);
+    const auto verdict = bench.poll(kStart + 60 * kMinute, {101, 19}, 1).cursors.at(0);
+    CHECK(verdict.state == State::kStalled);
+    CHECK(fact(verdict, "cause") == model::Fact{std::string_view("open_transaction")});
   }
   SECTION("a topic reload restarts the timer") {
     ++bench.seen.topic.epoch;

@@ -1,0 +1,81 @@
+#include "inventory/topics/topic_policy_cache.h"
+
+#include "model/names.h"
+#include "model/policies.h"
+#include "pulsar/cluster_responses.h"
+
+namespace tidemark::inventory {
+namespace {
+
+bool sets_no_policy(const model::TopicPolicies& own) {
+  return !own.retention && !own.ttl_seconds && !own.compaction_threshold_bytes && !own.quota;
+}
+
+void fill_unset_policies(model::TopicPolicies& own, const model::TopicPolicies& other) {
+  if (!own.retention) own.retention = other.retention;
+  if (!own.ttl_seconds) own.ttl_seconds = other.ttl_seconds;
+  if (!own.compaction_threshold_bytes) own.compaction_threshold_bytes = other.compaction_threshold_bytes;
+  if (!own.quota) own.quota = other.quota;
+}
+
+}  // namespace
+
+TopicPolicyCache::Policies& TopicPolicyCache::policies_for(pulsar::PolicyQuery query) {
+  if (query == pulsar::PolicyQuery::kGlobal) return global_;
+  return query == pulsar::PolicyQuery::kApplied ? applied_ : local_;
+}
+
+Result<void> TopicPolicyCache::ingest(const model::Exchange& exchange, const pulsar::Route& route) {
+  const auto name = model::parse_topic(route.topic);
+  // Brokers reject policy requests for a partition. That says nothing about the partitioned topic.
+  if (!name || (name->partition && exchange.status != 200)) return {};
+  const std::string topic(name->parent);
+  const auto query = pulsar::policy_query_of(exchange.path);
+  auto& stored = policies_for(query)[topic];
+  auto updated = stored;
+  auto decoded = pulsar::decode_topic_policy(route.endpoint, exchange.status == 200 ? exchange.body : "", updated);
+  const bool valid = decoded && (exchange.status == 200 || means_no_topic_policy(exchange.status));
+  if (valid) {
+    stored = updated;
+  } else {
+    failed_.insert(exchange.path);
+  }
+  if (route.endpoint == pulsar::Endpoint::kTopicRetention && query != pulsar::PolicyQuery::kGlobal)
+    retention_read_[topic] |= valid;
+  if (exchange.status == 405) disabled_ms_ = exchange.at_ms;
+  return decoded;
+}
+
+void TopicPolicyCache::erase(const std::string& topic) {
+  for (auto* policies : {&local_, &applied_, &global_}) policies->erase(topic);
+  retention_read_.erase(topic);
+}
+
+TopicPolicyCache::Policies TopicPolicyCache::resolve(const Topology& topology) {
+  for (auto& [topic, own] : applied_) {
+    const auto name = model::parse_topic(topic);
+    const auto ns = topology.namespaces().find(std::string(name ? name->ns : ""));
+    if (ns == topology.namespaces().end()) continue;
+    if (own.retention == model::retention_of(ns->second, topology.defaults()).value) own.retention.reset();
+    if (own.ttl_seconds == model::ttl_seconds_of(ns->second, topology.defaults()).value) own.ttl_seconds.reset();
+  }
+  Policies merged;
+  for (auto* policies : {&local_, &applied_, &global_}) {
+    std::erase_if(*policies, [](const auto& item) { return sets_no_policy(item.second); });
+    for (const auto& [topic, own] : *policies) fill_unset_policies(merged[topic], own);
+  }
+  for (const auto& [topic, read] : retention_read_) {
+    if (!read) merged[topic].retention_unknown = true;
+  }
+  return merged;
+}
+
+std::optional<std::int64_t> TopicPolicyCache::ttl_seconds(std::string_view topic) const {
+  for (const auto* policies : {&local_, &applied_, &global_}) {
+    const auto found = policies->find(topic);
+    if (found != policies->end() && found->second.ttl_seconds) return found->second.ttl_seconds;
+  }
+  return std::nullopt;
+}
+
+}  // namespace tidemark::inventory

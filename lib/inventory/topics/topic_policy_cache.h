@@ -1,0 +1,55 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "base/result.h"
+#include "inventory/topology.h"
+#include "model/exchange.h"
+#include "model/snapshot.h"
+#include "pulsar/paths.h"
+
+namespace tidemark::inventory {
+
+// True for the HTTP statuses of an unset policy (204), a deleted topic (404) and disabled topic policies (405).
+inline bool means_no_topic_policy(int status) { return status == 204 || status == 404 || status == 405; }
+
+// Stores the topic-level policies that brokers have reported. Topics are named without "-partition-N". Not thread-safe.
+class TopicPolicyCache {
+ public:
+  using Policies = std::map<std::string, model::TopicPolicies, std::less<>>;
+
+  // Marks the topic's retention as unknown until the first response arrives.
+  void expect_retention(const std::string& topic) { retention_read_.try_emplace(topic, false); }
+  // Stores a topic policy response. A failed request or an invalid body keeps the previous value.
+  Result<void> ingest(const model::Exchange& exchange, const pulsar::Route& route);
+  void erase(const std::string& topic);
+
+  // Returns the policies of the topics that override their namespace or whose retention is unknown. Discards applied
+  // values that equal the inherited ones, so that those topics follow later changes of their namespace.
+  Policies resolve(const Topology& topology);
+  std::optional<std::int64_t> ttl_seconds(std::string_view topic) const;
+
+  // Returns the paths of the requests that failed since the last call.
+  std::set<std::string> take_failed() { return std::exchange(failed_, {}); }
+  // The last poll in which a broker replied that topic-level policies are disabled, or 0.
+  TimeMs disabled_ms() const { return disabled_ms_; }
+
+ private:
+  Policies& policies_for(pulsar::PolicyQuery query);
+
+  Policies local_;
+  Policies applied_;
+  Policies global_;
+  std::map<std::string, bool> retention_read_;
+  std::set<std::string> failed_;
+  TimeMs disabled_ms_ = 0;
+};
+
+}  // namespace tidemark::inventory

@@ -1,0 +1,113 @@
+"""Replays recorded cases with one detail changed, including changes that must remove the finding."""
+import csv
+import json
+
+import pytest
+
+from integration.cases.expectations import CASES
+from support.program import parse_metrics, run
+
+
+@pytest.fixture
+def replay(tmp_path):
+    def replay_edited(name, *arguments, output="json", extra=None, **edits):
+        """`edits` maps the last segment of a path to a function of (body, poll index). `extra` maps added paths to their bodies."""
+        case = next(case for case in CASES if case.name.startswith(name))
+        header, *lines = map(json.loads, case.recording.read_text().splitlines())
+        polls = sorted({line["at_ms"] for line in lines})
+        for line in lines:
+            edit = edits.get(line["path"].partition("?")[0].rpartition("/")[2])
+            if edit and line["status"] == 200:
+                edit(line["body"], polls.index(line["at_ms"]))
+        added = [dict(lines[0], path=path, body=body) for path, body in (extra or {}).items()]
+        (tmp_path / "edited.ndjson").write_text("".join(json.dumps(line) + "\n" for line in [header, *added, *lines]))
+        result = run("replay", tmp_path / "edited.ndjson", "--format", output, *case.args, *arguments)
+        return result.json() if output == "json" else result.out
+    return replay_edited
+
+
+def cursor(report, name):
+    return next(row for row in report["cursors"] if row["cursor"] == name)
+
+
+def evidence(report, rule):
+    return [finding["evidence"] for finding in report["findings"] if finding["rule"] == rule]
+
+
+@pytest.mark.parametrize("edit, causes", [
+    (lambda stats, poll: stats.update(ongoingTxnCount=2, committedTxnCount=10 * poll), ["open_transaction"]),
+    (lambda stats, _: stats["subscriptions"]["booker"].update(type="Shared"), ["open_transaction"]),
+    (lambda stats, _: stats.pop("ongoingTxnCount"), [None]),
+    (lambda stats, poll: stats.update(ongoingTxnCount=poll % 2, committedTxnCount=poll), [None]),
+    (lambda stats, _: stats["subscriptions"]["booker"]["consumers"][0].update(availablePermits=0), []),
+    (lambda stats, poll: stats["subscriptions"]["booker"].update(msgOutCounter=poll), []),
+], ids=["beside short ones", "shared", "Pulsar 2", "only short ones", "no permits", "slow consumer"])
+def test_open_transaction(replay, edit, causes):
+    assert [facts.get("cause") for facts in evidence(replay("04a-open", stats=edit), "stalled")] == causes
+
+
+def test_young_transaction_is_neither_lag_nor_stall(replay):
+    assert cursor(replay("04a-open", "--set", "detect.stuck_after=10m"), "booker")["state"] == "ok"
+
+
+def test_aborted_transactions_do_not_hide_a_hole(replay):
+    report = replay("05a-hole", stats=lambda stats, poll: stats.update(committedTxnCount=0, abortedTxnCount=poll))
+    assert cursor(report, "indexer")["state"] == "ack_hole"
+    assert cursor(report, "indexer")["hole"]["inconsistent_ranges"] is False
+
+
+def test_wrong_counter_does_not_hide_real_lag(replay):
+    report = replay("04-phantom", internalStats=lambda body, poll: body["cursors"]["sub-1"].update(markDeletePosition=f"546:{poll}"))
+    assert cursor(report, "sub-1")["state"] == "lagging"
+
+
+def test_messages_in_flight_are_not_a_wrong_counter(replay):
+    report = replay("04-phantom", stats=lambda stats, _: stats.update(msgRateIn=5000))
+    assert cursor(report, "sub-1")["state"] == "ok"
+    assert [facts["backlog_entries"] for facts in evidence(report, "counter_mismatch")] == [-2]
+
+
+def test_cursor_in_the_next_ledger_does_not_hold_the_closed_one(replay):
+    def advance(body, _):
+        body["cursors"]["sub-a"]["markDeletePosition"] = "21:-1"
+    assert [facts["cursors"] for facts in evidence(replay("07-last", internalStats=advance), "held_without_cursor")] == ["sub-b"]
+
+
+def test_stored_position_follows_the_last_cursor_ledger_write(replay):
+    report = replay("13-position", internalStats=lambda body, poll: body["cursors"]["sub-a"].update(cursorLedgerLastEntry=min(poll, 1)))
+    assert [facts["stored_position"] for facts in evidence(report, "position_not_persisted")] == ["61:150"]
+
+
+def test_every_format_separates_offloaded_bytes(replay):
+    expected = {"reclaimable_bookie_bytes": 20640, "reclaimable_offloaded_bytes": 103200,
+                "pinned_bookie_bytes": 25800, "pinned_offloaded_bytes": 103200}
+    row, = (row for row in csv.DictReader(replay("06a-off", output="csv").splitlines()) if row["cursor"] == "old-loader")
+    metrics = {name: value for name, _, value in parse_metrics(replay("06a-off", output="prometheus"))}
+    fields, nagios = cursor(replay("06a-off"), "old-loader"), replay("06a-off", output="nagios")
+    for name, value in expected.items():
+        assert fields[name] == int(row[name]) == metrics[f"tidemark_namespace_{name}"] == value
+        assert f"'{name}'={value}B" in nagios
+    assert {metrics[f"tidemark_{level}_reclaimable_offloaded_bytes"] for level in ("cursor", "topic", "group")} == {103200}
+    assert replay("06a-off", output="table").count("(20.2 KiB on bookies, 100.8 KiB offloaded)") == 2
+
+
+def test_offloaded_bytes_count_only_the_cursors_own_range(replay):
+    def add_cursor(body, _):
+        body["cursors"]["pulsar.dedup"] = dict(body["cursors"]["old-loader"], markDeletePosition="44:9")
+    report = replay("06a-off", internalStats=add_cursor)
+    assert [cursor(report, "old-loader")[f"topic_reclaimable_{part}_bytes"] for part in ("bookie", "offloaded")] == [0, 41280]
+    assert [cursor(report, "pulsar.dedup")[f"{size}_offloaded_bytes"] for size in ("pinned", "reclaimable")] == [51600, 0]
+
+
+@pytest.mark.parametrize("query", ["", "?applied=true", "?isGlobal=true"])
+def test_topic_retention_keeps_offloaded_ledgers(replay, query):
+    policy = {f"/admin/v2/persistent/acme/tier/history/retention{query}": {"retentionTimeInMinutes": -1, "retentionSizeInMB": -1}}
+    fields = cursor(replay("06a-off", extra=policy), "old-loader")
+    assert (fields["reclaimable_bytes"], fields["reclaimable_offloaded_bytes"], fields["pinned_offloaded_bytes"]) == (0, 0, 103200)
+
+
+def test_totals_count_the_ledgers_of_a_shadow_topic_once(replay):
+    report = replay("01a-shadow")
+    source = max(row["pinned_bytes"] or 0 for row in report["cursors"] if row["topic"].endswith("/quotes"))
+    assert source > 0 and cursor(report, "old-dashboard")["pinned_bytes"] > 0
+    assert f"'pinned_bytes'={source}B" in replay("01a-shadow", output="nagios")
