@@ -88,13 +88,13 @@ def test_every_format_separates_offloaded_bytes(replay):
         assert fields[name] == int(row[name]) == metrics[f"tidemark_namespace_{name}"] == value
         assert f"'{name}'={value}B" in nagios
     assert {metrics[f"tidemark_{level}_reclaimable_offloaded_bytes"] for level in ("cursor", "topic", "group")} == {103200}
-    assert replay("06a-off", output="table").count("(20.2 KiB on bookies, 100.8 KiB offloaded)") == 2
+    assert replay("06a-off", output="table").count("(20.6 kB on bookies, 103.2 kB offloaded)") == 2
 
 
 def test_offloaded_bytes_count_only_the_cursors_own_range(replay):
     def add_cursor(body, _):
         body["cursors"]["pulsar.dedup"] = dict(body["cursors"]["old-loader"], markDeletePosition="44:9")
-    report = replay("06a-off", internalStats=add_cursor)
+    report = replay("06a-off", internalStats=add_cursor, **{"internal-info": add_cursor})
     assert [cursor(report, "old-loader")[f"topic_reclaimable_{part}_bytes"] for part in ("bookie", "offloaded")] == [0, 41280]
     assert [cursor(report, "pulsar.dedup")[f"{size}_offloaded_bytes"] for size in ("pinned", "reclaimable")] == [51600, 0]
 

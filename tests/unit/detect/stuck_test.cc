@@ -30,6 +30,13 @@ Bench unsent() {
   return bench;
 }
 
+// A topic with enough entries for any backlog that the lag tests report.
+Bench long_topic() {
+  Bench bench;
+  bench.seen.topic.ledgers = model::Ledgers{{{101, 100000, 1000000, {}, false}}};
+  return bench;
+}
+
 Bench internal(model::CursorKind kind) {
   Bench bench;
   bench.seen.cursor.kind = kind;
@@ -404,7 +411,7 @@ TEST_CASE("lag detection requires a current delayed count") {
 }
 
 TEST_CASE("consumers that do not keep up are reported as lagging") {
-  Bench bench;
+  auto bench = long_topic();
   auto& cursor = bench.seen.cursor;
   bench.seen.topic.messages_in = 1000;
   cursor.backlog_entries = 600;
@@ -473,7 +480,7 @@ TEST_CASE("consumers that do not keep up are reported as lagging") {
 
 // Broker stats report the backlog every minute, but the delayed count is fetched less often.
 TEST_CASE("delayed messages published since the last topic stats do not count as lag") {
-  Bench bench;
+  auto bench = long_topic();
   auto& cursor = bench.seen.cursor;
   const auto broker_stats = [&](int minute, std::int64_t backlog) {
     cursor.backlog_entries = backlog;

@@ -23,6 +23,7 @@ Listed abandoned(int count) {
 template <typename Broken>
 std::set<std::string> poll(inventory::Inventory& inventory, TimeMs at, const Listed& topics, const Broken& broken) {
   inventory.begin_poll(at);
+  disable_topic_policies(inventory, at);
   feed_broker_stats(inventory, at, broker_stats_of(topics));
   inventory.reconcile();
   std::set<std::string> requested;

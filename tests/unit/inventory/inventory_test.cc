@@ -107,6 +107,7 @@ TEST_CASE("internal-info is refreshed for a new subscription at most once an hou
   inventory::Inventory inventory(options());
   const auto reads = [&](TimeMs at, const std::string& name) {
     inventory.begin_poll(at);
+    disable_topic_policies(inventory, at);
     feed_broker_stats(inventory, at, broker_stats_of({{kOrders, {{name, 40, 0}}}}));
     inventory.reconcile();
     if (const auto requests = inventory.scheduler().next_inspection(kBroker); !requests.empty()) {

@@ -65,6 +65,12 @@ inline void feed_broker_stats(inventory::Inventory& inventory, TimeMs at, const 
   (void)inventory.ingest(from_broker(at, pulsar::broker_stats_path(), body, status));
 }
 
+// Makes the inventory stop requesting topic policies, as a broker does that has them disabled.
+inline void disable_topic_policies(inventory::Inventory& inventory, TimeMs at) {
+  const auto path = pulsar::topic_policy_path(kOther, pulsar::Endpoint::kTopicTtl);
+  REQUIRE(inventory.ingest(from_broker(at, path, "", 405)).has_value());
+}
+
 inline std::set<std::string> inspected_topics(inventory::Inventory& inventory) {
   std::set<std::string> topics;
   for (auto requests = inventory.scheduler().next_inspection(kBroker); !requests.empty();

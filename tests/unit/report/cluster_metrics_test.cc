@@ -108,8 +108,14 @@ class ExpectedMetrics final : public prometheus::Collectable {
       return labels;
     };
     add("namespace_pinned_bytes", orders, 8810);
+    add("namespace_pinned_bookie_bytes", orders, 8810);
+    add("namespace_pinned_offloaded_bytes", orders, 0);
     add("namespace_pinned_bytes", jobs, 2000);
+    add("namespace_pinned_bookie_bytes", jobs, 2000);
+    add("namespace_pinned_offloaded_bytes", jobs, 0);
     add("namespace_reclaimable_bytes", orders, 5600);
+    add("namespace_reclaimable_bookie_bytes", orders, 5600);
+    add("namespace_reclaimable_offloaded_bytes", orders, 0);
     add("subscription_growth_per_second", orders, 2.5 / 86400);
     for (const auto& [ns, loaded_topics] : {std::pair{orders, 2}, {quiet, 0}}) {
       add("namespace_consumers", ns, 3 * loaded_topics);
@@ -263,7 +269,11 @@ TEST_CASE("control characters in names are escaped in label values") {
 }
 
 TEST_CASE("every family has a sample and no family uses a reserved label") {
-  const auto text = rendered(report_samples::snapshot(), sample_evaluation());
+  auto evaluation = sample_evaluation();
+  for (auto& cursor : evaluation.cursors) cursor.offloaded = model::OffloadedBytes{1, 1, 1};
+  for (auto& removed : evaluation.removed)
+    removed.removed_reclaimable_offloaded_bytes = removed.freed_offloaded_bytes = 1;
+  const auto text = rendered(report_samples::snapshot(), evaluation);
   const MetricsText metrics(text);
   for (const auto families : {finding_families(), cursor_families(), namespace_families(), bookie_families(),
                               poll_families(), freshness_families()}) {

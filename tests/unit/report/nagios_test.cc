@@ -72,7 +72,9 @@ TEST_CASE("the Nagios status line has performance data in base units") {
         "'abandoned'=6;;;0 'idle'=1;;;0 'unused'=1;;;0 "
         "'unacked_blocked'=0;;;0 'ack_hole'=0;;;0 'stalled'=0;;;0 'lagging'=0;;;0 'ok'=0;;;0 'pinned_bytes'=10810B;;;0 "
         "'reclaimable_bytes'=5600B;;;0 "
-        "'findings_critical'=0;;;0 'findings_warning'=5;;;0 'findings_info'=5;;;0 'topics_unknown'=2;;;0");
+        "'findings_critical'=0;;;0 'findings_warning'=5;;;0 'findings_info'=5;;;0 'topics_unknown'=2;;;0 "
+        "'pinned_bookie_bytes'=10810B;;;0 'pinned_offloaded_bytes'=0B;;;0 'reclaimable_bookie_bytes'=5600B;;;0 "
+        "'reclaimable_offloaded_bytes'=0B;;;0");
   CHECK(first_line(check_text({}, {})).find("'pinned_bytes'=U;;;0") != std::string::npos);
 }
 

@@ -91,7 +91,12 @@ void check(const ClusterContext& c, RuleOutput& out) {
   std::set<std::string_view> used;
   for (const auto& topic : c.snapshot.topics) used.insert(topic->ns);
   for (const auto& [name, ns] : c.snapshot.namespaces) {
-    if (!ns.policies_known || ns.deleted || (!used.contains(name) && ns.evaluated_elsewhere == 0)) continue;
+    if (ns.evaluated_elsewhere > 0) used.insert(name);
+  }
+  // Empty namespaces are noise next to used ones. Without any topic, the policies are all there is to check.
+  const bool audit_all = used.empty() && c.snapshot.scope == model::MonitoringScope{};
+  for (const auto& [name, ns] : c.snapshot.namespaces) {
+    if (!ns.policies_known || ns.deleted || !(audit_all || used.contains(name))) continue;
     const Audit audit{name, ns, c.snapshot, c.snapshot.defaults, out};
     audit_retention(audit);
     audit_bounds(audit);
