@@ -27,7 +27,7 @@ std::vector<std::string> access_limits(const inventory::ClusterState& state) {
   limits.emplace_back("whether a topic is loaded; this is inferred, so the topics of a crashed broker get loaded");
   limits.emplace_back("producers and readers of topics that have no subscription");
   if (!state.topology.defaults().retention)
-    limits.emplace_back("the brokers' default retention, TTL and subscription expiration");
+    limits.emplace_back("the broker configuration, including the default subscription expiration");
   if (state.topology.bookies().empty()) limits.emplace_back("bookie disks, unless clusters[].bookies.urls is set");
   return limits;
 }

@@ -50,6 +50,7 @@ def test_every_command_finds_all_abandoned_subscriptions_and_no_live_one(secure_
         assert result.code == 0, result
         report = Report(result.json())
         assert states(report) == expected
+        assert all(report.cursors[key]["reclaimable_bytes"] > 0 for key in expected if key[1] == "old")
         assert not any(report.rules_of(topic, "live") for topic in secure_topics.loaded)
 
         result = run("check", *arguments)

@@ -65,7 +65,9 @@ bool PolicyRequests::should_request(const model::TopicName& name, bool loaded) {
   // Pulsar stores all topic policies of a namespace in this topic. In most namespaces it is empty.
   const auto log_name = "persistent://" + std::string(name.ns) + "/__change_events";
   const auto logs = state_.topics.with_partitions(log_name);
-  if (logs.size() == 1 && logs[0]->name == log_name && is_proven_empty(*logs[0], state_.now)) {
+  // For a tenant admin, a topic's applied policy is the only source of the brokers' default retention.
+  const bool needs_defaults = state_.access.lacks(pulsar::Endpoint::kRuntimeConfiguration);
+  if (!needs_defaults && logs.size() == 1 && logs[0]->name == log_name && is_proven_empty(*logs[0], state_.now)) {
     const std::string topic(name.parent);
     state_.topic_policies.erase(topic);
     requested_.erase(topic);
