@@ -1,6 +1,6 @@
 """Compares `tidemark scan` with a curl and jq loop on a real broker. Run it with: tests/e2e/run.sh bench
 
-Every topic has one subscription with a backlog and no consumer. Tidemark runs with default settings, except for
+Every topic has one subscription whose consumer left a backlog. Tidemark runs with default settings, except for
 --abandoned-after, because the subscriptions are new. Exits with 1 if a leak is missed or the scan is too slow.
 """
 import argparse
@@ -13,7 +13,7 @@ import subprocess
 import sys
 import time
 
-from e2e.infra.client import Admin, Clients
+from e2e.infra.client import Admin, Clients, receive
 from e2e.infra.standalone import Standalone
 from support.program import BINARY
 
@@ -39,8 +39,10 @@ def create_leaks(broker, admin, count):
     admin.make_namespace(NAMESPACE)
     with Clients(broker) as clients:
         def create(i):
-            admin.make_subscription(topics[i], "leftover")
-            clients.publish(topics[i], 3, size=100 + i)
+            consumer = clients.subscribe(topics[i], "leftover")
+            clients.publish(topics[i], 25, size=100 + i)  # fills one ledger and starts a second
+            consumer.acknowledge(receive(consumer, 1)[0])
+            consumer.close()
         for_each(create, range(count))
     admin.wait_loaded(topics, deadline=120)
     return set(topics)
