@@ -47,8 +47,7 @@ std::string next_step(const model::Evaluation& evaluation, bool requests_failed,
     return "\n" + report::wrap(sentence, width) + wrapped_command(command, given, width);
   };
   const auto is_removable = [](const model::CursorVerdict& cursor) {
-    return cursor.kind == model::CursorKind::kSubscription && !cursor.silence &&
-           (cursor.state == model::State::kAbandoned || cursor.state == model::State::kUnused);
+    return cursor.kind == model::CursorKind::kSubscription && !cursor.silence && model::is_leftover(cursor.state);
   };
   if (std::ranges::any_of(evaluation.cursors, is_removable))
     return suggest("plan", "Next, write a cleanup plan to review. This deletes nothing:");

@@ -188,6 +188,7 @@ void add_examples(CLI::App& app) {
   tidemark scan --help)");
   add(app.get_subcommand("scan"), R"(
   tidemark scan http://localhost:8080
+  tidemark scan https://pulsar:8443 --token-file token --ca-file ca.pem
   tidemark scan http://localhost:8080 --tenant shop --abandoned-after 2d
   tidemark scan http://localhost:8080 --format json > findings.json
 

@@ -147,7 +147,7 @@ def test_suggested_command_works_when_pasted(tmp_path):
     token = tmp_path / "anna's token"
     token.write_text("canary")
     with Broker(token="canary") as broker:
-        shared = ["--set", f"clusters.0.auth.token_file={token}", "--tenant", "acme", "--abandoned-after", "2d"]
+        shared = ["--set", "detect.stuck_after=1h", "--token-file", str(token), "--tenant", "acme", "--abandoned-after", "2d"]
         result = run("scan", *shared, "--strict", "--format", "table", broker.url)
         assert "canary" not in result.out
         command = shlex.split(result.out.splitlines()[-1])
