@@ -22,8 +22,9 @@ THRESHOLD = ("--abandoned-after", "1s")
 
 # One request per topic. Unlike the scan, the loop reports neither ages nor reclaimable bytes.
 LOOP = r"""
-for topic in $(curl -sf "$1/admin/v2/persistent/$2" | jq -r '.[]'); do
-  curl -sfL "$1/admin/v2/persistent/${topic#persistent://}/stats" |
+auth="Authorization: Bearer $PULSAR_TOKEN"
+for topic in $(curl -sf -H "$auth" "$1/admin/v2/persistent/$2" | jq -r '.[]'); do
+  curl -sfL -H "$auth" "$1/admin/v2/persistent/${topic#persistent://}/stats" |
     jq -r --arg topic "$topic" '.subscriptions[] | select(.consumers == [] and .msgBacklog > 0) | $topic'
 done
 """
@@ -69,8 +70,8 @@ def require_all(name, found, topics):
         sys.exit(f"{name} missed {len(missed)} of {len(topics)} leaking topics, for example {min(missed)}")
 
 
-def measure_scan(broker, name, topics):
-    elapsed, output = measure(broker, name, BINARY, "scan", broker.url, *THRESHOLD, "--format", "json", "--fail-on", "never")
+def measure_scan(broker, name, topics, *options):
+    elapsed, output = measure(broker, name, BINARY, "scan", broker.url, *THRESHOLD, *options, "--format", "json", "--fail-on", "never")
     require_all(name, (cursor["topic"] for cursor in json.loads(output)["cursors"] if cursor["state"] == "abandoned"), topics)
     return elapsed
 
@@ -82,7 +83,8 @@ def main():
     parser.add_argument("--min-speedup", type=float, default=3)
     arguments = parser.parse_args()
     signal.signal(signal.SIGTERM, signal.default_int_handler)  # stop the broker on SIGTERM too
-    with Standalone(arguments.version) as broker:
+    with Standalone(arguments.version, auth=True) as broker:
+        os.environ["PULSAR_TOKEN"] = broker.token
         admin = Admin(broker)
         topics = create_leaks(broker, admin, arguments.topics)
         # Warm up the broker's JIT compiler on every endpoint, so that the order of the runs favors neither tool.
@@ -94,6 +96,9 @@ def main():
         require_all("the loop", output.split(), topics)
         measure(broker, "plan", BINARY, "plan", broker.url, *THRESHOLD)
         measure(broker, "record", BINARY, "record", broker.url, "--out", "-")
+        token_file = broker.folder / "tenant-admin.token"
+        token_file.write_text(broker.tokens.tenant_admin)
+        measure_scan(broker, "scan as tenant admin", topics, "--tenant", "bench", "--token-file", token_file)
         # One topic stays loaded, because empty broker stats look like a broker that is still starting.
         unloaded = sorted(topics)[1:]
         for_each(admin.unload, unloaded)
