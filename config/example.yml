@@ -21,6 +21,8 @@ clusters:
     # used.
     shards: 1
     shard: 0
+    # Selects this cluster's metrics at restore.prometheus_url. Needed only if the cluster name is not enough.
+    prometheus_selector: env="prod"
     auth:
       # The token file is reloaded when it changes, so rotation needs no restart.
       token_file: /run/secrets/tidemark/token
@@ -158,10 +160,10 @@ state:
   # Maximum size of one cluster's state file. At the limit, saving fails and the previous file is kept.
   max_bytes: 1GiB
 
-# Restores idle times from metrics that Tidemark exported earlier. Disabled unless prometheus_url is set.
+# Reads idle times and trends from Prometheus. Disabled unless prometheus_url is set. See docs/prometheus-history.md.
 restore:
   prometheus_url: http://prometheus.monitoring:9090
-  # Maximum age of the samples to restore.
+  # Maximum age of the samples for idle times. Broker metrics are read for at least twice detect.abandoned_after.
   lookback: 7d
   # Maximum time that a poll waits for Prometheus.
   timeout: 15s

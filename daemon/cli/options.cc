@@ -121,6 +121,7 @@ Result<settings::Settings> load_settings(const ConfigArguments& common, bool nee
   if (need_cluster) {
     if (auto applied = apply_credential_flags(settings, common); !applied) return applied.error();
   }
+  if (!common.prometheus.empty()) settings.restore.prometheus_url = common.prometheus;
   if (settings.clusters.empty() && !errors.affects("clusters")) {
     errors.add(
         {Errc::kConfig, "no cluster specified; pass a broker URL such as http://localhost:8080, or --config FILE"},

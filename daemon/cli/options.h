@@ -21,6 +21,7 @@ struct ConfigArguments {
   std::string tenant;  // Overrides clusters[].tenant of every cluster.
   std::string config;
   std::vector<std::string> sets;
+  std::string prometheus;  // Overrides restore.prometheus_url.
   std::string url;
   std::string cluster;  // Selects a configured cluster by name or URL.
   CredentialArguments credentials = {};

@@ -122,11 +122,13 @@ void print_endpoint(const EndpointInfo& info, const EndpointObserver& observer, 
 void print_restore(const ClusterMonitor& monitor, const PollResult& result, Tally& tally) {
   if (const auto problem = result.problems.find(kRestoreProblem); problem != result.problems.end()) {
     ++tally.failures;
-    std::cout << fmt::format(
-        "  FAIL  {:<30} {}\n        impact: idle times are not restored from Prometheus after a restart\n",
-        "Prometheus history", problem->second);
+    std::cout << fmt::format("  FAIL  {:<30} {}\n        impact: idle times and trends are not read from Prometheus\n",
+                             "Prometheus history", problem->second);
   } else if (const auto cursors = monitor.exported_cursors()) {
     std::cout << fmt::format("  ok    Prometheus history of {}\n", counted(*cursors, "cursor"));
+    const auto labels = monitor.broker_metric_labels();
+    std::cout << (labels.empty() ? "  -     Prometheus has no broker metrics for this cluster\n"
+                                 : fmt::format("  ok    broker metrics in Prometheus: {{{}}}\n", labels));
   }
 }
 

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "detect/rules/bookie/bookie_status.h"
+#include "restore/trend_queries.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -147,6 +148,8 @@ ClusterMonitor::ClusterMonitor(asio::any_io_executor io, asio::thread_pool& pool
       poller_(io, fetcher_, inventory_, observer_,
               with_overrides(poll_options_of(settings, cluster, options.single_scan), options)) {
   if (!cluster.name.empty()) observer_.set_cluster(cluster.name);
+  if (prometheus_)
+    backfill_.emplace(*prometheus_, cluster.prometheus_selector, inventory_.options().filter, thresholds_);
 }
 
 void ClusterMonitor::add_bookies_problem(std::map<std::string, std::string>& problems) const {
@@ -158,11 +161,12 @@ void ClusterMonitor::add_bookies_problem(std::map<std::string, std::string>& pro
       host, inventory_.options().bookie_metrics_port);
 }
 
-asio::awaitable<void> ClusterMonitor::restore(std::shared_ptr<const model::Snapshot> snapshot) {
+asio::awaitable<void> ClusterMonitor::restore(std::shared_ptr<const model::Snapshot> snapshot,
+                                              restore::Deadline deadline) {
   const auto at = snapshot->at_ms;
   const bool due = !last_restore_ms_ || at - *last_restore_ms_ >= restore_interval_.count();
-  if (prometheus_ && restore_needed_ && due) {
-    auto response = co_await prometheus_->fetch(observer_.cluster(), at + snapshot->clock_offset.count());
+  if (restore_needed_ && due) {
+    auto response = co_await prometheus_->fetch(observer_.cluster(), at + snapshot->clock_offset.count(), deadline);
     // The next Prometheus query normally waits for restore.interval. Skip that wait while the cluster has no topics, so
     // that the history of its first topics is restored immediately.
     if (!response || !snapshot->topics.empty()) last_restore_ms_ = at;
@@ -176,6 +180,23 @@ asio::awaitable<void> ClusterMonitor::restore(std::shared_ptr<const model::Snaps
       history_.expect(std::move(response->exported));
     }
   }
+}
+
+asio::awaitable<std::shared_ptr<const model::Snapshot>> ClusterMonitor::backfill(
+    std::shared_ptr<const model::Snapshot> snapshot, restore::Deadline deadline) {
+  const bool due = !last_backfill_ms_ || snapshot->at_ms - *last_backfill_ms_ >= restore_interval_.count();
+  if (!due || snapshot->reached_ms != snapshot->at_ms) co_return snapshot;
+  last_backfill_ms_ = snapshot->at_ms;
+  auto response = co_await backfill_->read(snapshot, inventory_.state().topology.pulsar_name(), deadline);
+  // A Prometheus that scrapes only Tidemark is a valid setup.
+  const bool expected = response.no_metrics && exported_cursors_.value_or(0) > 0;
+  backfill_error_ = response.problem && !expected ? response.problem->text() : "";
+  if (response.backfill.trends && inventory_.options().single_scan) {
+    snapshot =
+        std::make_shared<const model::Snapshot>(restore::with_scraped_disks(*snapshot, *response.backfill.trends));
+  }
+  history_.set_backfill(std::move(response.backfill));
+  co_return snapshot;
 }
 
 asio::awaitable<void> ClusterMonitor::seed_inventory() {
@@ -196,9 +217,15 @@ asio::awaitable<PollResult> ClusterMonitor::poll(TimeMs at) {
   result.access = inventory_.state().access.mode();
   add_bookies_problem(result.problems);
   if (inventory_.release_new_topic_count() > 0) restore_needed_ = true;
-  co_await restore(result.snapshot);
+  auto evaluated = result.snapshot;
+  if (prometheus_) {
+    const auto deadline = prometheus_->new_deadline();
+    co_await restore(result.snapshot, deadline);
+    evaluated = co_await backfill(result.snapshot, deadline);
+  }
+  if (!backfill_error_.empty()) result.problems[kRestoreProblem] = backfill_error_;
   if (!restore_error_.empty()) result.problems[kRestoreProblem] = restore_error_;
-  auto job = evaluate(result.snapshot, &history_, &patterns_, &thresholds_);
+  auto job = evaluate(evaluated, &history_, &patterns_, &thresholds_);
   result.evaluation = co_await asio::co_spawn(pool_, std::move(job), asio::use_awaitable);
   if (history_.release_unrestored_count() > 0) restore_needed_ = true;
   history_use_ = history_usage(history_);

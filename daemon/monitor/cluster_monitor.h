@@ -18,6 +18,7 @@
 #include "inventory/inventory.h"
 #include "model/finding.h"
 #include "model/snapshot.h"
+#include "restore/backfill_reader.h"
 #include "restore/prometheus_history_client.h"
 
 namespace tidemark::daemon {
@@ -87,6 +88,10 @@ class ClusterMonitor {
   const history::HistoryOptions& history_options() const { return history_options_; }
   // Returns how many cursors the latest successful history query found in Prometheus, or nullopt if none has succeeded.
   std::optional<std::size_t> exported_cursors() const { return exported_cursors_; }
+  // Returns the label matchers of the cluster's broker metrics in Prometheus, or an empty string if none were found.
+  std::string broker_metric_labels() const {
+    return backfill_ && backfill_->labels() ? backfill_->labels()->matchers : "";
+  }
   // Returns one message for each configured silence that has expired.
   std::vector<std::string> expired_silences(TimeMs now) const { return patterns_.silences.ended(now); }
   // Returns the history's memory usage after the latest poll, and how many cursors, topics and series it could not keep
@@ -106,7 +111,11 @@ class ClusterMonitor {
   void add_bookies_problem(std::map<std::string, std::string>& problems) const;
   // Restores the history of newly discovered cursors from the metrics that Tidemark exported to Prometheus earlier. The
   // restore.interval setting limits how often Prometheus is queried.
-  boost::asio::awaitable<void> restore(std::shared_ptr<const model::Snapshot> snapshot);
+  boost::asio::awaitable<void> restore(std::shared_ptr<const model::Snapshot> snapshot, restore::Deadline deadline);
+  // Reads idle times and trends from the broker and bookie metrics in Prometheus, at most once per restore.interval.
+  // Returns the snapshot to evaluate.
+  boost::asio::awaitable<std::shared_ptr<const model::Snapshot>> backfill(
+      std::shared_ptr<const model::Snapshot> snapshot, restore::Deadline deadline);
 
   boost::asio::thread_pool& pool_;
   std::string address_;
@@ -122,6 +131,9 @@ class ClusterMonitor {
   std::optional<TimeMs> last_restore_ms_;
   std::optional<std::size_t> exported_cursors_;
   std::string restore_error_;
+  std::optional<restore::BackfillReader> backfill_;  // Set if `prometheus_` is.
+  std::optional<TimeMs> last_backfill_ms_;
+  std::string backfill_error_;
   collect::Fetcher fetcher_;
   inventory::Inventory inventory_;
   MetricsObserver observer_;

@@ -50,6 +50,11 @@ void add_tenant(CLI::App& command, std::string& tenant) {
   add_text(command, "--tenant", "TENANT", tenant, "Include only this tenant; required for a tenant admin");
 }
 
+CLI::Option* add_prometheus(CLI::App& command, ConfigArguments& common) {
+  return add_text(command, "--prometheus", "URL", common.prometheus,
+                  "Read idle times and trends from the Prometheus that scrapes the cluster");
+}
+
 void add_filter(CLI::App& command, FilterArguments& filter) {
   add_tenant(command, filter.tenant);
   add_text(command, "--namespace", "TENANT/NS", filter.ns, "Include only this namespace");
@@ -89,10 +94,12 @@ void add_options(CLI::App& command, ServeArguments& serve) {
   command.add_flag("--enable-reload", serve.enable_reload, "Allow reloads with POST /-/reload");
   add_text(command, "--web.config.file", "FILE", serve.web_config_file,
            "Prometheus web configuration file that enables TLS or authentication");
+  add_prometheus(command, serve.common);
 }
 
 void add_options(CLI::App& command, ScanArguments& scan) {
   add_cluster(command, scan.common);
+  add_prometheus(command, scan.common);
   add_filter(command, scan.filter);
   add_abandoned_after(command, scan.common);
   add_output(command, scan.output);
@@ -101,6 +108,7 @@ void add_options(CLI::App& command, ScanArguments& scan) {
 void add_options(CLI::App& command, CheckArguments& check) {
   add_url(command, check.common);
   add_tenant(command, check.common.tenant);
+  add_prometheus(command, check.common);
 }
 
 void add_options(CLI::App& command, PlanArguments& plan) {
@@ -109,6 +117,7 @@ void add_options(CLI::App& command, PlanArguments& plan) {
   add_abandoned_after(command, plan.common);
   add_text(command, "--from", "FILE", plan.from.file, "Read a recording instead of a cluster")->excludes("--cluster");
   add_until(command, plan.from)->needs("--from");
+  add_prometheus(command, plan.common)->excludes("--from");
   command.add_option("--via", plan.via, "Tool that the script calls (default: pulsar-admin)")
       ->check(CLI::IsMember({"pulsar-admin", "curl"}));
   add_text(command, "--what-if", "expire=TIME", plan.what_if,

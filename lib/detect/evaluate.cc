@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "detect/backfill.h"
 #include "detect/removed.h"
 #include "detect/rules/bookie/bookie_status.h"
 #include "detect/rules/bookie/garbage.h"
@@ -76,6 +77,7 @@ void run_cluster_rules(const ClusterContext& context, model::Evaluation& evaluat
     RuleOutput out{*rule, findings, evaluation};
     if (rule->check_cluster != nullptr) rule->check_cluster(context, out);
   }
+  for (auto& finding : findings) add_history_source(context.store, finding);
   filter_by_scope(context.snapshot.scope, findings);
   std::ranges::move(findings, std::back_inserter(evaluation.findings));
 }
@@ -101,6 +103,11 @@ model::Evaluation evaluate(const model::Snapshot& snapshot, history::History& hi
   evaluation.disks = update_history(snapshot, thresholds, history);
   evaluate_topics(snapshot, history, patterns, thresholds, evaluation);
   commit_totals(snapshot, thresholds, history, evaluation);
+  if (const auto trends = history.release_backfill().trends) {
+    backfill_trends({snapshot, thresholds, history.series()}, *trends);
+    evaluation.disks = forecast_disks(snapshot, history.series(), thresholds);
+    update_filling_state(evaluation.disks, snapshot, thresholds, history.series());
+  }
   run_cluster_rules({snapshot, evaluation, history, history.series(), thresholds}, evaluation);
   sort_by_severity(evaluation.findings);
   return evaluation;

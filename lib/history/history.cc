@@ -161,6 +161,20 @@ void History::Walk::apply_exported(const model::TopicView& topic, const model::C
   if (cursors.empty()) topics.erase(of_topic);
 }
 
+void History::Walk::apply_backfill(const model::TopicView& topic, const model::CursorView& cursor,
+                                   CursorHistory& history) const {
+  const auto& topics = history_.backfill_.inactivity;
+  const auto of_topic = topics.find(topic.name);
+  // Activity that polling observed is more reliable, because polling also compares cursor positions.
+  if (of_topic == topics.end() || history.activity || !of_topic->second.contains(cursor.name)) return;
+  const auto& found = of_topic->second.at(cursor.name);
+  // A result in the state file may reach further back than Prometheus does now. Keep it unless a consumer came later.
+  if (history.inactivity && history.inactivity->since_ms <= found.since_ms &&
+      found.consumer_ms <= history.inactivity->since_ms)
+    return;
+  history.inactivity = found;
+}
+
 History::OpenTopic History::Walk::observe(const model::TopicView& topic) {
   store_current();
   open(topic);
@@ -183,6 +197,7 @@ History::OpenTopic History::Walk::observe(const model::TopicView& topic) {
     history.observe(topic, topic.cursors[i], history_.options_, snapshot_.at_ms, drains);
     keep_bounds(history, topic, topic.cursors[i]);
     apply_exported(topic, topic.cursors[i], had_position, history);
+    apply_backfill(topic, topic.cursors[i], history);
   }
   mark_removed(topic);
   return {open_, seen_};

@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "history/backfill.h"
 #include "history/clock.h"
 #include "history/cursor/cursor_history.h"
 #include "history/cursor/exported.h"
@@ -69,6 +70,7 @@ class History {
     void add_missing(const model::TopicView& topic);
     void enforce_memory_limit(const model::TopicView& topic);
     void mark_removed(const model::TopicView& topic);
+    void apply_backfill(const model::TopicView& topic, const model::CursorView& cursor, CursorHistory& history) const;
     void apply_exported(const model::TopicView& topic, const model::CursorView& cursor, bool had_position,
                         CursorHistory& history);
 
@@ -84,6 +86,10 @@ class History {
   // Queues cursor activity times read back from Prometheus. They are applied once the cursor's position is known.
   // Timestamps must use the local clock. Topics that are already queued are ignored.
   void expect(ExportedCursors exported) { exported_.topics.merge(exported.topics); }
+  // Sets the history from broker metrics for the next snapshot. A Walk applies its idle times. The evaluator then takes
+  // it back with release_backfill() and applies its trends.
+  void set_backfill(Backfill backfill) { backfill_ = std::move(backfill); }
+  Backfill release_backfill() { return std::exchange(backfill_, {}); }
   // Returns and resets the number of new cursors that have no consumer and no values restored from Prometheus.
   std::size_t release_unrestored_count() { return std::exchange(unrestored_, 0); }
 
@@ -149,6 +155,7 @@ class History {
   Duration clock_shift_{0};
   std::unique_ptr<Store> store_;
   ExportedCursors exported_;
+  Backfill backfill_;
   std::size_t unrestored_ = 0;
   Overflow overflow_;
   bool memory_full_ = false;  // the memory limit rejected a topic or cursor in this poll

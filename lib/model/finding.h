@@ -65,6 +65,8 @@ struct CursorVerdict {
   bool stale = false;  // true if the cursor's values come from an earlier poll
   // True if this poll restored the cursor's finding from metrics stored in Prometheus.
   bool handed_over = false;
+  // True if the cursor is abandoned or unused only according to an estimate that bridges a gap in Prometheus history.
+  bool age_estimated = false;
   std::optional<int> consumers;
   // Group name shared by subscriptions with similar generated names. Empty if the cursor state is `ok`.
   std::string group;
@@ -72,6 +74,8 @@ struct CursorVerdict {
   SharedOptional<Silence> silence;  // set if the finding is silenced; named "exception" in JSON and CSV
   // Time of the cursor's last activity. If the exact time is unknown, this is the latest possible time.
   OptionalInt64 since_ms;
+  // Set if `since_ms` is an estimate. The cursor is known to have been inactive since this later time.
+  OptionalInt64 confirmed_since_ms;
   OptionalInt64 state_since_ms;  // when the cursor entered its current state
   OptionalInt64 created_ms;
   OptionalInt64 age_low_ms;

@@ -36,6 +36,7 @@ GroupRow row_of(Subscriptions members, const Sums& sums, TimeMs now) {
     row.silenced += member->worst->silence ? 1U : 0U;
     row.severity = std::max(row.severity, member->worst->severity);
     row.bounded = row.bounded || member->worst->evidence_kind == model::EvidenceKind::kBounded;
+    row.estimated = row.estimated || member->worst->confirmed_since_ms;
     if (is_worse(member->state, row.state)) row.state = member->state;
     const auto age = age_of(*member->worst, now);
     if (!age) continue;

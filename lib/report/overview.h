@@ -29,7 +29,8 @@ struct GroupRow {
   std::size_t silenced = 0;              // Number of subscriptions in the group whose findings are silenced.
   // The owner of all subscriptions in the group; empty unless they have the same one.
   std::optional<std::string_view> owner;
-  bool bounded = false;  // True if the inactive time of any subscription in the group is only a lower bound.
+  bool bounded = false;    // True if the inactive time of any subscription in the group is only a lower bound.
+  bool estimated = false;  // True if any of these times bridges a gap in Prometheus history.
   std::optional<Duration> min_age;
   std::optional<Duration> max_age;
   std::optional<std::int64_t> pinned_bytes;

@@ -55,6 +55,7 @@ std::string age_text(const model::CursorVerdict& verdict, TimeMs now) {
   // Showing a cursor's age as ">= 0s" would say nothing, so show its upper bound instead.
   const bool unproven = age->count() <= 0 && verdict.age_high_ms.value_or(0) > 0;
   if (unproven) return "<= " + format_duration(Duration{*verdict.age_high_ms});
+  if (verdict.confirmed_since_ms) return "~ " + format_duration(*age);
   return (verdict.evidence_kind == model::EvidenceKind::kBounded ? ">= " : "") + format_duration(*age);
 }
 
@@ -62,7 +63,9 @@ std::string age_text(const GroupRow& group) {
   if (!group.min_age || !group.max_age) return "-";
   const auto shortest = coarse(*group.min_age);
   const auto longest = coarse(*group.max_age);
-  return (group.bounded ? ">= " : "") + (shortest == longest ? shortest : shortest + " to " + longest);
+  const auto range = shortest == longest ? shortest : shortest + " to " + longest;
+  if (group.estimated) return "~ " + range;
+  return (group.bounded ? ">= " : "") + range;
 }
 
 std::string bytes_text(std::optional<std::int64_t> bytes, std::int64_t offloaded) {

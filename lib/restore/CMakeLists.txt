@@ -1,1 +1,1 @@
-tidemark_library(restore PCH asio DEPS base collect formats history http)
+tidemark_library(restore PCH asio DEPS base collect detect formats history http inventory model)

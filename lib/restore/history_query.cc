@@ -1,7 +1,6 @@
 #include "restore/history_query.h"
 
 #include <algorithm>
-#include <cmath>
 #include <functional>
 #include <optional>
 #include <tuple>
@@ -9,83 +8,19 @@
 #include <vector>
 
 #include "base/rounded.h"
-#include "base/text.h"
-#include "formats/json/shape.h"
 #include "formats/text/escape.h"
+#include "restore/promql.h"
 
 namespace tidemark::restore {
 namespace {
-
-struct Row {
-  std::map<std::string, std::string> labels;
-  std::vector<std::string> value;  // Prometheus sends [time, "value"]; only the string is decoded
-};
-
-struct Response {
-  std::string status;
-  std::string error;
-  std::string type;
-  std::vector<Row> rows;
-};
-
-const formats::Shape<Response>& response_shape() {
-  static const auto row = [] {
-    formats::Shape<Row> shape;
-    shape.texts<&Row::labels>("metric").strings<&Row::value>("value");
-    return shape;
-  }();
-  static const auto data = [] {
-    formats::Shape<Response> shape;
-    shape.value<&Response::type>("resultType").list<&Response::rows>("result", row);
-    return shape;
-  }();
-  static const auto response = [] {
-    formats::Shape<Response> shape;
-    shape.value<&Response::status>("status").value<&Response::error>("error").flat("data", data);
-    return shape;
-  }();
-  return response;
-}
-
-Result<Response> parse_response(std::string_view source, std::string_view json) {
-  Response response;
-  if (auto read = formats::read_shape(source, json, response_shape(), response); !read) return read.error();
-  if (response.status != "success" || response.type != "vector") {
-    return Error{Errc::kMalformed,
-                 std::string(source) + ": " +
-                     (response.error.empty() ? "not a Prometheus query response; check restore.prometheus_url"
-                                             : response.error)};
-  }
-  return response;
-}
-
-std::string promql_string(std::string_view text) {
-  std::string quoted = "\"";
-  for (const char c : text) {
-    if (c == '"' || c == '\\') quoted += '\\';
-    if (c == '\n') {
-      quoted += "\\n";
-    } else {
-      quoted += c;
-    }
-  }
-  return quoted + '"';
-}
 
 // Returns a label selector for the cluster without the closing brace, so that callers can add matchers.
 std::string cluster_selector(std::string_view cluster) {
   return "{pulsar_cluster=" + promql_string(formats::escape_name(cluster));
 }
 
-std::string in_seconds(Duration length) {
-  return std::to_string(std::max<std::int64_t>(1, length.count() / 1000)) + "s";
-}
-
-std::optional<double> number(const Row& row) {
-  if (row.value.size() != 1) return std::nullopt;
-  const auto value = parse_number<double>(row.value.front());
-  constexpr double kMaxExactInteger = 9e15;  // doubles represent integers exactly up to about this value
-  return value && std::abs(*value) < kMaxExactInteger ? value : std::nullopt;
+std::optional<double> number(const TimeSeries& row) {
+  return row.samples.size() == 1 ? std::optional(row.samples.front().value) : std::nullopt;
 }
 
 // Step of the PromQL subquery that finds Tidemark instances. It equals Prometheus' default lookback delta, so no
@@ -110,7 +45,7 @@ std::string key_of(std::map<std::string, std::string> labels) {
 
 std::array<std::string, 5> export_queries(std::string_view cluster, Duration window) {
   const auto selector = cluster_selector(cluster);
-  const auto range = in_seconds(window);
+  const auto range = promql_duration(window);
   const auto last = [&](const std::string& name) { return "last_over_time(" + name + selector + "}[" + range + "])"; };
   const std::string activity = "tidemark_cursor_last_activity_timestamp_seconds";
   const auto when = "max_over_time(timestamp(" + activity + selector + ",bound=\"latest\"})[" + range + ":15s])";
@@ -122,14 +57,14 @@ std::string exporters_query(std::string_view cluster, Duration lookback) {
   // Find Tidemark instances by tidemark_inspection_queue_length, because it is exported only while cursor metrics are.
   // The timestamp of the last poll is unsuitable, because it is still exported while polling hangs.
   const auto exporter = "tidemark_inspection_queue_length" + cluster_selector(cluster) + "}";
-  return "max_over_time((time() + 0 * " + exporter + ")[" + in_seconds(lookback) + ":5m])";
+  return "max_over_time((time() + 0 * " + exporter + ")[" + promql_duration(lookback) + ":5m])";
 }
 
 Result<std::vector<TimeMs>> parse_exporter_end_times(std::string_view source, std::string_view json, TimeMs now) {
-  const auto response = parse_response(source, json);
+  const auto response = parse_query_result(source, json);
   if (!response) return response.error();
   std::vector<TimeMs> ends;
-  for (const auto& row : response->rows) {
+  for (const auto& row : *response) {
     if (const auto seconds = number(row)) ends.push_back(time_of(*seconds));
   }
   std::sort(ends.begin(), ends.end(), std::greater<>());
@@ -144,9 +79,9 @@ Result<std::vector<TimeMs>> parse_exporter_end_times(std::string_view source, st
 }
 
 Result<void> ExportResponses::ingest(ExportQuery query, std::string_view source, std::string_view json) {
-  const auto response = parse_response(source, json);
+  const auto response = parse_query_result(source, json);
   if (!response) return response.error();
-  for (const auto& row : response->rows) {
+  for (const auto& row : *response) {
     const auto value = number(row);
     const auto topic = row.labels.find("topic");
     const auto cursor = row.labels.find("subscription");

@@ -1,5 +1,7 @@
 #include "restore/prometheus_history_client.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <chrono>
 #include <utility>
@@ -19,13 +21,31 @@ Error on_one_line(const Error& error) { return {error.code(), collect::one_line(
 
 Error with_hint(const Error& error) {
   if (error.code() == Errc::kTimeout) {
-    return {error.code(), error.text() + "; reduce restore.lookback or increase restore.timeout"};
+    return {error.code(), error.text() + "; increase restore.timeout"};
   }
   if (error.code() != Errc::kTooLarge) return error;
   return {error.code(), error.text() + "; reduce restore.lookback or metrics.max_cursor_series"};
 }
 
+const char* endpoint_of(const Query& request) {
+  return request.step.count() > 0 ? "/api/v1/query_range" : "/api/v1/query";
+}
+
+std::string parameters_of(const Query& request) {
+  const auto text = "?query=" + urls::percent_encode(request.promql);
+  if (request.step.count() > 0) {
+    return fmt::format("{}&start={}&end={}&step={}", text, request.start / 1000, request.end / 1000,
+                       promql_duration(request.step));
+  }
+  return request.end != 0 ? fmt::format("{}&time={}", text, request.end / 1000) : text;
+}
+
 Error status_error(const std::string& url, const http::Head& head) {
+  if (head.status == 400) {
+    return {Errc::kHttpStatus, "GET " + url +
+                                   ": status 400; check restore.prometheus_url, and that "
+                                   "clusters[].prometheus_selector has the form label=\"value\""};
+  }
   const bool overloaded = head.status == 422 || head.status == 503;
   // The response body is left out of the error because it may echo the request's credentials.
   return Error{
@@ -48,12 +68,22 @@ Result<std::unique_ptr<PrometheusHistoryClient>> PrometheusHistoryClient::create
 PrometheusHistoryClient::PrometheusHistoryClient(ExportOptions options, std::unique_ptr<http::Client> client)
     : options_(std::move(options)), path_(options_.base.path), client_(std::move(client)) {
   if (path_.ends_with('/')) path_.pop_back();
-  path_ += "/api/v1/query";
+}
+
+std::string PrometheusHistoryClient::url(const Query& request) const { return base_url() + endpoint_of(request); }
+
+asio::awaitable<Result<QueryResult>> PrometheusHistoryClient::query(Query request, Deadline deadline) {
+  const auto body = co_await send_query(request, deadline);
+  if (!body) co_return body.error();
+  auto result = parse_query_result("GET " + url(request), *body);
+  if (!result) co_return on_one_line(result.error());
+  co_return result;
 }
 
 asio::awaitable<Result<PrometheusHistoryClient::Response>> PrometheusHistoryClient::fetch(std::string cluster,
-                                                                                          TimeMs now) {
-  const Task task{std::move(cluster), now, std::chrono::steady_clock::now() + options_.timeout};
+                                                                                          TimeMs now,
+                                                                                          Deadline deadline) {
+  const Task task{std::move(cluster), now, deadline};
   auto result = co_await fetch_until(task, 0);
   if (!result && failed_ms_ == 0) failed_ms_ = now;
   if (!result || failed_ms_ == 0) co_return result;
@@ -82,9 +112,10 @@ asio::awaitable<Result<PrometheusHistoryClient::Response>> PrometheusHistoryClie
 
 asio::awaitable<Result<void>> PrometheusHistoryClient::fetch_earlier(Task task, TimeMs until,
                                                                      history::ExportedCursors* exported) {
-  auto exporters = co_await send_query(exporters_query(task.cluster, options_.lookback), until, task);
+  const Query request{.promql = exporters_query(task.cluster, options_.lookback), .end = until};
+  auto exporters = co_await send_query(request, task.end);
   if (!exporters) co_return exporters.error();
-  const auto moments = parse_exporter_end_times("GET " + url(), *exporters, until != 0 ? until : task.now);
+  const auto moments = parse_exporter_end_times("GET " + url(request), *exporters, until != 0 ? until : task.now);
   if (!moments) co_return on_one_line(moments.error());
   for (const auto moment : *moments) {
     auto earlier = co_await fetch_at(task, moment);
@@ -98,29 +129,29 @@ asio::awaitable<Result<history::ExportedCursors>> PrometheusHistoryClient::fetch
   ExportResponses responses;
   const auto queries = export_queries(task.cluster, std::min(options_.lookback, kExportWindow));
   for (std::size_t i = 0; i < queries.size(); ++i) {
-    auto body = co_await send_query(queries[i], moment, task);
+    const Query request{.promql = queries[i], .end = moment};
+    auto body = co_await send_query(request, task.end);
     if (!body) co_return body.error();
-    const auto query = static_cast<ExportQuery>(i);
-    if (auto ingested = responses.ingest(query, "GET " + url(), *body); !ingested)
+    const auto kind = static_cast<ExportQuery>(i);
+    if (auto ingested = responses.ingest(kind, "GET " + url(request), *body); !ingested)
       co_return on_one_line(ingested.error());
   }
   co_return responses.cursors(task.now);
 }
 
-asio::awaitable<Result<std::string>> PrometheusHistoryClient::send_query(std::string query, TimeMs moment, Task task) {
+asio::awaitable<Result<std::string>> PrometheusHistoryClient::send_query(Query request, Deadline deadline) {
   auto authorization = co_await options_.credentials.authorization();
   if (!authorization) co_return authorization.error();
   http::GetOptions get;
   get.authorization = *authorization;
   get.max_body = kMaxResponseBytes;
-  get.total = get.idle = std::chrono::duration_cast<Duration>(task.end - std::chrono::steady_clock::now());
+  get.total = get.idle = std::chrono::duration_cast<Duration>(deadline - std::chrono::steady_clock::now());
   get.connect = std::min(get.connect, get.total);
-  if (get.total.count() <= 0) co_return with_hint({Errc::kTimeout, "GET " + url() + ": timed out"});
-  auto target = path_ + "?query=" + urls::percent_encode(query);
-  if (moment != 0) target += "&time=" + std::to_string(moment / 1000);
+  if (get.total.count() <= 0) co_return with_hint({Errc::kTimeout, "GET " + url(request) + ": timed out"});
+  auto target = path_ + endpoint_of(request) + parameters_of(request);
   auto response = co_await client_->get(options_.base.origin, std::move(target), get);
   if (!response) co_return with_hint(response.error());
-  if (response->head.status != 200) co_return status_error(url(), response->head);
+  if (response->head.status != 200) co_return status_error(url(request), response->head);
   co_return std::move(response->body);
 }
 

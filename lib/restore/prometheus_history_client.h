@@ -1,6 +1,6 @@
 #pragma once
-// Fetches previously exported cursor metrics from Prometheus. It has its own credentials and TLS settings, so Pulsar
-// secrets are never sent to Prometheus. Use only on the I/O thread.
+// Queries Prometheus, and fetches the cursor metrics that Tidemark exported earlier. It has its own credentials and TLS
+// settings, so Pulsar secrets are never sent to Prometheus. Use only on the I/O thread.
 
 #include <boost/asio/awaitable.hpp>
 #include <chrono>
@@ -14,15 +14,18 @@
 #include "history/cursor/exported.h"
 #include "http/client/client.h"
 #include "http/client/credentials.h"
+#include "restore/promql.h"
 
 namespace tidemark::restore {
+
+using Deadline = std::chrono::steady_clock::time_point;
 
 struct ExportOptions {
   urls::Url base;  // Prometheus base URL, without "/api/v1/query"
   http::Credentials credentials;
   http::TlsOptions tls;
   Duration lookback{0};
-  Duration timeout{0};  // total timeout for all queries of one fetch()
+  Duration timeout{0};  // total timeout for all queries of one restore attempt
 };
 
 class PrometheusHistoryClient {
@@ -39,7 +42,15 @@ class PrometheusHistoryClient {
 
   // Fetches the last samples of every Tidemark instance within the lookback period. `cluster` is the pulsar_cluster
   // label value. Errors include the URL.
-  boost::asio::awaitable<Result<Response>> fetch(std::string cluster, TimeMs now);
+  boost::asio::awaitable<Result<Response>> fetch(std::string cluster, TimeMs now, Deadline deadline);
+
+  // Runs one query. Errors include the URL.
+  boost::asio::awaitable<Result<QueryResult>> query(Query request, Deadline deadline);
+
+  // Returns the deadline for a restore attempt that starts now.
+  Deadline new_deadline() const { return std::chrono::steady_clock::now() + options_.timeout; }
+  Duration lookback() const { return options_.lookback; }
+  std::string base_url() const { return options_.base.origin.url() + path_; }
 
   // Cancels any request in progress.
   void stop() { client_->close(); }
@@ -51,19 +62,19 @@ class PrometheusHistoryClient {
   struct Task {
     std::string cluster;
     TimeMs now = 0;
-    std::chrono::steady_clock::time_point end;
+    Deadline end;
   };
-  std::string url() const { return options_.base.origin.url() + path_; }
+  std::string url(const Query& request) const;
   // fetch_at() reads the cursor metrics from Prometheus as of `moment`. fetch_earlier() reads those of Tidemark
   // instances that stopped before `until`. fetch_until() does both. A time of 0 means now.
   // `exported` receives the cursors and must outlive the coroutine.
   boost::asio::awaitable<Result<Response>> fetch_until(Task task, TimeMs until);
   boost::asio::awaitable<Result<void>> fetch_earlier(Task task, TimeMs until, history::ExportedCursors* exported);
   boost::asio::awaitable<Result<history::ExportedCursors>> fetch_at(Task task, TimeMs moment);
-  boost::asio::awaitable<Result<std::string>> send_query(std::string query, TimeMs moment, Task task);
+  boost::asio::awaitable<Result<std::string>> send_query(Query request, Deadline deadline);
 
   ExportOptions options_;
-  std::string path_;
+  std::string path_;  // path of the base URL, without a trailing slash
   std::unique_ptr<http::Client> client_;
   TimeMs failed_ms_ = 0;  // time of the first failed fetch() since the last success; 0 if none
 };

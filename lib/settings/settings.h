@@ -90,6 +90,7 @@ struct Cluster {
   Auth auth;
   Tls tls;
   Bookies bookies;
+  std::string prometheus_selector;  // PromQL label matchers, separated by commas.
 };
 
 struct Poll {

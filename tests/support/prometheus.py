@@ -9,17 +9,18 @@ from support.waiting import wait_until
 
 
 class Prometheus:
-    """Context manager. Scrapes `targets` (host:port) twice per second and stores its data in `folder`."""
+    """Context manager. Scrapes `targets` (host:port) every `interval`, adds `labels`, and stores its data in `folder`."""
 
     scrape_options = {}  # additional keys of the scrape job, such as basic_auth
 
-    def __init__(self, folder, targets, job="tidemark"):
+    def __init__(self, folder, targets, job="tidemark", interval="500ms", labels=None):
+        self.interval, self.labels = interval, labels or {}
         self.folder, self.targets, self.job = folder, targets, job
         with socket.create_server(("127.0.0.1", 0)) as free:
             self.url = f"http://127.0.0.1:{free.getsockname()[1]}"
 
     def __enter__(self):
-        jobs = [{"job_name": self.job, "scrape_interval": "500ms", "static_configs": [{"targets": self.targets}], **self.scrape_options}]
+        jobs = [{"job_name": self.job, "scrape_interval": self.interval, "static_configs": [{"targets": self.targets, "labels": self.labels}], **self.scrape_options}]
         config = self.folder / "prometheus.yml"
         config.write_text(json.dumps({"scrape_configs": jobs}))
         self.log = open(self.folder / "prometheus.log", "wb")
@@ -42,3 +43,14 @@ class Prometheus:
 
     def wait_for(self, promql, deadline=60):
         wait_until(lambda: self.query(promql), f"a result for {promql}", deadline, every=0.2)
+
+
+def backfill(folder, series):
+    """Writes samples to the storage of a Prometheus in `folder`. `series` yields (metric, labels, [(Unix time, value), ...])."""
+    with open(folder / "samples", "w", encoding="utf-8") as file:
+        for metric, labels, samples in series:
+            name = metric + "{" + ",".join(f"{label}={json.dumps(value)}" for label, value in labels.items()) + "}"
+            file.writelines(f"{name} {value} {at}\n" for at, value in samples)
+        file.write("# EOF\n")
+    subprocess.run(["promtool", "tsdb", "create-blocks-from", "--max-block-duration=2000h", "openmetrics", folder / "samples", folder / "tsdb"],
+                   check=True, stdout=subprocess.DEVNULL)

@@ -63,6 +63,10 @@ void fill_age(const CursorContext& c, model::CursorVerdict& verdict) {
   const bool kept = verdict.state == State::kUnknown && c.history.evaluated;
   if (is_stuck_state(kept ? c.history.state : verdict.state)) return fill_position_age(c, verdict);
   verdict.since_ms = c.activity.latest;
+  if (const auto confirmed = c.activity.confirmed_latest) {
+    verdict.confirmed_since_ms = confirmed;
+    verdict.age_estimated = is_leftover(kept ? c.history.state : verdict.state) && is_recent(c, confirmed);
+  }
   if (c.has_backlog() == false) {
     verdict.age_low_ms = verdict.age_high_ms = 0;
     return;
@@ -90,6 +94,8 @@ model::Evidence facts_of(const CursorContext& c) {
   };
   if (c.activity.latest) facts.emplace_back("not_active_after_source", c.activity.latest_source);
   if (c.activity.earliest) facts.emplace_back("active_at_or_after_source", c.activity.earliest_source);
+  if (c.activity.confirmed_latest) facts.emplace_back("age_estimated", true);
+  time("confirmed_inactive_since_ms", c.activity.confirmed_latest);
   time("consumer_last_seen_ms", c.history.consumer_seen_ms);
   time("position_first_seen_ms",
        c.history.first_position_ms != 0 ? std::optional(c.history.frozen_since_ms) : std::nullopt);
@@ -140,6 +146,7 @@ void add_lag_facts(const CursorContext& c, model::Evidence& facts) {
 std::string age_text(const model::CursorVerdict& verdict) {
   if (!verdict.age_low_ms) return "an unknown time";
   const auto length = format_duration(Duration{*verdict.age_low_ms});
+  if (verdict.confirmed_since_ms) return "about " + length + " (estimated from Prometheus)";
   return verdict.evidence_kind == model::EvidenceKind::kObserved ? length : "at least " + length;
 }
 

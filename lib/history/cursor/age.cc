@@ -53,6 +53,27 @@ void bound_by_ledgers(LastActivity& bounds, const model::TopicView& topic, const
   if (closed) not_before(bounds, *closed, "ledger close time");
 }
 
+void bound_by_metrics(LastActivity& bounds, const Inactivity& inactivity) {
+  // The offset of the brokers' clock is known only to about a second.
+  constexpr std::int64_t kClockErrorMs = 2000;
+  if (inactivity.consumer_ms) {
+    not_before(bounds, *inactivity.consumer_ms, kBrokerMetrics);
+    // A connected consumer that receives no messages updates none of the broker's timestamps.
+    if (bounds.latest && *inactivity.consumer_ms > *bounds.latest + kClockErrorMs) {
+      bounds.latest = inactivity.consumer_ms;
+      bounds.latest_source = kBrokerMetrics;
+    }
+  }
+  // Ignore the period if the admin API shows activity in it, such as a consumer that ran after the last scrape.
+  if (bounds.earliest && *bounds.earliest > inactivity.since_ms + kClockErrorMs) return;
+  const auto earliest = bounds.earliest.value_or(0);
+  not_after(bounds, std::max(earliest, inactivity.confirmed_since_ms), kBrokerMetrics);
+  const auto estimate = std::max(earliest, inactivity.since_ms);
+  if (estimate + kClockErrorMs >= *bounds.latest) return;
+  bounds.confirmed_latest = bounds.latest;
+  not_after(bounds, estimate, kBrokerMetrics);
+}
+
 }  // namespace
 
 LastActivity bounds_from_responses(const model::TopicView& topic, const model::CursorView& cursor) {
@@ -106,6 +127,7 @@ LastActivity last_activity(const CursorHistory& history, const model::TopicView&
   } else if (history.first_position_ms != 0) {
     not_after(bounds, history.first_position_ms, kObserved);
   }
+  if (history.inactivity) bound_by_metrics(bounds, *history.inactivity);
   // Keep earliest <= latest despite clock skew.
   if (bounds.earliest && bounds.latest && *bounds.earliest > *bounds.latest) bounds.earliest = bounds.latest;
   return bounds;

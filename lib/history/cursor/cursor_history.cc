@@ -41,6 +41,7 @@ void CursorHistory::clear_bounds() {
   no_activity_since_ms.reset();
   activity_at_ms.reset();
   from_export = false;
+  inactivity.reset();
 }
 
 void CursorHistory::record_activity(Interval when, const HistoryOptions& options) {

@@ -132,6 +132,23 @@ struct SubscriptionAnnotations {
   }
 };
 
+// The period up to the present in which the broker metrics in Prometheus show no activity of a subscription.
+struct Inactivity {
+  TimeMs since_ms = 0;
+  // Start of the part without a gap in the samples or a topic reload. The time before it is an estimate.
+  TimeMs confirmed_since_ms = 0;
+  std::optional<TimeMs> consumer_ms;  // when the metrics last showed a consumer
+
+  bool operator==(const Inactivity&) const = default;
+
+  template <class Archive>
+  void fields(Archive& archive) {
+    archive.next_time(since_ms);
+    archive.next_time(confirmed_since_ms);
+    archive.time(consumer_ms);
+  }
+};
+
 // What Tidemark remembers about one cursor between polls. A timestamp of 0 means never.
 struct CursorHistory {
   // Lifetime of the cursor.
@@ -171,6 +188,7 @@ struct CursorHistory {
   std::optional<TimeMs> no_activity_since_ms;  // the cursor has not been active after this time
   std::optional<TimeMs> activity_at_ms;        // the cursor was active at or after this time
   bool from_export = false;                    // the last-activity times were restored from Prometheus
+  std::optional<Inactivity> inactivity;
 
   // Cursor advances caused by the message TTL or the backlog quota.
   std::int64_t expired_total = 0;           // expired-message counter when the position was last read
@@ -297,6 +315,7 @@ struct CursorHistory {
     archive.number(offloaded.pinned);
     archive.number(offloaded.reclaimable);
     archive.number(offloaded.topic_reclaimable);
+    archive.part(inactivity);
   }
 
  private:

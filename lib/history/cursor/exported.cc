@@ -81,7 +81,8 @@ void restore_state(CursorHistory& history, const Exported& newest) {
 void restore_activity(CursorHistory& history, const model::TopicView& topic, const model::CursorView& cursor,
                       std::span<const Exported> newest_first, TimeMs queried_ms) {
   if (!history.mark_delete) return;
-  const auto known = last_activity(history, topic, cursor);
+  auto known = last_activity(history, topic, cursor);
+  if (known.confirmed_latest) known.latest = known.confirmed_latest;
   // The cursor is known to have been idle since this time. Prometheus samples may move it earlier.
   auto idle_since = std::min(known.latest.value_or(queried_ms), queried_ms);
   auto earliest = known.earliest;

@@ -28,6 +28,24 @@ void Series::add(TimeMs at, std::int64_t value, Duration window) {
   drop_before(at - window.count());
 }
 
+void Series::prepend(std::span<const Point> older, Duration window) {
+  const auto end = first().at;
+  Series before;
+  for (const auto& [at, value] : older) {
+    if (at < end) before.add(at, value, window);
+  }
+  if (before.last_.at == 0) return;
+  before.close();
+  slot_ms_ = before.slot_ms_;
+  runs_.insert(runs_.begin(), before.runs_.begin(), before.runs_.end());
+  drop_before(last_.at - window.count());
+}
+
+Point Series::first() const {
+  if (!runs_.empty()) return {runs_.front().first, runs_.front().value};
+  return seen_ms_ != 0 ? open_point() : last_;
+}
+
 // Treats the last sample's value as constant from `from` to `to`, and adds it to the time-weighted mean of each
 // downsampling interval in that period.
 void Series::spread(TimeMs from, TimeMs to) {

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -27,6 +28,12 @@ class Series {
   // Adds a sample and drops data older than `window`. Out-of-order samples are ignored. For averaging, the value is
   // assumed to hold until the next sample, but for at most one downsampling interval.
   void add(TimeMs at, std::int64_t value, Duration window);
+
+  // Inserts the samples of `older`, sorted by time, that precede the first point. The series must not be empty.
+  void prepend(std::span<const Point> older, Duration window);
+
+  // Returns the oldest point, or the only sample.
+  Point first() const;
 
   // Returns the downsampled series, oldest first. Each time slot with data yields one point, including the current
   // slot.

@@ -19,6 +19,13 @@ bool TimeSeriesStore::add(std::string_view name, TimeMs at, std::int64_t value, 
   return true;
 }
 
+void TimeSeriesStore::prepend(std::string_view name, std::span<const Point> older, Duration window) {
+  if (const auto known = all_.find(name); known != all_.end()) return known->second.prepend(older, window);
+  for (const auto& [at, value] : older) {
+    if (!add(name, at, value, window, Priority::kLow)) return;
+  }
+}
+
 const Series* TimeSeriesStore::find(std::string_view name) const {
   const auto known = all_.find(name);
   return known != all_.end() ? &known->second : nullptr;

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <functional>
 #include <map>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -25,6 +26,9 @@ class TimeSeriesStore {
 
   // Adds a sample to the named series. Returns false if the series is new and the store is full.
   bool add(std::string_view name, TimeMs at, std::int64_t value, Duration window, Priority priority = Priority::kHigh);
+
+  // Extends the named series into the past with samples sorted by time. Creates the series if the store has room.
+  void prepend(std::string_view name, std::span<const Point> older, Duration window);
 
   // Returns the named series, or nullptr if it does not exist.
   const Series* find(std::string_view name) const;

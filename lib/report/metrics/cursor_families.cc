@@ -58,7 +58,8 @@ void last_activity(Samples& out, const MetricSource& source) {
     // in state `unknown` that had no backlog, so skip it.
     const bool unproven = cursor->state == model::State::kUnknown && cursor->pinned_bytes.value_or(1) == 0;
     if (!cursor->since_ms || unproven) continue;
-    const auto latest = *cursor->since_ms;
+    // Another instance restores this value as a fact, so it must not be an estimate.
+    const auto latest = cursor->confirmed_since_ms.value_or(*cursor->since_ms);
     if (cursor->age_high_ms) {
       // The bound="earliest" sample must not exceed bound="latest". It otherwise could for a cursor without backlog,
       // whose age is reported as 0.

@@ -252,9 +252,9 @@ class PrometheusErrors(unittest.TestCase):
             arguments = ["--set", f"clusters.0.auth.token_file={folder.write('cluster', 'of-cluster')}",
                          "--set", f"restore.auth.token_file={token}"]
             result = scan(broker.url, *arguments, restore__prometheus_url=prometheus.url)
-            self.assertEqual(result.err, "")
+            self.assertRegex(result.err, r"\Atidemark: \S+ has no broker metrics for cluster 'fake'; .*\n\Z")
             self.assertEqual({authorization for _, authorization in prometheus.requests}, {"Bearer of-prometheus"})
-            self.assertEqual(len(prometheus.requests), 6)
+            self.assertEqual(len(prometheus.requests), 12)
             self.assertEqual({authorization for _, authorization in broker.requests}, {"Bearer of-cluster"})
 
     def test_invalid_url(self):

@@ -110,4 +110,24 @@ TEST_CASE("corrupt bytes decode to an empty or bounded series") {
   }
 }
 
+TEST_CASE("prepend adds older samples within the window and keeps the recorded ones") {
+  constexpr std::int64_t kStep = 1000;
+  constexpr Duration kLength{kStep * history::Series::kSlots};
+  history::Series series;
+  for (std::int64_t step = 500; step <= 510; ++step) series.add(step * kStep, 7, kLength);
+  const auto recorded = series.points();
+  std::vector<history::Point> older;
+  for (std::int64_t step = 1; step <= 520; ++step) older.push_back({step * kStep, step});
+
+  series.prepend(older, kLength);
+  const auto points = series.points();
+  REQUIRE(points.size() == 192);
+  CHECK(points.front() == history::Point{318500, 318});
+  CHECK(std::vector(points.end() - 10, points.end()) == recorded);
+  CHECK(series.last_value() == 7);
+
+  series.prepend(older, kLength);
+  CHECK(series.points() == points);
+}
+
 }  // namespace series_test

@@ -28,10 +28,6 @@ constexpr StateTable<FillingState> kFilling{"disk_filling"};
 
 using PointSpan = std::span<const history::Point>;
 
-std::string series_name(std::string_view bookie, std::string_view dir) {
-  return "disk " + std::string(bookie) + " " + std::string(dir);
-}
-
 // Returns when disk `usage`, measured at `from` and growing by `per_day`, reaches `limit`. The rate drops as each of
 // `temporary_growths` ends. Returns nullopt if the limit is more than ten years away.
 std::optional<TimeMs> full_at(double usage, double limit, double per_day,
@@ -136,6 +132,10 @@ bool choose_trend(model::DiskForecast& forecast, PointSpan points, const Forecas
 }
 
 }  // namespace
+
+std::string disk_series(std::string_view bookie, std::string_view dir) {
+  return "disk " + std::string(bookie) + " " + std::string(dir);
+}
 
 std::int64_t capacity_of(const model::Snapshot& snapshot) {
   std::int64_t sum = 0;
@@ -249,14 +249,14 @@ std::optional<double> usage_of(const model::BookieView& bookie) {
 
 std::vector<history::Point> disk_points(const history::TimeSeriesStore& store, std::string_view bookie,
                                         std::string_view dir) {
-  return points_in(store, series_name(bookie, dir));
+  return points_in(store, disk_series(bookie, dir));
 }
 
 void observe_disks(const model::Snapshot& snapshot, const Thresholds& thresholds, history::TimeSeriesStore& store) {
   for (const auto& bookie : snapshot.bookies) {
     if (!bookie.reachable) continue;
     for (const auto& [dir, ratio] : bookie.dir_usage_ratio) {
-      store.add(series_name(bookie.name, dir), snapshot.at_ms, rounded(ratio * kMillion), thresholds.disk_window);
+      store.add(disk_series(bookie.name, dir), snapshot.at_ms, rounded(ratio * kMillion), thresholds.disk_window);
     }
   }
 }
@@ -267,7 +267,7 @@ std::vector<model::DiskForecast> forecast_disks(const model::Snapshot& snapshot,
   for (const auto& bookie : snapshot.bookies) {
     if (bookie.status == kUnregistered) continue;  // an unregistered bookie receives no writes
     for (const auto& [dir, ratio] : bookie.dir_usage_ratio) {
-      const auto* series = store.find(series_name(bookie.name, dir));
+      const auto* series = store.find(disk_series(bookie.name, dir));
       if (series == nullptr) continue;
       model::DiskForecast forecast;
       forecast.bookie = bookie.name;

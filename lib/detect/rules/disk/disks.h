@@ -19,6 +19,9 @@ namespace tidemark::detect {
 // Name of the time series that holds the combined usage of all disks.
 inline constexpr const char* kAllDisks = "disks";
 
+// Returns the name of the time series that holds the usage of one directory.
+std::string disk_series(std::string_view bookie, std::string_view dir);
+
 // Time series per bookie: the size of its live ledgers, and its counter of bytes re-replicated from other bookies.
 inline constexpr SeriesTable kLiveBytes{"live"};
 inline constexpr SeriesTable kRecoveredBytes{"recovered"};

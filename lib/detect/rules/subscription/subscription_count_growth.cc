@@ -15,6 +15,7 @@
 #include "detect/cursor/cursor_context.h"
 #include "detect/rules/constants.h"
 #include "detect/rules/rule.h"
+#include "detect/rules/subscription/count_series.h"
 #include "detect/trend/traffic.h"
 #include "detect/trend/trend.h"
 #include "model/names.h"
@@ -24,10 +25,6 @@ namespace {
 
 constexpr double kMinRise = 5;
 constexpr double kMinRelativeRise = 0.2;
-// A topic needs this many idle subscriptions to get its own time series. This saves memory.
-constexpr std::int64_t kMinIdlePerTopic = 3;
-constexpr SeriesTable kIdle{"idle"};
-constexpr SeriesTable kConnected{"connected"};
 constexpr std::string_view kAllConnected = "connected";
 
 struct Counts {
@@ -95,10 +92,6 @@ struct ClusterCounts {
   Counts cluster;
 };
 
-std::string series_name(const SeriesTable& table, model::Level level, std::string_view name) {
-  return table.name(fmt::format("{} {}", model::name_of(level), name));
-}
-
 void add_to_totals(ClusterCounts& all, const model::TopicView& topic, const Counts& counts) {
   all.namespaces[topic.ns].add(counts);
   all.tenants[topic.tenant.empty() ? std::string_view(topic.ns).substr(0, topic.ns.find('/')) : topic.tenant].add(
@@ -108,7 +101,7 @@ void add_to_totals(ClusterCounts& all, const model::TopicView& topic, const Coun
 
 ClusterCounts count_all(const model::Snapshot& snapshot, const history::TimeSeriesStore& store) {
   ClusterCounts all;
-  const auto known = SeriesTable{kIdle.name("topic")}.keys(store);
+  const auto known = SeriesTable{kIdleCount.name("topic")}.keys(store);
   struct Partitioned {
     const model::TopicView* topic;
     Partitions cursors;
@@ -151,9 +144,9 @@ void record(const UpdateContext& c, model::Level level, std::string_view name, c
   const auto priority = level == model::Level::kTopic ? history::TimeSeriesStore::Priority::kLow
                                                       : history::TimeSeriesStore::Priority::kHigh;
   const auto add = [&](const SeriesTable& table, std::int64_t value) {
-    return c.store.add(series_name(table, level, name), c.snapshot.at_ms, value, c.thresholds.growth_window, priority);
+    return c.store.add(count_series(table, level, name), c.snapshot.at_ms, value, c.thresholds.growth_window, priority);
   };
-  if (add(kIdle, counts.idle)) add(kConnected, counts.connected);
+  if (add(kIdleCount, counts.idle)) add(kConnectedCount, counts.connected);
 }
 
 // Keeps every second sample, which makes the quadratic trend test four times faster. Selecting by timestamp keeps the
@@ -209,7 +202,7 @@ std::optional<model::CountGrowth> growth_of(model::Level level, std::string_view
   growth.per_day = trend->per_day.middle;
   growth.per_day_high = trend->per_day.high;
   growth.grows = trend->grows;
-  const auto* connected = trend->grows ? store.find(series_name(kConnected, level, name)) : nullptr;
+  const auto* connected = trend->grows ? store.find(count_series(kConnectedCount, level, name)) : nullptr;
   const auto connected_trend = connected != nullptr ? count_trend(*connected, thresholds) : std::nullopt;
   if (!connected_trend) return growth;
   growth.connected_rise = connected_trend->rise;
@@ -231,9 +224,10 @@ std::vector<model::CountGrowth> count_growths(const model::Snapshot& snapshot, c
   constexpr std::array kLevels{model::Level::kTenant, model::Level::kNamespace, model::Level::kTopic};
   std::vector<model::CountGrowth> growths;
   store.for_each([&](std::string_view key, const history::Series& series) {
-    if (!key.starts_with(kIdle.prefix) || snapshot.at_ms - series.last_ms() > 2 * snapshot.interval.count()) return;
+    if (!key.starts_with(kIdleCount.prefix) || snapshot.at_ms - series.last_ms() > 2 * snapshot.interval.count())
+      return;
     for (const auto level : kLevels) {
-      const auto front = series_name(kIdle, level, "");
+      const auto front = count_series(kIdleCount, level, "");
       if (!key.starts_with(front) || series.is_flat()) continue;
       auto growth = growth_of(level, key.substr(front.size()), series, store, thresholds);
       if (growth) growths.push_back(std::move(*growth));

@@ -1,0 +1,25 @@
+#pragma once
+// The time series of subscription counts, which exist per topic, namespace and tenant.
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "detect/rules/rule_state.h"
+#include "model/states.h"
+
+namespace tidemark::detect {
+
+// The numbers of subscriptions without and with a consumer.
+inline constexpr SeriesTable kIdleCount{"idle"};
+inline constexpr SeriesTable kConnectedCount{"connected"};
+
+// A topic needs this many idle subscriptions to get its own time series. This saves memory.
+inline constexpr std::int64_t kMinIdlePerTopic = 3;
+
+// Returns the name of the series for the topic, namespace or tenant `name`.
+inline std::string count_series(const SeriesTable& table, model::Level level, std::string_view name) {
+  return table.name(model::name_of(level)).append(" ").append(name);
+}
+
+}  // namespace tidemark::detect

@@ -1,0 +1,44 @@
+#pragma once
+// History from before Tidemark's first poll, derived from the broker and bookie metrics in the operator's Prometheus.
+// All times use the local clock. See docs/prometheus-history.md.
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "history/cursor/cursor_history.h"
+#include "history/series/series.h"
+
+namespace tidemark::history {
+
+// Samples by the name of the object that they describe, oldest first.
+using PointsByName = std::map<std::string, std::vector<Point>>;
+
+// The numbers of subscriptions without and with a consumer.
+struct CountBackfill {
+  PointsByName idle;
+  PointsByName connected;
+};
+
+// Earlier samples for the growth and disk rules. Broker metrics cover only the topics that were loaded at the time.
+struct TrendBackfill {
+  // Usage in millionths of the disk size, by bookie and then by directory.
+  std::map<std::string, PointsByName> disks;
+  // Throughput of the cluster in bytes per second.
+  std::vector<Point> published;
+  std::vector<Point> dispatched;
+  // Logical bytes on bookies by namespace, and the part of them that is not acknowledged.
+  PointsByName stored;
+  PointsByName backlog;
+  CountBackfill namespace_counts;
+  CountBackfill topic_counts;
+};
+
+struct Backfill {
+  // By topic and then by subscription.
+  std::map<std::string, std::map<std::string, Inactivity>, std::less<>> inactivity;
+  std::optional<TrendBackfill> trends;
+};
+
+}  // namespace tidemark::history

@@ -1,0 +1,134 @@
+#include "restore/backfill_reader.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <span>
+#include <utility>
+
+#include "base/units.h"
+#include "collect/one_line.h"
+#include "restore/trend_queries.h"
+
+namespace tidemark::restore {
+namespace {
+
+Result<void> require_subscription_metrics(const ClusterLabels& labels) {
+  for (const auto* metric : {kBacklogMetric, kFlowMetric, labels.consumer_metric()}) {
+    if (labels.metrics.contains(metric)) continue;
+    return Error{Errc::kConfig,
+                 fmt::format("Prometheus has no {} for cluster '{}', so idle times come from the brokers only; set "
+                             "exposeTopicLevelMetricsInPrometheus=true on the brokers and do not drop this metric",
+                             metric, labels.name)};
+  }
+  return {};
+}
+
+}  // namespace
+
+BackfillReader::BackfillReader(PrometheusHistoryClient& client, std::string selector, inventory::Filter filter,
+                               detect::Thresholds thresholds)
+    : client_(client), selector_(std::move(selector)), filter_(std::move(filter)), thresholds_(std::move(thresholds)) {
+  if (selector_.starts_with('{') && selector_.ends_with('}')) selector_ = selector_.substr(1, selector_.size() - 2);
+}
+
+// A search that ends at detect.abandoned_after or sooner could not show that a subscription is abandoned.
+Duration BackfillReader::lookback() const { return std::max(client_.lookback(), 2 * thresholds_.abandoned_after); }
+
+boost::asio::awaitable<BackfillReader::Response> BackfillReader::read(std::shared_ptr<const model::Snapshot> snapshot,
+                                                                      std::string cluster, Deadline deadline) {
+  Response response;
+  if (!labels_) {
+    const auto found = co_await find_labels(cluster, snapshot->at_ms + snapshot->clock_offset.count(), deadline);
+    if (!found) {
+      response.problem = found.error();
+      co_return response;
+    }
+  }
+  if (!labels_) {
+    response.no_metrics = true;
+    response.problem.emplace(
+        Errc::kConfig, fmt::format("{} has no broker metrics for cluster '{}'; check that it scrapes the brokers, "
+                                   "or set clusters[].prometheus_selector to the cluster's labels",
+                                   client_.base_url(), cluster));
+    co_return response;
+  }
+  if (trend_attempts_left_ > 0) {
+    // Leave at least half of the time for idle times.
+    const auto halfway = deadline - (deadline - std::chrono::steady_clock::now()) / 2;
+    auto* trends = &response.backfill.trends.emplace();
+    const auto done = co_await read_trends(snapshot.get(), halfway, trends);
+    trend_attempts_left_ = done ? 0 : trend_attempts_left_ - 1;
+    if (!done) response.problem = done.error().at("growth and disk history is incomplete");
+  }
+  const auto done = co_await read_inactivity(snapshot.get(), deadline, &response.backfill);
+  if (!done)
+    response.problem = response.problem ? done.error().at("growth and disk history is incomplete") : done.error();
+  co_return response;
+}
+
+boost::asio::awaitable<Result<void>> BackfillReader::find_labels(std::string cluster, TimeMs now, Deadline deadline) {
+  const auto candidates = candidate_labels(cluster, selector_);
+  // The short window is much cheaper, but has no subscription metrics if all topics were unloaded.
+  const std::array<Duration, 2> windows{std::chrono::minutes{15}, lookback()};
+  for (const auto window : windows) {
+    for (const auto& candidate : candidates) {
+      const auto query = labels_query(candidate, window, now);
+      const auto result = co_await client_.query(query, deadline);
+      if (!result) co_return result.error();
+      if (result->empty()) continue;
+      auto labels = complete_labels(candidate, *result);
+      if (!labels) co_return Error(Errc::kConfig, collect::one_line(labels.error().text())).at(client_.base_url());
+      labels_ = std::move(*labels);
+      break;
+    }
+    if (labels_ && labels_->metrics.contains(kBacklogMetric)) break;
+  }
+  co_return Result<void>{};
+}
+
+boost::asio::awaitable<Result<void>> BackfillReader::read_trends(const model::Snapshot* snapshot, Deadline deadline,
+                                                                 history::TrendBackfill* trends) {
+  const auto queries = trend_queries(*labels_, *snapshot, filter_, thresholds_);
+  for (const auto& trend : queries) {
+    const auto result = co_await client_.query(trend.query, deadline);
+    if (!result) co_return result.error();
+    trend.ingest(*result, *trends);
+  }
+  co_return Result<void>{};
+}
+
+// Also forgets the subscriptions that are no longer idle, which bounds the size of `searched_`.
+std::vector<IdleSubscription> BackfillReader::unsearched(const model::Snapshot& snapshot) {
+  auto previous = std::exchange(searched_, {});
+  auto idle = idle_subscriptions(snapshot, thresholds_.abandoned_after);
+  for (const auto& subscription : idle) searched_.insert(previous.extract(subscription.key));
+  std::erase_if(idle, [&](const auto& subscription) { return searched_.contains(subscription.key); });
+  return idle;
+}
+
+boost::asio::awaitable<Result<void>> BackfillReader::read_inactivity(const model::Snapshot* snapshot, Deadline deadline,
+                                                                     history::Backfill* backfill) {
+  const auto idle = unsearched(*snapshot);
+  std::span<const IdleSubscription> remaining = idle;
+  if (auto usable = require_subscription_metrics(*labels_); !usable && !idle.empty()) co_return usable;
+  while (!remaining.empty()) {
+    InactivitySearch search(*labels_, remaining, lookback(), snapshot->at_ms + snapshot->clock_offset.count());
+    for (auto query = search.next_query(); query; query = search.next_query()) {
+      const auto result = co_await client_.query(*query, deadline);
+      if (!result) {
+        co_return result.error().at(fmt::format("Prometheus history is missing for {} of {}", remaining.size(),
+                                                counted(idle.size(), "idle subscription")));
+      }
+      search.ingest(*result);
+    }
+    search.add_results(*backfill, snapshot->clock_offset);
+    for (const auto& subscription : remaining.first(search.size())) searched_.insert(subscription.key);
+    remaining = remaining.subspan(search.size());
+  }
+  co_return Result<void>{};
+}
+
+}  // namespace tidemark::restore

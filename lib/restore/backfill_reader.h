@@ -1,0 +1,60 @@
+#pragma once
+// Reads the history of one cluster from the broker and bookie metrics in Prometheus. Trends and each idle subscription
+// are read once. Work that fails or times out continues in the next call. Use only on the I/O thread.
+
+#include <boost/asio/awaitable.hpp>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "detect/thresholds.h"
+#include "history/backfill.h"
+#include "inventory/options.h"
+#include "model/snapshot.h"
+#include "restore/cluster_labels.h"
+#include "restore/inactivity_search.h"
+#include "restore/prometheus_history_client.h"
+
+namespace tidemark::restore {
+
+class BackfillReader {
+ public:
+  // `client` must outlive the reader. `selector` is the setting clusters[].prometheus_selector.
+  BackfillReader(PrometheusHistoryClient& client, std::string selector, inventory::Filter filter,
+                 detect::Thresholds thresholds);
+
+  struct Response {
+    history::Backfill backfill;
+    std::optional<Error> problem;  // set if `backfill` is incomplete
+    bool no_metrics = false;       // true if the problem is that Prometheus has no metrics of this cluster
+  };
+
+  // Reads the history that is still missing for `snapshot`. `cluster` is the broker setting clusterName.
+  boost::asio::awaitable<Response> read(std::shared_ptr<const model::Snapshot> snapshot, std::string cluster,
+                                        Deadline deadline);
+
+  // Returns the labels of the cluster's metrics, or nullopt if none were found yet.
+  const std::optional<ClusterLabels>& labels() const { return labels_; }
+
+ private:
+  // The pointer arguments must outlive the coroutines.
+  boost::asio::awaitable<Result<void>> find_labels(std::string cluster, TimeMs now, Deadline deadline);
+  boost::asio::awaitable<Result<void>> read_trends(const model::Snapshot* snapshot, Deadline deadline,
+                                                   history::TrendBackfill* trends);
+  boost::asio::awaitable<Result<void>> read_inactivity(const model::Snapshot* snapshot, Deadline deadline,
+                                                       history::Backfill* backfill);
+  std::vector<IdleSubscription> unsearched(const model::Snapshot& snapshot);
+  Duration lookback() const;
+
+  PrometheusHistoryClient& client_;
+  std::string selector_;
+  inventory::Filter filter_;
+  detect::Thresholds thresholds_;
+  std::optional<ClusterLabels> labels_;
+  // Trend queries read the series of all topics, so they are not repeated indefinitely if they fail.
+  int trend_attempts_left_ = 3;
+  std::set<SubscriptionKey> searched_;
+};
+
+}  // namespace tidemark::restore

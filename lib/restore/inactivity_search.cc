@@ -1,0 +1,164 @@
+#include "restore/inactivity_search.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <functional>
+#include <set>
+
+namespace tidemark::restore {
+namespace {
+
+// Windows overlap by several scrape intervals, so that every pair of consecutive samples lies within one window.
+constexpr Duration kWindowOverlap = std::chrono::minutes{10};
+constexpr std::int64_t kMaxWindows = 2000;  // Prometheus rejects a query with more than 11,000 steps
+constexpr std::size_t kMaxSubscriptionsPerQuery = 50;
+
+// Bounds the backlog of an unloaded topic's subscription by the entries that follow its stored position.
+void set_stored_backlog(const model::Snapshot& snapshot, const model::TopicView& topic, const model::CursorView& cursor,
+                        CurrentState& current) {
+  constexpr std::int64_t kUnlimited = std::int64_t{1} << 53;
+  // A ledger exceeds managedLedgerMaxEntriesPerLedger if it fills up before the minimum rollover time.
+  const auto& defaults = snapshot.defaults;
+  const auto max_entries = defaults.min_rollover_minutes == 0 ? defaults.max_ledger_entries : std::nullopt;
+  const auto from = topic.ledgers.normalise(*cursor.mark_delete);
+  bool complete = true;
+  for (const auto& ledger : topic.ledgers.list()) {
+    if (ledger.id < from.ledger_id) continue;
+    const auto entries = ledger.entries.value_or(0);
+    current.backlog += entries;
+    if (ledger.id == from.ledger_id) current.backlog -= std::clamp<std::int64_t>(from.entry_id, -1, entries - 1) + 1;
+    complete = complete && ledger.entries;
+  }
+  if (!complete) current.max_backlog = current.backlog + std::min(kUnlimited, max_entries.value_or(kUnlimited));
+}
+
+std::optional<CurrentState> current_state(const model::Snapshot& snapshot, const model::TopicView& topic,
+                                          const model::CursorView& cursor) {
+  if (!cursor.mark_delete || cursor.position_is_lower_bound) return std::nullopt;
+  CurrentState current;
+  if (topic.loaded == model::Loaded::kNo) {
+    current.at = snapshot.at_ms;
+    current.reload_ms = cursor.modified_ms;
+    set_stored_backlog(snapshot, topic, cursor, current);
+  } else {
+    if (cursor.consumers != 0 || !cursor.backlog_entries || cursor.stats_at_ms == 0) return std::nullopt;
+    // The broker caches its broker stats, but computes topic stats on request.
+    const bool cached = cursor.backlog_at_ms != cursor.stats_at_ms;
+    current.at = cursor.backlog_at_ms - (cached ? 1000 * snapshot.defaults.stats_period_seconds.value_or(60) : 0);
+    current.backlog = *cursor.backlog_entries;
+    if (!cursor.flow_ms && !cursor.mark_delete_advanced_ms)
+      current.reload_ms = cursor.ledger_switched_ms ? cursor.ledger_switched_ms : topic.epoch_started_ms;
+  }
+  // The topic may have been loaded during the poll.
+  current.at = std::max(current.at, current.reload_ms.value_or(0)) + snapshot.clock_offset.count();
+  if (current.reload_ms) *current.reload_ms += snapshot.clock_offset.count();
+  return current;
+}
+
+}  // namespace
+
+std::vector<IdleSubscription> idle_subscriptions(const model::Snapshot& snapshot, Duration abandoned_after) {
+  std::vector<IdleSubscription> idle;
+  for (const auto& topic : snapshot.topics) {
+    for (const auto& cursor : topic->cursors) {
+      if (cursor.kind != model::CursorKind::kSubscription) continue;
+      if (cursor.flow_ms && snapshot.at_ms - *cursor.flow_ms < abandoned_after.count()) continue;
+      if (const auto current = current_state(snapshot, *topic, cursor))
+        idle.push_back({{topic->name, cursor.name}, *current});
+    }
+  }
+  std::ranges::stable_sort(idle, std::greater<>(), [](const auto& item) { return item.current.backlog; });
+  return idle;
+}
+
+// Windows end at multiples of the step, because caching query frontends round other times.
+InactivitySearch::InactivitySearch(ClusterLabels labels, std::span<const IdleSubscription> subscriptions,
+                                   Duration lookback, TimeMs now)
+    : labels_(std::move(labels)),
+      now_(now),
+      step_(std::chrono::floor<std::chrono::hours>(lookback / kMaxWindows) + std::chrono::hours{1}),
+      first_end_((now - lookback.count()) / step_.count() * step_.count()),
+      end_((now / step_.count() + 1) * step_.count()) {
+  for (const auto& [key, current] : subscriptions) {
+    requested_.push_back(key);
+    if (size() == kMaxSubscriptionsPerQuery || (size() > 0 && !fits_in_url(matchers()))) {
+      requested_.pop_back();
+      break;
+    }
+    // The newest window is incomplete, so its samples are always fetched.
+    traces_.emplace(key, Trace{InactivityTracer(current), {{end_, 0}}});
+  }
+}
+
+std::string InactivitySearch::matchers() const {
+  std::set<std::string> topics;
+  std::set<std::string> names;
+  for (const auto& [topic, name] : requested_) {
+    topics.insert(topic);
+    names.insert(name);
+  }
+  return fmt::format("{},{},subscription=~{}", labels_.matchers, topic_matchers(topics), promql_any_of(names));
+}
+
+// Queries Trace::windows. resets() counts the decreases of the backlog.
+Query InactivitySearch::summary_query() const {
+  const auto range = fmt::format("{{{}}}[{}]", matchers(), promql_duration(step_ + kWindowOverlap));
+  auto promql = fmt::format(
+      "0 * {0} (resets({2}{1}) > 0 or max_over_time({3}{1}) > 0 or changes({4}{1}) > 0 or changes({5}{1}) > 0) "
+      "or {0} (count_over_time({3}{1}))",
+      "max by (topic,partition,subscription)", range, kBacklogMetric, labels_.consumer_metric(), kFlowMetric,
+      kAdvanceMetric);
+  return {std::move(promql), first_end_, end_ - step_.count(), step_};
+}
+
+std::optional<Query> InactivitySearch::next_query() {
+  if (!summarized_) return summary_query();
+  const auto length = step_ + kWindowOverlap;
+  requested_.clear();
+  for (; end_ >= first_end_; end_ -= step_.count()) {
+    for (auto& [key, trace] : traces_) {
+      const auto window = trace.windows.find(end_);
+      if (trace.tracer.finished() || window == trace.windows.end()) continue;
+      if (!trace.tracer.skip_quiet_window(end_ - length.count(), end_, window->second)) requested_.push_back(key);
+    }
+    if (requested_.empty()) continue;
+    const auto metrics = promql_any_of({kBacklogMetric, labels_.consumer_metric(), kFlowMetric, kAdvanceMetric});
+    return Query{.promql = fmt::format("{{__name__=~{},{}}}[{}]", metrics, matchers(), promql_duration(length)),
+                 .end = end_};
+  }
+  return std::nullopt;
+}
+
+void InactivitySearch::ingest(const QueryResult& result) {
+  std::map<SubscriptionKey, std::vector<const TimeSeries*>> by_subscription;
+  for (const auto& series : result)
+    by_subscription[{topic_of(series), series.label("subscription")}].push_back(&series);
+  for (const auto& key : requested_) {
+    auto& trace = traces_.at(key);
+    if (summarized_) {
+      trace.tracer.add_samples(by_subscription[key]);
+      continue;
+    }
+    // There are two series if splitTopicAndPartitionLabelInPrometheus was changed.
+    for (const auto* series : by_subscription[key]) {
+      for (const auto& [at, count] : series->samples) trace.windows[at] = trace.windows.contains(at) ? 0 : count;
+    }
+  }
+  if (std::exchange(summarized_, true)) end_ -= step_.count();
+}
+
+void InactivitySearch::add_results(history::Backfill& backfill, Duration clock_offset) const {
+  for (const auto& [key, trace] : traces_) {
+    auto found = trace.tracer.result();
+    if (!found) continue;
+    const auto to_local = [&](TimeMs& at) { at = std::min(at, now_) - clock_offset.count(); };
+    to_local(found->since_ms);
+    to_local(found->confirmed_since_ms);
+    if (found->consumer_ms) to_local(*found->consumer_ms);
+    backfill.inactivity[key.first][key.second] = *found;
+  }
+}
+
+}  // namespace tidemark::restore

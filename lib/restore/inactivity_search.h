@@ -1,0 +1,69 @@
+#pragma once
+// Plans the queries that find out how long subscriptions have been inactive. Performs no I/O. Not thread-safe.
+//
+// Two weeks of samples are several megabytes per subscription. Prometheus therefore first summarizes each hour, and
+// samples are fetched only for the hours that contain a gap, a topic reload or the last activity.
+
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "history/backfill.h"
+#include "model/snapshot.h"
+#include "restore/cluster_labels.h"
+#include "restore/inactivity_tracer.h"
+
+namespace tidemark::restore {
+
+// A topic name and a subscription name.
+using SubscriptionKey = std::pair<std::string, std::string>;
+
+struct IdleSubscription {
+  SubscriptionKey key;
+  CurrentState current;
+};
+
+// Returns the subscriptions that have a known position, no consumer, and no consumer activity that the broker dates
+// within `abandoned_after`. The largest backlog comes first.
+std::vector<IdleSubscription> idle_subscriptions(const model::Snapshot& snapshot, Duration abandoned_after);
+
+class InactivitySearch {
+ public:
+  // Searches `lookback` before `now`, for as many of the first `subscriptions` as fit in one query.
+  InactivitySearch(ClusterLabels labels, std::span<const IdleSubscription> subscriptions, Duration lookback,
+                   TimeMs now);
+
+  // Returns the number of subscriptions that the constructor accepted. It accepts at least one.
+  std::size_t size() const { return traces_.size(); }
+
+  // Returns the next query, or nullopt if the search is complete. Pass its result to ingest() before the next call.
+  std::optional<Query> next_query();
+  void ingest(const QueryResult& result);
+
+  // Stores the results in `backfill`. `clock_offset` is the brokers' clock minus the local clock.
+  void add_results(history::Backfill& backfill, Duration clock_offset) const;
+
+ private:
+  struct Trace {
+    InactivityTracer tracer;
+    // The number of samples by window end time. It is 0 for a window with activity, and absent without samples.
+    std::map<TimeMs, double> windows;
+  };
+
+  std::string matchers() const;
+  Query summary_query() const;
+
+  ClusterLabels labels_;
+  TimeMs now_;
+  Duration step_;     // distance between windows
+  TimeMs first_end_;  // end of the oldest window
+  TimeMs end_;        // end of the window to examine next
+  bool summarized_ = false;
+  std::map<SubscriptionKey, Trace> traces_;
+  std::vector<SubscriptionKey> requested_;  // the subscriptions of the current query
+};
+
+}  // namespace tidemark::restore

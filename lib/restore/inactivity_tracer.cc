@@ -1,0 +1,151 @@
+#include "restore/inactivity_tracer.h"
+
+#include <algorithm>
+#include <cmath>
+#include <functional>
+
+#include "base/rounded.h"
+#include "restore/cluster_labels.h"
+
+namespace tidemark::restore {
+namespace {
+
+// Prometheus considers a series absent after five minutes without a sample.
+constexpr std::int64_t kMaxScrapeMs = 5LL * 60000;
+// Default of brokerShutdownTimeoutMs. A stopping broker may close a topic this long after it last served its metrics.
+constexpr std::int64_t kShutdownMs = 60000;
+
+}  // namespace
+
+InactivityTracer::InactivityTracer(const CurrentState& current)
+    : current_(current), since_ms_(current.at), backlog_(static_cast<double>(current.backlog)) {
+  if (current.reload_ms) reloads_.insert(*current.reload_ms);
+}
+
+bool InactivityTracer::skip_quiet_window(TimeMs from, TimeMs to, double count) {
+  if (scrape_ms_ == 0 || has_reload(from, to)) return false;
+  // One sample may be missing, so the window is only known to be covered up to two scrape intervals from its ends.
+  const auto margin = 2 * scrape_ms_;
+  const auto expected = static_cast<double>(to - from) / static_cast<double>(scrape_ms_);
+  if (std::abs(count - expected) > 1 || since_ms_ > to - margin) return false;
+  since_ms_ = std::min(since_ms_, from + margin);
+  return true;
+}
+
+void InactivityTracer::add_samples(std::span<const TimeSeries* const> window) {
+  const auto select = [&](const char* metric, const char* alternative) {
+    std::vector<const TimeSeries*> selected;
+    for (const auto* series : window) {
+      const auto name = series->label("__name__");
+      if (!series->samples.empty() && (name == metric || name == alternative)) selected.push_back(series);
+    }
+    return selected;
+  };
+  const auto backlogs = select(kBacklogMetric, kBacklogMetric);
+  const auto consumers = select(kConsumersMetric, kConsumedMetric);
+  const auto timestamps = select(kFlowMetric, kAdvanceMetric);
+  if (backlogs.empty()) return;
+  if (consumers.empty() || timestamps.empty()) {
+    blocked_ = true;
+    return;
+  }
+  has_samples_ = true;
+  measure_scrape_interval(*std::ranges::max(backlogs, {}, [](const auto* series) { return series->samples.size(); }));
+  for (const auto* series : timestamps) add_timestamps(*series);
+  for (const auto* series : consumers) add_consumers(*series);
+  std::vector<Run> runs;
+  for (const auto* series : backlogs) add_backlog(*series, runs);
+  std::ranges::sort(runs, std::greater<>(), [](const Run& run) { return run.last.at; });
+  for (const auto& [first, last] : runs) {
+    if (finished() || first.at > since_ms_) continue;
+    // Detect a decrease between two overlapping series. Replicas scrape at slightly different times, so samples within
+    // one interval are not compared.
+    const bool fell = first.at + scrape_ms_ < since_ms_ && first.value > backlog_ && last_change_ms_ <= first.at;
+    blocked_ = last.at < since_ms_ ? !cross_gap(last) : fell;
+    if (blocked_) return;
+    since_ms_ = first.at;
+    backlog_ = first.value;
+  }
+}
+
+std::optional<history::Inactivity> InactivityTracer::result() const {
+  if (!has_samples_) return std::nullopt;
+  history::Inactivity inactivity;
+  inactivity.since_ms = std::max(since_ms_, last_change_ms_);
+  inactivity.confirmed_since_ms = std::max(inactivity.since_ms, bridged_gap_ms_.value_or(0));
+  if (const auto at = std::max(connected_ms_, flow_ms_); at > 0) inactivity.consumer_ms = at;
+  return inactivity;
+}
+
+void InactivityTracer::measure_scrape_interval(const TimeSeries& series) {
+  std::vector<std::int64_t> intervals;
+  for (std::size_t i = 1; i < series.samples.size(); ++i)
+    intervals.push_back(series.samples[i].at - series.samples[i - 1].at);
+  if (intervals.empty()) return;
+  std::ranges::sort(intervals);
+  scrape_ms_ = std::min(kMaxScrapeMs, intervals[(intervals.size() - 1) / 2]);
+}
+
+// A timestamp's value is the exact time of the activity, even if it happened between two scrapes. A topic reload resets
+// the value to 0.
+void InactivityTracer::add_timestamps(const TimeSeries& series) {
+  auto previous = series.samples.front();
+  TimeMs latest = 0;
+  for (const auto& sample : series.samples) {
+    latest = std::max(latest, rounded(sample.value));
+    if (sample.value < previous.value) reloads_.insert((previous.at + sample.at) / 2);
+    previous = sample;
+  }
+  last_change_ms_ = std::max(last_change_ms_, latest);
+  if (series.label("__name__") == kFlowMetric) flow_ms_ = std::max(flow_ms_, latest);
+}
+
+void InactivityTracer::add_consumers(const TimeSeries& series) {
+  for (const auto& sample : series.samples) {
+    if (sample.value <= 0) continue;
+    connected_ms_ = std::max(connected_ms_, sample.at);
+    last_change_ms_ = std::max(last_change_ms_, sample.at + scrape_ms_);
+  }
+}
+
+void InactivityTracer::add_backlog(const TimeSeries& series, std::vector<Run>& runs) {
+  Run run{series.samples.front(), series.samples.front()};
+  for (const auto& sample : series.samples) {
+    if (sample.value < run.last.value) last_change_ms_ = std::max(last_change_ms_, sample.at);
+    if (!is_continuous(run.last.at, sample.at)) {
+      runs.push_back(run);
+      run.first = sample;
+    }
+    run.last = sample;
+  }
+  runs.push_back(run);
+}
+
+bool InactivityTracer::has_reload(TimeMs from, TimeMs to) const {
+  const auto next = reloads_.upper_bound(from);
+  return next != reloads_.end() && *next <= to;
+}
+
+// One failed scrape is not a gap, because the next sample of the timestamps shows any activity in between.
+bool InactivityTracer::is_continuous(TimeMs from, TimeMs to) const {
+  return to - from <= scrape_ms_ * 5 / 2 && !has_reload(from, to);
+}
+
+// Returns true if the subscription counts as inactive from the backlog sample `before` to `since_ms_`.
+bool InactivityTracer::cross_gap(const Sample& before) {
+  const bool is_newest = since_ms_ == current_.at;
+  // An unloaded topic's backlog cannot change. If the topic was scraped until it was unloaded, it is therefore enough
+  // that the stored position is consistent with the last sample.
+  const bool scraped_until_unload = is_newest && current_.max_backlog && current_.reload_ms &&
+                                    *current_.reload_ms - before.at <= scrape_ms_ + kShutdownMs;
+  const auto after = scraped_until_unload ? static_cast<double>(*current_.max_backlog) : backlog_;
+  const bool had_consumer = connected_ms_ >= before.at - scrape_ms_ / 2;
+  if (had_consumer || before.value > after) return false;
+  if (is_newest && !current_.max_backlog && is_continuous(before.at, since_ms_)) return true;
+  // A consumer leaves no trace in a backlog that was empty.
+  if (before.value <= 0) return false;
+  if (!bridged_gap_ms_) bridged_gap_ms_ = since_ms_;
+  return true;
+}
+
+}  // namespace tidemark::restore

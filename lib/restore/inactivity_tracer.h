@@ -1,0 +1,71 @@
+#pragma once
+// Follows one subscription's broker metrics backward in time, until its last activity or a gap that cannot be bridged.
+// docs/prometheus-history.md states the conditions. Performs no I/O. Not thread-safe.
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <span>
+#include <vector>
+
+#include "history/cursor/cursor_history.h"
+#include "restore/promql.h"
+
+namespace tidemark::restore {
+
+// What the admin API reports about a subscription that has no consumer. Times use the brokers' clock.
+struct CurrentState {
+  TimeMs at = 0;             // when the backlog was measured
+  std::int64_t backlog = 0;  // in entries; a lower bound if `max_backlog` is set
+  // An upper bound for an unloaded topic, which does not report the size of its last ledger.
+  std::optional<std::int64_t> max_backlog;
+  std::optional<TimeMs> reload_ms;  // when the topic was last loaded or unloaded
+};
+
+class InactivityTracer {
+ public:
+  explicit InactivityTracer(const CurrentState& current);
+
+  // The next two functions take overlapping time windows, newest first.
+
+  // Accepts a window without activity in which one series has `count` samples. Returns false, and changes nothing, if
+  // the window may contain a gap or a topic reload. Pass its samples to add_samples() in that case.
+  bool skip_quiet_window(TimeMs from, TimeMs to, double count);
+  // Takes the samples of the subscription's backlog, consumer and timestamp metrics in one window. A metric has several
+  // series if the topic moved between brokers or several Prometheus replicas scraped it.
+  void add_samples(std::span<const TimeSeries* const> window);
+
+  // True if older samples cannot change the result.
+  bool finished() const { return blocked_ || since_ms_ <= last_change_ms_; }
+  // Returns the period of inactivity found so far, or nullopt if there were no samples.
+  std::optional<history::Inactivity> result() const;
+
+ private:
+  // Consecutive backlog samples of one series, with no gap or topic reload between them.
+  struct Run {
+    Sample first;
+    Sample last;
+  };
+
+  void measure_scrape_interval(const TimeSeries& series);
+  void add_timestamps(const TimeSeries& series);
+  void add_consumers(const TimeSeries& series);
+  void add_backlog(const TimeSeries& series, std::vector<Run>& runs);
+  bool has_reload(TimeMs from, TimeMs to) const;
+  bool is_continuous(TimeMs from, TimeMs to) const;
+  bool cross_gap(const Sample& before);
+
+  CurrentState current_;
+  TimeMs since_ms_;                       // the samples cover the time from here to the present
+  double backlog_;                        // backlog at `since_ms_`; an upper bound after skip_quiet_window()
+  std::optional<TimeMs> bridged_gap_ms_;  // end of the newest bridged gap
+  TimeMs last_change_ms_ = 0;             // latest consumer, timestamp advance or backlog decrease
+  TimeMs connected_ms_ = 0;               // latest sample with a consumer
+  TimeMs flow_ms_ = 0;                    // latest request for messages by a consumer
+  std::int64_t scrape_ms_ = 0;            // scrape interval; 0 until it is known
+  std::set<TimeMs> reloads_;
+  bool has_samples_ = false;
+  bool blocked_ = false;  // a gap could not be bridged
+};
+
+}  // namespace tidemark::restore

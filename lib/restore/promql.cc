@@ -1,0 +1,120 @@
+#include "restore/promql.h"
+
+#include <algorithm>
+#include <cmath>
+#include <utility>
+
+#include "base/rounded.h"
+#include "base/text.h"
+#include "formats/json/sax_reader.h"
+
+namespace tidemark::restore {
+namespace {
+
+// Decodes {"status": ..., "data": {"resultType": ..., "result": [{"metric": {...}, "values": [[TIME, "VALUE"]]}]}}.
+// formats::Shape cannot express the nested arrays.
+class QueryResultDecoder final : public formats::SaxHandler {
+ public:
+  bool start_object() override {
+    keys_.emplace_back();
+    if (keys_.size() == 3 && in_series()) result_.emplace_back();
+    return true;
+  }
+  bool end_object() override {
+    keys_.pop_back();
+    return true;
+  }
+  bool key(std::string_view name) override {
+    keys_.back() = name;
+    return true;
+  }
+  bool integer(std::int64_t number) override { return real(static_cast<double>(number)); }
+  bool real(double number) override {
+    seconds_ = number;
+    return true;
+  }
+  bool text(std::string_view value) override {
+    if (in_series()) {
+      if (keys_[2] == "values" || keys_[2] == "value") add_sample(value);
+      if (keys_.size() == 4 && keys_[2] == "metric") result_.back().labels[keys_[3]] = value;
+    } else if (keys_.size() == 1) {
+      if (keys_[0] == "status") succeeded_ = value == "success";
+      if (keys_[0] == "error") error_ = value;
+    } else if (keys_.size() == 2 && keys_[1] == "resultType") {
+      has_series_ = value == "vector" || value == "matrix";
+    }
+    return true;
+  }
+
+  Result<QueryResult> finish(std::string_view source) {
+    if (succeeded_ && has_series_) return std::move(result_);
+    return Error{Errc::kMalformed, std::string(source) + ": " + error_};
+  }
+
+ private:
+  bool in_series() const { return keys_.size() >= 3 && keys_[0] == "data" && keys_[1] == "result"; }
+
+  void add_sample(std::string_view number) {
+    constexpr double kMaxExactInteger = 9e15;  // doubles represent integers exactly up to about this value
+    const auto value = parse_number<double>(number);
+    const bool valid = value && std::abs(*value) < kMaxExactInteger && std::abs(seconds_) < kMaxExactInteger / 1000;
+    if (!valid) return;
+    auto& samples = result_.back().samples;
+    const auto at = rounded(seconds_ * 1000);
+    if (samples.empty() || at > samples.back().at) samples.push_back({at, *value});
+  }
+
+  std::vector<std::string> keys_;  // the current member name of each open object
+  double seconds_ = 0;             // the last number, which is the time of the next sample
+  bool succeeded_ = false;
+  bool has_series_ = false;
+  std::string error_ = "not a Prometheus query response; check restore.prometheus_url";
+  QueryResult result_;
+};
+
+}  // namespace
+
+std::string TimeSeries::label(const std::string& name) const {
+  const auto found = labels.find(name);
+  return found != labels.end() ? found->second : std::string();
+}
+
+Result<QueryResult> parse_query_result(std::string_view source, std::string_view json) {
+  QueryResultDecoder decoder;
+  if (auto read = formats::read_json(source, json, decoder); !read) return read.error();
+  return decoder.finish(source);
+}
+
+std::string promql_string(std::string_view text) {
+  std::string quoted = "\"";
+  for (const char c : text) {
+    if (c == '"' || c == '\\') quoted += '\\';
+    if (c == '\n') {
+      quoted += "\\n";
+    } else {
+      quoted += c;
+    }
+  }
+  return quoted + '"';
+}
+
+std::string promql_any_of(const std::set<std::string>& values) {
+  // Escape only these characters, so that Prometheus recognizes a list of literals and looks them up in its index.
+  constexpr std::string_view kSpecial = R"(\.+*?()|[]{}^$)";
+  std::string pattern;
+  for (const auto& value : values) {
+    for (const char c : value) {
+      if (kSpecial.find(c) != std::string_view::npos) pattern += '\\';
+      pattern += c;
+    }
+    pattern += '|';
+  }
+  if (!pattern.empty()) pattern.pop_back();
+  return promql_string(pattern);
+}
+
+std::string promql_duration(Duration length) {
+  return std::to_string(std::max<std::int64_t>(1, length.count() / 1000)) + "s";
+}
+
+}  // namespace tidemark::restore

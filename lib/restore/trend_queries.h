@@ -1,0 +1,30 @@
+#pragma once
+// Builds the queries for the history of disk usage, throughput, storage size and subscription counts. Performs no I/O.
+
+#include <functional>
+#include <vector>
+
+#include "detect/thresholds.h"
+#include "history/backfill.h"
+#include "inventory/options.h"
+#include "model/snapshot.h"
+#include "restore/cluster_labels.h"
+
+namespace tidemark::restore {
+
+struct TrendQuery {
+  Query query;
+  // Stores the query's result, converted to the local clock.
+  std::function<void(const QueryResult&, history::TrendBackfill&)> ingest;
+};
+
+// Returns the queries for the part of the cluster that the snapshot's scope and `filter` select. Each returns at most
+// about 400 samples per disk, namespace or topic. `labels` and `snapshot` must outlive the result.
+std::vector<TrendQuery> trend_queries(const ClusterLabels& labels, const model::Snapshot& snapshot,
+                                      const inventory::Filter& filter, const detect::Thresholds& thresholds);
+
+// Returns a copy of `snapshot` in which bookies that Tidemark cannot reach have their latest disk usage from `trends`.
+// This gives a scan through a proxy or port forward a disk forecast.
+model::Snapshot with_scraped_disks(model::Snapshot snapshot, const history::TrendBackfill& trends);
+
+}  // namespace tidemark::restore
