@@ -88,7 +88,7 @@ def values_schema():
         image=record(repository=matching(r"([\w.:-]+/)*[a-z0-9._-]*"), tag=IMAGE_TAG,
                      pullPolicy={"enum": ["Always", "IfNotPresent", "Never"]}),
         imagePullSecrets=array(record(name=NAME)),
-        pulsar=record(url=PULSAR_URL, clusterName=STRING, tenant=STRING, tokenSecret=secret_key, caSecret=secret_key,
+        pulsar=record(url=PULSAR_URL, clusterName=STRING, prometheusSelector=STRING, tenant=STRING, tokenSecret=secret_key, caSecret=secret_key,
                       oauth2=record(keySecret=secret_key, issuerUrl=matching(f"|{BASE_URL}"), audience=STRING, scope=STRING),
                       bookies=record(metricsPort=integer(1, 65535), urls=array(matching(ORIGIN)))),
         web=record(configSecret=secret_key, tlsSecret=record(name=NAME), clientCaSecret=secret_key),

@@ -11,6 +11,9 @@ pulsar:
   url: ""
   # Value of the pulsar_cluster label, by default read from Pulsar. Set it to keep the history when the URL changes.
   clusterName: ""
+  # Label matchers, such as kubernetes_namespace="pulsar", that select this cluster at config.restore.prometheus_url.
+  # Needed only if that Prometheus has several Pulsar clusters with the same name.
+  prometheusSelector: ""
   # Monitors only this tenant. Required with a tenant admin's credentials.
   tenant: ""
   # Existing Secret with a superuser or tenant admin token. A rotated token is used without a restart.
@@ -66,6 +69,10 @@ sidecar:
 
 # Any key of docs/reference/configuration.md except clusters, listen, web and state.path. Also applies to the sidecars.
 config:
+  # Recommended: read history from the Prometheus that scrapes Pulsar. This is the URL in the official Pulsar chart.
+  # restore:
+  #   prometheus_url: http://vmsingle-pulsar-victoria-metrics-k8s-stack:8428
+
   # Raise these limits together with resources.limits.memory.
   poll:
     max_tracked_objects: 90000

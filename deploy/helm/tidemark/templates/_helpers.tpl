@@ -68,6 +68,9 @@ clusters:
     {{- with $values.pulsar.tenant }}
     tenant: {{ quote . }}
     {{- end }}
+    {{- with $values.pulsar.prometheusSelector }}
+    prometheus_selector: {{ quote . }}
+    {{- end }}
     {{- with $values.pulsar.clusterName }}
     name: {{ quote . }}
     {{- end }}

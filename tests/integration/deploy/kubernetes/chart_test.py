@@ -36,6 +36,12 @@ def test_image_tags_match_the_program_version():
     assert sidecar_overlay()[0]["image"].endswith(f":{version}")
 
 
+def test_prometheus_history_values_reach_the_configuration():
+    objects = render(pulsar={"prometheusSelector": 'env="prod"'}, config={"restore": {"prometheus_url": "http://prometheus:9090"}})
+    config = yaml.safe_load(objects["ConfigMap/tidemark"]["data"]["tidemark.yml"])
+    assert (config["clusters"][0]["prometheus_selector"], config["restore"]["prometheus_url"]) == ('env="prod"', "http://prometheus:9090")
+
+
 def test_lint_passes():
     run_tool("helm", "lint", "--strict", CHART, *REQUIRED)
 
