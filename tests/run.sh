@@ -27,6 +27,7 @@ Added by --all:
   cluster      a real cluster with several brokers and bookies
   tls          a real two-broker cluster with TLS and JWT
   oauth2       a real broker with a real OpenID Connect server (needs npm)
+  prometheus   history from a real Prometheus that scrapes a real broker
   kubernetes   the Helm chart on a real kube-apiserver (needs micromamba, or the tools on PATH)
   scan_bench   scan compared with a curl and jq loop on a real broker
   image        the container image (needs root)
@@ -86,6 +87,7 @@ stage_versions() { run_e2e versions; }
 stage_cluster() { run_e2e cluster; }
 stage_tls() { run_e2e tls; }
 stage_oauth2() { { command -v npm >/dev/null || deploy/install.sh node; } && run_e2e oauth2; }
+stage_prometheus() { run_e2e prometheus; }
 stage_kubernetes() {
   local tool
   for tool in helm kubectl etcd kube-apiserver kube-controller-manager; do deploy/helm/tools.sh "$tool" || return; done

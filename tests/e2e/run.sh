@@ -13,6 +13,7 @@ Usage: tests/e2e/run.sh COMMAND [VERSION...] [PYTEST_OPTION...]
   tls       two brokers and a proxy with TLS and JWT, in every access mode
   bench     scan compared with a curl and jq loop on 1,000 leaking topics
   oauth2    an OpenID Connect server, and the fixes that authentication errors suggest
+  prometheus  history from a Prometheus that scrapes a restarting broker
   fetch     download Pulsar and its client library without running tests
   record    regenerate the recordings in tests/data/pulsar-VERSION
 
@@ -27,8 +28,8 @@ command=$1 requested=() versions=(4.0.7)
 shift
 while [[ ${1:-} == [0-9]* ]]; do requested+=("$1") && shift; done
 case $command in
-  smoke | cluster | oauth2 | tls) marker=$command ;;
-  versions) marker="not cluster and not oauth2 and not tls" versions=(4.0.7 2.8.2 2.10.5 3.0.7 4.2.4 5.0.1) ;;
+  smoke | cluster | oauth2 | prometheus | tls) marker=$command ;;
+  versions) marker="not cluster and not oauth2 and not prometheus and not tls" versions=(4.0.7 2.8.2 2.10.5 3.0.7 4.2.4 5.0.1) ;;
   bench | fetch | record) ;;
   *) usage ;;
 esac

@@ -41,11 +41,12 @@ CONFIG = {
 
 
 class Standalone:
-    """Context manager. With `auth`, the broker requires a JWT and `token` is a superuser's."""
+    """Context manager. With `auth`, the broker requires a JWT and `token` is a superuser's. `config` overrides broker settings."""
 
     cluster = "standalone"
 
-    def __init__(self, version, auth=False):
+    def __init__(self, version, auth=False, config=None):
+        self.config = config or {}
         self.version = version
         self.tokens = Tokens() if auth else None
         self.token = self.tokens.admin if auth else None
@@ -72,7 +73,7 @@ class Standalone:
         self.url = f"http://127.0.0.1:{web}"
         self.binary_url = f"pulsar://127.0.0.1:{binary}"
 
-        settings = dict(CONFIG, webServicePort=web, brokerServicePort=binary)
+        settings = dict(CONFIG | self.config, webServicePort=web, brokerServicePort=binary)
         if self.tokens:
             settings.update(self.tokens.broker_config())
         conf = self.folder / "broker.conf"
@@ -83,7 +84,17 @@ class Standalone:
         if version_tuple(self.version) < (2, 11):  # later versions use RocksDB as the metadata store
             command += ["--zookeeper-port", str(zookeeper)]
 
-        self.process = start_process(command, self.folder, self.folder / "broker.log")
+        self.command = command
+        self._launch()
+
+    def restart(self):
+        """Shuts down gracefully, and starts again with the same ports and data."""
+        self.process.terminate()
+        self.process.wait(300)
+        self._launch()
+
+    def _launch(self):
+        self.process = start_process(self.command, self.folder, self.folder / "broker.log")
         wait_until(self._is_ready, f"Pulsar {self.version} is ready at {self.url}", 300)
 
     def stop(self):

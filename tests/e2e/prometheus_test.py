@@ -1,0 +1,71 @@
+"""A first scan after a broker restart, with history from a real Prometheus that scraped the broker."""
+import time
+
+import pytest
+
+from e2e.infra import monitor
+from e2e.infra.client import Admin, Clients, consume_and_disconnect
+from e2e.infra.standalone import Standalone
+from support.program import Report
+from support.prometheus import Prometheus
+from support.waiting import wait_until
+
+pytestmark = pytest.mark.prometheus
+
+SCRAPE = 5  # seconds
+PARENT = "persistent://public/default/orders"
+TOPIC = f"{PARENT}-partition-0"
+
+
+def wait_for_scrape(prometheus, after):
+    prometheus.wait_for(f'timestamp(pulsar_subscription_back_log{{subscription="gone"}}) > {after}', 180)
+
+
+def run_batch_between_scrapes(prometheus, clients):
+    """Returns the name and last activity of a subscription whose samples show neither a consumer nor a lower backlog."""
+    names = (f"batch-{attempt}" for attempt in range(10))
+
+    def attempt():
+        name = next(names)
+        wait_for_scrape(prometheus, time.time())
+        activity = consume_and_disconnect(clients, TOPIC, name, 1)
+        clients.publish(TOPIC, 2)
+        wait_for_scrape(prometheus, time.time())
+        samples = f'{{subscription="{name}"}}[1h]'
+        seen = prometheus.query(f"max_over_time(pulsar_subscription_consumers_count{samples}) > 0 or resets(pulsar_subscription_back_log{samples}) > 0")
+        return None if seen else (name, activity)
+    return wait_until(attempt, "a batch consumer runs between two scrapes", 300)
+
+
+def test_first_scan_after_a_restart(version, tmp_path):
+    broker = Standalone(version, config={"splitTopicAndPartitionLabelInPrometheus": "true"})
+    with broker, Prometheus(tmp_path, [broker.url.removeprefix("http://")], "broker", f"{SCRAPE}s", {"cluster": "kubernetes", "namespace": "pulsar"}) as prometheus:
+        admin = Admin(broker)
+        admin.make_topic(PARENT, partitions=1)
+        for name in ["gone", *(f"batch-{attempt}" for attempt in range(10))]:
+            admin.make_subscription(TOPIC, name)
+        with Clients(broker) as clients:
+            clients.publish(TOPIC, 50)
+            wait_for_scrape(prometheus, time.time())
+            gone = consume_and_disconnect(clients, TOPIC, "gone", 5)
+            wait_for_scrape(prometheus, gone.left + 6 * SCRAPE)
+            batch_name, batch = run_batch_between_scrapes(prometheus, clients)
+        broker.restart()
+
+        def scan(*arguments):
+            threshold = int(time.time() - gone.left) - 2 * SCRAPE
+            result = monitor.scan(broker.url, "--set", "restore.timeout=2m", *arguments, abandoned_after=f"{threshold}s")
+            assert "Prometheus" not in result.err and prometheus.url not in result.err, result
+            return Report(result.json())
+
+        def assert_ages(report):
+            for name, activity, state in (("gone", gone, "abandoned"), (batch_name, batch, "idle")):
+                age = report.cursors[TOPIC, name]["age_seconds"]["low"]
+                print(f"{name}: reported age {age} s, true age {report.at - activity.left:.1f} s")
+                assert (report.state(TOPIC, name), age) == (state, pytest.approx(report.at - activity.left, abs=2 * SCRAPE))
+
+        assert_ages(scan("--prometheus", prometheus.url))
+        admin.stats(TOPIC)  # loads the topic, as a reconnecting client would
+        admin.wait_loaded([TOPIC])
+        assert_ages(scan("--prometheus", prometheus.url))
+        assert scan().state(TOPIC, "gone") == "idle"
