@@ -12,6 +12,7 @@ std::string describe_access(const inventory::ClusterState& state) {
   const auto tenant = state.options.filter.tenant_name();
   const auto* reason = mode == inventory::AccessMode::kProxy ? "no broker is reachable at its advertised address"
                                                              : "the role may not read broker stats";
+  if (mode == inventory::AccessMode::kRestarted) reason = "the brokers report no loaded topics yet";
   return fmt::format("access mode: {} ({}; reading each topic{} through {})", name_of(mode), reason,
                      tenant.empty() ? "" : " of tenant " + tenant, state.options.seed);
 }

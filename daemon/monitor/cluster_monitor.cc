@@ -185,7 +185,9 @@ asio::awaitable<void> ClusterMonitor::restore(std::shared_ptr<const model::Snaps
 asio::awaitable<std::shared_ptr<const model::Snapshot>> ClusterMonitor::backfill(
     std::shared_ptr<const model::Snapshot> snapshot, restore::Deadline deadline) {
   const bool due = !last_backfill_ms_ || snapshot->at_ms - *last_backfill_ms_ >= restore_interval_.count();
-  if (!due || snapshot->reached_ms != snapshot->at_ms) co_return snapshot;
+  // Older samples are joined to those of the current poll, so wait for a poll that has data.
+  const auto has_data = [](const auto& broker) { return broker.reachable && (!broker.partial || broker.topics > 0); };
+  if (!due || std::ranges::none_of(snapshot->brokers, has_data)) co_return snapshot;
   last_backfill_ms_ = snapshot->at_ms;
   auto response = co_await backfill_->read(snapshot, inventory_.state().topology.pulsar_name(), deadline);
   // A Prometheus that scrapes only Tidemark is a valid setup.

@@ -207,6 +207,7 @@ inventory::Options inventory_options_of(const settings::Settings& settings, cons
       settings.poll.metadata_requests_per_second.value_or(kServeMetadataRate) / cluster.shards;
   options.healthy_sample_ratio = settings.poll.healthy_sample_ratio;
   options.max_tracked_objects = static_cast<std::size_t>(settings.poll.max_tracked_objects);
+  options.has_prometheus = !settings.restore.prometheus_url.empty();
   options.load_topics = settings.poll.load_topics;
   options.skip_unloaded_namespaces = settings.poll.skip_unloaded_namespaces;
   options.filter.tenant = cluster.tenant;

@@ -86,6 +86,13 @@ bool BrokerHealth::stats_complete() const {
   return !brokers_.empty() && std::ranges::all_of(brokers_, [](const auto& item) { return item.second.poll.complete; });
 }
 
+bool BrokerHealth::all_stats_empty() const {
+  return std::ranges::all_of(brokers_, [](const auto& item) {
+    const auto& poll = item.second.poll;
+    return poll.finished && !poll.partial && poll.topics == 0;
+  });
+}
+
 std::vector<model::BrokerView> BrokerHealth::views(const ClockOffset& clocks) const {
   std::vector<model::BrokerView> views;
   for (const auto& [name, broker] : brokers_) {

@@ -47,6 +47,8 @@ class BrokerHealth {
   bool is_backing_off(const std::string& broker) const;
   // Whether every broker reported all its topics in this poll, so that any other topic is not loaded.
   bool stats_complete() const;
+  // Whether every broker returned valid stats without a topic in this poll, as in the first minute after a restart.
+  bool all_stats_empty() const;
   // Whether any broker stats request has finished. It may stay false when replaying recorded responses.
   bool has_stats() const { return has_stats_; }
   // Start of the last poll in which any broker was reachable, or 0.

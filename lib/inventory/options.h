@@ -41,6 +41,7 @@ struct Options {
   bool skip_unloaded_namespaces = false;
   model::MonitoringScope scope;      // the part of the cluster that this instance monitors
   bool single_scan = false;          // one-time scan: all requests go into one poll, without a time limit
+  bool has_prometheus = false;       // restore.prometheus_url is set
   bool replay = false;               // responses come from a recording, so no requests are scheduled
   Duration ledger_list_interval{0};  // time between ledger scans; 0 disables them
   std::vector<std::string> bookies;  // "host:port" of each bookie; if empty, bookies are discovered

@@ -7,6 +7,7 @@ namespace tidemark::inventory {
 
 const char* name_of(AccessMode mode) {
   if (mode == AccessMode::kDirect) return "direct";
+  if (mode == AccessMode::kRestarted) return "restarted";
   return mode == AccessMode::kProxy ? "proxy" : "tenant-admin";
 }
 
@@ -16,7 +17,7 @@ void AccessDetector::on_broker_stats(int status, bool connect_failed) {
   if (connect_failed) ++results_.unreachable;
 }
 
-void AccessDetector::decide(TimeMs now, bool succeeded) {
+void AccessDetector::decide(TimeMs now, bool succeeded, bool all_empty) {
   const auto results = std::exchange(results_, Results{});
   // Sidecars divide topics by broker, which needs broker stats.
   if (results.requests == 0 || options_.scope.mode != model::DeploymentMode::kCluster) return;
@@ -24,7 +25,9 @@ void AccessDetector::decide(TimeMs now, bool succeeded) {
   const auto& brokers = topology_.brokers();
   const bool advertised = brokers.size() > 1;
   if (succeeded) {
-    mode_ = AccessMode::kDirect;
+    // A restart also resets all idle times, so per-topic requests are worthwhile only with history from Prometheus.
+    const bool restarted = all_empty && options_.single_scan && options_.has_prometheus;
+    mode_ = restarted ? AccessMode::kRestarted : AccessMode::kDirect;
     was_permitted_ = true;
     had_route_ = had_route_ || advertised;
     retry_interval_ = Duration{0};

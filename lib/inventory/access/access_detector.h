@@ -11,9 +11,10 @@ enum class AccessMode {
   kDirect,       // broker stats are read from every broker
   kProxy,        // the configured URL responds, but no broker is reachable at its advertised address
   kTenantAdmin,  // the role may read topics, but not broker stats
+  kRestarted,    // the stats of every broker are empty, and a single scan cannot wait for them
 };
 
-// Returns "direct", "proxy" or "tenant-admin".
+// Returns "direct", "proxy", "tenant-admin" or "restarted".
 const char* name_of(AccessMode mode);
 
 // Selects the access mode from the results of broker stats requests. Per-topic requests are expensive, so a failure
@@ -28,9 +29,10 @@ class AccessDetector {
   bool wants_broker_stats(TimeMs now) const { return !is_per_topic() || now >= retry_ms_; }
   // Records the result of one broker stats request. `status` is 0 if there was no response.
   void on_broker_stats(int status, bool connect_failed);
-  // Call after the last broker stats response of a poll. `succeeded` is whether any broker returned its stats.
-  void decide(TimeMs now, bool succeeded);
-  // Adopts the mode of a recorded response. A recording does not distinguish the two per-topic modes.
+  // Call after the last broker stats response of a poll. `succeeded` is whether any broker returned its stats, and
+  // `all_empty` whether all brokers returned stats without a topic.
+  void decide(TimeMs now, bool succeeded, bool all_empty);
+  // Adopts the mode of a recorded response. A recording does not distinguish the per-topic modes.
   void replay(bool per_topic) { mode_ = per_topic ? AccessMode::kProxy : AccessMode::kDirect; }
 
   AccessMode mode() const { return mode_; }

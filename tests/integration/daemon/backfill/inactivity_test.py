@@ -149,6 +149,14 @@ def test_connected_consumer_overrides_an_old_broker_timestamp(prometheus):
     assert not any("age_estimated" in finding["evidence"] for finding in report["findings"])
 
 
+def test_scan_before_the_broker_has_computed_its_stats(prometheus):
+    with restarted_broker() as broker:
+        broker.loaded = set()
+        result = scan(broker.url, "--prometheus", prometheus, **SETTINGS)
+    assert last_active(result.json()) == about(gone=LAST_USED)
+    assert "access mode: restarted" in result.err and len(result.err.splitlines()) == 1, result
+
+
 def test_unloaded_topic(prometheus):
     topic = Topic(TOPIC, Subscription("gone", backlog=100), Subscription("connected", backlog=100), parked=True)
     with Broker([topic, Topic("other", first_ledger=20)]) as broker:
