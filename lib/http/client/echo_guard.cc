@@ -76,7 +76,8 @@ bool contains_secret(std::string_view authorization, std::string_view text) {
 bool contains_password(std::string_view authorization, std::string_view text) {
   if (!authorization.starts_with("Basic ")) return false;
   const auto login = formats::decode_base64(authorization.substr(6)).value_or("");
-  return text.find(login.substr(login.find(':') + 1)) != std::string_view::npos;
+  const auto password = login.substr(login.find(':') + 1);
+  return password.size() >= kMinSecretLength && text.find(password) != std::string_view::npos;
 }
 
 }  // namespace tidemark::http

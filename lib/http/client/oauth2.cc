@@ -155,7 +155,8 @@ boost::asio::awaitable<Result<std::string>> OAuth2Client::token() {
     attempted_ms_ = clock_.steady();
     const bool failed_before = std::exchange(last_error_, {}).code() != Errc::kNone;
     if (renewed) co_return token_;
-    renew_ms_ = attempted_ms_ + kRetryDelayMs;
+    // Each attempt delays one request to Pulsar, so retry rarely while the token has a long time left.
+    renew_ms_ = attempted_ms_ + std::max(kRetryDelayMs, (expires_ms_ - attempted_ms_) / 4);
     last_error_ = Error(Errc::kNetwork, "cannot get an OAuth2 token: " + renewed.error().text());
     // Callers see no error while the current token is valid, so warn before it expires.
     if (!failed_before && !closed_ && attempted_ms_ < expires_ms_)

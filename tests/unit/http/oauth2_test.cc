@@ -73,11 +73,13 @@ TEST_CASE("an issuer outage causes errors only after the token expires") {
   Flow flow;
   CHECK(flow.token_at(0) == "1");
   flow.status = 503;
+  CHECK(flow.token_at(50) == "1");
+  CHECK(flow.token_at(60) == "1");
   CHECK(flow.token_at(99) == "1");
   CHECK(flow.token_at(100) == name_of(Errc::kNetwork));
-  CHECK(flow.requests == 2);
+  CHECK(flow.requests == 3);
   flow.status = 200;
-  CHECK(flow.token_at(104) == "3");
+  CHECK(flow.token_at(104) == "4");
 }
 
 TEST_CASE("a rejected OAuth2 token is renewed early, but not for every request") {
