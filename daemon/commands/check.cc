@@ -119,6 +119,19 @@ void print_endpoint(const EndpointInfo& info, const EndpointObserver& observer, 
                            info.impact);
 }
 
+// Prints the first denied request, whose error names the cause and the fix.
+void print_first_denial(const PollResult& result, const EndpointObserver& observer) {
+  for (const auto& info : kEndpoints) {
+    const auto* responses = observer.find(info.endpoint);
+    if (responses == nullptr || responses->denials == 0) continue;
+    for (const auto& [key, text] : result.problems) {
+      if (!key.ends_with(std::string(" ") + pulsar::name_of(info.endpoint))) continue;
+      std::cout << "  first denial: " << text << "\n";
+      return;
+    }
+  }
+}
+
 void print_restore(const ClusterMonitor& monitor, const PollResult& result, Tally& tally) {
   if (const auto problem = result.problems.find(kRestoreProblem); problem != result.problems.end()) {
     ++tally.failures;
@@ -191,6 +204,7 @@ int check_cluster(const settings::Cluster& cluster, ClusterCheck& check) {
     std::cout << fmt::format("  -     {}\n", problem->second);
   }
   print_restore(*running, result, tally);
+  print_first_denial(result, check.observer);
   std::cout << std::flush;
   for (const auto& broker : result.snapshot->brokers) tally.failures += broker.partial ? 1 : 0;
   for (const auto& bookie : result.snapshot->bookies) {

@@ -98,6 +98,12 @@ def test_expired_token(broker, role, shown):
     assert "expired at 2023-11-14T22:13:20Z" in line and f"--subject {shown} >" in line
 
 
+@pytest.mark.parametrize("command", [["check"], ["plan"], ["record", "--out", "recording"]])
+def test_other_commands_also_give_the_fix(broker, command):
+    result = run(*command, broker.url, "--token-file", write("token", unsigned_jwt(sub="ops", exp=1700000000)))
+    assert result.code != 0 and "pulsar tokens create" in result.out + result.err, result
+
+
 def test_missing_permission(broker):
     broker.override("/admin/v2/(?!clusters$).*", status=401, body='{"reason":"This operation requires super-user access"}')
     line = error_line(3, broker.url, "--token-file", write("token", TOKEN))
