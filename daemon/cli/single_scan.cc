@@ -16,17 +16,6 @@
 namespace tidemark::daemon {
 namespace {
 
-std::string first_problem(const PollResult& result) {
-  // For a tenant admin, a wrong tenant name explains more than the denied broker stats.
-  for (const auto& [key, text] : result.problems) {
-    if (key.ends_with(std::string(" ") + pulsar::name_of(pulsar::Endpoint::kNamespaces))) return text;
-  }
-  for (const auto& broker : result.snapshot->brokers) {
-    if (!broker.problem.empty()) return broker.problem;
-  }
-  return "no broker responded";
-}
-
 // Returns the error message of the first failed request that was needed to discover topics.
 std::optional<std::string> discovery_error(const PollResult& result) {
   using pulsar::Endpoint;
@@ -69,6 +58,17 @@ boost::asio::awaitable<PollResult> resume_and_poll(ClusterMonitor* monitor) {
 }
 
 }  // namespace
+
+std::string first_problem(const PollResult& result) {
+  // For a tenant admin, a wrong tenant name explains more than the denied broker stats.
+  for (const auto& [key, text] : result.problems) {
+    if (key.ends_with(std::string(" ") + pulsar::name_of(pulsar::Endpoint::kNamespaces))) return text;
+  }
+  for (const auto& broker : result.snapshot->brokers) {
+    if (!broker.problem.empty()) return broker.problem;
+  }
+  return "no broker responded";
+}
 
 Result<PollResult> scan_once(const settings::Settings& settings, const settings::Cluster& cluster,
                              const inventory::Filter& filter, OnInterrupt on_interrupt) {

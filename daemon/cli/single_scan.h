@@ -1,11 +1,16 @@
 #pragma once
 
+#include <string>
+
 #include "base/result.h"
 #include "daemon/monitor/cluster_monitor.h"
 #include "inventory/options.h"
 #include "settings/settings.h"
 
 namespace tidemark::daemon {
+
+// Returns the error message that best explains why a poll could not read any broker.
+std::string first_problem(const PollResult& result);
 
 // What a scan does on SIGINT or SIGTERM.
 enum class OnInterrupt { kFail, kReturnPartial };

@@ -12,6 +12,7 @@
 #include "daemon/cli/output_file.h"
 #include "daemon/cli/progress_bar.h"
 #include "daemon/cli/run_blocking.h"
+#include "daemon/cli/single_scan.h"
 #include "daemon/commands/commands.h"
 #include "daemon/monitor/cluster_monitor.h"
 #include "recording/anonymizer.h"
@@ -48,6 +49,7 @@ struct RecordingJob {
   Duration interval{0};
   Duration duration{0};
   bool reached = false;
+  std::string problem = {};  // Why the last poll failed, if `reached` is false.
 };
 
 // Polls at least once, and repeats until the recording duration is over. Returns the number of polls.
@@ -60,6 +62,7 @@ asio::awaitable<int> record(std::shared_ptr<RecordingJob> job) {
     const auto result = co_await job->monitor->poll(at);
     ++polls;
     job->reached = job->reached || result.reached();
+    if (!job->reached) job->problem = first_problem(result);
     job->out->flush();
     const auto next = at + job->interval.count();
     if (!*job->out || next - start > job->duration.count()) break;
@@ -182,7 +185,7 @@ int run(const RecordArguments& arguments) {
   observer.hide();
   if (auto done = file.finish(); !done) return fail(done.error());
   if (interrupted && options.single_scan) return fail(Error{Errc::kCancelled, "interrupted; the recording is partial"});
-  if (!job->reached) return fail(Error{Errc::kNetwork, cluster->url + ": no broker responded"});
+  if (!job->reached) return fail(Error{Errc::kNetwork, job->problem});
   std::cerr << "recorded " << counted(polls, "poll") << " of " << identity.name << " (" << identity.version << ")"
             << std::endl;
   return kClean;
