@@ -1,8 +1,5 @@
 #include "daemon/server/web_config_watcher.h"
 
-#include <filesystem>
-#include <system_error>
-
 #include "base/log.h"
 
 namespace tidemark::daemon {
@@ -30,8 +27,6 @@ Result<void> WebConfigWatcher::load() {
 }
 
 void WebConfigWatcher::reload() {
-  std::error_code ignored;
-  if (std::filesystem::is_other(path_, ignored)) return;  // A pipe cannot be read again.
   const auto loaded = load();
   const auto error = loaded ? std::string() : loaded.error().text();
   if (std::exchange(logged_error_, error) != error && !loaded)

@@ -3,12 +3,16 @@
 #include <array>
 #include <cerrno>
 #include <cstdio>
+#include <filesystem>
+#include <map>
 #include <memory>
+#include <mutex>
 #include <system_error>
 
 namespace tidemark {
+namespace {
 
-Result<std::string> read_small_file(const std::string& path, const std::string& kind) {
+Result<std::string> read_uncached(const std::string& path, const std::string& kind) {
   const auto failure = [&](const std::string& reason) {
     return Error{Errc::kConfig, path + ": cannot read the " + kind + ": " + reason};
   };
@@ -21,6 +25,20 @@ Result<std::string> read_small_file(const std::string& path, const std::string& 
     if (std::ferror(file.get()) != 0) return failure(std::generic_category().message(errno));
     if (text.size() > std::size_t{1} << 20) return failure("it is larger than 1 MiB");
   }
+  return text;
+}
+
+}  // namespace
+
+Result<std::string> read_small_file(const std::string& path, const std::string& kind) {
+  std::error_code ignored;
+  if (!std::filesystem::is_other(path, ignored)) return read_uncached(path, kind);
+  static std::mutex mutex;
+  static std::map<std::string, std::string> pipes;
+  const std::lock_guard lock(mutex);
+  if (const auto known = pipes.find(path); known != pipes.end()) return known->second;
+  auto text = read_uncached(path, kind);
+  if (text) pipes.emplace(path, *text);
   return text;
 }
 

@@ -18,7 +18,7 @@ struct Credentials::State {
   std::string source;
   std::string user;
   std::string secret;
-  bool reloadable = false;                      // True if `source` is a file that can be read again.
+  bool reloadable = false;                      // True if `source` is a file.
   std::filesystem::file_time_type read_time{};  // Modification time of the file when it was last read.
   std::uintmax_t read_size = 0;
   SystemClock clock;
@@ -35,7 +35,6 @@ Result<void> Credentials::State::reload() {
   secret = std::move(*content);
   read_time = time;
   read_size = size;
-  reloadable = !std::filesystem::is_other(source, failed);
   return {};
 }
 

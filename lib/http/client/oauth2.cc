@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <boost/asio/this_coro.hpp>
-#include <filesystem>
 #include <utility>
 
 #include "base/log.h"
@@ -61,12 +60,10 @@ struct OAuth2Client::Grant {
 OAuth2Client::OAuth2Client(OAuth2Options options, const tidemark::Clock& clock)
     : options_(std::move(options)), clock_(clock) {}
 
-Result<OAuth2Client::Grant> OAuth2Client::read_grant() {
+Result<OAuth2Client::Grant> OAuth2Client::read_grant() const {
   Result<std::string> text = options_.key;
   if (options_.key.empty()) text = read_small_file(options_.key_file, "OAuth2 key file");
   if (!text) return text.error();
-  std::error_code ignored;
-  if (std::filesystem::is_other(options_.key_file, ignored)) options_.key = *text;  // A pipe can be read only once.
   auto key = formats::read_flat_object(*text).value_or(formats::FlatObject{});
   if (key["client_id"].empty() || key["client_secret"].empty())
     return Error{Errc::kConfig, options_.key_file + ": the OAuth2 key must be JSON with client_id and client_secret"};
@@ -88,7 +85,7 @@ Result<OAuth2Client::Grant> OAuth2Client::read_grant() {
   return grant;
 }
 
-Result<void> OAuth2Client::check() {
+Result<void> OAuth2Client::check() const {
   if (const auto grant = read_grant(); !grant) return grant.error();
   return {};
 }

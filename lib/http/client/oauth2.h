@@ -31,7 +31,7 @@ class OAuth2Client {
   OAuth2Client(OAuth2Options options, const tidemark::Clock& clock);
 
   // Returns kConfig if the key is unreadable or incomplete. Sends no request.
-  Result<void> check();
+  Result<void> check() const;
 
   // Returns a valid access token. A token is renewed after half of its lifetime, and is used until it expires if the
   // issuer is down. Concurrent calls share one request. Failures of the issuer are returned as kNetwork.
@@ -46,7 +46,7 @@ class OAuth2Client {
  private:
   struct Grant;
 
-  Result<Grant> read_grant();
+  Result<Grant> read_grant() const;
   boost::asio::awaitable<Result<void>> renew();
   Result<void> store(const std::string& response, TimeMs requested_ms);
 

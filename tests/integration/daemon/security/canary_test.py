@@ -30,6 +30,13 @@ def with_decompressed_frames(data):
     return b"".join(parts)
 
 
+def read_state(folder):
+    try:
+        return b"".join(with_decompressed_frames(path.read_bytes()) for path in folder.iterdir()).decode("latin-1")
+    except FileNotFoundError:  # the daemon renamed a temporary file
+        return ""
+
+
 def write(path, text):
     path.write_text(text)
     return path
@@ -83,14 +90,15 @@ def test_no_secret_reaches_an_output_or_another_server(kind, tmp_path, monkeypat
             def pages(password=WEB):
                 return "".join(str(fetch(daemon.port, path, f"user:{password}", ca.client())) for path in PAGES)
             wait_until(lambda: '"abandoned"' in fetch(daemon.port, "/api/v1/findings", f"user:{WEB}", ca.client())[2], "a finding")
+            wait_until(lambda: "orders" in read_state(tmp_path / "state"), "the state is saved")
             texts += [pages(), pages(CANARY + "-wrong")]
             broker.override(BROKER_STATS, status=401, body=json.dumps({"reason": f"rejected {header(PULSAR)} {PULSAR}"}))
             web.write_text(json.dumps({"basic_auth_users": {"user": WEB}}))
-            wait_until(lambda: daemon.log_lines("401") and daemon.log_lines("bcrypt"), "both failures are logged")
+            wait_until(lambda: daemon.log_lines(": 401") and daemon.log_lines("bcrypt"), "both failures are logged")
             texts.append(pages())
             daemon.end()
             texts += [daemon.log_text(), daemon.out_text()]
-        texts.append(b"".join(with_decompressed_frames(path.read_bytes()) for path in (tmp_path / "state").iterdir()).decode("latin-1"))
+        texts.append(read_state(tmp_path / "state"))
         assert "orders" in texts[-1]
         issuer.secret = "revoked"
         texts += run_commands(arguments, output)

@@ -54,8 +54,8 @@ def test_token_precedence(broker, monkeypatch):
 def test_secrets_from_a_pipe(broker):
     with Issuer(TOKEN) as issuer:
         for flag, text in {"--token-file": TOKEN, "--oauth2-key-file": issuer.key()}.items():
-            result = subprocess.run([BINARY, "scan", broker.url, flag, "/dev/stdin", *options(FAST)], input=text, text=True, capture_output=True)
-            assert "abandoned" in result.stdout, result
+            result = subprocess.run([BINARY, "record", "-o", "-", broker.url, flag, "/dev/stdin", *options(FAST)], input=text, text=True, capture_output=True)
+            assert result.returncode == 0 and "orders" in result.stdout, result
 
 
 def test_one_token_is_not_sent_to_several_clusters(broker, monkeypatch):
