@@ -7,7 +7,7 @@ namespace {
 
 // Matches a machine-generated part of a subscription name, trying the most specific formats first.
 Part part_at(const NameScanner& scanner, bool after_part) {
-  for (const auto find : {anonymous_at, uuid_at, timestamp_at, address_at, machine_at}) {
+  for (const auto find : {anonymous_at, uuid_at, timestamp_at, address_at, machine_at, allocated_id_at}) {
     if (const auto part = find(scanner); part.length > 0) return part;
   }
   if (const auto part = pod_at(scanner, after_part); part.length > 0) return part;
@@ -15,6 +15,15 @@ Part part_at(const NameScanner& scanner, bool after_part) {
     if (const auto part = find(scanner); part.length > 0) return part;
   }
   return {};
+}
+
+bool has_allocated_id(std::string_view name) {
+  for (std::size_t at = 0; at < name.size();) {
+    const NameScanner scanner(name, at);
+    if (allocated_id_at(scanner).length > 0) return true;
+    at += scanner.token().size() + 1;
+  }
+  return false;
 }
 
 // Appends a wildcard. Adjacent wildcards are merged, so "etl-*-*" becomes "etl-*".
@@ -32,6 +41,8 @@ void add_star(std::string& group) {
 
 Generated find_generated(std::string_view name) {
   Generated found;
+  // A program assembled a name that has such an ID, so its short numbers are node or channel numbers.
+  const bool all_numbers = has_allocated_id(name);
   bool after_part = false;
   for (std::size_t at = 0; at < name.size();) {
     if (!is_word(name[at])) {
@@ -39,7 +50,8 @@ Generated find_generated(std::string_view name) {
       continue;
     }
     const NameScanner scanner(name, at);
-    const auto part = part_at(scanner, after_part);
+    auto part = part_at(scanner, after_part);
+    if (part.length == 0 && all_numbers) part = any_number_at(scanner);
     after_part = part.length > 0;
     if (!after_part) {
       found.group += scanner.token();

@@ -28,6 +28,10 @@ Part machine_at(const NameScanner& scanner);  // matches cloud instance names an
 // Matches the suffix of a Kubernetes pod name. Set `after_part` if the previous token was also machine-generated.
 Part pod_at(const NameScanner& scanner, bool after_part);
 Part number_at(const NameScanner& scanner);
+// Matches a 64-bit ID from an allocator, such as a Milvus collection ID, with any shard ("v0") and flag ("-true").
+Part allocated_id_at(const NameScanner& scanner);
+// Matches any number that is not part of a version, a region or a term such as "phase-2".
+Part any_number_at(const NameScanner& scanner);
 Part hash_at(const NameScanner& scanner);
 Part anonymous_at(const NameScanner& scanner);
 

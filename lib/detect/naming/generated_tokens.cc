@@ -28,6 +28,11 @@ constexpr std::array<std::string_view, 13> kInstances{"worker", "host",         
                                                       "pod",    "replica",      "vm",    "thread", "executor",
                                                       "shard",  "streamthread", "runner"};
 
+// True for kInstances and for node roles such as "datanode" and "queryNode".
+bool is_instance_word(std::string_view word) {
+  return is_one_of(word, kInstances) || (word.size() >= 7 && same_word(word.substr(word.size() - 4), "node"));
+}
+
 // A Kubernetes CronJob appends the scheduled time in Unix minutes to job names. Accepts the years 2019 to 2034.
 bool is_cron_minute(std::string_view digits) {
   const auto value = number_of(digits);
@@ -60,7 +65,7 @@ Part counted_token(std::string_view token) {
   const auto digits = token.substr(letters);
   if (letters == 0 || !all<is_digit>(digits) || is_one_of(stem, kNumberedWords)) return {};
   const bool padded = digits.size() >= 3 && digits[0] == '0';
-  if (!padded && digits.size() < 5 && !is_one_of(stem, kInstances)) return {};
+  if (!padded && digits.size() < 5 && !is_instance_word(stem)) return {};
   return {token.size(), digits.size() >= 5 && !padded ? PartKind::kRunId : PartKind::kInstance, letters};
 }
 
@@ -98,6 +103,27 @@ Part pod_at(const NameScanner& scanner, bool after_part) {
   return {};
 }
 
+Part allocated_id_at(const NameScanner& scanner) {
+  constexpr std::size_t kMinDigits = 15;  // longer than a Unix time in milliseconds or a date with a time
+  const auto token = scanner.token();
+  const auto id = token.substr(0, token.find('v'));
+  if (id.size() < kMinDigits || !all<is_digit>(id)) return {};
+  const bool has_shard = id.size() < token.size();
+  if (has_shard && !all<is_digit>(token.substr(id.size() + 1))) return {};
+  const auto next = scanner.token_after(token.size());
+  const auto flag = next == "true" || next == "false" ? 1 + next.size() : 0;
+  return {token.size() + flag, has_shard ? PartKind::kInstance : PartKind::kRunId, 0};
+}
+
+Part any_number_at(const NameScanner& scanner) {
+  const auto digits = scanner.token();
+  const auto before = scanner.token_before();
+  if (!all<is_digit>(digits) || is_version(scanner, digits) || is_one_of(before, kNumberedWords) ||
+      is_one_of(before, kDirections))
+    return {};
+  return {digits.size(), PartKind::kInstance, 0};
+}
+
 Part number_at(const NameScanner& scanner) {
   const auto digits = scanner.token();
   if (!all<is_digit>(digits)) return counted_token(digits);
@@ -115,7 +141,7 @@ Part number_at(const NameScanner& scanner) {
   const bool last = scanner.ends_name(length) || in_pod;
   if (last && is_cron_minute(digits)) return {length, PartKind::kDate, 0};
   if (length >= 6) return {length, PartKind::kRunId, 0};
-  if (is_one_of(before, kInstances)) return {length, PartKind::kInstance, 0};
+  if (is_instance_word(before)) return {length, PartKind::kInstance, 0};
   if (!last || is_one_of(before, kDirections)) return {};
   return {length, length >= 3 ? PartKind::kRunId : PartKind::kInstance, 0};
 }

@@ -97,12 +97,22 @@ bool is_function(std::string_view name) {
          name.find('/', second + 1) == std::string_view::npos;
 }
 
+// Milvus starts channel and subscription names with "by-dev-" by default, also in production. Replaces that prefix at
+// the start of `group` and after a generated part with a neutral word.
+std::string without_milvus_prefix(std::string group) {
+  constexpr std::string_view kPrefix = "by-dev-";
+  for (auto at = group.find(kPrefix); at != std::string::npos; at = group.find(kPrefix, at + 1)) {
+    if (at == 0 || (at >= 2 && group[at - 2] == '*')) group.replace(at, kPrefix.size(), "milvus-");
+  }
+  return group;
+}
+
 // Keywords such as "spark" or "test" take precedence over generated parts when classifying a name.
 NameOrigin builtin_origin(std::string_view name) {
   if (const auto hash = reader_hash(name))
     return {Origin::kReaderLike, find_generated(name.substr(0, *hash)).group + "*"};
   auto generated = find_generated(name);
-  const auto words = count_words(generated.group);
+  const auto words = count_words(without_milvus_prefix(generated.group));
   const auto contains = [&](std::string_view phrase) { return generated.group.find(phrase) != std::string::npos; };
   auto origin = generated.any ? Origin::kPerInstance : Origin::kNamed;
   if (is_function(name)) {

@@ -30,4 +30,33 @@ TEST_CASE("very long and binary names are classified safely") {
   CHECK(patterns.of(addresses).group.size() <= addresses.size());
 }
 
+TEST_CASE("names with node, channel and collection numbers form one group per role") {
+  struct Row {
+    const char* name;
+    const char* group;
+    Origin origin = Origin::kPerInstance;
+  };
+  const std::vector<Row> rows{
+      {"datanode-6-by-dev-rootcoord-dml_11_453764290321215082v0-true", "datanode-*-by-dev-rootcoord-dml_*"},
+      {"datanode-2024-by-dev-rootcoord-dml_0_453764290321215999v12-false", "datanode-*-by-dev-rootcoord-dml_*"},
+      {"querynode-7-search-rootcoord-delta_3_453764290321215082v1-true", "querynode-*-search-rootcoord-delta_*"},
+      {"by-dev-dataNode-2102-by-dev-rootcoord-dml_13_442508822576695897v0", "by-dev-dataNode-*-by-dev-rootcoord-dml_*"},
+      {"querynode-120-436166531055878145", "querynode-*"},
+      {"by-dev-queryNode-436166531055878145-12", "by-dev-queryNode-*"},
+      {"by-dev-dataNode-3-by-dev-rootcoord-dml_4", "by-dev-dataNode-*-by-dev-rootcoord-dml_*"},
+      {"indexer-3-eu-west-1-phase-2-436166531055878145", "indexer-*-eu-west-1-phase-2-*"},
+      {"by-dev-dataCoord", "by-dev-dataCoord", Origin::kNamed},
+      {"anode-3-voltage-true", "anode-3-voltage-true", Origin::kNamed},
+      {"by-dev-debug", "by-dev-debug", Origin::kTestOrDev},
+      {"made-by-dev-team", "made-by-dev-team", Origin::kTestOrDev},
+      {"ruby-dev-orders", "ruby-dev-orders", Origin::kTestOrDev},
+  };
+  const auto patterns = detect::OriginPatterns::compile({}).value();
+  for (const auto& row : rows) {
+    INFO(row.name);
+    CHECK(patterns.of(row.name).group == row.group);
+    CHECK(patterns.of(row.name).origin == row.origin);
+  }
+}
+
 }  // namespace origin_test
