@@ -167,7 +167,7 @@ Result<inventory::Filter> parse_filter(const FilterArguments& text) {
   if (!filter.tenant.empty() && filter.tenant != name->tenant) {
     return contradiction("--tenant", filter.tenant, "--topic", text.topic);
   }
-  if (!filter.ns.empty() && filter.ns != name->ns) {
+  if (!filter.ns.empty() && filter.ns != name->ns && !name->ns.starts_with(filter.ns + "/")) {
     return contradiction("--namespace", filter.ns, "--topic", text.topic);
   }
   return filter;

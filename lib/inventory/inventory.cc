@@ -140,6 +140,7 @@ void Inventory::reconcile() {
   if (std::exchange(reconciled_, true)) return;
   if (scheduler_) drop_unlisted(state_);
   state_.access.decide(state_.now, state_.brokers.reached_ms() == state_.now, state_.brokers.all_stats_empty());
+  state_.topology.add_implicit_namespaces();
   ingester_.resolve_owners();
   state_.brokers.assess();
   if (state_.brokers.stats_complete()) state_.topics.mark_missing();

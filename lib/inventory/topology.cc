@@ -10,6 +10,8 @@ namespace {
 constexpr std::size_t kMinRequestsPerPoll = 200;
 constexpr Duration kPartitionedListInterval{3600000};
 
+bool is_v1_namespace(const std::string& ns) { return std::ranges::count(ns, '/') == 2; }
+
 }  // namespace
 
 std::string Filter::tenant_name() const {
@@ -25,7 +27,7 @@ bool Filter::matches_tenant(const std::string& name) const {
 
 bool Filter::matches_namespace(const std::string& name) const {
   if (!topic.empty()) return topic.find("://" + name + "/") != std::string::npos;
-  if (!ns.empty()) return ns == name;
+  if (!ns.empty()) return ns == name || name.starts_with(ns + "/");
   return tenant.empty() || name.starts_with(tenant + "/");
 }
 
@@ -69,6 +71,12 @@ void Topology::begin_poll(TimeMs now) {
 void Topology::on_result(const model::Exchange& exchange, bool valid) {
   const auto status = exchange.status;
   if (exchange.path == pulsar::tenants_path()) tenants_denied_ = status == 401 || status == 403;
+  if (status == 404) {
+    // A sidecar reads no namespace lists, so this is how it finds the namespaces of add_implicit_namespaces().
+    const auto route = pulsar::parse_path(exchange.path);
+    if (route.endpoint == pulsar::Endpoint::kPolicies && is_v1_namespace(route.ns) && !lists(route.ns))
+      ingest_policies(route.ns, {});
+  }
   if (status == 0 || status == 429 || status >= 500 || (status == 200 && !valid)) {
     failed_.insert(exchange.path);
   } else if (std::exchange(probing_, false)) {
@@ -182,6 +190,15 @@ bool Topology::lacks_namespace(const std::string& tenant, const std::string& ns)
 bool Topology::lists(const std::string& ns) const {
   const auto known = namespaces_of_.find(ns.substr(0, ns.find('/')));
   return known != namespaces_of_.end() && known->second.contains(ns);
+}
+
+void Topology::add_implicit_namespaces() {
+  for (const auto& ns : active_namespaces_) {
+    if (!is_v1_namespace(ns) || namespaces_.contains(ns) || lists(ns)) continue;
+    // "a/b" is either a namespace or the tenant and cluster of V1 namespaces, never both.
+    const bool has_v2_parent = namespaces_.contains(ns.substr(0, ns.rfind('/')));
+    if (has_v2_parent || namespaces_of_.contains(ns.substr(0, ns.find('/')))) ingest_policies(ns, {});
+  }
 }
 
 void Topology::prune_namespaces(const std::function<bool(const std::string&)>& has_topics) {

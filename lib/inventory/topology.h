@@ -48,6 +48,9 @@ class Topology {
   void restore_bookie(const std::string& name);
   // Records that a namespace has topics. A sidecar requests policies only for these namespaces.
   void add_active_namespace(const std::string& ns) { active_namespaces_.insert(ns); }
+  // A topic with a slash in its name belongs to a three-part namespace that usually does not exist. Gives each such
+  // namespace empty policies, because the broker applies its defaults there.
+  void add_implicit_namespaces();
   // Drops namespaces that are no longer listed and have no topics.
   void prune_namespaces(const std::function<bool(const std::string&)>& has_topics);
 

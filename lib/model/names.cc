@@ -39,8 +39,10 @@ std::optional<TopicName> parse_topic(std::string_view text) {
   }
   const auto tenant_end = text.find('/', start);
   if (tenant_end == std::string_view::npos || tenant_end == start) return std::nullopt;
-  const auto ns_end = text.find('/', tenant_end + 1);
+  auto ns_end = text.find('/', tenant_end + 1);
   if (ns_end == std::string_view::npos || ns_end == tenant_end + 1 || ns_end + 1 == text.size()) return std::nullopt;
+  const auto v1_end = text.find('/', ns_end + 1);
+  if (v1_end != std::string_view::npos && v1_end > ns_end + 1 && v1_end + 1 < text.size()) ns_end = v1_end;
   name.tenant = text.substr(start, tenant_end - start);
   name.ns = text.substr(start, ns_end - start);
   name.local = text.substr(ns_end + 1);
@@ -49,7 +51,7 @@ std::optional<TopicName> parse_topic(std::string_view text) {
 }
 
 bool is_system_topic(const TopicName& name) {
-  const auto own = name.local.substr(name.local.rfind('/') + 1);  // skip the extra path segment of a V1 topic name
+  const auto own = name.local.substr(name.local.rfind('/') + 1);
   if (own.starts_with("__")) return true;
   return name.ns == "pulsar/system" || name.local.find("__transaction_pending_ack") != std::string_view::npos;
 }
@@ -60,12 +62,7 @@ bool is_excluded_namespace(std::string_view ns) {
   return ns.starts_with("pulsar/") && ns.find(':') != std::string_view::npos;
 }
 
-bool is_excluded_topic(const TopicName& name) {
-  // In a V1 heartbeat topic, host:port is parsed as part of the local name.
-  const bool v1_heartbeat =
-      name.tenant == "pulsar" && name.local.ends_with("/healthcheck") && name.local.find(':') != std::string_view::npos;
-  return !name.persistent || v1_heartbeat || is_excluded_namespace(name.ns);
-}
+bool is_excluded_topic(const TopicName& name) { return !name.persistent || is_excluded_namespace(name.ns); }
 
 std::string full_topic_name(std::string_view name) {
   if (parse_topic(name)) return std::string(name);

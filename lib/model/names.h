@@ -13,13 +13,14 @@ namespace tidemark::model {
 struct TopicName {
   bool persistent = true;
   std::string_view tenant;
-  std::string_view ns;      // "tenant/namespace", or "tenant/cluster" for a V1 name
+  std::string_view ns;      // "tenant/namespace", or "tenant/cluster/namespace" for a V1 name
   std::string_view local;   // topic name after the namespace, including any "-partition-N"
   std::string_view parent;  // the full topic name without "-partition-N"
   std::optional<int> partition;
 };
 
 // Parses "persistent://tenant/namespace/topic". Returns nullopt if invalid. `text` must outlive the result.
+// Like Pulsar's TopicName, it reads a name with more slashes as V1: "persistent://a/b/c/d" is in the namespace "a/b/c".
 std::optional<TopicName> parse_topic(std::string_view text);
 
 // True for topics that the broker creates, such as __change_events and transaction topics.

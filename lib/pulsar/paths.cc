@@ -50,8 +50,11 @@ std::string topic_path(std::string_view topic, std::string_view kind, std::strin
   if (!name) return {};
   std::string path(kV2);
   path.append("/").append(kind);
-  const auto slash = name->ns.find('/');
-  for (const auto part : {name->tenant, name->ns.substr(slash + 1), name->local}) path.append("/").append(encode(part));
+  // The V2 API also serves V1 topics if everything after the second slash is encoded as one segment.
+  const auto rest = topic.substr(topic.find("://") + 3 + name->tenant.size() + 1);
+  const auto slash = rest.find('/');
+  for (const auto part : {name->tenant, rest.substr(0, slash), rest.substr(slash + 1)})
+    path.append("/").append(encode(part));
   return path.append("/").append(resource);
 }
 

@@ -85,7 +85,8 @@ void ListCheck::compare(const std::string& ns, const std::vector<TopicCacheEntry
   pass->at_ms = at;
   std::map<std::string_view, std::set<int>> listed;
   for (const auto* topic : topics) {
-    if (topic->system) continue;
+    // A topic with a slash in its name shares the prefix of `ns`, but belongs to another namespace.
+    if (topic->system || topic->ns != ns) continue;
     if (topic->listed_ms < known.topics_ms) {
       if (topic->broker_stats.at_ms == at) add(*pass, ListFault::kNotListed, topic->name);
       continue;

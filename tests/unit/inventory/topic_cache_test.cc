@@ -1,5 +1,6 @@
 // Tests when broker stats prove that a topic is unloaded, and the capacity limit of the topic cache.
 
+#include "model/policies.h"
 #include "unit/inventory/polling.h"
 
 namespace topic_cache_test {
@@ -154,6 +155,42 @@ TEST_CASE("topics keep their state when a broker stats request fails") {
   CHECK(find(*snapshot, kOrders)->cursors.size() == 1);
   CHECK(snapshot->brokers.at(0).partial);
   CHECK_FALSE(snapshot->brokers.at(0).problem.empty());
+}
+
+TEST_CASE("a topic with a slash in its name gets the policies of its three-part namespace") {
+  const std::string topic = GENERATE("persistent://acme/shop/eu/a", "persistent://acme/shop/eu/a/b-partition-0");
+  const std::string ns = "acme/shop/eu";
+  auto filtered = options();
+  filtered.filter.ns = GENERATE("", "acme/shop", "acme/shop/eu");
+  inventory::Inventory inventory(filtered);
+  const auto feed = [&](const std::string& path, const std::string& body, int status = 200) {
+    REQUIRE(inventory.ingest(from_broker(kStart, path, body, status)).has_value());
+  };
+  inventory.begin_poll(kStart);
+  feed(pulsar::runtime_configuration_path(), R"({"ttlDurationDefaultInSeconds":"10"})");
+  std::optional<std::int64_t> ttl = 10;
+  SECTION("only the two-part namespace exists") {
+    feed(pulsar::namespaces_path("acme"), R"(["acme/shop"])");
+    feed(pulsar::policies_path("acme/shop"), R"({"message_ttl_in_seconds":20})");
+  }
+  SECTION("the request for its policies returns 404") { feed(pulsar::policies_path(ns), "", 404); }
+  SECTION("it is a V1 namespace") {
+    feed(pulsar::namespaces_path("acme"), R"(["acme/shop/eu"])");
+    feed(pulsar::policies_path(ns), R"({"message_ttl_in_seconds":30})");
+    ttl = 30;
+  }
+  SECTION("it is a V1 namespace whose policies cannot be read") {
+    feed(pulsar::namespaces_path("acme"), R"(["acme/shop/eu"])");
+    feed(pulsar::policies_path(ns), "", 500);
+    ttl.reset();
+  }
+  SECTION("no namespace is known") { ttl.reset(); }
+  feed_broker_stats(inventory, kStart, broker_stats_of({{topic, {{"gone", 40, 0}}}}));
+  const auto snapshot = inventory.end_poll();
+  const auto* view = find(*snapshot, topic);
+  REQUIRE(view != nullptr);
+  CHECK(view->ns == ns);
+  CHECK(model::ttl_seconds_of(*snapshot, *view).value == ttl);
 }
 
 }  // namespace topic_cache_test

@@ -96,18 +96,20 @@ TEST_CASE("request paths match the admin API") {
 
 TEST_CASE("topic names survive building and parsing a path") {
   check_topic("persistent://acme/ns-1/orders", "acme", "acme/ns-1");
-  check_topic("persistent://t/c/n/x", "t", "t/c");
-  check_topic("persistent://t/n/a/b//c", "t", "t/n");
+  check_topic("persistent://t/c/n/x", "t", "t/c/n");
+  check_topic("persistent://t/n/a/b//c", "t", "t/n/a");
   check_topic("persistent://t/n/..", "t", "t/n");
   check_topic("persistent://t/n/stats", "t", "t/n");
   check_topic("persistent://t/n/partitioned", "t", "t/n");
-  check_topic("persistent://t/n/a/internalStats", "t", "t/n");
+  check_topic("persistent://t/n/a/internalStats", "t", "t/n/a");
   check_topic("persistent://stats/internal-info/partitioned", "stats", "stats/internal-info");
   std::mt19937 random(7);
   for (int round = 0; round < 3000; ++round) {
     const auto tenant = random_name(random, false);
-    const auto ns = tenant + "/" + random_name(random, false);
-    check_topic((round % 5 == 0 ? "non-persistent://" : "persistent://") + ns + "/" + random_name(random, true), tenant,
+    // Only a topic of a three-part namespace can have more slashes in its name.
+    const bool v1 = round % 2 == 0;
+    const auto ns = tenant + "/" + random_name(random, false) + (v1 ? "/" + random_name(random, false) : "");
+    check_topic((round % 5 == 0 ? "non-persistent://" : "persistent://") + ns + "/" + random_name(random, v1), tenant,
                 ns);
   }
 }
