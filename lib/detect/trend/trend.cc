@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdint>
+#include <utility>
 #include <vector>
 
 namespace tidemark::detect {
@@ -57,26 +58,49 @@ double p_value(std::int64_t s, double variance) {
 
 // Returns the value at the zero-based `rank` in sorted order. The rank is clamped to the valid range.
 double ranked(std::vector<double>& values, double rank) {
-  const auto last = static_cast<double>(values.size() - 1);
-  const auto at = values.begin() + static_cast<std::ptrdiff_t>(std::clamp(rank, 0.0, last));
+  const auto at =
+      values.begin() + static_cast<std::ptrdiff_t>(std::clamp(rank, 0.0, static_cast<double>(values.size() - 1)));
   std::nth_element(values.begin(), at, values.end());
   return *at;
 }
 
 double median_of(std::vector<double>& values) {
-  const auto half = values.size() / 2;
-  const auto upper = ranked(values, static_cast<double>(half));
-  return values.size() % 2 == 1 ? upper : (ranked(values, static_cast<double>(half) - 1) + upper) / 2;
+  const auto middle = static_cast<double>(values.size() - 1) / 2;
+  return (ranked(values, std::floor(middle)) + ranked(values, std::ceil(middle))) / 2;
+}
+
+// Removes most of the values that rank below `first` or above `last`, and returns how many smaller ones it removed.
+// The bounds come from a sample. This is several times faster than running std::nth_element on all values.
+double narrow(std::vector<double>& values, double first, double last) {
+  constexpr std::size_t kStride = 37;
+  std::vector<double> sample;
+  for (std::size_t i = 0; i < values.size(); i += kStride) sample.push_back(values[i]);
+  const auto margin = std::sqrt(static_cast<double>(sample.size()));  // two standard deviations of a sampled rank
+  const auto min = ranked(sample, first / kStride - margin);
+  const auto max = ranked(sample, last / kStride + margin);
+  std::vector<double> kept(values.size());
+  std::size_t below = 0;
+  std::size_t not_above = 0;
+  for (const auto value : values) {  // avoids branches, which would be unpredictable
+    kept[not_above - below] = value;
+    below += static_cast<std::size_t>(value < min);
+    not_above += static_cast<std::size_t>(value <= max);
+  }
+  if (static_cast<double>(below) > first || static_cast<double>(not_above) <= last) return 0;
+  kept.resize(not_above - below);
+  values = std::move(kept);
+  return static_cast<double>(below);
 }
 
 Slope slope_of(std::vector<double>& slopes, double variance) {
   const auto count = static_cast<double>(slopes.size());
   const auto offset = kNormal99 * std::sqrt(variance);
-  Slope slope;
-  slope.low = ranked(slopes, std::floor((count - offset) / 2) - 1);
-  slope.middle = median_of(slopes);
-  slope.high = ranked(slopes, std::ceil((count + offset) / 2));
-  return slope;
+  const auto low = std::floor((count - offset) / 2) - 1;
+  const auto middle = (count - 1) / 2;
+  const auto high = std::ceil((count + offset) / 2);
+  const auto removed = narrow(slopes, low, high);
+  const auto at = [&](double rank) { return ranked(slopes, rank - removed); };
+  return {at(low), (at(std::floor(middle)) + at(std::ceil(middle))) / 2, at(high)};
 }
 
 std::vector<double> values_of(Points points) {

@@ -1,5 +1,6 @@
 #include "detect/trend/trend.h"
 
+#include <algorithm>
 #include <cmath>
 #include <functional>
 #include <random>
@@ -135,6 +136,22 @@ TEST_CASE("min_relative_rise is relative to the starting value") {
   CHECK(detect::trend_of(points, criteria(5, 0.2))->grows);
   CHECK(is_near(detect::trend_of(points, criteria(5, 0.2))->start, 100, 1));
   CHECK_FALSE(detect::trend_of(points, criteria(5, 0.3))->grows);
+}
+
+TEST_CASE("the slope of a trend is the exact median of all pairwise slopes") {
+  std::mt19937 random(3);
+  for (int count = 24; count <= 192; count += 7) {
+    const unsigned spread = count % 2 == 0 ? 3 : 100000;  // a small spread produces many equal slopes
+    const auto points = points_of(count, 24, [&](int i) { return i + static_cast<double>(random() % spread); });
+    std::vector<double> slopes;
+    for (std::size_t j = 0; j < points.size(); ++j) {
+      for (std::size_t i = 0; i < j; ++i)
+        slopes.push_back(static_cast<double>(points[j].value - points[i].value) / static_cast<double>(j - i));
+    }
+    std::sort(slopes.begin(), slopes.end());
+    const auto median = (slopes[(slopes.size() - 1) / 2] + slopes[slopes.size() / 2]) / 2;
+    CHECK(is_near(detect::trend_of(points, {}).value().per_day.middle, median, 1e-6));
+  }
 }
 
 }  // namespace trend_test
