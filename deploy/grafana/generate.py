@@ -92,13 +92,12 @@ def abandoned_subscriptions():
                       f"sum({ABANDONED})", "locale", "green", {1: "orange"})
 
 
-def time_until_read_only():
+def time_until_first_full_disk():
     expected = seconds_until_full("expected")
-    has_space = f"{cluster('bookie_dir_usage_ratio')} < {cluster('bookie_dir_usage_limit_ratio')}"
-    never_full = f"{has_space} unless on ({BY_DIRECTORY}) {expected}"
-    return stat_panel("First bookie read-only in", "Expected time until all ledger directories of one bookie are full, or 0 if a "
-                      "bookie is already read-only. A forecast needs detect.disk_min_history of data and a growing disk.",
-                      f"min({cluster('bookie_state')} == 0\nor max by (bookie) ({expected})\nunless on (bookie) ({never_full}))",
+    full = f"({cluster('bookie_dir_usage_ratio')} >= {cluster('bookie_dir_usage_limit_ratio')}) * 0"
+    return stat_panel("First disk full in", "Expected time until a ledger or index disk reaches its usage limit, or 0 if one has reached "
+                      "it or a bookie is read-only. A forecast needs detect.disk_min_history of data and a growing disk.",
+                      f"min({cluster('bookie_state')} == 0\nor {full}\nor {expected})",
                       "dtdurations", "red", {DAY: "orange", 14 * DAY: "green"}).no_value("No forecast")
 
 
@@ -116,9 +115,10 @@ def subscriptions_and_consumers():
 
 def disk_and_traffic():
     usage = highest("bookie_dir_usage_ratio", BY_DIRECTORY)
+    ledgers = aggregate("max", cluster("bookie_dir_usage_ratio", 'dir!~"index:.*"'), BY_DIRECTORY)
     return graph_panel("Disk usage and traffic", "If disk usage rises while publish throughput stays flat, old data is not being "
                        "deleted. This panel always shows the whole cluster.",
-                       Query("Fullest disk", f"max({usage})", "percentunit"), Query("Average disk", f"avg({usage})", "percentunit"),
+                       Query("Fullest disk", f"max({usage})", "percentunit"), Query("Average ledger disk", f"avg({ledgers})", "percentunit"),
                        Query("Publish throughput", f"sum({cluster('namespace_publish_bytes_per_second')})", "binBps"))
 
 
@@ -129,7 +129,7 @@ def overview():
     return build_dashboard(
         "Overview", "Abandoned Pulsar subscriptions and the storage that they pin.", VARIABLES,
         [reclaimable_storage().data_links(to_namespace), abandoned_subscriptions().data_links(to_namespace),
-         time_until_read_only().data_links(to_bookies), data_age().data_links([link("Show Tidemark health", "tidemark-health", "")])],
+         time_until_first_full_disk().data_links(to_bookies), data_age().data_links([link("Show Tidemark health", "tidemark-health", "")])],
         "Signs of a subscription leak",
         [graph_panel("Oldest cursor age", "Longest confirmed inactivity of any cursor with a finding, for the top ten namespaces. "
                      "A line that keeps rising indicates a backlog that is not being consumed.",
@@ -204,18 +204,18 @@ def bookies():
     growth_note = "Includes replicas. Empty while disk usage is not growing, and with shards or sidecars."
     return build_dashboard(
         "Bookies", "Bookie disk usage, its forecast and the causes of its growth.", VARIABLES,
-        [time_until_read_only(),
-         stat_panel("Fullest disk", "Highest disk usage of any ledger directory.", f"max({usage})", "percentunit",
+        [time_until_first_full_disk(),
+         stat_panel("Fullest disk", "Highest disk usage of any ledger or index directory.", f"max({usage})", "percentunit",
                     "green", {0.8: "orange", 0.9: "red"}),
          stat_panel("Bookies not writable", "Bookies that are read-only or unregistered.", f"sum({state} != bool 1)",
                     color="green", steps={1: "red"}),
          stat_panel("Bookies not responding", "Bookies whose metrics could not be read. Other panels show their last known values.",
                     f"sum(1 - {reachable})", color="green", steps={1: "orange"})],
         "Usage and forecast",
-        [graph_panel("Disk usage", "Usage of each ledger directory, and the lowest limit at which a directory stops accepting writes.",
+        [graph_panel("Disk usage", "Usage of each ledger and index directory, and the lowest usage limit.",
                      Query("{{bookie}} {{dir}}", usage, "percentunit"), Query("Limit", f"min({limit})", "percentunit")).max(1),
          disk_and_traffic()],
-        [table_panel("Forecast", "Time until each ledger directory stops accepting writes. The times are empty if its usage is not growing.",
+        [table_panel("Forecast", "Time until each directory reaches its usage limit. The times are empty if its usage is not growing.",
                      {"bookie": "Bookie", "dir": "Directory"}, Query("Usage", usage, "percentunit"), Query("Limit", limit, "percentunit"),
                      Query("Growth per day", f"{highest('bookie_dir_usage_slope_per_second', BY_DIRECTORY)} * {DAY}", "percentunit"),
                      *(Query(f"Full in ({bound})", seconds_until_full(bound), "s") for bound in ("earliest", "expected", "latest")))],

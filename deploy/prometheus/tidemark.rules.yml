@@ -395,8 +395,8 @@ groups:
           summary: >-
             Bookie {{ $labels.bookie }} in cluster {{ $labels.pulsar_cluster }} is forecast to run out of disk space.
           description: >-
-            When the disk is full, the bookie becomes read-only and the other bookies fill faster.
-            {{- with printf `max(tidemark_bookie_full_timestamp_seconds{bound="expected",pulsar_cluster=%q,bookie=%q}) - time() > 0` $labels.pulsar_cluster $labels.bookie | query }}
+            A full ledger or index disk makes the bookie read-only or makes it fail, depending on its settings.
+            {{- with printf `min(tidemark_bookie_full_timestamp_seconds{bound="expected",pulsar_cluster=%q,bookie=%q}) - time() > 0` $labels.pulsar_cluster $labels.bookie | query }}
             Estimated time left: {{ . | first | value | humanizeDuration }}.{{ end }}
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_full_forecast
 
@@ -410,8 +410,8 @@ groups:
           summary: >-
             Bookie {{ $labels.bookie }} in cluster {{ $labels.pulsar_cluster }} will run out of disk space within 24 hours.
           description: >-
-            When the disk is full, the bookie becomes read-only and the other bookies fill faster.
-            {{- with printf `max(tidemark_bookie_full_timestamp_seconds{bound="expected",pulsar_cluster=%q,bookie=%q}) - time() > 0` $labels.pulsar_cluster $labels.bookie | query }}
+            A full ledger or index disk makes the bookie read-only or makes it fail, depending on its settings.
+            {{- with printf `min(tidemark_bookie_full_timestamp_seconds{bound="expected",pulsar_cluster=%q,bookie=%q}) - time() > 0` $labels.pulsar_cluster $labels.bookie | query }}
             Estimated time left: {{ . | first | value | humanizeDuration }}.{{ end }}
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_full_forecast
 
@@ -479,8 +479,8 @@ groups:
           summary: >-
             Bookie {{ $labels.bookie }} in cluster {{ $labels.pulsar_cluster }} is read-only.
           description: >-
-            Its disks are probably full. The other bookies now fill faster, and producers fail if fewer bookies are
-            writable than the ensemble size.
+            A ledger or index disk is probably full. The other bookies now fill faster, and producers fail if fewer
+            bookies are writable than the ensemble size.
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#bookie_read_only
 
       - alert: TidemarkBookieUnregistered

@@ -18,14 +18,19 @@ void set_ratio(Configuration& self, const Scalar& value) {
   self.*Member = ratio && *ratio > 0 && *ratio < 1 ? ratio : std::nullopt;
 }
 
-void set_forced(Configuration& self, const Scalar& value) { self.forced_when_full = as_flag(value); }
+template <auto Member>
+void set_switch(Configuration& self, const Scalar& value) {
+  self.*Member = as_flag(value);
+}
 
 const Shape<Configuration>& configuration_shape() {
   static const auto shape = [] {
     Shape<Configuration> fields;
     fields.set<set_ratio<&Configuration::disk_usage_threshold>>("diskUsageThreshold")
         .set<set_ratio<&Configuration::disk_usage_warn_threshold>>("diskUsageWarnThreshold")
-        .set<set_forced>("isForceGCAllowWhenNoSpace");
+        .set<set_switch<&Configuration::forced_when_full>>("isForceGCAllowWhenNoSpace")
+        .set<set_switch<&Configuration::read_only_on_any_disk>>("readOnlyModeOnAnyDiskFullEnabled")
+        .set<set_switch<&Configuration::read_only_mode>>("readOnlyModeEnabled");
     return fields;
   }();
   return shape;

@@ -11,9 +11,11 @@ namespace tidemark::bookie {
 
 struct Configuration {
   // Thresholds are disk usage ratios between 0 and 1. An empty field means that BookKeeper's default applies.
-  std::optional<double> disk_usage_threshold;       // a directory above this usage accepts no writes
+  std::optional<double> disk_usage_threshold;       // a directory above this usage counts as full
   std::optional<double> disk_usage_warn_threshold;  // major compaction is suspended above this usage
   std::optional<bool> forced_when_full;             // isForceGCAllowWhenNoSpace: compact even on a full disk
+  std::optional<bool> read_only_on_any_disk;        // readOnlyModeOnAnyDiskFullEnabled
+  std::optional<bool> read_only_mode;               // readOnlyModeEnabled
 };
 
 // Decodes a bookie's configuration. Fails with kMalformed or kTruncated for invalid JSON. Thread-safe.

@@ -10,8 +10,8 @@ namespace tidemark::bookie {
 inline std::optional<bool> as_flag(const formats::Scalar& value) {
   if (const auto flag = value.as_bool()) return flag;
   const auto text = value.as_text();
-  if (text == "true") return true;
-  if (text == "false") return false;
+  if (text == "true" || text == "True" || text == "TRUE") return true;
+  if (text == "false" || text == "False" || text == "FALSE") return false;
   return std::nullopt;
 }
 

@@ -6,6 +6,7 @@
 #include <array>
 #include <cmath>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -15,8 +16,6 @@
 namespace tidemark::bookie {
 namespace {
 
-constexpr std::string_view kDirPrefix = "bookie_ledger_dir_";
-constexpr std::string_view kDirSuffix = "_usage";
 constexpr double kPercent = 100;
 
 using formats::MetricSample;
@@ -68,6 +67,14 @@ constexpr std::array kSummed{
     Summed{"bookie_readahead_batch_count_sum", true, &Sums::entries},
 };
 
+// Returns DIR if `metric` is named "<prefix>DIR_usage", or else an empty string.
+std::string_view directory_of(std::string_view metric, std::string_view prefix) {
+  constexpr std::string_view kSuffix = "_usage";
+  if (!metric.starts_with(prefix)) return {};
+  metric.remove_prefix(prefix.size());
+  return metric.ends_with(kSuffix) ? metric.substr(0, metric.size() - kSuffix.size()) : std::string_view{};
+}
+
 class MetricsDecoder {
  public:
   void ingest(const MetricSample& sample) {
@@ -75,9 +82,13 @@ class MetricsDecoder {
       ingest(sample, -1, 1, metrics_.view.status);
     } else if (sample.name == "bookie_ledger_writable_dirs") {
       ingest(sample, 0, 1e6, metrics_.view.writable_dirs);
-    } else if (sample.name.starts_with(kDirPrefix) && sample.name.ends_with(kDirSuffix) &&
-               sample.name.size() > kDirPrefix.size() + kDirSuffix.size()) {
-      ingest_usage(sample);
+    } else if (sample.name == "bookie_index_writable_dirs") {
+      ingest(sample, 0, 1e6, metrics_.view.writable_index_dirs);
+    } else if (const auto dir = directory_of(sample.name, "bookie_ledger_dir_"); !dir.empty()) {
+      ingest_usage(sample, std::string(dir), metrics_.view.dir_usage_ratio, metrics_.blank_dirs);
+    } else if (const auto index = directory_of(sample.name, "bookie_index_dir_"); !index.empty()) {
+      ingest_usage(sample, std::string(model::kIndexDirPrefix).append(index), metrics_.view.index_usage_ratio,
+                   blank_index_dirs_);
     } else {
       add(sample);
     }
@@ -101,17 +112,14 @@ class MetricsDecoder {
   }
 
   // A bookie reports usage 0 until its first disk check, 10 seconds after it starts, so 0 is treated as unknown.
-  void ingest_usage(const MetricSample& sample) {
-    auto& known = metrics_.view.dir_usage_ratio;
-    auto& blank = metrics_.blank_dirs;
+  void ingest_usage(const MetricSample& sample, const std::string& dir, std::map<std::string, double>& known,
+                    std::vector<std::string>& blank) {
     const bool good = sample.value >= 0 && sample.value <= kPercent;
     if (!good) return reject(sample);
-    auto dir = sample.name.substr(kDirPrefix.size());
-    dir.remove_suffix(kDirSuffix.size());
-    if (known.size() + blank.size() >= kMaxDirs && !known.contains(std::string(dir))) {
+    if (known.size() + blank.size() >= kMaxDirs && !known.contains(dir)) {
       ++metrics_.ignored_dirs;
     } else if (sample.value > 0) {
-      known.insert_or_assign(std::string(dir), sample.value / kPercent);
+      known.insert_or_assign(dir, sample.value / kPercent);
     } else {
       blank.emplace_back(dir);
     }
@@ -153,6 +161,7 @@ class MetricsDecoder {
 
   Metrics metrics_;
   Sums sums_;
+  std::vector<std::string> blank_index_dirs_;
 };
 
 }  // namespace

@@ -1,5 +1,5 @@
 #pragma once
-// Decodes a bookie's /metrics page (BookKeeper 4.14 to 4.18): status, ledger directory usage, garbage collection and
+// Decodes a bookie's /metrics page (BookKeeper 4.14 to 4.18): status, disk usage, garbage collection and
 // read cache. bookie_dir_* and bookie_writable_dirs are ignored, because bookies never update them.
 
 #include <cstddef>
@@ -13,13 +13,13 @@
 
 namespace tidemark::bookie {
 
-// Maximum number of ledger directories tracked per bookie. Further directories are counted and ignored.
+// Maximum number of ledger directories, and of index directories, per bookie. Further ones are counted and ignored.
 inline constexpr std::size_t kMaxDirs = 256;
 
 struct Metrics {
   model::BookieView view;  // decoded bookie state; the caller must fill in the bookie name
   std::int64_t bad_lines = 0;
-  std::int64_t ignored_dirs = 0;  // number of ledger directories ignored because of the kMaxDirs limit
+  std::int64_t ignored_dirs = 0;  // number of directories ignored because of the kMaxDirs limit
   // Ledger directories whose disk usage is unknown because they report 0, as they do before the first disk check.
   std::vector<std::string> blank_dirs;
   // Number of impossible values, such as NaN, negative bytes or usage above 100%. Such a value, and any sum that

@@ -172,12 +172,14 @@ Result<void> Bookies::ingest_metrics(Bookie& bookie, const model::Exchange& exch
   if (before_disk_check && now_ - bookie.unchecked_since_ms < kFirstDiskCheck.count()) {
     view.status = before.status;
     view.writable_dirs = before.writable_dirs;
+    view.writable_index_dirs = before.writable_index_dirs;
   }
   if (!view.status) view.status = before.status;
   view.status_since_ms = view.status == before.status && before.status_since_ms != 0 ? before.status_since_ms : now_;
   view.name = exchange.name;
   view.reachable = true;
   view.usage_threshold = before.usage_threshold;
+  view.when_full = before.when_full;
   view.compaction = before.compaction;
   // Keep the ledger directory names only if all of the bookie's metrics were valid. Otherwise some may be missing.
   if (decoded->unchecked() && decoded->invalid_values == 0) bookie.blank_dirs = std::move(decoded->blank_dirs);
@@ -190,6 +192,7 @@ Result<void> Bookies::ingest_configuration(Bookie& bookie, const model::Exchange
   const auto decoded = bookie::decode_configuration(exchange.body);
   if (!decoded) return decoded.error();
   bookie.view.usage_threshold = decoded->disk_usage_threshold;
+  bookie.view.when_full = {decoded->read_only_on_any_disk, decoded->read_only_mode};
   bookie.view.compaction.suspends_at = decoded->disk_usage_warn_threshold;
   bookie.view.compaction.forced_when_full = decoded->forced_when_full;
   return {};

@@ -157,12 +157,12 @@ struct Pause {
   Duration longest{0};
 };
 
-// The usage trend of one bookie ledger directory. Usage values and slopes are fractions of the disk size (0 to 1).
+// The usage trend of one ledger or index directory. Usage values and slopes are fractions of the disk size (0 to 1).
 struct DiskForecast {
   std::string bookie;
   std::string dir;
   double usage = 0;
-  double limit = 0;  // the usage above which the directory rejects writes
+  double limit = 0;  // the usage above which the directory counts as full
   TimeMs from_ms = 0;
   TimeMs to_ms = 0;
   bool grows = false;

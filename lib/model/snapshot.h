@@ -11,6 +11,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/time.h"
@@ -265,6 +266,15 @@ struct Compaction {
   std::optional<double> suspends_at;     // disk usage ratio (0 to 1) above which major compaction is suspended
 };
 
+// Bookie settings that decide the effect of a full disk. A field is empty unless the bookie reports it as set.
+struct FullDiskPolicy {
+  std::optional<bool> any_disk;   // readOnlyModeOnAnyDiskFullEnabled: one full directory stops all writes
+  std::optional<bool> read_only;  // readOnlyModeEnabled: if false, the bookie shuts down instead of becoming read-only
+};
+
+// Starts the name of every index directory, because the same path can also be a ledger directory.
+inline constexpr std::string_view kIndexDirPrefix = "index:";
+
 struct BookieView {
   std::string name;
   bool reachable = false;
@@ -273,7 +283,11 @@ struct BookieView {
   TimeMs status_since_ms = 0;                     // when the bookie first reported its current `status`
   std::map<std::string, double> dir_usage_ratio;  // usage ratio (0 to 1) by ledger directory
   std::optional<int> writable_dirs;
-  std::optional<double> usage_threshold;       // disk usage ratio (0 to 1) at which the bookie becomes read-only
+  // The same for index directories, whose names start with kIndexDirPrefix. Empty unless indexDirectories is set.
+  std::map<std::string, double> index_usage_ratio;
+  std::optional<int> writable_index_dirs;
+  FullDiskPolicy when_full;
+  std::optional<double> usage_threshold;       // disk usage ratio (0 to 1) above which a directory counts as full
   std::optional<std::int64_t> capacity_bytes;  // total size of the ledger disks
   // Entry log bytes that belong to existing ledgers, as of the last garbage collection.
   std::optional<std::int64_t> live_bytes;

@@ -89,6 +89,49 @@ Trend slowed_down(const Trend& trend, Points points, const Thresholds& threshold
   return higher && slowed.per_day.middle < 0 ? trend : slowed;
 }
 
+// Returns the trend of `recent`, the samples of the last `length`, if usage grew in that time and is still growing.
+std::optional<Trend> ongoing_growth(Points recent, Duration length, const Thresholds& thresholds) {
+  auto criteria = criteria_over(length, thresholds);
+  criteria.min_rise = kMinUsageRise;
+  const auto trend = trend_of(recent, criteria);
+  if (!trend || !trend->grows || !still_rises(recent, *trend)) return std::nullopt;
+  return slowed_down(*trend, recent, thresholds);
+}
+
+// A decrease in usage between the samples at the indexes `peak` and `trough`.
+struct Drop {
+  std::size_t peak = 0;
+  std::size_t trough = 0;
+  std::int64_t size = 0;
+};
+
+// Returns the largest drop. A drop ends when usage recovers by half of it, so repeated drops are not merged into one.
+Drop largest_drop(Points points) {
+  Drop largest;
+  Drop current;
+  for (std::size_t i = 1; i < points.size(); ++i) {
+    const auto size = points[current.peak].value - points[i].value;
+    if (2 * size <= current.size) {
+      current = {i, i, 0};
+    } else if (size > current.size) {
+      current = {current.peak, i, size};
+    }
+    if (current.size > largest.size) largest = current;
+  }
+  return largest;
+}
+
+// Returns true if 80% of the drop took at most a day, BookKeeper's default major compaction interval. Data that expires
+// after a busy week leaves more slowly.
+bool is_sudden(const Drop& drop, Points points) {
+  constexpr Duration kCompactionInterval = std::chrono::days{1};
+  for (auto i = drop.peak; i < drop.trough; ++i) {
+    const auto day = until(points.subspan(i), points[i].at + kCompactionInterval.count());
+    if (5 * (points[i].value - lowest(day)) >= 4 * drop.size) return true;
+  }
+  return false;
+}
+
 TrendCriteria usage_criteria(const Thresholds& thresholds) {
   auto criteria = criteria_over(thresholds.disk_min_history, thresholds);
   criteria.min_rise = kMinUsageRise;
@@ -119,8 +162,9 @@ std::int64_t max_fluctuation(Points points, Duration length) {
   for (std::size_t i = 0; i + 1 < points.size(); ++i) {
     while (points[i].at - points[first].at > length.count()) ++first;
     const auto rise = points[i].value - lowest(points.subspan(first, i - first + 1));
+    if (rise <= max) continue;
     const auto fall = points[i].value - lowest(points.subspan(i + 1));
-    if (2 * fall >= rise) max = std::max(max, rise);
+    if (2 * fall >= rise) max = rise;
   }
   return max;
 }
@@ -158,10 +202,28 @@ std::vector<Trend> recent_trends(Points points, double limit, bool fills, const 
   for (const auto length : recent_lengths(points, thresholds)) {
     const auto recent = from(points, points.back().at - length.count());
     if (!near && is_usual(points, recent, length, fills)) continue;
-    auto criteria = criteria_over(length, thresholds);
-    criteria.min_rise = kMinUsageRise;
-    const auto trend = trend_of(recent, criteria);
-    if (trend && trend->grows && still_rises(recent, *trend)) slopes.push_back(slowed_down(*trend, recent, thresholds));
+    if (const auto trend = ongoing_growth(recent, length, thresholds)) slopes.push_back(*trend);
+  }
+  return slopes;
+}
+
+std::vector<Trend> refill_trends(Points points, double limit, const Thresholds& thresholds) {
+  const auto cleanup = largest_drop(points);
+  if (static_cast<double>(cleanup.size) < kMinUsageRise) return {};
+  const bool was_nearly_full = static_cast<double>(points[cleanup.peak].value) > limit - 2 * kNearLimit;
+  if (!was_nearly_full && !is_sudden(cleanup, points)) return {};
+  const auto refill = points.subspan(cleanup.trough);
+  const auto usual = std::max(largest_drop(points.first(cleanup.peak + 1)).size, largest_drop(refill).size);
+  if (cleanup.size <= 2 * usual) return {};
+  const Duration elapsed{refill.back().at - refill.front().at};
+  auto lengths = recent_lengths(refill, thresholds);
+  std::erase_if(lengths, [&](Duration length) { return length >= elapsed; });
+  if (!lengths.empty()) lengths.push_back(elapsed);
+  std::vector<Trend> slopes;
+  for (const auto length : lengths) {
+    const auto recent = from(refill, refill.back().at - length.count());
+    if (recent.back().value - lowest(recent) <= 2 * usual) continue;
+    if (const auto trend = ongoing_growth(recent, length, thresholds)) slopes.push_back(*trend);
   }
   return slopes;
 }

@@ -43,4 +43,9 @@ std::optional<Trend> long_term_trend(std::span<const history::Point> points, con
 std::vector<Trend> recent_trends(std::span<const history::Point> points, double limit, bool fills,
                                  const Thresholds& thresholds);
 
+// Returns the trends of usage that grows again after a cleanup, which recent_trends() ignores below the earlier peak. A
+// cleanup is a drop more than twice as large as any other; a daily or weekly cycle has several similar drops. It must
+// also be sudden or start within 10 percentage points of `limit`.
+std::vector<Trend> refill_trends(std::span<const history::Point> points, double limit, const Thresholds& thresholds);
+
 }  // namespace tidemark::detect

@@ -21,6 +21,7 @@ LabelSet disk_labels(const MetricSource& source, std::string_view bookie, std::s
 void disk_usage(Samples& out, const MetricSource& source) {
   for (const auto& bookie : source.snapshot->bookies) {
     for (const auto& [dir, ratio] : bookie.dir_usage_ratio) out.add(disk_labels(source, bookie.name, dir), ratio);
+    for (const auto& [dir, ratio] : bookie.index_usage_ratio) out.add(disk_labels(source, bookie.name, dir), ratio);
   }
 }
 
@@ -98,14 +99,16 @@ constexpr auto kBookieFamilies = std::to_array<FamilyDefinition>({
      per_bookie<&model::BookieView::reachable>},
     {"tidemark_bookie_state", "State of the bookie: 1 writable, 0 read-only, -1 unregistered.",
      per_bookie<&model::BookieView::status>},
-    {"tidemark_bookie_dir_usage_ratio", "Disk usage of a ledger directory, from 0 to 1.", disk_usage},
+    {"tidemark_bookie_dir_usage_ratio",
+     "Disk usage of a ledger or index directory, from 0 to 1. Index directories have the prefix index: in dir.",
+     disk_usage},
     {"tidemark_bookie_dir_usage_limit_ratio",
-     "Disk usage at which a ledger directory stops accepting writes. Absent until detect.disk_min_history has passed.",
-     disk_limit},
+     "Disk usage at which a directory counts as full. Absent until detect.disk_min_history has passed.", disk_limit},
     {"tidemark_bookie_dir_usage_slope_per_second",
      "Trend of tidemark_bookie_dir_usage_ratio. Absent until detect.disk_min_history has passed.", disk_slope},
     {"tidemark_bookie_full_timestamp_seconds",
-     "Earliest, expected and latest time when a growing ledger directory stops accepting writes.", disk_full_time},
+     "Earliest, expected and latest time when a growing ledger or index directory reaches its usage limit.",
+     disk_full_time},
     {"tidemark_disk_growth_bytes_per_second",
      "Disk growth of all bookies by cause, including replicas. Absent while usage is not growing.", growth_by_cause},
     {"tidemark_namespace_disk_growth_bytes_per_second",

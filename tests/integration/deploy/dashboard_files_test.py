@@ -115,5 +115,5 @@ def test_missing_data_looks_neither_healthy_nor_critical(grafana):
     stats = {name: panel for name, panel in PANELS.items() if panel["type"] == "stat"}
     colors = dict(zip(stats, grafana("colors", [[panel, []] for panel in stats.values()])))
     assert colors == dict.fromkeys(stats, "text") | {"health/Instances polling": "red"}
-    forecast = stats["overview/First bookie read-only in"]
+    forecast = stats["overview/First disk full in"]
     assert grafana("colors", [[forecast, [days * 86400]] for days in (0, 2, 20)]) == ["red", "orange", "green"]

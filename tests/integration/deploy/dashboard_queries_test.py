@@ -69,7 +69,7 @@ def test_demo_fills_every_panel_and_matches_the_json_api(tmp_path):
         forecasts = [finding["evidence"] for finding in report["findings"] if finding["rule"] == "disk_full_forecast"]
         first_full = min(forecast["full_ms"] for forecast in forecasts) / 1000
         for dashboard in ("overview", "bookies"):
-            assert view.value(f"{dashboard}/First bookie read-only in") == pytest.approx(first_full - time.time(), abs=5)
+            assert view.value(f"{dashboard}/First disk full in") == pytest.approx(first_full - time.time(), abs=5)
         assert view.value("bookies/Fullest disk") == pytest.approx(max(forecast["usage_percent"] for forecast in forecasts) / 100)
         for index, field in enumerate(("removed_reclaimable_bytes", "freed_bytes")):
             assert view.value("namespace/Effect of a cleanup", index) == sum(removed[field] for removed in report["removed"]) > 0
@@ -133,13 +133,14 @@ def test_only_the_health_dashboard_lists_a_cluster_that_was_never_reached(tmp_pa
 
 
 @pytest.mark.parametrize("state, directories, expected", [
-    pytest.param(1, [(0.5, 100), (0.5, 300)], 300, id="last directory decides"),
-    pytest.param(1, [(0.5, 100), (0.5, None)], 900, id="one directory never fills"),
-    pytest.param(1, [(0.5, 100), (0.96, None)], 100, id="one directory is already full"),
+    pytest.param(1, [(0.5, 100), (0.5, 300)], 100, id="first directory decides"),
+    pytest.param(1, [(0.5, 100), (0.5, None)], 100, id="one directory never fills"),
+    pytest.param(1, [(0.5, None)], 900, id="only the other bookie fills"),
+    pytest.param(1, [(0.5, 100), (0.96, None)], 0, id="one directory is already full"),
     pytest.param(1, [(0.9, -50)], 0, id="forecast has passed"),
     pytest.param(0, [(0.96, None)], 0, id="already read-only"),
 ])
-def test_time_until_the_first_bookie_is_read_only(tmp_path, state, directories, expected):
+def test_time_until_the_first_disk_is_full(tmp_path, state, directories, expected):
     """`directories` holds (usage, seconds until full) for one bookie. A second bookie is full in 900 seconds."""
     series = {'state{bookie="a"': state, 'full_timestamp_seconds{bookie="b", dir="0", bound="expected"': 900}
     for index, (usage, full) in enumerate(directories):
@@ -148,7 +149,7 @@ def test_time_until_the_first_bookie_is_read_only(tmp_path, state, directories, 
                    f'full_timestamp_seconds{labels}, bound="expected"': full}
     inputs = [{"series": f'tidemark_bookie_{name}, pulsar_cluster="$cluster"}}', "values": str(value)}
               for name, value in series.items() if value is not None]
-    query = {"expr": PANELS["overview/First bookie read-only in"]["targets"][0]["expr"], "exp_samples": [{"labels": "{}", "value": expected}]}
+    query = {"expr": PANELS["overview/First disk full in"]["targets"][0]["expr"], "exp_samples": [{"labels": "{}", "value": expected}]}
     path = tmp_path / "test.yml"
     path.write_text(json.dumps({"tests": [{"interval": "1m", "input_series": inputs, "promql_expr_test": [query]}]}))
     subprocess.run(["promtool", "test", "rules", path], check=True)

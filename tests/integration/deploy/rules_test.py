@@ -177,6 +177,7 @@ def test_annotations_name_the_object_and_the_cost(tmp_path):
         series("tidemark_topic_reclaimable_bytes", "1048576x30", topic="smaller", **NAMESPACE),
         series("tidemark_cursor_pinned_bytes", "5242880x30", subscription="billing", **TOPIC),
         series("tidemark_bookie_full_timestamp_seconds", "174600x30", bound="expected", **BOOKIE),
+        series("tidemark_bookie_full_timestamp_seconds", "900000x30", bound="expected", dir="fills_later", **BOOKIE),
         series("tidemark_finding", "1x30", severity="warning", **stalled),
         series("tidemark_finding", "1x30", severity="critical", **delayed),
         series("tidemark_finding", "1x30", severity="warning", **disk),
@@ -189,7 +190,7 @@ def test_annotations_name_the_object_and_the_cost(tmp_path):
         text("TidemarkDelayedOutlivesTtl", delayed, summary="Delayed messages for billing on persistent://shop/eu/orders may expire before delivery.",
              description="Raise the message TTL above the longest delivery delay. Some messages have already been lost."),
         text("TidemarkDiskFullForecast", disk, summary="Bookie bookie-0:8000 in cluster prod is forecast to run out of disk space.",
-             description="When the disk is full, the bookie becomes read-only and the other bookies fill faster. Estimated time left: 2d 0h 0m 0s."),
+             description="A full ledger or index disk makes the bookie read-only or makes it fail, depending on its settings. Estimated time left: 2d 0h 0m 0s."),
     ])
     # Without the byte metrics, the sentences about cost are omitted.
     check(tmp_path, [series("tidemark_group_subscriptions", "1x30", state="abandoned", **GROUP)], [

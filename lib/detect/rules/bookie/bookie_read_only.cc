@@ -8,14 +8,26 @@
 namespace tidemark::detect::rules::bookie_read_only {
 namespace {
 
+// A full directory stays unwritable below the limit until usage falls to diskUsageLwmThreshold.
+bool is_index_full(const model::BookieView& bookie) {
+  return bookie.writable_index_dirs == 0 || index_usage_of(bookie).value_or(0) >= usage_limit_of(bookie);
+}
+
 // Returns true if the read-only bookie has enough disk space to accept writes again.
 bool is_stuck(const model::BookieView& bookie) {
   const auto usage = usage_of(bookie);
-  return usage && *usage < usage_limit_of(bookie) && bookie.writable_dirs.value_or(0) > 0;
+  return usage && *usage < usage_limit_of(bookie) && bookie.writable_dirs.value_or(0) > 0 && !is_index_full(bookie);
 }
 
 std::string summary_of(const model::BookieView& bookie) {
   const auto usage = usage_of(bookie);
+  if (is_index_full(bookie)) {
+    const auto index = index_usage_of(bookie);
+    auto text = index ? fmt::format("Bookie is read-only. Its fullest index disk is {:.1f}% full.", *index * kPercent)
+                      : "Bookie is read-only. None of its index directories is writable.";
+    if (usage) text += fmt::format(" Its fullest ledger disk is {:.1f}% full.", *usage * kPercent);
+    return text;
+  }
   if (!usage) return "Bookie is read-only. Its disk usage is unknown.";
   const auto percent = *usage * kPercent;
   if (!is_stuck(bookie)) return fmt::format("Bookie is read-only. Its fullest ledger disk is {:.1f}% full.", percent);
@@ -37,6 +49,10 @@ void check(const ClusterContext& c, RuleOutput& out) {
                         {"writable_dirs", fact_of(writable)},
                         {"threshold_percent", usage_limit_of(bookie) * kPercent},
                         {"answers", bookie.reachable}};
+    if (const auto index = index_usage_of(bookie))
+      finding.evidence.emplace_back("index_usage_percent", *index * kPercent);
+    if (bookie.writable_index_dirs)
+      finding.evidence.emplace_back("writable_index_dirs", std::int64_t{*bookie.writable_index_dirs});
   }
 }
 

@@ -6,7 +6,7 @@
 
 #include "base/units.h"
 #include "detect/rules/constants.h"
-#include "detect/rules/disk/disks.h"
+#include "detect/rules/disk/write_stop.h"
 #include "detect/rules/rule.h"
 
 namespace tidemark::detect::rules::writable_bookies_low {
@@ -20,16 +20,11 @@ struct Bookies {
   std::int64_t read_only = 0;
   std::int64_t unregistered = 0;
   std::int64_t unreachable = 0;  // unreachable bookies, which are assumed to be writable
-  std::int64_t filling = 0;      // writable bookies whose disks are forecast to fill
+  std::int64_t filling = 0;      // writable bookies whose writes are forecast to stop
 
   std::int64_t lost() const { return read_only + unregistered; }
   std::int64_t writable() const { return all - lost(); }
 };
-
-bool fills(const ClusterContext& c, const model::BookieView& bookie) {
-  const auto* forecast = forecast_of(bookie, c.evaluation.disks);
-  return forecast != nullptr && forecast->fills;
-}
 
 Bookies count(const ClusterContext& c) {
   Bookies bookies;
@@ -41,7 +36,7 @@ Bookies count(const ClusterContext& c) {
       ++bookies.unregistered;
     } else {
       bookies.unreachable += bookie.reachable ? 0 : 1;
-      bookies.filling += fills(c, bookie) ? 1 : 0;
+      bookies.filling += will_stop_writes(bookie, c.evaluation.disks) ? 1 : 0;
     }
   }
   return bookies;

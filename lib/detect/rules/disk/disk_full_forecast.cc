@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 #include <span>
+#include <string>
 #include <string_view>
 
 #include "base/rounded.h"
@@ -11,14 +12,13 @@
 #include "detect/rules/constants.h"
 #include "detect/rules/disk/disks.h"
 #include "detect/rules/disk/stored.h"
+#include "detect/rules/disk/write_stop.h"
 #include "detect/rules/rule.h"
 #include "model/lookup.h"
 #include "model/policies.h"
 
 namespace tidemark::detect::rules::disk_full_forecast {
 namespace {
-
-constexpr Duration kCriticalWithin{24LL * 3600000};
 
 struct Group {
   std::string_view name;
@@ -65,10 +65,10 @@ std::optional<Group> worst_group(const ClusterContext& c) {
 }
 
 // Returns when the disk would be full if `group` were removed, assuming its data is spread evenly over the bookies.
-// Returns nullopt if the disk size is unknown.
+// Returns nullopt if the disk size is unknown, which it always is for an index disk.
 std::optional<TimeMs> full_without(const ClusterContext& c, const model::BookieView& bookie,
                                    const model::DiskForecast& forecast, const Group& group) {
-  if (!bookie.capacity_bytes || *bookie.capacity_bytes <= 0) return std::nullopt;
+  if (is_index(forecast) || !bookie.capacity_bytes || *bookie.capacity_bytes <= 0) return std::nullopt;
   const auto per_bookie = static_cast<double>(group.bytes) / static_cast<double>(c.snapshot.bookies.size());
   const auto share = std::min(forecast.usage, per_bookie / static_cast<double>(*bookie.capacity_bytes));
   return *forecast.full_ms + rounded(share / forecast.per_day * kDayMs);
@@ -88,6 +88,25 @@ void add_facts(model::Finding& finding, const model::DiskForecast& forecast) {
                       {"retention_filling_percent", forecast.filling_share * kPercent}};
 }
 
+// `stop_ms` is the result of write_stop_ms().
+std::string summary_of(const model::BookieView& bookie, const model::DiskForecast& forecast,
+                       std::optional<TimeMs> stop_ms, TimeMs now) {
+  const auto when = [&](TimeMs at) { return at > now ? "in " + format_duration(Duration{at - now}) : "by now"; };
+  std::string disk = bookie.dir_usage_ratio.size() > 1 ? "Ledger disk " + forecast.dir : "Disk";
+  if (is_index(forecast)) disk = "The index disk " + forecast.dir.substr(model::kIndexDirPrefix.size());
+  const auto growth = fmt::format("{} is {:.1f}% full and growing {:.2f}% per day.", disk, forecast.usage * kPercent,
+                                  forecast.per_day * kPercent);
+  const auto* effect = bookie.when_full.read_only.value_or(true) ? "becomes read-only" : "shuts down";
+  const auto limit = forecast.limit * kPercent;
+  if (stop_ms == forecast.full_ms)
+    return fmt::format("{} The bookie {} at {:.0f}%, expected {}.", growth, effect, limit, when(*forecast.full_ms));
+  const auto reaches = forecast.usage >= forecast.limit
+                           ? fmt::format("It has reached its limit of {:.0f}%.", limit)
+                           : fmt::format("It should reach its limit of {:.0f}% {}.", limit, when(*forecast.full_ms));
+  return fmt::format("{} {} DbLedgerStorage keeps writing to it while other disks have space, and fails at 100%.",
+                     growth, reaches);
+}
+
 void check(const ClusterContext& c, RuleOutput& out) {
   const auto now = c.snapshot.at_ms;
   const auto within_horizon = [](const auto& forecast) { return is_within_horizon(forecast); };
@@ -96,20 +115,18 @@ void check(const ClusterContext& c, RuleOutput& out) {
   for (const auto& bookie : c.snapshot.bookies) {
     if (bookie.status == kReadOnly) continue;
     const auto* forecast = forecast_of(bookie, c.evaluation.disks);
-    if (forecast == nullptr || !is_within_horizon(*forecast)) continue;
+    if (forecast == nullptr) continue;
     auto& finding = out.add(bookie.name);
-    const Duration remaining{std::max<std::int64_t>(0, *forecast->full_ms - now)};
     // A bookie that is still unreachable after its disk was forecast to fill may have been decommissioned, so do not
     // raise its finding to critical.
-    const bool is_credible = bookie.reachable || remaining.count() > 0;
-    if (remaining < kCriticalWithin && is_credible) finding.severity = model::Severity::kCritical;
+    const bool is_credible = bookie.reachable || *forecast->full_ms > now;
+    if (is_imminent(*forecast, now, c.store) && is_credible) finding.severity = model::Severity::kCritical;
     finding.since_ms = forecast->from_ms;
     add_facts(finding, *forecast);
     finding.evidence.emplace_back("answers", bookie.reachable);
-    finding.summary = fmt::format(
-        "Disk is {:.1f}% full and growing {:.2f}% per day. The bookie becomes read-only at {:.0f}%, expected {}.",
-        forecast->usage * kPercent, forecast->per_day * kPercent, forecast->limit * kPercent,
-        remaining.count() > 0 ? "in " + format_duration(remaining) : "by now");
+    const auto stop_ms = write_stop_ms(bookie, c.evaluation.disks);
+    finding.evidence.emplace_back("writes_stop_ms", fact_of(stop_ms));
+    finding.summary = summary_of(bookie, *forecast, stop_ms, now);
     if (worst) {
       finding.evidence.emplace_back("worst_group", std::string(worst->name));
       finding.evidence.emplace_back("worst_group_physical_bytes", worst->bytes);
@@ -125,7 +142,7 @@ extern constexpr Rule kRule{
     .level = model::Level::kBookie,
     .severity = model::Severity::kWarning,
     .inputs = kBookieMetrics,
-    .description = "A bookie's disks will be full at their current growth rate.",
+    .description = "A bookie's ledger or index disk will be full at its current growth rate.",
     .remedy = "Remove the subscriptions that pin the most storage, reduce retention or add capacity.",
     .check_cluster = check,
 };

@@ -57,7 +57,7 @@ class GrowthAnalyzer {
     for (const auto& bookie : snapshot_.bookies) {
       if (!bookie.reachable) continue;
       for (const auto& disk : disks) {
-        if (disk.bookie != bookie.name) continue;
+        if (disk.bookie != bookie.name || is_index(disk)) continue;
         auto growth = bookie_growth(bookie, disk, cluster);
         if (!growth) continue;
         bookie_growths.push_back(std::move(*growth));

@@ -2,10 +2,11 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <limits>
+#include <map>
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "base/rounded.h"
 #include "detect/rules/constants.h"
@@ -17,7 +18,7 @@ namespace {
 
 constexpr double kDefaultLimit = 0.95;  // default of BookKeeper's diskUsageThreshold
 
-// The disk usage of a ledger directory, saved while the directory is forecast to fill.
+// The disk usage of a directory, saved while the directory is forecast to fill.
 struct FillingState : RuleState {
   // Used space, in millionths of the disk size.
   std::int64_t usage = 0;
@@ -26,7 +27,24 @@ struct FillingState : RuleState {
 };
 constexpr StateTable<FillingState> kFilling{"disk_filling"};
 
+constexpr Duration kImminent = std::chrono::hours{24};
+// Has a sample for the last poll in which a disk of the bookie was forecast to be full within kImminent.
+constexpr SeriesTable kLastImminent{"disk_imminent"};
+
 using PointSpan = std::span<const history::Point>;
+
+// Returns the name and usage of each ledger directory, followed by the index directories.
+std::vector<std::pair<std::string_view, double>> all_directories(const model::BookieView& bookie) {
+  std::vector<std::pair<std::string_view, double>> dirs(bookie.dir_usage_ratio.begin(), bookie.dir_usage_ratio.end());
+  for (const auto& [dir, ratio] : bookie.index_usage_ratio) dirs.emplace_back(dir, ratio);
+  return dirs;
+}
+
+std::optional<double> fullest(const std::map<std::string, double>& dirs) {
+  std::optional<double> max;
+  for (const auto& [dir, ratio] : dirs) max = std::max(max.value_or(0), ratio);
+  return max;
+}
 
 // Returns when disk `usage`, measured at `from` and growing by `per_day`, reaches `limit`. The rate drops as each of
 // `temporary_growths` ends. Returns nullopt if the limit is more than ten years away.
@@ -57,14 +75,28 @@ struct ForecastInput {
   TimeMs read_ms;  // time of the last usage sample, from which the forecast is extrapolated
 };
 
-// A disk that is emptier than the cluster average, such as a new bookie's, grows faster until it catches up. Returns
-// that extra growth.
+// Returns the mean usage of the bookie's ledger directories in their first samples since `at`, in millionths.
+double mean_usage_at(TimeMs at, const ForecastInput& input) {
+  double sum = 0;
+  for (const auto& [dir, ratio] : input.bookie.dir_usage_ratio) {
+    const auto points = disk_points(input.store, input.bookie.name, dir);
+    const auto later = from(points, at);
+    sum += later.empty() ? ratio * kMillion : static_cast<double>(later.front().value);
+  }
+  return sum / static_cast<double>(input.bookie.dir_usage_ratio.size());
+}
+
+// A bookie that is emptier than the cluster average, such as a new one, grows faster until it catches up. Returns that
+// extra growth for one of its ledger directories. The directories of one bookie do not catch up with each other.
 std::optional<TemporaryGrowth> catch_up_growth(const model::DiskForecast& forecast, const ForecastInput& input) {
-  const auto* series = input.store.find(kAllDisks);
-  if (series == nullptr) return std::nullopt;
+  const auto samples = points_in(input.store, kAllDisks);
+  const auto cluster = from(samples, forecast.from_ms);
+  if (cluster.empty() || is_index(forecast)) return std::nullopt;
+  if (static_cast<double>(cluster.front().value) - mean_usage_at(cluster.front().at, input) < kMinUsageRise)
+    return std::nullopt;
   TrendCriteria criteria;
   criteria.points = 8;
-  const auto all = trend_of(from(series->points(), forecast.from_ms), criteria);
+  const auto all = trend_of(cluster, criteria);
   if (!all) return std::nullopt;
   const auto missing = all->start + all->rise - forecast.usage * kMillion;
   const auto excess = forecast.per_day * kMillion - std::max(0.0, all->per_day.middle);
@@ -114,14 +146,31 @@ bool is_re_replication(PointSpan points, const ForecastInput& input) {
   return risen > 0 && 2 * static_cast<double>(copied_bytes(from(copies->points(), points.front().at))) > risen;
 }
 
+std::string filling_key(const model::DiskForecast& forecast) { return forecast.bookie + " " + forecast.dir; }
+
+// Returns true if an earlier poll forecast the disk to fill, and no space has been freed since.
+bool was_filling(const model::DiskForecast& forecast, TimeMs now, const Thresholds& thresholds,
+                 const history::TimeSeriesStore& store) {
+  const auto last = kFilling.load(store, filling_key(forecast));
+  if (last.updated_ms == 0 || Duration{now - last.updated_ms} > thresholds.disk_min_history + kOneDay) return false;
+  const auto points = disk_points(store, forecast.bookie, forecast.dir);
+  return rounded(forecast.usage * kMillion) >=
+         last.usage - max_fluctuation(until(points, last.updated_ms), thresholds.disk_min_history);
+}
+
 // Fills in the forecast from the trend that reaches the limit first. Returns false if the history is too short.
 bool choose_trend(model::DiskForecast& forecast, PointSpan points, const ForecastInput& input) {
   const auto long_term = long_term_trend(points, input.thresholds);
   if (!long_term) return false;
   const auto blank = forecast;
   apply_trend(forecast, *long_term, input);
-  for (const auto& recent :
-       recent_trends(points, forecast.limit * kMillion, is_within_horizon(forecast), input.thresholds)) {
+  // The long-term trend can cross its horizon from poll to poll. That must not switch the recent trends on and off.
+  const bool fills =
+      is_within_horizon(forecast) || was_filling(forecast, input.snapshot.at_ms, input.thresholds, input.store);
+  auto trends = recent_trends(points, forecast.limit * kMillion, fills, input.thresholds);
+  for (const auto& refill : refill_trends(points, forecast.limit * kMillion, input.thresholds))
+    trends.push_back(refill);
+  for (const auto& recent : trends) {
     if (is_re_replication(from(points, recent.from_ms), input)) continue;
     auto candidate = blank;
     apply_trend(candidate, recent, input);
@@ -195,38 +244,32 @@ bool is_within_horizon(const model::DiskForecast& forecast) {
 
 void update_filling_state(std::vector<model::DiskForecast>& forecasts, const model::Snapshot& snapshot,
                           const Thresholds& thresholds, history::TimeSeriesStore& store) {
-  const auto hold_time = thresholds.disk_min_history + kOneDay;
+  const auto now = snapshot.at_ms;
   for (auto& forecast : forecasts) {
-    const auto key = forecast.bookie + " " + forecast.dir;
-    const auto last = kFilling.load(store, key);
-    const auto usage = rounded(forecast.usage * kMillion);
-    if (is_within_horizon(forecast)) {
-      // Save the disk-full forecast for later polls only if the trend is long enough to rule out a one-time import.
-      if (forecast.to_ms - forecast.from_ms > thresholds.disk_min_history.count() / 2)
-        kFilling.save(store, key, snapshot.at_ms, {{}, usage});
-      forecast.fills = true;
-    } else if (last.updated_ms != 0 && snapshot.at_ms - last.updated_ms <= hold_time.count()) {
-      const auto points = disk_points(store, forecast.bookie, forecast.dir);
-      forecast.fills =
-          usage >= last.usage - max_fluctuation(until(points, last.updated_ms), thresholds.disk_min_history);
-    }
+    forecast.fills = is_within_horizon(forecast) || was_filling(forecast, now, thresholds, store);
+    if (!is_within_horizon(forecast)) continue;
+    // Save the disk-full forecast for later polls only if the trend is long enough to rule out a one-time import.
+    if (forecast.to_ms - forecast.from_ms > thresholds.disk_min_history.count() / 2)
+      kFilling.save(store, filling_key(forecast), now, {{}, rounded(forecast.usage * kMillion)});
+    if (Duration{*forecast.full_ms - now} < kImminent)
+      store.add(kLastImminent.name(forecast.bookie), now, 1, kImminent);
   }
+}
+
+bool is_imminent(const model::DiskForecast& forecast, TimeMs now, const history::TimeSeriesStore& store) {
+  const auto* last = store.find(kLastImminent.name(forecast.bookie));
+  const bool was_imminent = last != nullptr && Duration{now - last->last_ms()} < kImminent / 2;
+  return forecast.full_ms && Duration{*forecast.full_ms - now} < (was_imminent ? 3 * kImminent : kImminent);
 }
 
 const model::DiskForecast* forecast_of(const model::BookieView& bookie,
                                        std::span<const model::DiskForecast> forecasts) {
-  constexpr auto kNever = std::numeric_limits<TimeMs>::max();
-  const auto limit = usage_limit_of(bookie);
-  const auto& dirs = bookie.dir_usage_ratio;
-  const auto open = std::count_if(dirs.begin(), dirs.end(), [&](const auto& dir) { return dir.second < limit; });
-  const model::DiskForecast* last = nullptr;
-  std::ptrdiff_t observed = 0;
+  const model::DiskForecast* first = nullptr;
   for (const auto& item : forecasts) {
-    if (item.bookie != bookie.name || (open > 0 && item.usage >= limit)) continue;
-    ++observed;
-    if (last == nullptr || item.full_ms.value_or(kNever) > last->full_ms.value_or(kNever)) last = &item;
+    if (item.bookie != bookie.name || !is_within_horizon(item)) continue;
+    if (first == nullptr || item.full_ms < first->full_ms) first = &item;
   }
-  return observed >= open ? last : nullptr;
+  return first;
 }
 
 std::optional<TimeMs> first_full_ms(std::span<const model::BookieView> bookies,
@@ -234,18 +277,16 @@ std::optional<TimeMs> first_full_ms(std::span<const model::BookieView> bookies,
   std::optional<TimeMs> first;
   for (const auto& bookie : bookies) {
     const auto* item = forecast_of(bookie, forecasts);
-    if (item != nullptr && is_within_horizon(*item) && (!first || *item->full_ms < *first)) first = item->full_ms;
+    if (item != nullptr && (!first || *item->full_ms < *first)) first = item->full_ms;
   }
   return first;
 }
 
 double usage_limit_of(const model::BookieView& bookie) { return bookie.usage_threshold.value_or(kDefaultLimit); }
 
-std::optional<double> usage_of(const model::BookieView& bookie) {
-  std::optional<double> max;
-  for (const auto& [dir, ratio] : bookie.dir_usage_ratio) max = std::max(max.value_or(0), ratio);
-  return max;
-}
+std::optional<double> usage_of(const model::BookieView& bookie) { return fullest(bookie.dir_usage_ratio); }
+
+std::optional<double> index_usage_of(const model::BookieView& bookie) { return fullest(bookie.index_usage_ratio); }
 
 std::vector<history::Point> disk_points(const history::TimeSeriesStore& store, std::string_view bookie,
                                         std::string_view dir) {
@@ -255,7 +296,7 @@ std::vector<history::Point> disk_points(const history::TimeSeriesStore& store, s
 void observe_disks(const model::Snapshot& snapshot, const Thresholds& thresholds, history::TimeSeriesStore& store) {
   for (const auto& bookie : snapshot.bookies) {
     if (!bookie.reachable) continue;
-    for (const auto& [dir, ratio] : bookie.dir_usage_ratio) {
+    for (const auto& [dir, ratio] : all_directories(bookie)) {
       store.add(disk_series(bookie.name, dir), snapshot.at_ms, rounded(ratio * kMillion), thresholds.disk_window);
     }
   }
@@ -266,7 +307,7 @@ std::vector<model::DiskForecast> forecast_disks(const model::Snapshot& snapshot,
   std::vector<model::DiskForecast> forecasts;
   for (const auto& bookie : snapshot.bookies) {
     if (bookie.status == kUnregistered) continue;  // an unregistered bookie receives no writes
-    for (const auto& [dir, ratio] : bookie.dir_usage_ratio) {
+    for (const auto& [dir, ratio] : all_directories(bookie)) {
       const auto* series = store.find(disk_series(bookie.name, dir));
       if (series == nullptr) continue;
       model::DiskForecast forecast;

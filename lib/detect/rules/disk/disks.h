@@ -16,7 +16,7 @@
 
 namespace tidemark::detect {
 
-// Name of the time series that holds the combined usage of all disks.
+// Name of the time series that holds the combined usage of all ledger disks.
 inline constexpr const char* kAllDisks = "disks";
 
 // Returns the name of the time series that holds the usage of one directory.
@@ -29,10 +29,12 @@ inline constexpr SeriesTable kRecoveredBytes{"recovered"};
 // Returns the total increase of a kRecoveredBytes series, ignoring counter resets.
 std::int64_t copied_bytes(std::span<const history::Point> points);
 
-// Returns the usage above which a ledger directory rejects writes, or BookKeeper's default if it is not reported.
+// Returns the usage above which a directory counts as full, or BookKeeper's default if it is not reported.
 double usage_limit_of(const model::BookieView& bookie);
 // Returns the usage of the bookie's fullest ledger directory, or nullopt if it is unknown.
 std::optional<double> usage_of(const model::BookieView& bookie);
+// Returns the usage of the bookie's fullest index directory, or nullopt if it is unknown or there is none.
+std::optional<double> index_usage_of(const model::BookieView& bookie);
 // Returns the mean usage of the bookie's ledger directories, or nullopt if it is unknown or the bookie is unreachable.
 std::optional<double> mean_usage(const model::BookieView& bookie);
 // Returns the mean usage of all reachable bookies, weighted by disk size if all sizes are known.
@@ -40,15 +42,18 @@ std::optional<double> cluster_usage(const model::Snapshot& snapshot);
 // Returns the total disk size of all reachable bookies in bytes, or 0 if any size is unknown.
 std::int64_t capacity_of(const model::Snapshot& snapshot);
 
-// Records the combined usage of all disks, and each bookie's live ledger size and re-replicated bytes.
+// Records the combined usage of all ledger disks, and each bookie's live ledger size and re-replicated bytes.
 void observe_bookies(const model::Snapshot& snapshot, const Thresholds& thresholds, history::TimeSeriesStore& store);
 
-// Records the usage of each ledger directory of every reachable bookie.
+// Records the usage of each ledger and index directory of every reachable bookie.
 void observe_disks(const model::Snapshot& snapshot, const Thresholds& thresholds, history::TimeSeriesStore& store);
 
-// Returns the usage samples of one ledger directory.
+// Returns the usage samples of one directory.
 std::vector<history::Point> disk_points(const history::TimeSeriesStore& store, std::string_view bookie,
                                         std::string_view dir);
+
+// Returns true if the forecast is for an index directory.
+inline bool is_index(const model::DiskForecast& forecast) { return forecast.dir.starts_with(model::kIndexDirPrefix); }
 
 // Returns true if the disk will be full within the forecast horizon: a trend observed for N days is extrapolated at
 // most N days ahead.
@@ -60,11 +65,16 @@ bool is_within_horizon(const model::DiskForecast& forecast);
 void update_filling_state(std::vector<model::DiskForecast>& forecasts, const model::Snapshot& snapshot,
                           const Thresholds& thresholds, history::TimeSeriesStore& store);
 
-// Returns the forecast of the directory that fills last, because the bookie accepts writes until then. Returns nullptr
-// if a writable directory has no forecast yet.
+// Returns true if the disk will be full within a day. For 12 hours after update_filling_state() last saw such a
+// forecast, the limit is three days, so that slower growth at night does not resolve the alert.
+bool is_imminent(const model::DiskForecast& forecast, TimeMs now, const history::TimeSeriesStore& store);
+
+// Returns the forecast of the bookie's directory that fills first, or nullptr if none fills within its forecast
+// horizon. DbLedgerStorage assigns ledgers to directories by ID, so emptier directories do not take over from a full
+// one.
 const model::DiskForecast* forecast_of(const model::BookieView& bookie, std::span<const model::DiskForecast> forecasts);
 
-// Returns the earliest time at which any bookie will be full, or nullopt if none fills within its forecast horizon.
+// Returns the earliest time at which any disk will be full, or nullopt if none fills within its forecast horizon.
 std::optional<TimeMs> first_full_ms(std::span<const model::BookieView> bookies,
                                     std::span<const model::DiskForecast> forecasts);
 

@@ -109,6 +109,25 @@ TEST_CASE("disk_full_forecast fires only for disks that are filling") {
        [](double day) { return 40 + 3 * (5 * std::floor(day / 7) + std::min(5.0, std::fmod(day, 7))); }, warning},
       {"it fills again after a clean-up at the last moment", 21.3,
        [](double day) { return day < 14 ? 24 + 5 * day : 55 + 5 * (day - 14); }, critical},
+      {"refilled to 78% after a cleanup", 18.6,
+       [](double day) { return day < 14 ? 24 + 5 * day : 55 + 5 * (day - 14); }, warning},
+      {"refills quickly after a cleanup", 16, [](double day) { return day < 14 ? 24 + 5 * day : 40 + 16 * (day - 14); },
+       warning},
+      {"refills with a daily cycle after a slow cleanup", 19,
+       [](double day) { return 30 + 5 * day - 45 * std::clamp(day - 12, 0.0, 1.0) + 2 * std::sin(day * 6.28); },
+       warning},
+      {"refills three days after a cleanup", 17,
+       [](double day) { return day < 10 ? 90 : 50 + 8 * std::max(0.0, day - 13); }, warning},
+      {"refills after an early cleanup", 17.5, [](double day) { return day < 14 ? 75 : 40 + 9 * (day - 14); }, warning},
+      {"returns to its usual level after quiet days", 17.5,
+       [](double day) { return std::min(75.0, 40 + 9 * std::abs(day - 14)); }, none},
+      {"refills after a gradual cleanup of a nearly full disk", 17.5,
+       [](double day) { return std::min(90.0, 40 + 9 * std::abs(day - 14)); }, warning},
+      {"grows slowly after a cleanup", 19, [](double day) { return day < 14 ? 24 + 5 * day : 41 + day; }, none},
+      {"levels off after a cleanup", 20,
+       [](double day) { return day < 14 ? 24 + 5 * day : std::min(80.0, 55 + 10 * (day - 14)); }, none},
+      {"only a daily cycle after a cleanup", 17.25,
+       [](double day) { return (day < 14 ? 89 : 70) + 4 * std::sin(day * 6.28); }, none},
       {"cleanup in progress", 13.5, [](double day) { return day < 12 ? 50 + 2.5 * day : 80 - 10 * (day - 12); }, none},
       {"cleanup three days ago", 15, [](double day) { return day < 12 ? 50 + 2.5 * day : 68; }, none},
       {"small cleanup five days ago", 17, [](double day) { return day < 12 ? 50 + 2.5 * day : 77; }, none},
@@ -190,22 +209,25 @@ TEST_CASE("a disk forecast uses the bookie's own limit and skips read-only booki
   CHECK(full.after(14, usage).empty());
 }
 
-TEST_CASE("a disk forecast uses the directory that fills last") {
+TEST_CASE("a disk forecast uses the directory that fills first") {
   struct Row {
     const char* name;
     double days;
     Usage usage;
     Usage other;
     std::optional<double> left;  // expected days until full; empty for no forecast
+    const char* directory;
   };
   const std::vector<Row> rows{
-      {"one is full, the other has space", 14, [](double day) { return std::min(95.2, 70 + 2 * day); },
-       [](double day) { return 20 + day / 5; }, std::nullopt},
-      {"both fill", 14, [](double day) { return 50 + 2.5 * day; }, [](double day) { return 40 + 2.5 * day; }, 8},
+      {"one has just filled, the other has space", 14, [](double day) { return 67.5 + 2 * day; },
+       [](double day) { return 20 + day / 5; }, 0, "_data"},
+      {"both fill", 14, [](double day) { return 50 + 2.5 * day; }, [](double day) { return 40 + 2.5 * day; }, 4,
+       "_data"},
       {"one is full, the other fills", 14, [](double day) { return std::min(95.2, 92 + day); },
-       [](double day) { return 40 + 3 * day; }, 13 / 3.0},
+       [](double day) { return 40 + 3 * day; }, 13 / 3.0, "_other"},
       {"one was added yesterday", 14, [](double day) { return 50 + 2.5 * day; },
-       [](double day) { return day < 13 ? 0 : 1 + day; }, std::nullopt},
+       [](double day) { return day < 13 ? 0 : 1 + day; }, 4, "_data"},
+      {"neither fills", 14, [](double) { return 93; }, [](double day) { return 20 + day; }, std::nullopt, ""},
   };
   for (const auto& row : rows) {
     INFO(row.name);
@@ -216,7 +238,7 @@ TEST_CASE("a disk forecast uses the directory that fills last") {
     CHECK(detect::first_full_ms(bench.bench.snapshot.bookies, bench.evaluation.disks).has_value() ==
           row.left.has_value());
     if (!row.left) continue;
-    CHECK(fact<std::string>(found[0], "directory") == "_other");
+    CHECK(fact<std::string>(found[0], "directory") == row.directory);
     CHECK(is_near(days_left(found[0], "full_ms", bench.evaluation.at_ms), *row.left, 0.2));
   }
 }
@@ -368,6 +390,22 @@ TEST_CASE("a disk forecast shows the effect of removing the largest subscription
   const auto now = bench.evaluation.at_ms;
   const auto gained = days_left(found[0], "full_without_worst_group_ms", now) - days_left(found[0], "full_ms", now);
   CHECK(is_near(gained, freed / 2.5, 0.3));
+}
+
+TEST_CASE("a critical disk forecast stays critical for 12 hours unless much more time remains") {
+  DiskBench bench;
+  const auto usage = [](double day) { return 50 + 5 * day; };
+  bench.bookie.usage_threshold = 0.79;
+  REQUIRE(bench.after(5, usage).at(0).severity == model::Severity::kCritical);
+  // Changing the limit moves the forecast without changing the trend.
+  const auto severity = [&](double day, double days_remaining) {
+    bench.bookie.usage_threshold = usage(day + days_remaining) / 100;
+    bench.sample(day, usage(day));
+    return findings_of(bench.bench.poll(bench.bench.snapshot.at_ms + 1), "disk_full_forecast").at(0).severity;
+  };
+  CHECK(severity(5.1, 3.5) == model::Severity::kWarning);
+  CHECK(severity(5.4, 1.5) == model::Severity::kCritical);
+  CHECK(severity(5.6, 1.5) == model::Severity::kWarning);
 }
 
 }  // namespace disk_full_forecast_test
