@@ -78,16 +78,17 @@ std::vector<const TimeSeries*> series_of_bookie(const std::string& bookie, const
 }
 
 void add_disk(const TimeSeries& series, Duration clock_offset, history::PointsByName& dirs) {
-  constexpr std::string_view kLedgerDir = "bookie_ledger_dir_";
+  constexpr std::string_view kDir = "_dir_";
   auto dir = series.label("__name__");
   dir = dir.substr(0, dir.rfind("_usage"));
-  dir.erase(0, kLedgerDir.size());
+  const auto prefix = dir.starts_with("bookie_index_") ? model::kIndexDirPrefix : std::string_view{};
+  dir = std::string(prefix) + dir.erase(0, dir.find(kDir) + kDir.size());
   merge_samples(series, detect::kMillion / detect::kPercent, clock_offset, dirs[dir]);
 }
 
 TrendQuery disk_query(const ClusterLabels& labels, const model::Snapshot& snapshot, Duration window) {
   // Bookies export no cluster label, but their scrape targets may have one. A starting bookie reports a usage of 0.
-  auto promql = fmt::format(R"({{__name__=~"bookie_ledger_dir_.+_usage",cluster=~{}{}{}}} > 0)",
+  auto promql = fmt::format(R"({{__name__=~"bookie_(ledger|index)_dir_.+_usage",cluster=~{}{}{}}} > 0)",
                             promql_any_of({"", labels.name, labels.target_cluster}), labels.selector.empty() ? "" : ",",
                             labels.selector);
   const auto ingest = [&labels, &snapshot](const QueryResult& result, TrendBackfill& trends) {

@@ -10,6 +10,7 @@ from support.program import Daemon, scan
 from support.prometheus import Prometheus, backfill
 
 DISK = "bookie_ledger_dir__data_usage"
+INDEX_DISK = "bookie_index_dir__data_usage"
 RULES = ("subscription_count_growth", "disk_growth_flat_traffic", "disk_full_forecast")
 LEAKED = 28  # two per day
 PARTITIONS = ["orders-partition-0", "orders-partition-1"]
@@ -28,6 +29,8 @@ def cluster_series(cluster, leaks=False, traffic=lambda day: 1000, sizes=True):
         yield DISK, {**target, "pod": "localhost", "instance": "10.0.0.1:8000"}, usage[:200]
         yield DISK, {**target, "pod": "localhost", "instance": "10.0.0.2:8000"}, usage[200:]
         yield DISK, {**target, "pod": "localhost", "instance": "10.0.0.0:8000", "namespace": "other"}, samples(lambda day: 5)
+        if cluster == "index":
+            yield INDEX_DISK, {**target, "pod": "localhost", "instance": "10.0.0.2:8000"}, samples(lambda day: 31 + 4 * day)
         for partition in "01":
             topic = {**target, "exported_cluster": cluster, "exported_namespace": NAMESPACE, "topic": topic_name("orders"), "partition": partition}
             yield "pulsar_throughput_in", topic, samples(traffic)
@@ -44,7 +47,7 @@ def cluster_series(cluster, leaks=False, traffic=lambda day: 1000, sizes=True):
 def prometheus(tmp_path_factory):
     folder = tmp_path_factory.mktemp("prometheus")
     backfill(folder, [*cluster_series("leaking", leaks=True), *cluster_series("busy", traffic=lambda day: 1000 + 200 * day),
-                      *cluster_series("no-sizes", sizes=False)])
+                      *cluster_series("no-sizes", sizes=False), *cluster_series("index")])
     with Prometheus(folder, []) as running:
         running.wait_for("vector(1)")
         yield running.url
@@ -57,7 +60,8 @@ def running_cluster(name):
     with Broker(topics, cluster=name) as broker, Broker([]) as bookie:
         policies = json.loads(broker.response_for(TOPOLOGY["policies"])[2])
         broker.override(TOPOLOGY["policies"], body=json.dumps({**policies, "persistence": {"bookkeeperEnsemble": 1, "bookkeeperWriteQuorum": 1}}))
-        bookie.override("/metrics", body=f"bookie_SERVER_STATUS 1\n{DISK} 82\n", content_type="text/plain")
+        index = f"{INDEX_DISK} 87\n" if name == "index" else ""
+        bookie.override("/metrics", body=f"bookie_SERVER_STATUS 1\n{DISK} 82\n{index}", content_type="text/plain")
         yield broker.url, f"http://localhost:{bookie.port}"
 
 
@@ -112,3 +116,8 @@ def test_growth_is_unexplained_without_size_metrics(prometheus):
 
 def test_scan_of_one_topic_reports_only_that_topic(prometheus):
     assert set(scan_trends(prometheus, "leaking", "--topic", topic_name("orders"))) == {("subscription_count_growth", "topic")}
+
+
+def test_index_disk_is_forecast_from_its_own_history(prometheus):
+    forecast = scan_trends(prometheus, "index")["disk_full_forecast", "bookie"]
+    assert (forecast["directory"], forecast["percent_per_day"]) == ("index:_data", pytest.approx(4, rel=0.05))
