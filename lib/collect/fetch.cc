@@ -20,8 +20,9 @@ bool is_redirect(int status) { return status == 301 || status == 302 || status =
 bool is_owner_redirect(const inventory::Request& request, const urls::Url& target) {
   const auto from = pulsar::parse_path(request.path);
   const auto to = pulsar::parse_path(target.path);
-  const bool same_path = request.path.substr(0, request.path.find('?')) == target.path.substr(0, target.path.find('?'));
   // The broker can encode the topic name differently.
+  const auto decoded = [](std::string_view path) { return urls::form_decode(path.substr(0, path.find('?'))); };
+  const bool same_path = decoded(request.path) == decoded(target.path);
   const bool same_route = !from.topic.empty() && from.topic == to.topic && from.endpoint == to.endpoint;
   return request.target == model::Target::kBroker && (same_path || same_route) &&
          target.path.find("authoritative=", target.path.find('?')) != std::string::npos;
@@ -94,14 +95,14 @@ Result<urls::Url> Fetcher::redirect_target(const inventory::Request& request, co
   return url;
 }
 
-Error Fetcher::status_error(const inventory::Request& request, const http::Head& head) const {
+Error Fetcher::status_error(const inventory::Request& request, const http::Head& head, http::Method method) const {
   if (is_redirect(head.status)) {
     return {
         Errc::kHttpStatus,
         "the broker that owns a topic is unreachable: " + head.reason +
             ". If the URL leads to only one broker, as kubectl port-forward does, use the Pulsar proxy's URL instead"};
   }
-  auto text = "GET " + url_of(request) + ": " + std::to_string(head.status);
+  auto text = name_of(method) + " " + url_of(request) + ": " + std::to_string(head.status);
   if (head.status != 401 && head.status != 403) return {Errc::kHttpStatus, text};
   if (request.target == model::Target::kBroker)
     text += ", " + explain_denial(request.path, head, credentials_.identity(), SystemClock().now());
@@ -138,9 +139,11 @@ asio::awaitable<Result<http::Response>> Fetcher::get(inventory::Request request)
   co_return response;
 }
 
-asio::awaitable<Result<http::Head>> Fetcher::stream(inventory::Request request, http::BodySink sink) {
-  const auto options = co_await options_for(request);
+asio::awaitable<Result<http::Head>> Fetcher::stream(inventory::Request request, http::BodySink sink,
+                                                    http::Method method) {
+  auto options = co_await options_for(request);
   if (!options) co_return options.error();
+  options->method = method;
   auto head = co_await send_to_owner(std::move(request), *options, std::move(sink));
   co_return head;
 }
@@ -188,14 +191,15 @@ asio::awaitable<Result<http::Head>> Fetcher::follow_redirects(inventory::Request
       credentials_.invalidate();
     if (!is_redirect(head->status)) co_return head;
     auto target = redirect_target(request, url.origin, head->location);
-    if (!target) co_return target.error().at("GET " + url_without_query(url.origin, request));
+    if (!target) co_return target.error().at(name_of(options.method) + " " + url_without_query(url.origin, request));
     url = std::move(*target);
     if (!follow_owners_ || url.origin == origin_of(request)) continue;
     redirect = *head;
     redirect->reason = unreachable_.reason(url.origin);
     if (!redirect->reason.empty()) co_return *redirect;
   }
-  co_return Error{Errc::kHttpStatus, "GET " + url_without_query(url.origin, request) + ": too many redirects"};
+  co_return Error{Errc::kHttpStatus,
+                  name_of(options.method) + " " + url_without_query(url.origin, request) + ": too many redirects"};
 }
 
 }  // namespace tidemark::collect

@@ -52,7 +52,8 @@ class Fetcher {
   std::string url_of(const inventory::Request& request) const;
 
   // Returns the error for an unexpected HTTP status. For 401 and 403 from a broker, it gives the cause and the fix.
-  Error status_error(const inventory::Request& request, const http::Head& head) const;
+  Error status_error(const inventory::Request& request, const http::Head& head,
+                     http::Method method = http::Method::kGet) const;
 
   // Cancels a request for an OAuth2 token. Close the client to cancel all other requests.
   void stop() { credentials_.close(); }
@@ -60,7 +61,8 @@ class Fetcher {
   // Any HTTP status is a success. Fails on transport errors, unreadable credentials and rejected redirects.
   boost::asio::awaitable<Result<http::Response>> get(inventory::Request request);
   // Like get(), but passes the body of a 2xx response to `sink` as it arrives.
-  boost::asio::awaitable<Result<http::Head>> stream(inventory::Request request, http::BodySink sink);
+  boost::asio::awaitable<Result<http::Head>> stream(inventory::Request request, http::BodySink sink,
+                                                    http::Method method = http::Method::kGet);
 
  private:
   boost::asio::awaitable<Result<http::Head>> follow_redirects(inventory::Request request, http::GetOptions options,

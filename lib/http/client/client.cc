@@ -53,7 +53,7 @@ struct Call {
   Deadline connect_deadline;
   Deadline total_deadline;
 
-  std::string method() const { return form.empty() ? "GET" : "POST"; }
+  std::string method() const { return form.empty() ? name_of(options.method) : "POST"; }
 
   // Describes the request for error messages. Omits the query, which may contain secrets.
   std::string where() const { return method() + " " + origin.url() + path.substr(0, path.find('?')); }

@@ -31,6 +31,10 @@ struct TlsOptions {
   std::string hostname_advice = {};           // Appended to the error for a certificate of another host.
 };
 
+// Only tidemark-cleanup uses kDelete.
+enum class Method { kGet, kDelete };
+inline std::string name_of(Method method) { return method == Method::kGet ? "GET" : "DELETE"; }
+
 struct GetOptions {
   GetOptions() = default;  // Avoids a g++ 12 bug with aggregates; see docs/coroutines.md.
 
@@ -38,6 +42,7 @@ struct GetOptions {
   Duration idle{30'000};                         // Timeout between two reads.
   Duration total{30'000};                        // Timeout for the whole request.
   std::size_t max_body = std::size_t{64} << 20;  // Maximum decompressed size of a 2xx body, in bytes.
+  Method method = Method::kGet;
   bool accept_gzip = false;
   bool new_connection = false;  // Bypasses pooled connections, so that a load balancer selects a server again.
   // Optional. Called if the request fails during DNS lookup, TCP connect or TLS handshake, and so was not delivered.
@@ -57,6 +62,8 @@ struct Head {
   std::size_t body_bytes = 0;  // Body size after decompression.
   Duration elapsed{0};         // Duration of the whole request.
   std::string reason;          // First 2 KiB of the body of a non-2xx response.
+  // The X-* headers as "name: value" lines. They can contain secrets, so they must not be logged.
+  std::string extension_headers = {};
 };
 
 struct Response {

@@ -117,7 +117,7 @@ class ResponseReader::Parser final : public beast::http::basic_parser<false> {
     if (code < 200) fail({Errc::kMalformed, "unexpected interim response HTTP " + std::to_string(code)}, ec);
   }
 
-  void on_field_impl(beast::http::field field, beast::string_view, beast::string_view value,
+  void on_field_impl(beast::http::field field, beast::string_view name, beast::string_view value,
                      beast::error_code& ec) override {
     switch (field) {
       case beast::http::field::content_type:
@@ -133,6 +133,8 @@ class ResponseReader::Parser final : public beast::http::basic_parser<false> {
         set_content_encoding(text_of(value), ec);
         break;
       default:
+        if (name.starts_with("X-") || name.starts_with("x-"))
+          head_.extension_headers += text_of(name) + ": " + text_of(value) + "\n";
         break;
     }
   }
