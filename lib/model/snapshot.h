@@ -169,6 +169,8 @@ struct TopicView {
   std::uint64_t epoch = 0;  // incremented each time a reload of the topic is detected
   std::optional<TimeMs> epoch_started_ms;
   std::optional<TimeMs> modified_ms;  // when a ledger was last added to or removed from the topic's metadata
+  // When the topic was created, on the metadata store's clock. It tells topics of the same name apart.
+  std::optional<TimeMs> metadata_created_ms;
 
   std::string shadow_source;               // source topic if this is a shadow topic, otherwise empty
   std::vector<std::string> shadow_topics;  // shadow topics that have this topic as their source
@@ -192,6 +194,7 @@ struct NamespaceView {
   std::optional<std::int64_t> expiration_minutes;
   std::optional<std::int64_t> compaction_threshold_bytes;
   std::optional<BacklogQuota> quota;
+  std::optional<bool> delete_inactive_topics;
   TimeMs quota_since_ms = 0;             // when a change of the backlog quota was last detected
   std::optional<std::int64_t> ensemble;  // number of bookies that each ledger is striped across
   std::optional<std::int64_t> write_quorum;
@@ -224,6 +227,7 @@ struct BrokerDefaults {
   std::optional<std::int64_t> max_rollover_minutes;
   std::optional<std::int64_t> max_ledger_entries;
   std::optional<std::int64_t> max_ledger_megabytes;
+  std::optional<bool> delete_inactive_topics;  // broker setting brokerDeleteInactiveTopicsEnabled
   CursorNames cursor_names;
 
   bool operator==(const BrokerDefaults&) const = default;

@@ -95,6 +95,11 @@ struct Policies : model::NamespaceView {
   std::optional<Persistence> persistence;
 };
 
+const Shape<Policies>& inactive_topic_shape() {
+  static const auto shape = Shape<Policies>().value<&Policies::delete_inactive_topics>("deleteWhileInactive");
+  return shape;
+}
+
 const Shape<Policies>& policies_shape() {
   static const auto shape = [] {
     using P = Policies;
@@ -106,6 +111,7 @@ const Shape<Policies>& policies_shape() {
         .value<&P::compaction_threshold_bytes>("compaction_threshold")
         .object<&P::quotas>("backlog_quota_map", quota_shape())
         .object<&P::persistence>("persistence", persistence_shape())
+        .flat("inactive_topic_policies", inactive_topic_shape())
         .strings<&P::replication_clusters>("replication_clusters")
         .texts<&P::properties>("properties");
     return fields;
@@ -156,6 +162,11 @@ void set_replicator_prefix(RuntimeConfiguration& self, const Scalar& value) {
   if (!prefix.empty()) self.cursor_names.replicator_prefix = prefix;
 }
 
+void set_delete_inactive_topics(RuntimeConfiguration& self, const Scalar& value) {
+  const auto text = value.as_text().value_or("");
+  if (text == "true" || text == "false") self.delete_inactive_topics = text == "true";
+}
+
 void set_system_cursors(RuntimeConfiguration& self, const Scalar& value) {
   self.cursor_names.system = model::parse_java_set(value.as_text().value_or(""));
 }
@@ -186,6 +197,7 @@ const Shape<RuntimeConfiguration>& configuration_shape() {
         .set<set_number<&C::max_rollover_minutes>>("managedLedgerMaxLedgerRolloverTimeMinutes")
         .set<set_number<&C::max_ledger_entries>>("managedLedgerMaxEntriesPerLedger")
         .set<set_number<&C::max_ledger_megabytes>>("managedLedgerMaxSizePerLedgerMbytes")
+        .set<set_delete_inactive_topics>("brokerDeleteInactiveTopicsEnabled")
         .set<set_replicator_prefix>("replicatorPrefix")
         .set<set_system_cursors>("additionalSystemCursorNames");
     return fields;
@@ -237,6 +249,12 @@ bool is_version(std::string_view text) {
   };
   return !text.empty() && text.size() <= kMaxVersionLength && is_digit(text.front()) &&
          std::all_of(text.begin(), text.end(), is_allowed);
+}
+
+std::optional<bool> decode_delete_while_inactive(std::string_view body) {
+  Policies read;
+  if (read_shape("inactiveTopicPolicies", body, inactive_topic_shape(), read).has_error()) return std::nullopt;
+  return read.delete_inactive_topics;
 }
 
 Result<model::NamespaceView> decode_policies(std::string_view body) {

@@ -278,6 +278,9 @@ std::string topic_policy_path(std::string_view topic, Endpoint policy, PolicyQue
   return {};
 }
 std::string schema_metadata_path(std::string_view topic) { return topic_path(topic, "schemas", "metadata"); }
+std::string topic_resource_path(std::string_view topic, std::string_view resource) {
+  return topic_path(topic, resource);
+}
 std::string bookies_path() { return "/admin/v2/bookies/all"; }
 std::string bookie_metrics_path() { return "/metrics"; }
 std::string bookie_configuration_path() { return "/api/v1/config/server_config"; }

@@ -86,6 +86,8 @@ PolicyQuery policy_query_of(std::string_view path);
 // Path of the topic-level policy that `policy` selects. For a partition, pass the name of the partitioned topic.
 std::string topic_policy_path(std::string_view topic, Endpoint policy, PolicyQuery query = PolicyQuery::kLocal);
 std::string schema_metadata_path(std::string_view topic);
+// Path of any other resource of a topic. `resource` must be percent-encoded.
+std::string topic_resource_path(std::string_view topic, std::string_view resource);
 std::string bookies_path();
 std::string bookie_metrics_path();
 std::string bookie_configuration_path();

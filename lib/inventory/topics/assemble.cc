@@ -110,6 +110,7 @@ std::shared_ptr<const TopicView> assemble(const TopicCacheEntry& entry, const As
       !context.has_broker_stats || (entry.missing_since_ms && entry.info.at_ms >= *entry.missing_since_ms);
   view->epoch = entry.epoch;
   if (entry.info.response) view->modified_ms = entry.info.response->modified_ms;
+  if (entry.info.response) view->metadata_created_ms = entry.info.response->created_ms;
   if (entry.info.response) view->shadow_source = entry.info.response->shadow_source;
   if (view->shadow_source.empty()) view->shadow_source = entry.parent_shadow_source;
   if (entry.internal.response)
