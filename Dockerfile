@@ -14,7 +14,7 @@ COPY lib lib
 COPY daemon daemon
 RUN cmake --preset release \
     && cmake --build --preset release -j "$(nproc)" \
-    && strip build/release/daemon/tidemark
+    && strip build/release/daemon/tidemark build/release/daemon/tidemark-cleanup
 
 FROM ${BASE}
 RUN apt-get -qq update \
@@ -22,7 +22,7 @@ RUN apt-get -qq update \
        libboost-url1.81.0 libcrypt1 libutf8proc2 libprometheus-cpp-core1.0 libre2-9 libsimdjson14 libspdlog1.10 libssl3 libxxhash0 libyaml-cpp0.7 libzstd1 zlib1g >/dev/null \
     && rm -rf /var/lib/apt/lists/* \
     && useradd --system --uid 10001 --no-create-home --home-dir /nonexistent --shell /usr/sbin/nologin tidemark
-COPY --from=build /src/build/release/daemon/tidemark /usr/bin/tidemark
+COPY --from=build /src/build/release/daemon/tidemark /src/build/release/daemon/tidemark-cleanup /usr/bin/
 COPY config/minimal.yml /etc/tidemark/tidemark.yml
 RUN echo 'state: {path: /var/lib/tidemark}' >>/etc/tidemark/tidemark.yml \
     && install -d -o 10001 -g 10001 /var/lib/tidemark

@@ -1,5 +1,5 @@
 # Files installed by `cmake --install`. Nothing is written to /etc, so an upgrade cannot overwrite the configuration.
-install(TARGETS tidemark DESTINATION bin)
+install(TARGETS tidemark tidemark-cleanup DESTINATION bin)
 install(DIRECTORY config deploy/prometheus DESTINATION share/tidemark)
 file(GLOB dashboards CONFIGURE_DEPENDS deploy/grafana/*.json)
 install(FILES ${dashboards} DESTINATION share/tidemark/grafana)

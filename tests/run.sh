@@ -52,7 +52,7 @@ build() {
 }
 run_ctest() { ctest --test-dir "$TIDEMARK_BUILD_DIR" -j "$jobs" --timeout 900 --no-tests=error --output-on-failure "$@"; }
 run_pytest() { /usr/bin/python3 -m pytest -q -ra "$@"; }
-run_e2e() { deploy/install.sh pulsar && build default tidemark && tests/e2e/run.sh "$1"; }
+run_e2e() { deploy/install.sh pulsar && build default tidemark tidemark-cleanup && tests/e2e/run.sh "$1"; }
 
 # run_sanitized PRESET SANITIZERS [PYTEST_OPTION...]
 run_sanitized() {

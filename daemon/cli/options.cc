@@ -180,6 +180,10 @@ int fail_input(const Error& error) {
 
 int fail(const Error& error) {
   std::cerr << "tidemark: " << error.text() << std::endl;
+  return exit_code_of(error);
+}
+
+int exit_code_of(const Error& error) {
   switch (error.code()) {
     case Errc::kConfig:
     case Errc::kIo:

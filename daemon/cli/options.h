@@ -60,6 +60,8 @@ Result<settings::Cluster> chosen_cluster(const settings::Settings& settings, con
 // Returns kConfig if a name is malformed or if --tenant, --namespace and --topic contradict each other.
 Result<inventory::Filter> parse_filter(const FilterArguments& text);
 
+// Returns kUsage for an error in the arguments or a local file, and kUnreachable for any other.
+int exit_code_of(const Error& error);
 // Prints the error to stderr and returns the exit code for it.
 int fail(const Error& error);
 // Prints an error about an input file to stderr and returns kUsage.

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "daemon/cli/next_step.h"
 #include "daemon/cli/options.h"
@@ -35,9 +36,9 @@ struct PlanArguments {
   ConfigArguments common;
   FilterArguments filter;
   Recording from;
-  std::string via = "pulsar-admin";
+  std::vector<std::string> include;
   std::string what_if;
-  std::string format = "text";
+  std::string format = "yaml";
   std::string out;
 };
 int run(const PlanArguments& command);

@@ -5,14 +5,14 @@
 #include <iostream>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
 #include "base/log.h"
-#include "base/units.h"
-#include "base/url.h"
-#include "cleanup/plan_script.h"
+#include "cleanup/plan_formats.h"
 #include "cleanup/what_if.h"
+#include "daemon/cli/admin_session.h"
 #include "daemon/cli/options.h"
 #include "daemon/cli/output.h"
 #include "daemon/cli/output_file.h"
@@ -20,6 +20,7 @@
 #include "daemon/cli/single_scan.h"
 #include "daemon/commands/commands.h"
 #include "daemon/monitor/from_settings.h"
+#include "report/logical.h"
 #include "report/text/display_text.h"
 
 namespace tidemark::daemon {
@@ -55,24 +56,48 @@ Result<PlanInput> replay_recording(const PlanArguments& command, const settings:
   return PlanInput{played->snapshot, std::make_shared<const model::Evaluation>(std::move(played->evaluation))};
 }
 
-// Returns the cluster's URL without credentials, because the script may be shared.
-std::string web_service(const PlanArguments& command, const settings::Settings& settings) {
-  const auto cluster = chosen_cluster(settings, command.common);
-  if (!cluster) return {};
-  const auto url = urls::parse_url(cluster->url);
-  return url ? url->origin.url() : std::string();
+Result<cleanup::PlanOptions> plan_options(const PlanArguments& command, const settings::Settings& settings) {
+  cleanup::PlanOptions options;
+  for (const auto& name : command.include) {
+    const auto kind = cleanup::parse_opt_in(name);
+    if (!kind) return kind.error().at("--include");
+    options.include.insert(*kind);
+  }
+  auto silences = detect::Silences::compile(thresholds_of(settings).silences);
+  if (!silences) return silences.error();
+  options.silences = std::move(*silences);
+  options.require_metadata = command.from.file.empty();
+  if (command.filter.topic.empty()) options.min_expiration = settings.detect.abandoned_after;
+  return options;
 }
 
-Result<void> write(const std::string& script, const std::string& file) {
+// Adds the cluster's URL and the topic-level settings that a scan does not read.
+Result<void> add_lookups(const PlanArguments& command, const settings::Settings& settings, const PlanInput& input,
+                         cleanup::PlanOptions& options) {
+  const auto session = AdminSession::create(settings, chosen_cluster(settings, command.common).value());
+  if (!session) return session.error();
+  options.url = (*session)->url();
+  options.lookups = cleanup::look_up_topics(**session, cleanup::make_plan(*input.snapshot, *input.evaluation, options));
+  return {};
+}
+
+std::string plan_text(const cleanup::Plan& plan, const std::string& format) {
+  if (format == "json") return cleanup::plan_json(plan) + "\n";
+  return format == "markdown" ? cleanup::plan_markdown(plan) : cleanup::plan_yaml(plan);
+}
+
+Result<void> write(const std::string& text, const std::string& file) {
   OutputFile out;
   if (auto opened = out.open(file, OutputFile::Mode::kAtomic); !opened) return opened;
-  out.stream() << script;
+  out.stream() << text;
   return out.finish();
 }
 
 std::string plan_summary(const cleanup::Plan& plan) {
-  return fmt::format("{} to remove, expected to free {}{}; {} skipped", plan.removals,
-                     plan.all_sizes_known ? "" : "at least ", format_bytes(plan.frees_bytes), plan.skipped.size());
+  std::set<std::pair<std::string_view, std::string_view>> skipped;  // counts all partitions of a subscription as one
+  for (const auto& entry : plan.skipped) skipped.emplace(report::location_of(entry.topic).parent, entry.subscription);
+  return fmt::format("{} to remove, expected to free {}; {} skipped", plan.removals.size(), to_text(plan.frees()),
+                     skipped.size());
 }
 
 // Returns a note that says how many idle subscriptions the cleanup plan omits, or an empty string if there are none.
@@ -87,6 +112,7 @@ std::string idle_note(const model::Evaluation& evaluation, bool has_history) {
 // Parses --what-if, such as "expire=7d". Returns an empty value if the option is not given.
 Result<std::optional<Duration>> what_if_expiration(const PlanArguments& command) {
   if (command.what_if.empty()) return std::optional<Duration>{};
+  if (command.format == "markdown") return Error{Errc::kConfig, "--what-if: use --format text or --format json"};
   constexpr std::string_view kExpire = "expire=";
   if (!command.what_if.starts_with(kExpire)) {
     return Error{Errc::kConfig, "--what-if: '" + command.what_if + "' is not expire=TIME, e.g. expire=7d"};
@@ -109,6 +135,8 @@ int run(const PlanArguments& command) {
   if (!settings) return fail(settings.error());
   auto filter = parse_filter(command.filter);
   if (!filter) return fail(filter.error());
+  auto options = plan_options(command, *settings);
+  if (!options) return fail(options.error());
   if (auto writable = OutputFile::check(command.out, {command.from.file, command.common.config}); !writable)
     return fail(writable.error());
   log::set_level(settings->log.level);
@@ -123,17 +151,11 @@ int run(const PlanArguments& command) {
         write(json ? cleanup::what_if_json(result) + "\n" : cleanup::what_if_text(result), command.out);
     return written ? static_cast<int>(kClean) : fail(written.error());
   }
-  auto plan = cleanup::make_plan(*input->snapshot, *input->evaluation, json || command.via == "curl", !recorded);
-  // With --topic, do not suggest a subscription expiration time for the namespace. It could delete protected
-  // subscriptions on topics that were not scanned.
-  if (!filter->topic.empty()) plan.namespaces.clear();
-  cleanup::ScriptOptions options;
-  options.use_curl = command.via == "curl";
-  options.url = recorded ? std::string() : web_service(command, *settings);
-  options.version = TIDEMARK_VERSION;
-  options.abandoned_after = settings->detect.abandoned_after;
-  const auto text = json ? cleanup::plan_json(plan) + "\n" : cleanup::plan_script(plan, options);
-  if (const auto written = write(text, command.out); !written) return fail(written.error());
+  if (!recorded) {
+    if (const auto added = add_lookups(command, *settings, *input, *options); !added) return fail(added.error());
+  }
+  const auto plan = cleanup::make_plan(*input->snapshot, *input->evaluation, *options);
+  if (const auto written = write(plan_text(plan, command.format), command.out); !written) return fail(written.error());
   const bool has_history = recorded || !settings->state.path.empty();
   std::cerr << "tidemark: " << plan_summary(plan) << idle_note(*input->evaluation, has_history) << "\n";
   return kClean;

@@ -55,6 +55,15 @@ CLI::Option* add_prometheus(CLI::App& command, ConfigArguments& common) {
                   "Read idle times and trends from the Prometheus that scrapes the cluster");
 }
 
+void add_config(CLI::App& command, ConfigArguments& common) {
+  add_text(command, "--config,-c", "FILE", common.config, "YAML configuration file");
+  command.add_option("--set", common.sets,
+                     "Set a configuration key, e.g. detect.stuck_after=1h (repeatable)")
+      ->type_name("KEY=VALUE")
+      ->allow_extra_args(false)  // Take one value per --set, so that a URL after it stays positional.
+      ->take_all();
+}
+
 void add_filter(CLI::App& command, FilterArguments& filter) {
   add_tenant(command, filter.tenant);
   add_text(command, "--namespace", "TENANT/NS", filter.ns, "Include only this namespace");
@@ -118,13 +127,18 @@ void add_options(CLI::App& command, PlanArguments& plan) {
   add_text(command, "--from", "FILE", plan.from.file, "Read a recording instead of a cluster")->excludes("--cluster");
   add_until(command, plan.from)->needs("--from");
   add_prometheus(command, plan.common)->excludes("--from");
-  command.add_option("--via", plan.via, "Tool that the script calls (default: pulsar-admin)")
-      ->check(CLI::IsMember({"pulsar-admin", "curl"}));
+  command
+      .add_option("--include", plan.include,
+                  "Also remove these kinds: dead-letter, replicated, frees-nothing, never-acknowledged, estimated-age")
+      ->type_name("KIND,...")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->take_all();
   add_text(command, "--what-if", "expire=TIME", plan.what_if,
            "List the subscriptions that this expiration time would delete")
-      ->excludes("--via");
-  command.add_option("--format", plan.format, "Output format; the text form of a plan is a Bash script")
-      ->check(CLI::IsMember({"text", "json"}));
+      ->excludes("--include");
+  command.add_option("--format", plan.format, "Output format (default: yaml, or text with --what-if)")
+      ->check(CLI::IsMember({"yaml", "json", "markdown", "text"}));
   command.add_flag_callback("--json", [&plan] { plan.format = "json"; }, "Same as --format json")->excludes("--format");
   add_text(command, "--out,-o", "FILE", plan.out, "Output file (default: standard output)");
 }
@@ -223,13 +237,7 @@ template <class Arguments>
 void add_command(CLI::App& app, int& status, const char* name, const char* help) {
   auto arguments = std::make_shared<Arguments>();
   auto& command = *app.add_subcommand(name, help);
-  add_text(command, "--config,-c", "FILE", arguments->common.config, "YAML configuration file");
-  command
-      .add_option("--set", arguments->common.sets,
-                  "Set a configuration key, e.g. detect.stuck_after=1h (repeatable)")
-      ->type_name("KEY=VALUE")
-      ->allow_extra_args(false)  // Take one value per --set, so that a URL after it stays positional.
-      ->take_all();
+  add_config(command, arguments->common);
   add_options(command, *arguments);
   command.callback([&, arguments] {
     if constexpr (std::is_same_v<Arguments, ScanArguments>) arguments->reusable = reusable_arguments(command);
@@ -256,7 +264,7 @@ int run_command_line(int argc, const char* const* argv) {
   int status = kClean;
   add_command<ServeArguments>(app, status, "serve", "Monitor clusters and export findings to Prometheus");
   add_command<ScanArguments>(app, status, "scan", "Scan a cluster once and print the findings");
-  add_command<PlanArguments>(app, status, "plan", "Write a cleanup script for review, without running it");
+  add_command<PlanArguments>(app, status, "plan", "Write a cleanup plan for review; tidemark-cleanup applies it");
   add_command<CheckArguments>(app, status, "check", "Test the configuration, connectivity and permissions");
   add_command<RecordArguments>(app, status, "record", "Save a cluster's API responses for replay");
   add_command<ReplayArguments>(app, status, "replay", "Analyze a recording offline");
@@ -277,6 +285,35 @@ int run_command_line(int argc, const char* const* argv) {
     return kUnreachable;
   }
   return status;
+}
+
+std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv, CleanupArguments& arguments) {
+  CLI::App app{"Checks the subscriptions in a Tidemark plan again and, with --apply, removes them."};
+  app.set_version_flag("--version", "tidemark-cleanup " TIDEMARK_VERSION);
+  add_text(app, "plan", "FILE", arguments.plan, "Plan written by `tidemark plan`")->required();
+  auto* apply = app.add_flag("--apply", arguments.apply, "Remove the subscriptions. This cannot be undone");
+  app.add_flag("--dry-run")->description("Only show what would be removed (the default)")->excludes(apply);
+  app.add_flag("--yes", arguments.yes, "Do not ask for confirmation")->needs(apply);
+  app.add_option("--rate", arguments.rate, "Maximum removals per second (default: 5)");
+  add_text(app, "--max-age", "TIME", arguments.max_age, "Refuse an older plan (default: 7d)");
+  add_text(app, "--audit-log", "FILE", arguments.audit_log,
+           "Append to this audit log (default: the plan's name + .audit.jsonl)");
+  add_text(app, "--wait", "TIME", arguments.wait, "How long to wait for the brokers to free storage (default: 30s)");
+  add_text(app, "--url", "URL", arguments.common.url,
+           "Web service URL (default: from the configuration, or else the plan)");
+  add_text(app, "--cluster", "NAME", arguments.common.cluster, "Select a configured cluster by name or URL");
+  add_config(app, arguments.common);
+  add_credentials(app, arguments.common.credentials);
+  app.footer("Examples:\n  tidemark-cleanup plan.yaml\n  tidemark-cleanup plan.yaml --config tidemark.yml --apply");
+  try {
+    app.parse(argc, argv);
+  } catch (const CLI::Success& help) {
+    return app.exit(help);
+  } catch (const CLI::ParseError& error) {
+    std::cerr << "tidemark-cleanup: " << error.what() << "; see tidemark-cleanup --help" << std::endl;
+    return kUsage;
+  }
+  return std::nullopt;
 }
 
 }  // namespace tidemark::daemon

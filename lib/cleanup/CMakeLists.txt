@@ -1,1 +1,1 @@
-tidemark_library(cleanup DEPS base detect formats model report retention)
+tidemark_library(cleanup DEPS base detect formats history inventory model pulsar report retention LIBS yaml-cpp::yaml-cpp)

@@ -1,224 +1,278 @@
 #include "cleanup/plan.h"
 
-#include <algorithm>
-#include <map>
-#include <set>
-#include <tuple>
-#include <utility>
+#include <fmt/format.h>
 
-#include "cleanup/shell_text.h"
-#include "cleanup/topic_trim.h"
-#include "formats/json/json_writer.h"
+#include <algorithm>
+#include <tuple>
+
+#include "base/units.h"
+#include "cleanup/advice.h"
 #include "model/lookup.h"
-#include "model/names.h"
+#include "model/policies.h"
 #include "report/logical.h"
 #include "report/summaries.h"
-#include "retention/protection.h"
 
 namespace tidemark::cleanup {
 namespace {
 
-using model::CursorVerdict;
-
-bool is_dot_segment(std::string_view part) { return part == "." || part == ".."; }
-
-// Returns why an abandoned or unused subscription must be skipped, or an empty string if it can be removed.
-std::string skip_reason(const CursorVerdict& verdict, bool use_curl) {
-  if (verdict.silence) return "silenced: " + verdict.silence->reason;
-  if (!is_leftover(verdict.state)) return "no recent broker response confirms that the subscription is still inactive";
-  if (verdict.stale || !verdict.mark_delete) return "the current mark-delete position is unknown";
-  const auto name = model::parse_topic(verdict.topic);
-  if (!is_valid_argument(verdict.topic) || !is_valid_argument(verdict.cursor))
-    return "the topic or subscription name is empty, contains NUL or is not valid UTF-8";
-  if (!use_curl && !is_safe_for_pulsar_admin(verdict.cursor))
-    return "pulsar-admin would misinterpret this subscription name; use --via curl";
-  if (!name || is_dot_segment(name->local)) return "the topic name cannot be used safely in a URL path";
-  return {};
-}
-
-// Returns a skip reason if the subscription is still in use on any partition, otherwise an empty string.
-std::string active_partition_reason(const report::LogicalSubscription& subscription) {
-  for (const auto* other : subscription.partitions) {
-    if (is_leftover(counted_state(*other))) continue;
-    return "the state on partition " + other->topic.str() + " is " + std::string(model::name_of(other->state));
-  }
-  return {};
-}
-
-std::string owner_of(const CursorVerdict& verdict) {
-  return verdict.owner ? std::string(*verdict.owner) : std::string();
-}
-
-// Sorts owners, groups and topics by their largest reclaimable size. Within a topic the slowest cursor comes first,
-// because nothing is freed until it is removed.
-void sort_worst_first(std::vector<const CursorVerdict*>& candidates) {
-  using Key = std::pair<std::string, std::string>;
-  std::map<std::string, std::int64_t> worst_of_owner;
-  std::map<Key, std::int64_t> worst_of_group;
-  const auto weight = [](const CursorVerdict& candidate) { return candidate.topic_reclaimable_bytes.value_or(0); };
-  const auto key = [](const CursorVerdict& candidate) {
-    return Key{owner_of(candidate), std::string(candidate.group)};
-  };
-  for (const auto* candidate : candidates) {
-    auto& owner = worst_of_owner[owner_of(*candidate)];
-    auto& group = worst_of_group[key(*candidate)];
-    owner = std::max(owner, weight(*candidate));
-    group = std::max(group, weight(*candidate));
-  }
-  using Rank = std::tuple<std::int64_t, std::string, std::int64_t, std::string, std::int64_t, std::string,
-                          model::Position, std::string>;
-  std::vector<std::pair<Rank, const CursorVerdict*>> ranked;
-  for (const auto* candidate : candidates) {
-    ranked.emplace_back(Rank{-worst_of_owner[owner_of(*candidate)], owner_of(*candidate),
-                             -worst_of_group[key(*candidate)], std::string(candidate->group), -weight(*candidate),
-                             candidate->topic.str(), *candidate->mark_delete, candidate->cursor.str()},
-                        candidate);
-  }
-  std::sort(ranked.begin(), ranked.end());
-  std::transform(ranked.begin(), ranked.end(), candidates.begin(),
-                 [](const auto& candidate) { return candidate.second; });
-}
-
-PlannedRemoval removal_of(const CursorVerdict& verdict, const report::Summaries& summaries) {
+// A subscription that is abandoned or unused on at least one partition.
+struct Candidate {
   PlannedRemoval removal;
-  removal.topic = verdict.topic.str();
-  removal.subscription = verdict.cursor.str();
-  removal.state = verdict.state;
-  removal.mark_delete = *verdict.mark_delete;
-  removal.pinned_bytes = verdict.pinned_bytes;
-  if (const auto at = summaries.find({verdict.topic, verdict.cursor}); at != summaries.end())
-    removal.reason = at->second;
-  return removal;
+  Objections objections;
+  std::int64_t topic_reclaimable_bytes = 0;
+
+  bool is_planned() const { return objections.skip_reason().empty(); }
+  bool is_named() const { return removal.origin == model::Origin::kNamed; }
+};
+
+// The planned removals from one partition or non-partitioned topic.
+using TopicRemovals = std::vector<std::pair<Candidate*, PlannedCursor*>>;
+
+template <class Names>
+Names subscriptions_of(const TopicRemovals& removals) {
+  Names names;
+  for (const auto& entry : removals) names.insert(names.end(), entry.first->removal.subscription);
+  return names;
 }
 
-// Computes the bytes that each removal frees, assuming that the removals run in plan order.
-void fill_freed_bytes(Plan& plan, const model::Snapshot& snapshot) {
-  std::map<std::string_view, std::vector<PlannedRemoval*>> by_topic;
-  for (auto& section : plan.sections) {
-    for (auto& removal : section.removals) by_topic[removal.topic].push_back(&removal);
-  }
-  for (const auto& [topic, removals] : by_topic) {
-    std::vector<std::string_view> names;
-    for (const auto* removal : removals) names.push_back(removal->subscription);
-    const auto freed = freed_in_order(snapshot, topic, names);
-    for (std::size_t i = 0; i < removals.size(); ++i) removals[i]->frees_bytes = freed[i];
-  }
+std::string retention_text(const model::Policy<model::Retention>& policy) {
+  if (!policy.value) return "unknown";
+  if (*policy.value == model::Retention{})
+    return policy.source == model::PolicySource::kTopic ? "none (topic policy)" : "";
+  const auto [minutes, megabytes] = *policy.value;
+  return fmt::format("{}, {} ({} policy)", minutes < 0 ? "unlimited time" : counted(minutes, "minute"),
+                     megabytes < 0 ? "unlimited size" : fmt::format("{} MiB", megabytes),
+                     model::name_of(policy.source));
 }
 
-void add_namespaces(Plan& plan, const model::Snapshot& snapshot, const model::Evaluation& evaluation,
-                    const std::set<std::string>& names) {
-  std::map<std::string_view, Duration> longest;
-  for (const auto& pause : evaluation.pauses) {
-    auto& namespace_pause = longest[report::location_of(pause.topic).ns];
-    namespace_pause = std::max(namespace_pause, pause.longest);
+std::string last_subscription_warning(std::optional<bool> deleted) {
+  const std::string text = "The topic loses its last subscription. ";
+  if (!deleted) return text + "The broker may then delete the topic; its policies could not be read.";
+  if (!*deleted) return text + "The broker will keep the topic.";
+  return text + "The broker will delete the topic once it has no producer and any retention time has passed.";
+}
+
+class Planner {
+ public:
+  Planner(const model::Snapshot& snapshot, const model::Evaluation& evaluation, const PlanOptions& options)
+      : snapshot_(snapshot),
+        options_(options),
+        safeguards_(snapshot, options.silences),
+        summaries_(report::state_summaries(evaluation)) {
+    for (const auto& subscription : report::logical_subscriptions(evaluation)) add_candidate(subscription);
   }
-  std::map<std::string_view, std::vector<SkippedSubscription>> kept;
-  for (const auto& candidate : evaluation.cursors) {
-    if (candidate.kind != model::CursorKind::kSubscription || !candidate.silence) continue;
-    if (candidate.silence->reason == retention::kReplicatedReason) continue;  // replicated subscriptions never expire
-    kept[report::location_of(candidate.topic).ns].push_back(
-        {candidate.topic.str(), candidate.cursor.str(), candidate.silence->reason});
-  }
-  const retention::Protections protections(snapshot);
-  for (const auto& name : names) {
-    PlanNamespace ns{name, false, {}, snapshot.defaults.expiration_minutes, {}, protections.expiration_is_unsafe(name),
-                     {}};
-    if (const auto known = snapshot.namespaces.find(name); known != snapshot.namespaces.end()) {
-      ns.policies_known = known->second.policies_known;
-      ns.expiration_minutes = known->second.expiration_minutes;
+
+  // Fills `plan.removals` and `plan.skipped`.
+  void fill(Plan& plan) && {
+    keep_retaining_subscriptions();
+    keep_subscriptions_that_free_nothing();
+    sort_largest_first();
+    for (const auto& [topic, removals] : by_topic()) describe_effects(*model::find_topic(snapshot_, topic), removals);
+    for (auto& candidate : candidates_) {
+      auto& removal = candidate.removal;
+      if (candidate.is_planned()) {
+        removal.warnings.insert(candidate.objections.warnings().begin(), candidate.objections.warnings().end());
+        if (const auto offloaded = removal.frees().offloaded_bytes; offloaded > 0)
+          removal.warnings.insert(fmt::format("Deletes {} from tiered storage.", format_bytes(offloaded)));
+        plan.removals.push_back(std::move(removal));
+        continue;
+      }
+      for (const auto& cursor : removal.cursors)
+        plan.skipped.push_back({cursor.topic, removal.subscription, candidate.objections.skip_reason()});
     }
-    if (const auto pause = longest.find(name); pause != longest.end()) ns.longest_pause = pause->second;
-    if (const auto found = kept.find(name); found != kept.end()) ns.kept = std::move(found->second);
-    plan.namespaces.push_back(std::move(ns));
   }
-}
 
-}  // namespace
-
-Plan make_plan(const model::Snapshot& snapshot, const model::Evaluation& evaluation, bool use_curl,
-               bool require_metadata) {
-  Plan plan;
-  plan.at_ms = evaluation.at_ms;
-  plan.broker_at_ms = evaluation.at_ms + snapshot.clock_offset.count();
-  plan.cluster = snapshot.cluster;
-  plan.pulsar_cluster = snapshot.defaults.cluster;
-  for (const auto& broker : snapshot.brokers) plan.brokers.push_back(broker.name);
-
-  std::vector<const CursorVerdict*> candidates;
-  std::set<std::string> namespaces;
-  for (const auto& subscription : report::logical_subscriptions(evaluation)) {
-    const auto partition_reason = active_partition_reason(subscription);
-    for (const auto* candidate : subscription.partitions) {
-      if (candidate->kind != model::CursorKind::kSubscription || !is_leftover(counted_state(*candidate))) continue;
-      if (!candidate->silence) namespaces.emplace(subscription.location.ns);
-      auto reason = skip_reason(*candidate, use_curl);
-      if (reason.empty()) reason = partition_reason;
-      const auto* topic = model::find_topic(snapshot, candidate->topic);
-      if (reason.empty() && require_metadata && (topic == nullptr || topic->info_at_ms == 0))
-        reason = "the topic's internal-info could not be read, so it may be a shadow topic";
-      if (reason.empty()) {
-        candidates.push_back(candidate);
+ private:
+  void add_candidate(const report::LogicalSubscription& subscription) {
+    const auto is_inactive = [](const model::CursorVerdict* verdict) {
+      return verdict->kind == model::CursorKind::kSubscription && is_leftover(counted_state(*verdict));
+    };
+    if (std::ranges::none_of(subscription.partitions, is_inactive)) return;
+    Candidate candidate{{}, Objections(options_.include), subscription.topic_reclaimable_bytes.value_or(0)};
+    auto& removal = candidate.removal;
+    removal.topic = subscription.location.parent;
+    removal.subscription = subscription.worst->cursor.str();
+    if (options_.selection && !options_.selection->contains({removal.topic, removal.subscription})) return;
+    removal.origin = subscription.worst->origin;
+    removal.group = subscription.worst->group;
+    for (const auto* verdict : subscription.partitions) {
+      if (is_inactive(verdict)) {
+        add_cursor(*verdict, candidate);
       } else {
-        plan.skipped.push_back({candidate->topic.str(), candidate->cursor.str(), std::move(reason)});
+        candidate.objections.forbid(
+            fmt::format("the state on partition {} is {}", verdict->topic.str(), model::name_of(verdict->state)));
+      }
+    }
+    const Duration inactive{snapshot_.at_ms - removal.inactive_since_ms};
+    removal.inactive_since_ms += snapshot_.clock_offset.count();
+    removal.evidence = removal.cursors.size() == 1
+                           ? removal.cursors.front().evidence
+                           : fmt::format("No consumer and no activity on {} partitions for at least {}.",
+                                         removal.cursors.size(), format_duration(inactive));
+    if (const auto lookup = options_.lookups.find(removal.topic); lookup != options_.lookups.end())
+      candidate.objections.forbid(lookup->second.skip_reason);
+    candidates_.push_back(std::move(candidate));
+  }
+
+  void add_cursor(const model::CursorVerdict& verdict, Candidate& candidate) const {
+    auto& removal = candidate.removal;
+    if (verdict.owner) removal.owner = *verdict.owner;
+    removal.inactive_since_ms = std::max(removal.inactive_since_ms, verdict.since_ms.value_or(snapshot_.at_ms));
+    auto& planned = removal.cursors.emplace_back();
+    planned.topic = verdict.topic.str();
+    planned.state = verdict.state;
+    planned.mark_delete = verdict.mark_delete.value_or(model::Position{});
+    planned.pinned_bytes = verdict.pinned_bytes;
+    planned.moved_by_ttl = verdict.drain == model::Drain::kTtl;
+    if (const auto summary = summaries_.find({verdict.topic, verdict.cursor}); summary != summaries_.end())
+      planned.evidence = summary->second;
+    check(verdict, candidate.objections);
+  }
+
+  void check(const model::CursorVerdict& verdict, Objections& objections) const {
+    if (verdict.silence) objections.add_silence(verdict.silence->reason);
+    const auto* topic = model::find_topic(snapshot_, verdict.topic);
+    const auto* cursor = topic != nullptr ? model::find_cursor(*topic, verdict.cursor) : nullptr;
+    if (cursor == nullptr || !is_leftover(verdict.state)) {
+      objections.forbid("no recent broker response confirms that the subscription is still inactive");
+      return;
+    }
+    safeguards_.check(*topic, *cursor, objections);
+    if (verdict.stale || !verdict.mark_delete) objections.forbid("the current mark-delete position is unknown");
+    if (!is_addressable(verdict.topic, verdict.cursor))
+      objections.forbid("the topic or subscription name cannot be used safely in a URL");
+    if (options_.require_metadata && topic->info_at_ms == 0)
+      objections.forbid("the topic's internal-info could not be read, so it may be a shadow topic");
+    if (verdict.age_estimated)
+      objections.require(OptIn::kEstimatedAge, "the age is an estimate, because the history in Prometheus has a gap");
+  }
+
+  // Every topic in the result is in the snapshot, because check() has rejected the others.
+  std::map<std::string_view, TopicRemovals> by_topic() {
+    std::map<std::string_view, TopicRemovals> topics;
+    for (auto& candidate : candidates_) {
+      if (!candidate.is_planned()) continue;
+      for (auto& cursor : candidate.removal.cursors) topics[cursor.topic].emplace_back(&candidate, &cursor);
+    }
+    return topics;
+  }
+
+  void keep_retaining_subscriptions() {
+    for (const auto& [name, removals] : by_topic()) {
+      const auto& topic = *model::find_topic(snapshot_, name);
+      if (!loses_last_subscription(topic, subscriptions_of<std::set<std::string_view>>(removals))) continue;
+      for (const auto& [candidate, planned] : removals) {
+        const auto& cursor = *model::find_cursor(topic, candidate->removal.subscription);
+        if (candidate->is_named() && may_only_retain_data(snapshot_, topic, cursor))
+          candidate->objections.require(OptIn::kNeverAcknowledged, kNeverAcknowledgedReason);
       }
     }
   }
-  sort_worst_first(candidates);
-  const auto summaries = report::state_summaries(evaluation);
-  for (const auto* candidate : candidates) {
-    const bool same_section = !plan.sections.empty() && plan.sections.back().owner == owner_of(*candidate) &&
-                              plan.sections.back().group == std::string_view(candidate->group);
-    if (!same_section) plan.sections.push_back({owner_of(*candidate), std::string(candidate->group), {}});
-    plan.sections.back().removals.push_back(removal_of(*candidate, summaries));
-  }
-  fill_freed_bytes(plan, snapshot);
-  for (const auto& section : plan.sections) {
-    for (const auto& removal : section.removals) {
-      ++plan.removals;
-      plan.frees_bytes += removal.frees_bytes.value_or(0);
-      plan.all_sizes_known = plan.all_sizes_known && removal.frees_bytes.has_value();
+
+  // A removal is needed if the plan deletes a ledger that the subscription pins. With the slowest cursor first, that is
+  // the case if this or a later removal frees bytes. Keeping the other subscriptions does not change the total.
+  void keep_subscriptions_that_free_nothing() {
+    std::set<const Candidate*> needed;
+    for (auto& [topic, removals] : by_topic()) {
+      std::ranges::sort(removals, {}, [](const auto& entry) { return entry.second->mark_delete; });
+      const auto freed = freed_in_order(snapshot_, topic, subscriptions_of<std::vector<std::string_view>>(removals));
+      Freed from_here;
+      for (auto i = removals.size(); i-- > 0;) {
+        from_here += freed[i];
+        const bool may_free = !from_here.known && removals[i].second->state == model::State::kAbandoned;
+        if (from_here.bytes > 0 || may_free) needed.insert(removals[i].first);
+      }
+    }
+    for (auto& candidate : candidates_) {
+      if (!candidate.is_named() || needed.contains(&candidate)) continue;
+      candidate.objections.require(
+          OptIn::kFreesNothing,
+          "the removal frees nothing, and a consumer that scales to zero may depend on the subscription");
     }
   }
-  add_namespaces(plan, snapshot, evaluation, namespaces);
-  for (const auto& finding : evaluation.findings) {
-    if (finding.rule == "stale_topic_metadata") plan.stale.push_back(finding.subject + ": " + finding.summary);
+
+  // Sorts owners, groups and topics by their largest reclaimable size. Within a topic the slowest cursor comes first,
+  // because nothing is freed until it is removed.
+  void sort_largest_first() {
+    std::map<std::string, std::int64_t> of_owner;
+    std::map<std::string, std::map<std::string, std::int64_t>> of_group;
+    for (const auto& [removal, objections, bytes] : candidates_) {
+      for (auto* largest : {&of_owner[removal.owner], &of_group[removal.owner][removal.group]})
+        *largest = std::max(*largest, bytes);
+    }
+    std::ranges::sort(candidates_, {}, [&](const Candidate& candidate) {
+      const auto& removal = candidate.removal;
+      return std::tuple(-of_owner[removal.owner], std::string_view(removal.owner),
+                        -of_group[removal.owner][removal.group], std::string_view(removal.group),
+                        -candidate.topic_reclaimable_bytes, std::string_view(removal.topic),
+                        removal.cursors.front().mark_delete, std::string_view(removal.subscription));
+    });
   }
-  return plan;
+
+  void describe_effects(const model::TopicView& topic, const TopicRemovals& removals) const {
+    const auto freed = freed_in_order(snapshot_, topic.name, subscriptions_of<std::vector<std::string_view>>(removals));
+    for (std::size_t i = 0; i < removals.size(); ++i) {
+      const auto& [candidate, planned] = removals[i];
+      planned->frees = freed[i];
+      planned->unloaded = topic.loaded == model::Loaded::kNo;
+      if (topic.metadata_created_ms > 0) planned->topic_created_ms = topic.metadata_created_ms;
+      candidate->removal.retention = retention_text(model::retention_of(snapshot_, topic));
+    }
+    if (!loses_last_subscription(topic, subscriptions_of<std::set<std::string_view>>(removals))) return;
+    const auto& [candidate, last] = removals.back();
+    last->last_subscription = true;
+    last->topic_deleted = is_deleted_when_inactive(topic);
+    candidate->removal.warnings.insert(last_subscription_warning(last->topic_deleted));
+  }
+
+  // Follows PersistentTopic.checkGC: unlimited retention time or the compactor's subscription keeps a topic.
+  std::optional<bool> is_deleted_when_inactive(const model::TopicView& topic) const {
+    const auto retention = model::retention_of(snapshot_, topic).value;
+    if ((retention && retention->minutes < 0) || model::find_cursor(topic, "__compaction") != nullptr) return false;
+    const auto lookup = options_.lookups.find(report::location_of(topic.name).parent);
+    if (lookup != options_.lookups.end() && lookup->second.delete_while_inactive)
+      return lookup->second.delete_while_inactive;
+    const auto ns = snapshot_.namespaces.find(topic.ns);
+    if (ns == snapshot_.namespaces.end() || !ns->second.policies_known) return std::nullopt;
+    return ns->second.delete_inactive_topics ? ns->second.delete_inactive_topics
+                                             : snapshot_.defaults.delete_inactive_topics;
+  }
+
+  const model::Snapshot& snapshot_;
+  const PlanOptions& options_;
+  Safeguards safeguards_;
+  report::Summaries summaries_;
+  std::vector<Candidate> candidates_;
+};
+
+}  // namespace
+
+Freed PlannedRemoval::frees() const {
+  Freed total;
+  for (const auto& cursor : cursors) total += cursor.frees;
+  return total;
 }
 
-std::string plan_json(const Plan& plan) {
-  formats::JsonWriter json;
-  json.begin_object();
-  json.key("remove");
-  json.begin_array();
-  for (const auto& section : plan.sections) {
-    for (const auto& removal : section.removals) {
-      json.begin_object();
-      json.member("topic", removal.topic);
-      json.member("subscription", removal.subscription);
-      json.member("state", model::name_of(removal.state));
-      json.member("owner", section.owner.empty() ? std::nullopt : std::optional(section.owner));
-      json.member("group", section.group);
-      json.member("mark_delete", model::to_string(removal.mark_delete));
-      json.member("pinned_bytes", removal.pinned_bytes);
-      json.member("frees_bytes", removal.frees_bytes);
-      json.member("reason", removal.reason);
-      json.end_object();
-    }
+Freed Plan::frees() const {
+  Freed total;
+  for (const auto& removal : removals) total += removal.frees();
+  return total;
+}
+
+Plan make_plan(const model::Snapshot& snapshot, const model::Evaluation& evaluation, const PlanOptions& options) {
+  Plan plan;
+  plan.created_ms = evaluation.at_ms + snapshot.clock_offset.count();
+  plan.cluster = snapshot.defaults.cluster;
+  plan.url = options.url;
+  plan.include = options.include;
+  Planner(snapshot, evaluation, options).fill(plan);
+  if (options.min_expiration) plan.advice = expiration_advice(plan, snapshot, evaluation, *options.min_expiration);
+  for (const auto& finding : evaluation.findings) {
+    if (finding.rule == "stale_topic_metadata")
+      plan.advice.push_back("Stale topic metadata, not fixed by this plan: " + finding.subject + ": " +
+                            finding.summary);
   }
-  json.end_array();
-  json.key("skipped");
-  json.begin_array();
-  for (const auto& skipped : plan.skipped) {
-    json.begin_object();
-    json.member("topic", skipped.topic);
-    json.member("subscription", skipped.subscription);
-    json.member("reason", skipped.reason);
-    json.end_object();
-  }
-  json.end_array();
-  json.end_object();
-  return json.take();
+  return plan;
 }
 
 }  // namespace tidemark::cleanup

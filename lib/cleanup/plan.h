@@ -1,81 +1,105 @@
 #pragma once
 // Builds a cleanup plan: the subscriptions to remove, their order, and the bytes that each removal frees. Sizes are
-// logical bytes (one replica). The functions do no I/O and are thread-safe.
+// logical bytes (one replica), and times are on the brokers' clock. The functions do no I/O and are thread-safe.
 
+#include <chrono>
 #include <cstdint>
+#include <functional>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
-#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/time.h"
+#include "cleanup/safeguards.h"
+#include "cleanup/topic_trim.h"
+#include "detect/naming/silences.h"
 #include "model/finding.h"
 #include "model/snapshot.h"
 
 namespace tidemark::cleanup {
 
-struct PlannedRemoval {
+// A subscription's cursor on one partition, or on a non-partitioned topic.
+struct PlannedCursor {
   std::string topic;
-  std::string subscription;
-  model::State state = model::State::kAbandoned;
-  // The mark-delete position when the plan was made. The cleanup script skips the subscription if it has changed.
   model::Position mark_delete;
+  std::optional<TimeMs> topic_created_ms;  // tells the topic from one of the same name in another cluster
+  bool unloaded = false;
+  bool moved_by_ttl = false;  // message expiry keeps advancing the position
+  Freed frees;                // bytes freed by this removal after the earlier ones in the plan
+
+  // The remaining members are only displayed, and parse_plan() does not restore them.
+  model::State state = model::State::kAbandoned;
+  std::string evidence;  // summary of the finding, not escaped
   std::optional<std::int64_t> pinned_bytes;
-  // Bytes freed by removing this subscription after the earlier ones in the plan. Empty if unknown.
-  std::optional<std::int64_t> frees_bytes;
-  std::string reason;  // summary of the finding, not escaped
+  bool last_subscription = false;  // this removal leaves the topic without subscriptions
+  // Whether the broker then deletes the topic once it is inactive. Empty if unknown.
+  std::optional<bool> topic_deleted = false;
 };
 
-// A section of the cleanup plan. Its subscriptions have the same owner and the same name pattern.
-struct PlanSection {
-  std::string owner;  // empty if the owner is unknown
+// A subscription that is removed from all partitions of a topic, or from none.
+struct PlannedRemoval {
+  std::string topic;  // without "-partition-N"
+  std::string subscription;
+  std::string owner;  // empty if unknown
+  model::Origin origin = model::Origin::kNamed;
+  TimeMs inactive_since_ms = 0;        // the latest possible time of the last activity
+  std::vector<PlannedCursor> cursors;  // never empty
+
+  // The remaining members are only displayed.
   std::string group;
-  std::vector<PlannedRemoval> removals;
+  std::string evidence;
+  std::string retention;  // describes the retention policy; empty if the topic inherits "no retention"
+  std::set<std::string> warnings;
+
+  Freed frees() const;
 };
 
-// An abandoned or unused subscription that the plan does not remove.
+// An abandoned or unused subscription that the plan does not remove. Each partition has its own entry.
 struct SkippedSubscription {
   std::string topic;
   std::string subscription;
   std::string reason;
 };
 
-// The data needed to recommend a subscription expiration time for a namespace.
-struct PlanNamespace {
-  std::string name;
-  bool policies_known = false;
-  std::optional<std::int64_t> expiration_minutes;  // namespace policy; empty if the broker default applies
-  std::optional<std::int64_t> broker_expiration_minutes;
-  std::optional<Duration> longest_pause;  // longest inactivity after which a consumer returned
-  // True if an expiration policy could delete a subscription that keeps needed data, e.g. on a dead-letter topic.
-  bool has_protected = false;
-  std::vector<SkippedSubscription> kept;  // silenced subscriptions that an expiration policy would delete
-};
-
 struct Plan {
-  TimeMs at_ms = 0;         // when the cluster was evaluated, on the local clock
-  TimeMs broker_at_ms = 0;  // when the cluster was evaluated, on the brokers' clock
-  std::string cluster;
-  std::string pulsar_cluster;        // cluster name reported by the brokers; empty if unknown
-  std::vector<std::string> brokers;  // "host:port" addresses to which the script may send a token
-  std::vector<PlanSection> sections;
+  TimeMs created_ms = 0;
+  std::string cluster;  // the brokers' clusterName; empty if unknown
+  std::string url;      // empty if the plan was made from a recording
+  OptIns include;
+  std::vector<PlannedRemoval> removals;  // grouped by owner, with the largest reclaimable size first
   std::vector<SkippedSubscription> skipped;
-  std::vector<PlanNamespace> namespaces;
-  // Findings of the stale_topic_metadata rule. The cleanup plan lists them but does not fix them.
-  std::vector<std::string> stale;
-  std::size_t removals = 0;
-  // Total bytes that the plan frees. Removals of unknown size are not counted.
-  std::int64_t frees_bytes = 0;
-  bool all_sizes_known = true;
+  std::vector<std::string> advice;  // lines of text on how to prevent new leaks, not escaped
+
+  Freed frees() const;
 };
 
-// Plans the removal of abandoned and unused subscriptions. Skips those that are silenced or keep needed data (see
-// retention::Protections). Unless `use_curl` is set, skips names that pulsar-admin would misinterpret. If
-// `require_metadata` is set, skips topics whose internal-info was not read, because they could be shadow topics.
-Plan make_plan(const model::Snapshot& snapshot, const model::Evaluation& evaluation, bool use_curl,
-               bool require_metadata = false);
+// Topic-level settings that a snapshot does not contain. See look_up_topics().
+struct TopicLookup {
+  std::string skip_reason;  // set if the topic is, or may be, the source of a shadow topic
+  std::optional<bool> delete_while_inactive;
+};
+using TopicLookups = std::map<std::string, TopicLookup, std::less<>>;  // keyed by topic without "-partition-N"
 
-// Renders the plan as a JSON object with the arrays `remove` and `skipped`.
-std::string plan_json(const Plan& plan);
+struct PlanOptions {
+  std::string url;  // the cluster's web service URL, without credentials
+  OptIns include;
+  // If set, the plan covers only these pairs of topic (without "-partition-N") and subscription. Sizes and safeguards
+  // then assume that all other subscriptions stay.
+  std::optional<std::set<std::pair<std::string, std::string>>> selection;
+  // The configured silences. Needed with `include`, because a verdict shows only one of the reasons to keep a cursor.
+  detect::Silences silences;
+  TopicLookups lookups;
+  // Skips topics whose internal-info was not read, because they could be shadow topics.
+  bool require_metadata = true;
+  // The shortest subscription expiration time to suggest. Leave it empty, for no suggestion, if the snapshot lacks some
+  // topics of a namespace: expiration could delete their protected subscriptions.
+  std::optional<Duration> min_expiration;
+};
+
+// Plans the removal of the abandoned and unused subscriptions that pass the checks in safeguards.h.
+Plan make_plan(const model::Snapshot& snapshot, const model::Evaluation& evaluation, const PlanOptions& options);
 
 }  // namespace tidemark::cleanup

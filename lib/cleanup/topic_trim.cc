@@ -1,30 +1,59 @@
 #include "cleanup/topic_trim.h"
 
+#include <algorithm>
+#include <limits>
 #include <map>
 
+#include "base/units.h"
 #include "model/lookup.h"
 #include "retention/view.h"
 
 namespace tidemark::cleanup {
 
-std::vector<std::optional<std::int64_t>> freed_in_order(const model::Snapshot& snapshot, std::string_view topic,
-                                                        const std::vector<std::string_view>& subscriptions) {
-  std::vector<std::optional<std::int64_t>> unknown(subscriptions.size());
+Freed& Freed::operator+=(const Freed& other) {
+  // Saturate, because the sizes can come from an edited plan file.
+  constexpr auto kMax = std::numeric_limits<std::int64_t>::max();
+  bytes += std::min(other.bytes, kMax - bytes);
+  offloaded_bytes += std::min(other.offloaded_bytes, kMax - offloaded_bytes);
+  known = known && other.known;
+  return *this;
+}
+
+std::string to_text(const Freed& freed) {
+  if (freed == kUnknownSize) return "an unknown amount";
+  return (freed.known ? "" : "at least ") + format_stored_bytes(freed.bytes, freed.offloaded_bytes);
+}
+
+void write_members(formats::JsonWriter& json, const Freed& freed) {
+  const auto if_known = [&](std::int64_t bytes) { return freed.known ? std::optional(bytes) : std::nullopt; };
+  json.member("frees_bytes", if_known(freed.bytes));
+  json.member("frees_bookie_bytes", if_known(freed.bytes - freed.offloaded_bytes));
+  json.member("frees_offloaded_bytes", if_known(freed.offloaded_bytes));
+}
+
+std::vector<Freed> freed_in_order(const model::Snapshot& snapshot, std::string_view topic,
+                                  const std::vector<std::string_view>& subscriptions) {
+  std::vector<Freed> freed(subscriptions.size(), kUnknownSize);
   const auto* view = model::find_topic(snapshot, topic);
-  if (view == nullptr) return unknown;
+  if (view == nullptr) return freed;
   retention::Topic trimmed;
   trimmed.behavior = retention::trim_behavior_of(snapshot.version);
   std::vector<std::size_t> cursor_of;
-  if (!retention::fill_topic(snapshot, *view, trimmed, cursor_of)) return unknown;
+  if (!retention::fill_topic(snapshot, *view, trimmed, cursor_of)) return freed;
   std::map<std::string_view, std::size_t> index;
   for (std::size_t i = 0; i < cursor_of.size(); ++i) index[view->cursors[cursor_of[i]].name] = i;
   std::vector<std::size_t> order;
   for (const auto name : subscriptions) {
     const auto at = index.find(name);
-    if (at == index.end()) return unknown;
+    if (at == index.end()) return freed;
     order.push_back(at->second);
   }
-  return retention::freed_in_order(trimmed, order);
+  const auto total = retention::freed_in_order(trimmed, order);
+  const auto offloaded = retention::freed_in_order(retention::offloaded_part(trimmed), order);
+  for (std::size_t i = 0; i < order.size(); ++i) {
+    if (total[i]) freed[i] = {*total[i], offloaded[i].value_or(0), true};
+  }
+  return freed;
 }
 
 }  // namespace tidemark::cleanup

@@ -1,18 +1,38 @@
 #pragma once
-// Computes how much ledger storage a topic frees when given subscriptions are removed.
+// Computes how much ledger storage a topic frees when given subscriptions are removed. Sizes are logical bytes (one
+// replica). The functions are thread-safe.
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
+#include "formats/json/json_writer.h"
 #include "model/snapshot.h"
 
 namespace tidemark::cleanup {
 
-// Returns the logical bytes that each subscription frees when they are removed in order. All results are empty if the
-// topic, one of the subscriptions, or the position of any durable cursor is unknown.
-std::vector<std::optional<std::int64_t>> freed_in_order(const model::Snapshot& snapshot, std::string_view topic,
-                                                        const std::vector<std::string_view>& subscriptions);
+// An amount of deleted ledger data.
+struct Freed {
+  std::int64_t bytes = 0;
+  std::int64_t offloaded_bytes = 0;  // the part of `bytes` that is in tiered storage; the rest is on bookies
+  bool known = true;                 // if false, the sizes are lower bounds
+
+  Freed& operator+=(const Freed& other);
+  bool operator==(const Freed&) const = default;
+};
+inline constexpr Freed kUnknownSize{0, 0, false};
+
+// Formats a size for display. The text gives the part in tiered storage, and says if the size is a lower bound.
+std::string to_text(const Freed& freed);
+
+// Writes the members `frees_bytes`, `frees_bookie_bytes` and `frees_offloaded_bytes`, which are null if unknown.
+void write_members(formats::JsonWriter& json, const Freed& freed);
+
+// Returns the bytes that each subscription frees when they are removed in order. All results are unknown if the topic,
+// one of the subscriptions, or the position of any durable cursor is unknown.
+std::vector<Freed> freed_in_order(const model::Snapshot& snapshot, std::string_view topic,
+                                  const std::vector<std::string_view>& subscriptions);
 
 }  // namespace tidemark::cleanup

@@ -39,7 +39,6 @@ Expired expired_of(const model::CursorVerdict& verdict, std::string_view protect
   entry.state = verdict.state;
   entry.pause = pause;
   entry.pinned_bytes = verdict.pinned_bytes;
-  entry.frees_bytes = 0;
   entry.is_protected = !protection.empty();
   if (entry.is_protected) entry.keep_reason = protection;
   if (verdict.silence) entry.keep_reason = verdict.silence->reason;
@@ -55,12 +54,9 @@ void fill_freed_bytes(WhatIf& result, const model::Snapshot& snapshot) {
     std::vector<std::string_view> names;
     for (const auto* entry : expired) names.push_back(entry->subscription);
     const auto freed = freed_in_order(snapshot, topic, names);
-    for (std::size_t i = 0; i < expired.size(); ++i) expired[i]->frees_bytes = freed[i];
+    for (std::size_t i = 0; i < expired.size(); ++i) expired[i]->frees = freed[i];
   }
-  for (const auto& entry : result.deleted) {
-    result.frees_bytes += entry.frees_bytes.value_or(0);
-    result.all_sizes_known = result.all_sizes_known && entry.frees_bytes.has_value();
-  }
+  for (const auto& entry : result.deleted) result.frees += entry.frees;
 }
 
 std::string lines_of(std::string_view heading, const std::vector<Expired>& expired) {
@@ -71,8 +67,7 @@ std::string lines_of(std::string_view heading, const std::vector<Expired>& expir
                 fmt::format("  {} [{}]: {}, a pause of {}; pins {}, frees {}{}{}", entry.topic, entry.subscription,
                             model::name_of(entry.state), format_duration(entry.pause),
                             entry.pinned_bytes ? format_bytes(*entry.pinned_bytes) : "an unknown amount",
-                            entry.frees_bytes ? format_bytes(*entry.frees_bytes) : "an unknown amount",
-                            entry.inactive_again ? "; inactive again" : "",
+                            to_text(entry.frees), entry.inactive_again ? "; inactive again" : "",
                             entry.keep_reason ? "; must be kept: " + *entry.keep_reason : "")) +
             "\n";
   }
@@ -89,7 +84,7 @@ void write(formats::JsonWriter& json, std::string_view name, const std::vector<E
     json.member("state", model::name_of(entry.state));
     json.member("pause_seconds", entry.pause.count() / 1000);
     json.member("pinned_bytes", entry.pinned_bytes);
-    json.member("frees_bytes", entry.frees_bytes);
+    write_members(json, entry.frees);
     json.member("away_again", entry.inactive_again);
     json.member("exception", entry.keep_reason);
     json.end_object();
@@ -146,17 +141,16 @@ WhatIf what_if(const model::Snapshot& snapshot, const model::Evaluation& evaluat
   std::stable_sort(result.resumed.begin(), result.resumed.end(), longer);
   std::stable_sort(result.at_risk.begin(), result.at_risk.end(), longer);
   std::stable_sort(result.deleted.begin(), result.deleted.end(),
-                   [](const auto& a, const auto& b) { return a.frees_bytes > b.frees_bytes; });
+                   [](const auto& a, const auto& b) { return a.frees.bytes > b.frees.bytes; });
   return result;
 }
 
 std::string what_if_text(const WhatIf& result) {
   auto text = fmt::format(
-      "An expiration of {} would have deleted {} of {}: {} now inactive, which frees {}{}, and {} that resumed later "
+      "An expiration of {} would have deleted {} of {}: {} now inactive, which frees {}, and {} that resumed later "
       "and would have lost backlog{}.\n",
       format_duration(result.expire), result.expiring, counted(result.subscriptions, "subscription"),
-      result.deleted.size(), result.all_sizes_known ? "" : "at least ", format_bytes(result.frees_bytes),
-      result.resumed.size(),
+      result.deleted.size(), to_text(result.frees), result.resumed.size(),
       result.inactive_again > 0 ? fmt::format(" ({} of them inactive again)", result.inactive_again) : "");
   if (result.silenced > 0) {
     text += fmt::format("Do not set this expiration time: it would delete {}.\n",
@@ -182,8 +176,8 @@ std::string what_if_json(const WhatIf& result) {
   json.member("away_again", static_cast<std::int64_t>(result.inactive_again));
   json.member("silenced", static_cast<std::int64_t>(result.silenced));
   json.member("with_rhythm", static_cast<std::int64_t>(result.with_known_pauses));
-  json.member("frees_bytes", result.frees_bytes);
-  json.member("all_told", result.all_sizes_known);
+  write_members(json, {result.frees.bytes, result.frees.offloaded_bytes, true});
+  json.member("all_told", result.frees.known);
   write(json, "hurt", result.resumed);
   write(json, "deleted", result.deleted);
   write(json, "at_risk", result.at_risk);

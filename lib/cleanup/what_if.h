@@ -10,6 +10,7 @@
 
 #include "base/result.h"
 #include "base/time.h"
+#include "cleanup/topic_trim.h"
 #include "model/finding.h"
 #include "model/snapshot.h"
 
@@ -21,8 +22,8 @@ struct Expired {
   model::State state = model::State::kUnknown;
   Duration pause{0};  // lower bound on the time without a consumer
   std::optional<std::int64_t> pinned_bytes;
-  // Bytes freed if the subscription expires now, or empty if unknown. Always 0 outside WhatIf::deleted.
-  std::optional<std::int64_t> frees_bytes;
+  // Bytes freed if the subscription expires now. Always 0 outside WhatIf::deleted.
+  Freed frees;
   // True if the subscription would have expired before its consumer returned, and would also expire now.
   bool inactive_again = false;
   // Why the subscription must not be deleted. Set only if its findings are silenced or `is_protected` is true.
@@ -50,8 +51,7 @@ struct WhatIf {
   // Number of subscriptions whose consumer once returned after the expiration time and is now absent that long again.
   std::size_t inactive_again = 0;
   std::size_t silenced = 0;  // Number of expiring subscriptions that must not be deleted; see Expired::keep_reason.
-  std::int64_t frees_bytes = 0;
-  bool all_sizes_known = true;
+  Freed frees;
 };
 
 // Parses an expiration time such as "7d". Fails with kConfig if it is invalid or shorter than one minute.

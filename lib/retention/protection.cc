@@ -32,12 +32,20 @@ void Protections::add_shadow(std::string_view source, std::string_view shadow) {
 }
 
 std::string_view Protections::reason(const model::TopicView& topic, const model::CursorView& cursor) const {
-  if (cursor.kind != model::CursorKind::kSubscription) return {};
+  const auto all = reasons(topic, cursor);
+  return all.empty() ? std::string_view() : all.front();
+}
+
+std::vector<std::string_view> Protections::reasons(const model::TopicView& topic,
+                                                   const model::CursorView& cursor) const {
+  std::vector<std::string_view> all;
+  if (cursor.kind != model::CursorKind::kSubscription) return all;
   const auto name = without_partition(topic.name);
-  if (replicated_.contains({name, cursor.name})) return kReplicatedReason;
-  if (shadows_.contains(name)) return kShadowReason;
-  if (shadow_sources_.contains(name)) return kShadowSourceReason;
-  return dead_letter_topics_.contains(name) ? kDeadLetterReason : std::string_view();
+  if (replicated_.contains({name, cursor.name})) all.push_back(kReplicatedReason);
+  if (shadows_.contains(name)) all.push_back(kShadowReason);
+  if (shadow_sources_.contains(name)) all.push_back(kShadowSourceReason);
+  if (dead_letter_topics_.contains(name)) all.push_back(kDeadLetterReason);
+  return all;
 }
 
 bool Protections::expiration_is_unsafe(std::string_view ns) const {

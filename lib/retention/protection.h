@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "model/snapshot.h"
 #include "model/states.h"
@@ -30,6 +31,9 @@ class Protections {
 
   // Returns why the subscription is protected from cleanup, or an empty string if it is not.
   std::string_view reason(const model::TopicView& topic, const model::CursorView& cursor) const;
+
+  // Returns every reason that applies to the subscription. reason() returns the first of them.
+  std::vector<std::string_view> reasons(const model::TopicView& topic, const model::CursorView& cursor) const;
 
   // True if a subscription expiration policy could delete a protected subscription in the namespace. Replicated
   // subscriptions do not count, because brokers never expire them.

@@ -38,7 +38,7 @@ HEADERS = {
     "boost/url": {"base"},
     "spdlog/": {"base"},
     "re2/": {"base"},
-    "yaml-cpp/": {"settings", "http"},
+    "yaml-cpp/": {"settings", "http", "cleanup"},
     "crypt.h": {"http"},
     "rapidjson/": {"formats"},
     "utf8proc.h": {"formats"},

@@ -82,6 +82,7 @@ class Topic:
         self.local, self.first, self.ns, self.parked = local, first_ledger, ns, parked
         self.subscriptions = list(subscriptions)
         self.policies = {}  # topic-level "retention" and "messageTTL"
+        self.created = int(time.time()) - 60 * DAY
 
     @property
     def name(self):
@@ -134,7 +135,7 @@ class Topic:
                                  "cursorsLedgerId": -1 if self.parked else 5, "markDelete": {"ledgerId": ledger, "entryId": entry}}
         closed = [{"ledgerId": ledger, "entries": self.SIZE, "size": 20000, "timestamp": int((time.time() - (38 - i) * DAY) * 1000),
                    "isOffloaded": False} for i, ledger in enumerate(self.ids[:2])]
-        return {"version": 4, "creationDate": iso(time.time() - 60 * DAY), "modificationDate": iso(time.time() - 35 * DAY),
+        return {"version": 4, "creationDate": iso(self.created), "modificationDate": iso(time.time() - 35 * DAY),
                 "ledgers": closed + [{"ledgerId": self.ids[2], "timestamp": int(time.time() * 1000), "isOffloaded": False}],
                 "cursors": cursors}
 
@@ -183,6 +184,7 @@ class Broker:
         self.loaded = None  # local names of the loaded topics; None means all
         self.stats_seconds = 60  # statsUpdateFrequencyInSecs
         self.requests = []  # (path, Authorization)
+        self.methods = set()  # the HTTP methods of all requests, including unsupported ones
         self.clock_ahead = 0  # seconds added to the Date header
         self.removed = []  # (local topic name, subscription) of each successful DELETE
         self.closing = threading.Event()
@@ -193,6 +195,12 @@ class Broker:
         class Handler(BaseHTTPRequestHandler):
             protocol_version = "HTTP/1.1"
             disable_nagle_algorithm = True
+
+            def parse_request(self):
+                valid = super().parse_request()
+                if valid:
+                    broker.methods.add(self.command)
+                return valid
 
             def do_GET(self):
                 broker._handle(self)

@@ -17,6 +17,7 @@ from support.waiting import TIMEOUT, wait_until
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD_DIR = pathlib.Path(os.environ.get("TIDEMARK_BUILD_DIR") or ROOT / "build" / "default").resolve()
 BINARY = str(BUILD_DIR / "daemon" / "tidemark")
+CLEANUP_BINARY = f"{BINARY}-cleanup"
 SANITIZED = bool(os.environ.get("TIDEMARK_SANITIZE"))
 os.environ.pop("PULSAR_TOKEN", None)  # keeps a developer's own token out of the tests
 
@@ -53,6 +54,12 @@ class Result:
 def run(*arguments, timeout=120):
     began = time.time()
     return Result(subprocess.run([BINARY, *arguments], stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=timeout), began)
+
+
+def run_cleanup(*arguments, answer=""):
+    """Runs tidemark-cleanup with `answer` on its standard input."""
+    began = time.time()
+    return Result(subprocess.run([CLEANUP_BINARY, *arguments], input=answer, capture_output=True, text=True, timeout=300), began)
 
 
 def scan(url, *arguments, **settings):

@@ -1,7 +1,6 @@
 """Protected subscriptions and recording secrets, tested on real broker recordings and edited copies of them."""
 import json
 import pathlib
-import subprocess
 
 import pytest
 
@@ -139,7 +138,7 @@ def test_protected_subscription_is_skipped_and_not_reclaimable(record, name):
 
 @pytest.mark.parametrize("name", ORDINARY)
 def test_similar_subscription_is_removed(record, name):
-    actual = plan(record(ORDINARY[name]))
+    actual = plan(record(ORDINARY[name]), "--include", "never-acknowledged")  # the recorded topics have a producer
     assert actual["skipped"] == []
     assert [row["frees_bytes"] > 0 for row in actual["remove"]] == [True]
 
@@ -168,9 +167,9 @@ def test_shadow_topic_is_recognized_by_its_partitioned_metadata(record, tmp_path
 def test_expiration_is_not_advised_when_a_filter_hides_dead_letters(record):
     recording = record(with_second_topic(unloaded(dead_letters_in("failed-DLQ")), "failed-DLQ", "ordinary"))
     topic = plan(recording)["remove"][0]["topic"]
-    script = output("plan", "--from", recording, "--topic", topic)
-    assert f"unsubscribe '{topic}'" in script
-    assert "set-subscription-expiration-time" not in script
+    text = output("plan", "--from", recording, "--topic", topic)
+    assert f'remove:\n  - topic: "{topic}"' in text
+    assert "set-subscription-expiration-time" not in text
 
 
 def test_topic_with_unreadable_metadata_is_skipped(broker):
@@ -184,13 +183,6 @@ def test_what_if_warns_about_protected_subscriptions(record):
     result = plan(record(load(DEAD_LETTERS)), "--what-if", "expire=5m")
     assert result["silenced"] == 1
     assert "dead-letter" in result["deleted"][0]["exception"]
-
-
-@pytest.mark.parametrize("arguments", [["--yes", "--dry-run"], ["--yes", ""], ["", "--yes"], ["--dry-run", "--yes"]])
-def test_script_rejects_extra_arguments(arguments):
-    script = output("plan", "--from", str(CASES / "field" / f"{DEAD_LETTERS}.ndjson"))
-    result = subprocess.run(["bash", "-c", script, "plan.sh", *arguments], capture_output=True, text=True, check=False)
-    assert (result.returncode, result.stdout, result.stderr) == (2, "", "usage: bash plan.sh [--yes]\n")
 
 
 @pytest.mark.parametrize("secret", ["hunter2", "86420975", 86420975])

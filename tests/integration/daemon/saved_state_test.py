@@ -45,7 +45,7 @@ class StateIsUsed(SavedState):
         self.assertEqual((result.code, len(result.err.splitlines())), (0, 2), result)
         self.assertRegex(result.err, rf"tidemark: {self.file}: using the history that the daemon saved \S+( \S+)? ago\n")
         self.assertIn("1 to remove, expected to free 20.0 kB", result.err)
-        self.assertIn("\nunsubscribe 'persistent://acme/shop/orders' 'gone' ", result.out)
+        self.assertIn('remove:\n  - topic: "persistent://acme/shop/orders"\n    subscription: "gone"\n', result.out)
 
     def test_scan_reports_the_same_ages_as_the_daemon(self):
         known = cursor(self.running.wait_states(gone="abandoned"))

@@ -27,6 +27,7 @@ def unit(build_dir, tmp_path):
 def test_unit_starts_the_installed_binary(unit, tmp_path):
     assert f'ExecStart="{tmp_path}/bin/tidemark" serve' in unit.read_text()
     subprocess.run([tmp_path / "bin/tidemark", "--version"], check=True)
+    subprocess.run([tmp_path / "bin/tidemark-cleanup", "--version"], check=True)
     assert (tmp_path / "share/tidemark/prometheus/tidemark.rules.yml").exists()
     assert list(tmp_path.glob("share/tidemark/grafana/*.json"))
 

@@ -66,6 +66,7 @@ version=$(sed -nE 's/^project\(tidemark VERSION ([0-9.]+).*/\1/p' CMakeLists.txt
 check "tidemark --version" "$version" "$(inside tidemark --version 2>&1 | grep -oE '[0-9]+\.[0-9]+\.[0-9]+' | head -n 1)"
 check "user" 10001 "$(inside id -u)"
 check "root is not writable" no "$(inside sh -c 'touch /x /etc/x /usr/bin/x 2>/dev/null && echo yes || echo no')"
+check "tidemark-cleanup --version" "tidemark-cleanup $version" "$(inside tidemark-cleanup --version 2>&1)"
 check "libraries are all there" "" "$(inside ldd /usr/bin/tidemark | grep 'not found' || true)"
 check "no compiler in it" no "$(inside sh -c 'command -v g++ cmake >/dev/null && echo yes || echo no')"
 check "entry point" '["tidemark"]' "$(config Entrypoint)"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "cleanup/plan_script.h"
+#include "cleanup/plan_formats.h"
 #include "support/catch.h"
 #include "unit/report/samples.h"
 
@@ -19,19 +19,21 @@ const std::string kTopic = "persistent://acme/orders/events";
 model::CursorVerdict leftover(const std::string& topic, const std::string& name, std::int64_t entry) {
   auto verdict = report_samples::cursor(topic, name, State::kAbandoned);
   verdict.mark_delete = model::Position{1, entry};
+  verdict.origin = model::Origin::kNamed;
   verdict.group = "group-*";
   return verdict;
 }
 
 struct Cluster {
-  bool use_curl = true;
+  PlanOptions options;
   model::Snapshot snapshot;
   model::Evaluation evaluation;
 
   // Adds a topic with three closed ledgers of 10 entries and 100 bytes each, and an empty open ledger.
-  void topic(const std::string& name, std::vector<model::CursorVerdict> cursors) {
+  model::TopicView& topic(const std::string& name, std::vector<model::CursorVerdict> cursors) {
     auto view = std::make_shared<model::TopicView>();
     view->name = name;
+    view->info_at_ms = 1;
     view->ns = "acme/orders";
     view->ledgers = model::Ledgers(
         {{1, 10, 100, 1000, false}, {2, 10, 100, 2000, false}, {3, 10, 100, 3000, false}, {4, 0, 0, {}, false}});
@@ -42,21 +44,24 @@ struct Cluster {
       cursor.mark_delete = verdict.mark_delete;
       view->cursors.push_back(std::move(cursor));
     }
-    snapshot.topics.push_back(std::move(view));
+    snapshot.topics.push_back(view);
     for (auto& verdict : cursors) evaluation.cursors.push_back(std::move(verdict));
     auto& ns = snapshot.namespaces["acme/orders"];
     ns.policies_known = true;
     ns.retention = model::Retention{0, 0};
+    return *view;
   }
 
-  Plan plan() const { return make_plan(snapshot, evaluation, use_curl); }
+  Plan plan() const { return make_plan(snapshot, evaluation, options); }
 };
 
-std::vector<std::string> names_of(const Plan& plan) {
+using Names = std::vector<std::string>;
+
+bool contains(const std::string& text, const std::string& part) { return text.find(part) != std::string::npos; }
+
+Names names_of(const Plan& plan) {
   std::vector<std::string> names;
-  for (const auto& section : plan.sections) {
-    for (const auto& removal : section.removals) names.push_back(removal.subscription);
-  }
+  for (const auto& removal : plan.removals) names.push_back(removal.subscription);
   return names;
 }
 
@@ -72,9 +77,9 @@ TEST_CASE("the slowest cursor is removed first and frees the ledgers before the 
   cluster.topic(kTopic, {fast, live, slow});
   const auto plan = cluster.plan();
   REQUIRE(names_of(plan) == std::vector<std::string>{"slow", "fast"});
-  CHECK(plan.sections.at(0).removals.at(0).frees_bytes == 200);
-  CHECK(plan.sections.at(0).removals.at(1).frees_bytes == 100);
-  CHECK((plan.removals == 2 && plan.frees_bytes == 300 && plan.all_sizes_known));
+  CHECK(plan.removals.at(0).frees().bytes == 200);
+  CHECK(plan.removals.at(1).frees().bytes == 100);
+  CHECK(plan.frees() == Freed{300, 0, true});
 }
 
 TEST_CASE("freed bytes are unknown if another cursor's position is unknown") {
@@ -83,16 +88,14 @@ TEST_CASE("freed bytes are unknown if another cursor's position is unknown") {
   live.mark_delete.reset();
   cluster.topic(kTopic, {leftover(kTopic, "gone", 3), live});
   const auto plan = cluster.plan();
-  CHECK(plan.sections.at(0).removals.at(0).frees_bytes == std::nullopt);
-  CHECK_FALSE(plan.all_sizes_known);
-  const auto script = plan_script(plan, {});
-  CHECK(script.find("unsubscribe 'persistent://acme/orders/events' 'gone' 1:3 -\n") != std::string::npos);
-  CHECK(script.find("Expected to free at least 0 B") != std::string::npos);
-  CHECK(script.find("1 subscription, at least 0 B") != std::string::npos);
+  CHECK(plan.removals.at(0).frees() == kUnknownSize);
+  CHECK(contains(plan_yaml(plan), "frees_bytes: null\n"));
+  CHECK(contains(plan_yaml(plan), "1 subscription and frees an unknown amount"));
 }
 
 TEST_CASE("only subscriptions confirmed as abandoned or unused are removed") {
   Cluster cluster;
+  cluster.options.include = {OptIn::kFreesNothing, OptIn::kReplicated};  // the topic has a replicator
   std::vector<model::CursorVerdict> cursors;
   for (const auto& word : model::kStates) {
     auto candidate = leftover(kTopic, std::string(word.name), 1);
@@ -148,98 +151,178 @@ TEST_CASE("owners, groups and topics are sorted by reclaimable bytes") {
   add("d", "4", "anna", "x", 20);
   add("e", "5", nullptr, "z", 60);
   CHECK(names_of(cluster.plan()) == std::vector<std::string>{"3", "4", "1", "5", "2"});
-  CHECK(cluster.plan().sections.size() == 4);
 }
 
-TEST_CASE("a name that pulsar-admin would misinterpret is skipped and frees nothing") {
+TEST_CASE("a selection limits the plan, and the other subscriptions keep their ledgers") {
   Cluster cluster;
-  cluster.topic(kTopic, {leftover(kTopic, "-f", 1), leftover(kTopic, "b", 1)});
-  auto plan = cluster.plan();
-  CHECK(plan.removals == 2);
-  CHECK(plan.frees_bytes == 300);
-  cluster.use_curl = false;
-  plan = cluster.plan();
-  CHECK(names_of(plan) == std::vector<std::string>{"b"});
-  CHECK(plan.frees_bytes == 0);  // the skipped subscription pins the same ledgers
-  REQUIRE(plan.skipped.size() == 1);
-  CHECK(plan.skipped[0].subscription == "-f");
+  auto fast = leftover(kTopic, "fast", 0);
+  fast.mark_delete = model::Position{2, 5};
+  cluster.topic(kTopic, {fast, leftover(kTopic, "slow", 1)});
+  cluster.options.selection.emplace().emplace(kTopic, "slow");
+  const auto plan = cluster.plan();
+  REQUIRE(names_of(plan) == Names{"slow"});
+  CHECK(plan.frees().bytes == 100);
+  CHECK(plan.skipped.empty());
+  CHECK_FALSE(plan.removals[0].cursors[0].last_subscription);
 }
 
-TEST_CASE("stale topic metadata is listed in script comments") {
+TEST_CASE("a named subscription is kept if the plan frees the same bytes without it") {
   Cluster cluster;
-  cluster.topic(kTopic, {leftover(kTopic, "gone", 3)});
-  const auto script = [&] { return plan_script(cluster.plan(), {}); };
-  CHECK(script().find("Stale topic metadata") == std::string::npos);
-  model::Finding finding;
-  finding.rule = "stale_topic_metadata";
-  finding.subject = "acme/orders";
-  finding.summary = "1 partition missing\nrm -rf /";
-  cluster.evaluation.findings.push_back(finding);
-  const auto text = script();
-  CHECK(text.find("\n# --- Stale topic metadata, not fixed by this script") != std::string::npos);
-  CHECK(text.find("\n# acme/orders: 1 partition missing") != std::string::npos);
-  CHECK(text.find("\nrm -rf") == std::string::npos);
+  auto scaled = leftover(kTopic, "scaled-to-zero", 0);
+  auto pod = leftover(kTopic, "pod", 0);
+  scaled.mark_delete = pod.mark_delete = model::Position{3, 9};
+  pod.origin = model::Origin::kPerInstance;
+  cluster.topic(kTopic, {leftover(kTopic, "tied-a", 1), leftover(kTopic, "tied-b", 2), scaled, pod});
+  CHECK(names_of(cluster.plan()) == Names{"tied-a", "tied-b", "pod"});
+  CHECK(cluster.plan().frees().bytes == 300);
+  CHECK(contains(cluster.plan().skipped.at(0).reason, "--include frees-nothing"));
+  cluster.options.include = {OptIn::kFreesNothing};
+  CHECK(cluster.plan().removals.size() == 4);
 }
 
-TEST_CASE("untrusted text cannot inject lines into the script") {
+TEST_CASE("the last subscription of a topic with a producer is kept if it never acknowledged") {
   Cluster cluster;
-  const std::string evil = "x\nrm -rf /\r\nunsubscribe";
+  auto& topic = cluster.topic(kTopic, {leftover(kTopic, "history", 3)});
+  topic.publishers = 1;
+  topic.cursors[0].created_ms = 500;
+  CHECK(contains(cluster.plan().skipped.at(0).reason, "--include never-acknowledged"));
+  SECTION("no producer") { topic.publishers = 0; }
+  SECTION("acknowledged since the load") { topic.cursors[0].mark_delete_advanced_ms = 600; }
+  SECTION("older than its ledger") { topic.cursors[0].created_ms = -86400000; }
+  SECTION("generated name") { cluster.evaluation.cursors[0].origin = model::Origin::kPerInstance; }
+  SECTION("included") { cluster.options.include = {OptIn::kNeverAcknowledged}; }
+  SECTION("another subscription stays") {
+    topic.cursors.emplace_back().name = "live";
+    topic.cursors.back().mark_delete = model::Position{4, -1};
+  }
+  CHECK(names_of(cluster.plan()) == Names{"history"});
+}
+
+TEST_CASE("a missing replicated flag is not trusted after a geo-replicated topic was unloaded") {
+  Cluster cluster;
+  auto& topic = cluster.topic(kTopic, {leftover(kTopic, "billing", 3)});
+  cluster.snapshot.namespaces["acme/orders"].replication_clusters = {"east", "west"};
+  topic.loaded = model::Loaded::kNo;
+  CHECK(contains(cluster.plan().skipped.at(0).reason, "--include replicated"));
+  topic.loaded = model::Loaded::kYes;
+  topic.epoch_started_ms = topic.cursors[0].stats_at_ms = 2000;
+  topic.cursors[0].created_ms = 1000;
+  CHECK(cluster.plan().removals.empty());
+  SECTION("a consumer connected since the load") { topic.cursors[0].flow_ms = 3000; }
+  SECTION("created since the load") { topic.cursors[0].created_ms = 3000; }
+  SECTION("included") { cluster.options.include = {OptIn::kReplicated}; }
+  CHECK(names_of(cluster.plan()) == Names{"billing"});
+}
+
+TEST_CASE("common custom names of dead-letter topics are protected") {
+  for (const std::string name :
+       {"dead-letters", "ordersDeadLetter", "orders_dlq", "orders.DLT-partition-1", "dlq.orders"}) {
+    Cluster cluster;
+    const auto topic = "persistent://acme/orders/" + name;
+    cluster.topic(topic, {leftover(topic, "parked", 1)});
+    CHECK(contains(cluster.plan().skipped.at(0).reason, "--include dead-letter"));
+  }
+}
+
+TEST_CASE("including one kind does not override the other reasons to keep a subscription") {
+  Cluster cluster;
+  auto verdict = leftover(kTopic, "billing", 1);
+  verdict.silence = model::Silence{std::string(retention::kReplicatedReason), {}};
+  auto& topic = cluster.topic(kTopic, {verdict});
+  topic.cursors[0].replicated = true;
+  cluster.options.include = {OptIn::kReplicated};
+  CHECK(contains(plan_yaml(cluster.plan()), "Included on request: protected replicated"));
+  SECTION("shadow topic") { topic.shadow_source = "acme/orders/source"; }
+  SECTION("dead letters") { topic.dead_letter_producer = true; }
+  SECTION("property") { topic.cursors[0].properties["tidemark.keep"] = "true"; }
+  SECTION("silence") { cluster.options.silences = detect::Silences::compile({{"billing", {"audit", {}}}}).value(); }
+  SECTION("estimated age") { cluster.evaluation.cursors[0].age_estimated = true; }
+  CHECK(cluster.plan().removals.empty());
+}
+
+TEST_CASE("the plan says whether the broker deletes a topic that loses its last subscription") {
+  Cluster cluster;
+  cluster.topic(kTopic, {leftover(kTopic, "gone", 1)});
+  const auto says = [&](const char* text) { return contains(plan_yaml(cluster.plan()), text); };
+  CHECK(says("loses its last subscription. The broker may then delete"));
+  cluster.snapshot.defaults.delete_inactive_topics = true;
+  CHECK(says("will delete the topic"));
+  cluster.snapshot.namespaces["acme/orders"].delete_inactive_topics = false;
+  CHECK(says("will keep the topic"));
+  cluster.options.lookups[kTopic].delete_while_inactive = true;
+  CHECK(says("will delete the topic"));
+  cluster.snapshot.topic_policies[kTopic].retention = model::Retention{-1, -1};
+  cluster.options.include = {OptIn::kFreesNothing};
+  CHECK(says("will keep the topic"));
+  CHECK(says("retention: \"unlimited time, unlimited size (topic policy)\""));
+}
+
+TEST_CASE("data in tiered storage is reported separately") {
+  Cluster cluster;
+  auto& topic = cluster.topic(kTopic, {leftover(kTopic, "gone", 1)});
+  auto ledgers = topic.ledgers.list();
+  ledgers[0].offloaded = true;
+  topic.ledgers = model::Ledgers(ledgers);
+  const auto plan = cluster.plan();
+  CHECK(contains(plan_json(plan), R"("frees_bytes":300,"frees_bookie_bytes":200,"frees_offloaded_bytes":100)"));
+  CHECK(contains(plan_markdown(plan), "Deletes 100 B from tiered storage."));
+  CHECK(parse_plan(plan_yaml(plan), "plan").value().frees() == Freed{300, 100, true});
+}
+
+TEST_CASE("untrusted text cannot add lines to a plan, and names survive a round trip") {
+  Cluster cluster;
+  const std::string evil = "x\"\ninjected: [a](b) \\n\r\xC2\x85\xC2\xA0\xE2\x80\xA8\xEF\xBB\xBF\xC3\xA9 #";
   auto candidate = leftover(kTopic, evil, 1);
-  candidate.group = evil;
   candidate.owner = evil;
   auto kept = leftover(kTopic, evil + "2", 1);
+  kept.mark_delete = model::Position{3, 1};
   kept.silence = model::Silence{evil, std::nullopt};
   cluster.topic(kTopic, {candidate, kept});
-  cluster.snapshot.cluster = evil;
-  model::Finding finding;
-  finding.rule = "abandoned";
-  finding.topic = kTopic;
-  finding.cursor = evil;
+  cluster.snapshot.defaults.cluster = evil;
+  cluster.options.min_expiration = Duration{1};
+  auto& finding = cluster.evaluation.findings.emplace_back();
+  finding.rule = "stale_topic_metadata";
   finding.summary = evil;
-  cluster.evaluation.findings.push_back(finding);
-  for (const bool use_curl : {false, true}) {
-    ScriptOptions options;
-    options.use_curl = cluster.use_curl = use_curl;
-    options.url = "http://broker:8080";
-    const auto script = plan_script(cluster.plan(), options);
-    CHECK(script.find("\nrm -rf") == std::string::npos);
-    CHECK(script.find('\r') == std::string::npos);
-    CHECK(script.find("\nunsubscribe 'persistent://acme/orders/events' $'x\\nrm -rf /\\x0d\\nunsubscribe' 1:1 ") !=
-          std::string::npos);
+  const auto plan = cluster.plan();
+  CHECK(contains(plan_yaml(plan), "\n# Stale topic metadata, not fixed by this plan"));
+  for (const auto& text : {plan_yaml(plan), plan_markdown(plan)}) {
+    CHECK_FALSE(contains(text, "\ninjected"));
+    CHECK_FALSE(contains(text, "\r"));
   }
+  CHECK_FALSE(contains(plan_markdown(plan), "[a](b)"));
+  CHECK(names_of(parse_plan(plan_yaml(plan), "plan").value()) == Names{evil});
+}
+
+TEST_CASE("a plan that is cut off at any byte is rejected") {
+  Cluster cluster;
+  cluster.topic(kTopic, {leftover(kTopic, "gone", 1)});
+  const auto text = plan_yaml(cluster.plan());
+  REQUIRE(parse_plan(text, "plan").has_value());
+  for (std::size_t size = 0; size + 1 < text.size(); ++size)
+    CHECK(parse_plan(text.substr(0, size), "plan").has_error());
 }
 
 TEST_CASE("the recommended expiration time exceeds the longest observed pause") {
   Cluster cluster;
-  cluster.topic(kTopic, {leftover(kTopic, "gone", 1)});
-  auto plan = cluster.plan();
-  REQUIRE(plan.namespaces.size() == 1);
-  CHECK(plan.namespaces.at(0).name == "acme/orders");
-  CHECK(plan_script(plan, {}).find("-t 11520 'acme/orders'") != std::string::npos);
-  plan.namespaces.at(0).longest_pause = Duration{7LL * 86400000 + 1};  // 1.5 times this pause rounds up to 11 days
-  CHECK(plan_script(plan, {}).find("-t 15840 'acme/orders'") != std::string::npos);
+  const auto gone = leftover(kTopic, "gone", 1);
+  cluster.topic(kTopic, {gone});
+  cluster.options.min_expiration = std::chrono::days{8};
+  CHECK(contains(plan_yaml(cluster.plan()), "-t 11520 'acme/orders'"));
+  // 1.5 times this pause rounds up to 11 days.
+  cluster.evaluation.pauses.push_back({gone.topic, gone.cursor, Duration{7LL * 86400000 + 1}});
+  CHECK(contains(plan_yaml(cluster.plan()), "-t 15840 'acme/orders'"));
 }
 
 TEST_CASE("no expiration time is recommended for a namespace with silenced subscriptions") {
   Cluster cluster;
-  std::vector<model::CursorVerdict> cursors{leftover(kTopic, "gone", 1)};
-  for (const auto* name : {"yearly", "quarterly\nx", "monthly", "weekly"}) {
-    cursors.push_back(leftover(kTopic, name, 2));
-    cursors.back().silence = model::Silence{"read now and then", {}};
-  }
-  cluster.topic(kTopic, cursors);
-  for (const bool use_curl : {false, true}) {
-    ScriptOptions options;
-    options.use_curl = cluster.use_curl = use_curl;
-    const auto script = plan_script(cluster.plan(), options);
-    const auto advice = script.substr(script.find("# --- Prevention"));
-    CHECK(advice.find("set-subscription-expiration-time") == std::string::npos);
-    CHECK(advice.find("subscriptionExpirationTime'") == std::string::npos);
-    CHECK(advice.find("it would delete persistent://acme/orders/events [yearly] (read now and then)\n") !=
-          std::string::npos);
-    CHECK(advice.find("#   and 1 more\n") != std::string::npos);
-    CHECK(advice.find("\nx]") == std::string::npos);
-  }
+  auto yearly = leftover(kTopic, "yearly", 2);
+  yearly.mark_delete = model::Position{3, 1};
+  yearly.silence = model::Silence{"read now and then", {}};
+  cluster.topic(kTopic, {leftover(kTopic, "gone", 1), yearly});
+  cluster.options.min_expiration = std::chrono::days{8};
+  const auto text = plan_yaml(cluster.plan());
+  CHECK_FALSE(contains(text, "set-subscription-expiration-time"));
+  CHECK(contains(text, "it could delete persistent://acme/orders/events [yearly]\n"));
 }
 
 }  // namespace plan_test

@@ -62,8 +62,8 @@ TEST_CASE("expiration affects inactive subscriptions and those that resumed afte
   REQUIRE((result.deleted.size() == 2 && result.resumed.size() == 1 && result.expiring == 2));
   CHECK(result.deleted[0].subscription == "gone");
   CHECK(result.deleted[0].pause == Duration{30 * kDay});
-  CHECK(result.deleted[0].frees_bytes == 100);
-  CHECK(result.frees_bytes == 100);
+  CHECK(result.deleted[0].frees.bytes == 100);
+  CHECK(result.frees.bytes == 100);
   CHECK(result.resumed[0].subscription == "monthly");
   CHECK(result.resumed[0].pause == Duration{31 * kDay});
   CHECK((result.subscriptions == 4 && result.with_known_pauses == 2));
@@ -71,7 +71,7 @@ TEST_CASE("expiration affects inactive subscriptions and those that resumed afte
     const auto shorter = cluster.simulate(4);
     REQUIRE((shorter.deleted.size() == 3 && shorter.resumed.size() == 2 && shorter.expiring == 4));
     CHECK(shorter.resumed[0].subscription == "monthly");  // sorted by longest pause
-    CHECK(shorter.frees_bytes == 200);
+    CHECK(shorter.frees.bytes == 200);
   }
   SECTION("a pause equal to the expiration time does not expire") {
     CHECK(cluster.simulate(30).deleted.empty());
@@ -88,7 +88,7 @@ TEST_CASE("a subscription that resumed and is inactive again appears in both lis
     const auto result = cluster.simulate(days);
     REQUIRE((result.deleted.size() == 1 && result.expiring == 1));
     CHECK(result.deleted[0].pause == Duration{14 * kDay});
-    CHECK(result.frees_bytes == 200);
+    CHECK(result.frees.bytes == 200);
     CHECK(result.resumed.size() == (days == 2 ? 1 : 0));
     CHECK(result.inactive_again == result.resumed.size());
   }
@@ -111,7 +111,7 @@ TEST_CASE("a subscription whose longest pause is close to the expiration time is
   const auto result = cluster.simulate(8);
   REQUIRE(result.at_risk.size() == 1);
   CHECK(result.at_risk[0].pause == Duration{6 * kDay});
-  CHECK((result.expiring == 0 && result.frees_bytes == 0));
+  CHECK((result.expiring == 0 && result.frees.bytes == 0));
   CHECK(what_if_text(result).find("\nAt risk: ") != std::string::npos);
   CHECK(cluster.simulate(9).at_risk.empty());
   CHECK(cluster.simulate(5).at_risk.empty());  // listed as resumed instead
@@ -165,7 +165,7 @@ TEST_CASE("the what-if result is rendered as text and JSON") {
   CHECK(text.find('\x1b') == std::string::npos);
   const auto json = what_if_json(cluster.simulate(10));
   CHECK(json.starts_with(
-      R"({"expire_seconds":864000,"subscriptions":2,"would_go":2,"away_again":1,"silenced":0,"with_rhythm":1,"frees_bytes":200,"all_told":true,"hurt":[{"topic":"persistent://acme/orders/events","cursor":"monthly","state":"idle","pause_seconds":2678400,)"));
+      R"({"expire_seconds":864000,"subscriptions":2,"would_go":2,"away_again":1,"silenced":0,"with_rhythm":1,"frees_bytes":200,"frees_bookie_bytes":200,"frees_offloaded_bytes":0,"all_told":true,"hurt":[{"topic":"persistent://acme/orders/events","cursor":"monthly","state":"idle","pause_seconds":2678400,)"));
 }
 
 }  // namespace what_if_test

@@ -1,0 +1,189 @@
+// tidemark-cleanup applies a plan. It is a separate program so that tidemark itself never changes a cluster.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <atomic>
+#include <cerrno>
+#include <chrono>
+#include <csignal>
+#include <exception>
+#include <filesystem>
+#include <fstream>
+#include <iostream>
+#include <optional>
+#include <sstream>
+#include <system_error>
+#include <thread>
+
+#include "base/log.h"
+#include "base/units.h"
+#include "cleanup/apply/executor.h"
+#include "cleanup/plan_formats.h"
+#include "daemon/cli/admin_session.h"
+#include "daemon/monitor/from_settings.h"
+#include "daemon/parser/command_line.h"
+#include "formats/text/escape.h"
+
+namespace tidemark::daemon {
+namespace {
+
+using SteadyClock = std::chrono::steady_clock;
+
+constexpr int kIncomplete = 1;  // exit code: a check or removal failed, or the run stopped early
+
+std::atomic<bool> interrupted{false};
+
+// The first signal lets the current removal and its audit entry finish. The second one ends the process.
+void on_signal(int number) {
+  interrupted = true;
+  static_cast<void>(std::signal(number, SIG_DFL));
+}
+
+// Returns false if the user has interrupted the run.
+bool sleep_until(SteadyClock::time_point end) {
+  while (!interrupted && SteadyClock::now() < end)
+    std::this_thread::sleep_until(std::min(end, SteadyClock::now() + Duration{100}));
+  return !interrupted;
+}
+
+Result<cleanup::Plan> load_plan(const CleanupArguments& arguments) {
+  const auto max_age = parse_duration(arguments.max_age);
+  if (!max_age) return max_age.error().at("--max-age");
+  const std::ifstream file(arguments.plan);
+  if (!file) return Error{Errc::kIo, arguments.plan + ": cannot be read: " + std::generic_category().message(errno)};
+  std::ostringstream text;
+  text << file.rdbuf();
+  auto plan = cleanup::parse_plan(text.str(), arguments.plan);
+  if (!plan) return plan;
+  const Duration age{SystemClock{}.now() - plan->created_ms};
+  if (age > *max_age) {
+    return Error{Errc::kConfig,
+                 fmt::format("{}: the plan is {} old, and the limit is {}. Write a new plan, or raise --max-age.",
+                             arguments.plan, format_duration(age), format_duration(*max_age))};
+  }
+  if (age < -std::chrono::hours{1})
+    return Error{Errc::kConfig,
+                 arguments.plan + ": 'created' is in the future. Check this machine's clock, or write a new plan."};
+  return plan;
+}
+
+// Uses the plan's URL only if no option names a cluster, so that configured credentials go only to the configured URL.
+Result<settings::Settings> settings_for(ConfigArguments common, const cleanup::Plan& plan) {
+  if (common.url.empty() && common.config.empty() && common.credentials.client_conf.empty()) {
+    if (plan.url.empty()) return Error{Errc::kConfig, "the plan has no URL. Pass --url or --config."};
+    common.url = plan.url;
+  }
+  return load_settings(common);
+}
+
+bool confirmed(const cleanup::Plan& plan) {
+  std::cerr << "Remove " << counted(plan.removals.size(), "subscription")
+            << "? Unread messages cannot be recovered. Type 'yes' to continue: " << std::flush;
+  std::string answer;
+  if (!std::getline(std::cin, answer)) std::cerr << "\n";
+  return answer == "yes";
+}
+
+void report_storage(cleanup::StorageMeter& storage, cleanup::ClusterReader& cluster, Duration wait) {
+  const auto start = SteadyClock::now();
+  for (Duration pause{100}; !storage.measure(cluster); pause *= 2) {
+    const auto left = wait - std::chrono::duration_cast<Duration>(SteadyClock::now() - start);
+    if (left.count() <= 0 || !sleep_until(SteadyClock::now() + std::min(pause, left))) break;
+  }
+  const auto predicted = storage.predicted();
+  const auto freed = storage.freed();
+  std::cout << fmt::format("Predicted: {} bytes, {}\nFreed:     {} bytes, {}\n", predicted.bytes, to_text(predicted),
+                           freed.bytes, to_text(freed));
+  if (freed.bytes < predicted.bytes)
+    std::cout
+        << "More can follow within minutes, once the brokers have persisted the other subscriptions' positions.\n";
+  if (freed.bytes > 0)
+    std::cout << "Sizes count one replica. Bookies release the disk space during garbage collection.\n";
+}
+
+int execute_and_report(const CleanupArguments& arguments, const cleanup::Plan& plan, cleanup::ClusterReader& cluster,
+                       cleanup::ExecuteOptions options, Duration wait) {
+  for (const int number : {SIGINT, SIGTERM, SIGHUP, SIGPIPE}) {
+    if (std::signal(number, on_signal) == SIG_IGN) static_cast<void>(std::signal(number, SIG_IGN));  // as under nohup
+  }
+  const auto interval =
+      std::chrono::duration_cast<SteadyClock::duration>(std::chrono::duration<double>(1 / arguments.rate));
+  options.wait_for_turn = [interval, next = SteadyClock::now()]() mutable {
+    const bool proceed = sleep_until(next);
+    next = SteadyClock::now() + interval;
+    return proceed;
+  };
+  auto summary = cleanup::execute(plan, cluster, options, std::cout);
+  std::cout << fmt::format("\n{} of {} {}, {} skipped, {} already gone, {} failed", summary.removed,
+                           plan.removals.size(), arguments.apply ? "removed" : "to be removed", summary.skipped,
+                           summary.gone, summary.failed)
+            << std::endl;
+  if (arguments.apply) {
+    report_storage(summary.storage, cluster, wait);
+  } else {
+    std::cout << "Would free " << to_text(summary.storage.predicted())
+              << ".\nDry run: nothing was changed. Add --apply to remove the subscriptions.\n";
+  }
+  if (summary.stopped)
+    std::cerr << "tidemark-cleanup: " << summary.stopped->text() << "\nRun the command again to continue.\n";
+  return summary.stopped || summary.failed > 0 ? kIncomplete : static_cast<int>(kClean);
+}
+
+// Returns the exit code, or an error that stopped the program before any change.
+Result<int> run_cleanup(const CleanupArguments& arguments) {
+  if (!(arguments.rate >= 0.001)) return Error{Errc::kConfig, "--rate: must be at least 0.001"};  // also rejects NaN
+  const auto wait = parse_duration(arguments.wait);
+  if (!wait) return wait.error().at("--wait");
+  const auto plan = load_plan(arguments);
+  if (!plan) return plan.error();
+  const auto settings = settings_for(arguments.common, *plan);
+  if (!settings) return settings.error();
+  log::set_level(settings->log.level);
+  const auto target = chosen_cluster(*settings, arguments.common);
+  if (!target) return target.error();
+  const auto silences = detect::Silences::compile(thresholds_of(*settings).silences);
+  if (!silences) return silences.error();
+  const auto created = AdminSession::create(*settings, *target);
+  if (!created) return created.error();
+  auto& session = **created;
+  cleanup::ClusterReader cluster(session);
+  if (const auto connected = cluster.connect(*plan); !connected)
+    return Error{connected.error().code(), formats::escape_unprintable(connected.error().text())};
+
+  std::cout << fmt::format("Plan for {}: remove {} and free {}.", session.url(),
+                           counted(plan->removals.size(), "subscription"), to_text(plan->frees()))
+            << std::endl;
+  for (const auto kind : plan->include)
+    std::cout << "The plan includes the protected kind " << name_of(kind) << "." << std::endl;
+  std::optional<cleanup::WriteAccess> access;
+  if (arguments.apply && !plan->removals.empty()) {
+    const auto path = arguments.audit_log.empty() ? arguments.plan + ".audit.jsonl" : arguments.audit_log;
+    if (std::error_code ignored; std::filesystem::equivalent(path, arguments.plan, ignored))
+      return Error{Errc::kConfig, "--audit-log: " + path + " is the plan. Choose another file."};
+    auto audit = cleanup::AuditLog::open(path, session.url());
+    if (!audit) return audit.error();
+    std::cout << "Audit log: " << path << std::endl;
+    if (!arguments.yes && !confirmed(*plan))
+      return Error{Errc::kConfig, "not confirmed, so nothing was changed. Pass --yes to run without a prompt."};
+    access = cleanup::WriteAccess{
+        [&session](const std::string& resource) { return session.send(http::Method::kDelete, resource); },
+        std::move(*audit)};
+  }
+  return execute_and_report(arguments, *plan, cluster, {*silences, access ? &*access : nullptr, {}}, *wait);
+}
+
+}  // namespace
+}  // namespace tidemark::daemon
+
+int main(int argc, char** argv) try {
+  namespace program = tidemark::daemon;
+  program::CleanupArguments arguments;
+  if (const auto status = program::parse_cleanup_command_line(argc, argv, arguments)) return *status;
+  const auto status = program::run_cleanup(arguments);
+  if (status) return *status;
+  std::cerr << "tidemark-cleanup: " << status.error().text() << std::endl;
+  return program::exit_code_of(status.error());
+} catch (const std::exception& error) {
+  std::cerr << "tidemark-cleanup: internal error: " << error.what() << std::endl;
+  return tidemark::daemon::kIncomplete;
+}

@@ -1,0 +1,36 @@
+#pragma once
+
+#include <boost/asio/io_context.hpp>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "base/result.h"
+#include "cleanup/admin_api.h"
+#include "collect/fetch.h"
+#include "http/client/client.h"
+#include "settings/settings.h"
+
+namespace tidemark::daemon {
+
+// Sends blocking requests to the cluster's URL, with the same client, credentials and redirect rules as a scan. The URL
+// may be a broker, a load balancer or a proxy. Not thread-safe.
+class AdminSession final : public cleanup::AdminApi {
+ public:
+  // Returns kConfig if the URL or a TLS file is invalid. Sends no request.
+  static Result<std::unique_ptr<AdminSession>> create(const settings::Settings& settings,
+                                                      const settings::Cluster& cluster);
+
+  cleanup::Reply get(const std::string& path) override { return send(http::Method::kGet, path); }
+  cleanup::Reply send(http::Method method, const std::string& path);
+
+  std::string url() const { return seed_.url(); }
+
+ private:
+  boost::asio::io_context io_{1};
+  urls::Origin seed_;
+  std::unique_ptr<http::Client> client_;
+  std::optional<collect::Fetcher> fetcher_;
+};
+
+}  // namespace tidemark::daemon

@@ -1,0 +1,75 @@
+#include "cleanup/advice.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+
+#include "base/units.h"
+#include "model/policies.h"
+#include "report/logical.h"
+#include "retention/protection.h"
+
+namespace tidemark::cleanup {
+namespace {
+
+struct NamespaceUsage {
+  Duration longest_pause{0};  // longest inactivity after which a consumer returned
+  std::string kept;           // describes one subscription that must not expire
+};
+
+// Returns the larger of `minimum` and 1.5 times the longest pause, rounded up to whole days.
+std::chrono::minutes advised_expiration(Duration longest_pause, Duration minimum) {
+  return std::chrono::ceil<std::chrono::days>(std::max({minimum, longest_pause * 3 / 2, Duration{1}}));
+}
+
+std::string current_expiration(const model::Snapshot& snapshot, std::string_view name) {
+  const auto ns = snapshot.namespaces.find(std::string(name));
+  if (ns == snapshot.namespaces.end()) return "unknown";
+  const auto minutes = model::expiration_minutes_of(snapshot, ns->second).value;
+  if (!minutes) return "unknown";
+  return *minutes > 0 ? counted(*minutes, "minute") : "off";
+}
+
+}  // namespace
+
+std::vector<std::string> expiration_advice(const Plan& plan, const model::Snapshot& snapshot,
+                                           const model::Evaluation& evaluation, Duration minimum) {
+  if (plan.removals.empty()) return {};
+  std::map<std::string_view, NamespaceUsage> usage;
+  for (const auto& removal : plan.removals) usage.try_emplace(report::location_of(removal.topic).ns);
+  for (const auto& pause : evaluation.pauses) {
+    const auto ns = usage.find(report::location_of(pause.topic).ns);
+    if (ns != usage.end()) ns->second.longest_pause = std::max(ns->second.longest_pause, pause.longest);
+  }
+  const auto keep = [&](std::string_view topic, std::string_view subscription, std::string_view reason) {
+    if (reason.starts_with(retention::kReplicatedReason)) return;  // replicated subscriptions never expire
+    const auto ns = usage.find(report::location_of(topic).ns);
+    if (ns != usage.end() && ns->second.kept.empty()) ns->second.kept = fmt::format("{} [{}]", topic, subscription);
+  };
+  for (const auto& verdict : evaluation.cursors) {
+    if (verdict.kind == model::CursorKind::kSubscription && verdict.silence)
+      keep(verdict.topic, verdict.cursor, verdict.silence->reason);
+  }
+  for (const auto& skipped : plan.skipped) keep(skipped.topic, skipped.subscription, skipped.reason);
+
+  const retention::Protections protections(snapshot);
+  std::vector<std::string> lines{
+      "A subscription expiration time prevents new leaks. Preview it with `tidemark plan --what-if expire=TIME`."};
+  for (const auto& [name, ns] : usage) {
+    lines.push_back(fmt::format("{}: expiration is {}", name, current_expiration(snapshot, name)));
+    if (ns.longest_pause.count() > 0)
+      lines.back() += "; the longest pause before a consumer returned was " + format_duration(ns.longest_pause);
+    if (!ns.kept.empty() || protections.expiration_is_unsafe(name)) {
+      lines.push_back("  Do not set an expiration time: it could delete " +
+                      (ns.kept.empty() ? "protected subscriptions" : ns.kept));
+    } else if (name.find('\'') == std::string_view::npos) {
+      lines.push_back(fmt::format("  pulsar-admin namespaces set-subscription-expiration-time -t {} '{}'",
+                                  advised_expiration(ns.longest_pause, minimum).count(), name));
+    }
+  }
+  return lines;
+}
+
+}  // namespace tidemark::cleanup

@@ -1,0 +1,92 @@
+#include "cleanup/apply/cluster_reader.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "pulsar/cluster_responses.h"
+#include "pulsar/paths.h"
+#include "report/logical.h"
+
+namespace tidemark::cleanup {
+
+Result<void> ClusterReader::connect(const Plan& plan) {
+  // Every role may list the clusters, so this tests the URL and the credentials. The list includes replication peers,
+  // and therefore does not identify the cluster.
+  if (const auto clusters = api_.read(pulsar::clusters_path(), pulsar::decode_string_list); !clusters)
+    return clusters.error();
+  if (const auto version = api_.get(pulsar::version_path()); version.ok())
+    settings_.version = pulsar::decode_version(version.body);
+  if (auto defaults = api_.read(pulsar::runtime_configuration_path(), pulsar::decode_runtime_configuration))
+    settings_.defaults = std::move(*defaults);
+  const auto& name = settings_.defaults.cluster;
+  const bool names_known = !name.empty() && !plan.cluster.empty();
+  if (names_known && name != plan.cluster) {
+    return Error{
+        Errc::kConfig,
+        fmt::format(
+            "the plan was written for cluster '{}', but this is cluster '{}'. Pass the right --url or --config.",
+            plan.cluster, name)};
+  }
+  return compare_topics(plan, names_known);
+}
+
+// A tenant admin cannot read the cluster name, and unrelated clusters often share a default name. One topic with the
+// same creation time, to the millisecond, identifies the cluster in both cases.
+Result<void> ClusterReader::compare_topics(const Plan& plan, bool name_matches) {
+  std::set<std::string_view> seen;
+  std::optional<Error> doubt;
+  int failures = 0;
+  for (const auto& removal : plan.removals) {
+    const auto& cursor = removal.cursors.front();
+    if (!seen.insert(cursor.topic).second) continue;
+    if (!cursor.topic_created_ms) {
+      if (!name_matches)
+        doubt = Error{Errc::kConfig,
+                      "cannot verify that the plan was written for this cluster. Write and apply it with super-user "
+                      "credentials."};
+      continue;
+    }
+    const auto stored = metadata(cursor.topic);
+    if (!stored) {
+      constexpr int kMaxFailures = 3;  // one damaged topic must not block the plan
+      doubt = stored.error();
+      if (++failures == kMaxFailures) break;
+    }
+    if (!stored || !*stored) continue;
+    if ((*stored)->created_ms == cursor.topic_created_ms) return {};
+    doubt = Error{Errc::kConfig,
+                  "the plan was written for another cluster: " + cursor.topic +
+                      " has a different creation time here. Pass the right --url or --config, or write a new plan."};
+  }
+  if (doubt) return *doubt;
+  return {};
+}
+
+Result<std::optional<pulsar::InternalInfo>> ClusterReader::metadata(const std::string& topic) {
+  const std::optional<pulsar::InternalInfo> absent;
+  const std::string ns(report::location_of(topic).ns);
+  // On Pulsar 4, internal-info loads a whole bundle unless __change_events is loaded first (see
+  // inventory::NamespaceLoads). This request loads all its partitions, and fails harmlessly if it does not exist.
+  if (prepared_namespaces_.insert(ns).second)
+    api_.get(pulsar::topic_resource_path("persistent://" + ns + "/__change_events", "subscriptions"));
+  const auto reply = api_.get(pulsar::internal_info_path(topic));
+  if (reply.ok()) {
+    auto info = pulsar::decode_internal_info(reply.body);
+    if (!info) return info.error();
+    return std::optional(std::move(*info));
+  }
+  if (reply.status == 404) return absent;
+  if (reply.status != 500) return reply.error;
+  // Brokers also respond with HTTP 500 for a topic that does not exist. The topic list tells the two cases apart.
+  const auto cached = topics_by_namespace_.find(ns);
+  if (cached == topics_by_namespace_.end() || cached->second.contains(topic)) {
+    const auto listed = api_.read(pulsar::topics_path(ns), pulsar::decode_string_list);
+    if (!listed) return listed.error();
+    topics_by_namespace_[ns] = std::set<std::string>(listed->begin(), listed->end());
+  }
+  if (topics_by_namespace_[ns].contains(topic)) return reply.error;
+  return absent;
+}
+
+}  // namespace tidemark::cleanup

@@ -1,0 +1,42 @@
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "base/result.h"
+#include "cleanup/admin_api.h"
+#include "cleanup/plan.h"
+#include "model/snapshot.h"
+#include "pulsar/internal_info.h"
+
+namespace tidemark::cleanup {
+
+// Reads the cluster's settings and stored topic metadata. It requests no topic statistics. Not thread-safe.
+class ClusterReader {
+ public:
+  // `api` must outlive the reader.
+  explicit ClusterReader(AdminApi& api) : api_(api) {}
+
+  // Reads the broker settings and checks that `plan` was written for this cluster. Returns kConfig if it was not, or
+  // if that cannot be verified. Call it before the other functions.
+  Result<void> connect(const Plan& plan);
+
+  // Returns the topic's internal-info, or nullopt if the topic does not exist.
+  Result<std::optional<pulsar::InternalInfo>> metadata(const std::string& topic);
+
+  // A snapshot without topics that holds the broker's version and settings, as far as the credentials can read them.
+  const model::Snapshot& settings() const { return settings_; }
+  AdminApi& api() const { return api_; }
+
+ private:
+  Result<void> compare_topics(const Plan& plan, bool name_matches);
+
+  AdminApi& api_;
+  model::Snapshot settings_;
+  std::set<std::string> prepared_namespaces_;
+  std::map<std::string, std::set<std::string>> topics_by_namespace_;
+};
+
+}  // namespace tidemark::cleanup

@@ -1,0 +1,45 @@
+#pragma once
+// Applies a cleanup plan, one request at a time. Only tidemark-cleanup uses this code.
+
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <ostream>
+#include <string>
+
+#include "cleanup/apply/audit_log.h"
+#include "cleanup/apply/cluster_reader.h"
+#include "cleanup/apply/storage_meter.h"
+#include "cleanup/plan.h"
+#include "detect/naming/silences.h"
+
+namespace tidemark::cleanup {
+
+// The means to change the cluster. A dry run does not have them.
+struct WriteAccess {
+  std::function<Reply(const std::string& path)> send_delete;
+  AuditLog audit;
+};
+
+struct ExecuteOptions {
+  detect::Silences silences;
+  WriteAccess* write = nullptr;  // null for a dry run
+  // Blocks until the rate limit allows the next removal. Returns false if the user has interrupted the run.
+  std::function<bool()> wait_for_turn;
+};
+
+// Counts are subscriptions, not partitions. In a dry run, `removed` counts those that would be removed.
+struct ExecuteSummary {
+  std::size_t removed = 0;
+  std::size_t skipped = 0;
+  std::size_t gone = 0;
+  std::size_t failed = 0;
+  StorageMeter storage;
+  std::optional<Error> stopped;  // why the run ended early
+};
+
+// Checks each subscription again and removes it, and writes one line per subscription to `progress`. `cluster` must be
+// connected. Stops early on an interrupt, if the audit log cannot be written, or if ten topics in a row fail.
+ExecuteSummary execute(const Plan& plan, ClusterReader& cluster, const ExecuteOptions& options, std::ostream& progress);
+
+}  // namespace tidemark::cleanup

@@ -1,0 +1,74 @@
+#include "cleanup/apply/storage_meter.h"
+
+#include <algorithm>
+
+#include "model/lookup.h"
+#include "retention/view.h"
+
+namespace tidemark::cleanup {
+namespace {
+
+// Returns the closed ledgers that no cursor needs once `subscription` is removed, and that it needed before.
+std::vector<model::Ledger> released_ledgers(const model::Snapshot& snapshot, const model::TopicView& view,
+                                            const std::string& subscription) {
+  retention::Topic topic;
+  topic.behavior = retention::trim_behavior_of(snapshot.version);
+  std::vector<std::size_t> cursor_of;
+  if (!retention::fill_topic(snapshot, view, topic, cursor_of)) return {};
+  const auto own =
+      std::ranges::find_if(cursor_of, [&](auto index) { return view.cursors[index].name == subscription; });
+  const auto from = retention::slowest_bound(topic);
+  const auto to = retention::bound_without(topic, {static_cast<std::size_t>(own - cursor_of.begin())});
+  auto ledgers = view.ledgers.list();
+  ledgers.pop_back();
+  std::erase_if(ledgers, [&](const auto& ledger) { return ledger.id < from || ledger.id >= to; });
+  return ledgers;
+}
+
+}  // namespace
+
+Freed StorageMeter::add(const model::Snapshot& before, const PlannedCursor& planned, const std::string& subscription) {
+  auto& topic = topics_[planned.topic];
+  const auto& view = *model::find_topic(before, planned.topic);
+  // In a dry run, the subscriptions of earlier calls still exist.
+  std::erase_if(topic.removed, [&](const auto& name) { return model::find_cursor(view, name) == nullptr; });
+  topic.removed.push_back(subscription);
+  auto frees = freed_in_order(before, planned.topic, {topic.removed.begin(), topic.removed.end()}).back();
+  if (!frees.known) frees = planned.frees;
+  topic.predicted += frees;
+  for (const auto& ledger : released_ledgers(before, view, subscription)) topic.released[ledger.id] = ledger;
+  return frees;
+}
+
+bool StorageMeter::measure(ClusterReader& cluster) {
+  bool complete = true;
+  for (auto& [name, topic] : topics_) {
+    if (topic.released.empty()) continue;
+    const auto stored = cluster.metadata(name);
+    topic.freed = stored ? Freed{} : kUnknownSize;
+    if (stored) {
+      const auto remaining = *stored ? model::Ledgers((*stored)->ledgers) : model::Ledgers();
+      for (const auto& [id, ledger] : topic.released) {
+        const auto bytes = ledger.bytes.value_or(0);
+        if (remaining.find(id) == nullptr) topic.freed += {bytes, ledger.offloaded ? bytes : 0, true};
+      }
+    }
+    if (topic.freed.bytes >= topic.predicted.bytes) topic.released.clear();
+    complete = complete && topic.released.empty();
+  }
+  return complete;
+}
+
+Freed StorageMeter::predicted() const {
+  Freed total;
+  for (const auto& [name, topic] : topics_) total += topic.predicted;
+  return total;
+}
+
+Freed StorageMeter::freed() const {
+  Freed total;
+  for (const auto& [name, topic] : topics_) total += topic.freed;
+  return total;
+}
+
+}  // namespace tidemark::cleanup

@@ -1,0 +1,171 @@
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <string_view>
+#include <vector>
+
+#include "base/units.h"
+#include "cleanup/plan_formats.h"
+#include "formats/json/json_writer.h"
+#include "formats/text/escape.h"
+#include "model/names.h"
+
+namespace tidemark::cleanup {
+namespace {
+
+std::string with_backslashes(std::string_view text, std::string_view special) {
+  std::string out;
+  for (const char c : text) {
+    if (special.find(c) != std::string_view::npos) out += '\\';
+    out += c;
+  }
+  return out;
+}
+
+// Returns a double-quoted YAML string. Unlike yaml-cpp's emitter, this also escapes invisible and bidirectional
+// characters, which could make a reviewer misread a name.
+std::string yaml_string(std::string_view text) {
+  return '"' + with_backslashes(formats::escape_name(text), "\"") + '"';
+}
+
+std::string markdown_text(std::string_view text) {
+  return with_backslashes(formats::escape_name(text), "\\`*_[]<>&~|#$");
+}
+
+std::string yaml_fields(const PlannedCursor& cursor, std::string_view separator) {
+  std::vector<std::string> fields{"position: " + yaml_string(model::to_string(cursor.mark_delete)),
+                                  "frees_bytes: " + (cursor.frees.known ? std::to_string(cursor.frees.bytes) : "null")};
+  if (cursor.frees.offloaded_bytes > 0) {
+    fields.push_back(fmt::format("frees_bookie_bytes: {}", cursor.frees.bytes - cursor.frees.offloaded_bytes));
+    fields.push_back(fmt::format("frees_offloaded_bytes: {}", cursor.frees.offloaded_bytes));
+  }
+  if (cursor.topic_created_ms)
+    fields.push_back("topic_created: " + yaml_string(format_iso8601(*cursor.topic_created_ms)));
+  if (cursor.unloaded) fields.emplace_back("unloaded: true");
+  if (cursor.moved_by_ttl) fields.emplace_back("moved_by_ttl: true");
+  return fmt::format("{}", fmt::join(fields, separator));
+}
+
+std::string yaml_entry(const PlannedRemoval& removal) {
+  auto text = "  - topic: " + yaml_string(removal.topic) + "\n";
+  const auto add = [&](std::string_view key, std::string_view value) {
+    text += fmt::format("    {}: {}\n", key, value);
+  };
+  add("subscription", yaml_string(removal.subscription));
+  add("owner", removal.owner.empty() ? "null" : yaml_string(removal.owner));
+  add("origin", model::name_of(removal.origin));
+  add("evidence", yaml_string(removal.evidence));
+  add("inactive_since", yaml_string(format_iso8601(removal.inactive_since_ms)));
+  if (!removal.retention.empty()) add("retention", yaml_string(removal.retention));
+  std::string partitions;
+  for (const auto& cursor : removal.cursors) {
+    if (cursor.topic == removal.topic) {
+      text += "    " + yaml_fields(cursor, "\n    ") + "\n";
+    } else {
+      partitions += fmt::format("      - {{partition: {}, {}}}\n", cursor.topic.substr(cursor.topic.rfind('-') + 1),
+                                yaml_fields(cursor, ", "));
+    }
+  }
+  if (!partitions.empty()) text += "    partitions:\n" + partitions;
+  if (!removal.warnings.empty()) text += "    warnings:\n";
+  for (const auto& warning : removal.warnings) text += "      - " + yaml_string(warning) + "\n";
+  return text + "\n";
+}
+
+void write_json_entry(formats::JsonWriter& json, const PlannedRemoval& removal, const PlannedCursor& cursor) {
+  const auto or_null = [](const std::string& text) { return text.empty() ? std::nullopt : std::optional(text); };
+  json.begin_object();
+  json.member("topic", cursor.topic);
+  json.member("subscription", removal.subscription);
+  json.member("state", model::name_of(cursor.state));
+  json.member("owner", or_null(removal.owner));
+  json.member("group", removal.group);
+  json.member("mark_delete", model::to_string(cursor.mark_delete));
+  json.member("pinned_bytes", cursor.pinned_bytes);
+  write_members(json, cursor.frees);
+  json.member("retention", or_null(removal.retention));
+  json.member("last_subscription", cursor.last_subscription);
+  json.member("topic_deleted", cursor.topic_deleted);
+  json.member("reason", cursor.evidence);
+  json.end_object();
+}
+
+}  // namespace
+
+std::string plan_yaml(const Plan& plan) {
+  std::vector<std::string_view> included;
+  for (const auto kind : plan.include) included.push_back(name_of(kind));
+  auto text = fmt::format(R"(# Removes {} and frees {}. A removal cannot be undone.
+# Delete the entry of every subscription that must stay, then run:
+#   tidemark-cleanup FILE           dry run
+#   tidemark-cleanup FILE --apply   remove the subscriptions
+tidemark_plan: 1
+created: "{}"
+cluster: {}
+url: {}
+include: [{}]
+
+remove:{}
+)",
+                          counted(plan.removals.size(), "subscription"), to_text(plan.frees()),
+                          format_iso8601(plan.created_ms), yaml_string(plan.cluster), yaml_string(plan.url),
+                          fmt::join(included, ", "), plan.removals.empty() ? " []" : "");
+  for (const auto& removal : plan.removals) text += yaml_entry(removal);
+  text += plan.skipped.empty() ? "skipped: []\n" : "skipped:\n";
+  for (const auto& entry : plan.skipped) {
+    text += fmt::format("  - topic: {}\n    subscription: {}\n    reason: {}\n", yaml_string(entry.topic),
+                        yaml_string(entry.subscription), yaml_string(entry.reason));
+  }
+  text += "\n";
+  for (const auto& line : plan.advice) text += "# " + formats::escape_unprintable(line) + "\n";
+  return text + "end_of_plan: true\n";
+}
+
+std::string plan_json(const Plan& plan) {
+  formats::JsonWriter json;
+  json.begin_object();
+  json.key("remove");
+  json.begin_array();
+  for (const auto& removal : plan.removals) {
+    for (const auto& cursor : removal.cursors) write_json_entry(json, removal, cursor);
+  }
+  json.end_array();
+  json.key("skipped");
+  json.begin_array();
+  for (const auto& skipped : plan.skipped) {
+    json.begin_object();
+    json.member("topic", skipped.topic);
+    json.member("subscription", skipped.subscription);
+    json.member("reason", skipped.reason);
+    json.end_object();
+  }
+  json.end_array();
+  json.end_object();
+  return json.take();
+}
+
+std::string plan_markdown(const Plan& plan) {
+  auto text = fmt::format(
+      "# Subscription cleanup: {}\n\nThe plan of {} removes {} and frees {}.\n"
+      "**Unread messages cannot be recovered.** Please tick each subscription that your team no longer needs.\n",
+      markdown_text(plan.cluster.empty() ? plan.url : plan.cluster), format_iso8601(plan.created_ms).substr(0, 10),
+      counted(plan.removals.size(), "subscription"), to_text(plan.frees()));
+  const std::string* owner = nullptr;
+  for (const auto& removal : plan.removals) {
+    if (owner == nullptr || *owner != removal.owner) {
+      owner = &removal.owner;
+      text += fmt::format("\n## {}\n\n", owner->empty() ? "No known owner" : markdown_text(*owner));
+    }
+    text += fmt::format("- [ ] **{}** on {}\n  - {} Frees {}.\n", markdown_text(removal.subscription),
+                        markdown_text(removal.topic), markdown_text(removal.evidence), to_text(removal.frees()));
+    if (!removal.retention.empty()) text += "  - Retention: " + removal.retention + ".\n";
+    for (const auto& warning : removal.warnings) text += "  - **Warning:** " + markdown_text(warning) + "\n";
+  }
+  if (!plan.skipped.empty()) text += "\n## Skipped\n\n| Topic | Subscription | Reason |\n|---|---|---|\n";
+  for (const auto& entry : plan.skipped)
+    text += fmt::format("| {} | {} | {} |\n", markdown_text(entry.topic), markdown_text(entry.subscription),
+                        markdown_text(entry.reason));
+  return text;
+}
+
+}  // namespace tidemark::cleanup

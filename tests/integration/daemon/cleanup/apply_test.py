@@ -1,0 +1,313 @@
+"""Applies plans to a fake broker with tidemark-cleanup."""
+import json
+import re
+import signal
+import subprocess
+import time
+
+import pytest
+import yaml
+
+from support.fake_broker import DAY, TOPOLOGY, Broker, Subscription, Topic, iso, topic_name, topic_path
+from support.program import CLEANUP_BINARY, FAST, options, run, run_cleanup
+from support.waiting import TIMEOUT, wait_until
+
+HOSTILE = ["two words", "two\nlines", "a+b", "50%off", "a%2Fb", "team/a", "back\\slash", "\u00e9t\u00e9 \u6f6e", "*", "~", "null", "p?force=true#s",
+           "rtl\u202emark", "-f", ".", "..", " blank ", '" quoted "']
+STATISTICS = ".*/(stats|internalStats|entry/.*)"
+
+
+def abandoned(name, backlog=120):
+    return Subscription(name, backlog=backlog, idle_days=30)
+
+
+def partitions(count):
+    return [Topic(f"parts-partition-{i}", abandoned("gone")) for i in range(count)]
+
+
+class Cleanup:
+    """A plan file for a fake broker."""
+
+    def __init__(self, broker, folder):
+        self.broker, self.file, self.log = broker, folder / "plan.yaml", folder / "plan.yaml.audit.jsonl"
+
+    def plan(self, *topics, arguments=()):
+        self.broker.topics = list(topics) or self.broker.topics
+        result = run("plan", self.broker.url, "--out", self.file, *options(FAST), *arguments)
+        assert result.code == 0, result
+        self.broker.requests.clear()
+        return yaml.safe_load(self.file.read_text())
+
+    def edit(self, pattern, replacement):
+        text, count = re.subn(pattern, replacement, self.file.read_text(), count=1)
+        assert count == 1
+        self.file.write_text(text)
+
+    def run(self, *arguments, **keywords):
+        return run_cleanup(self.file, "--rate", "1000", "--wait", "0s", *arguments, **keywords)
+
+    def apply(self, *arguments, removed=0, skipped=0, gone=0, failed=0):
+        result = self.run("--apply", "--yes", *arguments)
+        total = removed + skipped + gone + failed
+        assert f"\n{removed} of {total} removed, {skipped} skipped, {gone} already gone, {failed} failed\n" in result.out, result
+        assert result.code == (1 if failed else 0), result
+        return result.out
+
+    def assert_refused(self, message, *arguments, code=2):
+        result = self.run("--apply", "--yes", *arguments)
+        assert (result.code, len(result.err.splitlines()), self.broker.methods) == (code, 1, {"GET"}), result
+        assert re.search(message, result.err), result
+
+    def events(self):
+        return [json.loads(line)["event"] for line in self.log.read_text().splitlines()]
+
+
+@pytest.fixture
+def cleanup(broker, tmp_path):
+    return Cleanup(broker, tmp_path)
+
+
+def test_tidemark_sends_only_get_requests(broker, serve):
+    broker.topics.append(Topic("parked", abandoned("old"), parked=True))
+    broker.loaded = {"orders", "payments"}
+    for command in (["scan"], ["check"], ["plan"], ["record", "--out", "-"]):
+        assert run(*command, broker.url, *options(FAST)).code in (0, 1)
+    serve(broker.url).wait_states(gone="abandoned")
+    assert broker.methods == {"GET"}
+
+
+def test_dry_run_removal_and_repeated_removal(cleanup, broker):
+    cleanup.plan()
+    result = cleanup.run()
+    assert f"[1/1] would remove {topic_name('orders')} [gone]: frees 20.0 kB\n" in result.out, result
+    assert (result.code, broker.methods, cleanup.log.exists()) == (0, {"GET"}, False)
+    out = cleanup.apply(removed=1)
+    assert "Predicted: 20000 bytes" in out and "Freed:     0 bytes" in out and "More can follow" in out  # the fake deletes no ledgers
+    assert [path for path, _ in broker.requests_to(".*/subscription/.*")] == [topic_path("orders", "subscription/gone")]
+    cleanup.apply(gone=1)
+    assert cleanup.events() == ["removing", "removed", "gone"]
+    broker.topics.pop(0)
+    broker.override(topic_path("orders", "internal-info"), status=500)  # Pulsar's response for a deleted topic
+    cleanup.apply(gone=1)
+
+
+def test_freed_bytes_are_measured_and_the_prediction_follows_an_edit(cleanup, broker):
+    class Trimming(Topic):
+        def internal_info(self):
+            info = super().internal_info()
+            return {**info, "ledgers": info["ledgers"][1 if broker.removed else 0:]}
+
+    plan = cleanup.plan(Trimming("orders", abandoned("a", 150), abandoned("b", 50)))
+    plan["remove"].pop()
+    plan["remove"][0]["frees_bytes"] = 1
+    cleanup.file.write_text(yaml.safe_dump(plan))
+    assert "Predicted: 20000 bytes, 20.0 kB\nFreed:     20000 bytes, 20.0 kB\n" in cleanup.apply(removed=1)
+
+
+def test_dry_run_requests_no_statistics_of_unloaded_topics(cleanup, broker):
+    broker.loaded = {"later"}
+    cleanup.plan(Topic("parked", Subscription("old", backlog=120, idle_days=50), parked=True), Topic("later", abandoned("old")))
+    info = broker.topics[1].internal_info()
+    info["cursors"]["old"].update(cursorsLedgerId=-1, modificationDate=iso(time.time()))
+    broker.override(topic_path("later", "internal-info"), body=json.dumps(info))
+    assert cleanup.run().out.count("only its metadata was checked") == 2
+    assert broker.requests_to(STATISTICS) == []
+    broker.topics[0].subscriptions[0].properties["tidemark.keep"] = "seen only when loaded"
+    assert "seen only when loaded" in cleanup.apply(removed=1, skipped=1)
+
+
+def test_confirmation(cleanup, broker):
+    cleanup.plan()
+    for answer in ("", "no\n"):
+        assert (cleanup.run("--apply", answer=answer).code, broker.removed) == (2, [])
+    assert (cleanup.run("--apply", answer="yes\n").code, broker.removed) == (0, [("orders", "gone")])
+
+
+def test_invalid_arguments_change_nothing(cleanup):
+    cleanup.plan()
+    for arguments in (["--dry-run"], ["--force"], ["--max-age", "7"], ["--audit-log", "/nowhere/log"], ["--audit-log", cleanup.file]):
+        cleanup.assert_refused(arguments[0], *arguments)
+    assert cleanup.run("--yes").code == 2
+
+
+def test_damaged_plan_changes_nothing(cleanup):
+    cleanup.plan(Topic("orders", abandoned("a"), abandoned("b")))
+    original = cleanup.file.read_text()
+    for pattern, replacement, message in [
+            (r"(?s)skipped:.*", "", "plan.yaml: the plan is truncated"),
+            (r"\n\n  - topic: .*", "", r"plan.yaml:\d+: 'subscription' appears twice"),
+            (r"    position: .*\n", "", r"plan.yaml:\d+: 'position' is missing"),
+            ("10:79", "ten", r"plan.yaml:\d+: 'position' has an invalid value"),
+            ("owner: null", "keep: true", r"plan.yaml:\d+: unknown key 'keep'"),
+            ('"b"', '"a"', "listed twice"),
+            ("shop/orders", "shop/..", "name is invalid"),
+            (r"include: \[", "include: [shadow", "'shadow' is not one of"),
+            ("tidemark_plan: 1", "tidemark_plan: 2", "another version"),
+            ("created: .*", f"created: {iso(time.time() + DAY)}", "in the future"),
+            ("created: .*", f"created: {iso(time.time() - 8 * DAY)}", "raise --max-age")]:
+        cleanup.file.write_text(original)
+        cleanup.edit(pattern, replacement)
+        cleanup.assert_refused(message)
+    cleanup.apply("--max-age", "9d", removed=2)
+
+
+def test_another_cluster_is_refused(cleanup, broker):
+    cleanup.plan()
+    broker.cluster = "peer"
+    broker.override(TOPOLOGY["clusters"], body='["fake", "peer"]')
+    cleanup.assert_refused("written for cluster 'fake', but this is cluster 'peer'")
+    broker.cluster = "fake"
+    broker.topics[0].created += 1
+    cleanup.assert_refused("written for another cluster")
+    broker.override("/admin/v2/brokers/.*", status=401)  # a tenant admin cannot read the cluster name
+    cleanup.assert_refused("written for another cluster")
+    broker.topics[0].created -= 1
+    cleanup.apply(removed=1)
+
+
+def test_changes_since_the_plan_keep_a_subscription(cleanup, broker):
+    subscriptions = [abandoned(name) for name in ("connected", "visited", "moved", "rewound", "marked", "silenced", "racing", "unchanged")]
+    cleanup.plan(Topic("orders", *subscriptions))
+    connected, visited, moved, rewound, marked, *_ = subscriptions
+    connected.consumers, visited.idle_days, moved.backlog, rewound.backlog = 2, 1, 119, 121
+    marked.properties["tidemark.keep"] = "audit"
+    broker.override(topic_path("orders", "subscription/racing"), status=412, body="{}")
+    config = cleanup.file.with_name("tidemark.yml")
+    config.write_text(f"clusters: [{{url: '{broker.url}'}}]\nsilences: [{{pattern: silenced, reason: yearly}}]\n")
+    out = cleanup.apply("--config", config, removed=1, skipped=7)
+    for text in ("2 consumers are connected", "a consumer was connected at", "from 10:79 to 10:80", "silenced: audit", "silenced: yearly", "HTTP 412"):
+        assert text in out
+    assert broker.removed == [("orders", "unchanged")]
+
+
+def test_protections_are_checked_again(cleanup, broker):
+    topics = [Topic(name, abandoned("old")) for name in ("replicated", "retaining", "source", "failed", "recreated")]
+    cleanup.plan(*topics)
+    replicated, retaining = topics[0].stats(), topics[1].stats()
+    replicated["subscriptions"]["old"]["isReplicated"] = True
+    retaining["publishers"] = [{"producerName": "debezium"}]
+    retaining["subscriptions"]["old"].update(lastMarkDeleteAdvancedTimestamp=1000, lastExpireTimestamp=1000)  # moved only by the TTL
+    broker.override(topic_path("replicated", "stats"), body=json.dumps(replicated))
+    broker.override(topic_path("retaining", "stats"), body=json.dumps(retaining))
+    broker.override(topic_path("source", "shadowTopics"), body=json.dumps([topic_name("view")]))
+    broker.override(topic_path("failed", "ledger/11/entry/99"),
+                    raw=b'HTTP/1.1 200 OK\r\nX-Pulsar-PROPERTY: {"REAL_TOPIC":"orders"}\r\nContent-Length: 0\r\nConnection: close\r\n\r\n')
+    topics[4].created += 1
+    cleanup.apply(skipped=5)
+    cleanup.edit(r"include: \[", "include: [dead-letter, replicated, never-acknowledged")
+    cleanup.apply(removed=3, skipped=2)
+    assert sorted(topic for topic, _ in broker.removed) == ["failed", "replicated", "retaining"]
+
+
+def test_protected_kind_is_removed_on_request(cleanup):
+    assert cleanup.plan(Topic("orders-DLQ", abandoned("parked")))["remove"] == []
+    cleanup.apply()
+    cleanup.plan(arguments=["--include", "replicated,dead-letter"])
+    cleanup.apply(removed=1)
+
+
+def test_every_partition_is_checked_before_any_removal(cleanup, broker):
+    cleanup.plan(*partitions(3))
+    broker.topics[2].subscriptions[0].consumers = 1
+    assert "1 consumer is connected (partition-2)" in cleanup.apply(skipped=1)
+    broker.topics[2].subscriptions[0].consumers = 0
+    broker.override(topic_path("parts-partition-2", "stats"), status=503, times=1)
+    cleanup.apply(failed=1)
+    cleanup.edit(r".*partition: 1,.*\n", "")
+    assert "parts-partition-1, which is not in the plan" in cleanup.apply(skipped=1)
+    assert broker.methods == {"GET"}
+
+
+def test_start_of_the_next_ledger_is_the_same_position(cleanup, broker):
+    cleanup.plan(Topic("orders", abandoned("gone", 100)))
+    for position, deleted_ledgers, expected in (("11:-1", 0, "would remove"), ("12:-1", 0, "skipped"), ("12:-1", 2, "skipped")):
+        internal = broker.topics[0].internal_stats()
+        internal["cursors"]["gone"]["markDeletePosition"] = position
+        del internal["ledgers"][:deleted_ledgers]
+        broker.override(topic_path("orders", "internalStats"), body=json.dumps(internal))
+        assert f"[1/1] {expected}" in cleanup.run().out
+
+
+def test_message_expiry_is_not_activity(cleanup, broker):
+    cleanup.plan()
+    cleanup.edit("    position:", "    moved_by_ttl: true\n    position:")
+    broker.topics[0].subscriptions[0].backlog -= 5
+    assert "[1/1] skipped" in cleanup.run().out
+    stats = broker.topics[0].stats()
+    stats["subscriptions"]["gone"]["lastExpireTimestamp"] = stats["subscriptions"]["gone"]["lastMarkDeleteAdvancedTimestamp"]
+    broker.override(topic_path("orders", "stats"), body=json.dumps(stats))
+    assert "[1/1] would remove" in cleanup.run().out
+
+
+def test_run_continues_after_failures(cleanup, broker):
+    cleanup.plan(*[Topic(name, abandoned("old")) for name in "abcdefg"])
+    broker.override(topic_path("a", "internal-info"), status=500)
+    broker.override(topic_path("b", "internalStats"), body="{}")
+    broker.override(topic_path("c", "subscription/old"), status=500, body="{}")
+    broker.override(topic_path("d", "subscription/old"), status=204, body="")  # reports success without deleting
+    broker.override(topic_path("e", "shadowTopics"), status=500)
+    broker.override(topic_path("f", "stats"), status=500)
+    cleanup.apply(removed=1, failed=6)
+    assert broker.removed == [("g", "old")]
+
+
+def test_nothing_is_removed_without_an_audit_entry(cleanup):
+    cleanup.plan()
+    assert "No space left" in cleanup.apply("--audit-log", "/dev/full", failed=1)
+    assert cleanup.broker.methods == {"GET"}
+
+
+def test_run_can_be_repeated_after_a_kill(cleanup, broker):
+    cleanup.plan(*partitions(3))
+    second = topic_path("parts-partition-1", "subscription/gone")
+    broker.override(second, hang=True, times=1)
+    with subprocess.Popen([CLEANUP_BINARY, cleanup.file, "--apply", "--yes", "--set", "poll.request_timeout=5m"]) as process:
+        try:
+            wait_until(lambda: broker.requests_to(second), "the second removal starts")
+            assert "another tidemark-cleanup" in cleanup.run("--apply", "--yes").err
+        finally:
+            process.kill()
+    assert cleanup.events() == ["removing", "removed", "removing"]
+    cleanup.apply(removed=1)
+    assert len(broker.removed) == 3
+
+
+def test_rate_limit_and_interrupt(cleanup, broker):
+    cleanup.plan(Topic("orders", abandoned("a"), abandoned("b")))
+    with subprocess.Popen([CLEANUP_BINARY, cleanup.file, "--apply", "--yes", "--rate", "0.001"], stdout=subprocess.PIPE, text=True) as process:
+        try:
+            wait_until(lambda: broker.removed, "the first removal")
+            process.send_signal(signal.SIGTERM)
+            assert "1 of 2 removed" in process.communicate(timeout=TIMEOUT)[0]
+        finally:
+            process.kill()
+    assert (process.returncode, cleanup.events()) == (1, ["removing", "removed"])
+
+
+def test_unusual_names(cleanup, broker):
+    topic = 'we"ird $(x)\'s \u00e9'
+    plan = cleanup.plan(Topic(topic, *map(abandoned, HOSTILE)))
+    assert sorted(entry["subscription"] for entry in plan["remove"]) == sorted(HOSTILE)
+    assert "\u202e" not in cleanup.file.read_text() + cleanup.apply(removed=len(HOSTILE))
+    assert sorted(broker.removed) == sorted((topic, name) for name in HOSTILE)
+    assert all(re.fullmatch(r".*/subscription/[^./?]+", path) for path, _ in broker.requests_to(".*/subscription/.*"))
+
+
+def test_token_goes_only_to_brokers(cleanup, broker):
+    token = cleanup.file.with_name("token")
+    broker.token = "eyVery.Secret"
+    token.write_text(broker.token)
+    credentials = ["--token-file", token]
+    cleanup.plan(arguments=credentials)
+    cleanup.assert_refused("401.*--token-file", code=3)
+    path = topic_path("orders", "subscription/gone")
+    with Broker(broker.topics, token=broker.token) as other:
+        out = ""
+        for fault in ({"status": 307, "body": "", "location": f"{other.url}/login"}, {"status": 500, "body": f"Bearer {broker.token}"}):
+            broker.override(path, **fault)
+            out += cleanup.apply(*credentials, failed=1)
+        assert other.requests == []
+        broker.override(path, status=307, body="", location=f"{other.url}{path}?authoritative=false")
+        out += cleanup.apply(*credentials, removed=1)
+        assert other.removed == [("orders", "gone")]
+    assert "Secret" not in out + cleanup.file.read_text() + cleanup.log.read_text()

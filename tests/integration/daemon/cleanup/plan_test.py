@@ -1,0 +1,190 @@
+"""The contents, formats and arguments of `tidemark plan`."""
+import json
+import os
+import pathlib
+import re
+import time
+import unittest
+
+import yaml
+
+from support.fake_broker import BROKER_STATS, DAY, NAMESPACE, Broker, Subscription, Topic, topic_name, topic_path
+from support.program import FAST, ROOT, Folder, options, run
+
+RECORDING = str(ROOT / "tests" / "data" / "pulsar-4.0.7" / "situation.ndjson")
+
+
+def abandoned(name, backlog=120, **more):
+    return Subscription(name, backlog=backlog, idle_days=30, **more)
+
+
+class Case(unittest.TestCase):
+    def setUp(self):
+        self.folder = self.enterContext(Folder())
+
+    def broker(self, *topics):
+        return self.enterContext(Broker(list(topics) or None))
+
+    def plan(self, broker, *arguments, config=""):
+        result = run("plan", "--config", self.folder.write("tidemark.yml", f"clusters: [{{url: {broker.url}}}]\n{config}"), *options(FAST), *arguments)
+        self.assertEqual(result.code, 0, result)
+        return result.out
+
+
+class Contents(Case):
+    def test_silenced_and_active_subscriptions_are_skipped(self):
+        partitions = [Topic(f"parts-partition-{i}", abandoned("gone"), Subscription("half", consumers=i, backlog=20, idle_days=30)) for i in range(2)]
+        broker = self.broker(Topic("orders", abandoned("kept", 20, properties={"tidemark.keep": "audit"}), abandoned("silenced", 20), abandoned("gone"),
+                                   Subscription("young", backlog=10, idle_days=1), Subscription("live", consumers=1)), *partitions)
+        plan = yaml.safe_load(self.plan(broker, config="silences: [{pattern: 'silenced', reason: read once a year}]\n"))
+        self.assertEqual((plan["cluster"], plan["url"]), ("fake", broker.url))
+        self.assertCountEqual([(entry["topic"], entry["subscription"], len(entry.get("partitions", []))) for entry in plan["remove"]],
+                              [(topic_name("orders"), "gone", 0), (topic_name("parts"), "gone", 2)])
+        self.assertEqual({entry["subscription"]: entry["reason"] for entry in plan["skipped"]},
+                         {"silenced": "silenced: read once a year", "kept": "silenced: audit", "half": f"the state on partition {topic_name('parts-partition-1')} is ok"})
+
+    def test_owners_with_the_largest_topic_first(self):
+        broker = self.broker(Topic("small", abandoned("job-20250101", 20), Subscription("live", consumers=1)),
+                             Topic("large", abandoned("web-6tqg7r5tvm-blgsd", 180), abandoned("web-6tqg7r5tvm-x2k4p", 150), Subscription("live", consumers=1)),
+                             Topic("none", Subscription("idle-one", idle_days=30)))
+        config = f"owners: [{{pattern: '{NAMESPACE}/small', owner: team-b}}]\n"
+        plan = yaml.safe_load(self.plan(broker, "--include", "frees-nothing", config=config))
+        # The first removal frees nothing, because the second subscription pins the same ledgers.
+        self.assertEqual([(entry["subscription"], entry["owner"], entry["frees_bytes"]) for entry in plan["remove"]],
+                         [("web-6tqg7r5tvm-blgsd", None, 0), ("web-6tqg7r5tvm-x2k4p", None, 40000), ("idle-one", None, 0), ("job-20250101", "team-b", 20000)])
+        markdown = self.plan(broker, "--format", "markdown", config=config)
+        self.assertEqual(re.findall(r"(?m)^(?:## |- \[ \] \*\*)([^*\n]+)", markdown),
+                         ["No known owner", "web-6tqg7r5tvm-blgsd", "web-6tqg7r5tvm-x2k4p", "team-b", "job-20250101", "Skipped"])
+
+    def test_unloaded_source_of_an_unseen_shadow_topic_is_skipped(self):
+        broker = self.broker(Topic("busy"), *[Topic(name, abandoned(name), parked=True) for name in ("source", "unreadable", "ordinary")])
+        broker.loaded = {"busy"}
+        broker.override(topic_path("source", "shadowTopics"), body='["persistent://other/tenant/view"]')
+        broker.override(topic_path("unreadable", "shadowTopics"), status=500)
+        plan = yaml.safe_load(self.plan(broker))
+        self.assertEqual([entry["subscription"] for entry in plan["remove"]], ["ordinary"])
+        self.assertEqual(["source of a shadow topic" in entry["reason"] for entry in plan["skipped"]], [True, True])
+
+    def test_topic_policy_decides_whether_the_topic_is_deleted(self):
+        broker = self.broker(Topic("a", abandoned("inherits")), Topic("b", abandoned("overrides")))
+        broker.override(f"/admin/v2/namespaces/{NAMESPACE}", body='{"inactive_topic_policies":{"deleteWhileInactive":true}}')
+        broker.override(topic_path("b", "inactiveTopicPolicies"), body='{"deleteWhileInactive":false}')
+        self.assertEqual({entry["subscription"]: (entry["last_subscription"], entry["topic_deleted"]) for entry in json.loads(self.plan(broker, "--json"))["remove"]},
+                         {"inherits": (True, True), "overrides": (True, False)})
+
+
+class Command(Case):
+    def test_from_a_recording(self):
+        result = run("plan", "--from", RECORDING, "--set", "detect.abandoned_after=5s", "--json", "--include", "frees-nothing")
+        self.assertIn("to remove, expected to free 89.2 kB; 0 skipped", result.err)
+        cursors = run("replay", RECORDING, "--set", "detect.abandoned_after=5s", "--format", "json").json()["cursors"]
+        expected = {(cursor["topic"], cursor["cursor"], cursor["mark_delete"]) for cursor in cursors if cursor["state"] in ("abandoned", "unused")}
+        entries = result.json()["remove"]
+        self.assertEqual(len(entries), 9)
+        self.assertEqual({(entry["topic"], entry["subscription"], entry["mark_delete"]) for entry in entries}, expected)
+        totals = {cursor["topic"]: cursor["topic_reclaimable_bytes"] for cursor in cursors}
+        sums = {topic: sum(entry["frees_bytes"] for entry in entries if entry["topic"] == topic) for topic, _, _ in expected}
+        self.assertEqual(sums, {topic: totals[topic] for topic in sums})
+
+    def test_dash_is_standard_output(self):
+        text = run("plan", "--from", RECORDING).out
+        self.assertEqual(run("plan", "--from", RECORDING, "--out", "-").out, text)
+        with Folder() as folder:
+            file = folder.write("plan.yaml", "old\n")
+            link = folder.path / "link.yaml"
+            link.symlink_to(file)
+            self.assertEqual(run("plan", "--from", RECORDING, "--out", str(link)).code, 0)
+            self.assertEqual((file.read_text(), link.is_symlink()), (text, True))
+            self.assertEqual(sorted(folder.path.iterdir()), [link, file])
+
+    def test_no_input_is_overwritten(self):
+        text = pathlib.Path(RECORDING).read_text()
+        with Folder() as folder:
+            file = folder.write("days.ndjson", text)
+            part = folder.write("other.part", text)
+            config = folder.write("tidemark.yml", "clusters: [{url: 'http://127.0.0.1:1'}]\n")
+            (folder.path / "link").symlink_to(file)
+            os.link(file, folder.path / "hard")
+            before = sorted((item.name, item.read_text()) for item in folder.path.iterdir())
+            for out in ("days.ndjson", "link", "hard"):
+                for command in (["plan", "--from", file], ["record", "--from", file], ["plan", "--what-if", "expire=7d", "--from", file]):
+                    with self.subTest(out=out, command=command):
+                        result = run(*command, "--out", str(folder.path / out))
+                        self.assertEqual((result.code, len(result.err.splitlines())), (2, 1), result)
+                        self.assertIn(str(file), result.err)
+            self.assertEqual(run("plan", "--from", part, "--out", str(folder.path / "other")).code, 2)
+            self.assertEqual(run("plan", "--config", config, "--out", str(config)).code, 2)
+            self.assertEqual(run("record", "--config", config, "--out", str(config)).code, 2)
+            self.assertEqual(sorted((item.name, item.read_text()) for item in folder.path.iterdir()), before)
+
+    @unittest.skipUnless(os.path.exists("/dev/full"), "no /dev/full")
+    def test_full_disk_is_reported(self):
+        result = run("plan", "--from", RECORDING, "--out", "/dev/full")
+        self.assertEqual((result.code, result.err), (2, "tidemark: /dev/full: cannot be written: No space left on device\n"))
+
+    def test_wrong_commands(self):
+        for arguments, message in ((["--from", RECORDING, "--cluster", "nope"], "--cluster"),
+                                (["--from", RECORDING, "--what-if", "expire=7d", "--include", "replicated"], "--include"),
+                                (["--from", RECORDING, "--out", "/"], "/: cannot be written: Is a directory"),
+                                (["--from", RECORDING, "--out", "/nowhere/plan.yaml"], "/nowhere/plan.yaml: cannot be written: No such file or directory"),
+                                (["--from", RECORDING, "http://localhost:1"], "not both"), ([], "no cluster"), (["--from", "/nowhere"], "/nowhere"),
+                                (["--from", RECORDING, "--out", "/nowhere/plan.yaml"], "/nowhere/plan.yaml"), (["--include", "shadow", "--from", RECORDING], "shadow")):
+            result = run("plan", *arguments)
+            self.assertEqual((result.code, result.out), (2, ""), result)
+            self.assertIn(message, result.err)
+
+
+class WhatIf(Case):
+    """Uses a 40-day recording: `monthly` consumes every tenth day, `gone` only on the first day, and `live` is always connected."""
+
+    def recording(self):
+        begin = int(time.time()) - 60 * DAY
+        monthly, gone = Subscription("monthly", backlog=100), Subscription("gone", backlog=150)
+        live = Subscription("live", consumers=1, backlog=3)
+        live.connected = begin - DAY
+        topic = Topic("orders", monthly, gone, live)
+        lines = [{"tidemark_recording": 1, "pulsar_cluster": "fake", "pulsar_version": "4.0.7"}]
+        for day in range(41):
+            at = begin + day * DAY
+            if day % 10 == 0 and day <= 30:
+                monthly.backlog -= 5
+            for subscription in topic.subscriptions:
+                subscription.idle_days = (time.time() - (begin + (min(day, 30) // 10 * 10 if subscription is monthly else 0) * DAY)) / DAY
+            responses = {BROKER_STATS: {NAMESPACE: {"0x00000000_0xffffffff": {"persistent": {topic_name("orders"): topic.broker_stats()}}}},
+                         f"/admin/v2/namespaces/{NAMESPACE}": {"deleted": False, "retention_policies": {"retentionTimeInMinutes": 0, "retentionSizeInMB": 0}},
+                         topic_path("orders", "stats"): topic.stats(), topic_path("orders", "internalStats"): topic.internal_stats()}
+            lines += [{"at_ms": at * 1000, "target": "broker", "name": "broker-0:8080", "path": path, "status": 200, "body": body} for path, body in responses.items()]
+        return str(self.folder.write("days.ndjson", "".join(json.dumps(line) + "\n" for line in lines)))
+
+    def what_if(self, expire, *arguments):
+        result = run("plan", "--from", self.recording(), "--what-if", f"expire={expire}", *arguments)
+        self.assertEqual((result.code, result.err), (0, ""), result)
+        return result
+
+    def test_lists_deleted_hurt_and_at_risk_subscriptions(self):
+        response = self.what_if("7d", "--json").json()
+        self.assertEqual([(item["cursor"], item["pause_seconds"]) for item in response["hurt"]], [("monthly", 10 * DAY)], response)
+        self.assertEqual([(item["cursor"], item["frees_bytes"]) for item in response["deleted"]], [("gone", 20000), ("monthly", 0)], response)
+        self.assertEqual((response["frees_bytes"], response["would_go"], response["away_again"]), (20000, 2, 1))  # `monthly` is in a ledger that `live` still needs
+        self.assertEqual([item["cursor"] for item in response["at_risk"]], [], response)
+        response = self.what_if("12d", "--json").json()
+        self.assertEqual([(item["cursor"], item["pause_seconds"]) for item in response["at_risk"]], [("monthly", 10 * DAY)], response)
+        self.assertEqual([[item["cursor"] for item in response[kind]] for kind in ("hurt", "deleted")], [[], ["gone"]], response)
+        self.assertEqual([self.what_if("60d", "--json").json()[kind] for kind in ("hurt", "deleted")], [[], []])
+        text = self.what_if("7d").out
+        self.assertIn("An expiration of 7d would have deleted 2 of 3 subscriptions: 2 now inactive, which frees 20.0 kB, and 1 that resumed later", text)
+
+    def test_gaps_between_polls_do_not_count_as_consumer_inactivity(self):
+        response = self.what_if("12h", "--json").json()
+        self.assertNotIn("live", [item["cursor"] for kind in ("hurt", "deleted") for item in response[kind]], response)
+
+    def test_recommended_expiration_exceeds_the_longest_pause(self):
+        text = run("plan", "--from", self.recording()).out
+        self.assertIn("the longest pause before a consumer returned was 10d", text)
+        self.assertIn(f"set-subscription-expiration-time -t {15 * 24 * 60} 'acme/shop'", text)
+
+    def test_invalid_what_if_arguments(self):
+        for given, message in (("7d", "expire=TIME"), ("expire=7", "not a valid duration"), ("expire=5s", "minutes"), ("ttl=7d", "expire=TIME")):
+            result = run("plan", "--from", RECORDING, "--what-if", given)
+            self.assertEqual((result.code, result.out), (2, ""), result)
+            self.assertIn(message, result.err)
