@@ -21,7 +21,8 @@ void set_stored_backlog(const model::Snapshot& snapshot, const model::TopicView&
   constexpr std::int64_t kUnlimited = std::int64_t{1} << 53;
   // A ledger exceeds managedLedgerMaxEntriesPerLedger if it fills up before the minimum rollover time.
   const auto& defaults = snapshot.defaults;
-  const auto max_entries = defaults.min_rollover_minutes == 0 ? defaults.max_ledger_entries : std::nullopt;
+  const auto max_entries =
+      defaults.min_rollover_minutes == 0 ? defaults.max_ledger_entries.value_or(kUnlimited) : kUnlimited;
   const auto from = topic.ledgers.normalise(*cursor.mark_delete);
   bool complete = true;
   for (const auto& ledger : topic.ledgers.list()) {
@@ -31,7 +32,7 @@ void set_stored_backlog(const model::Snapshot& snapshot, const model::TopicView&
     if (ledger.id == from.ledger_id) current.backlog -= std::clamp<std::int64_t>(from.entry_id, -1, entries - 1) + 1;
     complete = complete && ledger.entries;
   }
-  if (!complete) current.max_backlog = current.backlog + std::min(kUnlimited, max_entries.value_or(kUnlimited));
+  if (!complete) current.max_backlog = current.backlog + std::min(kUnlimited, max_entries);
 }
 
 std::optional<CurrentState> current_state(const model::Snapshot& snapshot, const model::TopicView& topic,
