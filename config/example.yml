@@ -144,6 +144,10 @@ metrics:
   # Maximum number of findings per rule that get their own series and alert.
   max_finding_series: 500
 
+memory:
+  # Approximate limit for the whole daemon. At the limit, it keeps the largest leaks and reports what it leaves out.
+  max_bytes: 4GiB
+
 # Limits on the in-memory history of each cluster.
 history:
   # Each subscription needs about 100 bytes. At the limit, new subscriptions get no history.

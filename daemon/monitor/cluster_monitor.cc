@@ -6,9 +6,11 @@
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <chrono>
+#include <functional>
 #include <utility>
 #include <vector>
 
+#include "async/offload.h"
 #include "detect/rules/bookie/bookie_status.h"
 #include "restore/trend_queries.h"
 
@@ -17,27 +19,15 @@ namespace {
 
 namespace asio = boost::asio;
 
-// Evaluates the detection rules on a snapshot and evicts expired history. Runs on the worker thread.
-asio::awaitable<std::shared_ptr<const model::Evaluation>> evaluate(std::shared_ptr<const model::Snapshot> snapshot,
-                                                                   history::History* history,
-                                                                   const detect::Patterns* patterns,
-                                                                   const detect::Thresholds* thresholds) {
-  auto evaluation = detect::evaluate(*snapshot, *history, *patterns, *thresholds);
-  history->evict_expired(snapshot->at_ms);
-  co_return std::make_shared<const model::Evaluation>(std::move(evaluation));
-}
-
-// Returns the topics in `history` that were last seen at most `max_age` before its most recently seen topic. `max_age`
+// Restores the topics in `history` that were last seen at most `max_age` before its most recently seen topic. `max_age`
 // allows for a state file that holds only part of the last poll. Runs on the worker thread.
-asio::awaitable<std::vector<inventory::RestoredTopic>> recent_topics(history::History* history, Duration max_age) {
-  std::vector<inventory::RestoredTopic> topics;
+void restore_recent_topics(history::History& history, Duration max_age, inventory::Inventory& inventory) {
   TimeMs newest_ms = 0;
-  history->for_each_packed(
-      [&](const history::PackedTopic& topic) { newest_ms = std::max(newest_ms, topic.seen_ms()); });
+  history.for_each_packed([&](const history::PackedTopic& topic) { newest_ms = std::max(newest_ms, topic.seen_ms()); });
   history::Topic unpacked;
-  history->for_each_packed([&](const history::PackedTopic& topic) {
+  history.for_each_packed([&](const history::PackedTopic& topic) {
     if (newest_ms - topic.seen_ms() > max_age.count() || !topic.unpack(unpacked)) return;
-    auto& restored = topics.emplace_back();
+    inventory::RestoredTopic restored;
     restored.name = topic.name();
     restored.seen_ms = topic.seen_ms();
     restored.epoch = unpacked.topic_level.epoch();
@@ -48,8 +38,8 @@ asio::awaitable<std::vector<inventory::RestoredTopic>> recent_topics(history::Hi
       restored.has_delayed_messages = restored.has_delayed_messages || cursor.delayed_entries.value_or(0) > 0;
       restored.cursors.push_back(std::move(name));
     }
+    inventory.restore_topic(std::move(restored));
   });
-  co_return topics;
 }
 
 report::HistoryUsage history_usage(history::History& history) {
@@ -66,6 +56,8 @@ report::HistoryUsage history_usage(history::History& history) {
 inventory::Options with_overrides(inventory::Options options, const MonitorOptions& overrides) {
   options.single_scan = overrides.single_scan;
   if (!overrides.filter.tenant_name().empty()) options.filter = overrides.filter;
+  options.compact = overrides.compact;
+  if (!overrides.compact) options.memory = {};
   const auto scale = [&](Duration length) {
     return Duration{static_cast<std::int64_t>(static_cast<double>(length.count()) * overrides.time_scale)};
   };
@@ -74,7 +66,9 @@ inventory::Options with_overrides(inventory::Options options, const MonitorOptio
   return options;
 }
 
-collect::PollOptions with_overrides(collect::PollOptions options, const MonitorOptions& overrides) {
+collect::PollOptions with_overrides(collect::PollOptions options, const MonitorOptions& overrides,
+                                    asio::thread_pool& pool) {
+  if (overrides.compact) options.worker = pool.get_executor();
   options.time_scale = overrides.time_scale;
   if (overrides.time_scale > 1) options.topic_requests_per_second = options.metadata_requests_per_second = 0;
   return options;
@@ -146,7 +140,7 @@ ClusterMonitor::ClusterMonitor(asio::any_io_executor io, asio::thread_pool& pool
       inventory_(with_overrides(inventory_options_of(settings, cluster, connection), options)),
       observer_(metrics, options.observer),
       poller_(io, fetcher_, inventory_, observer_,
-              with_overrides(poll_options_of(settings, cluster, options.single_scan), options)) {
+              with_overrides(poll_options_of(settings, cluster, options.single_scan), options, pool)) {
   if (!cluster.name.empty()) observer_.set_cluster(cluster.name);
   if (prometheus_)
     backfill_.emplace(*prometheus_, cluster.prometheus_selector, inventory_.options().filter, thresholds_);
@@ -169,7 +163,7 @@ asio::awaitable<void> ClusterMonitor::restore(std::shared_ptr<const model::Snaps
     auto response = co_await prometheus_->fetch(observer_.cluster(), at + snapshot->clock_offset.count(), deadline);
     // The next Prometheus query normally waits for restore.interval. Skip that wait while the cluster has no topics, so
     // that the history of its first topics is restored immediately.
-    if (!response || !snapshot->topics.empty()) last_restore_ms_ = at;
+    if (!response || inventory_.topics().size() > 0) last_restore_ms_ = at;
     const auto problem = response ? response->problem : response.error();
     restore_error_ = problem ? problem->text() : "";
     // If the Prometheus query failed, retry it even if no new cursors appear.
@@ -189,7 +183,15 @@ asio::awaitable<std::shared_ptr<const model::Snapshot>> ClusterMonitor::backfill
   const auto has_data = [](const auto& broker) { return broker.reachable && (!broker.partial || broker.topics > 0); };
   if (!due || std::ranges::none_of(snapshot->brokers, has_data)) co_return snapshot;
   last_backfill_ms_ = snapshot->at_ms;
-  auto response = co_await backfill_->read(snapshot, inventory_.state().topology.pulsar_name(), deadline);
+  const auto with_topics = std::make_shared<model::Snapshot>(*snapshot);
+  if (inventory_.options().compact) {
+    const std::function<void()> job = [&] {
+      constexpr std::size_t kMaxTopics = 5000;
+      with_topics->topics = inventory_.topics().next_idle_topics(kMaxTopics);
+    };
+    co_await async::offload(pool_.get_executor(), job);
+  }
+  auto response = co_await backfill_->read(with_topics, inventory_.state().topology.pulsar_name(), deadline);
   // A Prometheus that scrapes only Tidemark is a valid setup.
   const bool expected = response.no_metrics && exported_cursors_.value_or(0) > 0;
   backfill_error_ = response.problem && !expected ? response.problem->text() : "";
@@ -202,12 +204,29 @@ asio::awaitable<std::shared_ptr<const model::Snapshot>> ClusterMonitor::backfill
 }
 
 asio::awaitable<void> ClusterMonitor::seed_inventory() {
-  auto job = recent_topics(&history_, 2 * inventory_.options().interval);
-  auto topics = co_await asio::co_spawn(pool_, std::move(job), asio::use_awaitable);
-  for (auto& topic : topics) inventory_.restore_topic(std::move(topic));
+  const std::function<void()> job = [this] {
+    restore_recent_topics(history_, 2 * inventory_.options().interval, inventory_);
+  };
+  co_await async::offload(pool_.get_executor(), job);
   for (const auto& bookie : detect::known_bookies(history_.series())) {
     inventory_.restore_bookie(bookie.name, bookie.status, bookie.since_ms);
   }
+}
+
+void ClusterMonitor::evaluate(const model::Snapshot& snapshot, PollResult& result) {
+  if (inventory_.options().compact) {
+    const auto max_bytes = inventory_.options().memory.max_detail_bytes(inventory_.state().topics.objects());
+    auto selected = std::make_shared<model::Snapshot>(snapshot);
+    result.evaluation = std::make_shared<const model::Evaluation>(
+        detect::evaluate_compact(*selected, inventory_.topics(), history_, patterns_, thresholds_,
+                                 {previous_.snapshot.get(), previous_.evaluation.get()}, max_bytes));
+    result.snapshot = std::move(selected);
+    previous_ = result;
+  } else {
+    result.evaluation =
+        std::make_shared<const model::Evaluation>(detect::evaluate(snapshot, history_, patterns_, thresholds_));
+  }
+  history_.evict_expired(result.evaluation->at_ms);
 }
 
 asio::awaitable<PollResult> ClusterMonitor::poll(TimeMs at) {
@@ -227,8 +246,8 @@ asio::awaitable<PollResult> ClusterMonitor::poll(TimeMs at) {
   }
   if (!backfill_error_.empty()) result.problems[kRestoreProblem] = backfill_error_;
   if (!restore_error_.empty()) result.problems[kRestoreProblem] = restore_error_;
-  auto job = evaluate(evaluated, &history_, &patterns_, &thresholds_);
-  result.evaluation = co_await asio::co_spawn(pool_, std::move(job), asio::use_awaitable);
+  const std::function<void()> job = [&] { evaluate(*evaluated, result); };
+  co_await async::offload(pool_.get_executor(), job);
   if (history_.release_unrestored_count() > 0) restore_needed_ = true;
   history_use_ = history_usage(history_);
   result.clock_shift = history_.release_clock_shift();

@@ -46,6 +46,8 @@ struct PollResult {
 // ClusterMonitor options that are set by the subcommand, such as `scan` or `serve`, and not by the configuration.
 struct MonitorOptions {
   bool single_scan = false;
+  // Keeps full results only for topics with a finding, within memory.max_bytes. See detect::evaluate_compact().
+  bool compact = false;
   inventory::Filter filter;
   collect::Observer* observer = nullptr;
   // If true, ClusterMonitor::create() fails when the token file is unreadable. If false, each poll tries to read it.
@@ -82,6 +84,7 @@ class ClusterMonitor {
   history::History& history() { return history_; }
   history::History release_history() { return std::move(history_); }
   void set_history(history::History history) {
+    previous_ = {};
     history_ = std::move(history);
     history_.set_options(history_options_);
   }
@@ -108,6 +111,8 @@ class ClusterMonitor {
                  const settings::Cluster& cluster, report::SelfMetrics& metrics, const MonitorOptions& options,
                  Connection connection, Clients clients, detect::Patterns patterns);
 
+  // Evaluates `snapshot`, stores the outcome in `result` and evicts expired history. Runs on the worker thread.
+  void evaluate(const model::Snapshot& snapshot, PollResult& result);
   void add_bookies_problem(std::map<std::string, std::string>& problems) const;
   // Restores the history of newly discovered cursors from the metrics that Tidemark exported to Prometheus earlier. The
   // restore.interval setting limits how often Prometheus is queried.
@@ -123,6 +128,7 @@ class ClusterMonitor {
   history::HistoryOptions history_options_;
   detect::Patterns patterns_;
   history::History history_;
+  PollResult previous_;  // The last compact result, whose rows the next poll can reuse.
   report::HistoryUsage history_use_;
   std::unique_ptr<http::Client> client_;
   std::unique_ptr<restore::PrometheusHistoryClient> prometheus_;

@@ -208,6 +208,7 @@ inventory::Options inventory_options_of(const settings::Settings& settings, cons
   options.healthy_sample_ratio = settings.poll.healthy_sample_ratio;
   options.max_tracked_objects = static_cast<std::size_t>(settings.poll.max_tracked_objects);
   options.has_prometheus = !settings.restore.prometheus_url.empty();
+  options.memory = {static_cast<std::size_t>(settings.memory.max_bytes), settings.clusters.size()};
   options.load_topics = settings.poll.load_topics;
   options.skip_unloaded_namespaces = settings.poll.skip_unloaded_namespaces;
   options.filter.tenant = cluster.tenant;

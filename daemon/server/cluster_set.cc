@@ -25,6 +25,7 @@ Result<std::unique_ptr<ClusterSet>> ClusterSet::create(ServiceContext& context, 
   MonitorOptions options;
   options.time_scale = context.options.time_scale;
   options.need_credentials = false;
+  options.compact = true;
   for (const auto& configured : set->settings_.clusters) {
     auto monitor =
         ClusterMonitor::create(context.io, context.worker, set->settings_, configured, context.metrics, options);

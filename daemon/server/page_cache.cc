@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <utility>
 
@@ -40,7 +41,9 @@ asio::awaitable<void> PageCache::publish(std::vector<PublishedCluster> clusters,
   limits_ = limits;
   for (auto& cluster : clusters_) cluster.expired = is_expired(cluster);
   auto job = render(clusters_, limits_);
-  pages_ = co_await asio::co_spawn(worker_, std::move(job), asio::use_awaitable);
+  auto rendered = co_await asio::co_spawn(worker_, std::move(job), asio::use_awaitable);
+  // Freeing the results of a large cluster takes too long for the I/O thread.
+  asio::post(worker_, [previous = std::exchange(pages_, std::move(rendered))] {});
 }
 
 asio::awaitable<void> PageCache::expire() {

@@ -13,7 +13,7 @@ namespace tidemark::daemon {
 
 void PollLog::update(const ClusterMonitor& monitor, const PollResult& result, const settings::Settings& settings) {
   cluster_ = monitor.name();
-  log_limits(monitor.history_use(), *result.snapshot, settings);
+  log_limits(monitor.history_use(), result, settings);
   log_problems(result.problems);
   log_access(result);
   log_clocks(result);
@@ -22,8 +22,9 @@ void PollLog::update(const ClusterMonitor& monitor, const PollResult& result, co
   }
 }
 
-void PollLog::log_limits(const report::HistoryUsage& use, const model::Snapshot& snapshot,
+void PollLog::log_limits(const report::HistoryUsage& use, const PollResult& result,
                          const settings::Settings& settings) {
+  const auto& snapshot = *result.snapshot;
   const auto log_limit = [&](const char* key, std::int64_t limit, std::int64_t affected, const char* effect) {
     const auto reached = limits_reached_.find(key);
     const bool logged = reached != limits_reached_.end();
@@ -47,8 +48,14 @@ void PollLog::log_limits(const report::HistoryUsage& use, const model::Snapshot&
             "trends of new topics, namespaces and disks are not tracked");
   std::int64_t topics = 0;
   for (const auto& [name, ns] : snapshot.namespaces) topics += ns.untracked_topics + ns.oversized_topics;
-  log_limit("poll.max_tracked_objects", settings.poll.max_tracked_objects, topics,
-            "new topics and topics with new subscriptions are not monitored");
+  // Both settings limit the number of monitored topics. Name the lower one.
+  const inventory::MemoryBudget memory(static_cast<std::size_t>(settings.memory.max_bytes), settings.clusters.size());
+  const bool by_memory = topics > 0 && std::cmp_less(memory.max_objects(), settings.poll.max_tracked_objects);
+  const auto* unmonitored = "new topics and topics with new subscriptions are not monitored";
+  log_limit("poll.max_tracked_objects", settings.poll.max_tracked_objects, by_memory ? 0 : topics, unmonitored);
+  const auto reduced = std::max(result.evaluation->omitted.topics, snapshot.deferred_inspections);
+  log_limit("memory.max_bytes", settings.memory.max_bytes, by_memory ? topics : reduced,
+            by_memory ? unmonitored : "only the topics with the largest leaks are inspected and listed");
 }
 
 void PollLog::log_problems(const std::map<std::string, std::string>& problems) {

@@ -18,7 +18,7 @@ class PollLog {
   void update(const ClusterMonitor& monitor, const PollResult& result, const settings::Settings& settings);
 
  private:
-  void log_limits(const report::HistoryUsage& use, const model::Snapshot& snapshot, const settings::Settings& settings);
+  void log_limits(const report::HistoryUsage& use, const PollResult& result, const settings::Settings& settings);
   void log_problems(const std::map<std::string, std::string>& problems);
   void log_access(const PollResult& result);
   void log_clocks(const PollResult& result);

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <map>
 #include <string_view>
+#include <tuple>
 #include <utility>
 
 #include "base/units.h"
@@ -22,13 +23,12 @@ namespace {
 
 using Key = std::pair<std::string_view, std::string_view>;  // topic and subscription
 
-detect::Absence absence_of(const model::CursorVerdict& verdict, TimeMs now, const std::map<Key, Duration>& pauses) {
+detect::Absence absence_of(const model::CursorVerdict& verdict, TimeMs now, std::optional<Duration> longest_pause) {
   detect::Absence absence;
   if (report::is_consumerless(verdict.state) && verdict.consumers.value_or(0) == 0 && verdict.since_ms) {
     absence.present = Duration{now - *verdict.since_ms};
   }
-  const auto pause = pauses.find({verdict.topic, verdict.cursor});
-  if (pause != pauses.end()) absence.longest = pause->second;
+  absence.longest = longest_pause;
   return absence;
 }
 
@@ -43,6 +43,53 @@ Expired expired_of(const model::CursorVerdict& verdict, std::string_view protect
   if (entry.is_protected) entry.keep_reason = protection;
   if (verdict.silence) entry.keep_reason = verdict.silence->reason;
   return entry;
+}
+
+// `topic` may be null.
+void add_subscription(WhatIf& result, const retention::Protections& protections, const model::TopicView* topic,
+                      const model::CursorVerdict& verdict, const detect::Absence& absence) {
+  ++result.subscriptions;
+  if (absence.longest) ++result.with_known_pauses;
+  auto outcome = detect::under_expiration(absence, result.expire);
+  const bool at_risk = outcome == detect::Expiry{} && detect::may_expire_before_return(absence, result.expire);
+  if (outcome == detect::Expiry{} && !at_risk) return;
+  const auto* cursor = topic != nullptr ? model::find_cursor(*topic, verdict.cursor) : nullptr;
+  if (cursor != nullptr && cursor->replicated) {
+    ++result.replicated;
+    return;
+  }
+  if (!outcome.expired_in_pause && topic != nullptr && topic->loaded == model::Loaded::kNo) {
+    ++result.unloaded;
+    return;
+  }
+  if (topic != nullptr && topic->loaded == model::Loaded::kNo) outcome.expires_now = false;
+  const auto protection = cursor != nullptr ? protections.reason(*topic, *cursor) : std::string_view();
+  if (at_risk) result.at_risk.push_back(expired_of(verdict, protection, *absence.longest));
+  if (outcome.expired_in_pause) result.resumed.push_back(expired_of(verdict, protection, *absence.longest));
+  if (outcome.expired_in_pause) result.resumed.back().inactive_again = outcome.expires_now;
+  if (outcome.expires_now) result.deleted.push_back(expired_of(verdict, protection, *absence.present));
+  if (outcome.expired_in_pause && outcome.expires_now) ++result.inactive_again;
+  if ((outcome.expired_in_pause || outcome.expires_now) && (verdict.silence || !protection.empty())) ++result.silenced;
+}
+
+// Adds the subscriptions of a topic that has no view in the snapshot. Its row has the few values that are needed.
+void add_packed_topic(WhatIf& result, const retention::Protections& protections, const model::TopicRow& row,
+                      TimeMs now) {
+  model::TopicSummary summary;
+  row.read_summary(summary);
+  model::TopicView topic;
+  topic.name = row.name();
+  topic.loaded = summary.loaded;
+  auto& view = topic.cursors.emplace_back();
+  const auto verdicts = row.verdicts(now);
+  for (std::size_t i = 0; i < verdicts.size(); ++i) {
+    const auto& cursor = summary.cursors[i];
+    if (cursor.kind != model::CursorKind::kSubscription) continue;
+    view.name = cursor.name;
+    view.replicated = cursor.replicated;
+    const auto pause = cursor.longest_pause_ms != 0 ? std::optional(Duration{cursor.longest_pause_ms}) : std::nullopt;
+    add_subscription(result, protections, &topic, verdicts[i], absence_of(verdicts[i], now, pause));
+  }
 }
 
 void fill_freed_bytes(WhatIf& result, const model::Snapshot& snapshot) {
@@ -105,39 +152,26 @@ WhatIf what_if(const model::Snapshot& snapshot, const model::Evaluation& evaluat
   WhatIf result;
   result.expire = expire;
   const retention::Protections protections(snapshot);
-  std::map<Key, Duration> pauses;
+  std::map<Key, std::optional<Duration>> pauses;
   for (const auto& entry : evaluation.pauses) pauses[{entry.topic, entry.cursor}] = entry.longest;
-  for (const auto& verdict : evaluation.cursors) {
-    if (verdict.kind != model::CursorKind::kSubscription) continue;
-    ++result.subscriptions;
-    const auto absence = absence_of(verdict, evaluation.at_ms, pauses);
-    if (absence.longest) ++result.with_known_pauses;
-    auto outcome = detect::under_expiration(absence, expire);
-    const bool at_risk = outcome == detect::Expiry{} && detect::may_expire_before_return(absence, expire);
-    if (outcome == detect::Expiry{} && !at_risk) continue;
+  const auto add = [&](const model::CursorVerdict& verdict) {
+    if (verdict.kind != model::CursorKind::kSubscription) return;
     const auto* topic = model::find_topic(snapshot, verdict.topic);
-    const auto* cursor = topic != nullptr ? model::find_cursor(*topic, verdict.cursor) : nullptr;
-    if (cursor != nullptr && cursor->replicated) {
-      ++result.replicated;
-      continue;
-    }
-    if (!outcome.expired_in_pause && topic != nullptr && topic->loaded == model::Loaded::kNo) {
-      ++result.unloaded;
-      continue;
-    }
-    if (topic != nullptr && topic->loaded == model::Loaded::kNo) outcome.expires_now = false;
-    const auto protection = cursor != nullptr ? protections.reason(*topic, *cursor) : std::string_view();
-    if (at_risk) result.at_risk.push_back(expired_of(verdict, protection, *absence.longest));
-    if (outcome.expired_in_pause) result.resumed.push_back(expired_of(verdict, protection, *absence.longest));
-    if (outcome.expired_in_pause) result.resumed.back().inactive_again = outcome.expires_now;
-    if (outcome.expires_now) result.deleted.push_back(expired_of(verdict, protection, *absence.present));
-    if (outcome.expired_in_pause && outcome.expires_now) ++result.inactive_again;
-    if ((outcome.expired_in_pause || outcome.expires_now) && (verdict.silence || !protection.empty()))
-      ++result.silenced;
+    if (topic == nullptr && model::find_row(evaluation, verdict.topic) != nullptr) return;
+    const auto pause = pauses.find({verdict.topic, verdict.cursor});
+    add_subscription(result, protections, topic, verdict,
+                     absence_of(verdict, evaluation.at_ms, pause != pauses.end() ? pause->second : std::nullopt));
+  };
+  std::ranges::for_each(evaluation.cursors, add);
+  for (const auto& row : evaluation.rows) {
+    if (!row.expanded || model::find_topic(snapshot, row.name()) == nullptr)
+      add_packed_topic(result, protections, row, evaluation.at_ms);
   }
   result.expiring = result.resumed.size() + result.deleted.size() - result.inactive_again;
   fill_freed_bytes(result, snapshot);
-  const auto longer = [](const Expired& a, const Expired& b) { return a.pause > b.pause; };
+  const auto longer = [](const Expired& a, const Expired& b) {
+    return std::tie(b.pause, a.topic) < std::tie(a.pause, b.topic);
+  };
   std::stable_sort(result.resumed.begin(), result.resumed.end(), longer);
   std::stable_sort(result.at_risk.begin(), result.at_risk.end(), longer);
   std::stable_sort(result.deleted.begin(), result.deleted.end(),

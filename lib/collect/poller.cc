@@ -4,8 +4,10 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <utility>
 
+#include "async/offload.h"
 #include "collect/one_line.h"
 #include "pulsar/broker_stats_reader.h"
 #include "pulsar/cluster_responses.h"
@@ -98,14 +100,18 @@ asio::awaitable<std::shared_ptr<const model::Snapshot>> Poller::poll(TimeMs at) 
   auto requests = inventory_.scheduler().broker_stats_requests();
   const auto concurrency = observer_.is_recording() ? 1 : std::ssize(requests);
   co_await send_all(std::move(requests), concurrency);
-  inventory_.reconcile();
+  const std::function<void()> reconcile = [this] { inventory_.reconcile(); };
+  co_await async::offload(options_.worker, reconcile);
   apply_access_mode();
   // As a broker sidecar, Tidemark learns the namespaces from broker stats, so it requests their policies afterward.
   if (!inventory_.options().scope.discovers()) co_await poll_topology();
   co_await poll_bookies();
   co_await poll_topics();
   update_problems();
-  co_return inventory_.end_poll();
+  std::shared_ptr<const model::Snapshot> snapshot;
+  const std::function<void()> end_poll = [&] { snapshot = inventory_.end_poll(); };
+  co_await async::offload(options_.worker, end_poll);
+  co_return snapshot;
 }
 
 // Drops the errors that led to a per-topic access mode, because they are normal in that mode.
@@ -303,6 +309,7 @@ asio::awaitable<void> Poller::stream_broker_stats(Request request) {
         if (inventory_.options().filter.matches_topic(topic)) observer_.on_broker_stats_topic(path, object);
       },
       names_only ? pulsar::BrokerStatsContent::kNames : pulsar::BrokerStatsContent::kStatistics);
+  reader.skip_unchanged(std::bind_front(&inventory::Inventory::ingest_unchanged_topic, &inventory_, request.name));
   bool started = false;
   http::BodySink sink = [&](std::string_view chunk) {
     if (!names_only && !std::exchange(started, true))

@@ -30,6 +30,8 @@ struct PollOptions {
   std::size_t max_topic_bytes = std::size_t{8} << 20;
   Duration time_budget{54000};  // topic requests still queued after this time wait for the next poll
   double time_scale = 1;        // simulated seconds per real second, for the demo
+  // If set, the steps that visit every topic run here. Other code must then not use the inventory during a poll.
+  boost::asio::any_io_executor worker = {};
 };
 
 // Polls one Pulsar cluster: sends the requests that inventory::Inventory schedules, within limits on rate, concurrency

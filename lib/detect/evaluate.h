@@ -1,10 +1,15 @@
 #pragma once
 
+#include <cstddef>
+#include <cstdint>
+
 #include "detect/naming/patterns.h"
+#include "detect/results/row_reuse.h"
 #include "detect/thresholds.h"
 #include "history/history.h"
 #include "model/finding.h"
 #include "model/snapshot.h"
+#include "model/topics/topic_source.h"
 
 namespace tidemark::detect {
 
@@ -20,5 +25,13 @@ namespace tidemark::detect {
 // Snapshots must be passed in time order. Performs no I/O. The caller must have exclusive access to `history`.
 model::Evaluation evaluate(const model::Snapshot& snapshot, history::History& history, const Patterns& patterns,
                            const Thresholds& thresholds);
+
+// Finds the same results as evaluate() in a fraction of the memory and time. Topics are read one at a time from
+// `topics`. Only those with a finding are put into `snapshot.topics` and Evaluation::cursors, up to about
+// `max_detail_bytes`; the others keep just their TopicRow. Healthy topics that are unchanged since `previous` are not
+// evaluated again.
+model::Evaluation evaluate_compact(model::Snapshot& snapshot, model::TopicSource& topics, history::History& history,
+                                   const Patterns& patterns, const Thresholds& thresholds, PreviousPoll previous,
+                                   std::size_t max_detail_bytes = SIZE_MAX);
 
 }  // namespace tidemark::detect

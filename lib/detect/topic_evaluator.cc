@@ -82,12 +82,11 @@ void record_backlog_counter(const CursorContext& c, history::CursorHistory& hist
 
 std::shared_ptr<const model::Tie> tie_of(const TrimView& trim, const std::vector<std::size_t>& tied,
                                          std::span<const model::CursorVerdict> verdicts) {
-  constexpr std::size_t kMaxNames = 100;
   if (tied.size() < 2) return nullptr;
   auto tie = std::make_shared<model::Tie>();
   tie->count = tied.size();
   for (const auto i : tied) {
-    if (tie->cursors.size() < kMaxNames) tie->cursors.push_back(verdicts[trim.cursor_of[i]].cursor);
+    if (tie->cursors.size() < model::Tie::kMaxNames) tie->cursors.push_back(verdicts[trim.cursor_of[i]].cursor);
   }
   return tie;
 }
@@ -179,11 +178,14 @@ void TopicEvaluator::update_history(std::shared_ptr<const model::TopicView> topi
   if (protections_.is_shadow(*topic_) || !build_trim_view(snapshot_, *topic_, unpacked.topic.topic_level, trim_))
     return;
   slowest_ = retention::slowest(trim_.topic);
+  // Sampling outdated positions again would add nothing, but would change the history in every poll.
+  if (has_only_broker_stats(snapshot_, *topic_)) return;
   const Duration two_checks{2000 * retention_check_seconds(snapshot_)};
   unpacked.topic.topic_level.bound.add({snapshot_.at_ms, slowest_->bound}, two_checks);
 }
 
-void TopicEvaluator::run_rules(const history::Topic& topic_history) {
+bool TopicEvaluator::run_rules(const history::Topic& topic_history) {
+  const auto earlier_findings = out_.findings.size();
   pending_.clear();
   leftovers_.clear();
   findings_.clear();
@@ -206,6 +208,10 @@ void TopicEvaluator::run_rules(const history::Topic& topic_history) {
     if (rule->check_topic != nullptr) rule->check_topic(context, output);
   }
   add_retained_findings(context, findings_, out_);
+  const auto needs_topic = [&](const Rule* rule) { return rule->needs_topic != nullptr && rule->needs_topic(context); };
+  return !findings_.empty() || out_.findings.size() > earlier_findings ||
+         std::ranges::any_of(all_rules(), needs_topic) ||
+         std::ranges::any_of(verdicts(), &model::CursorVerdict::handed_over);
 }
 
 void TopicEvaluator::commit(const history::History::OpenTopic& unpacked) {
@@ -226,12 +232,7 @@ void TopicEvaluator::commit(const history::History::OpenTopic& unpacked) {
     annotate(unpacked.topic, finding);
     out_.findings.push_back(std::move(finding));
   }
-}
-
-bool TopicEvaluator::is_fully_known() const {
-  const bool read = topic_->broker_stats_at_ms != 0 || topic_->stats_at_ms != 0 || topic_->internal_at_ms != 0 ||
-                    topic_->info_at_ms != 0;
-  return read && std::ranges::count(verdicts(), State::kUnknown, &model::CursorVerdict::state) == 0;
+  topic_.reset();
 }
 
 // Returns the subscription's `tidemark.keep` and `owner` properties. After Tidemark restarts, the values saved in

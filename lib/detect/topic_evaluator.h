@@ -20,14 +20,13 @@ class TopicEvaluator {
   // Step 1: makes `topic` the current topic and updates its history with values derived from its stats.
   void update_history(std::shared_ptr<const model::TopicView> topic, const history::History::OpenTopic& unpacked);
   // Step 2: determines each cursor's state, such as abandoned, and runs the per-topic rules. Does not change the
-  // history.
-  void run_rules(const history::Topic& topic_history);
+  // history. Returns true if the topic has a finding or a cluster-wide rule needs it.
+  bool run_rules(const history::Topic& topic_history);
   // Step 3: saves the cursor states and findings in the topic's history, then appends the findings to the poll's
   // results.
   void commit(const history::History::OpenTopic& unpacked);
 
-  // Returns true if the current topic has been read and none of its cursors is in the unknown state.
-  bool is_fully_known() const;
+  const retention::Protections& protections() const { return protections_; }
 
  private:
   // Per-cursor results of run_rules() that commit() saves in the cursor's history.

@@ -40,17 +40,33 @@ void merge_into(std::vector<PackedTopic>& topics, std::vector<PackedTopic>& adde
 }  // namespace
 
 History::Walk::Walk(History& history, const model::Snapshot& snapshot) : history_(history), snapshot_(snapshot) {
-  history_.exported_.retain_monitored(snapshot);
+  model::SnapshotTopics topics(snapshot);
+  history_.exported_.retain_monitored(topics, snapshot.at_ms);
+}
+
+History::Walk::Walk(History& history, const model::Snapshot& snapshot, model::TopicSource& topics)
+    : history_(history), snapshot_(snapshot) {
+  history_.exported_.retain_monitored(topics, snapshot.at_ms);
+}
+
+PackedTopic* History::Walk::seek(std::string_view topic) {
+  auto& topics = history_.store_->topics;
+  if (at_ + 1 < topics.size() && topics[at_ + 1].name() == topic) return &topics[++at_];
+  if (at_ > 0 && topics[at_ - 1].name() >= topic) at_ = 0;  // restart the search if topics arrive out of order
+  while (at_ < topics.size() && topics[at_].name() < topic) ++at_;
+  return at_ < topics.size() && topics[at_].name() == topic ? &topics[at_] : nullptr;
+}
+
+bool History::Walk::repeat(std::string_view topic, TimeMs previous_ms) {
+  auto* known = seek(topic);
+  if (known == nullptr || known->seen_ms() != previous_ms || history_.exported_.topics.contains(topic)) return false;
+  known->seen_again(snapshot_.at_ms);
+  return true;
 }
 
 void History::Walk::open(const model::TopicView& topic) {
-  auto& topics = history_.store_->topics;
-  if (at_ > 0 && topics[at_ - 1].name() >= topic.name) at_ = 0;  // restart the search if topics arrive out of order
-  while (at_ < topics.size() && topics[at_].name() < topic.name) ++at_;
-  current_ = nullptr;
-  if (at_ < topics.size() && topics[at_].name() == topic.name) {
-    current_ = &topics[at_];
-  } else if (!topic.cursors.empty() || !topic.ledgers.empty()) {
+  current_ = seek(topic.name);
+  if (current_ == nullptr && (!topic.cursors.empty() || !topic.ledgers.empty())) {
     if (history_.available_bytes() < estimated_size(topic.name)) {
       ++history_.overflow_.topics;
       history_.memory_full_ = true;
@@ -66,11 +82,10 @@ void History::Walk::open(const model::TopicView& topic) {
   }
 }
 
-void History::Walk::store_current() {
-  if (current_ == nullptr) return;
+bool History::Walk::store_current() {
+  if (current_ == nullptr) return false;
   history_.drop_cursors(open_.cursors, snapshot_.at_ms);
-  history_.repack(*current_, open_);
-  current_ = nullptr;
+  return !history_.repack(*std::exchange(current_, nullptr), open_);
 }
 
 History::Walk::~Walk() {
@@ -212,10 +227,11 @@ void History::adjust_to_clock(const ClockSample& now) {
   clock_shift_ += by;
 }
 
-void History::repack(PackedTopic& packed, Topic& topic) {
+bool History::repack(PackedTopic& packed, Topic& topic) {
   count(packed, -1);
-  packed.pack(topic, packer_, scratch_);
+  const bool changed = packed.pack(topic, packer_, scratch_);
   count(packed, 1);
+  return changed;
 }
 
 void History::shift(Duration by) {

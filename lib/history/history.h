@@ -36,6 +36,8 @@ class History {
     series_.limit(options.max_series);
   }
 
+  const HistoryOptions& options() const { return options_; }
+
   // Mutable history of a topic and its cursors, valid until the next Walk::observe() call or the Walk's destruction.
   // `cursors` has the order of TopicView::cursors. Its entries for Pulsar readers are null.
   struct OpenTopic {
@@ -56,6 +58,8 @@ class History {
   class Walk {
    public:
     Walk(History& history, const model::Snapshot& snapshot);
+    // Use this constructor if `snapshot` does not hold the topics.
+    Walk(History& history, const model::Snapshot& snapshot, model::TopicSource& topics);
     ~Walk();
     Walk(const Walk&) = delete;
     Walk& operator=(const Walk&) = delete;
@@ -63,9 +67,17 @@ class History {
     // Updates and returns the history of `topic`. Call once per topic; ascending name order is fastest.
     OpenTopic observe(const model::TopicView& topic);
 
+    // Packs the history that observe() returned. Returns true if only the timestamps of the previous poll changed, and
+    // became those of this poll. Calling it is optional.
+    bool store_current();
+
+    // Advances the timestamps of the poll at `previous_ms` to this poll, without unpacking the topic's history. Returns
+    // false, and changes nothing, if the topic needs observe().
+    bool repeat(std::string_view topic, TimeMs previous_ms);
+
    private:
     void open(const model::TopicView& topic);
-    void store_current();
+    PackedTopic* seek(std::string_view topic);
     void find_cursors(const model::TopicView& topic);
     void add_missing(const model::TopicView& topic);
     void enforce_memory_limit(const model::TopicView& topic);
@@ -142,7 +154,7 @@ class History {
   };
 
   const PackedTopic* packed(std::string_view topic) const;
-  void repack(PackedTopic& packed, Topic& topic);
+  bool repack(PackedTopic& packed, Topic& topic);
   void compact();
   void count(const PackedTopic& topic, int sign);
   std::size_t available_bytes() const { return options_.max_bytes > bytes_ ? options_.max_bytes - bytes_ : 0; }

@@ -15,6 +15,7 @@
 #include "inventory/topics/list_check.h"
 #include "inventory/topics/topic_cache.h"
 #include "inventory/topics/topic_policy_cache.h"
+#include "inventory/topics/topic_views.h"
 #include "inventory/topology.h"
 
 namespace tidemark::inventory {
@@ -29,6 +30,7 @@ struct ClusterState {
   const Options options;
   Topology topology{options};
   TopicCache topics{options, topology};
+  TopicViews views;
   LedgerScan ledger_scan{options};
   AccessDetector access{options, topology};
   SweepTimer sweep_timer;

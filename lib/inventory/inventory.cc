@@ -1,6 +1,7 @@
 #include "inventory/inventory.h"
 
 #include <algorithm>
+#include <functional>
 
 #include "inventory/ledgers/ledger_audit.h"
 #include "inventory/snapshot_builder.h"
@@ -34,6 +35,8 @@ Result<void> ingest_buffered_broker_stats(Inventory& inventory, const model::Exc
       kMaxTopicBytes, [&](auto topic) { inventory.ingest_loaded_topic(exchange.name, std::move(topic)); }, {},
       inventory.options().scope.sees_loaded_topics() ? pulsar::BrokerStatsContent::kStatistics
                                                      : pulsar::BrokerStatsContent::kNames);
+  if (inventory.options().compact)
+    reader.skip_unchanged(std::bind_front(&Inventory::ingest_unchanged_topic, &inventory, exchange.name));
   auto result = read_body(reader, exchange);
   auto error = result ? std::nullopt : std::optional(result.error());
   if (exchange.status != 200) error = Error{Errc::kHttpStatus, describe_failure(exchange)};
@@ -82,7 +85,9 @@ Result<void> ingest_topology(ClusterState& state, const model::Exchange& exchang
     case Endpoint::kRuntimeConfiguration:
       return if_decoded(pulsar::decode_runtime_configuration(exchange.body), [&](auto defaults) {
         if (defaults.cursor_names != topology.defaults().cursor_names) {
-          for (auto& [name, entry] : state.topics.entries()) entry.view.reset();
+          // A different replicator prefix can reveal shadow replicators in the stored internalStats.
+          for (auto* entry : state.topics.entries())
+            entry->may_need_protection |= static_cast<bool>(entry->internal.response);
         }
         topology.ingest_defaults(std::move(defaults));
       });
@@ -95,8 +100,8 @@ Result<void> ingest_partition_count(ClusterState& state, const model::Exchange& 
   const auto record = [&](const pulsar::PartitionedMetadata& metadata) {
     state.list_check.ingest_count(route.ns, route.topic, metadata.partitions, state.now);
     for (auto* entry : state.topics.with_partitions(route.topic)) {
-      entry->parent_shadow_source = metadata.shadow_source;
-      entry->view.reset();
+      if (entry->parent_shadow_source.assign(metadata.shadow_source))
+        entry->changed = entry->may_need_protection = true;
     }
   };
   // After any HTTP response, wait a day before requesting this partition count again. If there was no response, retry
@@ -145,6 +150,7 @@ void Inventory::reconcile() {
   state_.brokers.assess();
   if (state_.brokers.stats_complete()) state_.topics.mark_missing();
   state_.topics.evict(state_.metadata_read_ms);
+  state_.topics.limit_inspections();
   state_.new_topics += state_.topics.hand_over();
   for (const auto& ns : state_.list_check.due()) {
     // Skip the topic list check if topics were filtered out or did not fit in the cache. It would wrongly report them
@@ -221,7 +227,8 @@ void Inventory::end_broker_stats(const model::Exchange& exchange, const std::opt
 
 void Inventory::ingest_listed_topic(const std::string& topic) {
   state_.namespace_loads.on_listed(topic);
-  if (auto* entry = state_.topics.admit(topic, TopicCache::Source::kTopicList)) entry->listed_ms = state_.now;
+  auto* entry = state_.topics.admit(topic, TopicCache::Source::kTopicList);
+  if (entry != nullptr && std::exchange(entry->listed_ms, state_.now) == 0) entry->changed = true;
 }
 
 void Inventory::end_topic_list(const model::Exchange& exchange, bool valid) {
@@ -240,9 +247,8 @@ void Inventory::ingest_preload(const model::Exchange& exchange) {
 
 void Inventory::on_request_sent(const Request& request, TimeMs sent) {
   if (request.endpoint != Endpoint::kStats && request.endpoint != Endpoint::kInternalStats) return;
-  auto& entries = state_.topics.entries();
-  const auto entry = entries.find(pulsar::parse_path(request.path).topic);
-  if (entry != entries.end() && entry->second.requested_ms < state_.now) entry->second.requested_ms = sent;
+  auto* entry = state_.topics.find(pulsar::parse_path(request.path).topic);
+  if (entry != nullptr && entry->requested_ms < state_.now) entry->requested_ms = sent;
 }
 
 }  // namespace tidemark::inventory

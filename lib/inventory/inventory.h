@@ -33,6 +33,8 @@ class Inventory {
   void reconcile();
   // Returns the snapshot of this poll. Calls reconcile() if the caller has not.
   std::shared_ptr<const model::Snapshot> end_poll();
+  // The topics of the last snapshot. Valid from end_poll() until the next begin_poll().
+  TopicViews& topics() { return state_.views; }
 
   // Ingests a buffered response or a failed request. Returns an error if the body is invalid; the poll can continue.
   Result<void> ingest(const model::Exchange& exchange);
@@ -41,6 +43,10 @@ class Inventory {
   void begin_broker_stats(const std::string& broker) { state_.brokers.begin_stats(broker); }
   void ingest_loaded_topic(const std::string& broker, pulsar::BrokerStatsTopic topic) {
     ingester_.ingest_summary(broker, std::move(topic));
+  }
+  // See pulsar::BrokerStatsReader::skip_unchanged().
+  bool ingest_unchanged_topic(const std::string& broker, std::string_view topic, std::uint64_t fingerprint) {
+    return ingester_.ingest_unchanged(broker, topic, fingerprint);
   }
   void end_broker_stats(const model::Exchange& exchange, const std::optional<Error>& error,
                         const pulsar::SkippedTopics& skipped);

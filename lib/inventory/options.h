@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/time.h"
+#include "inventory/memory_budget.h"
 #include "model/monitoring_scope.h"
 
 namespace tidemark::inventory {
@@ -37,6 +38,9 @@ struct Options {
   double metadata_requests_per_second = 20;
   double healthy_sample_ratio = 0.02;
   std::size_t max_tracked_objects = 5000000;  // limit on topics plus subscriptions
+  MemoryBudget memory;
+  // If true, snapshots have no topics. Read them from Inventory::topics() instead.
+  bool compact = false;
   bool load_topics = false;
   bool skip_unloaded_namespaces = false;
   model::MonitoringScope scope;      // the part of the cluster that this instance monitors

@@ -16,18 +16,25 @@ void add_topics(ClusterState& state, model::Snapshot& snapshot) {
                                 snapshot.defaults.cursor_names,
                                 state.access.is_per_topic() ? std::optional(2 * snapshot.interval) : std::nullopt};
   const bool clocks_changed = state.clocks.release_changed();
-  for (auto& [name, entry] : state.topics.entries()) {
-    if (clocks_changed) entry.view.reset();
-    if (const auto found = snapshot.namespaces.find(entry.ns); found != snapshot.namespaces.end()) {
+  state.views.reset(context);
+  auto marks = std::make_shared<model::ProtectionMarks>();
+  auto found = snapshot.namespaces.end();
+  for (auto* entry : state.topics.entries()) {
+    if (clocks_changed) entry->changed = true;
+    if (found == snapshot.namespaces.end() || entry->ns != found->first) found = snapshot.namespaces.find(entry->ns);
+    if (found != snapshot.namespaces.end()) {
       auto& ns = found->second;
       if (ns.deleted) continue;
-      if (!entry.evaluated_here && entry.listed_ms != 0) ++ns.evaluated_elsewhere;
-      if (entry.evaluated_here && entry.oversized) ++ns.oversized_topics;
+      if (!entry->evaluated_here && entry->listed_ms != 0) ++ns.evaluated_elsewhere;
+      if (entry->evaluated_here && entry->oversized) ++ns.oversized_topics;
     }
-    if (!entry.evaluated_here) continue;
-    if (!entry.view || entry.view->loaded != loaded_state(entry, context)) entry.view = assemble(entry, context);
-    snapshot.topics.push_back(entry.view);
+    if (!entry->evaluated_here) continue;
+    state.views.add(*entry);
+    if (entry->may_need_protection) marks->add(*state.views.view(state.views.size() - 1));
+    if (!state.options.compact) snapshot.topics.push_back(state.views.view(state.views.size() - 1));
   }
+  snapshot.protection_marks = std::move(marks);
+  snapshot.deferred_inspections = state.topics.deferred_inspections();
   for (auto& [name, ns] : snapshot.namespaces) ns.untracked_topics = ns.deleted ? 0 : state.topics.rejected_in(name);
 }
 

@@ -7,8 +7,8 @@
 
 namespace tidemark::inventory {
 
-// Builds the snapshot of the current poll. Topic views are cached in `state` and shared between snapshots until the
-// topic changes. The snapshot does not refer to `state`, so another thread can read it.
+// Builds the snapshot of the current poll. Also resets `state.views` to its topics.
+// The snapshot does not refer to `state`, so another thread can read it.
 std::shared_ptr<model::Snapshot> build_snapshot(ClusterState& state);
 
 }  // namespace tidemark::inventory

@@ -21,6 +21,8 @@
 #include "model/position.h"
 #include "model/snapshot.h"
 #include "model/states.h"
+#include "model/topics/topic_row.h"
+#include "model/topics/totals.h"
 
 namespace tidemark::model {
 
@@ -45,7 +47,8 @@ struct Silence {
 
 // The slowest cursors of a topic. They pin the same ledger, so storage is freed only if all of them are removed.
 struct Tie {
-  // Names of the slowest cursors. A long list is truncated.
+  static constexpr std::size_t kMaxNames = 100;
+  // Names of the first kMaxNames slowest cursors.
   std::vector<SharedName> cursors;
   std::size_t count = 0;
 };
@@ -245,13 +248,27 @@ struct Measurements {
   std::vector<CountGrowth> counts;
 };
 
+// Findings that were left out because of memory.max_bytes. Their cursors still count toward all namespace totals.
+struct OmittedFindings {
+  std::int64_t topics = 0;
+  std::int64_t reclaimable_bytes = 0;
+  std::map<std::pair<std::string, Severity>, std::int64_t> by_rule;  // number of findings by rule name and severity
+};
+
 // The complete result of one poll.
 struct Evaluation : Measurements {
   TimeMs at_ms = 0;
-  std::vector<CursorVerdict> cursors;  // one verdict per cursor, ordered by topic and then by cursor
+  std::vector<TopicRow> rows;                                  // one row per monitored topic, sorted by name
+  std::map<std::string, NamespaceTotals, std::less<>> totals;  // for each namespace that has topics
+  OmittedFindings omitted;
+  std::size_t reused_rows = 0;  // number of unchanged topics that were not evaluated again
+  // The verdicts of the topics in Snapshot::topics and of their other partitions, ordered by topic and then by cursor.
+  // for_each_verdict() also visits those that exist only in `rows`.
+  std::vector<CursorVerdict> cursors;
   std::vector<Finding> findings;       // all findings, highest severity first
   std::vector<RemovedCursor> removed;  // cursors deleted within the last day
   // The longest inactive period of each subscription that resumed at least twice, ordered by topic and cursor.
+  // Covers the topics in Snapshot::topics.
   std::vector<Pause> pauses;
   Coverage coverage;
   std::map<std::string, Coverage> coverage_by_namespace;

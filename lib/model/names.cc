@@ -14,12 +14,14 @@ constexpr std::string_view kPartition = "-partition-";
 
 void split_partition(std::string_view text, TopicName& name) {
   name.parent = text;
-  const auto at = text.rfind(kPartition);
-  if (at == std::string_view::npos || at + kPartition.size() == text.size()) return;
-  const auto digits = text.substr(at + kPartition.size());
+  auto end = text.size();
+  while (end > 0 && text[end - 1] >= '0' && text[end - 1] <= '9') --end;
+  if (end == text.size() || !text.substr(0, end).ends_with(kPartition)) return;
+  const auto at = end - kPartition.size();
+  const auto digits = text.substr(end);
   if (digits.size() > 1 && digits.front() == '0') return;  // Pulsar never pads partition numbers with zeros
   const auto number = parse_number<int>(digits);
-  if (!number || *number < 0) return;
+  if (!number) return;
   name.partition = number;
   name.parent = text.substr(0, at);
 }
@@ -48,6 +50,12 @@ std::optional<TopicName> parse_topic(std::string_view text) {
   name.local = text.substr(ns_end + 1);
   split_partition(text, name);
   return name;
+}
+
+std::string_view without_partition(std::string_view topic) {
+  TopicName name;
+  split_partition(topic, name);
+  return name.parent;
 }
 
 bool is_system_topic(const TopicName& name) {

@@ -23,6 +23,9 @@ struct TopicName {
 // Like Pulsar's TopicName, it reads a name with more slashes as V1: "persistent://a/b/c/d" is in the namespace "a/b/c".
 std::optional<TopicName> parse_topic(std::string_view text);
 
+// Removes "-partition-N" from the end of a topic name, if present.
+std::string_view without_partition(std::string_view topic);
+
 // True for topics that the broker creates, such as __change_events and transaction topics.
 bool is_system_topic(const TopicName& name);
 

@@ -21,6 +21,7 @@
 #include "model/names.h"
 #include "model/position.h"
 #include "model/stored_ledgers.h"
+#include "model/topics/protection_marks.h"
 
 namespace tidemark::model {
 
@@ -118,6 +119,8 @@ struct TopicPolicies {
   std::optional<std::int64_t> compaction_threshold_bytes;
   std::optional<BacklogQuota> quota;
   bool retention_unknown = false;  // the request for the retention policy is pending or has failed
+
+  bool operator==(const TopicPolicies&) const = default;
 };
 
 enum class Loaded { kUnknown, kYes, kNo };
@@ -204,6 +207,8 @@ struct NamespaceView {
   // and loaded topics. `lists` is the newer result. Either may be null.
   std::shared_ptr<const ListCheckResult> lists;
   std::shared_ptr<const ListCheckResult> lists_before;
+
+  bool operator==(const NamespaceView&) const = default;
 };
 
 // Settings from the broker configuration. Values are empty if the configuration could not be read.
@@ -322,8 +327,11 @@ struct Snapshot {
   Duration interval{60000};
   std::string cluster;
   MonitoringScope scope;
-  std::string version;                                   // Pulsar version, such as "4.0.7"; empty if unknown
-  std::vector<std::shared_ptr<const TopicView>> topics;  // topics sorted by name
+  std::string version;  // Pulsar version, such as "4.0.7"; empty if unknown
+  // Topics sorted by name. The daemon keeps only those with a finding here; see detect::evaluate_compact().
+  std::vector<std::shared_ptr<const TopicView>> topics;
+  // Covers all monitored topics. May be null if `topics` is complete.
+  std::shared_ptr<const ProtectionMarks> protection_marks;
   std::map<std::string, NamespaceView> namespaces;
   // Topic-level policies, keyed by topic name without "-partition-N".
   std::map<std::string, TopicPolicies, std::less<>> topic_policies;
@@ -340,6 +348,7 @@ struct Snapshot {
   std::int64_t triggered_topic_loads = 0;  // topic loads caused by Tidemark's requests since it started
   std::int64_t inspection_queue_length = 0;
   std::optional<TimeMs> oldest_queued_ms;
+  std::int64_t deferred_inspections = 0;  // unhealthy topics that are not inspected because of memory.max_bytes
 };
 
 }  // namespace tidemark::model

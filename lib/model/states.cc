@@ -44,4 +44,19 @@ std::optional<State> state_named(std::string_view name) {
 
 const StateDescriptor& descriptor_of(State state) { return kStates[static_cast<std::size_t>(state)]; }
 
+namespace {
+
+// Returns a key for sorting cursor states by severity, most severe first.
+int rank_of(State state) {
+  const auto& descriptor = descriptor_of(state);
+  constexpr int kStep = 100;
+  if (!descriptor.is_finding) return state == State::kOk ? 5 * kStep : 4 * kStep;
+  return (static_cast<int>(Severity::kCritical) - static_cast<int>(descriptor.severity)) * kStep +
+         static_cast<int>(state);
+}
+
+}  // namespace
+
+bool is_worse(State a, State b) { return rank_of(a) < rank_of(b); }
+
 }  // namespace tidemark::model

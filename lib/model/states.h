@@ -72,6 +72,9 @@ std::optional<State> state_named(std::string_view name);
 // candidate for deletion.
 constexpr bool is_leftover(State state) { return state == State::kAbandoned || state == State::kUnused; }
 
+// Orders states for display: states that are findings first, by severity, then `unknown`, then `ok`.
+bool is_worse(State a, State b);
+
 // Reasons why bookie disk usage grows while the publish rate is constant. The first three need operator action.
 enum class GrowthCause : std::uint8_t {
   kPinned,            // backlog of inactive or stuck cursors

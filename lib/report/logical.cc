@@ -19,15 +19,6 @@ struct KeyHash {
   }
 };
 
-// Returns a key for sorting cursor states by severity, most severe first.
-int rank_of(model::State state) {
-  const auto& descriptor = model::descriptor_of(state);
-  constexpr int kStep = 100;
-  if (!descriptor.is_finding) return state == model::State::kOk ? 5 * kStep : 4 * kStep;
-  return (static_cast<int>(model::Severity::kCritical) - static_cast<int>(descriptor.severity)) * kStep +
-         static_cast<int>(state);
-}
-
 void add_partition(LogicalSubscription& merged, const model::CursorVerdict& verdict) {
   const auto state = counted_state(verdict);
   // The partition in the worst state represents the whole subscription. On a tie, prefer one that is not silenced, then
@@ -49,8 +40,6 @@ void add_partition(LogicalSubscription& merged, const model::CursorVerdict& verd
 }  // namespace
 
 bool is_consumerless(model::State state) { return is_leftover(state) || state == model::State::kIdle; }
-
-bool is_worse(model::State a, model::State b) { return rank_of(a) < rank_of(b); }
 
 std::vector<std::string_view> tied_with(const model::CursorVerdict& verdict) {
   std::vector<std::string_view> others;

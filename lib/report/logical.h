@@ -14,8 +14,8 @@ namespace tidemark::report {
 // True for the states in which no consumer is connected: abandoned, unused and idle.
 bool is_consumerless(model::State state);
 
-// Orders states for display: states that are findings first, by severity, then `unknown`, then `ok`.
-bool is_worse(model::State a, model::State b);
+using model::is_worse;
+using model::plus;
 
 // Returns the other cursors that must also be deleted to free this cursor's bytes. Long lists are truncated.
 std::vector<std::string_view> tied_with(const model::CursorVerdict& verdict);
@@ -28,16 +28,7 @@ struct TopicLocation {
 };
 TopicLocation location_of(std::string_view topic);
 
-// The parts of a total's `pinned_bytes` and `reclaimable_bytes` that are in tiered storage.
-struct OffloadedSum {
-  std::int64_t pinned = 0;
-  std::int64_t reclaimable = 0;
-
-  void add(const OffloadedSum& other) {
-    pinned += other.pinned;
-    reclaimable += other.reclaimable;
-  }
-};
+using model::OffloadedSum;
 
 // A byte count split by where the data is stored. Both parts are empty if the total is unknown.
 struct StorageSplit {
@@ -64,11 +55,5 @@ struct LogicalSubscription {
 
 // Returns the subscriptions in topic order. Readers are omitted because they do not pin storage.
 std::vector<LogicalSubscription> logical_subscriptions(const model::Evaluation& evaluation);
-
-// Adds two optional values. The result is empty only if both are empty.
-inline std::optional<std::int64_t> plus(std::optional<std::int64_t> a, std::optional<std::int64_t> b) {
-  if (!a || !b) return a ? a : b;
-  return *a + *b;
-}
 
 }  // namespace tidemark::report

@@ -84,8 +84,16 @@ void sort_worst_first(Overview& overview) {
   });
 }
 
-void count_states(Overview& overview, const std::vector<LogicalSubscription>& all) {
+void count_states(Overview& overview, const std::vector<LogicalSubscription>& all,
+                  const model::Evaluation& evaluation) {
   std::map<State, std::size_t> counts;
+  for (const auto& [ns, totals] : evaluation.totals) {
+    for (std::size_t state = 0; state < totals.packed_states.size(); ++state) {
+      const auto count = static_cast<std::size_t>(totals.packed_states.at(state).subscriptions);
+      if (count != 0) counts[static_cast<State>(state)] += count;
+      overview.subscriptions += count;
+    }
+  }
   for (const auto& subscription : all) {
     if (subscription.worst->kind != model::CursorKind::kSubscription) {
       if (model::descriptor_of(subscription.state).is_finding) ++overview.internal[subscription.state];
@@ -109,7 +117,7 @@ Overview overview_of(const model::Evaluation& evaluation) {
   overview.offloaded = sums.offloaded;
   overview.pinned_complete = sums.pinned_complete;
   overview.unsized_topics = sums.unsized_topics;
-  count_states(overview, all);
+  count_states(overview, all, evaluation);
   add_rows(overview, all, sums, evaluation.at_ms);
   sort_worst_first(overview);
   for (const auto& finding : evaluation.findings) {

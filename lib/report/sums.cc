@@ -14,33 +14,6 @@ std::optional<std::int64_t> larger(std::optional<std::int64_t> a, std::optional<
   return a < b ? b : a;  // An empty optional compares less than any value.
 }
 
-// Raises a topic's pinned bytes to those of `cursor`. A shadow topic stores nothing, so it counts as 0.
-void include_pinned(const model::CursorVerdict& cursor, std::optional<std::int64_t>& bytes, OffloadedSum& offloaded) {
-  if (cursor.on_shadow_topic) {
-    bytes = 0;
-    return;
-  }
-  bytes = larger(bytes, cursor.pinned_bytes);
-  offloaded.pinned = std::max(offloaded.pinned, offloaded_of(cursor).pinned);
-}
-
-TopicSum sum_of_topic(Cursors cursors) {
-  TopicSum sum;
-  sum.topic = cursors.front().topic;
-  sum.location = location_of(sum.topic);
-  for (const auto& cursor : cursors) {
-    if (cursor.kind == model::CursorKind::kReader) continue;
-    if (cursor.stale) sum.stale = true;
-    if (cursor.kind == model::CursorKind::kSubscription) ++sum.subscriptions;
-    if (is_leftover(counted_state(cursor)) && !cursor.silence) sum.has_leftovers = true;
-    if (!cursor.pinned_bytes && cursor.state != model::State::kOk) sum.pinned_complete = false;
-    include_pinned(cursor, sum.pinned_bytes, sum.offloaded);
-    sum.offloaded.reclaimable = std::max(sum.offloaded.reclaimable, offloaded_of(cursor).topic_reclaimable);
-    sum.reclaimable_bytes = larger(sum.reclaimable_bytes, cursor.topic_reclaimable_bytes);
-  }
-  return sum;
-}
-
 // Returns a lower bound on the bytes freed by deleting the cursors in `members`, which belong to one topic. The result
 // is 0 if another cursor needs the same ledgers.
 std::optional<std::int64_t> freed_by(const Members& members) {
@@ -70,11 +43,10 @@ void add_groups(Sums& sums, Cursors cursors, const TopicSum& topic) {
   for (const auto& [group, members] : groups) {
     auto& sum = sums.groups[{topic.location.ns, group}];
     sum.tenant = topic.location.tenant;
-    std::optional<std::int64_t> pinned;
-    OffloadedSum offloaded;
-    for (const auto* member : members) include_pinned(*member, pinned, offloaded);
-    sum.offloaded.add(offloaded);
-    sum.pinned_bytes = plus(sum.pinned_bytes, pinned);
+    model::PinnedTotals pinned;
+    for (const auto* member : members) pinned.include_pinned(*member);
+    sum.offloaded.add(pinned.offloaded);
+    sum.pinned_bytes = plus(sum.pinned_bytes, pinned.pinned_bytes);
     const auto& group_leftovers = leftovers[group];
     if (group_leftovers.empty()) continue;
     const auto freed = group_leftovers.size() == all_leftovers ? topic.reclaimable_bytes : freed_by(group_leftovers);
@@ -84,31 +56,20 @@ void add_groups(Sums& sums, Cursors cursors, const TopicSum& topic) {
   }
 }
 
-void add_oldest(NamespaceSum& sum, Cursors cursors) {
-  for (const auto& cursor : cursors) {
-    if (counted_state(cursor) != model::State::kAbandoned || !cursor.since_ms || cursor.silence) continue;
-    sum.oldest_abandoned_ms = std::min(sum.oldest_abandoned_ms.value_or(*cursor.since_ms), *cursor.since_ms);
-  }
-}
-
 void add_topic(Sums& sums, Cursors cursors) {
   const auto topic = sum_of_topic(cursors);
-  auto& ns = sums.namespaces[topic.location.ns];
-  ns.tenant = topic.location.tenant;
-  ns.pinned_bytes = plus(ns.pinned_bytes, topic.pinned_bytes);
-  ns.reclaimable_bytes = plus(ns.reclaimable_bytes, topic.reclaimable_bytes);
-  ns.offloaded.add(topic.offloaded);
-  add_oldest(ns, cursors);
+  sums.namespaces[topic.location.ns] += topic;
   add_groups(sums, cursors, topic);
-  sums.pinned_bytes = plus(sums.pinned_bytes, topic.pinned_bytes);
-  sums.reclaimable_bytes = plus(sums.reclaimable_bytes, topic.reclaimable_bytes);
-  sums.pinned_complete = sums.pinned_complete && topic.pinned_complete;
-  sums.unsized_topics += topic.has_leftovers && !topic.reclaimable_bytes ? 1U : 0U;
-  sums.offloaded.add(topic.offloaded);
   sums.topics.push_back(topic);
 }
 
 }  // namespace
+
+TopicSum sum_of_topic(Cursors cursors) {
+  const auto topic = cursors.front().topic.view();
+  const auto subscriptions = std::ranges::count(cursors, model::CursorKind::kSubscription, &model::CursorVerdict::kind);
+  return {model::PinnedTotals::of_topic(cursors), topic, location_of(topic), static_cast<std::size_t>(subscriptions)};
+}
 
 Sums sum_up(const model::Evaluation& evaluation) {
   Sums sums;
@@ -118,6 +79,11 @@ Sums sum_up(const model::Evaluation& evaluation) {
     while (end < all.size() && all[end].topic == all[begin].topic) ++end;
     add_topic(sums, all.subspan(begin, end - begin));
     begin = end;
+  }
+  for (const auto& [ns, totals] : evaluation.totals) sums.namespaces[ns] += totals.packed_pinned;
+  for (auto& [ns, sum] : sums.namespaces) {
+    sum.tenant = ns.substr(0, ns.find('/'));
+    sums += sum;
   }
   return sums;
 }

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -15,25 +16,17 @@
 
 namespace tidemark::report {
 
-struct TopicSum {
+struct TopicSum : model::PinnedTotals {
   std::string_view topic;
   TopicLocation location;
-  std::size_t subscriptions = 0;             // Durable subscriptions, excluding internal cursors.
-  std::optional<std::int64_t> pinned_bytes;  // Bytes pinned by the slowest cursor.
-  // Bytes freed by deleting the topic's abandoned and unused subscriptions, except silenced ones.
-  std::optional<std::int64_t> reclaimable_bytes;
-  OffloadedSum offloaded;
-  bool has_leftovers = false;
-  bool pinned_complete = true;  // False if the pinned bytes of an unhealthy cursor are unknown.
-  bool stale = false;           // True if the broker stats for any durable cursor of this topic are out of date.
+  std::size_t subscriptions = 0;  // Durable subscriptions, excluding internal cursors.
 };
 
-struct NamespaceSum {
+// `cursors` are the verdicts of one topic. They must not be empty and must outlive the result.
+TopicSum sum_of_topic(std::span<const model::CursorVerdict> cursors);
+
+struct NamespaceSum : model::PinnedTotals {
   std::string_view tenant;
-  std::optional<std::int64_t> pinned_bytes;
-  std::optional<std::int64_t> reclaimable_bytes;
-  OffloadedSum offloaded;
-  std::optional<TimeMs> oldest_abandoned_ms;  // Last activity of the oldest abandoned subscription.
 };
 
 // Totals for subscriptions that have no consumer and whose names differ only in a generated part.
@@ -50,16 +43,10 @@ using GroupKey = std::pair<std::string_view, std::string_view>;
 
 // Bytes that a cluster's cursors retain (pinned) and that cleanup would free (reclaimable). The names point into an
 // Evaluation, which must outlive this object.
-struct Sums {
-  std::vector<TopicSum> topics;  // Topics that have cursors, sorted by name.
+struct Sums : model::PinnedTotals {
+  std::vector<TopicSum> topics;  // The topics in Evaluation::cursors, sorted by name.
   std::map<std::string_view, NamespaceSum> namespaces;
   std::map<GroupKey, GroupSum> groups;
-  std::optional<std::int64_t> pinned_bytes;
-  std::optional<std::int64_t> reclaimable_bytes;
-  OffloadedSum offloaded;
-  bool pinned_complete = true;  // False if pinned_bytes is only a lower bound.
-  // Number of topics that have subscriptions to clean up but whose reclaimable bytes are unknown.
-  std::size_t unsized_topics = 0;
 };
 
 // Computes the totals per topic, namespace and group. `evaluation.cursors` must be sorted by topic.

@@ -5,30 +5,14 @@
 #include "model/names.h"
 
 namespace tidemark::retention {
-namespace {
 
-std::string_view without_partition(std::string_view topic) {
-  const auto name = model::parse_topic(topic);
-  return name ? name->parent : topic;
-}
+using Mark = model::ProtectionMarks::Kind;
 
-}  // namespace
-
-Protections::Protections(const model::Snapshot& snapshot) : snapshot_(snapshot) {
-  for (const auto& topic : snapshot.topics) {
-    const auto name = without_partition(topic->name);
-    if (!topic->shadow_source.empty()) add_shadow(topic->shadow_source, topic->name);
-    for (const auto& shadow : topic->shadow_topics) add_shadow(topic->name, shadow);
-    if (topic->dead_letter_producer || !model::dead_letter_suffix(name).empty()) dead_letter_topics_.insert(name);
-    for (const auto& cursor : topic->cursors) {
-      if (cursor.replicated) replicated_.emplace(name, cursor.name);
-    }
-  }
-}
-
-void Protections::add_shadow(std::string_view source, std::string_view shadow) {
-  shadow_sources_.emplace(without_partition(model::full_topic_name(source)));
-  shadows_.emplace(without_partition(model::full_topic_name(shadow)));
+Protections::Protections(const model::Snapshot& snapshot) : snapshot_(snapshot), marks_(snapshot.protection_marks) {
+  if (marks_) return;
+  auto marks = std::make_shared<model::ProtectionMarks>();
+  for (const auto& topic : snapshot.topics) marks->add(*topic);
+  marks_ = std::move(marks);
 }
 
 std::string_view Protections::reason(const model::TopicView& topic, const model::CursorView& cursor) const {
@@ -40,12 +24,18 @@ std::vector<std::string_view> Protections::reasons(const model::TopicView& topic
                                                    const model::CursorView& cursor) const {
   std::vector<std::string_view> all;
   if (cursor.kind != model::CursorKind::kSubscription) return all;
-  const auto name = without_partition(topic.name);
-  if (replicated_.contains({name, cursor.name})) all.push_back(kReplicatedReason);
-  if (shadows_.contains(name)) all.push_back(kShadowReason);
-  if (shadow_sources_.contains(name)) all.push_back(kShadowSourceReason);
-  if (dead_letter_topics_.contains(name)) all.push_back(kDeadLetterReason);
+  if (marks_->contains(topic.name, Mark::kReplicated, cursor.name)) all.push_back(kReplicatedReason);
+  if (is_shadow(topic)) all.push_back(kShadowReason);
+  if (marks_->contains(topic.name, Mark::kShadowSource)) all.push_back(kShadowSourceReason);
+  const bool dead_letter = marks_->contains(topic.name, Mark::kDeadLetterProducer) ||
+                           !model::dead_letter_suffix(model::without_partition(topic.name)).empty();
+  if (dead_letter) all.push_back(kDeadLetterReason);
   return all;
+}
+
+bool Protections::expiration_is_unsafe(const model::TopicView& topic) const {
+  return std::ranges::any_of(topic.cursors,
+                             [&](const auto& cursor) { return !cursor.replicated && !reason(topic, cursor).empty(); });
 }
 
 bool Protections::expiration_is_unsafe(std::string_view ns) const {
@@ -54,16 +44,12 @@ bool Protections::expiration_is_unsafe(std::string_view ns) const {
   auto topic = std::partition_point(snapshot_.topics.begin(), snapshot_.topics.end(),
                                     [&](const auto& view) { return view->name < prefix; });
   for (; topic != snapshot_.topics.end() && (*topic)->name.starts_with(prefix); ++topic) {
-    for (const auto& cursor : (*topic)->cursors) {
-      if (!cursor.replicated && !reason(**topic, cursor).empty()) return true;
-    }
+    if (expiration_is_unsafe(**topic)) return true;
   }
   return false;
 }
 
-bool Protections::is_shadow(const model::TopicView& topic) const {
-  return shadows_.contains(without_partition(topic.name));
-}
+bool Protections::is_shadow(const model::TopicView& topic) const { return marks_->contains(topic.name, Mark::kShadow); }
 
 void Protections::annotate(const model::TopicView& topic, const model::CursorView& cursor, model::State state,
                            std::string& keep_reason) const {

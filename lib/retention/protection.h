@@ -2,7 +2,7 @@
 // Identifies subscriptions that look abandoned but keep data that is still needed. See docs/cleanup.md.
 
 #include <functional>
-#include <set>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -37,7 +37,10 @@ class Protections {
 
   // True if a subscription expiration policy could delete a protected subscription in the namespace. Replicated
   // subscriptions do not count, because brokers never expire them.
+  // The snapshot must hold all topics.
   bool expiration_is_unsafe(std::string_view ns) const;
+  // The same check for one topic.
+  bool expiration_is_unsafe(const model::TopicView& topic) const;
 
   // True for a shadow topic. It lists the ledgers of its source topic and has no storage of its own.
   bool is_shadow(const model::TopicView& topic) const;
@@ -48,15 +51,8 @@ class Protections {
                 std::string& keep_reason) const;
 
  private:
-  void add_shadow(std::string_view source, std::string_view shadow);
-
   const model::Snapshot& snapshot_;
-  // Shadow topics, their source topics and dead letter topics, named without "-partition-N".
-  std::set<std::string, std::less<>> shadows_;
-  std::set<std::string, std::less<>> shadow_sources_;
-  std::set<std::string_view> dead_letter_topics_;
-  // Replicated subscriptions, as pairs of topic name and subscription name.
-  std::set<std::pair<std::string_view, std::string_view>> replicated_;
+  std::shared_ptr<const model::ProtectionMarks> marks_;
 };
 
 }  // namespace tidemark::retention

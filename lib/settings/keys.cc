@@ -133,6 +133,7 @@ std::vector<Key> other_rows() {
       row("silences[].reason", at(&Settings::silences, &Silence::reason), Text{is_any_text, true}, "Explanation shown with each silenced finding."),
       row("metrics.max_cursor_series", at(&Settings::metrics, &Metrics::max_cursor_series), IntegerRange{0, 1000000}, "Maximum number of cursors exported as individual series; topics with the most reclaimable storage come first."),
       row("metrics.max_finding_series", at(&Settings::metrics, &Metrics::max_finding_series), IntegerRange{0, 1000000}, "Maximum number of findings per rule exported as individual series; the most severe come first."),
+      row("memory.max_bytes", at(&Settings::memory, &Memory::max_bytes), Size{64LL << 20, 1LL << 50}, "Approximate memory limit of the daemon; once reached, it keeps the largest leaks and reports what it leaves out."),
       row("history.max_bytes", at(&Settings::history, &History::max_bytes), Size{64LL << 10, 1LL << 50}, "Memory limit for one cluster's history (about 100 bytes per subscription); once reached, new subscriptions get no history."),
       row("history.max_removed", at(&Settings::history, &History::max_removed), IntegerRange{0, 100000000}, "Maximum number of deleted subscriptions and topics kept in history; the oldest are evicted first."),
       row("history.max_series", at(&Settings::history, &History::max_series), IntegerRange{1, 10000000}, "Maximum number of internal time series for subscription counts, storage and disk usage."),

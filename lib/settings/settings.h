@@ -168,6 +168,10 @@ struct History {
   int max_series = 20000;
 };
 
+struct Memory {
+  std::int64_t max_bytes = 4LL << 30;
+};
+
 // Saves history to disk across restarts. Disabled if the path is empty.
 struct State {
   std::string path;
@@ -196,6 +200,7 @@ struct Settings {
   std::vector<Owner> owners;
   std::vector<Silence> silences;
   Metrics metrics;
+  Memory memory;
   History history;
   State state;
   Restore restore;

@@ -45,6 +45,14 @@ bool consumers_are_fresh(const model::Snapshot& snapshot, const model::TopicView
   return cursor.consumers && fresh(cursor.consumers_at_ms, snapshot.at_ms, 2 * snapshot.interval);
 }
 
+bool has_only_broker_stats(const model::Snapshot& snapshot, const model::TopicView& topic) {
+  // For one stats period, a per-topic response can also list cursors that the broker stats lack.
+  const std::chrono::seconds stats_period{snapshot.defaults.stats_period_seconds.value_or(60)};
+  const auto inspected_ms = std::max({topic.stats_at_ms, topic.internal_at_ms, topic.info_at_ms});
+  return topic.loaded == model::Loaded::kYes &&
+         !fresh(inspected_ms, snapshot.at_ms, topic.refresh_interval + 2 * snapshot.interval + stats_period);
+}
+
 bool CursorContext::inactive_for(Duration length) const {
   return activity.latest && now - *activity.latest >= length.count();
 }

@@ -56,6 +56,9 @@ struct CursorContext {
 bool consumers_are_fresh(const model::Snapshot& snapshot, const model::TopicView& topic,
                          const model::CursorView& cursor);
 
+// True if the topic is loaded and its per-topic responses, if any, are too old to be used.
+bool has_only_broker_stats(const model::Snapshot& snapshot, const model::TopicView& topic);
+
 CursorContext make_cursor_context(const model::Snapshot& snapshot, const model::TopicView& topic,
                                   const model::CursorView& cursor, const history::CursorHistory& history,
                                   const Thresholds& thresholds);

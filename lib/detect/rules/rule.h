@@ -48,11 +48,12 @@ struct TrimView {
   std::vector<std::size_t> cursor_of;
 };
 
-// Input of Rule::update.
+// Input of Rule::update and Rule::update_topic. Only Rule::update may read `evaluation`, the results of all topics.
 struct UpdateContext {
   const model::Snapshot& snapshot;
   const Thresholds& thresholds;
   history::TimeSeriesStore& store;
+  const model::Evaluation& evaluation;
 };
 
 // Input of Rule::check_topic. `verdicts` holds each cursor's state, such as abandoned. `cursors` and `verdicts` follow
@@ -70,7 +71,8 @@ struct TopicContext {
   const history::TimeSeriesStore& store;
 };
 
-// Input of Rule::check_cluster. `evaluation` holds the disk forecasts and the results of all topics.
+// Input of Rule::check_cluster. `evaluation` holds the disk forecasts and the totals of all topics.
+// `snapshot.topics` may hold only the topics that have a finding or were selected by Rule::needs_topic.
 struct ClusterContext {
   const model::Snapshot& snapshot;
   const model::Evaluation& evaluation;
@@ -91,12 +93,15 @@ struct Rule {
   unsigned inputs;
   std::string_view description;  // one sentence that says what the rule detects
   std::string_view remedy;       // what the operator should do
-  // Optional callback that records the data the rule needs across polls. Called once per poll, before any rule's
-  // checks.
+  // Optional callback that records the data the rule needs across polls. Called once per poll, before check_cluster.
   void (*update)(const UpdateContext&) = nullptr;
+  // Optional callback that records data about one topic. Called before check_topic.
+  void (*update_topic)(const UpdateContext&, const model::TopicView&) = nullptr;
   // Checks one topic, after the state of each cursor is determined. The caller applies the configured owners and
-  // silences to the findings.
+  // silences to the findings. Per-topic callbacks are skipped for healthy, unchanged topics; see RowReuse.
   void (*check_topic)(const TopicContext&, RuleOutput&) = nullptr;
+  // Optional. Returns true if check_cluster must find the topic in the snapshot even if the topic has no finding.
+  bool (*needs_topic)(const TopicContext&) = nullptr;
   // Called once per poll, after all topics.
   void (*check_cluster)(const ClusterContext&, RuleOutput&) = nullptr;
 };

@@ -8,19 +8,6 @@
 namespace tidemark::detect {
 namespace {
 
-// Returns the mean message size since the topic was loaded, or nullopt if nothing was published.
-std::optional<double> bytes_per_message(const model::TopicView& topic) {
-  if (topic.messages_in.value_or(0) <= 0 || topic.bytes_in.value_or(0) <= 0) return std::nullopt;
-  return static_cast<double>(*topic.bytes_in) / static_cast<double>(*topic.messages_in);
-}
-
-// Converts messages per second to bytes per second. Returns 0 for negative or implausibly large rates.
-double bytes_of(double rate, double message_size) {
-  constexpr double kMaxRate = 1e15;
-  const auto bytes = rate * message_size;
-  return bytes > 0 && bytes < kMaxRate ? bytes : 0;
-}
-
 bool is_writable(const model::BookieView& bookie) { return bookie.status.value_or(1) == 1; }
 
 }  // namespace
@@ -41,21 +28,14 @@ bool is_outage(const model::Snapshot& snapshot) {
          std::count_if(snapshot.bookies.begin(), snapshot.bookies.end(), is_writable) < needed;
 }
 
-void observe_traffic(const model::Snapshot& snapshot, const Thresholds& thresholds, history::TimeSeriesStore& store) {
+void observe_traffic(const model::Snapshot& snapshot, const model::Evaluation& evaluation, const Thresholds& thresholds,
+                     history::TimeSeriesStore& store) {
   if (is_outage(snapshot)) return;
-  double in = 0;
-  double out = 0;
-  bool known = false;
-  for (const auto& topic : snapshot.topics) {
-    if (topic->loaded != model::Loaded::kYes) continue;
-    known = true;
-    const auto message_size = bytes_per_message(*topic).value_or(0);
-    in += bytes_of(topic->rate_in, message_size);
-    for (const auto& cursor : topic->cursors) out += bytes_of(cursor.rate_out, message_size);
-  }
-  if (!known) return;
-  store.add(kPublished, snapshot.at_ms, rounded(in), thresholds.disk_window);
-  store.add(kDispatched, snapshot.at_ms, rounded(out), thresholds.disk_window);
+  model::TopicTotals all;
+  for (const auto& [ns, totals] : evaluation.totals) all += totals.topics;
+  if (all.loaded == 0) return;
+  store.add(kPublished, snapshot.at_ms, rounded(all.published_bytes_per_second), thresholds.disk_window);
+  store.add(kDispatched, snapshot.at_ms, rounded(all.dispatched_bytes_per_second), thresholds.disk_window);
 }
 
 }  // namespace tidemark::detect

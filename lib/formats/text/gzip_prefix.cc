@@ -33,7 +33,7 @@ std::string deflate_text(z_stream& stream, std::string_view text, int flush) {
 
 GzipPrefix::GzipPrefix(std::string_view prefix) : stream_(new_deflate_stream()) {
   // Adding 16 to the window size makes zlib write a gzip header and trailer.
-  if (deflateInit2(stream_.get(), Z_DEFAULT_COMPRESSION, Z_DEFLATED, MAX_WBITS + 16, 8, Z_DEFAULT_STRATEGY) != Z_OK) {
+  if (deflateInit2(stream_.get(), Z_BEST_SPEED, Z_DEFLATED, MAX_WBITS + 16, 8, Z_DEFAULT_STRATEGY) != Z_OK) {
     throw std::bad_alloc();
   }
   compressed_ = deflate_text(*stream_, prefix, Z_SYNC_FLUSH);

@@ -52,16 +52,17 @@ TimeMs newest_list(const model::TopicView& topic) {
   return std::max({topic.broker_stats_at_ms, topic.stats_at_ms, topic.internal_at_ms, topic.info_at_ms});
 }
 
-void ExportedCursors::retain_monitored(const model::Snapshot& snapshot) {
+void ExportedCursors::retain_monitored(model::TopicSource& monitored, TimeMs now) {
   if (topics.empty()) return;
   decltype(topics) kept;
-  for (const auto& topic : snapshot.topics) {
-    const auto known = topics.find(topic->name);
+  for (std::size_t i = 0; i < monitored.size(); ++i) {
+    const auto known = topics.find(monitored.name(i));
     if (known == topics.end()) continue;
+    const auto topic = monitored.view(i);
     auto& [queried_ms, cursors] = known->second;
     const auto listed_ms = newest_list(*topic);
     const auto monitored_ms = std::max({queried_ms, listed_ms, topic->absent_at_ms});
-    if (snapshot.at_ms - monitored_ms > kExportGap.count()) continue;
+    if (now - monitored_ms > kExportGap.count()) continue;
     // Drop samples of deleted cursors: a later cursor with the same name is a different subscription.
     if (listed_ms != 0)
       std::erase_if(cursors, [&](const auto& cursor) { return !model::find_cursor(*topic, cursor.first); });

@@ -12,6 +12,7 @@
 #include "history/cursor/cursor_history.h"
 #include "model/position.h"
 #include "model/snapshot.h"
+#include "model/topics/topic_source.h"
 
 namespace tidemark::history {
 
@@ -46,7 +47,7 @@ struct ExportedCursors {
   void shift(Duration by);
   // Discards the Prometheus results of topics that are missing from `snapshot` or were last observed over 15 minutes
   // ago. Their cursors may have been active since the query.
-  void retain_monitored(const model::Snapshot& snapshot);
+  void retain_monitored(model::TopicSource& monitored, TimeMs now);
 };
 
 // Returns the time of the latest response that listed the topic's cursors, or 0.

@@ -52,7 +52,7 @@ void PackedTopic::seen_again(TimeMs now) {
 }
 
 // Layout: the topic record, followed by a name and a record for each cursor.
-void PackedTopic::pack(Topic& topic, Packer& packer, std::string& scratch) {
+bool PackedTopic::pack(Topic& topic, Packer& packer, std::string& scratch) {
   scratch.clear();
   const auto poll_ms = topic.topic_level.seen_ms;
   packer.first_record(topic.topic_level, scratch, poll_ms);
@@ -63,8 +63,10 @@ void PackedTopic::pack(Topic& topic, Packer& packer, std::string& scratch) {
     packer.end(scratch);
   }
   auto saved = head().saved;
-  if (scratch != packed() || (saved == Saved::kMissed && poll_ms != seen_ms())) saved = Saved::kDirty;
+  const bool changed = scratch != packed();
+  if (changed || (saved == Saved::kMissed && poll_ms != seen_ms())) saved = Saved::kDirty;
   assign(name(), {poll_ms, 0, 0, static_cast<std::uint32_t>(topic.cursors.size()), saved}, scratch);
+  return changed;
 }
 
 bool PackedTopic::unpack(Topic& topic, Duration shift) const {

@@ -54,7 +54,8 @@ class PackedTopic {
   // Marks the topic as present and unchanged in the poll at `now`.
   void seen_again(TimeMs now);
 
-  void pack(Topic& topic, Packer& packer, std::string& scratch);
+  // Returns true if the encoded bytes changed.
+  bool pack(Topic& topic, Packer& packer, std::string& scratch);
   // Decodes into `topic`, adding `shift` to all timestamps. Returns false, with a partial result, if the data is
   // corrupt.
   bool unpack(Topic& topic, Duration shift = Duration{0}) const;

@@ -7,6 +7,7 @@
 namespace tidemark::history {
 
 bool TimeSeriesStore::add(std::string_view name, TimeMs at, std::int64_t value, Duration window, Priority priority) {
+  ++writes_;
   auto known = all_.find(name);
   if (known == all_.end()) {
     if (all_.size() >= (priority == Priority::kHigh ? capacity_ : capacity_ - capacity_ / 10)) {

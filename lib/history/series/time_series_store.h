@@ -43,6 +43,8 @@ class TimeSeriesStore {
   std::size_t size() const { return all_.size(); }
   // Returns and resets the number of samples rejected because the store was full.
   std::size_t release_rejected_count() { return std::exchange(rejected_, 0); }
+  // The number of calls to add() so far.
+  std::uint64_t writes() const { return writes_; }
   std::size_t bytes() const;
 
   bool operator==(const TimeSeriesStore& other) const { return all_ == other.all_; }
@@ -57,6 +59,7 @@ class TimeSeriesStore {
   std::size_t capacity_;
   std::map<std::string, Series, std::less<>> all_;
   std::size_t rejected_ = 0;
+  std::uint64_t writes_ = 0;
 };
 
 }  // namespace tidemark::history

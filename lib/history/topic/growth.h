@@ -25,6 +25,9 @@ class Growth {
   // Returns nullopt until that has lasted for `window`.
   std::optional<Unexplained> unexplained(Duration window) const;
 
+  // Returns the time until which observe() only advances the latest sample, provided that the stats stay the same.
+  TimeMs steady_until(Duration window) const { return risen_ms_ == newest_.at ? 0 : first_.at + window.count(); }
+
   bool operator==(const Growth&) const = default;
 
   // Serializes the members; see history/encoding/packing.h.

@@ -1,6 +1,7 @@
 #include "inventory/ledgers/ledger_audit.h"
 
 #include <algorithm>
+#include <deque>
 #include <memory>
 #include <utility>
 
@@ -69,10 +70,17 @@ bool is_deleted(const ClusterState& state, const std::string& topic, const std::
   });
 }
 
+std::deque<TopicResponses> responses_of(const std::vector<TopicCacheEntry*>& entries) {
+  std::deque<TopicResponses> responses;
+  for (const auto* entry : entries) responses.emplace_back(*entry);
+  return responses;
+}
+
 // Returns why a ledger appears to be unused, or nullopt if Pulsar still refers to it. `entries` are the cache entries
 // of the ledger's topic and of that topic's partitions.
 std::optional<Unreferenced> why_unreferenced(const ClusterState& state, const StoredLedger& ledger,
-                                             const std::vector<TopicCacheEntry*>& entries) {
+                                             const std::vector<TopicCacheEntry*>& entries,
+                                             const std::deque<TopicResponses>& responses) {
   if (ledger.use == LedgerUse::kUnknown) return Unreferenced::kUnproven;
   const auto* schema_ledgers = state.ledger_scan.schema_ledgers(ledger.topic);
   if (ledger.use == LedgerUse::kSchema && schema_ledgers != nullptr)
@@ -81,13 +89,13 @@ std::optional<Unreferenced> why_unreferenced(const ClusterState& state, const St
   // A response older than the ledger scan can show that a ledger is in use, but cannot prove that it is unused.
   auto recent = Reference::kUnknown;
   auto older = Reference::kUnknown;
-  const auto consider = [&](const auto& cached) {
-    auto& result = cached.at_ms >= state.ledger_scan.began_ms() ? recent : older;
-    if (cached.response) result = std::max(result, find_reference(ledger, *cached.response));
+  const auto consider = [&](const auto* response, TimeMs at_ms) {
+    auto& result = at_ms >= state.ledger_scan.began_ms() ? recent : older;
+    if (response != nullptr) result = std::max(result, find_reference(ledger, *response));
   };
-  for (const auto* entry : entries) {
-    consider(entry->info);
-    consider(entry->internal);
+  for (std::size_t i = 0; i < entries.size(); ++i) {
+    consider(responses[i].info, entries[i]->info.at_ms);
+    consider(responses[i].internal, entries[i]->internal.at_ms);
   }
   if (recent == Reference::kAbsent) return Unreferenced::kUnlisted;
   if (recent == Reference::kCursorAbsent) return Unreferenced::kCursorDeleted;
@@ -105,9 +113,10 @@ void begin_ledger_audit(ClusterState& state) {
     const auto name = model::parse_topic(topic);
     if (!name || model::is_excluded_topic(*name) || !state.options.filter.matches_topic(topic)) continue;
     const auto entries = state.topics.with_partitions(topic);
+    const auto responses = responses_of(entries);
     for (const auto& ledger : ledgers) {
       if (!model::is_settled(ledger, state.ledger_scan.began_ms())) continue;
-      if (why_unreferenced(state, ledger, entries) != Unreferenced::kUnproven) continue;
+      if (why_unreferenced(state, ledger, entries, responses) != Unreferenced::kUnproven) continue;
       const bool schema = ledger.use == LedgerUse::kSchema;
       if (schema && has_schema_api) pending.schemas.insert(topic);
       if (!schema || entries.empty()) pending.infos.insert(topic);
@@ -125,8 +134,9 @@ void finish_ledger_audit(ClusterState& state) {
     pass->ledgers += std::ssize(ledgers);
     if (!topic.empty() && !state.options.filter.matches_topic(topic)) continue;
     const auto entries = state.topics.with_partitions(topic);
+    const auto responses = responses_of(entries);
     for (const auto& ledger : ledgers) {
-      if (const auto reason = why_unreferenced(state, ledger, entries)) by_id[ledger.id] = {ledger, *reason};
+      if (const auto reason = why_unreferenced(state, ledger, entries, responses)) by_id[ledger.id] = {ledger, *reason};
     }
   }
   for (auto& [id, ledger] : by_id) pass->unreferenced.push_back(std::move(ledger));

@@ -13,25 +13,26 @@ namespace {
 
 // Retention applies only to closed ledgers. The last ledger of an unloaded topic is closed by the next load.
 bool has_closed_data(const TopicCacheEntry& entry, bool loaded) {
-  if (loaded) return entry.internal.response && entry.internal.response->ledgers.size() > 1;
-  const auto ledgers = known_ledgers(entry, model::Loaded::kNo);
+  if (loaded) return entry.internal.response.unpack().ledgers.size() > 1;
+  const auto ledgers = known_ledgers(entry, TopicResponses(entry), model::Loaded::kNo);
   return std::ranges::any_of(ledgers.list(), [](const auto& ledger) { return ledger.bytes > 0; });
 }
 
 bool has_expired_or_delayed_messages(const TopicCacheEntry& entry) {
-  return entry.stats.response && std::ranges::any_of(entry.stats.response->subscriptions, [](const auto& item) {
-           return item.expired_ms || item.expired_total > 0 || item.delayed_entries > 0;
-         });
+  return std::ranges::any_of(entry.stats.response.unpack().subscriptions, [](const auto& item) {
+    return item.expired_ms || item.expired_total > 0 || item.delayed_entries > 0;
+  });
 }
 
 // Whether the responses prove that the topic holds no message in this poll, not even a compacted one.
 bool is_proven_empty(const TopicCacheEntry& entry, TimeMs now) {
-  const auto& internal = entry.internal.response;
-  if (!internal || internal->entries > 0 || internal->entries_added > 0) return false;
+  const TopicResponses responses(entry);
+  const auto* internal = responses.internal;
+  if (internal == nullptr || internal->entries > 0 || internal->entries_added > 0) return false;
   if (!internal->compacted_ledger || internal->compacted_ledger->id >= 0) return false;
   if (entry.internal.at_ms == now) return true;
-  return entry.broker_stats.at_ms == now && entry.broker_stats.response->storage_bytes == 0 &&
-         entry.broker_stats.response->messages_in == 0;
+  return entry.broker_stats.at_ms == now && responses.broker_stats->storage_bytes == 0 &&
+         responses.broker_stats->messages_in == 0;
 }
 
 }  // namespace
@@ -83,9 +84,9 @@ bool PolicyRequests::should_request(const model::TopicName& name, bool loaded) {
 void PolicyRequests::queue_after(const pulsar::Route& route, const std::string& broker) {
   using pulsar::Endpoint;
   using pulsar::PolicyQuery;
-  const auto found = state_.topics.entries().find(route.topic);
-  if (found == state_.topics.entries().end()) return;
-  const auto& entry = found->second;
+  const auto* found = state_.topics.find(route.topic);
+  if (found == nullptr) return;
+  const auto& entry = *found;
   const bool loaded = route.endpoint == Endpoint::kStats;
   const bool per_topic = state_.access.is_per_topic();
   const bool unloaded = per_topic ? entry.load_hint != pulsar::LoadHint::kLoaded : entry.missing_since_ms.has_value();
@@ -105,8 +106,13 @@ void PolicyRequests::queue_after(const pulsar::Route& route, const std::string& 
     // The applied value ignores global topic policies, which exist for geo-replication.
     for (const auto query : {PolicyQuery::kApplied, PolicyQuery::kGlobal}) {
       if (query == PolicyQuery::kGlobal && !replicated) continue;
-      (loaded || per_topic ? by_broker_[broker].emplace_back() : any_broker_.emplace_back()) = {
-          endpoint, model::Target::kBroker, broker, pulsar::topic_policy_path(topic, endpoint, query)};
+      const Request request{endpoint, model::Target::kBroker, broker,
+                            pulsar::topic_policy_path(topic, endpoint, query)};
+      if (loaded || per_topic) {
+        by_broker_[broker].push_back(request);
+      } else {
+        any_broker_.push_back(request);
+      }
     }
   };
   if (has_closed_data(entry, loaded)) {

@@ -12,14 +12,6 @@
 #include "model/version.h"
 
 namespace tidemark::inventory {
-namespace {
-
-// Returns 0 for an unloaded topic, whose backlog is unknown until it has been inspected.
-std::int64_t known_backlog_bytes(const TopicCacheEntry& entry) {
-  return entry.broker_stats.response ? std::max<std::int64_t>(0, entry.broker_stats.response->backlog_bytes) : 0;
-}
-
-}  // namespace
 
 using pulsar::Endpoint;
 
@@ -63,19 +55,19 @@ void RequestScheduler::rebuild_queues() {
 
 void RequestScheduler::queue_candidates() {
   const auto& brokers = state_.topology.brokers();
-  for (const auto& [name, entry] : state_.topics.entries()) {
-    const bool due = entry.schedule.due_ms != 0 && entry.schedule.due_ms <= state_.now;
+  for (const auto* entry : state_.topics.entries()) {
+    const bool due = entry->schedule.due_ms != 0 && entry->schedule.due_ms <= state_.now && !entry->inspection_deferred;
     // A stats request loads an unloaded topic, so queue only topics that a broker reported as loaded in this poll.
-    if (due && entry.broker_stats.at_ms == state_.now) inspections_[entry.owner].push_back(&entry);
-    const bool unloaded = entry.missing_since_ms && entry.listed_ms != 0;
-    if (state_.options.load_topics && unloaded && entry.schedule.requested_ms == 0) {
+    if (due && entry->broker_stats.at_ms == state_.now) inspections_[entry->owner].push_back(entry);
+    const bool unloaded = entry->missing_since_ms && entry->listed_ms != 0;
+    if (state_.options.load_topics && unloaded && entry->schedule.requested_ms == 0) {
       // An unloaded topic has no known owner. Any broker accepts the request and redirects it.
-      inspections_[brokers[std::hash<std::string>{}(name) % brokers.size()]].push_back(&entry);
+      inspections_[brokers[std::hash<std::string>{}(entry->name) % brokers.size()]].push_back(entry);
     }
   }
   for (auto& [broker, queue] : inspections_)
     std::ranges::stable_sort(
-        queue, {}, [](const auto* entry) { return std::pair(entry->schedule.due_ms, -known_backlog_bytes(*entry)); });
+        queue, {}, [](const auto* entry) { return std::pair(entry->schedule.due_ms, -entry->backlog_bytes); });
 }
 
 // Queues stats and internalStats requests for a few healthy topics per poll, round robin, to catch problems that broker
@@ -85,11 +77,11 @@ void RequestScheduler::queue_healthy_samples() {
   if (options.healthy_sample_ratio == 0) return;
   const auto seconds = static_cast<double>(options.interval.count()) / 1000;
   auto budget = std::max(1L, std::lround(options.healthy_sample_ratio * options.topic_requests_per_second * seconds));
-  const auto& entries = state_.topics.entries();
-  auto it = entries.upper_bound(last_sampled_topic_);
+  const auto entries = state_.topics.entries();
+  auto it = std::ranges::upper_bound(entries, last_sampled_topic_, {}, &TopicCacheEntry::name);
   for (std::size_t visited = 0; visited < entries.size() && budget > 0; ++visited, ++it) {
     if (it == entries.end()) it = entries.begin();
-    const auto& entry = it->second;
+    const auto& entry = **it;
     if (entry.is_candidate() || entry.schedule.due_ms != 0) continue;
     if (entry.broker_stats.at_ms != state_.now || entry.stats.at_ms == state_.now) continue;
     inspections_[entry.owner].push_back(&entry);
@@ -100,16 +92,16 @@ void RequestScheduler::queue_healthy_samples() {
 
 void RequestScheduler::queue_infos() {
   std::vector<std::tuple<TimeMs, std::int64_t, std::string>> due;
-  for (const auto& [name, entry] : state_.topics.entries()) {
-    const auto& schedule = entry.info_schedule;
+  for (const auto* entry : state_.topics.entries()) {
+    const auto& schedule = entry->info_schedule;
     const bool expired = state_.now - schedule.requested_ms >= schedule.interval.count();
     // internal-info is the only source for an unloaded topic. Read it after the unload and then periodically.
-    const bool unloaded = entry.missing_since_ms && (entry.listed_ms != 0 || !state_.topics.has_current_list(entry));
-    const bool refresh = unloaded && (schedule.requested_ms < *entry.missing_since_ms || expired);
+    const bool unloaded = entry->missing_since_ms && (entry->listed_ms != 0 || !state_.topics.has_current_list(*entry));
+    const bool refresh = unloaded && (schedule.requested_ms < *entry->missing_since_ms || expired);
     // A topic that looks unhealthy needs internal-info for its cursor creation times and ledger close times.
-    const bool needs_times = entry.is_candidate() && (schedule.requested_ms == 0 || (schedule.forced && expired));
-    if (refresh || (needs_times && !is_paused(entry.owner)))
-      due.emplace_back(schedule.requested_ms, -known_backlog_bytes(entry), name);
+    const bool needs_times = entry->is_candidate() && (schedule.requested_ms == 0 || (schedule.forced && expired));
+    if (refresh || (needs_times && !entry->inspection_deferred && !is_paused(entry->owner)))
+      due.emplace_back(schedule.requested_ms, -entry->backlog_bytes, entry->name);
   }
   std::sort(due.begin(), due.end());
   for (auto& [requested_ms, rank, name] : due) infos_.push_back(std::move(name));
@@ -172,8 +164,8 @@ std::vector<Request> RequestScheduler::next_in_sweep() {
   const auto events = state_.namespace_loads.events_topic(ns);
   if (!events.empty() && events != *topic && !state_.namespace_loads.has_read_events(ns)) add_info(events);
   add_info(*topic);
-  if (const auto entry = state_.topics.entries().find(*topic); entry != state_.topics.entries().end())
-    std::ranges::move(inspection_of(entry->second, server), std::back_inserter(requests));
+  if (const auto* entry = state_.topics.find(*topic))
+    std::ranges::move(inspection_of(*entry, server), std::back_inserter(requests));
   return requests;
 }
 

@@ -69,19 +69,16 @@ namespace {
 
 // Whether a subscription with consumers has a backlog that has not shrunk for at least `intervals.anomaly`.
 bool not_draining(const TopicCacheEntry& entry, TimeMs now, const RefreshIntervals& intervals) {
-  return std::any_of(entry.backlog_floors.begin(), entry.backlog_floors.end(),
-                     [&](const auto& item) { return now - item.second.since_ms >= intervals.anomaly.count(); });
+  return entry.backlog_since_ms && now - *entry.backlog_since_ms >= intervals.anomaly.count();
 }
 
 // Whether a backlog may consist of delayed messages. Only the per-topic stats count those.
-bool may_be_delayed(const TopicCacheEntry& entry) {
-  return !entry.backlog_floors.empty() && entry.has_delayed_messages();
-}
+bool may_be_delayed(const TopicCacheEntry& entry) { return entry.backlog_since_ms && entry.has_delayed_messages; }
 
 InspectionReason current_reason(const TopicCacheEntry& entry, TimeMs now, const RefreshIntervals& intervals) {
   if (!entry.broker_stats.response) return InspectionReason::kUnconsumedBacklog;
   const bool needs_stats = not_draining(entry, now, intervals) || may_be_delayed(entry);
-  return needs_stats ? InspectionReason::kAnomaly : inspection_reason(*entry.broker_stats.response);
+  return needs_stats ? InspectionReason::kAnomaly : entry.broker_stats_reason;
 }
 
 }  // namespace

@@ -8,11 +8,11 @@ namespace tidemark::inventory {
 void TopicSweep::rebuild() {
   queue_.clear();
   if (!state_.access.is_per_topic()) return;
-  for (const auto& [name, entry] : state_.topics.entries()) {
+  for (const auto* entry : state_.topics.entries()) {
     // Each "not found" triggers a topology refresh, so a topic without metadata is retried only rarely.
-    const bool waiting = entry.lacks_metadata(state_.metadata_read_ms) &&
-                         Duration{state_.now - entry.not_found_ms} < state_.options.topology_interval;
-    if (!waiting) queue_.push_back(name);
+    const bool waiting = entry->lacks_metadata(state_.metadata_read_ms) &&
+                         Duration{state_.now - entry->not_found_ms} < state_.options.topology_interval;
+    if (!waiting) queue_.push_back(entry->name);
   }
   std::rotate(queue_.begin(), std::ranges::upper_bound(queue_, last_topic_), queue_.end());
   // Without topics, only topology requests show that the cluster still responds.
@@ -27,9 +27,9 @@ std::optional<std::string> TopicSweep::next() {
 }
 
 bool TopicSweep::should_request(const pulsar::Route& route) const {
-  const auto found = state_.topics.entries().find(route.topic);
-  if (found == state_.topics.entries().end()) return false;
-  const auto& entry = found->second;
+  const auto* found = state_.topics.find(route.topic);
+  if (found == nullptr) return false;
+  const auto& entry = *found;
   if (route.endpoint == pulsar::Endpoint::kStats) return entry.internal.at_ms == state_.now;
   if (state_.options.load_topics) return !entry.oversized;
   return entry.info.at_ms == state_.now && entry.load_hint == pulsar::LoadHint::kLoaded;

@@ -21,10 +21,10 @@ bool closed_gracefully(const pulsar::InternalInfo& info) {
                      [](const auto& cursor) { return cursor.cursor_ledger == -1; });
 }
 
-Loaded loaded_without_broker_stats(const TopicCacheEntry& entry, TimeMs now) {
+Loaded loaded_without_broker_stats(const TopicCacheEntry& entry, const TopicResponses& responses, TimeMs now) {
   const auto own = std::max(entry.stats.at_ms, entry.internal.at_ms);
   if (own == now) return Loaded::kYes;
-  if (entry.info.response && entry.info.at_ms > own && closed_gracefully(*entry.info.response)) return Loaded::kNo;
+  if (responses.info != nullptr && entry.info.at_ms > own && closed_gracefully(*responses.info)) return Loaded::kNo;
   return Loaded::kUnknown;
 }
 
@@ -33,7 +33,7 @@ Loaded loaded_by_hint(const TopicCacheEntry& entry, TimeMs now, Duration max_age
   return Duration{now - entry.stats.at_ms} <= max_age ? Loaded::kYes : Loaded::kUnknown;
 }
 
-void fill_counters(const TopicCacheEntry& entry, TopicView& view) {
+void fill_counters(const TopicCacheEntry& entry, const TopicResponses& responses, TopicView& view) {
   const auto copy_counters = [&](const auto& source) {
     view.total_bytes = source.storage_bytes;
     view.backlog_bytes = source.backlog_bytes;
@@ -42,8 +42,8 @@ void fill_counters(const TopicCacheEntry& entry, TopicView& view) {
     view.publishers = source.publishers;
     view.rate_in = source.rate_in;
   };
-  if (entry.broker_stats.response) copy_counters(*entry.broker_stats.response);
-  const auto* stats = entry.stats.response.get();
+  if (responses.broker_stats != nullptr) copy_counters(*responses.broker_stats);
+  const auto* stats = responses.stats;
   if (stats != nullptr && entry.stats.at_ms >= entry.broker_stats.at_ms) copy_counters(*stats);
   if (stats != nullptr) {
     view.open_transactions = stats->open_transactions;
@@ -55,34 +55,33 @@ void fill_counters(const TopicCacheEntry& entry, TopicView& view) {
   }
   // The broker resets its entry and message counters when it loads the topic. Their ratio within one poll is therefore
   // the average number of entries per message.
-  const auto* internal = entry.internal.response.get();
+  const auto* internal = responses.internal;
   if (stats != nullptr && internal != nullptr && entry.stats.at_ms == entry.internal.at_ms && stats->messages_in > 0) {
     view.entries_per_message = static_cast<double>(internal->entries_added) / static_cast<double>(stats->messages_in);
   }
 }
 
-void fill_internal(const TopicCacheEntry& entry, TopicView& view) {
-  const auto* internal = entry.internal.response.get();
+void fill_internal(const TopicResponses& responses, TopicView& view) {
+  const auto* internal = responses.internal;
   if (internal == nullptr || view.loaded == Loaded::kNo) return;
   view.last_confirmed = internal->last_confirmed;
   view.ledger_open = internal->state == "LedgerOpened";
   view.last_ledger_created_ms = internal->last_ledger_created_ms;
   view.last_ledger_failed = internal->state == "ClosedLedger" && internal->last_ledger_failed_ms.has_value();
   for (const auto& cursor : internal->cursors) {
-    if (cursor.ledger_switched_ms && (!view.epoch_started_ms || *cursor.ledger_switched_ms < *view.epoch_started_ms)) {
+    if (cursor.ledger_switched_ms && (!view.epoch_started_ms || *cursor.ledger_switched_ms < view.epoch_started_ms)) {
       view.epoch_started_ms = cursor.ledger_switched_ms;
     }
   }
 }
 
-}  // namespace
-
-Loaded loaded_state(const TopicCacheEntry& entry, const AssembleContext& context) {
+// Whether a broker has the topic loaded. Returns kUnknown unless the responses prove one or the other.
+Loaded loaded_state(const TopicCacheEntry& entry, const TopicResponses& responses, const AssembleContext& context) {
   if (context.per_topic_max_age) return loaded_by_hint(entry, context.now, *context.per_topic_max_age);
-  if (!context.has_broker_stats) return loaded_without_broker_stats(entry, context.now);
+  if (!context.has_broker_stats) return loaded_without_broker_stats(entry, responses, context.now);
   if (std::max({entry.broker_stats.at_ms, entry.stats.at_ms, entry.internal.at_ms}) == context.now) return Loaded::kYes;
   if (!entry.missing_since_ms) return Loaded::kUnknown;
-  if (entry.info.response && entry.info.at_ms >= *entry.missing_since_ms && closed_gracefully(*entry.info.response)) {
+  if (responses.info != nullptr && entry.info.at_ms >= *entry.missing_since_ms && closed_gracefully(*responses.info)) {
     return Loaded::kNo;
   }
   // A topic that moves between brokers can be missing from all broker stats for one stats period.
@@ -90,38 +89,56 @@ Loaded loaded_state(const TopicCacheEntry& entry, const AssembleContext& context
   return context.broker_stats_complete && long_missing ? Loaded::kNo : Loaded::kUnknown;
 }
 
+// Resets all members except those whose allocations are worth reusing. assemble_into() overwrites them.
+void reset(TopicView& view) {
+  TopicView empty;
+  empty.name = std::move(view.name);
+  empty.ns = std::move(view.ns);
+  empty.owner = std::move(view.owner);
+  empty.cursors = std::move(view.cursors);
+  view = std::move(empty);
+}
+
+}  // namespace
+
+void assemble_into(TopicView& view, const TopicCacheEntry& entry, const TopicResponses& responses,
+                   const AssembleContext& context) {
+  reset(view);
+  view.name = entry.name;
+  view.ns = entry.ns.str();
+  view.tenant = std::string_view(view.ns).substr(0, view.ns.find('/'));
+  view.owner = entry.owner.str();
+  view.system = entry.system;
+  view.listed = entry.listed_ms != 0;
+  view.loaded = loaded_state(entry, responses, context);
+  view.broker_stats_at_ms = entry.broker_stats.at_ms;
+  view.stats_at_ms = entry.stats.at_ms;
+  view.internal_at_ms = entry.internal.at_ms;
+  view.info_at_ms = entry.info.at_ms;
+  view.refresh_interval = view.loaded == Loaded::kNo ? entry.info_schedule.interval : entry.schedule.interval;
+  // Without broker stats, only internal-info can show that the topic is unloaded.
+  view.absent_at_ms = context.has_broker_stats ? entry.missing_ms : entry.info.at_ms;
+  view.read_since_absent =
+      !context.has_broker_stats || (entry.missing_since_ms && entry.info.at_ms >= *entry.missing_since_ms);
+  view.epoch = entry.epoch;
+  if (responses.info != nullptr) view.modified_ms = responses.info->modified_ms;
+  if (responses.info != nullptr) view.metadata_created_ms = responses.info->created_ms;
+  if (responses.info != nullptr) view.shadow_source = responses.info->shadow_source;
+  if (view.shadow_source.empty()) view.shadow_source = entry.parent_shadow_source.unpack();
+  if (responses.internal != nullptr)
+    view.shadow_topics = pulsar::shadow_topics(*responses.internal, context.cursor_names.replicator_prefix);
+  view.ledgers = known_ledgers(entry, responses, view.loaded);
+  view.deleted_ledgers = entry.deleted_ledgers.unpack();
+  fill_counters(entry, responses, view);
+  fill_internal(responses, view);
+  merge_cursors(entry, responses, context, view);
+  const auto offset = context.clocks != nullptr ? context.clocks->of(entry.owner) : Duration{0};
+  if (offset != Duration{0}) to_local_time(view, offset);
+}
+
 std::shared_ptr<const TopicView> assemble(const TopicCacheEntry& entry, const AssembleContext& context) {
   auto view = std::make_shared<TopicView>();
-  view->name = entry.name;
-  view->ns = entry.ns;
-  view->tenant = entry.tenant;
-  view->owner = entry.owner;
-  view->system = entry.system;
-  view->listed = entry.listed_ms != 0;
-  view->loaded = loaded_state(entry, context);
-  view->broker_stats_at_ms = entry.broker_stats.at_ms;
-  view->stats_at_ms = entry.stats.at_ms;
-  view->internal_at_ms = entry.internal.at_ms;
-  view->info_at_ms = entry.info.at_ms;
-  view->refresh_interval = view->loaded == Loaded::kNo ? entry.info_schedule.interval : entry.schedule.interval;
-  // Without broker stats, only internal-info can show that the topic is unloaded.
-  view->absent_at_ms = context.has_broker_stats ? entry.missing_ms : entry.info.at_ms;
-  view->read_since_absent =
-      !context.has_broker_stats || (entry.missing_since_ms && entry.info.at_ms >= *entry.missing_since_ms);
-  view->epoch = entry.epoch;
-  if (entry.info.response) view->modified_ms = entry.info.response->modified_ms;
-  if (entry.info.response) view->metadata_created_ms = entry.info.response->created_ms;
-  if (entry.info.response) view->shadow_source = entry.info.response->shadow_source;
-  if (view->shadow_source.empty()) view->shadow_source = entry.parent_shadow_source;
-  if (entry.internal.response)
-    view->shadow_topics = pulsar::shadow_topics(*entry.internal.response, context.cursor_names.replicator_prefix);
-  view->ledgers = known_ledgers(entry, view->loaded);
-  view->deleted_ledgers = entry.deleted_ledgers;
-  fill_counters(entry, *view);
-  fill_internal(entry, *view);
-  view->cursors = merge_cursors(entry, view->loaded, context);
-  const auto offset = context.clocks != nullptr ? context.clocks->of(entry.owner) : Duration{0};
-  if (offset != Duration{0}) to_local_time(*view, offset);
+  assemble_into(*view, entry, TopicResponses(entry), context);
   return view;
 }
 

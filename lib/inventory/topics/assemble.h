@@ -24,10 +24,11 @@ struct AssembleContext {
   std::optional<Duration> per_topic_max_age = {};
 };
 
-// Whether a broker has the topic loaded. Returns kUnknown unless the responses prove one or the other.
-model::Loaded loaded_state(const TopicCacheEntry& entry, const AssembleContext& context);
-
 // Merges a topic's cached responses into an immutable TopicView, with all timestamps on the local clock.
 std::shared_ptr<const model::TopicView> assemble(const TopicCacheEntry& entry, const AssembleContext& context);
+
+// Like assemble(), but overwrites `view` and reuses its allocations. `responses` must be those of `entry`.
+void assemble_into(model::TopicView& view, const TopicCacheEntry& entry, const TopicResponses& responses,
+                   const AssembleContext& context);
 
 }  // namespace tidemark::inventory

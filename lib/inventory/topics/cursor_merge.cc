@@ -1,6 +1,7 @@
 #include "inventory/topics/cursor_merge.h"
 
 #include <algorithm>
+#include <forward_list>
 #include <map>
 #include <string>
 #include <string_view>
@@ -46,25 +47,28 @@ void list_consumers(const pulsar::StatsSubscription& subscription, CursorView& v
 
 class CursorMerger {
  public:
-  CursorMerger(const TopicCacheEntry& topic, Loaded loaded, const AssembleContext& context)
-      : topic_(topic), loaded_(loaded), context_(context) {}
+  CursorMerger(const TopicCacheEntry& topic, const TopicResponses& responses, Loaded loaded,
+               const AssembleContext& context)
+      : topic_(topic), responses_(responses), loaded_(loaded), context_(context) {}
 
-  std::vector<CursorView> run() {
-    for (const auto& name : topic_.restored.cursors) listed(name, topic_.restored.seen_ms);
-    if (topic_.broker_stats.response) from_broker_stats(*topic_.broker_stats.response);
-    if (topic_.stats.response) from_stats(*topic_.stats.response);
-    if (topic_.internal.response) from_internal(*topic_.internal.response);
-    if (topic_.info.response) from_info(*topic_.info.response);
+  void run(std::vector<CursorView>& views) {
+    if (const auto* restored = responses_.restored) {
+      for (const auto& name : restored->cursors) listed(name, restored->seen_ms);
+    }
+    if (responses_.broker_stats != nullptr) from_broker_stats(*responses_.broker_stats);
+    if (responses_.stats != nullptr) from_stats(*responses_.stats);
+    if (responses_.internal != nullptr) from_internal(*responses_.internal);
+    if (responses_.info != nullptr) from_info(*responses_.info);
     // Apply removals after all additions, so that an older response cannot bring back a deleted cursor.
-    if (topic_.broker_stats.response) absent_from_broker_stats(*topic_.broker_stats.response);
-    if (topic_.stats.response) absent_from_stats(*topic_.stats.response);
-    if (topic_.internal.response) absent_from_internal(*topic_.internal.response);
-    if (topic_.info.response) absent_from_info(*topic_.info.response);
-    std::vector<CursorView> views;
+    if (responses_.broker_stats != nullptr) absent_from_broker_stats(*responses_.broker_stats);
+    if (responses_.stats != nullptr) absent_from_stats(*responses_.stats);
+    if (responses_.internal != nullptr) absent_from_internal(*responses_.internal);
+    if (responses_.info != nullptr) absent_from_info(*responses_.info);
+    views.clear();
+    views.reserve(entries_.size());
     for (auto& [name, entry] : entries_) {
       if (entry.listed_ms > entry.missing_ms) views.push_back(std::move(entry.view));
     }
-    return views;
   }
 
  private:
@@ -120,7 +124,9 @@ class CursorMerger {
 
   void from_replicators(const std::vector<pulsar::Replicator>& replicators, TimeMs at, TimeMs listed_at) {
     for (const auto& replicator : replicators) {
-      auto& view = listed(context_.cursor_names.replicator_prefix + "." + replicator.cluster, listed_at).view;
+      const auto& name =
+          replicator_names_.emplace_front(context_.cursor_names.replicator_prefix + "." + replicator.cluster);
+      auto& view = listed(name, listed_at).view;
       if (view.connected && at < topic_.broker_stats.at_ms) continue;
       view.connected = replicator.connected;
       view.backlog_entries = replicator.backlog_entries;
@@ -205,7 +211,7 @@ class CursorMerger {
       view.mark_delete = cursor.mark_delete;
       view.read_position = cursor.read_position;
       view.position_at_ms = at;
-      view.position_outdated = topic_.outdated_positions.contains(cursor.name);
+      view.position_outdated = outdated_.contains(cursor.name);
       view.acked = cursor.acked;
       if (at >= topic_.broker_stats.at_ms) view.acked_ranges = cursor.acked_ranges;
       view.cursor_ledger = cursor.cursor_ledger.value_or(-1);
@@ -220,7 +226,7 @@ class CursorMerger {
     const auto at = topic_.info.at_ms;
     // The metadata store holds only durable cursors. If the durable flag is unknown, a cursor that is in internalStats
     // but not in a newer internal-info response is a reader.
-    const auto* internal = topic_.internal.response.get();
+    const auto* internal = responses_.internal;
     const bool newer = internal != nullptr && at >= topic_.internal.at_ms;
     for (auto& [name, entry] : entries_) {
       if (newer && !entry.durability_known && find_named(internal->cursors, name) != nullptr &&
@@ -244,8 +250,7 @@ class CursorMerger {
     const bool exact = cursor.cursor_ledger == -1;
     const bool read_from_broker = view.mark_delete.has_value();
     if (read_from_broker && (loaded_ != Loaded::kNo || at < topic_.internal.at_ms)) return;
-    if (!exact && read_from_broker && !topic_.outdated_positions.contains(cursor.name) &&
-        view.consumers.value_or(0) == 0) {
+    if (!exact && read_from_broker && !outdated_.contains(cursor.name) && view.consumers.value_or(0) == 0) {
       // After an unclean unload, the position last read from the broker still holds if no consumer was connected.
       view.position_at_ms = std::max(view.position_at_ms, at);
       return;
@@ -260,16 +265,20 @@ class CursorMerger {
   }
 
   const TopicCacheEntry& topic_;
+  const TopicResponses& responses_;
+  const std::set<std::string> outdated_ = topic_.outdated_positions.unpack();
   Loaded loaded_;
   const AssembleContext& context_;
-  std::map<std::string, Entry> entries_;
+  // The names point into the responses or into `replicator_names_`.
+  std::map<std::string_view, Entry> entries_;
+  std::forward_list<std::string> replicator_names_;
 };
 
 }  // namespace
 
-std::vector<model::CursorView> merge_cursors(const TopicCacheEntry& topic, Loaded loaded,
-                                             const AssembleContext& context) {
-  return CursorMerger(topic, loaded, context).run();
+void merge_cursors(const TopicCacheEntry& topic, const TopicResponses& responses, const AssembleContext& context,
+                   model::TopicView& view) {
+  CursorMerger(topic, responses, view.loaded, context).run(view.cursors);
 }
 
 }  // namespace tidemark::inventory

@@ -10,7 +10,8 @@ namespace tidemark::inventory {
 
 // Merges the cursors from all cached responses of a topic, sorted by name. A cursor exists if it appears in the newest
 // response that could list it. Broker stats that lack a cursor are treated as one stats period old.
-std::vector<model::CursorView> merge_cursors(const TopicCacheEntry& topic, model::Loaded loaded,
-                                             const AssembleContext& context);
+// Replaces `view.cursors`; `view.loaded` must be set.
+void merge_cursors(const TopicCacheEntry& topic, const TopicResponses& responses, const AssembleContext& context,
+                   model::TopicView& view);
 
 }  // namespace tidemark::inventory

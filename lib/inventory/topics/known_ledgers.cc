@@ -26,9 +26,9 @@ void fill_open_ledger(std::vector<model::Ledger>& ledgers, const pulsar::Interna
 
 }  // namespace
 
-model::Ledgers known_ledgers(const TopicCacheEntry& entry, model::Loaded loaded) {
-  const auto* info = entry.info.response.get();
-  const auto* internal = entry.internal.response.get();
+model::Ledgers known_ledgers(const TopicCacheEntry& entry, const TopicResponses& responses, model::Loaded loaded) {
+  const auto* info = responses.info;
+  const auto* internal = responses.internal;
   // An internal-info response older than internalStats may lack recently created ledgers.
   const bool unloaded_since =
       loaded == model::Loaded::kNo && info != nullptr && entry.info.at_ms >= entry.internal.at_ms;
@@ -41,8 +41,9 @@ model::Ledgers known_ledgers(const TopicCacheEntry& entry, model::Loaded loaded)
       auto known = internal->ledgers;
       fill_open_ledger(known, *internal);
       ledgers.back() = known.back();
-    } else if (internal == nullptr && entry.restored.last_ledger && entry.restored.last_ledger->id == id) {
-      ledgers.back() = *entry.restored.last_ledger;
+    } else if (internal == nullptr && responses.restored != nullptr && responses.restored->last_ledger &&
+               responses.restored->last_ledger->id == id) {
+      ledgers.back() = *responses.restored->last_ledger;
     }
     return model::Ledgers(std::move(ledgers));
   }

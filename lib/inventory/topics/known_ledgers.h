@@ -7,6 +7,6 @@
 
 namespace tidemark::inventory {
 
-model::Ledgers known_ledgers(const TopicCacheEntry& entry, model::Loaded loaded);
+model::Ledgers known_ledgers(const TopicCacheEntry& entry, const TopicResponses& responses, model::Loaded loaded);
 
 }  // namespace tidemark::inventory

@@ -13,22 +13,20 @@ void TopicCache::begin_poll(TimeMs now) {
 }
 
 TopicCacheEntry* TopicCache::admit(const std::string& topic, Source source) {
-  if (const auto found = entries_.find(topic); found != entries_.end()) return &found->second;
+  if (auto* found = find(topic)) return found;
   const auto name = model::parse_topic(topic);
   if (!name || model::is_excluded_topic(*name) || !options_.filter.matches_topic(topic)) return nullptr;
   if (!options_.scope.owns_namespace(name->ns)) return nullptr;
   const std::string ns{name->ns};
   topology_.add_active_namespace(ns);
-  if (std::max(tracked_objects_, entries_.size()) >= options_.max_tracked_objects) {
+  if (objects() >= capacity()) {
     if (source == Source::kBrokerStats) ++rejected_[ns].in_broker_stats;
     if (source == Source::kTopicList) ++rejected_[ns].in_current_list;
     return nullptr;
   }
-  auto& entry = entries_[topic];
-  entry.name = topic;
+  auto& entry = entries_.add(topic);
   entry.epoch = initial_epoch_;
   entry.ns = ns;
-  entry.tenant = name->tenant;
   entry.system = model::is_system_topic(*name);
   entry.evaluated_here = options_.scope.sees_loaded_topics();
   return &entry;
@@ -37,9 +35,9 @@ TopicCacheEntry* TopicCache::admit(const std::string& topic, Source source) {
 bool TopicCache::reserve(TopicCacheEntry& entry, std::size_t subscriptions) {
   const auto needed = 1 + subscriptions;
   const auto total = tracked_objects_ - entry.tracked_objects + needed;
-  entry.oversized = needed > entry.tracked_objects && total > options_.max_tracked_objects;
+  entry.oversized = needed > entry.tracked_objects && total > capacity();
   if (entry.oversized) return false;
-  entry.tracked_objects = needed;
+  entry.tracked_objects = static_cast<std::uint32_t>(needed);
   tracked_objects_ = total;
   return true;
 }
@@ -50,8 +48,9 @@ void TopicCache::restore(RestoredTopic topic) {
   entry->evaluated_here = true;
   if (!reserve(*entry, topic.cursors.size())) return;
   entry->epoch = topic.epoch;
-  entry->name = std::move(topic.name);  // avoids keeping a second copy of the name
-  entry->restored = std::move(topic);
+  entry->has_delayed_messages = topic.has_delayed_messages;
+  topic.name.clear();  // avoids keeping a second copy of the name
+  entry->restored = topic;
 }
 
 void TopicCache::end_list(const std::string& ns, bool complete) {
@@ -63,11 +62,11 @@ void TopicCache::end_list(const std::string& ns, bool complete) {
 }
 
 void TopicCache::mark_missing() {
-  for (auto& [name, entry] : entries_) {
-    if (std::max(entry.broker_stats.at_ms, entry.seen_loaded_ms) == now_) continue;
-    if (!entry.missing_since_ms) entry.missing_since_ms = now_;
-    entry.missing_ms = now_;
-    entry.view.reset();
+  for (auto* entry : entries()) {
+    if (entry->broker_stats.at_ms == now_ || entry->seen_loaded_ms == now_) continue;
+    if (!entry->missing_since_ms) entry->missing_since_ms = now_;
+    entry->missing_ms = now_;
+    entry->changed = true;
   }
 }
 
@@ -79,6 +78,7 @@ bool TopicCache::hand_over_elapsed(TimeMs since_ms) const {
 
 bool TopicCache::should_evict(const TopicCacheEntry& entry, TimeMs metadata_read_ms) const {
   constexpr Duration kMaxUnconfirmed = std::chrono::days{30};
+  if (entry.broker_stats.at_ms == now_) return false;
   const auto& missing_since = entry.missing_since_ms;
   if (!options_.scope.discovers()) return missing_since && hand_over_elapsed(*missing_since);
   const auto seen_ms = std::max(
@@ -97,30 +97,55 @@ void TopicCache::evict(TimeMs metadata_read_ms) {
   for (auto& [ns, at] : listed_ms_) {
     if (options_.scope.discovers() && !options_.replay && !topology_.lists(ns)) at = now_;
   }
-  std::erase_if(entries_, [&](const auto& item) {
-    if (!should_evict(item.second, metadata_read_ms)) return false;
-    tracked_objects_ -= item.second.tracked_objects;
-    initial_epoch_ = std::max(initial_epoch_, item.second.epoch + 1);
+  entries_.erase_if([&](const TopicCacheEntry& entry) {
+    if (!should_evict(entry, metadata_read_ms)) return false;
+    tracked_objects_ -= entry.tracked_objects;
+    initial_epoch_ = std::max(initial_epoch_, entry.epoch + 1);
     return true;
   });
   if (options_.replay) return;
-  const auto has_topics = [&](const std::string& ns) {
-    const auto first = entries_.lower_bound("persistent://" + ns + '/');
-    return first != entries_.end() && first->first.starts_with("persistent://" + ns + '/');
-  };
+  const auto has_topics = [&](const std::string& ns) { return !in_namespace(ns).empty(); };
   topology_.prune_namespaces(has_topics);
   std::erase_if(listed_ms_, [&](const auto& item) { return !topology_.lists(item.first) && !has_topics(item.first); });
+}
+
+void TopicCache::limit_inspections() {
+  auto room = options_.memory.max_inspected_objects(objects());
+  if (std::exchange(deferred_inspections_, 0) == 0 && tracked_objects_ <= room) return;
+  std::vector<TopicCacheEntry*> wanted;
+  for (auto* entry : entries()) {
+    entry->inspection_deferred = false;
+    if (entry->broker_stats.response && !entry->missing_since_ms && (entry->is_candidate() || entry->internal.response))
+      wanted.push_back(entry);
+  }
+  std::ranges::stable_sort(wanted, std::greater{},
+                           [](const auto* entry) { return std::pair(entry->is_candidate(), entry->backlog_bytes); });
+  for (auto* entry : wanted) {
+    if (entry->tracked_objects <= room) {
+      room -= entry->tracked_objects;
+      continue;
+    }
+    entry->stats = {};
+    entry->internal = {};
+    entry->info = {};
+    entry->info_schedule = {};
+    entry->changed = true;
+    if (!entry->is_candidate()) continue;
+    entry->inspection_deferred = true;
+    entry->schedule.due_ms = now_;  // inspect the topic as soon as there is room
+    ++deferred_inspections_;
+  }
 }
 
 std::size_t TopicCache::hand_over() {
   if (options_.scope.sees_loaded_topics()) return 0;
   std::size_t adopted = 0;
-  for (auto& [name, entry] : entries_) {
-    if (entry.missing_since_ms) {
-      const bool confirmed = options_.single_scan || now_ - *entry.missing_since_ms >= options_.interval.count();
-      if (confirmed && !std::exchange(entry.evaluated_here, true)) ++adopted;
-    } else if (entry.seen_loaded_ms == now_ && hand_over_elapsed(entry.loaded_since_ms)) {
-      entry.evaluated_here = false;
+  for (auto* entry : entries()) {
+    if (entry->missing_since_ms) {
+      const bool confirmed = options_.single_scan || now_ - *entry->missing_since_ms >= options_.interval.count();
+      if (confirmed && !std::exchange(entry->evaluated_here, true)) ++adopted;
+    } else if (entry->seen_loaded_ms == now_ && hand_over_elapsed(entry->loaded_since_ms)) {
+      entry->evaluated_here = false;
     }
   }
   return adopted;
@@ -128,15 +153,17 @@ std::size_t TopicCache::hand_over() {
 
 std::vector<TopicCacheEntry*> TopicCache::with_prefix(const std::string& prefix) {
   std::vector<TopicCacheEntry*> found;
-  for (auto it = entries_.lower_bound(prefix); it != entries_.end() && it->first.starts_with(prefix); ++it)
-    found.push_back(&it->second);
+  const auto all = entries();
+  for (auto it = std::ranges::lower_bound(all, prefix, {}, &TopicCacheEntry::name);
+       it != all.end() && (*it)->name.starts_with(prefix); ++it)
+    found.push_back(*it);
   return found;
 }
 
 std::vector<TopicCacheEntry*> TopicCache::with_partitions(const std::string& topic) {
   auto found = with_prefix(topic + "-partition-");
   std::erase_if(found, [&](const auto* entry) { return model::parse_topic(entry->name)->parent != topic; });
-  if (const auto exact = entries_.find(topic); exact != entries_.end()) found.insert(found.begin(), &exact->second);
+  if (auto* exact = find(topic)) found.insert(found.begin(), exact);
   return found;
 }
 

@@ -1,14 +1,17 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
 #include "inventory/options.h"
 #include "inventory/topics/topic_cache_entry.h"
+#include "inventory/topics/topic_table.h"
 #include "inventory/topology.h"
 
 namespace tidemark::inventory {
@@ -44,7 +47,18 @@ class TopicCache {
   // Tidemark sidecars on the brokers. Returns the number of topics newly taken over.
   std::size_t hand_over();
 
-  std::map<std::string, TopicCacheEntry>& entries() { return entries_; }
+  // Keeps the per-topic responses within Options::memory. If they do not fit, drops those of healthy topics and of the
+  // smallest backlogs, and defers inspecting these topics.
+  void limit_inspections();
+  // The number of unhealthy topics whose inspection is deferred.
+  std::int64_t deferred_inspections() const { return deferred_inspections_; }
+  // The number of topics and subscriptions.
+  std::size_t objects() const { return std::max(tracked_objects_, entries_.size()); }
+
+  // Returns nullptr if the topic is not in the cache.
+  TopicCacheEntry* find(std::string_view topic) const { return entries_.find(topic); }
+  // All entries in name order. The span is valid until a topic is added or evicted.
+  std::span<TopicCacheEntry* const> entries() { return entries_.sorted(); }
   std::vector<TopicCacheEntry*> in_namespace(const std::string& ns) { return with_prefix("persistent://" + ns + '/'); }
   // Returns the cached state of a topic and of each of its partitions.
   std::vector<TopicCacheEntry*> with_partitions(const std::string& topic);
@@ -65,13 +79,15 @@ class TopicCache {
   };
 
   std::vector<TopicCacheEntry*> with_prefix(const std::string& prefix);
+  std::size_t capacity() const { return std::min(options_.max_tracked_objects, options_.memory.max_objects()); }
   bool should_evict(const TopicCacheEntry& entry, TimeMs metadata_read_ms) const;
   bool hand_over_elapsed(TimeMs since_ms) const;
 
   const Options& options_;
   Topology& topology_;
   TimeMs now_ = 0;
-  std::map<std::string, TopicCacheEntry> entries_;
+  TopicTable entries_;
+  std::int64_t deferred_inspections_ = 0;
   // Counts of the topics that did not fit in the cache, by namespace.
   std::map<std::string, Rejected> rejected_;
   // When each namespace's topic list was last read completely.

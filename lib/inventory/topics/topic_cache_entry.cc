@@ -1,9 +1,11 @@
 #include "inventory/topics/topic_cache_entry.h"
 
 #include <algorithm>
+#include <functional>
 #include <iterator>
 #include <utility>
 
+#include "inventory/schedule/schedule.h"
 #include "inventory/topics/known_ledgers.h"
 #include "inventory/topics/name_lookup.h"
 #include "model/names.h"
@@ -56,16 +58,8 @@ bool any_subscription(const std::vector<std::string>& cursors, bool system) {
   });
 }
 
-std::map<std::string, BacklogFloor> updated_floors(const std::map<std::string, BacklogFloor>& before,
-                                                   const pulsar::BrokerStatsTopic& now, TimeMs at) {
-  std::map<std::string, BacklogFloor> kept;
-  for (const auto& subscription : now.subscriptions) {
-    if (subscription.consumers.value_or(0) == 0 || subscription.backlog_entries <= 0) continue;
-    const auto old = before.find(subscription.name);
-    const bool not_below = old != before.end() && subscription.backlog_entries >= old->second.backlog;
-    kept[subscription.name] = not_below ? old->second : BacklogFloor{at, subscription.backlog_entries};
-  }
-  return kept;
+bool has_replicated(const auto& cursors) {
+  return std::ranges::any_of(cursors, [](const auto& cursor) { return cursor.replicated; });
 }
 
 // Compares the mark-delete positions in two internalStats responses. Returns -1 if any cursor moved backwards, else 0
@@ -107,72 +101,103 @@ void TopicCacheEntry::count_load(TimeMs before, TimeMs at) {
   load_counted_ms_ = at;
 }
 
-bool TopicCacheEntry::has_delayed_messages() const {
-  if (!stats.response) return restored.has_delayed_messages;
-  const auto& all = stats.response->subscriptions;
-  return std::any_of(all.begin(), all.end(), [](const auto& item) { return item.delayed_entries > 0; });
+void TopicCacheEntry::update_backlog_floors(const pulsar::BrokerStatsTopic* before, const pulsar::BrokerStatsTopic& now,
+                                            TimeMs at) {
+  const auto previous = backlog_floors.unpack();
+  std::vector<BacklogFloor> floors;
+  backlog_since_ms = std::nullopt;
+  for (std::size_t i = 0; i < now.subscriptions.size(); ++i) {
+    const auto& subscription = now.subscriptions[i];
+    if (subscription.consumers.value_or(0) == 0 || subscription.backlog_entries <= 0) continue;
+    const auto* old =
+        before != nullptr && !previous.empty() ? find_named(before->subscriptions, subscription.name) : nullptr;
+    auto floor =
+        old != nullptr ? previous.at(static_cast<std::size_t>(old - before->subscriptions.data())) : BacklogFloor{};
+    if (floor.backlog == 0 || subscription.backlog_entries < floor.backlog) floor = {at, subscription.backlog_entries};
+    floors.resize(now.subscriptions.size());
+    floors[i] = floor;
+    backlog_since_ms = std::min(backlog_since_ms.value_or(floor.since_ms), floor.since_ms);
+  }
+  backlog_floors = floors;
 }
 
 bool TopicCacheEntry::ingest_broker_stats(pulsar::BrokerStatsTopic response, const std::string& broker, TimeMs at,
                                           Duration age) {
   bool inspect = false;
   sort_by_name(response.subscriptions);
-  std::erase_if(restored.cursors,
-                [&](const auto& item) { return find_named(response.subscriptions, item) != nullptr; });
-  if (broker_stats.response) {
-    const bool reloaded = response.bytes_in < broker_stats.response->bytes_in ||
-                          response.messages_in < broker_stats.response->messages_in;
+  const auto is_listed = [&](const auto& cursor) { return find_named(response.subscriptions, cursor) != nullptr; };
+  restored.modify([&](RestoredTopic& saved) { std::erase_if(saved.cursors, is_listed); });
+  thread_local pulsar::BrokerStatsTopic buffer;
+  const auto* before = broker_stats.response.unpack(buffer);
+  if (before != nullptr) {
+    const bool reloaded = response.bytes_in < before->bytes_in || response.messages_in < before->messages_in;
     if (reloaded) count_load(broker_stats.at_ms - age.count(), at);
-    if (idle_subscription_deleted(*broker_stats.response, response)) cleanup_seen_ms = at;
+    if (idle_subscription_deleted(*before, response)) cleanup_seen_ms = at;
     const bool storage_freed = cleanup_seen_ms != 0 && at - cleanup_seen_ms < kCleanupWindow.count() &&
-                               response.storage_bytes < broker_stats.response->storage_bytes;
+                               response.storage_bytes < before->storage_bytes;
     // A change in the broker stats triggers an internalStats request only if there is an earlier internalStats response
     // to compare cursor positions with.
-    inspect =
-        internal.response && (reloaded || storage_freed || needs_inspection(*broker_stats.response, response, rewound));
+    inspect = internal.response && (reloaded || storage_freed || needs_inspection(*before, response, rewound));
+    auto outdated = outdated_positions.unpack();
     // Positions read in this poll are newer than its broker stats, whatever order the responses arrive in.
-    if (internal.at_ms < at) mark_outdated_positions(*broker_stats.response, response, outdated_positions);
-    std::erase_if(outdated_positions,
-                  [&](const auto& item) { return find_named(response.subscriptions, item) == nullptr; });
-  } else if (info.response || any_subscription(restored.cursors, system)) {
+    if (internal.at_ms < at) mark_outdated_positions(*before, response, outdated);
+    std::erase_if(outdated, std::not_fn(is_listed));
+    outdated_positions = outdated;
+  } else if (info.response || any_subscription(restored.unpack().cursors, system)) {
     // Request the topic's stats now, because an operator may have deleted a subscription while the topic was unloaded
     // or Tidemark was stopped.
     inspect = true;
     cleanup_seen_ms = at;
   }
-  if (!broker_stats.response && response.messages_in < restored.messages_in) count_load(0, at);
-  backlog_floors = updated_floors(backlog_floors, response, at);
-  not_found_since_ms = not_found_ms = 0;
-  if (owner != broker) previous_owner = std::exchange(owner, broker);
-  missing_since_ms.reset();
-  broker_stats = {std::make_shared<const pulsar::BrokerStatsTopic>(std::move(response)), at};
-  view.reset();
+  if (before == nullptr && response.messages_in < restored.unpack().messages_in) count_load(0, at);
+  update_backlog_floors(before, response, at);
+  broker_stats_reason = inspection_reason(response);
+  backlog_bytes = std::max<std::int64_t>(0, response.backlog_bytes);
+  // The fingerprint also covers fields that are not decoded, so it must not be part of the comparison.
+  fingerprint = std::exchange(response.fingerprint, 0);
+  response.name.clear();
+  if (broker_stats.response.assign(response)) changed = true;
+  confirm_broker_stats(broker, at);
   return inspect;
 }
 
+void TopicCacheEntry::confirm_broker_stats(const std::string& broker, TimeMs at) {
+  not_found_since_ms = not_found_ms = 0;
+  missing_since_ms.reset();
+  broker_stats.at_ms = at;
+  if (owner == broker) return;
+  previous_owner = std::exchange(owner, model::InternedName(broker));
+  changed = true;
+}
+
 bool TopicCacheEntry::lacks_creation_time() const {
-  const auto lacks = [&](const pulsar::StatsSubscription& item) {
-    return item.durable && item.consumers.empty() &&
-           (!info.response || find_named(info.response->cursors, item.name) == nullptr);
-  };
-  return stats.response && std::ranges::any_of(stats.response->subscriptions, lacks);
+  const auto stored = info.response.unpack().cursors;
+  return std::ranges::any_of(stats.response.unpack().subscriptions, [&](const auto& item) {
+    return item.durable && item.consumers.empty() && find_named(stored, item.name) == nullptr;
+  });
 }
 
 void TopicCacheEntry::mark_loaded(const std::string& broker, TimeMs at) {
   if (missing_since_ms) loaded_since_ms = at;
   seen_loaded_ms = at;
-  owner = broker;
+  if (owner != broker) owner = broker;
+  changed = true;
   missing_since_ms.reset();
 }
 
 void TopicCacheEntry::ingest_stats(pulsar::TopicStats response, TimeMs at) {
   sort_by_name(response.subscriptions);
-  if (stats.response &&
-      (response.bytes_in < stats.response->bytes_in || response.messages_in < stats.response->messages_in)) {
+  const auto before = stats.response.unpack();
+  if (stats.response && (response.bytes_in < before.bytes_in || response.messages_in < before.messages_in)) {
     count_load(stats.at_ms, at);
   }
-  stats = {std::make_shared<const pulsar::TopicStats>(std::move(response)), at};
-  view.reset();
+  has_delayed_messages =
+      std::ranges::any_of(response.subscriptions, [](const auto& item) { return item.delayed_entries > 0; });
+  may_need_protection |=
+      response.dead_letter_producer || !response.shadow_source.empty() || has_replicated(response.subscriptions);
+  stats.response = response;
+  stats.at_ms = at;
+  changed = true;
 }
 
 namespace {
@@ -180,7 +205,7 @@ namespace {
 // Returns the topic's previously known ledgers, to detect ledger deletions in the poll at `at`.
 model::Ledgers ledgers_before(const TopicCacheEntry& entry, TimeMs at) {
   const bool by_metadata = entry.info.at_ms < at && entry.info.at_ms >= entry.internal.at_ms;
-  return known_ledgers(entry, by_metadata ? model::Loaded::kNo : model::Loaded::kYes);
+  return known_ledgers(entry, TopicResponses(entry), by_metadata ? model::Loaded::kNo : model::Loaded::kYes);
 }
 
 std::vector<model::Ledger> deleted_since(const model::Ledgers& before, const std::vector<model::Ledger>& now) {
@@ -205,24 +230,29 @@ void add_new(std::vector<model::Ledger>& all, const std::vector<model::Ledger>& 
 
 void TopicCacheEntry::ingest_internal(pulsar::InternalStats response, TimeMs at) {
   sort_by_name(response.cursors);
-  if (internal.response && (response.entries_added < internal.response->entries_added ||
-                            cursors_were_reopened(*internal.response, response))) {
+  const auto before = internal.response.unpack();
+  if (internal.response && (response.entries_added < before.entries_added || cursors_were_reopened(before, response))) {
     count_load(internal.at_ms, at);
   }
-  if (!internal.response && restored.seen_ms != 0 && all_opened_after(response, restored.seen_ms)) count_load(0, at);
+  const auto saved_ms = restored.unpack().seen_ms;
+  if (!internal.response && saved_ms != 0 && all_opened_after(response, saved_ms)) count_load(0, at);
   if (internal.response) {
-    const auto step = min_cursor_direction(*internal.response, response);
+    const auto step = min_cursor_direction(before, response);
     if (step != 0) rewound = step < 0;
     // If any cursor changed, reset the backoff between the topic's internalStats requests.
     const auto same = [](const auto& a, const auto& b) { return a.name == b.name && a.mark_delete == b.mark_delete; };
-    if (!std::ranges::equal(internal.response->cursors, response.cursors, same)) schedule.interval = Duration{0};
+    if (!std::ranges::equal(before.cursors, response.cursors, same)) schedule.interval = Duration{0};
   }
-  deleted_ledgers = deleted_since(ledgers_before(*this, at), response.ledgers);
-  add_new(deleted_ledgers, std::exchange(pending_deleted_ledgers, {}));
-  internal = {std::make_shared<const pulsar::InternalStats>(std::move(response)), at};
-  restored.cursors.clear();
-  outdated_positions.clear();
-  view.reset();
+  auto deleted = deleted_since(ledgers_before(*this, at), response.ledgers);
+  add_new(deleted, pending_deleted_ledgers.unpack());
+  pending_deleted_ledgers.reset();
+  deleted_ledgers = deleted;
+  may_need_protection |= has_replicated(response.cursors);
+  internal.response = response;
+  internal.at_ms = at;
+  restored.modify([](RestoredTopic& saved) { saved.cursors.clear(); });
+  outdated_positions.reset();
+  changed = true;
 }
 
 void TopicCacheEntry::ingest_info(pulsar::InternalInfo response, TimeMs at) {
@@ -232,12 +262,24 @@ void TopicCacheEntry::ingest_info(pulsar::InternalInfo response, TimeMs at) {
   if (!response.ledgers.empty()) {
     auto missing = deleted_since(ledgers_before(*this, at), response.ledgers);
     std::erase_if(missing, [&](const auto& ledger) { return ledger.id > response.ledgers.front().id; });
-    add_new(pending_deleted_ledgers, missing);
+    auto pending = pending_deleted_ledgers.unpack();
+    add_new(pending, missing);
+    pending_deleted_ledgers = pending;
   }
-  info = {std::make_shared<const pulsar::InternalInfo>(std::move(response)), at};
+  may_need_protection |= !response.shadow_source.empty() || has_replicated(response.cursors);
+  info.response = response;
+  info.at_ms = at;
   not_found_since_ms = not_found_ms = 0;
-  restored.cursors.clear();
-  view.reset();
+  restored.modify([](RestoredTopic& saved) { saved.cursors.clear(); });
+  changed = true;
+}
+
+void TopicResponses::unpack(const TopicCacheEntry& entry) {
+  broker_stats = entry.broker_stats.response.unpack(broker_stats_);
+  stats = entry.stats.response.unpack(stats_);
+  internal = entry.internal.response.unpack(internal_);
+  info = entry.info.response.unpack(info_);
+  restored = entry.restored.unpack(restored_);
 }
 
 }  // namespace tidemark::inventory

@@ -11,6 +11,9 @@
 #include <vector>
 
 #include "base/time.h"
+#include "model/compact/interned_name.h"
+#include "model/compact/optional_int64.h"
+#include "model/compact/packed.h"
 #include "model/snapshot.h"
 #include "pulsar/broker_stats.h"
 #include "pulsar/internal_info.h"
@@ -20,15 +23,15 @@
 
 namespace tidemark::inventory {
 
-// A decoded response and the start of the poll that read it.
+// A packed response and the start of the poll that read it.
 template <class T>
 struct Cached {
-  std::shared_ptr<const T> response;
+  model::Packed<T> response;
   TimeMs at_ms = 0;
 };
 
 // Why a topic's stats and internalStats should be requested, in increasing order of urgency.
-enum class InspectionReason {
+enum class InspectionReason : std::uint8_t {
   kNone,               // the topic looks healthy
   kNoConsumer,         // a subscription has no consumers and no backlog
   kUnconsumedBacklog,  // a subscription has a backlog but no consumers
@@ -41,11 +44,12 @@ struct Schedule {
   TimeMs requested_ms = 0;
   // The current interval between requests for this topic.
   Duration interval{0};
+  int failures = 0;  // consecutive failed or invalid responses
   InspectionReason reason = InspectionReason::kNone;
-  int failures = 0;     // consecutive failed or invalid responses
   bool forced = false;  // a change in the topic calls for a new request, regardless of `interval`
 };
 
+// A backlog size of a subscription with consumers, and the time since which the backlog has not been smaller.
 struct BacklogFloor {
   TimeMs since_ms = 0;
   std::int64_t backlog = 0;
@@ -64,56 +68,67 @@ struct RestoredTopic {
   bool has_delayed_messages = false;
 };
 
+// There is one entry for each of up to millions of topics, so values of variable size are interned or packed. The
+// members that every poll reads come first.
 struct TopicCacheEntry {
   std::string name;
-  std::string ns;
-  std::string tenant;
-  std::string parent_shadow_source;  // source topic if this is a partition of a shadow topic
+  model::InternedName ns;
+  std::uint32_t tracked_objects = 0;  // cache capacity reserved for the topic and its subscriptions
   bool system = false;
-  std::size_t tracked_objects = 0;  // cache capacity reserved for the topic and its subscriptions
   // Whether the topic has more subscriptions than the cache has room for.
   bool oversized = false;
 
-  TimeMs listed_ms = 0;  // last poll in which a topic list contained the topic
-  std::string owner;     // the broker that last reported the topic as loaded
-  std::string previous_owner;
-  Cached<pulsar::BrokerStatsTopic> broker_stats;
-  Cached<pulsar::TopicStats> stats;
-  Cached<pulsar::InternalStats> internal;
-  Cached<pulsar::InternalInfo> info;
-  std::vector<model::Ledger> deleted_ledgers;  // ledgers that disappeared with the latest internalStats response
-  // Ledgers that disappeared from internal-info, to be reported with the next internalStats.
-  std::vector<model::Ledger> pending_deleted_ledgers;
-  TimeMs cleanup_seen_ms = 0;  // when a subscription without consumers was last seen to be deleted
-  TimeMs missing_ms = 0;       // last poll in which no broker had the topic loaded
-  // First of the consecutive polls in which no broker had the topic loaded.
-  std::optional<TimeMs> missing_since_ms;
-  TimeMs not_found_since_ms = 0;  // first poll in which internal-info reported the topic as not found
-  TimeMs not_found_ms = 0;        // last poll in which internal-info reported the topic as not found
-  bool evaluated_here = true;     // false if the Tidemark sidecar on the topic's broker monitors it
-  TimeMs seen_loaded_ms = 0;      // last poll in which the topic was loaded but its broker stats were not stored
-  // The last poll in which mark_loaded() saw the topic change from unloaded to loaded.
-  TimeMs loaded_since_ms = 0;
-  std::set<std::string> outdated_positions;  // cursors whose backlog shrank after their position was read
+  bool evaluated_here = true;  // false if the Tidemark sidecar on the topic's broker monitors it
   // Whether a cursor moved backwards. While this is set, any acknowledgement triggers a new internalStats request.
   bool rewound = false;
   // Whether the topic is loaded according to its latest per-topic response. Used if there are no broker stats.
   pulsar::LoadHint load_hint = pulsar::LoadHint::kUnknown;
+  bool changed = true;  // something other than the time of the broker stats has changed since the last snapshot
+  bool inspection_deferred = false;   // the topic is not inspected, because larger backlogs use up memory.max_bytes
+  bool has_delayed_messages = false;  // some subscription had delayed messages in the latest stats
+  bool may_need_protection = false;   // some response had evidence for model::ProtectionMarks
 
-  // A counter that increases each time a broker is seen to reload the topic.
-  std::uint64_t epoch = 0;
-  RestoredTopic restored;
-  TimeMs requested_ms = 0;                  // when the latest pair of internalStats and stats requests began
-  std::optional<TimeMs> triggered_load_ms;  // broker time of the last topic load that Tidemark caused
-  // For each subscription with consumers, a backlog size and the time since which the backlog has not been smaller.
-  // Used to detect backlogs that do not drain.
-  std::map<std::string, BacklogFloor> backlog_floors;
+  // Values derived from the latest broker stats, so that scheduling need not unpack them.
+  InspectionReason broker_stats_reason = InspectionReason::kUnconsumedBacklog;
+  std::uint64_t fingerprint = 0;          // see pulsar::BrokerStatsTopic
+  std::int64_t backlog_bytes = 0;         // never negative
+  model::OptionalInt64 backlog_since_ms;  // the earliest time in `backlog_floors`
+
+  TimeMs listed_ms = 0;       // last poll in which a topic list contained the topic
+  model::InternedName owner;  // the broker that last reported the topic as loaded
+  model::InternedName previous_owner;
   Schedule schedule;
   Schedule info_schedule;
+  // First of the consecutive polls in which no broker had the topic loaded.
+  std::optional<TimeMs> missing_since_ms;
+
+  Cached<pulsar::BrokerStatsTopic> broker_stats;
+  Cached<pulsar::TopicStats> stats;
+  Cached<pulsar::InternalStats> internal;
+  Cached<pulsar::InternalInfo> info;
+  model::Packed<std::vector<model::Ledger>>
+      deleted_ledgers;  // ledgers that disappeared with the latest internalStats response
+  // Ledgers that disappeared from internal-info, to be reported with the next internalStats.
+  model::Packed<std::vector<model::Ledger>> pending_deleted_ledgers;
+  TimeMs cleanup_seen_ms = 0;     // when a subscription without consumers was last seen to be deleted
+  TimeMs missing_ms = 0;          // last poll in which no broker had the topic loaded
+  TimeMs not_found_since_ms = 0;  // first poll in which internal-info reported the topic as not found
+  TimeMs not_found_ms = 0;        // last poll in which internal-info reported the topic as not found
+  TimeMs seen_loaded_ms = 0;      // last poll in which the topic was loaded but its broker stats were not stored
+  // The last poll in which mark_loaded() saw the topic change from unloaded to loaded.
+  TimeMs loaded_since_ms = 0;
+  model::Packed<std::set<std::string>>
+      outdated_positions;  // cursors whose backlog shrank after their position was read
+  // A counter that increases each time a broker is seen to reload the topic.
+  std::uint64_t epoch = 0;
+  model::Packed<RestoredTopic> restored;
+  TimeMs requested_ms = 0;                 // when the latest pair of internalStats and stats requests began
+  model::OptionalInt64 triggered_load_ms;  // broker time of the last topic load that Tidemark caused
+  // Used to detect backlogs that do not drain. Has the order of the subscriptions in `broker_stats`, or is empty.
+  model::Packed<std::vector<BacklogFloor>> backlog_floors;
   TimeMs backlog_age_read_ms = 0;  // when the age of the oldest backlog message was last read
 
-  // The topic's responses as merged by assemble(). Cached until the topic changes.
-  std::shared_ptr<const model::TopicView> view;
+  model::Packed<std::string> parent_shadow_source;  // source topic if this is a partition of a shadow topic
 
   // A broker can keep reporting a topic for one stats period after losing it. Returns true if `broker` is the previous
   // owner, and the current owner has reported the topic at or after `before`.
@@ -121,8 +136,6 @@ struct TopicCacheEntry {
     return !previous_owner.empty() && broker == previous_owner && broker_stats.at_ms >= before;
   }
 
-  // Whether any subscription had delayed messages in the latest stats.
-  bool has_delayed_messages() const;
   bool is_candidate() const { return schedule.reason != InspectionReason::kNone; }
   // Whether the topic's metadata is gone, that is, internal-info reported "not found" in two polls. A metadata store
   // outage gives the same response. The last successful store read, `metadata_read_ms`, must therefore not precede the
@@ -137,6 +150,8 @@ struct TopicCacheEntry {
   // should be requested immediately.
   bool ingest_broker_stats(pulsar::BrokerStatsTopic response, const std::string& broker, TimeMs at,
                            Duration age = Duration{60000});
+  // Records that `broker` reported the stored broker stats again.
+  void confirm_broker_stats(const std::string& broker, TimeMs at);
   // Records that `broker` has the topic loaded, without storing statistics.
   void mark_loaded(const std::string& broker, TimeMs at);
   // Store a stats, internalStats or internal-info response from the poll at `at`.
@@ -148,8 +163,34 @@ struct TopicCacheEntry {
   // Increments the reload counter `epoch` for a topic load between `before` and `at`, unless another response already
   // revealed a load in that period.
   void count_load(TimeMs before, TimeMs at);
+  void update_backlog_floors(const pulsar::BrokerStatsTopic* before, const pulsar::BrokerStatsTopic& now, TimeMs at);
 
   TimeMs load_counted_ms_ = 0;
+};
+
+// The unpacked responses of one cache entry. A pointer is null if the entry has no such response.
+class TopicResponses {
+ public:
+  TopicResponses() = default;
+  explicit TopicResponses(const TopicCacheEntry& entry) { unpack(entry); }
+  TopicResponses(const TopicResponses&) = delete;
+  TopicResponses& operator=(const TopicResponses&) = delete;
+
+  // Replaces the content and reuses its allocations.
+  void unpack(const TopicCacheEntry& entry);
+
+  const pulsar::BrokerStatsTopic* broker_stats = nullptr;
+  const pulsar::TopicStats* stats = nullptr;
+  const pulsar::InternalStats* internal = nullptr;
+  const pulsar::InternalInfo* info = nullptr;
+  const RestoredTopic* restored = nullptr;
+
+ private:
+  pulsar::BrokerStatsTopic broker_stats_;
+  pulsar::TopicStats stats_;
+  pulsar::InternalStats internal_;
+  pulsar::InternalInfo info_;
+  RestoredTopic restored_;
 };
 
 }  // namespace tidemark::inventory

@@ -17,8 +17,9 @@ constexpr TimeMs kClockToleranceMs = 2000;
 std::optional<TimeMs> last_load_ms(const TopicCacheEntry& entry) {
   if (!entry.broker_stats.response) return std::nullopt;
   std::optional<TimeMs> oldest;
-  for (const auto& cursor : entry.internal.response->cursors) {
-    if (find_named(entry.broker_stats.response->subscriptions, cursor.name) == nullptr) continue;
+  const TopicResponses responses(entry);
+  for (const auto& cursor : responses.internal->cursors) {
+    if (find_named(responses.broker_stats->subscriptions, cursor.name) == nullptr) continue;
     const auto switched_ms = cursor.ledger_switched_ms.value_or(0);
     oldest = std::min(oldest.value_or(switched_ms), switched_ms);
   }
@@ -29,8 +30,8 @@ std::optional<TimeMs> last_load_ms(const TopicCacheEntry& entry) {
 // read.
 std::optional<TimeMs> load_after_info_ms(const TopicCacheEntry& entry) {
   if (!entry.info.response) return std::nullopt;
-  const auto& info = *entry.info.response;
-  const auto& internal = *entry.internal.response;
+  const auto info = entry.info.response.unpack();
+  const auto internal = entry.internal.response.unpack();
   if (info.ledgers.empty() || internal.ledgers.empty() || internal.cursors.empty()) return std::nullopt;
   if (internal.ledgers.back().id == info.ledgers.back().id) return std::nullopt;
   return std::ranges::min_element(internal.cursors, {}, &pulsar::InternalCursor::ledger_switched_ms)
@@ -55,6 +56,25 @@ void TopicIngester::ingest_summary(const std::string& broker, pulsar::BrokerStat
   from_previous_owners_.push_back({entry, broker, std::move(topic)});
 }
 
+// Request an unhealthy topic's stats again after a long monitoring gap. It may have been consumed and reloaded
+// without any visible change in its counters.
+bool TopicIngester::is_after_gap(const TopicCacheEntry& entry) const {
+  const auto max_gap = std::max<Duration>(std::chrono::minutes{15}, 3 * state_.options.interval);
+  return entry.is_candidate() && state_.now - entry.broker_stats.at_ms > max_gap.count();
+}
+
+bool TopicIngester::ingest_unchanged(const std::string& broker, std::string_view topic, std::uint64_t fingerprint) {
+  auto* entry = state_.topics.find(topic);
+  if (entry == nullptr || entry->fingerprint != fingerprint || entry->owner != broker) return false;
+  // Leave the rare cases to ingest_summary(). An internal-info response can change the topic's reserved capacity.
+  if (entry->oversized || entry->info.at_ms >= entry->broker_stats.at_ms || is_after_gap(*entry)) return false;
+  state_.brokers.count_topic(broker);
+  state_.namespace_loads.on_loaded(topic);
+  entry->confirm_broker_stats(broker, state_.now);
+  if (!state_.options.replay) schedule_after_broker_stats(*entry, /*force=*/false, state_.now, intervals_);
+  return true;
+}
+
 void TopicIngester::resolve_owners() {
   // If the current owner no longer reports the topic, the topic has moved back to its previous owner.
   for (auto& [entry, broker, topic] : std::exchange(from_previous_owners_, {})) {
@@ -66,11 +86,8 @@ void TopicIngester::apply_summary(TopicCacheEntry& entry, const std::string& bro
   const auto now = state_.now;
   if (!state_.topics.reserve(entry, topic.subscriptions.size())) return entry.mark_loaded(broker, now);
   const auto epoch = entry.epoch;
-  const bool is_new = !entry.broker_stats.response && entry.restored.seen_ms == 0;
-  // Request an unhealthy topic's stats again after a long monitoring gap. It may have been consumed and reloaded
-  // without any visible change in its counters.
-  const auto max_gap = std::max<Duration>(std::chrono::minutes{15}, 3 * state_.options.interval);
-  const bool after_gap = entry.is_candidate() && now - entry.broker_stats.at_ms > max_gap.count();
+  const bool is_new = !entry.broker_stats.response && entry.restored.unpack().seen_ms == 0;
+  const bool after_gap = is_after_gap(entry);
   const bool changed = entry.ingest_broker_stats(std::move(topic), broker, now, state_.topology.stats_period());
   if (state_.options.replay) return;
   if (entry.epoch != epoch) state_.brokers.count_reload(broker);
@@ -83,7 +100,7 @@ void TopicIngester::apply_summary(TopicCacheEntry& entry, const std::string& bro
 Result<void> TopicIngester::ingest(const model::Exchange& exchange, const pulsar::Route& route) {
   const bool is_info = route.endpoint == pulsar::Endpoint::kInternalInfo;
   // The ledger scan also requests internal-info for unlisted topics. That must not add them to the cache.
-  const bool unlisted = is_info && !state_.options.replay && !state_.topics.entries().contains(route.topic);
+  const bool unlisted = is_info && !state_.options.replay && state_.topics.find(route.topic) == nullptr;
   auto* entry = unlisted ? nullptr : state_.topics.admit(route.topic);
   if (entry == nullptr) {
     // __change_events shows whether its namespace is loaded, even if a filter excludes it.
@@ -91,6 +108,7 @@ Result<void> TopicIngester::ingest(const model::Exchange& exchange, const pulsar
         is_info && exchange.status == 200 && route.topic == state_.namespace_loads.events_topic(route.ns);
     return is_events ? ingest_info(nullptr, exchange, route) : Result<void>{};
   }
+  entry->changed = true;  // even a failure changes the refresh interval
   if (exchange.status != 200) {
     ingest_failure(*entry, exchange, route.endpoint);
     return {};
@@ -118,13 +136,15 @@ Result<void> TopicIngester::ingest_internal(TopicCacheEntry& entry, const model:
   if (!internal) return internal.error();
   const bool per_topic = state_.access.is_per_topic();
   if (!per_topic) state_.brokers.count_success(exchange.name);
+  entry.may_need_protection |=
+      !pulsar::shadow_topics(*internal, state_.topology.defaults().cursor_names.replicator_prefix).empty();
   entry.ingest_internal(std::move(*internal), state_.now);
   if (state_.options.replay || (!per_topic && entry.broker_stats.at_ms != state_.now)) return {};
 
   // If the topic was loaded after the request was sent, the request caused the load. Count each load once.
   const auto sent_ms = std::max(state_.now, entry.requested_ms - kClockToleranceMs);
   const auto load_ms = per_topic ? load_after_info_ms(entry) : last_load_ms(entry);
-  if (load_ms >= sent_ms + state_.clocks.of(exchange.name).count() && load_ms > entry.triggered_load_ms) {
+  if (load_ms >= sent_ms + state_.clocks.of(exchange.name).count() && load_ms > entry.triggered_load_ms.get()) {
     entry.triggered_load_ms = load_ms;
     ++state_.triggered_topic_loads;
   }
@@ -151,10 +171,12 @@ void TopicIngester::update_load_hint(TopicCacheEntry& entry, const pulsar::Inter
   entry.load_hint = pulsar::infer_load_state(info);
   // A property update can make a loaded topic look unloaded. Keep reading the stats of a topic that had consumers, at
   // the risk of one load, so that a live subscription is not reported.
-  if (entry.load_hint == LoadHint::kUnloaded && entry.stats.response && has_durable_consumer(*entry.stats.response))
+  if (entry.load_hint == LoadHint::kUnloaded && entry.stats.response &&
+      has_durable_consumer(entry.stats.response.unpack()))
     entry.load_hint = LoadHint::kLoaded;
   if (entry.load_hint != LoadHint::kUnknown || state_.options.load_topics) return;
   // These responses will not be refreshed, so their readers and counters would be reported forever.
+  entry.has_delayed_messages = false;
   entry.stats = {};
   entry.internal = {};
 }

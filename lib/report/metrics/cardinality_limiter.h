@@ -15,10 +15,12 @@ namespace tidemark::report {
 class CardinalityLimiter {
  public:
   struct Selection {
-    // The cursors that get their own Prometheus series, in the order of Evaluation::cursors.
+    // The cursors that get their own Prometheus series, ordered by topic and cursor.
     std::vector<const model::CursorVerdict*> cursors;
     // Number of cursors that have a finding but get no series of their own.
     std::size_t suppressed = 0;
+    // Owns the selected verdicts that had to be unpacked from Evaluation::rows.
+    std::vector<model::CursorVerdict> unpacked;
   };
 
   // Selects the cursors that get their own Prometheus series: the `max` cursors with findings whose topics have the

@@ -89,8 +89,13 @@ void broker_up(Samples& out, const MetricSource& source) {
   }
 }
 
-void stale_topics(Samples& out, const MetricSource& source) {
-  out.add(source.cluster, std::ranges::count_if(source.sums.topics, &TopicSum::stale));
+void stale_topics(Samples& out, const MetricSource& source) { out.add(source.cluster, source.sums.stale_topics); }
+
+void memory_limited_topics(Samples& out, const MetricSource& source) {
+  const auto omitted = source.evaluation->omitted.topics;
+  const auto deferred = source.snapshot->deferred_inspections;
+  out.add(source.cluster.with("effect", "findings_omitted"), omitted);
+  out.add(source.cluster.with("effect", "not_inspected"), deferred);
 }
 
 constexpr auto kBookieFamilies = std::to_array<FamilyDefinition>({
@@ -126,6 +131,9 @@ constexpr auto kPollFamilies = std::to_array<FamilyDefinition>({
      [](auto& out, const auto& source) { out.add(source.cluster, seconds(source.snapshot->oldest_queued_ms)); }},
     {"tidemark_clock_offset_seconds", "Broker time minus local time, measured from HTTP Date headers.",
      [](auto& out, const auto& source) { out.add(source.cluster, seconds(source.snapshot->clock_offset.count())); }},
+    {"tidemark_memory_limited_topics",
+     "Topics that are not inspected, or whose findings are only counted, because of memory.max_bytes.",
+     memory_limited_topics},
     {"tidemark_series_suppressed",
      "Cursors with a finding that have no tidemark_cursor series because of metrics.max_cursor_series.",
      [](auto& out, const auto& source) { out.add(source.cluster, source.suppressed_cursors); }},

@@ -1,12 +1,13 @@
 #include "report/metrics/cluster_metrics.h"
 
-#include <prometheus/metric_family.h>
-#include <prometheus/text_serializer.h>
+#include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <charconv>
+#include <cmath>
 #include <functional>
 #include <set>
-#include <sstream>
 
 #include "formats/text/escape.h"
 #include "report/metrics/metric_families.h"
@@ -15,8 +16,9 @@ namespace tidemark::report {
 namespace {
 
 void select_cursors(MetricSource& source, CardinalityLimiter& limiter) {
-  const auto selection = limiter.select(*source.evaluation, source.limits.max_cursor_series, source.snapshot->at_ms);
+  auto selection = limiter.select(*source.evaluation, source.limits.max_cursor_series, source.snapshot->at_ms);
   source.suppressed_cursors = selection.suppressed;
+  source.unpacked = std::move(selection.unpacked);
   for (const auto* cursor : selection.cursors) {
     const auto ns = source.namespace_labels(location_of(cursor->topic).ns);
     source.cursors.emplace_back(cursor, ns.with("topic", cursor->topic).with("subscription", cursor->cursor));
@@ -32,9 +34,17 @@ void select_topics(MetricSource& source) {
     if (names.size() >= source.limits.max_cursor_series) break;
     if (finding.topic) names.insert(*finding.topic);
   }
-  for (const auto& topic : source.sums.topics) {
-    if (!names.contains(topic.topic)) continue;
-    source.topics.emplace_back(&topic, source.namespace_labels(topic.location.ns).with("topic", topic.topic));
+  for (const auto name : names) {
+    const auto labels = source.namespace_labels(location_of(name).ns).with("topic", name);
+    const auto known = std::ranges::lower_bound(source.sums.topics, name, {}, &TopicSum::topic);
+    if (known != source.sums.topics.end() && known->topic == name) {
+      source.topics.emplace_back(*known, labels);
+    } else if (const auto verdicts = model::verdicts_of(*source.evaluation, name); !verdicts.empty()) {
+      auto& sum = source.topics.emplace_back(sum_of_topic(verdicts), labels).first;
+      // The names must not point into `verdicts`.
+      sum.topic = name;
+      sum.location = location_of(name);
+    }
   }
 }
 
@@ -62,26 +72,58 @@ MetricSource make_source(const ClusterPart& part, MetricLimits limits) {
   return source;
 }
 
-// Serializes one family at a time, because prometheus-cpp keeps a copy of all labels in every sample.
-void write_families(std::ostream& out, std::span<const FamilyDefinition> definitions,
+void write_families(std::string& out, std::span<const FamilyDefinition> definitions,
                     const std::vector<MetricSource>& sources) {
   for (const auto& [name, help, collect] : definitions) {
-    Samples samples;
+    const auto header =
+        fmt::format("# HELP {0} {1}\n# TYPE {0} {2}\n", name, help, name.ends_with("_total") ? "counter" : "gauge");
+    out += header;
+    Samples samples{name, out};
     for (const auto& source : sources) collect(samples, source);
-    if (samples.metrics.empty()) continue;
-    const auto type = name.ends_with("_total") ? prometheus::MetricType::Counter : prometheus::MetricType::Gauge;
-    std::vector<prometheus::MetricFamily> families;
-    families.push_back({std::string(name), std::string(help), type, std::move(samples.metrics)});
-    prometheus::TextSerializer{}.Serialize(out, families);
+    if (out.ends_with(header)) out.resize(out.size() - header.size());
+  }
+}
+
+void append_label_value(std::string& out, std::string_view value) {
+  const auto needs_backslash = [](char c) { return c == '"' || c == '\\'; };
+  if (std::ranges::all_of(value, [&](char c) { return c >= ' ' && c <= '~' && !needs_backslash(c); })) {
+    out += value;
+    return;
+  }
+  for (const char c : formats::escape_name(value)) {
+    if (needs_backslash(c)) out += '\\';
+    out += c;
   }
 }
 
 }  // namespace
 
 LabelSet LabelSet::with(std::string_view name, std::string_view value) const {
-  auto copy = *this;
-  if (!value.empty()) copy.labels.push_back({std::string(name), formats::escape_name(value)});
-  return copy;
+  if (value.empty()) return *this;
+  std::string text;
+  text.reserve(labels.size() + name.size() + value.size() + 4);
+  text.append(labels).append(labels.empty() ? "" : ",").append(name).append("=\"");
+  append_label_value(text, value);
+  text += '"';
+  return {std::move(text)};
+}
+
+void Samples::add(const LabelSet& set, double value) {
+  text += name;
+  if (!set.labels.empty()) text.append("{").append(set.labels).append("}");
+  text += ' ';
+  if (std::isnan(value)) {
+    text += "NaN";
+  } else if (std::isinf(value)) {
+    text += value > 0 ? "+Inf" : "-Inf";
+  } else {
+    constexpr int kPrecision = 16;  // as in prometheus-cpp
+    std::array<char, 32> digits{};
+    text.append(
+        digits.data(),
+        std::to_chars(digits.data(), digits.data() + digits.size(), value, std::chars_format::general, kPrecision).ptr);
+  }
+  text += '\n';
 }
 
 LabelSet MetricSource::namespace_labels(std::string_view ns) const {
@@ -92,14 +134,14 @@ std::string render_cluster_metrics(const std::vector<ClusterPart>& parts, Metric
   std::vector<MetricSource> sources;
   sources.reserve(parts.size());
   for (const auto& part : parts) sources.push_back(make_source(part, limits));
-  std::ostringstream out;
+  std::string out;
   write_families(out, freshness_families(), sources);
   std::erase_if(sources, [](const MetricSource& source) { return source.evaluation == nullptr; });
   for (const auto families :
        {poll_families(), finding_families(), namespace_families(), cursor_families(), bookie_families()}) {
     write_families(out, families, sources);
   }
-  return std::move(out).str();
+  return out;
 }
 
 std::string render_cluster_metrics(const model::Snapshot& snapshot, const model::Evaluation& evaluation,

@@ -23,7 +23,7 @@ void mark_delete(Samples& out, const MetricSource& source) {
 
 template <auto field>
 void per_topic(Samples& out, const MetricSource& source) {
-  for (const auto& [topic, labels] : source.topics) out.add(labels, topic->*field);
+  for (const auto& [topic, labels] : source.topics) out.add(labels, topic.*field);
 }
 
 // Zero is not exported, so that clusters without tiered storage do not pay for these series.
@@ -37,7 +37,7 @@ void cursor_offloaded(Samples& out, const MetricSource& source) {
 }
 
 void topic_offloaded(Samples& out, const MetricSource& source) {
-  for (const auto& [topic, labels] : source.topics) add_offloaded(out, labels, topic->offloaded.reclaimable);
+  for (const auto& [topic, labels] : source.topics) add_offloaded(out, labels, topic.offloaded.reclaimable);
 }
 
 void group_offloaded(Samples& out, const MetricSource& source) {

@@ -3,12 +3,11 @@
 // and regenerate docs/reference/metrics.md. Dashboards and alerts depend on the names.
 // Never use the labels `cluster`, `namespace`, `type` or `owner`: scrape configurations commonly overwrite them.
 
-#include <prometheus/client_metric.h>
-
 #include <cstddef>
 #include <map>
 #include <optional>
 #include <span>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -21,27 +20,27 @@
 namespace tidemark::report {
 
 struct LabelSet {
-  std::vector<prometheus::ClientMetric::Label> labels;
+  std::string labels;  // in the text format, such as: name="value",other="value"
 
   // Returns a copy with one more label, with unprintable characters escaped. An empty value adds no label.
   LabelSet with(std::string_view name, std::string_view value) const;
 };
 
-// Collects the samples of one metric family.
+// Appends the samples of one metric family to `text`, in the Prometheus text format. The prometheus-cpp serializer
+// needs a copy of every label for every sample, which is too slow for tens of thousands of series in each poll.
 struct Samples {
-  std::vector<prometheus::ClientMetric> metrics;
+  std::string_view name;
+  std::string& text;
 
+  void add(const LabelSet& set, double value);
   template <class Number>
-  void add(LabelSet set, Number value) {
-    auto& metric = metrics.emplace_back();
-    metric.label = std::move(set.labels);
-    metric.gauge.value = metric.counter.value = static_cast<double>(value);
+  void add(const LabelSet& set, Number value) {
+    add(set, static_cast<double>(value));
   }
-
   // Adds a sample with the labels in `set`, unless `value` is empty.
   template <class Number>
-  void add(LabelSet set, std::optional<Number> value) {
-    if (value) add(std::move(set), *value);
+  void add(const LabelSet& set, std::optional<Number> value) {
+    if (value) add(set, *value);
   }
 };
 
@@ -56,9 +55,10 @@ struct MetricSource {
 
   // The cursors, topics and subscription groups that get their own Prometheus series, with their labels.
   std::vector<std::pair<const model::CursorVerdict*, LabelSet>> cursors;
-  std::vector<std::pair<const TopicSum*, LabelSet>> topics;
+  std::vector<std::pair<TopicSum, LabelSet>> topics;
   std::map<GroupKey, LabelSet> groups;
   std::size_t suppressed_cursors = 0;
+  std::vector<model::CursorVerdict> unpacked;  // owns the verdicts in `cursors` that the evaluation holds only packed
 
   // Returns the cluster, tenant and namespace labels for "tenant/namespace".
   LabelSet namespace_labels(std::string_view ns) const;

@@ -16,9 +16,23 @@ void add_state_counts(Samples& out, const MetricSource& source, const StateCount
   for (const auto& [key, count] : counts) out.add(source.namespace_labels(key.first).with("state", key.second), count);
 }
 
+// Returns `field` for the subscriptions that exist only in packed form. A state is included if `present` is not zero.
+StateCounts packed_counts(const MetricSource& source, std::int64_t model::StateCount::* field,
+                          std::int64_t model::StateCount::* present) {
+  StateCounts counts;
+  for (const auto& [ns, totals] : source.evaluation->totals) {
+    for (const auto& state : model::kStates) {
+      const auto& count = totals.packed_states.at(static_cast<std::size_t>(state.state));
+      if (count.*present != 0) counts[{ns, state.name}] = count.*field;
+    }
+  }
+  return counts;
+}
+
 template <bool only_silenced>
 void subscription_counts(Samples& out, const MetricSource& source) {
-  StateCounts counts;
+  using Count = model::StateCount;
+  auto counts = packed_counts(source, only_silenced ? &Count::silenced : &Count::subscriptions, &Count::subscriptions);
   for (const auto& subscription : source.subscriptions) {
     if (subscription.worst->kind != model::CursorKind::kSubscription) continue;
     const bool included = !only_silenced || subscription.worst->silence.has_value();
@@ -28,7 +42,7 @@ void subscription_counts(Samples& out, const MetricSource& source) {
 }
 
 void cursor_counts(Samples& out, const MetricSource& source) {
-  StateCounts counts;
+  auto counts = packed_counts(source, &model::StateCount::cursors, &model::StateCount::cursors);
   for (const auto& subscription : source.subscriptions) {
     if (subscription.worst->kind != model::CursorKind::kSubscription) continue;
     for (const auto* cursor : subscription.partitions)
@@ -37,18 +51,12 @@ void cursor_counts(Samples& out, const MetricSource& source) {
   add_state_counts(out, source, counts);
 }
 
-bool is_known_empty(const model::TopicView& topic) {
-  if (topic.total_bytes) return *topic.total_bytes == 0;
-  return !topic.ledgers.empty() &&
-         std::ranges::all_of(topic.ledgers.list(), [](const auto& ledger) { return ledger.bytes == 0; });
-}
-
 void topic_counts(Samples& out, const MetricSource& source) {
   StateCounts counts;
-  for (const auto& topic : source.snapshot->topics) {
-    counts[{topic->ns, "listed"}] += topic->listed ? 1 : 0;
-    counts[{topic->ns, "loaded"}] += topic->loaded == model::Loaded::kYes ? 1 : 0;
-    counts[{topic->ns, "empty"}] += is_known_empty(*topic) ? 1 : 0;
+  for (const auto& [ns, totals] : source.evaluation->totals) {
+    counts[{ns, "listed"}] = totals.topics.listed;
+    counts[{ns, "loaded"}] = totals.topics.loaded;
+    counts[{ns, "empty"}] = totals.topics.empty;
   }
   for (const auto& [name, ns] : source.snapshot->namespaces) {
     if (const auto listed = ns.evaluated_elsewhere + ns.untracked_topics) counts[{name, "listed"}] += listed;
@@ -57,28 +65,9 @@ void topic_counts(Samples& out, const MetricSource& source) {
   add_state_counts(out, source, counts);
 }
 
-double consumer_count(const model::TopicView& topic) {
-  double count = 0;
-  for (const auto& cursor : topic.cursors) {
-    if (cursor.kind == model::CursorKind::kSubscription) count += cursor.consumers.value_or(0);
-  }
-  return count;
-}
-
-double publish_rate(const model::TopicView& topic) { return topic.rate_in; }
-
-double publish_throughput(const model::TopicView& topic) {
-  if (topic.messages_in.value_or(0) <= 0) return 0;
-  return topic.rate_in * static_cast<double>(topic.bytes_in.value_or(0)) / static_cast<double>(*topic.messages_in);
-}
-
-// Sums a topic statistic per namespace. Topics that are not loaded count as 0, because their stats may be outdated.
-template <auto value_of>
-void sum_loaded_topics(Samples& out, const MetricSource& source) {
-  std::map<std::string_view, double> sums;
-  for (const auto& topic : source.snapshot->topics)
-    sums[topic->ns] += topic->loaded == model::Loaded::kYes ? value_of(*topic) : 0;
-  for (const auto& [ns, sum] : sums) out.add(source.namespace_labels(ns), sum);
+template <auto field>
+void topic_total(Samples& out, const MetricSource& source) {
+  for (const auto& [ns, totals] : source.evaluation->totals) out.add(source.namespace_labels(ns), totals.topics.*field);
 }
 
 template <auto field>
@@ -143,12 +132,12 @@ constexpr auto kNamespaceFamilies = std::to_array<FamilyDefinition>({
      "Topics and partitions that are listed, loaded, empty, or untracked because of poll.max_tracked_objects.",
      topic_counts},
     {"tidemark_namespace_consumers", "Consumers connected to durable subscriptions, counted once per partition.",
-     sum_loaded_topics<consumer_count>},
+     topic_total<&model::TopicTotals::consumers>},
     {"tidemark_namespace_publish_messages_per_second", "Publish rate reported by the brokers.",
-     sum_loaded_topics<publish_rate>},
+     topic_total<&model::TopicTotals::published_messages_per_second>},
     {"tidemark_namespace_publish_bytes_per_second",
      "Publish throughput, estimated from each topic's publish rate and average message size.",
-     sum_loaded_topics<publish_throughput>},
+     topic_total<&model::TopicTotals::published_bytes_per_second>},
     {"tidemark_namespace_pinned_bytes", "Bytes pinned by the slowest cursor of each topic in the namespace.",
      per_namespace<&NamespaceSum::pinned_bytes>},
     {"tidemark_namespace_pinned_bookie_bytes", "Part of tidemark_namespace_pinned_bytes that is on the bookies.",

@@ -1,5 +1,6 @@
 #include "report/web/api_json.h"
 
+#include <algorithm>
 #include <string_view>
 #include <type_traits>
 #include <variant>
@@ -207,6 +208,18 @@ bool read_count(std::string_view text, std::size_t& out) {
   return true;
 }
 
+void write_omitted(JsonWriter& json, const model::OmittedFindings& omitted) {
+  if (omitted.topics == 0) return;
+  std::int64_t findings = 0;
+  for (const auto& [rule, count] : omitted.by_rule) findings += count;
+  json.key("omitted");
+  json.begin_object();
+  json.member("topics", omitted.topics);
+  json.member("findings", findings);
+  json.member("reclaimable_bytes", omitted.reclaimable_bytes);
+  json.end_object();
+}
+
 Error bad_query(const std::string& text) { return {Errc::kConfig, text}; }
 
 }  // namespace
@@ -218,12 +231,13 @@ std::string findings_json(const model::Evaluation& evaluation, bool interrupted)
   json.member("at_ms", evaluation.at_ms);
   json.key("cursors");
   json.begin_array();
-  for (const auto& cursor : evaluation.cursors) write_cursor(json, cursor);
+  model::for_each_verdict(evaluation, [&](const auto& cursor) { write_cursor(json, cursor); });
   json.end_array();
   json.key("findings");
   json.begin_array();
   for (const auto& finding : evaluation.findings) write_finding(json, finding);
   json.end_array();
+  write_omitted(json, evaluation.omitted);
   write_removed(json, evaluation.removed);
   write_coverage(json, evaluation);
   json.end_object();
@@ -271,11 +285,18 @@ std::string cursors_json(const model::Evaluation& evaluation, const CursorFilter
   json.key("cursors");
   json.begin_array();
   std::size_t total = 0;
-  for (const auto& cursor : evaluation.cursors) {
-    if (!matches(filter, cursor)) continue;
+  model::TopicSummary summary;
+  const auto may_match = [&](const model::TopicRow& row) {
+    if (filter.topic && !row.name().starts_with(*filter.topic)) return false;
+    row.read_summary(summary);
+    return !filter.state || std::ranges::count(summary.cursors, *filter.state, &model::CursorSummary::state) > 0;
+  };
+  const auto add = [&](const model::CursorVerdict& cursor) {
+    if (!matches(filter, cursor)) return;
     if (total >= filter.offset && total - filter.offset < filter.limit) write_cursor(json, cursor);
     ++total;
-  }
+  };
+  model::for_each_verdict(evaluation, add, may_match);
   json.end_array();
   json.member("total", static_cast<std::int64_t>(total));
   json.member("offset", static_cast<std::int64_t>(filter.offset));

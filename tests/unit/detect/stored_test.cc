@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "support/catch.h"
+#include "unit/detect/summarized.h"
 
 namespace stored_test {
 
@@ -32,12 +33,13 @@ struct StoredBench {
   }
 
   void observe() {
+    topic.name = "persistent://acme/shop/orders";
     topic.ns = kNs;
     topic.cursors.resize(evaluation.size());
     model::Snapshot snapshot;
     snapshot.at_ms = 1'790'000'100'000;
     snapshot.topics = {std::make_shared<model::TopicView>(topic)};
-    detect::observe_stored(snapshot, evaluation, {}, store);
+    detect::observe_stored(testing::summarized(snapshot, evaluation), {}, store);
   }
 
   std::optional<std::int64_t> last_value(const std::string& name) const {

@@ -255,8 +255,7 @@ TEST_CASE("topic loads are detected across a Tidemark restart") {
   const auto restored_entry = [](TimeMs seen_ms, std::int64_t messages_in) {
     auto entry = orders();
     entry.epoch = 4;
-    entry.restored.seen_ms = seen_ms;
-    entry.restored.messages_in = messages_in;
+    entry.restored = inventory::RestoredTopic{.name = {}, .seen_ms = seen_ms, .messages_in = messages_in};
     return entry;
   };
   const auto loaded_ms = parse_iso8601("2025-01-02T00:00:00Z").value();

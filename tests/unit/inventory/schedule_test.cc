@@ -89,7 +89,7 @@ TEST_CASE("acknowledgement holes in an unconsumed backlog are not an anomaly") {
 
 TEST_CASE("shrinking storage triggers inspections for a day after a cleanup") {
   inventory::TopicCacheEntry entry;
-  entry.internal = {std::make_shared<const pulsar::InternalStats>(), kStart};
+  entry.ingest_internal({}, kStart);
   auto topic = topic_with(0, 1);
   topic.subscriptions.push_back({"gone", "None", 0, 5, 0, 0, false, 0});
   topic.subscriptions.push_back({"reader", "Exclusive", 1, 0, 0, 0, false, 0});
@@ -117,7 +117,7 @@ TEST_CASE("shrinking storage triggers inspections for a day after a cleanup") {
 
 TEST_CASE("a forced inspection stays due even if the topic then looks healthy") {
   inventory::TopicCacheEntry entry;
-  entry.broker_stats = {std::make_shared<const pulsar::BrokerStatsTopic>(topic_with(0, 1)), kStart};
+  entry.ingest_broker_stats(topic_with(0, 1), "broker", kStart);
   inventory::schedule_after_broker_stats(entry, true, kStart, kIntervals);
   CHECK(entry.schedule.due_ms == kStart);
   inventory::schedule_after_broker_stats(entry, false, kStart + kMinute, kIntervals);
@@ -135,16 +135,16 @@ TEST_CASE("ledgers that disappear from internalStats are reported with their siz
   stats.total_bytes = 350;
   stats.last_confirmed = model::Position{3, 4};
   entry.ingest_internal(stats, kStart);
-  CHECK(entry.deleted_ledgers.empty());
+  CHECK(entry.deleted_ledgers.unpack().empty());
   stats.ledgers = {{4, 0, 0, {}, false}};
   stats.total_bytes = 0;
   stats.last_confirmed.reset();
   entry.ingest_internal(stats, kStart + kMinute);
-  REQUIRE(entry.deleted_ledgers.size() == 3);
-  CHECK(entry.deleted_ledgers[0].bytes == 100);
-  CHECK(entry.deleted_ledgers[2].bytes == 50);  // the ledger that was open
+  REQUIRE(entry.deleted_ledgers.unpack().size() == 3);
+  CHECK(entry.deleted_ledgers.unpack()[0].bytes == 100);
+  CHECK(entry.deleted_ledgers.unpack()[2].bytes == 50);  // the ledger that was open
   entry.ingest_internal(stats, kStart + 2 * kMinute);
-  CHECK(entry.deleted_ledgers.empty());
+  CHECK(entry.deleted_ledgers.unpack().empty());
 }
 
 // If internal-info shows a cleanup before internalStats does, the freed bytes must still be counted.
@@ -153,7 +153,7 @@ TEST_CASE("ledgers that disappear from internal-info are reported once, with the
   pulsar::InternalInfo info;
   info.ledgers = {{1, 10, 100, {}, false}, {2, 10, 200, {}, false}, {3, 10, 300, {}, false}};
   entry.ingest_info(info, kStart);
-  CHECK(entry.pending_deleted_ledgers.empty());
+  CHECK(entry.pending_deleted_ledgers.unpack().empty());
   pulsar::InternalStats stats;
   stats.ledgers = {{3, 10, 300, {}, false}, {4, 0, 0, {}, false}};
   const bool were_known = GENERATE(false, true);
@@ -168,10 +168,10 @@ TEST_CASE("ledgers that disappear from internal-info are reported once, with the
   entry.ingest_info(info, kStart + kMinute);
   const auto statistics_at = kStart + GENERATE(kMinute, 2 * kMinute);
   entry.ingest_internal(stats, statistics_at);
-  REQUIRE(entry.deleted_ledgers.size() == 2);
-  CHECK(*entry.deleted_ledgers[0].bytes + *entry.deleted_ledgers[1].bytes == 300);
+  REQUIRE(entry.deleted_ledgers.unpack().size() == 2);
+  CHECK(*entry.deleted_ledgers.unpack()[0].bytes + *entry.deleted_ledgers.unpack()[1].bytes == 300);
   entry.ingest_internal(stats, kStart + 3 * kMinute);
-  CHECK(entry.deleted_ledgers.empty());
+  CHECK(entry.deleted_ledgers.unpack().empty());
 }
 
 // Deleting a subscription loads the topic, so a load can be the only sign of a cleanup.
@@ -212,7 +212,7 @@ TEST_CASE("a backlog with delayed messages is inspected like an anomaly") {
   inventory::TopicCacheEntry entry;
   const bool restarted = GENERATE(false, true);
   if (restarted) {
-    entry.restored.has_delayed_messages = true;
+    entry.has_delayed_messages = true;
   } else {
     pulsar::TopicStats stats;
     stats.subscriptions.emplace_back().delayed_entries = 5;

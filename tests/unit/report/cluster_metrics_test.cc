@@ -206,6 +206,8 @@ class ExpectedMetrics final : public prometheus::Collectable {
     add("poll_interval_seconds", {}, 60);
     add("clock_offset_seconds", {}, 0);
     add("series_suppressed", {}, 0);
+    for (const auto* effect : {"findings_omitted", "not_inspected"})
+      add("memory_limited_topics", {{"effect", effect}}, 0);
     add("topics_loaded_total", {}, 3);
     add("topics_stale", {}, 1);
   }
@@ -313,15 +315,17 @@ TEST_CASE("an empty cluster exports its polling metrics") {
   snapshot.interval = Duration{900000};
   snapshot.cluster = "c";
   const MetricsText metrics(rendered(snapshot, {}));
-  CHECK(metrics.samples ==
-        std::map<std::string, double>{{R"(tidemark_snapshot_timestamp_seconds{pulsar_cluster="c"})", 5},
-                                      {R"(tidemark_poll_interval_seconds{pulsar_cluster="c"})", 900},
-                                      {R"(tidemark_clock_offset_seconds{pulsar_cluster="c"})", 0},
-                                      {R"(tidemark_series_suppressed{pulsar_cluster="c"})", 0},
-                                      {R"(tidemark_shards{pulsar_cluster="c",shard="0"})", 1},
-                                      {R"(tidemark_inspection_queue_length{pulsar_cluster="c"})", 0},
-                                      {R"(tidemark_topics_loaded_total{pulsar_cluster="c"})", 0},
-                                      {R"(tidemark_topics_stale{pulsar_cluster="c"})", 0}});
+  CHECK(metrics.samples == std::map<std::string, double>{
+                               {R"(tidemark_snapshot_timestamp_seconds{pulsar_cluster="c"})", 5},
+                               {R"(tidemark_poll_interval_seconds{pulsar_cluster="c"})", 900},
+                               {R"(tidemark_clock_offset_seconds{pulsar_cluster="c"})", 0},
+                               {R"(tidemark_series_suppressed{pulsar_cluster="c"})", 0},
+                               {R"(tidemark_memory_limited_topics{pulsar_cluster="c",effect="findings_omitted"})", 0},
+                               {R"(tidemark_memory_limited_topics{pulsar_cluster="c",effect="not_inspected"})", 0},
+                               {R"(tidemark_shards{pulsar_cluster="c",shard="0"})", 1},
+                               {R"(tidemark_inspection_queue_length{pulsar_cluster="c"})", 0},
+                               {R"(tidemark_topics_loaded_total{pulsar_cluster="c"})", 0},
+                               {R"(tidemark_topics_stale{pulsar_cluster="c"})", 0}});
 }
 
 TEST_CASE("cursor series are limited and suppressed cursors are counted") {

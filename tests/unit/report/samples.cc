@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "report/metrics/self_metrics.h"
+#include "unit/detect/summarized.h"
 
 namespace tidemark::report_samples {
 namespace {
@@ -173,6 +174,7 @@ std::shared_ptr<const model::Tie> tie(const std::vector<std::string>& names) {
 
 model::Evaluation evaluation() {
   model::Evaluation out;
+  out.totals = testing::summarized(snapshot()).totals;
   out.at_ms = kNow;
   add_partitioned(out);
   add_groups(out);

@@ -19,6 +19,7 @@ detect.thrash_after: {min: 1s, max: 3650d, default: 10m}
 detect.disk_window: {min: 1s, max: 3650d, default: 14d}
 detect.disk_min_history: {min: 1s, max: 3650d, default: 3d}
 detect.held_min_bytes: {min: 0, max: 1048576TiB, default: 1GiB}
+memory.max_bytes: {min: 64MiB, max: 1024TiB, default: 4GiB}
 history.max_bytes: {min: 64KiB, max: 1024TiB, default: 1GiB}
 state.max_bytes: {min: 1MiB, max: 1024TiB, default: 1GiB}
 restore.lookback: {min: 1s, max: 3650d, default: 7d}

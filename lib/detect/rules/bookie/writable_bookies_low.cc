@@ -126,6 +126,7 @@ extern constexpr Rule kRule{
     .inputs = kBookieMetrics | kPolicies | kBrokerConfiguration,
     .description = "Fewer bookies are writable than the ensemble size requires, or this is about to happen.",
     .remedy = "Restore the read-only or unregistered bookies, or add bookies.",
+    .needs_topic = [](const TopicContext& c) { return c.topic.last_ledger_failed; },
     .check_cluster = check,
 };
 

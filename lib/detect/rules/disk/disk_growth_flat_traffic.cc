@@ -379,7 +379,7 @@ model::Evidence evidence_of(const DiskGrowth& growth) {
   return facts;
 }
 
-void update(const UpdateContext& c) { observe_traffic(c.snapshot, c.thresholds, c.store); }
+void update(const UpdateContext& c) { observe_traffic(c.snapshot, c.evaluation, c.thresholds, c.store); }
 
 void check(const ClusterContext& c, RuleOutput& out) {
   // Skip the rule if this instance monitors only part of the cluster. Other topics would appear as unexplained disk

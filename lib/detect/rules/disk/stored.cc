@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <numeric>
 #include <optional>
 #include <span>
 
@@ -12,13 +13,6 @@ using model::State;
 
 constexpr std::array<std::string_view, kStorageCategories> kNames{"kept ", "pinned ", "paused ", "lagging ",
                                                                   "replication "};
-
-struct Sums {
-  std::int64_t topics = 0;
-  std::int64_t unknown = 0;
-  std::int64_t stored = 0;
-  std::array<std::int64_t, kStorageCategories> categories{};
-};
 
 std::int64_t backlog_of(const model::CursorVerdict& verdict) {
   return std::max(verdict.pinned_entries.value_or(0), verdict.backlog_entries.value_or(0));
@@ -76,26 +70,6 @@ std::optional<std::int64_t> total_of(const model::TopicView& topic) {
   return sum;
 }
 
-void add(const model::TopicView& topic, std::span<const model::CursorVerdict> cursors, Sums& sums) {
-  // A shadow topic reports the ledgers of its source topic.
-  if (!topic.shadow_source.empty() || (!cursors.empty() && cursors.front().on_shadow_topic)) return;
-  ++sums.topics;
-  const auto reported = total_of(topic);
-  if (!reported) {
-    ++sums.unknown;
-    return;
-  }
-  const auto* holder = holder_of(cursors);
-  const auto category = holder != nullptr ? category_of(*holder) : StorageCategory::kLagging;
-  const auto total = std::max<std::int64_t>(0, *reported - offloaded_bytes(topic));
-  const auto pinned = holder != nullptr ? holder->pinned_bytes.value_or(total) : total;
-  // The oldest ledgers are offloaded first, so the backlog on bookies is capped at the size that is not offloaded.
-  const auto backlog = std::clamp<std::int64_t>(topic.backlog_bytes.value_or(pinned), 0, total);
-  sums.stored += total;
-  sums.categories.at(static_cast<std::size_t>(StorageCategory::kAcknowledged)) += total - backlog;
-  sums.categories.at(static_cast<std::size_t>(category)) += backlog;
-}
-
 }  // namespace
 
 std::int64_t offloaded_bytes(const model::TopicView& topic) {
@@ -110,23 +84,36 @@ std::string category_series(StorageCategory category, std::string_view ns) {
   return std::string(kNames.at(static_cast<std::size_t>(category))).append(ns);
 }
 
-void observe_stored(const model::Snapshot& snapshot, const std::vector<model::CursorVerdict>& verdicts,
-                    const Thresholds& thresholds, history::TimeSeriesStore& store) {
+std::optional<model::StoredBytes> stored_bytes_of(const model::TopicView& topic,
+                                                  std::span<const model::CursorVerdict> cursors) {
+  // A shadow topic reports the ledgers of its source topic.
+  if (!topic.shadow_source.empty() || (!cursors.empty() && cursors.front().on_shadow_topic))
+    return model::StoredBytes{};
+  const auto reported = total_of(topic);
+  if (!reported) return std::nullopt;
+  const auto* holder = holder_of(cursors);
+  const auto category = holder != nullptr ? category_of(*holder) : StorageCategory::kLagging;
+  const auto total = std::max<std::int64_t>(0, *reported - offloaded_bytes(topic));
+  const auto pinned = holder != nullptr ? holder->pinned_bytes.value_or(total) : total;
+  // The oldest ledgers are offloaded first, so the backlog on bookies is capped at the size that is not offloaded.
+  const auto backlog = std::clamp<std::int64_t>(topic.backlog_bytes.value_or(pinned), 0, total);
+  model::StoredBytes stored{};
+  stored.at(static_cast<std::size_t>(StorageCategory::kAcknowledged)) = total - backlog;
+  stored.at(static_cast<std::size_t>(category)) = backlog;
+  return stored;
+}
+
+void observe_stored(const model::Evaluation& evaluation, const Thresholds& thresholds,
+                    history::TimeSeriesStore& store) {
   constexpr std::int64_t kTopicsPerUnknown = 20;  // skip a namespace if more than 1 in 20 topics has an unknown size
-  std::map<std::string_view, Sums> sums;
-  std::size_t at = 0;
-  for (const auto& topic : snapshot.topics) {
-    const auto count = topic->cursors.size();
-    add(*topic, std::span(verdicts).subspan(at, count), sums[topic->ns]);
-    at += count;
-  }
-  for (const auto& [ns, sum] : sums) {
-    if (sum.unknown * kTopicsPerUnknown > sum.topics) continue;
-    store.add(total_series(ns), snapshot.at_ms, sum.stored, thresholds.disk_window);
+  for (const auto& [ns, totals] : evaluation.totals) {
+    if (totals.topics.unknown_size * kTopicsPerUnknown > totals.topics.topics) continue;
+    const auto& stored = totals.topics.stored;
+    store.add(total_series(ns), evaluation.at_ms, std::reduce(stored.begin(), stored.end()), thresholds.disk_window);
     for (std::size_t i = 0; i < kStorageCategories; ++i) {
       const auto name = category_series(static_cast<StorageCategory>(i), ns);
-      if (sum.categories.at(i) == 0 && store.find(name) == nullptr) continue;
-      store.add(name, snapshot.at_ms, sum.categories.at(i), thresholds.disk_window);
+      if (stored.at(i) == 0 && store.find(name) == nullptr) continue;
+      store.add(name, evaluation.at_ms, stored.at(i), thresholds.disk_window);
     }
   }
 }

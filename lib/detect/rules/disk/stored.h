@@ -5,6 +5,8 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,16 +19,8 @@
 
 namespace tidemark::detect {
 
-// Why a namespace's data is still stored. Every byte belongs to one category, and a topic's whole backlog belongs to
-// the category of its slowest cursor.
-enum class StorageCategory : std::uint8_t {
-  kAcknowledged,  // data that all cursors have acknowledged but that is not yet deleted
-  kPinned,        // backlog of abandoned or stuck cursors
-  kIdle,          // backlog of subscriptions that may resume
-  kLagging,       // backlog of active consumers
-  kReplication,   // backlog of geo-replication
-};
-inline constexpr std::size_t kStorageCategories = 5;
+using model::kStorageCategories;
+using model::StorageCategory;
 
 // Returns the total size of the topic's ledgers in tiered storage.
 std::int64_t offloaded_bytes(const model::TopicView& topic);
@@ -35,9 +29,11 @@ std::int64_t offloaded_bytes(const model::TopicView& topic);
 std::string total_series(std::string_view ns);
 std::string category_series(StorageCategory category, std::string_view ns);
 
-// Records each namespace's stored bytes per StorageCategory. `verdicts` must hold the evaluation result of every
-// cursor, in snapshot order.
-void observe_stored(const model::Snapshot& snapshot, const std::vector<model::CursorVerdict>& verdicts,
-                    const Thresholds& thresholds, history::TimeSeriesStore& store);
+// Returns the topic's bytes on bookies by StorageCategory, or nullopt if its size is unknown.
+std::optional<model::StoredBytes> stored_bytes_of(const model::TopicView& topic,
+                                                  std::span<const model::CursorVerdict> cursors);
+
+// Records each namespace's stored bytes per StorageCategory.
+void observe_stored(const model::Evaluation& evaluation, const Thresholds& thresholds, history::TimeSeriesStore& store);
 
 }  // namespace tidemark::detect

@@ -2,6 +2,8 @@
 // 75% of the TTL, and becomes critical once such messages expire undelivered.
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/units.h"
 #include "detect/rules/rule.h"
 #include "model/policies.h"
@@ -46,6 +48,8 @@ void check_cursor(const CursorContext& c, std::chrono::seconds ttl, RuleOutput& 
 }
 
 void check(const TopicContext& c, RuleOutput& out) {
+  // Only cursors with a TTL have an expiry history. Testing for it is faster than resolving the policy.
+  if (std::ranges::none_of(c.cursors, [](const auto& cursor) { return cursor.history.expiry.has_value(); })) return;
   const auto ttl = model::ttl_seconds_of(c.snapshot, c.topic).value.value_or(0);
   if (c.topic.system || ttl == 0) return;
   for (const auto& cursor : c.cursors) check_cursor(cursor, std::chrono::seconds{ttl}, out);

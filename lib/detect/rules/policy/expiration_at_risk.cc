@@ -1,5 +1,7 @@
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/units.h"
 #include "detect/rules/policy/expiration.h"
 #include "detect/rules/rule.h"
@@ -22,6 +24,7 @@ Absence absence_of(const CursorContext& context) {
 }
 
 void check(const TopicContext& c, RuleOutput& out) {
+  if (std::ranges::none_of(c.cursors, &CursorContext::consumerless)) return;
   const auto ns = c.snapshot.namespaces.find(c.topic.ns);
   if (ns == c.snapshot.namespaces.end()) return;
   const auto expiration = model::expiration_minutes_of(c.snapshot, ns->second);

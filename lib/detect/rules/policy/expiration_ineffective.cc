@@ -147,6 +147,8 @@ void check(const ClusterContext& c, RuleOutput& out) {
   Groups groups;
   std::size_t first = 0;
   for (const auto& topic : c.snapshot.topics) {
+    if (topic->cursors.empty()) continue;
+    while (c.evaluation.cursors[first].topic != topic->name) ++first;  // skip partitions that have no view
     const auto evaluation = std::span(c.evaluation.cursors).subspan(first, topic->cursors.size());
     first += evaluation.size();
     collect_survivors(c, *topic, evaluation, groups);

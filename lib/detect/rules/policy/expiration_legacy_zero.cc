@@ -1,17 +1,16 @@
 // Before Pulsar 2.8.1, a subscription expiration time of 0 selected the broker default. Older namespaces may still
 // store that value.
+#include "detect/rules/policy/expiration.h"
 #include "detect/rules/rule.h"
 #include "model/policies.h"
-#include "retention/protection.h"
 
 namespace tidemark::detect::rules::expiration_legacy_zero {
 namespace {
 
 void check(const ClusterContext& c, RuleOutput& out) {
-  const retention::Protections protections(c.snapshot);
   if (!model::zero_expiration_is_off(c.snapshot.version)) return;
   for (const auto& [name, ns] : c.snapshot.namespaces) {
-    if (!ns.policies_known || ns.deleted || ns.expiration_minutes != 0 || protections.expiration_is_unsafe(name))
+    if (!ns.policies_known || ns.deleted || ns.expiration_minutes != 0 || expiration_is_unsafe(c.evaluation, name))
       continue;
     auto& finding = out.add_namespace(name);
     finding.summary =

@@ -4,9 +4,9 @@
 #include <string>
 
 #include "base/units.h"
+#include "detect/rules/policy/expiration.h"
 #include "detect/rules/rule.h"
 #include "model/policies.h"
-#include "retention/protection.h"
 
 namespace tidemark::detect::rules::expiration_unset {
 namespace {
@@ -21,12 +21,11 @@ std::map<std::string, std::int64_t> count_abandoned(const model::Evaluation& eva
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {
-  const retention::Protections protections(c.snapshot);
   for (const auto& [name, count] : count_abandoned(c.evaluation)) {
     const auto ns = c.snapshot.namespaces.find(name);
     if (ns == c.snapshot.namespaces.end()) continue;
     const auto expiration = model::expiration_minutes_of(c.snapshot, ns->second);
-    if (expiration.value != 0 || protections.expiration_is_unsafe(name)) continue;
+    if (expiration.value != 0 || expiration_is_unsafe(c.evaluation, name)) continue;
     auto& finding = out.add_namespace(name);
     finding.summary = fmt::format("Namespace has {}, and subscription expiration is disabled.",
                                   counted(count, "abandoned subscription"));

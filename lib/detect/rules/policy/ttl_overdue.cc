@@ -47,6 +47,8 @@ void check_cursor(const CursorContext& c, const history::TopicHistory& topic_his
 }
 
 void check(const TopicContext& c, RuleOutput& out) {
+  // Only cursors with a TTL have an expiry history. Testing for it is faster than resolving the policy.
+  if (std::ranges::none_of(c.cursors, [](const auto& cursor) { return cursor.history.expiry.has_value(); })) return;
   const auto ttl = model::ttl_seconds_of(c.snapshot, c.topic).value.value_or(0);
   if (c.topic.system || ttl == 0) return;
   for (const auto& cursor : c.cursors) check_cursor(cursor, c.history.topic_level, std::chrono::seconds{ttl}, out);

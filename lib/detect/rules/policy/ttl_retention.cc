@@ -52,7 +52,7 @@ struct OverdueData {
   std::string cursor;
 };
 
-std::optional<OverdueData> oldest_unacknowledged_of(const ClusterContext& c, const model::TopicView& topic,
+std::optional<OverdueData> oldest_unacknowledged_of(const auto& c, const model::TopicView& topic,
                                                     const history::Topic& topic_history, const Lifetime& lifetime) {
   std::optional<OverdueData> worst;
   for (const auto& cursor : topic.cursors) {
@@ -71,7 +71,7 @@ std::optional<OverdueData> oldest_unacknowledged_of(const ClusterContext& c, con
 
 // Returns the age details of the topic's oldest ledger if it is older than `allowed` and still exists two broker
 // retention checks after all cursors passed it.
-std::optional<OverdueData> oldest_acknowledged_of(const ClusterContext& c, const model::TopicView& topic,
+std::optional<OverdueData> oldest_acknowledged_of(const auto& c, const model::TopicView& topic,
                                                   const history::TopicHistory& topic_history, Duration allowed) {
   const auto unneeded = topic_history.first_unneeded();
   if (!unneeded) return std::nullopt;
@@ -125,6 +125,14 @@ void report(const std::string& ns, const std::string& cause, const Worst& worst,
   if (!old.cursor.empty()) finding.evidence.emplace_back("worst_cursor", old.cursor);
 }
 
+bool has_overdue_data(const TopicContext& c) {
+  if (c.topic.ledgers.empty()) return false;
+  const auto lifetime = lifetime_of(c.snapshot, c.topic);
+  if (!may_be_old(c.snapshot, c.topic, lifetime)) return false;
+  return (lifetime.unacknowledged && oldest_unacknowledged_of(c, c.topic, c.history, lifetime)) ||
+         (lifetime.acknowledged && oldest_acknowledged_of(c, c.topic, c.history.topic_level, *lifetime.acknowledged));
+}
+
 void check(const ClusterContext& c, RuleOutput& out) {
   WorstByCause by_cause;
   for (const auto& topic : c.snapshot.topics) {
@@ -154,6 +162,7 @@ extern constexpr Rule kRule{
     .remedy =
         "Inspect `worst_topic` in the evidence. If it is unloaded, load it so that the broker expires and trims its "
         "data.",
+    .needs_topic = has_overdue_data,
     .check_cluster = check,
 };
 

@@ -25,6 +25,7 @@ bool may_reconnect(const CursorContext& context) {
 }
 
 void check(const TopicContext& c, RuleOutput& out) {
+  if (std::ranges::count(c.verdicts, model::CursorKind::kReplicator, &model::CursorVerdict::kind) == 0) return;
   const auto ns = c.snapshot.namespaces.find(c.topic.ns);
   if (c.topic.system || ns == c.snapshot.namespaces.end() || ns->second.replication_clusters.empty()) return;
   const auto& clusters = ns->second.replication_clusters;

@@ -7,6 +7,7 @@
 #include <iterator>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -27,100 +28,22 @@ constexpr double kMinRise = 5;
 constexpr double kMinRelativeRise = 0.2;
 constexpr std::string_view kAllConnected = "connected";
 
-struct Counts {
-  std::int64_t idle = 0;
-  std::int64_t connected = 0;
-  std::int64_t unknown = 0;
-
-  void add(std::optional<bool> is_connected) {
-    if (!is_connected) {
-      ++unknown;
-    } else {
-      ++(*is_connected ? connected : idle);
-    }
-  }
-  void add(const Counts& other) {
-    idle += other.idle;
-    connected += other.connected;
-    unknown += other.unknown;
-  }
-};
-
-std::optional<bool> is_connected(const model::Snapshot& snapshot, const model::TopicView& topic,
-                                 const model::CursorView& cursor) {
-  if (!consumers_are_fresh(snapshot, topic, cursor)) return std::nullopt;
-  return topic.loaded != model::Loaded::kNo && cursor.consumers.value_or(0) > 0;
-}
-
-Counts counts_of(const model::Snapshot& snapshot, const model::TopicView& topic) {
-  Counts counts;
-  for (const auto& cursor : topic.cursors) {
-    if (cursor.kind == model::CursorKind::kSubscription) counts.add(is_connected(snapshot, topic, cursor));
-  }
-  return counts;
-}
-
-// Merges the subscriptions of a partitioned topic. A subscription is connected if any partition has a consumer.
-class Partitions {
- public:
-  explicit Partitions(const model::Snapshot& snapshot) : snapshot_(snapshot) {}
-
-  void add(const model::TopicView& topic) {
-    for (const auto& cursor : topic.cursors) {
-      if (cursor.kind != model::CursorKind::kSubscription) continue;
-      const auto now = is_connected(snapshot_, topic, cursor);
-      const auto [known, first] = all_.try_emplace(cursor.name, now);
-      if (!first && known->second != true) known->second = now ? (*now ? now : known->second) : now;
-    }
-  }
-  Counts counts() const {
-    Counts counts;
-    for (const auto& [name, connected] : all_) counts.add(connected);
-    return counts;
-  }
-
- private:
-  const model::Snapshot& snapshot_;
-  std::map<std::string_view, std::optional<bool>> all_;
-};
+using Counts = model::ConnectionCounts;
 
 struct ClusterCounts {
-  // Subscription counts by topic name, only for topics that get their own time series.
-  std::map<std::string, Counts, std::less<>> topics;
   std::map<std::string_view, Counts> namespaces;
   std::map<std::string_view, Counts> tenants;
   Counts cluster;
 };
 
-void add_to_totals(ClusterCounts& all, const model::TopicView& topic, const Counts& counts) {
-  all.namespaces[topic.ns].add(counts);
-  all.tenants[topic.tenant.empty() ? std::string_view(topic.ns).substr(0, topic.ns.find('/')) : topic.tenant].add(
-      counts);
-  all.cluster.add(counts);
-}
-
-ClusterCounts count_all(const model::Snapshot& snapshot, const history::TimeSeriesStore& store) {
+ClusterCounts count_all(const model::Evaluation& evaluation) {
   ClusterCounts all;
-  const auto known = SeriesTable{kIdleCount.name("topic")}.keys(store);
-  struct Partitioned {
-    const model::TopicView* topic;
-    Partitions cursors;
-  };
-  std::map<std::string_view, Partitioned> partitioned;
-  for (const auto& topic : snapshot.topics) {
-    if (topic->system) continue;
-    const auto counts = counts_of(snapshot, *topic);
-    const bool tracked = counts.idle >= kMinIdlePerTopic || known.contains(topic->name);
-    if (tracked && counts.unknown == 0) all.topics.emplace(topic->name, counts);
-    const auto name = model::parse_topic(topic->name);
-    if (!name || !name->partition) {
-      add_to_totals(all, *topic, counts);
-      continue;
-    }
-    partitioned.try_emplace(name->parent, Partitioned{topic.get(), Partitions(snapshot)})
-        .first->second.cursors.add(*topic);
+  for (const auto& [ns, totals] : evaluation.totals) {
+    if (!totals.connections) continue;
+    all.namespaces[ns] = *totals.connections;
+    all.tenants[std::string_view(ns).substr(0, ns.find('/'))] += *totals.connections;
+    all.cluster += *totals.connections;
   }
-  for (const auto& [parent, entry] : partitioned) add_to_totals(all, *entry.topic, entry.cursors.counts());
   return all;
 }
 
@@ -140,7 +63,7 @@ bool is_outage(const model::Snapshot& snapshot, const ClusterCounts& all, const 
 
 void record(const UpdateContext& c, model::Level level, std::string_view name, const Counts& counts) {
   // Do not record the subscription counts if the consumer count is unknown for more than about 5% of the subscriptions.
-  if (counts.unknown * 20 > counts.idle + counts.connected) return;
+  if (std::int64_t{counts.unknown} * 20 > counts.idle + counts.connected) return;
   const auto priority = level == model::Level::kTopic ? history::TimeSeriesStore::Priority::kLow
                                                       : history::TimeSeriesStore::Priority::kHigh;
   const auto add = [&](const SeriesTable& table, std::int64_t value) {
@@ -211,12 +134,18 @@ std::optional<model::CountGrowth> growth_of(model::Level level, std::string_view
 }
 
 void update(const UpdateContext& c) {
-  const auto all = count_all(c.snapshot, c.store);
+  const auto all = count_all(c.evaluation);
   if (is_outage(c.snapshot, all, c.store)) return;
   c.store.add(kAllConnected, c.snapshot.at_ms, all.cluster.connected, c.thresholds.growth_window);
   for (const auto& [name, counts] : all.tenants) record(c, model::Level::kTenant, name, counts);
   for (const auto& [name, counts] : all.namespaces) record(c, model::Level::kNamespace, name, counts);
-  for (const auto& [name, counts] : all.topics) record(c, model::Level::kTopic, name, counts);
+  std::set<const model::TopicRow*> with_series;
+  for (const auto name : SeriesTable{kIdleCount.name("topic")}.keys(c.store))
+    with_series.insert(model::find_row(c.evaluation, name));
+  for (const auto& row : c.evaluation.rows) {
+    const bool tracked = row.connections.idle >= kMinIdlePerTopic || with_series.contains(&row);
+    if (tracked && row.connections.unknown == 0) record(c, model::Level::kTopic, row.name(), row.connections);
+  }
 }
 
 std::vector<model::CountGrowth> count_growths(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,

@@ -43,20 +43,17 @@ std::optional<AgeQuota> age_quota_of(const model::Snapshot& snapshot, const mode
 }
 
 // Starts a time series for a topic once its backlog reaches 5% of the quota.
-void update(const UpdateContext& c) {
-  const auto& snapshot = c.snapshot;
+void update(const UpdateContext& c, const model::TopicView& topic) {
   constexpr double kMinUsage = 0.05 * kMillion;
-  const auto known = kUsage.keys(c.store);
-  for (const auto& topic : snapshot.topics) {
-    // Repeating an unreachable broker's last value would turn steady growth into a step and hide the trend.
-    const bool is_new = std::max(topic->broker_stats_at_ms, topic->stats_at_ms) == snapshot.at_ms;
-    if (topic->loaded != model::Loaded::kYes || !is_new || topic->backlog_bytes.value_or(-1) < 0) continue;
-    const auto quota = producer_quota_of(snapshot, *topic);
-    if (!quota) continue;
-    const auto used = kMillion * static_cast<double>(*topic->backlog_bytes) / static_cast<double>(quota->bytes);
-    if (used < kMinUsage && !known.contains(topic->name)) continue;
-    c.store.add(kUsage.name(topic->name), snapshot.at_ms, rounded(std::min(used, 1e12)), c.thresholds.disk_window);
-  }
+  // Repeating an unreachable broker's last value would turn steady growth into a step and hide the trend.
+  const bool is_new = std::max(topic.broker_stats_at_ms, topic.stats_at_ms) == c.snapshot.at_ms;
+  if (topic.loaded != model::Loaded::kYes || !is_new || topic.backlog_bytes.value_or(-1) < 0) return;
+  const auto quota = producer_quota_of(c.snapshot, topic);
+  if (!quota) return;
+  const auto used = kMillion * static_cast<double>(*topic.backlog_bytes) / static_cast<double>(quota->bytes);
+  const auto name = kUsage.name(topic.name);
+  if (used < kMinUsage && c.store.find(name) == nullptr) return;
+  c.store.add(name, c.snapshot.at_ms, rounded(std::min(used, 1e12)), c.thresholds.disk_window);
 }
 
 std::optional<TimeMs> reached_at(double remaining, double per_day, TimeMs now) {
@@ -146,21 +143,21 @@ void check_size_quota(const TopicContext& c, RuleOutput& out) {
   finding.evidence.emplace_back("bytes_per_day", bytes_of(trend->per_day.middle, quota->bytes));
   finding.evidence.emplace_back("bytes_per_day_high", bytes_of(trend->per_day.high, quota->bytes));
   finding.evidence.emplace_back("reached_earliest_ms", fact_of(reached_at(kMillion - used, trend->per_day.high, now)));
-  finding.evidence.emplace_back("reached_ms", *at);
+  finding.evidence.emplace_back("reached_ms", fact_of(at));
   finding.evidence.emplace_back("reached_latest_ms", fact_of(reached_at(kMillion - used, trend->per_day.low, now)));
   finding.evidence.emplace_back("watched_ms", observed);
   finding.summary =
       fmt::format("Backlog is at {:.0f}% of the {} quota. Producers will be blocked or rejected in about {}.",
-                  used / kMillion * 100, format_bytes(quota->bytes), format_duration(Duration{*at - now}));
+                  used / kMillion * 100, format_bytes(quota->bytes), format_duration(Duration{at.value_or(now) - now}));
 }
 
 // Reports a backlog age quota that is reached or will be soon. A cursor that has not moved for N hours is forecast N
 // hours ahead. No forecast is made for a periodic consumer that is expected to return.
 void check_age_quota(const TopicContext& c, RuleOutput& out) {
-  const auto quota = age_quota_of(c.snapshot, c.topic);
-  if (!quota) return;
   const auto [holder, oldest] = oldest_of(c);
   if (holder == nullptr) return;
+  const auto quota = age_quota_of(c.snapshot, c.topic);
+  if (!quota) return;
   const auto reached_ms = oldest.at + Duration{quota->age}.count();
   const auto remaining = reached_ms - c.snapshot.at_ms;
   const auto since = holder->history.frozen_since_ms;
@@ -205,7 +202,7 @@ extern constexpr Rule kRule{
     .inputs = kBrokerStats | kPolicies | kBrokerConfiguration,
     .description = "A backlog has reached, or will reach, a quota that blocks or rejects producers.",
     .remedy = "Consume or remove the oldest backlog, or raise the quota.",
-    .update = update,
+    .update_topic = update,
     .check_topic = check,
 };
 

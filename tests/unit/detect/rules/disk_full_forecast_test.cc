@@ -5,6 +5,7 @@
 #include "detect/rules/disk/disks.h"
 #include "detect/rules/disk/stored.h"
 #include "unit/detect/rules/topic_bench.h"
+#include "unit/detect/summarized.h"
 
 namespace disk_full_forecast_test {
 
@@ -46,7 +47,7 @@ struct DiskBench {
     detect::observe_disks(bench.snapshot, bench.thresholds, bench.history.series());
     if (copied) detect::observe_bookies(bench.snapshot, bench.thresholds, bench.history.series());
     const std::vector<model::CursorVerdict> cursors(bench.topic.cursors.size());
-    detect::observe_stored(bench.snapshot, cursors, bench.thresholds, bench.history.series());
+    detect::observe_stored(testing::summarized(bench.snapshot, cursors), bench.thresholds, bench.history.series());
   }
 
   std::vector<model::Finding> after(double days, const Usage& usage) {

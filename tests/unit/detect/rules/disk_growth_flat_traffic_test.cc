@@ -6,6 +6,7 @@
 #include "detect/rules/registry.h"
 #include "detect/trend/traffic.h"
 #include "unit/detect/rules/topic_bench.h"
+#include "unit/detect/summarized.h"
 
 namespace disk_growth_flat_traffic_test {
 
@@ -110,8 +111,8 @@ struct GrowthBench {
     auto& store = history.series();
     detect::observe_disks(snapshot, thresholds, store);
     detect::observe_bookies(snapshot, thresholds, store);
-    detect::observe_stored(snapshot, cursors, thresholds, store);
-    detect::observe_traffic(snapshot, thresholds, store);
+    detect::observe_stored(testing::summarized(snapshot, cursors), thresholds, store);
+    detect::observe_traffic(snapshot, testing::summarized(snapshot), thresholds, store);
   }
 
   std::vector<model::Finding> after(double days) {
@@ -334,7 +335,8 @@ TEST_CASE("implausible message rates are ignored") {
     odd->rate_in = odd->cursors.front().rate_out = rate;
     bench.snapshot.topics.push_back(odd);
     bench.snapshot.at_ms += kHour;
-    detect::observe_traffic(bench.snapshot, bench.thresholds, bench.history.series());
+    detect::observe_traffic(bench.snapshot, testing::summarized(bench.snapshot), bench.thresholds,
+                            bench.history.series());
     CHECK(bench.history.series().find(detect::kPublished)->last_value() == 1'000'000);
     CHECK(bench.history.series().find(detect::kDispatched)->last_value() == 500'000);
   }

@@ -34,7 +34,8 @@ struct QuotaBench {
     if (reachable) bench.topic.broker_stats_at_ms = now;
     bench.snapshot.topics = {std::make_shared<model::TopicView>(bench.topic)};
     bench.snapshot.namespaces[bench.topic.ns] = bench.ns;
-    detect::find_rule("quota_forecast")->update({bench.snapshot, bench.thresholds, bench.history.series()});
+    detect::find_rule("quota_forecast")
+        ->update_topic({bench.snapshot, bench.thresholds, bench.history.series(), {}}, *bench.snapshot.topics.front());
   }
 
   std::vector<model::Finding> after(double days, const DailyValue& backlog) {

@@ -4,6 +4,7 @@
 
 #include "detect/rules/registry.h"
 #include "unit/detect/rules/topic_bench.h"
+#include "unit/detect/summarized.h"
 
 namespace subscription_count_growth_test {
 
@@ -41,7 +42,7 @@ struct CountBench {
     for (int i = 0; i < partitions; ++i) {
       snapshot.topics.push_back(topic(name + "-partition-" + std::to_string(i), counts));
     }
-    rule.update({snapshot, thresholds, store});
+    rule.update({snapshot, thresholds, store, summarized(snapshot)});
   }
 
   std::vector<model::Finding> found() const {
@@ -221,7 +222,7 @@ TEST_CASE("outdated consumer counts are not recorded") {
   auto stale = std::make_shared<model::TopicView>(*bench.snapshot.topics[0]);
   bench.snapshot.at_ms = kStart + kHour;
   bench.snapshot.topics = {stale};
-  bench.rule.update({bench.snapshot, bench.thresholds, bench.store});
+  bench.rule.update({bench.snapshot, bench.thresholds, bench.store, summarized(bench.snapshot)});
   CHECK(bench.store.find("idle namespace acme/shop")->last_ms() == kStart);
   CHECK(bench.store.find("idle topic persistent://acme/shop/orders")->last_ms() == kStart);
 }

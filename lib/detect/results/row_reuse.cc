@@ -1,0 +1,88 @@
+#include "detect/results/row_reuse.h"
+
+#include <algorithm>
+
+#include "detect/cursor/cursor_context.h"
+#include "model/names.h"
+
+namespace tidemark::detect {
+namespace {
+
+std::string_view namespace_of(std::string_view topic) {
+  return model::parse_topic(topic).value_or(model::TopicName{}).ns;
+}
+
+// Clears the members that change regularly but cannot affect a healthy topic.
+model::NamespaceView policies_of(model::NamespaceView ns) {
+  ns.policies_at_ms = 0;
+  ns.lists = ns.lists_before = nullptr;
+  return ns;
+}
+
+// True if the cursor has no backlog and, unless the broker itself advances it, a connected client.
+bool is_caught_up(const model::CursorView& cursor) {
+  const bool internal = cursor.kind == model::CursorKind::kDedup || cursor.kind == model::CursorKind::kCompaction;
+  return cursor.backlog_entries.value_or(0) == 0 && (internal || cursor.consumers > 0 || cursor.connected == true);
+}
+
+}  // namespace
+
+RowReuse::RowReuse(const model::Snapshot& snapshot, PreviousPoll previous, const history::HistoryOptions& options)
+    : snapshot_(snapshot), growth_window_(options.lag_window) {
+  if (previous.snapshot == nullptr) return;
+  const auto& before = *previous.snapshot;
+  remaining_rows_ = previous.evaluation->rows;
+  // After a longer time, the history records a monitoring gap or a pause in the cursor's activity.
+  const Duration elapsed{snapshot.at_ms - before.at_ms};
+  const bool continuous = elapsed.count() > 0 && elapsed <= std::min(2 * snapshot.interval, options.rhythm_merge);
+  same_cluster_ = continuous && snapshot.interval == before.interval && snapshot.version == before.version &&
+                  snapshot.defaults == before.defaults && snapshot.protection_marks && before.protection_marks;
+  if (same_cluster_) find_changed_namespaces(before);
+}
+
+void RowReuse::find_changed_namespaces(const model::Snapshot& before) {
+  const auto add_differences = [this](const model::Snapshot& a, const model::Snapshot& b) {
+    for (const auto& [name, ns] : a.namespaces) {
+      const auto other = b.namespaces.find(name);
+      if (other == b.namespaces.end() || policies_of(other->second) != policies_of(ns))
+        changed_namespaces_.insert(name);
+    }
+    for (const auto& [topic, policies] : a.topic_policies) {
+      const auto other = b.topic_policies.find(topic);
+      if (other == b.topic_policies.end() || other->second != policies)
+        changed_namespaces_.emplace(namespace_of(topic));
+    }
+    for (const auto& mark : a.protection_marks->all) {
+      if (!b.protection_marks->all.contains(mark)) changed_namespaces_.emplace(namespace_of(std::get<0>(mark)));
+    }
+  };
+  add_differences(snapshot_, before);
+  add_differences(before, snapshot_);
+}
+
+const model::TopicRow* RowReuse::previous_row(std::string_view topic) {
+  while (!remaining_rows_.empty()) {
+    const auto& row = remaining_rows_.front();
+    const auto order = row.name().compare(topic);
+    if (order > 0) break;
+    remaining_rows_ = remaining_rows_.subspan(1);
+    if (order == 0) return &row;
+  }
+  return nullptr;
+}
+
+bool RowReuse::has_same_context(std::string_view topic) const {
+  return same_cluster_ && (changed_namespaces_.empty() || !changed_namespaces_.contains(namespace_of(topic)));
+}
+
+TimeMs RowReuse::valid_until(const model::TopicView& topic, std::span<const model::CursorVerdict> verdicts,
+                             const history::Topic& history) const {
+  const auto is_ok = [](const auto& verdict) { return verdict.state == model::State::kOk; };
+  // Deleted and untracked cursors are counted against the history limits in every poll.
+  const auto is_live = [](const auto& cursor) { return !cursor.second.removed_ms && !cursor.second.untracked; };
+  const bool steady = has_only_broker_stats(snapshot_, topic) && std::ranges::all_of(verdicts, is_ok) &&
+                      std::ranges::all_of(topic.cursors, is_caught_up) && std::ranges::all_of(history.cursors, is_live);
+  return steady ? history.topic_level.growth.steady_until(growth_window_) : 0;
+}
+
+}  // namespace tidemark::detect

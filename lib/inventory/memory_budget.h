@@ -1,0 +1,39 @@
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+
+namespace tidemark::inventory {
+
+// Divides memory.max_bytes among the parts of the daemon that grow with the cluster. An object is a topic or a
+// subscription. The sizes were measured with tests/bench/scale_bench.py and include allocator overhead.
+//
+// Every monitored object has a fixed cost. Half of the remaining memory holds the responses and cursor positions of
+// inspected topics, and the other half holds findings.
+class MemoryBudget {
+ public:
+  MemoryBudget() = default;  // no limit
+  // Each of the `clusters` that the process monitors gets an equal share.
+  MemoryBudget(std::size_t process_bytes, std::size_t clusters)
+      : bytes_((process_bytes - std::min(process_bytes, kBaseBytes)) / std::max<std::size_t>(1, clusters)) {}
+
+  // Leaves at least a fifth of the memory for inspections and findings.
+  std::size_t max_objects() const { return bytes_ / 5 * 4 / kBytesPerObject; }
+  // These take the number of monitored objects.
+  std::size_t max_inspected_objects(std::size_t objects) const { return spare(objects) / 2 / kBytesPerInspectedObject; }
+  std::size_t max_detail_bytes(std::size_t objects) const { return spare(objects) / 2 / kDetailCopies; }
+
+ private:
+  static constexpr std::size_t kBaseBytes = std::size_t{40} << 20;  // code, buffers and time series
+  static constexpr std::size_t kBytesPerObject = 450;
+  static constexpr std::size_t kBytesPerInspectedObject = 350;
+  // The findings of two polls exist at the same time, and so does their text in /metrics.
+  static constexpr std::size_t kDetailCopies = 4;
+
+  std::size_t spare(std::size_t objects) const { return bytes_ - std::min(objects, max_objects()) * kBytesPerObject; }
+
+  std::size_t bytes_ = SIZE_MAX;
+};
+
+}  // namespace tidemark::inventory

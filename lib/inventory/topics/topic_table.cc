@@ -1,0 +1,60 @@
+#include "inventory/topics/topic_table.h"
+
+#include <algorithm>
+#include <boost/unordered/unordered_flat_set.hpp>
+
+namespace tidemark::inventory {
+
+struct TopicTable::Index {
+  // Storing the hash lets the table grow without reading every name, which would stall the I/O thread.
+  struct Slot {
+    std::size_t hash;
+    std::unique_ptr<TopicCacheEntry> entry;
+
+    bool operator==(const Slot& other) const { return entry == other.entry; }
+    bool operator==(std::string_view name) const { return entry->name == name; }
+  };
+  struct Hash {
+    using is_transparent = void;
+    std::size_t operator()(const Slot& slot) const { return slot.hash; }
+    std::size_t operator()(std::string_view name) const { return std::hash<std::string_view>{}(name); }
+  };
+  boost::unordered_flat_set<Slot, Hash, std::equal_to<>> slots;
+};
+
+TopicTable::TopicTable() : index_(std::make_unique<Index>()) {}
+TopicTable::~TopicTable() = default;
+
+TopicCacheEntry* TopicTable::find(std::string_view topic) const {
+  const auto slot = index_->slots.find(topic);
+  return slot != index_->slots.end() ? slot->entry.get() : nullptr;
+}
+
+TopicCacheEntry& TopicTable::add(const std::string& topic) {
+  auto entry = std::make_unique<TopicCacheEntry>();
+  entry->name = topic;
+  order_.push_back(entry.get());
+  index_->slots.insert(Index::Slot{Index::Hash{}(topic), std::move(entry)});
+  return *order_.back();
+}
+
+void TopicTable::erase_if(const std::function<bool(const TopicCacheEntry&)>& should_erase) {
+  sorted();
+  std::erase_if(order_, [&](const TopicCacheEntry* entry) {
+    if (!should_erase(*entry)) return false;
+    index_->slots.erase(index_->slots.find(std::string_view(entry->name)));
+    return true;
+  });
+  sorted_count_ = order_.size();
+}
+
+std::span<TopicCacheEntry* const> TopicTable::sorted() {
+  const auto by_name = [](const TopicCacheEntry* a, const TopicCacheEntry* b) { return a->name < b->name; };
+  const auto added = order_.begin() + static_cast<std::ptrdiff_t>(sorted_count_);
+  std::sort(added, order_.end(), by_name);
+  std::inplace_merge(order_.begin(), added, order_.end(), by_name);
+  sorted_count_ = order_.size();
+  return order_;
+}
+
+}  // namespace tidemark::inventory

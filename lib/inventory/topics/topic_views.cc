@@ -1,0 +1,43 @@
+#include "inventory/topics/topic_views.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace tidemark::inventory {
+
+void TopicViews::reset(AssembleContext context) {
+  context_ = std::move(context);
+  entries_.clear();
+  unchanged_.clear();
+  last_view_.reset();  // another thread may be reading it by now
+}
+
+void TopicViews::add(TopicCacheEntry& entry) {
+  entries_.push_back(&entry);
+  unchanged_.push_back(!std::exchange(entry.changed, false) && entry.broker_stats.at_ms == context_.now);
+}
+
+std::shared_ptr<const model::TopicView> TopicViews::view(std::size_t index) {
+  if (last_view_.use_count() != 1) last_view_ = std::make_shared<model::TopicView>();
+  responses_.unpack(*entries_[index]);
+  assemble_into(*last_view_, *entries_[index], responses_, context_);
+  // The caller may keep the view, so it must not inherit the capacity of a much larger topic.
+  auto& cursors = last_view_->cursors;
+  if (cursors.capacity() > 2 * cursors.size() + 2) cursors.shrink_to_fit();
+  return last_view_;
+}
+
+std::vector<std::shared_ptr<const model::TopicView>> TopicViews::next_idle_topics(std::size_t count) {
+  std::vector<const TopicCacheEntry*> idle;
+  for (const auto* entry : entries_) {
+    if (entry->is_candidate() || entry->broker_stats.at_ms != context_.now) idle.push_back(entry);
+  }
+  std::ranges::stable_sort(idle, std::greater{}, &TopicCacheEntry::backlog_bytes);
+  if (next_idle_ >= idle.size() || idle.size() <= count) next_idle_ = 0;
+  std::vector<std::shared_ptr<const model::TopicView>> views;
+  while (next_idle_ < idle.size() && views.size() < count) views.push_back(assemble(*idle[next_idle_++], context_));
+  std::ranges::sort(views, {}, &model::TopicView::name);
+  return views;
+}
+
+}  // namespace tidemark::inventory

@@ -1,0 +1,37 @@
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "inventory/topics/assemble.h"
+#include "model/topics/topic_source.h"
+
+namespace tidemark::inventory {
+
+// The topics of a finished poll. It builds each view on request from the topic cache, so it is valid only until the
+// next poll begins.
+class TopicViews final : public model::TopicSource {
+ public:
+  void reset(AssembleContext context);
+  // Appends a topic and clears its `changed` flag. Topics must be added in name order.
+  void add(TopicCacheEntry& entry);
+
+  std::size_t size() const override { return entries_.size(); }
+  std::string_view name(std::size_t index) const override { return entries_[index]->name; }
+  std::shared_ptr<const model::TopicView> view(std::size_t index) override;
+  bool is_unchanged(std::size_t index) const override { return unchanged_[index]; }
+
+  // Returns the views of up to `count` topics that may have a subscription without consumers, sorted by name. The first
+  // call returns the largest backlogs, and later calls continue with the remaining topics in rotation.
+  std::vector<std::shared_ptr<const model::TopicView>> next_idle_topics(std::size_t count);
+
+ private:
+  AssembleContext context_;
+  std::vector<const TopicCacheEntry*> entries_;
+  std::vector<bool> unchanged_;
+  std::size_t next_idle_ = 0;
+  TopicResponses responses_;
+  std::shared_ptr<model::TopicView> last_view_;
+};
+
+}  // namespace tidemark::inventory

@@ -1,0 +1,25 @@
+#include "model/topics/protection_marks.h"
+
+#include "model/names.h"
+#include "model/snapshot.h"
+
+namespace tidemark::model {
+
+void ProtectionMarks::add(const TopicView& topic) {
+  const auto add_shadow = [&](std::string_view source, std::string_view shadow) {
+    all.emplace(without_partition(full_topic_name(source)), Kind::kShadowSource, "");
+    all.emplace(without_partition(full_topic_name(shadow)), Kind::kShadow, "");
+  };
+  if (!topic.shadow_source.empty()) add_shadow(topic.shadow_source, topic.name);
+  for (const auto& shadow : topic.shadow_topics) add_shadow(topic.name, shadow);
+  if (topic.dead_letter_producer) all.emplace(without_partition(topic.name), Kind::kDeadLetterProducer, "");
+  for (const auto& cursor : topic.cursors) {
+    if (cursor.replicated) all.emplace(without_partition(topic.name), Kind::kReplicated, cursor.name);
+  }
+}
+
+bool ProtectionMarks::contains(std::string_view topic, Kind kind, std::string_view subscription) const {
+  return !all.empty() && all.contains(std::tuple(without_partition(topic), kind, subscription));
+}
+
+}  // namespace tidemark::model
