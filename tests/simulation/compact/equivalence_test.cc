@@ -1,0 +1,226 @@
+// The daemon packs healthy topics and skips unchanged ones. Its output and its history must be the same as if it
+// evaluated everything, after every poll.
+#include <filesystem>
+#include <optional>
+
+#include "recording/recording.h"
+#include "sim/clock.h"
+#include "sim/random.h"
+#include "simulation/compact/twin_pipelines.h"
+
+namespace equivalence_test {
+
+using namespace tidemark;
+using namespace std::chrono_literals;
+using testing::TwinPipelines;
+
+namespace {
+
+constexpr TimeMs kStart = 1'790'000'040'000;
+
+// Mostly idle topics that are disturbed at random, so that they keep entering and leaving the skipped state. The
+// thresholds are short, so that every timer expires many times.
+class Simulation {
+ public:
+  Simulation(std::uint64_t seed, const sim::Scenarios& scenarios)
+      : random_(sim::mix(seed)), cluster_(cluster_options(seed, scenarios), clock_), twins_(inventory_options(seed)) {
+    twins_.thresholds.abandoned_after = 1h;
+    twins_.thresholds.stuck_after = 6min;
+    world_.ns("idle/a");
+    world_.ns("idle/b");
+    world_.create_partitioned("persistent://idle/a/p", 3);
+    for (const auto* name :
+         {"a/p-partition-0", "a/p-partition-1", "a/p-partition-1-DLQ", "a/p-partition-2", "a/t", "b/t", "b/u", "b/v"})
+      create(topics_.emplace_back(std::string("persistent://idle/") + name));
+  }
+
+  void run(int polls) {
+    std::size_t reused = 0;
+    std::size_t with_findings = 0;
+    for (int poll = 0; poll < polls; ++poll) {
+      clock_.advance(1min + Duration{random_.between(0, 2000)});
+      cluster_.faults().clear();
+      if (random_.fraction() < 0.08) inject_fault();
+      cluster_.advance_to(clock_.now());
+      if (random_.fraction() < 0.3) disturb(topics_[random_.next() % topics_.size()]);
+      twins_.poll(cluster_, clock_.now() + skew_ms_);
+      twins_.require_same_results();
+      reused += twins_.compact.evaluation.reused_rows;
+      with_findings += twins_.compact.snapshot.topics.size();
+    }
+    // The comparison proves nothing unless both paths were taken often.
+    CHECK(reused > static_cast<std::size_t>(polls) / 2);
+    CHECK(with_findings > static_cast<std::size_t>(polls) / 10);
+  }
+
+ private:
+  static sim::ClusterOptions cluster_options(std::uint64_t seed, const sim::Scenarios& scenarios) {
+    sim::ClusterOptions options;
+    options.world.seed = seed;
+    options.world.start_ms = kStart;
+    options.scenarios = scenarios;
+    return options;
+  }
+
+  inventory::Options inventory_options(std::uint64_t seed) const {
+    inventory::Options options;
+    options.seed = cluster_.broker_names().front();
+    options.abandoned_after = 1h;
+    options.stuck_after = 6min;
+    // Sampling one topic per poll would leave no idle periods in a small cluster.
+    options.healthy_sample_ratio = seed % 2 == 0 && world_.topics().size() > 20 ? 0.001 : 0;
+    return options;
+  }
+
+  void connect(sim::Topic& topic, const char* subscription, sim::AckMode mode = sim::AckMode::kAll) {
+    if (topic.find(subscription) == nullptr)
+      topic.subscribe(subscription, sim::SubscriptionType::kShared, sim::Start::kLatest, world_.now());
+    disconnect(topic, subscription);
+    topic.connect(subscription, {.name = "consumer", .address = "/10.0.0.1:5000", .ack_mode = mode}, world_.now());
+  }
+
+  void disconnect(sim::Topic& topic, const char* subscription) {
+    const auto* found = topic.find(subscription);
+    if (found != nullptr && !found->consumers.empty()) topic.disconnect(subscription, "consumer", world_.now());
+  }
+
+  void create(const std::string& name) {
+    auto& topic = world_.find(name) != nullptr ? *world_.find(name) : world_.create_topic(name);
+    connect(topic, "first");
+    connect(topic, "second");
+  }
+
+  void disturb(const std::string& name) {
+    auto* topic = world_.find(name);
+    if (topic == nullptr) return create(name);
+    const auto now = world_.now();
+    const auto publish = [&] { topic->publish(random_.between(1, 500), 1024, now, now); };
+    auto& policies = world_.ns(topic->ns());
+    switch (random_.next() % 20) {
+      case 0:
+        return publish();
+      case 1:
+        disconnect(*topic, "first");
+        return publish();
+      case 2:
+        return disconnect(*topic, "second");
+      case 3:
+        connect(*topic, "first", sim::AckMode::kNone);
+        return publish();
+      case 4:
+        disconnect(*topic, "first");
+        disconnect(*topic, "second");
+        return world_.unload(*topic);
+      case 5:
+        return world_.move_bundle(*topic, random_.next() % 2);
+      case 6:
+        if (topic->find("second") != nullptr) topic->unsubscribe("second", now);
+        return;
+      case 7:
+        return world_.delete_topic(name);
+      case 8:
+        policies.ttl_seconds = random_.between(0, 1) * 1800;
+        return;
+      case 9:
+        policies.properties["owner"] = std::to_string(random_.next() % 3);
+        return;
+      case 10:
+        policies.quota_bytes = random_.between(1, 50) * 1'000'000;
+        return;
+      case 11:
+        topic->find("first")->replicated = random_.fraction() < 0.5;
+        return;
+      case 12:
+        if (topic->loaded()) topic->write_markers(10, 100, now, now);
+        return;
+      default:
+        return create(name);
+    }
+  }
+
+  void inject_fault() {
+    sim::FaultRule rule;
+    switch (random_.next() % 7) {
+      case 0:
+        return clock_.advance(std::chrono::minutes{random_.between(1, 90)});  // Tidemark misses polls.
+      case 1:
+        skew_ms_ += random_.between(-20'000, 200'000);
+        return;
+      case 2:
+        world_.stop_broker(1, /*graceful=*/false);
+        return world_.start_broker(1);
+      case 3:
+        rule.name = cluster_.broker_names().back();
+        break;
+      case 4:
+        rule.kind = sim::FaultKind::kTruncated;
+        rule.probability = 0.5;
+        break;
+      case 5:
+        rule.status = 500;
+        rule.path_contains = "/admin/v2/persistent/";
+        break;
+      default:
+        break;  // Every request fails.
+    }
+    cluster_.faults().add(rule);
+  }
+
+  sim::Random random_;
+  sim::VirtualClock clock_{kStart};
+  sim::SimulatedCluster cluster_;
+  sim::World& world_ = cluster_.world();
+  TwinPipelines twins_;
+  std::vector<std::string> topics_;
+  TimeMs skew_ms_ = 0;
+};
+
+void compare_on_recording(const std::string& path) {
+  INFO(path);
+  inventory::Options options;
+  options.replay = true;
+  TwinPipelines twins(options);
+  std::optional<TimeMs> poll_ms;
+  const auto end_poll = [&] {
+    twins.end_poll();
+    twins.require_same_results();
+  };
+  const auto on_head = [&](const recording::RecordingHead& head) -> Result<void> {
+    twins.ingest({0, model::Target::kBroker, "recording", "/admin/v2/brokers/version", 200, head.version});
+    return {};
+  };
+  const auto on_exchange = [&](const model::Exchange& exchange) -> Result<bool> {
+    if (poll_ms != exchange.at_ms) {
+      if (poll_ms) end_poll();
+      twins.begin_poll(poll_ms.emplace(exchange.at_ms));
+    }
+    twins.ingest(exchange);
+    return true;
+  };
+  REQUIRE(recording::RecordingReader::read_file(path, on_head, on_exchange).has_value());
+  end_poll();
+}
+
+}  // namespace
+
+TEST_CASE("compact evaluation equals full evaluation on every recording") {
+  int recordings = 0;
+  for (const auto& file :
+       std::filesystem::recursive_directory_iterator(TIDEMARK_SOURCE_DIR "/tests/integration/cases")) {
+    if (file.path().extension() != ".ndjson") continue;
+    compare_on_recording(file.path());
+    ++recordings;
+  }
+  CHECK(recordings > 50);
+}
+
+TEST_CASE("compact evaluation equals full evaluation under faults") { Simulation(1, sim::Scenarios::none()).run(200); }
+
+TEST_CASE("compact evaluation equals full evaluation for many seeds and all workloads", "[.][long][slow]") {
+  for (std::uint64_t seed = 1; seed <= 42; ++seed) {
+    INFO("seed " << seed);
+    Simulation(seed, seed <= 40 ? sim::Scenarios::none() : sim::Scenarios::everything()).run(1000);
+  }
+}
+
+}  // namespace equivalence_test

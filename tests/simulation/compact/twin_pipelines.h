@@ -1,0 +1,140 @@
+#pragma once
+// Runs the daemon's compact pipeline next to a reference that decodes and evaluates every topic in every poll.
+
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include "cleanup/what_if.h"
+#include "detect/evaluate.h"
+#include "inventory/inventory.h"
+#include "report/metrics/cluster_metrics.h"
+#include "report/overview.h"
+#include "report/web/api_json.h"
+#include "sim/cluster.h"
+#include "support/catch.h"
+
+namespace tidemark::testing {
+
+struct Pipeline {
+  explicit Pipeline(const inventory::Options& options) : inventory(options) {}
+
+  std::string metrics() { return report::render_cluster_metrics(snapshot, evaluation, {}, limiter); }
+  std::string what_if() const {
+    return cleanup::what_if_json(cleanup::what_if(snapshot, evaluation, std::chrono::minutes{5}));
+  }
+
+  // Rows do not keep evidence, so it is compared only for cursors with a finding.
+  std::string json() const {
+    auto copy = evaluation;
+    for (auto& cursor : copy.cursors) {
+      if (!model::descriptor_of(counted_state(cursor)).is_finding) cursor.evidence = {};
+    }
+    return report::findings_json(copy);
+  }
+
+  std::string packed_history() {
+    std::string all;
+    history.for_each_packed([&](const history::PackedTopic& topic) {
+      all.append(topic.name()).append(std::to_string(topic.seen_ms())).append(topic.packed());
+    });
+    return all;
+  }
+
+  inventory::Inventory inventory;
+  history::History history;
+  report::CardinalityLimiter limiter;
+  model::Snapshot snapshot;
+  model::Evaluation evaluation;
+};
+
+class TwinPipelines {
+ public:
+  // Options::memory applies only to the compact pipeline.
+  explicit TwinPipelines(const inventory::Options& options)
+      : reference(variant(options, false)), compact(variant(options, true)) {}
+
+  void begin_poll(TimeMs now) {
+    reference.inventory.begin_poll(now);
+    compact.inventory.begin_poll(now);
+  }
+
+  void ingest(const model::Exchange& exchange) {
+    REQUIRE(reference.inventory.ingest(exchange).has_value() == compact.inventory.ingest(exchange).has_value());
+  }
+
+  void end_poll() {
+    reference.snapshot = *reference.inventory.end_poll();
+    reference.evaluation = detect::evaluate(reference.snapshot, reference.history, patterns_, thresholds);
+    auto snapshot = *compact.inventory.end_poll();
+    compact.evaluation =
+        detect::evaluate_compact(snapshot, compact.inventory.topics(), compact.history, patterns_, thresholds,
+                                 {&compact.snapshot, &compact.evaluation}, max_detail_bytes);
+    compact.snapshot = std::move(snapshot);
+    for (auto* pipeline : {&reference, &compact}) pipeline->history.evict_expired(compact.snapshot.at_ms);
+  }
+
+  // Polls the simulated cluster. Each pipeline schedules its own requests, and equal requests get the same response.
+  void poll(sim::SimulatedCluster& cluster, TimeMs now) {
+    begin_poll(now);
+    std::map<std::string, model::Exchange> responses;
+    for (auto* inventory : {&reference.inventory, &compact.inventory}) {
+      const auto send = [&](const std::vector<inventory::Request>& requests) {
+        for (const auto& request : requests) {
+          const auto [response, is_new] = responses.try_emplace(request.name + request.path);
+          if (is_new) response->second = cluster.get(request.target, request.name, request.path);
+          inventory->on_server_time(request.name, cluster.clock().now(), now, now);
+          std::ignore = inventory->ingest(response->second);
+        }
+        return !requests.empty();
+      };
+      auto& scheduler = inventory->scheduler();
+      while (send(scheduler.topology_requests())) {
+      }
+      send(scheduler.broker_stats_requests());
+      inventory->reconcile();
+      for (const auto& broker : inventory->state().topology.brokers()) {
+        while (send(scheduler.next_inspection(broker))) {
+        }
+      }
+      while (const auto request = scheduler.next_metadata_request()) send({*request});
+    }
+    end_poll();
+  }
+
+  void require_same_results() {
+    INFO("poll at " << reference.snapshot.at_ms);
+    require_same("JSON", reference.json(), compact.json());
+    require_same("metrics", reference.metrics(), compact.metrics());
+    require_same("what-if", reference.what_if(), compact.what_if());
+    require_same("history", reference.packed_history(), compact.packed_history());
+    REQUIRE(reference.history.series() == compact.history.series());
+    REQUIRE(report::overview_of(reference.evaluation).counts == report::overview_of(compact.evaluation).counts);
+  }
+
+  Pipeline reference;
+  Pipeline compact;
+  detect::Thresholds thresholds;
+  std::size_t max_detail_bytes = SIZE_MAX;
+
+ private:
+  static inventory::Options variant(inventory::Options options, bool is_compact) {
+    options.compact = is_compact;
+    if (!is_compact) options.memory = {};
+    return options;
+  }
+
+  // Shows only the text around the first difference.
+  static void require_same(const char* what, const std::string& expected, const std::string& actual) {
+    if (expected == actual) return;
+    const auto at = static_cast<std::size_t>(std::ranges::mismatch(expected, actual).in1 - expected.begin());
+    const auto from = at - std::min<std::size_t>(at, 400);
+    FAIL(what << " differs\nreference: " << expected.substr(from, 600) << "\ncompact:   " << actual.substr(from, 600));
+  }
+
+  detect::Patterns patterns_ = *detect::Patterns::compile({});
+};
+
+}  // namespace tidemark::testing
