@@ -51,7 +51,9 @@ void audit_retention(const Audit& audit) {
 }
 
 // Reports a namespace without TTL, backlog quota or subscription expiration. Unknown expiration counts as disabled.
-void audit_bounds(const Audit& audit) {
+// A `policies_only` audit has no backlogs to look at, so it also reports a namespace that sets no limit itself while
+// the default quota is unknown.
+void audit_bounds(const Audit& audit, bool policies_only) {
   const auto ttl = model::ttl_seconds_of(audit.ns, audit.broker);
   const auto quota = model::quota_of(audit.ns, audit.broker);
   const auto expiration = model::expiration_minutes_of(audit.snapshot, audit.ns);
@@ -60,6 +62,13 @@ void audit_bounds(const Audit& audit) {
   if (ttl.value == 0 && no_quota && expiration.value.value_or(0) == 0) {
     report(audit, "unbounded_backlog",
            "Backlogs can grow without limit: no TTL, backlog quota or subscription expiration is set.",
+           {{"ttl_source", std::string(model::name_of(ttl.source))},
+            {"quota_source", std::string(model::name_of(quota.size_source))}});
+  } else if (policies_only && ttl.value == 0 && !quota.limits.size_configured && !quota.limits.seconds &&
+             audit.ns.expiration_minutes.value_or(0) == 0) {
+    report(audit, "unbounded_backlog",
+           "Backlogs may grow without limit: no TTL applies, the namespace has no backlog quota, and the broker's "
+           "default quota is unknown.",
            {{"ttl_source", std::string(model::name_of(ttl.source))},
             {"quota_source", std::string(model::name_of(quota.size_source))}});
   }
@@ -99,7 +108,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
     if (!ns.policies_known || ns.deleted || !(audit_all || used.contains(name))) continue;
     const Audit audit{name, ns, c.snapshot, c.snapshot.defaults, out};
     audit_retention(audit);
-    audit_bounds(audit);
+    audit_bounds(audit, audit_all);
     audit_age_quota(audit);
     audit_defaults(audit);
   }
