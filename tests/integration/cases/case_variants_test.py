@@ -57,13 +57,13 @@ def test_aborted_transactions_do_not_hide_a_hole(replay):
 
 
 def test_wrong_counter_does_not_hide_real_lag(replay):
-    report = replay("04-phantom", internalStats=lambda body, poll: body["cursors"]["sub-1"].update(markDeletePosition=f"546:{poll}"))
-    assert cursor(report, "sub-1")["state"] == "lagging"
+    report = replay("04-phantom", internalStats=lambda body, poll: body["cursors"]["sub-phantom"].update(markDeletePosition=f"546:{poll}"))
+    assert cursor(report, "sub-phantom")["state"] == "lagging"
 
 
 def test_messages_in_flight_are_not_a_wrong_counter(replay):
     report = replay("04-phantom", stats=lambda stats, _: stats.update(msgRateIn=5000))
-    assert cursor(report, "sub-1")["state"] == "ok"
+    assert cursor(report, "sub-phantom")["state"] == "ok"
     assert [facts["backlog_entries"] for facts in evidence(report, "counter_mismatch")] == [-2]
 
 

@@ -101,7 +101,7 @@ def renamed(value, forward, key=""):
         return {name: renamed(item, forward, name) for name, item in value.items() if name not in ORIGIN | {"summary", "subject"}}
     if isinstance(value, list):
         return [renamed(item, forward, key) for item in value]
-    if key == "names":  # a comma-separated list, sorted by name
+    if key in ("names", "cursors"):  # a comma-separated list, sorted by name
         return ", ".join(sorted(forward.get(item, item) for item in value.split(", ")))
     return forward.get(value, value) if isinstance(value, str) else value
 
