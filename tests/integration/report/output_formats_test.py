@@ -18,8 +18,10 @@ ORIGINS = {"per_instance", "batch_job", "test_or_dev", "function_or_sink", "read
 FACTS = {"*": (TEXT, INTEGER, NUMBER, BOOLEAN, NULL)}
 COUNTS = {"listed": (INTEGER,), "evaluated": (INTEGER,), "unknown": (INTEGER,)}
 HOLE = {"first": (TEXT,), "last": (TEXT,), "entries": (INTEGER,), "holes": (INTEGER,), "acked_entries_behind": (INTEGER,),
-        "holder": (TEXT, NULL)}
+        "holder": (TEXT, NULL), "inconsistent_ranges": (BOOLEAN,)}
 EXCEPTION = {"reason": (TEXT,), "until_ms": (INTEGER, NULL)}
+SPLIT_BYTES = {f"{size}_{part}_bytes": (INTEGER, NULL)
+               for size in ("pinned", "reclaimable", "topic_reclaimable") for part in ("bookie", "offloaded")}
 CURSOR = {
     "topic": (TEXT,), "cursor": (TEXT,), "kind": (KINDS,), "state": (STATES,), "last_state": (STATES, NULL),
     "state_since_ms": (INTEGER, NULL), "severity": (SEVERITIES,), "drain": ({"none", "ttl", "eviction"},),
@@ -28,7 +30,7 @@ CURSOR = {
     "evidence": ({"observed", "bounded"},), "mark_delete": (TEXT, NULL), "last_confirmed": (TEXT, NULL),
     "consumers": (INTEGER, NULL), "backlog_entries": (INTEGER, NULL), "pinned_entries": (INTEGER, NULL),
     "pinned_bytes": (INTEGER, NULL), "reclaimable_bytes": (INTEGER, NULL), "topic_reclaimable_bytes": (INTEGER, NULL),
-    "reclaimable_shared_with": ([TEXT],), "hole": (HOLE, NULL), "stale": (BOOLEAN,), "evidence_facts": (FACTS,)}
+    "reclaimable_shared_with": ([TEXT],), "hole": (HOLE, NULL), "stale": (BOOLEAN,), "evidence_facts": (FACTS,), **SPLIT_BYTES}
 FINDING = {"rule": (TEXT,), "level": (LEVELS,), "severity": (SEVERITIES,), "topic": (TEXT, NULL),
            "cursor": (TEXT, NULL), "namespace": (TEXT, NULL), "subject": (TEXT,), "since_ms": (INTEGER, NULL),
            "summary": (TEXT,), "evidence": (FACTS,)}
@@ -36,7 +38,8 @@ UNATTRIBUTED = {"count": (INTEGER,), "bytes": (INTEGER,), "oldest_ms": (INTEGER,
 COVERAGE = {**COUNTS, "by_namespace": ({"*": (COUNTS,)},), "unattributed_ledgers": (UNATTRIBUTED, NULL)}
 REMOVED = {"topic": (TEXT,), "cursor": (TEXT,), "state": (STATES,), "removed_ms": (INTEGER,), "since_ms": (INTEGER, NULL),
            "pinned_bytes": (INTEGER, NULL), "reclaimable_bytes": (INTEGER, NULL), "topic_reclaimable_bytes": (INTEGER, NULL),
-           "removed_reclaimable_bytes": (INTEGER, NULL), "freed_bytes": (INTEGER, NULL), "freed_open_bytes": (INTEGER, NULL)}
+           "removed_reclaimable_bytes": (INTEGER, NULL), "freed_bytes": (INTEGER, NULL), "freed_open_bytes": (INTEGER, NULL),
+           **{f"{size}_{part}_bytes": (INTEGER, NULL) for size in ("removed_reclaimable", "freed") for part in ("bookie", "offloaded")}}
 FINDINGS = {"at_ms": (INTEGER,), "cursors": ([CURSOR],), "findings": ([FINDING],), "removed": ([REMOVED],), "coverage": (COVERAGE,)}
 CURSORS = {"at_ms": (INTEGER,), "cursors": ([CURSOR],), "total": (INTEGER,), "offset": (INTEGER,), "limit": (INTEGER,),
            "coverage": (COVERAGE,)}
@@ -148,7 +151,8 @@ def test_csv_matches_json(render):
         for name in ("topic", "cursor", "group", "owner"):
             assert unescape(row[name]) == text(cursor[name]), (name, row[name], cursor[name])
         for name in ("kind", "state", "last_state", "state_since_ms", "severity", "drain", "origin", "since_ms", "created_ms", "evidence",
-                     "consumers", "backlog_entries", "pinned_entries", "pinned_bytes", "reclaimable_bytes", "topic_reclaimable_bytes", "stale"):
+                     "consumers", "backlog_entries", "pinned_entries", "pinned_bytes", "reclaimable_bytes", "topic_reclaimable_bytes", "stale",
+                     *SPLIT_BYTES):
             assert row[name] == text(cursor[name]), (name, row[name], cursor[name])
         for name in ("low", "high"):
             assert float(row[f"age_{name}_seconds"] or -1) == (-1 if cursor["age_seconds"][name] is None else cursor["age_seconds"][name]), row
