@@ -179,6 +179,19 @@ def test_serve_saves_the_estimate_but_does_not_export_it_as_a_fact(prometheus, t
                 assert daemon.total("tidemark_cursor_last_activity_timestamp_seconds", bound="latest") == pytest.approx(NOW - RESTART, abs=SCRAPE)
 
 
+def test_plan_uses_an_estimated_age_only_on_request(prometheus):
+    with restarted_broker() as broker:
+        broker.topics.append(Topic("orders.v1-partition-0", first_ledger=20))
+
+        def plan(*arguments):
+            return run("plan", broker.url, "--prometheus", prometheus, "--format", "json", "--set", "restore.timeout=100s", *arguments).json()
+        default = plan("--abandoned-after", "5h")
+        assert default["remove"] == [] and "estimated-age" in default["skipped"][0]["reason"]
+        # The time since the restart is confirmed, and exceeds one minute.
+        for arguments in (["5h", "--include", "estimated-age"], ["1m"]):
+            assert [entry["subscription"] for entry in plan("--abandoned-after", *arguments)["remove"]] == ["gone"]
+
+
 def test_check_shows_the_labels(prometheus):
     with restarted_broker(cluster="renamed") as broker:
         result = run("check", broker.url, "--prometheus", prometheus, *options({**FAST, "restore.timeout": "100s"}))
