@@ -123,8 +123,8 @@ void check_size_quota(const TopicContext& c, RuleOutput& out) {
   const auto used = static_cast<double>(series->last_value());
   const auto trend = trend_reaching_quota(series->points(), kMillion - used, c.thresholds);
   const bool reached = used >= kMillion;
-  const auto at = trend ? reached_at(kMillion - used, trend->per_day.middle, now) : std::nullopt;
-  if (!reached && (!at || ttl_bounds(c, used))) return;
+  const auto at = trend ? reached_at(kMillion - used, trend->per_day.middle, now).value_or(0) : 0;
+  if (!reached && (at == 0 || ttl_bounds(c, used))) return;
   auto& finding = out.add_topic(c.topic);
   finding.evidence = {{"quota", std::string_view("size")},
                       {"limit_bytes", quota->bytes},
@@ -143,12 +143,12 @@ void check_size_quota(const TopicContext& c, RuleOutput& out) {
   finding.evidence.emplace_back("bytes_per_day", bytes_of(trend->per_day.middle, quota->bytes));
   finding.evidence.emplace_back("bytes_per_day_high", bytes_of(trend->per_day.high, quota->bytes));
   finding.evidence.emplace_back("reached_earliest_ms", fact_of(reached_at(kMillion - used, trend->per_day.high, now)));
-  finding.evidence.emplace_back("reached_ms", fact_of(at));
+  finding.evidence.emplace_back("reached_ms", at);
   finding.evidence.emplace_back("reached_latest_ms", fact_of(reached_at(kMillion - used, trend->per_day.low, now)));
   finding.evidence.emplace_back("watched_ms", observed);
   finding.summary =
       fmt::format("Backlog is at {:.0f}% of the {} quota. Producers will be blocked or rejected in about {}.",
-                  used / kMillion * 100, format_bytes(quota->bytes), format_duration(Duration{at.value_or(now) - now}));
+                  used / kMillion * 100, format_bytes(quota->bytes), format_duration(Duration{at - now}));
 }
 
 // Reports a backlog age quota that is reached or will be soon. A cursor that has not moved for N hours is forecast N
