@@ -248,13 +248,14 @@ TEST_CASE("names in a ledger list are replaced") {
   const auto ledgers = bookie::decode_ledger_list(body).value();
   REQUIRE(ledgers.size() == 5);
   CHECK(ledgers.at(0).use == model::LedgerUse::kCursor);
-  CHECK(ledgers.at(0).topic == "persistent://tenant-1/namespace-1/topic-1/topic-2-partition-3");
+  // Pulsar treats the topic "a/b" as the topic "b" of a three-part namespace.
+  CHECK(ledgers.at(0).topic == "persistent://tenant-1/namespace-1/namespace-2/topic-1-partition-3");
   CHECK(ledgers.at(0).cursor == "sub-1");
   CHECK(ledgers.at(0).bytes == 5);
   CHECK(ledgers.at(0).copies == 2);
   CHECK(ledgers.at(0).created_ms == 9);
   CHECK(ledgers.at(1).use == model::LedgerUse::kSchema);
-  CHECK(ledgers.at(1).topic == "persistent://tenant-1/namespace-1/topic-1/topic-2");
+  CHECK(ledgers.at(1).topic == "persistent://tenant-1/namespace-1/namespace-2/topic-1");
   CHECK(ledgers.at(2).use == model::LedgerUse::kDelayedIndex);
   CHECK(ledgers.at(2).cursor == "sub-1");
   CHECK(ledgers.at(3).use == model::LedgerUse::kUnknown);

@@ -82,6 +82,7 @@ TEST_CASE_METHOD(Fixture, "missing objects return the same errors as in Pulsar")
 }
 
 TEST_CASE_METHOD(Fixture, "names in paths are URL-decoded like in Java") {
+  world.ns("acme/ns");  // The slash puts the topic in another namespace, so creating it does not create this one.
   world.create_topic("persistent://acme/ns/a b/c%d");
   CHECK(get("/admin/v2/persistent/acme/ns/a+b%2Fc%25d/internal-info").status == 200);
   CHECK(get("/admin/v2/persistent/acme/ns/a%20b%2Fc%25d/internal-info?x=1").status == 200);
