@@ -2,11 +2,14 @@
 """Generates the chart's values schema and the plain manifests in deploy/kubernetes.
 
 Run it after changing the chart or a configuration key. The schema of `config` comes from docs/reference/configuration.md.
+Needs PyYAML.
 """
 import json
 import pathlib
 import re
 import subprocess
+
+import yaml
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 CHART = ROOT / "deploy/helm/tidemark"
@@ -37,16 +40,18 @@ def integer(minimum, maximum):
 
 STRING, BOOLEAN, OBJECT = ({"type": name} for name in ("string", "boolean", "object"))
 STRING_MAP = {**OBJECT, "additionalProperties": STRING}
-ORIGIN = r"https?://([\w.-]+|\[[0-9a-fA-F:.]+\])(:[0-9]{1,5})?/?"
-BASE_URL = r"https?://[^\s@?#]+"
+LINE = matching(r"[^\x00-\x1f\x7f]*")
+# Helm prints a value that does not match a pattern. URLs and paths can contain a password or token, so validate.yaml checks them.
+URL = PATH = STRING
 NAME = matching(r"([a-z0-9]([a-z0-9.-]*[a-z0-9])?)?")
 DURATION = matching("([0-9]+(ms|s|m|h|d|w))+")
 SIZE = {**matching("[0-9]+(B|[KMGT](i?B)?)?"), "type": ["string", "integer"]}
 CORES = {**matching(r"[0-9]+(\.[0-9]+)?m?"), "type": ["string", "number"]}
 BYTES = {**matching(r"[0-9]+(\.[0-9]+)?([kMGT]|[KMGT]i)?"), "type": ["string", "number"]}  # Kubernetes would read 512m as 0.512 bytes.
 IMAGE_TAG = {**matching(r"|[\w.-]+(@sha256:[0-9a-f]{64})?"), "type": ["string", "integer"]}
-PULSAR_URL = matching(rf"|{ORIGIN}|pulsar(\+ssl)?://.*")  # validate.yaml rejects pulsar:// with a clearer message.
-STRING_KEYS = {"pattern": {**STRING, "format": "regex"}, "until": {**STRING, "format": "date"}, "prometheus_url": matching(BASE_URL)}
+STRING_KEYS = {"pattern": {**STRING, "format": "regex"}, "until": {**STRING, "format": "date"}, "prometheus_url": URL}
+# Values that can be set to null as a whole or in part, for example to let OpenShift choose the user ID.
+REMOVABLE = {"resources", "podSecurityContext", "securityContext", "labels"}
 
 
 def config_keys():
@@ -63,7 +68,8 @@ def key_schema(name, kind):
         return {"enum": kind.removeprefix("one of ").split(", ")}
     if match := re.fullmatch(r"(integer|number) from (\S+) to (\S+)", kind):
         return {"type": match[1], "minimum": json.loads(match[2]), "maximum": json.loads(match[3])}
-    return {"duration": DURATION, "size": SIZE, "boolean": BOOLEAN, "string": STRING_KEYS.get(name, STRING)}[kind.split()[0]]
+    text = PATH if name.endswith("_file") else STRING_KEYS.get(name, LINE)
+    return {"duration": DURATION, "size": SIZE, "boolean": BOOLEAN, "string": text}[kind.split()[0]]
 
 
 def config_schema():
@@ -77,30 +83,44 @@ def config_schema():
         parent["properties"][name] = key_schema(name, kind)
         if default == "required":
             parent.setdefault("required", []).append(name)
+            parent["properties"][name] = {**parent["properties"][name], "minLength": 1}
     return root
+
+
+def require_defaults(schema, defaults):
+    """Returns the schema with every value required that has a default. Helm deletes a value that is set to null.
+
+    The keys under `config` stay optional, because Tidemark has its own defaults.
+    """
+    names = [name for name, value in defaults.items() if value and name not in REMOVABLE]
+    sections = {name: require_defaults(child, defaults[name]) for name, child in schema["properties"].items()
+                if name in names and name != "config" and "properties" in child}
+    return {**schema, "properties": schema["properties"] | sections, "required": names} if names else schema
 
 
 def values_schema():
     secret_key = record(name=NAME, key=matching(r"[\w.-]+"))
+    credential = {**secret_key, "required": ["name", "key"]}
     resources = record(cpu=CORES, memory=BYTES, **{"ephemeral-storage": BYTES})
     security = "appArmorProfile runAsGroup runAsNonRoot runAsUser seLinuxOptions seccompProfile"
     return {"$schema": "http://json-schema.org/draft-07/schema#", "$comment": NOTICE, **record(
-        image=record(repository=matching(r"([\w.:-]+/)*[a-z0-9._-]*"), tag=IMAGE_TAG,
+        image=record(repository=matching(r"|([\w.:-]+/)*[a-z0-9._-]+"), tag=IMAGE_TAG,
                      pullPolicy={"enum": ["Always", "IfNotPresent", "Never"]}),
         imagePullSecrets=array(record(name=NAME)),
-        pulsar=record(url=PULSAR_URL, clusterName=STRING, prometheusSelector=STRING, tenant=STRING, tokenSecret=secret_key, caSecret=secret_key,
-                      oauth2=record(keySecret=secret_key, issuerUrl=matching(f"|{BASE_URL}"), audience=STRING, scope=STRING),
-                      bookies=record(metricsPort=integer(1, 65535), urls=array(matching(ORIGIN)))),
+        pulsar=record(url=URL, clusterName=LINE, prometheusSelector=LINE, tenant=matching(r"[\w=:.-]*"), tokenSecret=secret_key, caSecret=secret_key,
+                      oauth2=record(keySecret=secret_key, issuerUrl=URL, audience=LINE, scope=LINE),
+                      bookies=record(metricsPort=integer(1, 65535), urls=array(URL))),
         web=record(configSecret=secret_key, tlsSecret=record(name=NAME), clientCaSecret=secret_key),
         mode={"enum": MODES},
         shards=integer(2, 1000),
         sidecar=record(brokerPort=integer(1, 65535), podLabels={**STRING_MAP, "minProperties": 1}),
         config=config_schema(),
-        persistence=record(enabled=BOOLEAN, size=BYTES, storageClass=NAME),
+        persistence=record(enabled=BOOLEAN, size=matching(r"[0-9]+(\.[0-9]+)?[MGT]i?"), storageClass=NAME),
         monitoring=record(operator={"enum": ["auto", "prometheus", "victoriametrics", "none"]}, interval=DURATION, labels=STRING_MAP,
-                          basicAuth=record(username=secret_key, password=secret_key),
+                          basicAuth={**record(username=credential, password=credential),
+                                     "dependencies": {"username": ["password"], "password": ["username"]}},
                           tlsConfig=fields("ca cert insecureSkipVerify keySecret serverName")),
-        rules=record(enabled=BOOLEAN, runbookBaseUrl=matching(f"|{BASE_URL}")),
+        rules=record(enabled=BOOLEAN, runbookBaseUrl=URL),
         dashboards=record(enabled=BOOLEAN, labels=STRING_MAP, annotations=STRING_MAP),
         networkPolicy=record(enabled=BOOLEAN, ingressFrom={**array(fields("ipBlock namespaceSelector podSelector")), "minItems": 1},
                              egress=array(fields("ports to"))),
@@ -129,7 +149,8 @@ def format_json(value, indent=""):
 
 def schema_files():
     """Yields (path, text) of the files against which the chart validates its values."""
-    yield CHART / "values.schema.json", format_json(values_schema()) + "\n"
+    schema = require_defaults(values_schema(), yaml.safe_load((CHART / "values.yaml").read_text()))
+    yield CHART / "values.schema.json", format_json(schema) + "\n"
     ranges = f"# {NOTICE} Ranges of durations and sizes, which JSON Schema cannot express.\n"
     for key, default, kind in config_keys():
         if match := re.fullmatch(r"(?:duration|size) from (\S+) to (\S+)", kind):

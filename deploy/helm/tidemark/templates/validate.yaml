@@ -11,18 +11,37 @@
   {{- $total -}}
 {{- end -}}
 
+{{- /* Fails if a URL is invalid, without printing it. Arguments: key, url, example, and path (true to allow a path). */ -}}
+{{- define "tidemark.checkUrl" -}}
+  {{- $origin := regexFind `^https?://([\w.-]+|\[[0-9a-fA-F:.]+\])(:[0-9]+)?` .url -}}
+  {{- $port := regexFind ":[0-9]+$" $origin | trimPrefix ":" | default "80" | atoi -}}
+  {{- if contains "@" .url -}}
+    {{- fail (printf "%s must not contain a user name or password. Put credentials in a Secret." .key) -}}
+  {{- else if not (and $origin (regexMatch (empty .path | ternary `^/?$` `^(/[^\s?#{}"]*)?$`) (trimPrefix $origin .url))) -}}
+    {{- fail (printf "%s must be a URL of the form %s" .key .example) -}}
+  {{- else if or (lt $port 1) (gt $port 65535) -}}
+    {{- fail (printf "%s needs a port between 1 and 65535" .key) -}}
+  {{- end -}}
+{{- end -}}
+
 {{- $_ := required "pulsar.url is required, for example http://pulsar-broker:8080" .Values.pulsar.url -}}
 {{- $_ := required "image.repository is required. Build and push the image as described in docs/kubernetes.md." .Values.image.repository -}}
-{{- if hasPrefix "pulsar" .Values.pulsar.url -}}
+{{- if regexMatch `^pulsar(\+ssl)?://` .Values.pulsar.url -}}
   {{- fail "pulsar.url must be the web service URL, for example http://pulsar-broker:8080 or https://pulsar-broker:8443" -}}
 {{- end -}}
-{{- range $key, $urls := dict "pulsar.url" (list .Values.pulsar.url) "pulsar.bookies.urls" .Values.pulsar.bookies.urls -}}
-  {{- range $urls -}}
-    {{- $port := regexFind ":[0-9]+/?$" . | trimAll ":/" | default "80" | atoi -}}
-    {{- if or (lt $port 1) (gt $port 65535) -}}
-      {{- fail (printf "%s needs a port between 1 and 65535, got %s" $key .) -}}
-    {{- end -}}
+{{- include "tidemark.checkUrl" (dict "key" "pulsar.url" "url" .Values.pulsar.url "example" "http://pulsar-broker:8080") -}}
+{{- range .Values.pulsar.bookies.urls -}}
+  {{- include "tidemark.checkUrl" (dict "key" "pulsar.bookies.urls" "url" . "example" "http://bookie-0:8000") -}}
+{{- end -}}
+{{- $baseUrls := dict "pulsar.oauth2.issuerUrl" .Values.pulsar.oauth2.issuerUrl "rules.runbookBaseUrl" .Values.rules.runbookBaseUrl "config.restore.prometheus_url" (dig "restore" "prometheus_url" "" .Values.config) -}}
+{{- range $key, $url := $baseUrls -}}
+  {{- if $url -}}
+    {{- include "tidemark.checkUrl" (dict "key" $key "url" $url "example" "https://HOST:PORT/PATH" "path" true) -}}
   {{- end -}}
+{{- end -}}
+{{- $matcher := `\s*\w+\s*(=|!=|=~|!~)\s*("(\\.|[^"\\])*"|'(\\.|[^'\\])*')\s*` -}}
+{{- if and .Values.pulsar.prometheusSelector (not (regexMatch (printf `^\{?%s(,%s)*\}?$` $matcher $matcher) .Values.pulsar.prometheusSelector)) -}}
+  {{- fail `pulsar.prometheusSelector must be label matchers with quoted values, such as env="prod"` -}}
 {{- end -}}
 {{- if and .Values.pulsar.caSecret.name (not .Values.pulsar.oauth2.keySecret.name) (hasPrefix "http://" .Values.pulsar.url) -}}
   {{- fail "pulsar.caSecret is set, but pulsar.url does not use TLS. Use an https:// URL." -}}
@@ -71,4 +90,10 @@
 {{- end -}}
 {{- if ne (empty $tls.cert_file) (empty $tls.key_file) -}}
   {{- fail "config.restore.tls requires both cert_file and key_file for a client certificate" -}}
+{{- end -}}
+{{- $paths := dict "auth.token_file" $auth.token_file "auth.basic.password_file" (dig "basic" "password_file" "" $auth) "tls.ca_file" $tls.ca_file "tls.cert_file" $tls.cert_file "tls.key_file" $tls.key_file -}}
+{{- range $key, $path := $paths -}}
+  {{- if and $path (not (regexMatch `^/[^[:cntrl:]]+$` $path)) -}}
+    {{- fail (printf "config.restore.%s must be the absolute path of a file. Mount the file with extraVolumes and extraVolumeMounts." $key) -}}
+  {{- end -}}
 {{- end -}}

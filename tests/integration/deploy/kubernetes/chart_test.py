@@ -103,13 +103,48 @@ def test_only_sidecar_mode_sets_the_role_label(mode, expected):
     ("web.tlsSecret.name=a", "web.configSecret"),
     ("web.tlsSecret.name=a,web.configSecret.name=b,monitoring.operator=prometheus", "monitoring.tlsConfig"),
     ("fullnameOverride=a.b", "fullnameOverride"),
+    ("pulsar.url=pulsar-broker:8080", "pulsar.url must be a URL of the form http:"),
+    ("pulsar.tenant=shop/orders", "pulsar.tenant"),
+    ("pulsar.clusterName=two\nlines", "pulsar.clusterName"),
+    ("pulsar.prometheusSelector=env=prod", "pulsar.prometheusSelector"),
+    ("persistence.size=10", "persistence.size"),
+    ("monitoring.basicAuth.username.name=a,monitoring.basicAuth.username.key=b", "password"),
+    ("rules.runbookBaseUrl=wiki/runbooks", "rules.runbookBaseUrl"),
+    ("config.restore.prometheus_url=http://prometheus:99999", "config.restore.prometheus_url"),
+    ("config.owners[0].pattern=a,config.owners[0].owner=", "config.owners.0.owner"),
+    ("config.silences[0].pattern=a,config.silences[0].reason=two\nlines", "config.silences.0.reason"),
+    # Without their values, these two would allow every peer and scrape every pod.
+    ("networkPolicy.enabled=true,networkPolicy.ingressFrom=null", "missing property 'ingressFrom'"),
+    ("mode=sidecar-companion,sidecar.podLabels=null", "missing property 'podLabels'"),
+    ("pulsar.tokenSecret=null", "missing property 'tokenSecret'"),
 ])
 def test_values_that_cannot_work_are_rejected(setting, message):
     result = run_tool("helm", "template", CHART, *REQUIRED, "--set", setting, check=False)
     assert message in result.stderr.partition("Error:")[2].replace("/", ".")
 
 
+@pytest.mark.parametrize("name, value", [
+    ("pulsar.url", "https://admin:hunter2@broker:8443"),
+    ("pulsar.bookies.urls[0]", "http://admin:hunter2@bookie:8000"),
+    ("config.restore.prometheus_url", "https://admin:hunter2@prometheus"),
+    ("config.restore.prometheus_url", "https://prometheus/?token=hunter2"),
+    ("config.restore.auth.token_file", "hunter2"),
+])
+def test_misplaced_secret_is_rejected_and_not_printed(name, value):
+    result = run_tool("helm", "template", CHART, *REQUIRED, "--set", f"{name}={value}", check=False)
+    assert name.removesuffix("[0]") in result.stderr and "hunter2" not in result.stdout + result.stderr
+
+
+def test_optional_defaults_can_be_removed():
+    objects = render(resources=None, podSecurityContext={"runAsUser": None}, tolerations=None, config={"poll": None}, mode="sidecar-companion",
+                     sidecar={"podLabels": {"component": None, "role": "broker"}}, monitoring={"operator": "prometheus"})
+    assert "runAsUser" not in objects["StatefulSet/tidemark"]["spec"]["template"]["spec"]["securityContext"]
+    assert objects["PodMonitor/tidemark-sidecar"]["spec"]["selector"]["matchLabels"] == {"role": "broker"}
+
+
 def test_unusual_valid_values_are_accepted():
+    render(pulsar={"prometheusSelector": r'{env=~"a|b\"", zone!=""}'},
+           config={"restore": {"prometheus_url": "http://vmselect:8481/select/0:1/prometheus", "auth": {"token_file": "/secrets/token"}}})
     tag = "1.0@sha256:" + "a" * 64
     objects = render("--set", f"pulsar.url=http://[::1]:65535/,monitoring.interval=2m,image.tag={tag}")
     assert objects["Pod/tidemark-test"]["spec"]["containers"][0]["image"].endswith(f":{tag}")
