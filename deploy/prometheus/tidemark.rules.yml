@@ -74,8 +74,7 @@ groups:
           summary: >-
             {{ $value }} abandoned subscription{{ if gt $value 1.0 }}s{{ end }}{{ with $labels.group }} named {{ . }}{{ end }} in {{ $labels.pulsar_namespace }}.
           description: >-
-            No consumer has been active for longer than detect.abandoned_after, and the backlog uses bookie disk
-            space.
+            The backlog uses storage and has had no consumer for at least detect.abandoned_after (8 days by default).
             {{- with printf `sum(tidemark_group_reclaimable_bytes{pulsar_cluster=%q,pulsar_namespace=%q,group=%q})` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query }}
             Unsubscribing would free {{ . | first | value | humanize1024 }}B.{{ end }}
             {{- with printf `sum(tidemark_group_reclaimable_offloaded_bytes{pulsar_cluster=%q,pulsar_namespace=%q,group=%q})` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query }}
@@ -167,7 +166,7 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            Cursor {{ $labels.subscription }} on {{ $labels.topic }} has backlog and is not advancing.
+            Cursor {{ $labels.subscription }} on {{ $labels.topic }} has a backlog but is not advancing.
           description: >-
             Replication, compaction, deduplication or message dispatch has stopped. The topic retains every new
             message until the cursor advances.
@@ -395,7 +394,7 @@ groups:
           summary: >-
             Bookie {{ $labels.bookie }} in cluster {{ $labels.pulsar_cluster }} is forecast to run out of disk space.
           description: >-
-            A full ledger or index disk makes the bookie read-only or makes it fail, depending on its settings.
+            When a ledger or index disk is full, the bookie becomes read-only or fails.
             {{- with printf `min(tidemark_bookie_full_timestamp_seconds{bound="expected",pulsar_cluster=%q,bookie=%q}) - time() > 0` $labels.pulsar_cluster $labels.bookie | query }}
             Estimated time left: {{ . | first | value | humanizeDuration }}.{{ end }}
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_full_forecast
@@ -410,7 +409,7 @@ groups:
           summary: >-
             Bookie {{ $labels.bookie }} in cluster {{ $labels.pulsar_cluster }} will run out of disk space within 24 hours.
           description: >-
-            A full ledger or index disk makes the bookie read-only or makes it fail, depending on its settings.
+            When a ledger or index disk is full, the bookie becomes read-only or fails.
             {{- with printf `min(tidemark_bookie_full_timestamp_seconds{bound="expected",pulsar_cluster=%q,bookie=%q}) - time() > 0` $labels.pulsar_cluster $labels.bookie | query }}
             Estimated time left: {{ . | first | value | humanizeDuration }}.{{ end }}
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_full_forecast
@@ -625,16 +624,18 @@ groups:
           last_over_time(tidemark_history_untracked[5m]) > 0
           or
           sum without (tenant, pulsar_namespace, state) (last_over_time(tidemark_topics{state="untracked"}[5m])) > 0
+          or
+          last_over_time(tidemark_memory_limited_topics[5m]) > 0
         for: 1h
         keep_firing_for: 15m
         labels:
           severity: warning
         annotations:
           summary: >-
-            Tidemark instance {{ $labels.instance }} cannot track {{ $value }} {{ or $labels.kind "topics" }} in cluster {{ $labels.pulsar_cluster }}.
+            Tidemark instance {{ $labels.instance }} cannot fully monitor {{ $value }} {{ or $labels.kind "topics" }} in cluster {{ $labels.pulsar_cluster }}.
           description: >-
-            It has reached history.max_bytes, history.max_series or poll.max_tracked_objects. Problems with new
-            topics and subscriptions may be missed.
+            It has reached memory.max_bytes, poll.max_tracked_objects, history.max_bytes or history.max_series.
+            Abandoned subscriptions and other problems may raise no alert.
           runbook_url: https://runbooks.example.com/tidemark/daemon.md#tidemarkhistoryfull
 
       # The state file is an hour and at least two polls behind, or no write has ever succeeded.

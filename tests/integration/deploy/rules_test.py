@@ -135,6 +135,8 @@ SCENARIOS = {
         series("tidemark_history_untracked", with_gaps(7) + " 0x30", kind="cursors")]),
     "topic limit": ("TidemarkHistoryFull", INSTANCE, [60, 71], [59, 105], [
         series("tidemark_topics", with_gaps(7), state="untracked", **NAMESPACE), series("tidemark_topics", "7x110", state="listed", **NAMESPACE)]),
+    **{f"memory limit: {effect}": ("TidemarkHistoryFull", INSTANCE | {"effect": effect}, [60, 71], [59, 100], [
+        series("tidemark_memory_limited_topics", with_gaps(7) + " 0x30", effect=effect)]) for effect in ("findings_omitted", "not_inspected")},
     "state writes start failing": ("TidemarkStateNotWritten", INSTANCE, [90], [60, 150], [
         series(WRITE_ERRORS, "0x10 1+1x120 121x90"), series(WRITTEN, "0+60x10 600x120 7860+60x90"), series(SNAPSHOT, "0+60x221"),
         series(INTERVAL, "60x221")]),
@@ -183,19 +185,19 @@ def test_annotations_name_the_object_and_the_cost(tmp_path):
         series("tidemark_finding", "1x30", severity="warning", **disk),
     ], [
         text("TidemarkSubscriptionAbandoned", GROUP, summary="143 abandoned subscriptions named pod-* in shop/eu.",
-             description="No consumer has been active for longer than detect.abandoned_after, and the backlog uses bookie disk space. "
+             description="The backlog uses storage and has had no consumer for at least detect.abandoned_after (8 days by default). "
                          "Unsubscribing would free 3MiB. Worst topic in the namespace: persistent://shop/eu/orders (2MiB)."),
-        text("TidemarkStalled", stalled, summary="Cursor billing on persistent://shop/eu/orders has backlog and is not advancing.",
+        text("TidemarkStalled", stalled, summary="Cursor billing on persistent://shop/eu/orders has a backlog but is not advancing.",
              pinned_storage="5MiB"),
         text("TidemarkDelayedOutlivesTtl", delayed, summary="Delayed messages for billing on persistent://shop/eu/orders may expire before delivery.",
              description="Raise the message TTL above the longest delivery delay. Some messages have already been lost."),
         text("TidemarkDiskFullForecast", disk, summary="Bookie bookie-0:8000 in cluster prod is forecast to run out of disk space.",
-             description="A full ledger or index disk makes the bookie read-only or makes it fail, depending on its settings. Estimated time left: 2d 0h 0m 0s."),
+             description="When a ledger or index disk is full, the bookie becomes read-only or fails. Estimated time left: 2d 0h 0m 0s."),
     ])
     # Without the byte metrics, the sentences about cost are omitted.
     check(tmp_path, [series("tidemark_group_subscriptions", "1x30", state="abandoned", **GROUP)], [
         text("TidemarkSubscriptionAbandoned", GROUP, summary="1 abandoned subscription named pod-* in shop/eu.",
-             description="No consumer has been active for longer than detect.abandoned_after, and the backlog uses bookie disk space.")])
+             description="The backlog uses storage and has had no consumer for at least detect.abandoned_after (8 days by default).")])
 
 
 @pytest.mark.parametrize("record, labels, expected", [
