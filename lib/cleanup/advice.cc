@@ -36,9 +36,11 @@ std::string current_expiration(const model::Snapshot& snapshot, std::string_view
 
 std::vector<std::string> expiration_advice(const Plan& plan, const model::Snapshot& snapshot,
                                            const model::Evaluation& evaluation, Duration minimum) {
-  if (plan.removals.empty()) return {};
   std::map<std::string_view, NamespaceUsage> usage;
   for (const auto& removal : plan.removals) usage.try_emplace(report::location_of(removal.topic).ns);
+  // The namespace of a topic with a slash in its name has three parts. It usually does not exist, and has no policies.
+  std::erase_if(usage, [](const auto& entry) { return std::ranges::count(entry.first, '/') > 1; });
+  if (usage.empty()) return {};
   for (const auto& pause : evaluation.pauses) {
     const auto ns = usage.find(report::location_of(pause.topic).ns);
     if (ns != usage.end()) ns->second.longest_pause = std::max(ns->second.longest_pause, pause.longest);

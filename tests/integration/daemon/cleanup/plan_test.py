@@ -86,6 +86,12 @@ class Command(Case):
         sums = {topic: sum(entry["frees_bytes"] for entry in entries if entry["topic"] == topic) for topic, _, _ in expected}
         self.assertEqual(sums, {topic: totals[topic] for topic in sums})
 
+    def test_no_expiration_is_suggested_for_a_topic_with_a_slash(self):
+        recording = ROOT / "tests" / "integration" / "cases" / "field" / "08a-slash-in-topic.ndjson"
+        result = run("plan", "--from", recording, "--abandoned-after", "10m")
+        self.assertIn("1 to remove", result.err)
+        self.assertNotIn("expiration", result.out)
+
     def test_dash_is_standard_output(self):
         text = run("plan", "--from", RECORDING).out
         self.assertEqual(run("plan", "--from", RECORDING, "--out", "-").out, text)
