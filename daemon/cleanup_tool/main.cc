@@ -155,6 +155,8 @@ Result<int> run_cleanup(const CleanupArguments& arguments) {
             << std::endl;
   for (const auto kind : plan->include)
     std::cout << "The plan includes the protected kind " << name_of(kind) << "." << std::endl;
+  if (arguments.common.config.empty())
+    std::cout << "To keep subscriptions that were silenced after the plan was written, pass --config." << std::endl;
   std::optional<cleanup::WriteAccess> access;
   if (arguments.apply && !plan->removals.empty()) {
     const auto path = arguments.audit_log.empty() ? arguments.plan + ".audit.jsonl" : arguments.audit_log;

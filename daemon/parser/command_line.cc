@@ -304,6 +304,9 @@ std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv,
   add_text(app, "--cluster", "NAME", arguments.common.cluster, "Select a configured cluster by name or URL");
   add_config(app, arguments.common);
   add_credentials(app, arguments.common.credentials);
+  // An unset shell variable must not select the plan's URL, or omit the configured silences.
+  for (const char* name : {"--url", "--config", "--client-conf"})
+    app.get_option(name)->check([](const std::string& value) { return value.empty() ? "the value is empty" : ""; });
   app.footer("Examples:\n  tidemark-cleanup plan.yaml\n  tidemark-cleanup plan.yaml --config tidemark.yml --apply");
   try {
     app.parse(argc, argv);

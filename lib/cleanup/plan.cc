@@ -184,10 +184,8 @@ class Planner {
       }
     }
     for (auto& candidate : candidates_) {
-      if (!candidate.is_named() || needed.contains(&candidate)) continue;
-      candidate.objections.require(
-          OptIn::kFreesNothing,
-          "the removal frees nothing, and a consumer that scales to zero may depend on the subscription");
+      if (candidate.is_named() && !needed.contains(&candidate))
+        candidate.objections.require(OptIn::kFreesNothing, kFreesNothingReason);
     }
   }
 

@@ -131,7 +131,8 @@ PlannedRemoval read_removal(const YAML::Node& node) {
 }
 
 Plan read_plan(const YAML::Node& document) {
-  if (!document.IsMap() || !document["tidemark_plan"]) reject(document, "this is not a Tidemark plan");
+  if (!document.IsMap() || !document["tidemark_plan"])
+    reject(document, "this is not a Tidemark plan, or it was not written with --format yaml");
   Fields fields(document);
   if (fields.required("tidemark_plan", as_count) != 1)
     reject(document, "the plan was written by another version of Tidemark");

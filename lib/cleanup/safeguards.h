@@ -26,6 +26,8 @@ inline std::string_view name_of(OptIn kind) { return kOptInNames[static_cast<std
 // Returns kConfig, listing the valid names, if `name` is unknown.
 Result<OptIn> parse_opt_in(std::string_view name);
 
+inline constexpr std::string_view kFreesNothingReason =
+    "the removal frees nothing, and a consumer that scales to zero may depend on the subscription";
 inline constexpr std::string_view kNeverAcknowledgedReason =
     "no acknowledgment is known, and the topic would have a producer but no subscription: the subscription may exist "
     "to retain data";

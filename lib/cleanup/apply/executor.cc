@@ -83,19 +83,30 @@ class Executor {
 
   void process_topic(const Removals& removals) {
     leaving_.clear();
+    staying_.clear();
     for (const auto* removal : removals) leaving_.insert(removal->subscription);
     auto topic = LiveTopic::read(cluster_, removals);
     for (const auto* removal : removals) {
       if (!wait_for_turn()) return;
+      if (topic && removals.size() > 1 && removal == removals.front()) find_staying(removals, *topic);
       auto outcome = topic ? check_all_partitions(*removal, *topic) : failure(topic.error());
       if (outcome) {
         for (const auto& cursor : removal->cursors) audit(outcome->event(), *removal, cursor, outcome->detail);
       } else {
         outcome = remove_from_partitions(*removal, *topic);
       }
-      if (outcome->kind == Outcome::kSkipped) leaving_.erase(removal->subscription);
+      if (outcome->kind != Outcome::kRemoved) leaving_.erase(removal->subscription);
       print(*removal, *outcome);
     }
+  }
+
+  // Whether a removal frees anything depends on the topic's other removals, including those later in the plan.
+  void find_staying(const Removals& removals, LiveTopic& topic) {
+    if (!refresh_partitions(*removals.front(), topic)) return;  // the check of each removal reports the error
+    for (const auto* removal : removals) {
+      if (auto objection = objection_to(*removal, topic)) staying_.emplace(removal, std::move(*objection));
+    }
+    for (const auto& [removal, objection] : staying_) leaving_.erase(removal->subscription);
   }
 
   // Returns nullopt if the subscription can be removed.
@@ -104,12 +115,17 @@ class Executor {
       return topic.find(cursor.topic, removal.subscription) != nullptr;
     };
     if (std::ranges::none_of(removal.cursors, exists)) return Outcome{Outcome::kGone, {}};
+    if (const auto found = staying_.find(&removal); found != staying_.end()) return found->second;
+    if (const auto read = refresh_partitions(removal, topic); !read) return failure(read.error());
+    return objection_to(removal, topic);
+  }
+
+  Result<void> refresh_partitions(const PlannedRemoval& removal, LiveTopic& topic) const {
     for (const auto& [name, partition] : topic.partitions()) {
       if (is_dry_run() && !is_loaded(removal, name, partition)) continue;
-      if (const auto read = topic.refresh(name, !plan_.include.contains(OptIn::kDeadLetter)); !read)
-        return failure(read.error());
+      if (auto read = topic.refresh(name, !plan_.include.contains(OptIn::kDeadLetter)); !read) return read;
     }
-    return objection_to(removal, topic);
+    return {};
   }
 
   // The metadata of a crashed broker's topics looks loaded, so the plan must agree.
@@ -194,7 +210,8 @@ class Executor {
   ClusterReader& cluster_;
   const ExecuteOptions& options_;
   std::ostream& progress_;
-  std::set<std::string_view> leaving_;  // the current topic's planned subscriptions that have not been skipped
+  std::set<std::string_view> leaving_;  // the current topic's planned subscriptions that are not known to stay
+  std::map<const PlannedRemoval*, Outcome> staying_;  // those that were rejected before the topic's first removal
   std::size_t printed_ = 0;
   ExecuteSummary summary_;
 };

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <vector>
 
 #include "base/units.h"
 #include "cleanup/safeguards.h"
@@ -45,6 +46,22 @@ std::string change_since(TimeMs inactive_ms, const PlannedCursor& planned, const
                      model::to_string(*cursor.mark_delete));
 }
 
+// True if the other `leaving` subscriptions are known to free the same bytes without this one. False once it is gone
+// from a partition, so that an interrupted removal can finish.
+bool frees_nothing(const model::Snapshot& snapshot, const PlannedRemoval& removal, const LiveTopic& topic,
+                   const std::set<std::string_view>& leaving) {
+  return std::ranges::all_of(removal.cursors, [&](const PlannedCursor& planned) {
+    const auto* cursor = topic.find(planned.topic, removal.subscription);
+    if (cursor == nullptr || cursor->stats_at_ms == 0) return false;  // the metadata omits the last ledger's size
+    std::vector<std::string_view> order;
+    for (const auto name : leaving) {
+      if (name != removal.subscription && topic.find(planned.topic, name) != nullptr) order.push_back(name);
+    }
+    order.emplace_back(removal.subscription);
+    return freed_in_order(snapshot, planned.topic, order).back() == Freed{};
+  });
+}
+
 }  // namespace
 
 std::string recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic& topic,
@@ -70,6 +87,8 @@ std::string recheck(const Plan& plan, const PlannedRemoval& removal, const LiveT
         loses_last_subscription(view, leaving))
       objections.require(OptIn::kNeverAcknowledged, kNeverAcknowledgedReason);
   }
+  if (removal.origin == model::Origin::kNamed && frees_nothing(snapshot, removal, topic, leaving))
+    objections.require(OptIn::kFreesNothing, kFreesNothingReason);
   return objections.skip_reason();
 }
 

@@ -81,6 +81,7 @@ def test_dry_run_removal_and_repeated_removal(cleanup, broker):
     result = cleanup.run()
     assert f"[1/1] would remove {topic_name('orders')} [gone]: frees 20.0 kB\n" in result.out, result
     assert (result.code, broker.methods, cleanup.log.exists()) == (0, {"GET"}, False)
+    assert "silenced after the plan was written, pass --config" in result.out
     out = cleanup.apply(removed=1)
     assert "Predicted: 20000 bytes" in out and "Freed:     0 bytes" in out and "More can follow" in out  # the fake deletes no ledgers
     assert [path for path, _ in broker.requests_to(".*/subscription/.*")] == [topic_path("orders", "subscription/gone")]
@@ -125,7 +126,8 @@ def test_confirmation(cleanup, broker):
 
 def test_invalid_arguments_change_nothing(cleanup):
     cleanup.plan()
-    for arguments in (["--dry-run"], ["--force"], ["--max-age", "7"], ["--audit-log", "/nowhere/log"], ["--audit-log", cleanup.file]):
+    for arguments in (["--dry-run"], ["--force"], ["--max-age", "7"], ["--audit-log", "/nowhere/log"], ["--audit-log", cleanup.file],
+                      ["--url", ""], ["--config", ""], ["--client-conf", ""]):
         cleanup.assert_refused(arguments[0], *arguments)
     assert cleanup.run("--yes").code == 2
 
@@ -142,6 +144,7 @@ def test_damaged_plan_changes_nothing(cleanup):
             ('"b"', '"a"', "listed twice"),
             ("shop/orders", "shop/..", "name is invalid"),
             (r"include: \[", "include: [shadow", "'shadow' is not one of"),
+            (r"(?s).*", '{"remove": [], "skipped": []}', "--format yaml"),
             ("tidemark_plan: 1", "tidemark_plan: 2", "another version"),
             ("created: .*", f"created: {iso(time.time() + DAY)}", "in the future"),
             ("created: .*", f"created: {iso(time.time() - 8 * DAY)}", "raise --max-age")]:
@@ -167,7 +170,7 @@ def test_another_cluster_is_refused(cleanup, broker):
 
 def test_changes_since_the_plan_keep_a_subscription(cleanup, broker):
     subscriptions = [abandoned(name) for name in ("connected", "visited", "moved", "rewound", "marked", "silenced", "racing", "unchanged")]
-    cleanup.plan(Topic("orders", *subscriptions))
+    cleanup.plan(Topic("orders", *subscriptions), arguments=["--include", "frees-nothing"])
     connected, visited, moved, rewound, marked, *_ = subscriptions
     connected.consumers, visited.idle_days, moved.backlog, rewound.backlog = 2, 1, 119, 121
     marked.properties["tidemark.keep"] = "audit"
@@ -197,6 +200,39 @@ def test_protections_are_checked_again(cleanup, broker):
     cleanup.edit(r"include: \[", "include: [dead-letter, replicated, never-acknowledged")
     cleanup.apply(removed=3, skipped=2)
     assert sorted(topic for topic, _ in broker.removed) == ["failed", "replicated", "retaining"]
+
+
+@pytest.mark.parametrize("change", ["entry deleted", "consumer returned"])
+def test_named_subscription_is_kept_once_it_frees_nothing(cleanup, broker, change):
+    pod, slow = "web-6tqg7r5tvm-blgsd", abandoned("slow", 180)
+    plan = cleanup.plan(Topic("orders", abandoned("fast", 50), slow, abandoned(pod, 50)))
+    assert [entry["subscription"] for entry in plan["remove"]] == ["fast", "slow", pod]
+    assert "3 of 3 to be removed" in cleanup.run().out
+    if change == "entry deleted":
+        del plan["remove"][1]
+        cleanup.file.write_text(yaml.safe_dump(plan))
+    else:
+        slow.consumers = 1
+    for out in (cleanup.run().out, cleanup.apply(removed=1, skipped=len(plan["remove"]) - 1)):
+        assert "[fast]: the removal frees nothing" in out
+    assert broker.removed == [("orders", pod)]
+
+
+def test_interrupted_removal_finishes_on_partitions_that_free_nothing(cleanup, broker):
+    cleanup.plan(Topic("parts-partition-0", abandoned("gone")), Topic("parts-partition-1", abandoned("gone", 20), Subscription("live", consumers=1, backlog=150)))
+    broker.override(topic_path("parts-partition-1", "subscription/gone"), status=500, body="{}", times=1)
+    assert "already removed from 1 partition" in cleanup.apply(failed=1)
+    cleanup.apply(removed=1)
+
+
+def test_every_subscription_that_may_retain_data_is_kept(cleanup, broker):
+    cleanup.plan(Topic("history", abandoned("a"), abandoned("b")), arguments=["--include", "frees-nothing"])
+    stats = broker.topics[0].stats()
+    stats["publishers"] = [{"producerName": "debezium"}]
+    for subscription in stats["subscriptions"].values():
+        subscription.update(lastMarkDeleteAdvancedTimestamp=1000, lastExpireTimestamp=1000)
+    broker.override(topic_path("history", "stats"), body=json.dumps(stats))
+    assert cleanup.apply(skipped=2).count("--include never-acknowledged") == 2
 
 
 def test_protected_kind_is_removed_on_request(cleanup):
