@@ -17,7 +17,7 @@ namespace {
 // Recognizes common custom names. retention::Protections knows the names that Pulsar's clients generate.
 bool has_dead_letter_name(std::string_view topic) {
   static const auto pattern =
-      Pattern::compile(R"((?i)dead[-_.]?letter|dlq|(^|[-_./])(dlt|retry|retries)\d*($|[-_./]))");
+      Pattern::compile(R"((?i)dead[-_.]?letter|^dl[qt][-_.]|(^|[-_./])(dlq|dlt|retry)(-partition-\d+)?$)");
   const auto name = model::parse_topic(topic);
   return name && pattern->found_in(name->local);
 }
