@@ -26,6 +26,11 @@ Result<void> require_subscription_metrics(const ClusterLabels& labels) {
   return {};
 }
 
+std::size_t hash_of(const SubscriptionKey& key) {
+  const auto& [topic, name] = key;
+  return std::hash<std::string>{}(topic + '\n' + name);
+}
+
 }  // namespace
 
 BackfillReader::BackfillReader(PrometheusHistoryClient& client, std::string selector, inventory::Filter filter,
@@ -100,12 +105,17 @@ boost::asio::awaitable<Result<void>> BackfillReader::read_trends(const model::Sn
   co_return Result<void>{};
 }
 
-// Also forgets the subscriptions that are no longer idle, which bounds the size of `searched_`.
+// On a large cluster, each snapshot has only some of the idle topics, so a subscription that is missing from one
+// snapshot stays in `searched_`. It expires after a day, which bounds the size of that map.
 std::vector<IdleSubscription> BackfillReader::unsearched(const model::Snapshot& snapshot) {
-  auto previous = std::exchange(searched_, {});
   auto idle = idle_subscriptions(snapshot, thresholds_.abandoned_after);
-  for (const auto& subscription : idle) searched_.insert(previous.extract(subscription.key));
-  std::erase_if(idle, [&](const auto& subscription) { return searched_.contains(subscription.key); });
+  for (const auto& subscription : idle) {
+    if (const auto found = searched_.find(hash_of(subscription.key)); found != searched_.end())
+      found->second = snapshot.at_ms;
+  }
+  std::erase_if(searched_,
+                [&](const auto& item) { return Duration{snapshot.at_ms - item.second} > std::chrono::days{1}; });
+  std::erase_if(idle, [&](const auto& subscription) { return searched_.contains(hash_of(subscription.key)); });
   return idle;
 }
 
@@ -125,7 +135,8 @@ boost::asio::awaitable<Result<void>> BackfillReader::read_inactivity(const model
       search.ingest(*result);
     }
     search.add_results(*backfill, snapshot->clock_offset);
-    for (const auto& subscription : remaining.first(search.size())) searched_.insert(subscription.key);
+    for (const auto& subscription : remaining.first(search.size()))
+      searched_[hash_of(subscription.key)] = snapshot->at_ms;
     remaining = remaining.subspan(search.size());
   }
   co_return Result<void>{};

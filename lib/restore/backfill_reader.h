@@ -5,8 +5,8 @@
 #include <boost/asio/awaitable.hpp>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
+#include <unordered_map>
 
 #include "detect/thresholds.h"
 #include "history/backfill.h"
@@ -54,7 +54,8 @@ class BackfillReader {
   std::optional<ClusterLabels> labels_;
   // Trend queries read the series of all topics, so they are not repeated indefinitely if they fail.
   int trend_attempts_left_ = 3;
-  std::set<SubscriptionKey> searched_;
+  // The subscriptions whose history was read, by the hash of their key, with the time when they were last seen idle.
+  std::unordered_map<std::size_t, TimeMs> searched_;
 };
 
 }  // namespace tidemark::restore

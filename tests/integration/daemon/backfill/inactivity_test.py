@@ -1,13 +1,16 @@
 """Idle times from the broker metrics in a real Prometheus, for a broker that has just restarted. Times are seconds before NOW."""
 import contextlib
 import json
+import re
 import time
+import urllib.request
 
 import pytest
 
 from support.fake_broker import NAMESPACE, Broker, Subscription, Topic, iso, refusing_url, topic_name, topic_path
 from support.program import FAST, Daemon, options, run, scan
 from support.prometheus import Prometheus, backfill
+from support.waiting import TIMEOUT
 
 NOW = int(time.time())
 HOUR, SCRAPE = 3600, 60
@@ -177,6 +180,21 @@ def test_serve_saves_the_estimate_but_does_not_export_it_as_a_fact(prometheus, t
                 assert last_active(daemon.wait_states(gone="abandoned")) == about(gone=LAST_USED)
                 daemon.wait_polls(2)
                 assert daemon.total("tidemark_cursor_last_activity_timestamp_seconds", bound="latest") == pytest.approx(NOW - RESTART, abs=SCRAPE)
+
+
+def test_serve_reads_each_subscription_once_if_the_idle_topics_need_several_batches(prometheus):
+    def queries():
+        with urllib.request.urlopen(f"{prometheus}/metrics", timeout=TIMEOUT) as response:
+            return re.search(r'http_requests_total{code="200",handler="/api/v1/query_range"} (\d+)', response.read().decode())[1]
+
+    with restarted_broker() as broker:
+        broker.topics += [Topic(f"small-{i}", Subscription("idle", backlog=1)) for i in range(5000)]
+        broker.override(topic_path("small-.*", ".*"), status=403, body="")
+        with Daemon(broker.url, restore__prometheus_url=prometheus, restore__interval="100ms", **SETTINGS) as daemon:
+            daemon.wait_states(gone="abandoned")
+            before = queries()
+            daemon.wait_polls(4)
+            assert queries() == before
 
 
 def test_plan_uses_an_estimated_age_only_on_request(prometheus):
