@@ -255,6 +255,29 @@ bool requests_nagios(int argc, const char* const* argv) {
   return false;
 }
 
+// Parses like CLI::App::parse(), but keeps secrets out of the errors that quote an argument.
+void parse_without_echoing_secrets(CLI::App& app, int argc, const char* const* argv) {
+  for (int i = 1; i < argc; ++i) {
+    // The header and the payload of a JWT both start with "eyJ", which is '{"' in base64.
+    const std::string_view argument = argv[i];
+    if (argument.find(".eyJ", argument.find("eyJ")) != std::string_view::npos)
+      throw CLI::ValidationError(
+          "argument " + std::to_string(i) +
+          " contains a token; save it to a file and pass --token-file FILE, or set PULSAR_TOKEN");
+  }
+  try {
+    app.parse(argc, argv);
+  } catch (const CLI::ExtrasError&) {
+    // The value of an unknown option, such as --password, may be a secret.
+    for (const auto& argument : app.remaining(/*recurse=*/true)) {
+      if (!argument.starts_with('-') || argument == "--") continue;
+      throw CLI::ValidationError("unknown option " +
+                                 argument.substr(0, argument.starts_with("--") ? argument.find('=') : 2));
+    }
+    throw;
+  }
+}
+
 }  // namespace
 
 int run_command_line(int argc, const char* const* argv) {
@@ -271,11 +294,11 @@ int run_command_line(int argc, const char* const* argv) {
   add_command<DemoArguments>(app, status, "demo", "Try Tidemark on a simulated cluster");
   add_examples(app);
   try {
-    app.parse(argc, argv);
+    parse_without_echoing_secrets(app, argc, argv);
   } catch (const CLI::Success& help) {
     return app.exit(help);
   } catch (const CLI::ParseError& error) {
-    const bool unknown = app.get_subcommands().empty() && argc > 1 && *argv[1] != '-';
+    const bool unknown = app.parsed() && app.get_subcommands().empty() && argc > 1 && *argv[1] != '-';
     const auto message = unknown ? std::string("unknown command '") + argv[1] + "'" : error.what();
     OutputArguments output;
     if (requests_nagios(argc, argv)) output.format = "nagios";
@@ -309,7 +332,7 @@ std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv,
     app.get_option(name)->check([](const std::string& value) { return value.empty() ? "the value is empty" : ""; });
   app.footer("Examples:\n  tidemark-cleanup plan.yaml\n  tidemark-cleanup plan.yaml --config tidemark.yml --apply");
   try {
-    app.parse(argc, argv);
+    parse_without_echoing_secrets(app, argc, argv);
   } catch (const CLI::Success& help) {
     return app.exit(help);
   } catch (const CLI::ParseError& error) {

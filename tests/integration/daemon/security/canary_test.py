@@ -6,7 +6,7 @@ import re
 import pytest
 
 from support.fake_broker import BROKER_STATS, Broker
-from support.program import FAST, Daemon, options, run
+from support.program import FAST, Daemon, options, run, run_cleanup
 from support.security import Authority, Issuer, bcrypt, encode, fetch
 from support.waiting import wait_until
 
@@ -116,3 +116,12 @@ def test_misplaced_secret_is_not_printed(flag, tmp_path):
     for value in ("eyJ" + CANARY, json.dumps({"client_secret": CANARY}), write(tmp_path / "broken", f'{{"client_secret": "{CANARY}\n{CANARY}')):
         result = run(command, "https://127.0.0.1:1", flag, value)
         assert result.code == 2 and CANARY not in result.out + result.err, result
+
+
+@pytest.mark.parametrize("run_program, command", [(run, ["scan"]), (run_cleanup, [])], ids=["tidemark", "tidemark-cleanup"])
+def test_secret_on_the_command_line_is_not_printed(run_program, command):
+    jwt = f"eyJhbGciOiJIUzI1NiJ9.eyJzdWIiOiJhIn0.{CANARY}"
+    for arguments, advice in (([jwt], "--token-file"), (["--config", jwt], "--token-file"), (["--auth-params", f"token:{jwt}"], "--token-file"),
+                              (["--password", CANARY], "option --password;"), ([f"--token={CANARY}"], "option --token;"), ([f"-p{CANARY}"], "option -p;")):
+        result = run_program(*command, "http://127.0.0.1:1", *arguments)
+        assert result.code == 2 and advice in result.err and CANARY not in result.out + result.err, result
