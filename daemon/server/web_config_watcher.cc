@@ -19,6 +19,8 @@ Result<void> WebConfigWatcher::load() {
       return Error{Errc::kConfig, path_ + ": turning off TLS or authentication requires a restart"};
     }
   }
+  if (!config->tls && config->users.empty())
+    log::warning("web", "Web configuration enables neither TLS nor authentication. path=" + path_);
   auto created = http::AccessPolicy::create(std::move(*config), password_worker_.get_executor());
   if (!created) return created.error().at(path_);
   if (policy_) log::info("web", "Web configuration reloaded. path=" + path_);

@@ -93,6 +93,11 @@ def test_versions_and_cipher_suites(serve, ca):
     assert [fetch(strict.port, tls=tls)[0] for tls in (client, ca.client())] == [None, 200]
 
 
+def test_file_that_protects_nothing_gives_a_warning(serve):
+    for users, warnings in (({}, 1), (USERS, 0)):
+        assert len(serve(basic_auth_users=users).log_lines("neither TLS nor authentication")) == warnings
+
+
 def test_rate_limit(serve):
     daemon = serve(rate_limit={"interval": "1h", "burst": 2})
     assert [fetch(daemon.port)[0] for _ in range(3)] == [200, 200, 429]
