@@ -319,8 +319,14 @@ asio::awaitable<void> Poller::stream_broker_stats(Request request) {
   auto outcome = co_await fetch(request, std::move(sink));
   if (!outcome.error) outcome.error = with_url(request, reader.finish());
   if (started) observer_.on_broker_stats_end();
-  report(request, outcome.error, std::max<std::int64_t>(1, reader.rejected()));
   const int status = outcome.exchange.status;
+  // A server that reports neither its version nor broker stats is probably a login page or another service.
+  if (outcome.error && (status == 200 || status == 404) && inventory_.state().topology.version().empty()) {
+    outcome.error =
+        Error(outcome.error->code(),
+              outcome.error->text() + "; check that this is the web service URL of a Pulsar broker or proxy");
+  }
+  report(request, outcome.error, std::max<std::int64_t>(1, reader.rejected()));
   inventory_.on_broker_stats_result(status, status == 0 && fetcher_.is_unreachable(request));
   inventory_.end_broker_stats(outcome.exchange, outcome.error, reader.skipped());
 }

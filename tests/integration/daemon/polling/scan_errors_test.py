@@ -1,6 +1,8 @@
 """`scan` against failing brokers prints one error line, returns the matching exit code and reports no false findings."""
 import unittest
 
+import pytest
+
 from support.fake_broker import ALL, BROKER_STATS, HTML, SHORT_TIMEOUTS, TOPIC_PATHS, TOPOLOGY, Broker, refusing_url
 from support.program import run, scan, states
 
@@ -144,3 +146,10 @@ def test_check_does_not_name_an_unreachable_cluster(broker):
     assert " is cluster fake, Pulsar " in run("check", broker.url).out
     result = run("check", refusing_url())
     assert result.code == 3 and " is cluster " not in result.out, result
+
+
+@pytest.mark.parametrize("response", [{"status": 404}, HTML], ids=["not found", "login page"])
+def test_url_of_another_service(broker, response):
+    broker.override(".*", **response)
+    result = scan(broker.url)
+    assert result.code == 3 and result.err.endswith("the web service URL of a Pulsar broker or proxy\n"), result
