@@ -32,8 +32,10 @@ int run(const ScanArguments& arguments) {
       *result->snapshot,           *result->evaluation, problems, result->partial() || !problems.empty(), false,
       metric_limits_of(*settings), result->interrupted};
   // Without broker stats, a failed request can hide any number of subscriptions, so the scan must not look clean.
+  // A failed Prometheus query hides no subscription.
+  const bool request_failed = problems.size() > result->problems.count(kRestoreProblem);
   auto output = arguments.output;
-  output.strict = output.strict || (result->access != inventory::AccessMode::kDirect && !problems.empty());
+  output.strict = output.strict || (result->access != inventory::AccessMode::kDirect && request_failed);
   print_findings(printable, output);
   if (arguments.output.format == "table") {
     std::cout << next_step(*result->evaluation, !problems.empty(), arguments.reusable, terminal_options().width)

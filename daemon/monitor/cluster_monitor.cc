@@ -53,6 +53,9 @@ report::HistoryUsage history_usage(history::History& history) {
   return use;
 }
 
+// A query that stop() cancelled is not a problem of Prometheus.
+bool is_reportable(const std::optional<Error>& problem) { return problem && problem->code() != Errc::kCancelled; }
+
 inventory::Options with_overrides(inventory::Options options, const MonitorOptions& overrides) {
   options.single_scan = overrides.single_scan;
   if (!overrides.filter.tenant_name().empty()) options.filter = overrides.filter;
@@ -165,7 +168,7 @@ asio::awaitable<void> ClusterMonitor::restore(std::shared_ptr<const model::Snaps
     // that the history of its first topics is restored immediately.
     if (!response || inventory_.topics().size() > 0) last_restore_ms_ = at;
     const auto problem = response ? response->problem : response.error();
-    restore_error_ = problem ? problem->text() : "";
+    restore_error_ = is_reportable(problem) ? "cannot read history from Prometheus: " + problem->text() : "";
     // If the Prometheus query failed, retry it even if no new cursors appear.
     restore_needed_ = !response;
     if (response) {
@@ -194,7 +197,7 @@ asio::awaitable<std::shared_ptr<const model::Snapshot>> ClusterMonitor::backfill
   auto response = co_await backfill_->read(with_topics, inventory_.state().topology.pulsar_name(), deadline);
   // A Prometheus that scrapes only Tidemark is a valid setup.
   const bool expected = response.no_metrics && exported_cursors_.value_or(0) > 0;
-  backfill_error_ = response.problem && !expected ? response.problem->text() : "";
+  backfill_error_ = is_reportable(response.problem) && !expected ? response.problem->text() : "";
   if (response.backfill.trends && inventory_.options().single_scan) {
     snapshot =
         std::make_shared<const model::Snapshot>(restore::with_scraped_disks(*snapshot, *response.backfill.trends));

@@ -104,6 +104,12 @@ def test_port_forward_to_one_broker_is_partial(broker):
     assert run("check", broker.url, *options({**FAST, "poll.interval": "60s"})).code == 1
 
 
+@pytest.mark.parametrize("mode", ["direct", "proxy", "tenant-admin"])
+def test_missing_prometheus_does_not_change_the_result(broker, mode):
+    result = scan(broker.url, *restrict(broker, mode), "--fail-on", "never", "--prometheus", refusing_url())
+    assert (result.code, states(result.json())) == (0, EXPECTED) and "cannot read history from Prometheus" in result.err, result
+
+
 def test_brokers_that_become_reachable_end_proxy_mode_and_an_outage_does_not_restart_it(broker, serve):
     restrict(broker, "proxy")
     unreachable = broker.brokers
