@@ -65,7 +65,7 @@ std::string ProgressBar::line(std::size_t width) const {
                        report::escape_unprintable(oldest.server), pulsar::name_of(oldest.endpoint));
   }
   if (!fraction) return "Listing topics";
-  if (percent == 100) return "Evaluating subscriptions";
+  if (percent == 100) return reads_prometheus_ ? "Reading history from Prometheus" : "Evaluating subscriptions";
   const auto cells = std::min<std::size_t>(40, width / 3);
   auto text = fmt::format("Inspecting topics [{:-<{}}] {:2}%", std::string(cells * percent / 100, '#'), cells, percent);
   if (const auto left = estimate_.time_left(now))

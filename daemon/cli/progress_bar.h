@@ -14,8 +14,9 @@ namespace tidemark::daemon {
 // Shows the progress of a scan on one line of stderr. Use on the I/O thread only.
 class ProgressBar : public collect::Observer {
  public:
-  // `io` must outlive the progress bar.
-  explicit ProgressBar(boost::asio::io_context& io) : timer_(io) {}
+  // `io` must outlive the progress bar. `reads_prometheus` tells whether history is read after the topics.
+  explicit ProgressBar(boost::asio::io_context& io, bool reads_prometheus = false)
+      : timer_(io), reads_prometheus_(reads_prometheus) {}
 
   // Redraws the line periodically while `io` runs. Does nothing unless stderr is a terminal.
   void show();
@@ -36,6 +37,7 @@ class ProgressBar : public collect::Observer {
   std::string line(std::size_t width) const;
 
   boost::asio::steady_timer timer_;
+  bool reads_prometheus_;
   ProgressEstimate estimate_;
   std::vector<PendingRequest> pending_;  // Oldest first.
   bool visible_ = false;

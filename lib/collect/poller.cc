@@ -191,8 +191,11 @@ asio::awaitable<void> Poller::drain_queue(std::string queue) {
   observer_.on_progress(queue, 0, queue_length(scheduler, queue));
   // A one-time scan has no deadline, so it must give up on a broker that stopped responding.
   while (!should_stop() && !(inventory_.options().single_scan && limiter.is_unresponsive())) {
+    const auto queued = queue_length(scheduler, queue);
     auto requests = next_requests(scheduler, queue);
     if (requests.empty()) break;
+    // Topic policy requests are not in the queue's length, so they must not count as progress either.
+    const auto taken = queued - queue_length(scheduler, queue);
     for (auto& request : requests) {
       co_await send_preloads(request);
       if (!scheduler.should_send(request)) continue;
@@ -200,7 +203,7 @@ asio::awaitable<void> Poller::drain_queue(std::string queue) {
       if (stopped_) co_return;
       co_await send_buffered(std::move(request));
     }
-    observer_.on_progress(queue, 1, queue_length(scheduler, queue));
+    observer_.on_progress(queue, taken, queue_length(scheduler, queue));
   }
   observer_.on_progress(queue, 0, 0);
 }

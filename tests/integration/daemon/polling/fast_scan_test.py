@@ -118,8 +118,9 @@ def test_interrupted_recording_can_be_replayed(stalling, tmp_path):
     assert abandoned(run("replay", tmp_path / "recording", "--format", "json").json()) == {"t4", "t3"}
 
 
-@pytest.mark.parametrize("width", [80, 120])
-def test_terminal_shows_progress_and_a_partial_table(stalling, width):
+@contextlib.contextmanager
+def on_terminal(*arguments, width=80):
+    """Yields the process, and a function that waits for a text and returns all output so far."""
     ours, theirs = pty.openpty()
     termios.tcsetwinsize(theirs, (24, width))
     screen = bytearray()
@@ -130,13 +131,36 @@ def test_terminal_shows_progress_and_a_partial_table(stalling, width):
                 screen.extend(os.read(ours, 65536))
             return text in screen
         wait_until(is_shown, lambda: f"{text} in {screen}")
+        return re.sub(r"\x1b\[[\d;]*[mK]", "", screen.decode())
 
-    with open(ours, "rb"), open(theirs, "wb"), started("scan", stalling.url, *ONE_AT_A_TIME, output=theirs) as process:
+    with open(ours, "rb"), open(theirs, "wb"), started(*arguments, output=theirs) as process:
+        yield process, read_until
+
+
+def test_progress_is_the_share_of_inspected_topics():
+    with Broker(leaks(20)) as broker:
+        broker.override(topic_path("t9", "internalStats"), hang=True)
+        with on_terminal("scan", broker.url, *ONE_AT_A_TIME) as (_, read_until):
+            read_until(b"50% done: waiting for")
+
+
+def test_wait_for_prometheus_is_shown_and_can_be_interrupted(broker):
+    with Broker() as slow:
+        slow.override(".*", hang=True)
+        with on_terminal("scan", broker.url, "--prometheus", slow.url, "--set", "restore.timeout=1h") as (process, read_until):
+            read_until(b"Reading history from Prometheus")
+            process.send_signal(signal.SIGINT)
+            text = read_until(b"--out plan.yaml")
+    assert "PARTIAL: 1 abandoned" in text and "Incomplete data" not in text
+
+
+@pytest.mark.parametrize("width", [80, 120])
+def test_terminal_shows_progress_and_a_partial_table(stalling, width):
+    with on_terminal("scan", stalling.url, *ONE_AT_A_TIME, width=width) as (process, read_until):
         read_until(b"%")
         interrupt(process, stalling)
-        read_until(b"--out plan.yaml")
+        text = read_until(b"--out plan.yaml")
         assert process.wait(TIMEOUT) == 3
-    text = re.sub(r"\x1b\[[\d;]*[mK]", "", screen.decode())
     assert max(map(len, text.splitlines())) <= width
     assert "PARTIAL: 2 abandoned" in text
     assert "acme/shop/t4, acme/shop/t3" in text
