@@ -1,7 +1,6 @@
 #include "daemon/cli/credential_arguments.h"
 
 #include <cstdlib>
-#include <string_view>
 #include <utility>
 
 #include "base/small_file.h"
@@ -42,8 +41,7 @@ Result<void> apply_credentials(const CredentialArguments& arguments, settings::C
 
   const char* variable = std::getenv("PULSAR_TOKEN");  // NOLINT(concurrency-mt-unsafe): nothing calls setenv
   if (variable != nullptr && *variable != '\0' && auth == settings::Auth{}) {
-    const std::string_view token = variable;
-    auth.inline_secrets.token = token.substr(token.starts_with("token:") ? 6 : 0);
+    auth.inline_secrets.token = variable;
     auth.inline_secrets.source = "PULSAR_TOKEN";
   }
   return {};

@@ -127,6 +127,10 @@ Result<settings::Settings> load_settings(const ConfigArguments& common, bool nee
         {Errc::kConfig, "no cluster specified; pass a broker URL such as http://localhost:8080, or --config FILE"},
         "clusters");
   }
+  if (const auto& path = common.credentials.client_conf;
+      !path.empty() && settings.clusters.size() == 1 && settings.clusters.front().url.empty()) {
+    return Error{Errc::kConfig, path + ": webServiceUrl is not set; also pass a URL such as http://localhost:8080"};
+  }
   const auto add = [&](const Error& error) {
     errors.add(common.config.empty() ? error : settings::with_locations(error, common.config));
   };

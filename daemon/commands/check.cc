@@ -1,6 +1,7 @@
 // `tidemark check` tests connectivity and permissions, and explains the impact of each failure.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/thread_pool.hpp>
@@ -61,6 +62,8 @@ class EndpointObserver final : public collect::Observer {
     int denials = 0;  // Number of 401 and 403 responses. Permissions can differ per namespace.
     int denial_status = 0;
     std::string error;
+
+    bool succeeded() const { return status == 200 && error.empty(); }
   };
 
   void on_response(Endpoint endpoint, int status, Duration) override {
@@ -82,6 +85,14 @@ class EndpointObserver final : public collect::Observer {
     const auto at = responses_.find(endpoint);
     return at == responses_.end() ? nullptr : &at->second;
   }
+  bool any_responded() const {
+    return std::ranges::any_of(kEndpoints,
+                               [this](const auto& info) { return find(info.endpoint) && find(info.endpoint)->status; });
+  }
+  bool any_succeeded() const {
+    return std::ranges::any_of(
+        kEndpoints, [this](const auto& info) { return find(info.endpoint) && find(info.endpoint)->succeeded(); });
+  }
 
  private:
   std::map<Endpoint, Responses> responses_;
@@ -98,23 +109,17 @@ std::string describe_failure(const EndpointObserver::Responses& responses) {
   return std::to_string(*responses.status);
 }
 
-struct Tally {
-  int failures = 0;
-  bool reached = false;
-};
-
-void print_endpoint(const EndpointInfo& info, const EndpointObserver& observer, Tally& tally) {
+void print_endpoint(const EndpointInfo& info, const EndpointObserver& observer, int& failures) {
   const auto* responses = observer.find(info.endpoint);
   if (responses == nullptr) {
     std::cout << fmt::format("  -     {:<30} not tested; the poll did not need this endpoint\n", info.title);
     return;
   }
-  tally.reached = tally.reached || responses->status.has_value();
-  if (responses->status == 200 && responses->denials == 0 && responses->error.empty()) {
+  if (responses->succeeded() && responses->denials == 0) {
     std::cout << fmt::format("  ok    {}\n", info.title);
     return;
   }
-  ++tally.failures;
+  ++failures;
   std::cout << fmt::format("  FAIL  {:<30} {}\n        impact: {}\n", info.title, describe_failure(*responses),
                            info.impact);
 }
@@ -132,9 +137,9 @@ void print_first_denial(const PollResult& result, const EndpointObserver& observ
   }
 }
 
-void print_restore(const ClusterMonitor& monitor, const PollResult& result, Tally& tally) {
+void print_restore(const ClusterMonitor& monitor, const PollResult& result, int& failures) {
   if (const auto problem = result.problems.find(kRestoreProblem); problem != result.problems.end()) {
-    ++tally.failures;
+    ++failures;
     std::cout << fmt::format("  FAIL  {:<30} {}\n        impact: idle times and trends are not read from Prometheus\n",
                              "Prometheus history", problem->second);
   } else if (const auto cursors = monitor.exported_cursors()) {
@@ -181,12 +186,14 @@ int check_cluster(const settings::Cluster& cluster, ClusterCheck& check) {
     std::cout << "  " << describe_access(state) << "\n";
     for (const auto& limit : access_limits(state)) std::cout << "  cannot see: " << limit << "\n";
   }
-  Tally tally;
+  int failures = 0;
+  // If no request succeeded, all failures have one cause, such as a wrong CA. The broker's line below reports it.
+  const bool lists_endpoints = check.observer.any_succeeded();
   const bool uses_broker_stats = running->inventory().options().scope.sees_loaded_topics();
   const auto unused_endpoint = uses_broker_stats ? Endpoint::kLoadedTopics : Endpoint::kBrokerStats;
   for (const auto& info : kEndpoints) {
-    if (info.endpoint != unused_endpoint && !state.access.lacks(info.endpoint))
-      print_endpoint(info, check.observer, tally);
+    if (lists_endpoints && info.endpoint != unused_endpoint && !state.access.lacks(info.endpoint))
+      print_endpoint(info, check.observer, failures);
   }
   for (const auto& broker : result.snapshot->brokers) {
     if (state.access.is_per_topic() && broker.reachable) continue;
@@ -203,15 +210,15 @@ int check_cluster(const settings::Cluster& cluster, ClusterCheck& check) {
   if (const auto problem = result.problems.find(kBookiesProblem); problem != result.problems.end()) {
     std::cout << fmt::format("  -     {}\n", problem->second);
   }
-  print_restore(*running, result, tally);
-  print_first_denial(result, check.observer);
+  print_restore(*running, result, failures);
+  if (lists_endpoints) print_first_denial(result, check.observer);
   std::cout << std::flush;
-  for (const auto& broker : result.snapshot->brokers) tally.failures += broker.partial ? 1 : 0;
+  for (const auto& broker : result.snapshot->brokers) failures += broker.partial ? 1 : 0;
   for (const auto& bookie : result.snapshot->bookies) {
-    tally.failures += !bookie.reachable && !cluster.bookies.urls.empty() ? 1 : 0;
+    failures += !bookie.reachable && !cluster.bookies.urls.empty() ? 1 : 0;
   }
-  if (!tally.reached) return kUnreachable;
-  return tally.failures > 0 ? kFindings : kClean;
+  if (!check.observer.any_responded()) return kUnreachable;
+  return failures > 0 || !lists_endpoints ? kFindings : kClean;
 }
 
 }  // namespace

@@ -187,6 +187,7 @@ Result<std::unique_ptr<restore::PrometheusHistoryClient>> history_client_of(boos
   options.base = *base;
   options.credentials = credentials_of(restore.auth, restore.tls);
   options.tls = tls_of(restore.tls);
+  options.tls.ca_advice = "pass --set restore.tls.ca_file=ca.crt";
   options.lookback = restore.lookback;
   options.timeout = restore.timeout;
   return restore::PrometheusHistoryClient::create(std::move(io), std::move(options));

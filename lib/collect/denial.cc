@@ -79,8 +79,10 @@ std::string explain_denial(std::string_view path, const http::Head& response, co
         "secret.key --subject {} > new.jwt`, and pass --token-file new.jwt",
         identity.source, format_iso8601(*expiry), role);
   }
-  return "authentication failed: the token in " + identity.source +
-         " was rejected; pass --token-file FILE with a token that was issued for this cluster";
+  const auto rejected = "authentication failed: the token in " + identity.source + " was rejected; ";
+  if (identity.claims.subject.empty() && !expiry)
+    return rejected + "it does not look like a JWT, so check that it is complete, unquoted and not base64-encoded";
+  return rejected + "pass --token-file FILE with a token that was issued for this cluster";
 }
 
 }  // namespace tidemark::collect

@@ -46,6 +46,11 @@ Error status_error(const std::string& url, const http::Head& head) {
                                    ": status 400; check restore.prometheus_url, and that "
                                    "clusters[].prometheus_selector has the form label=\"value\""};
   }
+  if (head.status == 401 || head.status == 403) {
+    return {Errc::kHttpStatus,
+            fmt::format("GET {}: status {}; check the credentials in restore.auth.token_file or restore.auth.basic",
+                        url, head.status)};
+  }
   const bool overloaded = head.status == 422 || head.status == 503;
   // The response body is left out of the error because it may echo the request's credentials.
   return Error{
@@ -53,7 +58,7 @@ Error status_error(const std::string& url, const http::Head& head) {
       "GET " + url + ": status " + std::to_string(head.status) +
           (overloaded ? "; Prometheus is starting or the query exceeded its limits. Raise its query.max-samples and "
                         "query.timeout, or reduce restore.lookback"
-                      : "; check the credentials and that restore.prometheus_url is the Prometheus base URL")};
+                      : "; check that restore.prometheus_url is the Prometheus base URL")};
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 #include "http/client/credentials.h"
 
 #include <optional>
+#include <string_view>
 #include <system_error>
 #include <utility>
 
@@ -80,7 +81,13 @@ Result<void> Credentials::check() {
     if (auto loaded = state.reload(); !loaded) return loaded;
   }
   state.secret.erase(state.secret.find_last_not_of(" \r\n") + 1);
-  if (state.user.empty()) state.secret.erase(0, state.secret.find_first_not_of(" \r\n"));
+  if (state.user.empty()) {
+    state.secret.erase(0, state.secret.find_first_not_of(" \r\n"));
+    // Tokens are often copied together with their prefix from authParams or from an Authorization header.
+    for (const std::string_view prefix : {"token:", "Bearer "}) {
+      if (state.secret.starts_with(prefix)) state.secret.erase(0, prefix.size());
+    }
+  }
   const auto subject = state.source + (state.reloadable ? ": the credentials file" : ": the secret");
   if (state.secret.empty()) return Error{Errc::kConfig, subject + " is empty"};
   if (state.user.empty() && state.secret.starts_with('{'))

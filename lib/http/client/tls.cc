@@ -54,8 +54,11 @@ Result<void> load_client_certificate(ssl::context& context, const TlsOptions& op
   boost::system::error_code ec;
   context.use_certificate_chain_file(options.cert_file, ec);
   if (ec) return load_error("tls.cert_file", options.cert_file, ec);
+  // By default, OpenSSL would wait for the passphrase of an encrypted key on the terminal.
+  SSL_CTX_set_default_passwd_cb(context.native_handle(), [](char*, int, int, void*) { return -1; });
   context.use_private_key_file(options.key_file, ssl::context::pem, ec);
-  if (ec) return load_error("tls.key_file", options.key_file, ec);
+  if (ec)
+    return Error{Errc::kConfig, load_error("tls.key_file", options.key_file, ec).text() + " without a passphrase"};
   if (SSL_CTX_check_private_key(context.native_handle()) != 1) {
     return Error{Errc::kConfig,
                  "tls.key_file " + options.key_file + " does not match the certificate in tls.cert_file"};

@@ -226,7 +226,7 @@ class PrometheusErrors(unittest.TestCase):
 
     def test_not_prometheus(self):
         with Broker() as other:
-            self.assertIn("status 404; check the credentials and that restore.prometheus_url is", self.problem(other.url))
+            self.assertIn("status 404; check that restore.prometheus_url is", self.problem(other.url))
             other.override(".*", body="<html>")
             self.assertIn("byte 0", self.problem(other.url))
 

@@ -51,6 +51,46 @@ def test_token_precedence(broker, monkeypatch):
     assert_scans(broker.url, "--client-conf", conf, "--token-file", write("token", TOKEN))
 
 
+@pytest.mark.parametrize("prefix", ["token:", "Bearer "])
+def test_token_with_a_prefix(broker, monkeypatch, prefix):
+    assert_scans(broker.url, "--token-file", write("token", prefix + TOKEN))
+    monkeypatch.setenv("PULSAR_TOKEN", prefix + TOKEN)
+    assert_scans(broker.url)
+
+
+@pytest.mark.parametrize("token, advice", [(encode(TOKEN), "not base64-encoded"), (unsigned_jwt(sub="other"), "issued for this cluster")])
+def test_rejected_token(broker, token, advice):
+    assert advice in error_line(3, broker.url, "--token-file", write("token", token))
+
+
+def test_client_conf_without_a_url(broker):
+    conf = write("client.conf", f"brokerServiceUrl=pulsar://a:6650\n{PLUGIN}AuthenticationToken\nauthParams=token:{TOKEN}")
+    assert f"{conf}: webServiceUrl is not set" in error_line(2, "--client-conf", conf)
+    assert_scans(broker.url, "--client-conf", conf)
+
+
+def test_encrypted_client_key_is_rejected_without_a_prompt(tmp_path):
+    certificate, key = Authority(tmp_path).issue("client")
+    subprocess.run(["openssl", "pkey", "-in", key, "-aes128", "-passout", "pass:secret", "-out", "encrypted.key"], check=True)
+    settings = {"clusters.0.tls.cert_file": certificate, "clusters.0.tls.key_file": "encrypted.key"}
+    assert "without a passphrase" in error_line(2, "https://127.0.0.1:1", *options(settings))
+
+
+def test_check_reports_a_wrong_ca_or_a_missing_token_once(tmp_path):
+    ca = Authority(tmp_path)
+    with Broker(token=TOKEN, tls=ca.server()) as broker:
+        for arguments, code, advice in (([], 3, "--ca-file"), (["--ca-file", ca.path], 1, "--token-file")):
+            result = run("check", broker.url, *arguments)
+            assert result.code == code and [advice in line for line in result.out.splitlines()[2:]] == [True], result
+
+
+def test_errors_of_prometheus_name_its_own_settings(tmp_path):
+    with Broker() as broker, Broker(token=TOKEN, tls=Authority(tmp_path).server()) as prometheus:
+        command = ["scan", broker.url, "--prometheus", prometheus.url, "--format", "json"]
+        fix = re.search(r"--set \S+", run(*command).err)[0].split()
+        assert "restore.auth.token_file" in run(*command, *fix).err
+
+
 def test_secrets_from_a_pipe(broker):
     with Issuer(TOKEN) as issuer:
         for flag, text in {"--token-file": TOKEN, "--oauth2-key-file": issuer.key()}.items():
