@@ -14,10 +14,11 @@
 namespace tidemark::cleanup {
 namespace {
 
-// Recognizes common custom names. retention::Protections knows the names that Pulsar's clients generate.
+// Recognizes common custom names, also with a version or delay such as "-v2" or ".5m". retention::Protections knows the
+// names that Pulsar's clients generate.
 bool has_dead_letter_name(std::string_view topic) {
-  static const auto pattern =
-      Pattern::compile(R"((?i)dead[-_.]?letter|^dl[qt][-_.]|(^|[-_./])(dlq|dlt|retry)(-partition-\d+)?$)");
+  static const auto pattern = Pattern::compile(
+      R"((?i)dead[-_.]?letter|^dl[qt][-_.]|(^|[-_./])(dlq|dlt|retry)([-_.]?v?\d+[a-z]*)?(-partition-\d+)?$)");
   const auto name = model::parse_topic(topic);
   return name && pattern->found_in(name->local);
 }

@@ -216,7 +216,8 @@ TEST_CASE("a missing replicated flag is not trusted after a geo-replicated topic
 
 TEST_CASE("common custom names of dead-letter topics are protected") {
   for (const std::string name :
-       {"dead-letters", "ordersDeadLetter", "orders_dlq", "orders.DLT-partition-1", "dlq.orders"}) {
+       {"dead-letters", "ordersDeadLetter", "orders_dlq", "orders.DLT-partition-1", "dlq.orders", "orders-DLQ-v2",
+        "orders.retry.5m", "orders_retry2", "orders-retry-30s-partition-1"}) {
     Cluster cluster;
     const auto topic = "persistent://acme/orders/" + name;
     cluster.topic(topic, {leftover(topic, "parked", 1)});
