@@ -86,13 +86,13 @@ def record(request, tmp_path):
     return write
 
 
-@pytest.mark.parametrize("case", [SHADOW, STANDBY, DEAD_LETTERS])
+@pytest.mark.parametrize("case", [SHADOW, STANDBY, DEAD_LETTERS, "08a-slash-in-topic"])
 def test_plan_of_field_case(case):
     base = CASES / "field" / case
     actual = plan(f"{base}.ndjson")
     expected = json.loads(pathlib.Path(f"{base}.plan.json").read_text())
-    assert actual["remove"] == []
-    assert [{key: row[key] for key in ("topic", "subscription")} for row in actual["skipped"]] == expected["skipped"]
+    for part in ("remove", "skipped"):
+        assert [{key: row[key] for key in ("topic", "subscription")} for row in actual[part]] == expected.get(part, [])
 
 
 # Each entry holds a recording, a phrase of the expected reason, and the number of protected subscriptions.
