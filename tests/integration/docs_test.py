@@ -56,3 +56,9 @@ def test_every_command_is_documented(tidemark):
 
 def test_readme_is_short():
     assert len((ROOT / "README.md").read_text().split()) <= 1200
+
+
+def test_the_demo_builds_every_program_that_the_readme_runs():
+    programs = set(re.findall(r"^(tidemark[\w-]*) ", (ROOT / "README.md").read_text(), re.M))
+    targets = re.search(r"--target (.*) -j", (ROOT / "deploy/demo.sh").read_text())[1]
+    assert programs == set(targets.split())
