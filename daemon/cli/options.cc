@@ -7,6 +7,7 @@
 #include "daemon/monitor/from_settings.h"
 #include "model/names.h"
 #include "settings/load.h"
+#include "settings/string_checks.h"
 #include "settings/validation_errors.h"
 
 namespace tidemark::daemon {
@@ -100,6 +101,8 @@ Result<settings::Settings> load_settings(const ConfigArguments& common, bool nee
     if (settings.clusters.size() > 1) {
       return Error{Errc::kConfig, "several clusters are configured; select one with --cluster instead of a URL"};
     }
+    // Validate the URL here, so that the error does not name a configuration key that the user never wrote.
+    if (auto valid = settings::is_url(common.url); !valid) return valid.error();
     settings.clusters.resize(1);
     if (auto overridden = override_url(settings.clusters.front(), common.url); !overridden) return overridden.error();
   }

@@ -95,7 +95,7 @@ class Demo {
     if (playback_clock_) front_options.clock_to_pause = &*playback_clock_;
     auto front = sim::HttpFront::open(io_.get_executor(), *cluster_, front_options);
     if (!front) return fail(front.error());
-    if (auto started = start_service(**front); !started) return fail(started.error());
+    if (auto started = start_service(**front); !started) return fail_input(started.error());
     const auto pace = playback_clock_ ? fmt::format("playing {} days per second", *arguments_.days_per_second)
                                       : fmt::format("fast-forwarding {} days", kFastForward.count());
     std::cout << fmt::format("Monitoring a simulated cluster at {}, {}...", (*front)->url(), pace) << std::endl;

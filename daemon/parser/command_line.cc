@@ -302,7 +302,8 @@ int run_command_line(int argc, const char* const* argv) {
     const auto message = unknown ? std::string("unknown command '") + argv[1] + "'" : error.what();
     OutputArguments output;
     if (requests_nagios(argc, argv)) output.format = "nagios";
-    return fail(Error{Errc::kConfig, message + "; see tidemark --help"}, output);
+    const auto command = app.get_subcommands().empty() ? "" : app.get_subcommands().front()->get_name() + " ";
+    return fail(Error{Errc::kConfig, message + "; see tidemark " + command + "--help"}, output);
   } catch (const std::exception& error) {
     std::cerr << "tidemark: internal error: " << error.what() << std::endl;
     return kUnreachable;

@@ -15,9 +15,9 @@ class Usage(unittest.TestCase):
 
     def test_invalid_commands_and_options(self):
         url = "http://127.0.0.1:1"
-        self.assert_rejected(run("scna", url), "scna")
+        self.assert_rejected(run("scna", url), "scna", "see tidemark --help")
         self.assert_rejected(run())
-        self.assert_rejected(run("scan", url, "--colour"), "--colour")
+        self.assert_rejected(run("scan", url, "--colour"), "--colour", "see tidemark scan --help")
         self.assert_rejected(run("scan", url, "--format", "xml"), "xml")
         self.assert_rejected(run("scan", url, "--fail-on", "everything"), "everything")
         self.assert_rejected(run("scan", url, "--config"), "--config")
@@ -44,7 +44,7 @@ class Usage(unittest.TestCase):
     def test_clusters(self):
         for command in ("scan", "serve", "check"):
             self.assert_rejected(run(command), "no cluster")
-            self.assert_rejected(run(command, "broker:8080"), "broker:8080")
+            self.assert_rejected(run(command, "broker:8080"), "tidemark: 'broker:8080' must start with http://")
             self.assert_rejected(run(command, "ftp://broker"), "ftp")
             self.assert_rejected(run(command, "http://broker:99999"), "99999")
             self.assert_rejected(run(command, "http://broker:8080/admin/v2"))
@@ -90,8 +90,8 @@ class Usage(unittest.TestCase):
             self.assertEqual(broker.requests, [])
 
     def test_unusable_listen_address(self):
-        result = run("serve", "http://127.0.0.1:1", "--set", "listen=192.0.2.1:0")
-        self.assert_rejected(result, "192.0.2.1")
+        for command in (("serve", "http://127.0.0.1:1"), ("demo",)):
+            self.assert_rejected(run(*command, "--set", "listen=192.0.2.1:0"), "192.0.2.1")
 
     def test_help_and_version(self):
         for arguments in (("--help",), ("scan", "--help"), ("--version",)):
