@@ -82,7 +82,8 @@ asio::awaitable<Result<void>> Connection::connect_to(std::string address, Deadli
   const auto error = streams_->error_of(ec);
   if (error.code() == Errc::kTimeout)
     co_return Error{Errc::kTimeout, "connection to " + address + " timed out; check the address and firewall rules"};
-  co_return error.at("cannot connect to " + address);
+  const char* fix = error.code() == Errc::kNetwork ? "; check the address and that the server is running" : "";
+  co_return Error{error.code(), "cannot connect to " + address + ": " + error.text() + fix};
 }
 
 asio::awaitable<Result<void>> Connection::handshake(TlsContext tls, Deadline deadline) {

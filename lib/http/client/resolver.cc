@@ -55,7 +55,8 @@ struct Resolver::State : std::enable_shared_from_this<Resolver::State> {
 
   Result<Addresses> cache_result(const std::string& host, const boost::system::error_code& ec,
                                  const tcp::resolver::results_type& found) {
-    if (ec) return Error{Errc::kNetwork, "cannot resolve host '" + host + "': " + ec.message()};
+    if (ec)
+      return Error{Errc::kNetwork, "cannot resolve host '" + host + "': " + ec.message() + "; check the name and DNS"};
     Addresses addresses;
     for (const auto& entry : found) addresses.push_back(entry.endpoint().address().to_string());
     if (!addresses.empty()) cache[host] = addresses;

@@ -42,10 +42,10 @@ class Scan(unittest.TestCase):
 
     def test_connection_refused(self):
         url = refusing_url()
-        self.assert_unreachable(run("scan", url), url, "refused")
+        self.assert_unreachable(run("scan", url), url, "refused", "that the server is running")
 
     def test_no_such_host(self):
-        self.assert_unreachable(run("scan", "http://no-such-host.invalid:8080"), "http://no-such-host.invalid:8080")
+        self.assert_unreachable(run("scan", "http://no-such-host.invalid:8080"), "http://no-such-host.invalid:8080", "DNS")
 
     def test_all_requests_time_out(self):
         self.broker.override(".*", hang=True)
