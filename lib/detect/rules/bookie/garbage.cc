@@ -65,7 +65,7 @@ void update_stored_bytes(const model::BookieView& bookie, GarbageState& state) {
 }
 
 // Tracks how long a bookie's entry logs have been at least half garbage. The timer restarts when the bookie restarts or
-// reclaims 10% of the garbage. Smaller amounts are deleted even while compaction is suspended.
+// reclaims 10% of the garbage. Less does not count, because a bookie reclaims a little even with compaction suspended.
 void update_timer(const model::BookieView& bookie, TimeMs now, GarbageState& state) {
   constexpr std::int64_t kDefaultMinBytes = 1LL << 30;
   const auto min_bytes = bookie.capacity_bytes ? *bookie.capacity_bytes / 20 : kDefaultMinBytes;
@@ -133,7 +133,7 @@ bool is_reclaim_stuck(const Garbage& garbage, TimeMs now) {
 model::Finding& add_garbage_finding(const Garbage& garbage, std::string_view explanation, RuleOutput& out) {
   const auto& bookie = garbage.bookie;
   auto& finding = out.add(bookie.name);
-  finding.summary = fmt::format("Entry logs hold {} of deleted data and total at least {}. {}",
+  finding.summary = fmt::format("Deleted data takes up {} of at least {} in entry logs. {}",
                                 format_bytes(garbage.stored_bytes - garbage.live_bytes),
                                 format_bytes(garbage.stored_bytes), explanation);
   finding.since_ms = garbage.since_ms;

@@ -322,6 +322,14 @@ constexpr std::size_t kMaxNamespaces = 10;
 constexpr std::array<std::string_view, model::kGrowthCauses> kShares{
     "pinned_percent",      "garbage_percent",           "unexplained_percent",   "lagging_percent",
     "replication_percent", "retention_filling_percent", "re_replication_percent"};
+// How the summary describes each cause, in the order of GrowthCause.
+constexpr std::array<std::string_view, model::kGrowthCauses> kCauseTexts{"inactive or stuck cursors",
+                                                                         "deleted data that awaits compaction",
+                                                                         "data that no backlog or retention explains",
+                                                                         "lagging consumers",
+                                                                         "geo-replication backlog",
+                                                                         "data kept by retention",
+                                                                         "ledgers copied from other bookies"};
 
 double share(const DiskGrowth& growth, std::int64_t bytes) {
   return growth.bytes > 0 ? kPercent * static_cast<double>(bytes) / static_cast<double>(growth.bytes) : 0;
@@ -348,11 +356,11 @@ std::string format_namespaces(const DiskGrowth& growth) {
 std::string describe_cause(const DiskGrowth& growth) {
   constexpr double kRounding = 5;
   const auto part = share(growth, growth.by_cause.at(static_cast<std::size_t>(growth.cause)));
-  const auto cause = name_of(growth.cause);
+  const auto cause = kCauseTexts.at(static_cast<std::size_t>(growth.cause));
   if (part <= kPercent + kRounding)
-    return fmt::format("Main cause: {1} ({0:.0f}% of the growth).", std::min(part, kPercent), cause);
-  return fmt::format("Main cause: {1} ({0:.1f} times the net growth, because other data was deleted).", part / kPercent,
-                     cause);
+    return fmt::format("Main cause: {} ({:.0f}% of the growth).", cause, std::min(part, kPercent));
+  return fmt::format("Main cause: {} ({:.1f} times the net growth, because other data was deleted).", cause,
+                     part / kPercent);
 }
 
 model::Fact rate_of(const std::optional<double>& rate) {

@@ -260,7 +260,8 @@ TEST_CASE("one cause can exceed the net disk growth") {
   const auto found = bench.after(14);
   const auto* finding = GrowthBench::cluster(found);
   REQUIRE(finding != nullptr);
-  CHECK(finding->summary.ends_with("Main cause: pinned (2.0 times the net growth, because other data was deleted)."));
+  CHECK(finding->summary.ends_with(
+      "Main cause: inactive or stuck cursors (2.0 times the net growth, because other data was deleted)."));
   CHECK(is_near(percent(*finding, "pinned_percent"), 200, 5));
   CHECK(is_near(percent(*finding, "garbage_percent"), -100, 5));
   CHECK(is_near(percent(*finding, "attributed_percent"), 100, 0.5));

@@ -19,7 +19,7 @@ TEST_CASE("reclaim_stuck fires if a full disk of garbage is not reclaimed") {
   CHECK(finding.subject == "bookie-1:8000");
   CHECK(finding.since_ms == kStart + 3 * kRun);
   CHECK(finding.summary ==
-        "Entry logs hold 79.9 GB of deleted data and total at least 80.0 GB. No space is being reclaimed because "
+        "Deleted data takes up 79.9 GB of at least 80.0 GB in entry logs. No space is being reclaimed because "
         "compaction is suspended.");
   CHECK(fact<std::int64_t>(finding, "live_bytes") == kGb / 10);
   CHECK(fact<std::int64_t>(finding, "stored_bytes") == 80 * kGb);
