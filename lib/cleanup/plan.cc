@@ -169,8 +169,8 @@ class Planner {
     }
   }
 
-  // A removal is needed if the plan deletes a ledger that the subscription pins. With the slowest cursor first, that is
-  // the case if this or a later removal frees bytes. Keeping the other subscriptions does not change the total.
+  // Drops the removals that do not help to free storage. Removals are ordered slowest cursor first, so one helps only
+  // if it or a later removal on the same topic frees bytes.
   void keep_subscriptions_that_free_nothing() {
     std::set<const Candidate*> needed;
     for (auto& [topic, removals] : by_topic()) {

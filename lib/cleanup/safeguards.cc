@@ -102,8 +102,9 @@ bool may_only_retain_data(const model::Snapshot& snapshot, const model::TopicVie
                           const model::CursorView& cursor) {
   if (topic.loaded == model::Loaded::kNo || topic.publishers.value_or(0) == 0 || cursor.acked_ranges > 0) return false;
   if (cursor.mark_delete_advanced_ms) return history::last_advance_was_expiry(cursor);
-  // A topic load resets that timestamp. The cursor has still advanced if it is inside a ledger that was opened after
-  // the cursor was created. A ledger stays open for at most managedLedgerMaxLedgerRolloverTimeMinutes.
+  // A topic load resets the time of the last advance, so look at the position instead. If it is inside a ledger that
+  // was opened after the cursor was created, the cursor must have advanced. Pulsar reports only the close time, and a
+  // ledger is opened at most managedLedgerMaxLedgerRolloverTimeMinutes before that.
   if (!cursor.mark_delete || cursor.mark_delete->entry_id < 0 || !cursor.created_ms) return true;
   constexpr std::int64_t kDefaultRolloverMinutes = 240;
   const auto* ledger = topic.ledgers.find(cursor.mark_delete->ledger_id);

@@ -193,7 +193,7 @@ std::string what_if_text(const WhatIf& result) {
   text += lines_of("Resumed: a consumer returned after a longer pause", result.resumed);
   text += lines_of("Inactive: no consumer for longer than the expiration time", result.deleted);
   text += lines_of("At risk: 1.5 times the longest pause exceeds the expiration time", result.at_risk);
-  text += fmt::format("\nThe risk can be estimated only after a subscription has resumed twice. This applies to {}.\n",
+  text += fmt::format("\nChecked {} for the risk of future expiration. The check needs two earlier pauses.\n",
                       counted(result.with_known_pauses, "subscription"));
   if (result.unloaded > 0)
     text += counted(result.unloaded, "subscription") + " would not expire while the topic is unloaded.\n";

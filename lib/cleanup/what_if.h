@@ -42,7 +42,7 @@ struct WhatIf {
   // Subscriptions whose longest time without a consumer came close to the expiration time.
   std::vector<Expired> at_risk;
   std::size_t subscriptions = 0;
-  // Number of subscriptions that were seen to lose their consumers and later get one again.
+  // Number of subscriptions whose consumers have returned after at least two pauses. Only these can be in `at_risk`.
   std::size_t with_known_pauses = 0;
   std::size_t unloaded = 0;    // subscriptions that do not expire because their topic is unloaded
   std::size_t replicated = 0;  // subscriptions that do not expire because they are replicated

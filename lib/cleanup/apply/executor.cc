@@ -128,7 +128,7 @@ class Executor {
     return {};
   }
 
-  // The metadata of a crashed broker's topics looks loaded, so the plan must agree.
+  // A topic counts as loaded only if the plan also saw it loaded, because a crashed broker's topics still look loaded.
   static bool is_loaded(const PlannedRemoval& removal, const std::string& name, const LiveTopic::Partition& partition) {
     const auto planned = std::ranges::find(removal.cursors, name, &PlannedCursor::topic);
     return planned != removal.cursors.end() && !planned->unloaded &&

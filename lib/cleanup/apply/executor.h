@@ -15,7 +15,7 @@
 
 namespace tidemark::cleanup {
 
-// The means to change the cluster. A dry run does not have them.
+// The function that deletes a subscription, and the audit log. A dry run has neither.
 struct WriteAccess {
   std::function<Reply(const std::string& path)> send_delete;
   AuditLog audit;

@@ -104,7 +104,8 @@ Result<void> LiveTopic::read_policies(const std::string& topic) {
   const auto is_source = has_shadow_topics(*api_, topic);
   if (!is_source) return is_source.error();
   is_shadow_source_ = *is_source;
-  // The applied policy omits a global one. A failure here affects only the predicted size, which the plan also has.
+  // Request the global topic policy too, because the applied policy ignores it. A failure is not an error, because the
+  // policy affects only the predicted size.
   using pulsar::PolicyQuery;
   constexpr auto kRetention = pulsar::Endpoint::kTopicRetention;
   auto& own = policies_.topic_policies[topic];
