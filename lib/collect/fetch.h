@@ -80,8 +80,9 @@ class Fetcher {
   std::map<std::string, urls::Origin> bookies_;
   FetchOptions options_;
   bool follow_owners_ = false;
-  UnreachableBrokers unreachable_;   // brokers that accept no connection at their advertised address
-  UnreachableBrokers not_selected_;  // brokers that repeated requests to the configured URL did not reach either
+  UnreachableBrokers unreachable_;  // brokers that accept no connection at their advertised address
+  // Unreachable brokers that the load balancer behind the configured URL never selected, even after many retries.
+  UnreachableBrokers not_selected_;
   std::minstd_rand random_;
 };
 

@@ -44,8 +44,8 @@ class Bookies {
   struct Bookie {
     model::BookieView view;
     std::map<pulsar::Endpoint, TimeMs> requested_ms;
-    // Since when the bookie has claimed to be writable without reporting disk usage, as it does after a restart;
-    // otherwise 0.
+    // A restarted bookie reports itself as writable before it has checked its disks. This is when that state was first
+    // seen, or 0 if the bookie is not in it.
     TimeMs unchecked_since_ms = 0;
     // The ledger directories of a bookie that has not measured its disk usage yet.
     std::vector<std::string> blank_dirs;

@@ -39,12 +39,13 @@ class Inventory {
   // Ingests a buffered response or a failed request. Returns an error if the body is invalid; the poll can continue.
   Result<void> ingest(const model::Exchange& exchange);
 
-  // Ingest a broker stats response topic by topic. `skipped` describes topics that were invalid or too large.
+  // Call these methods to ingest a broker stats response one topic at a time. `skipped` describes topics that were
+  // invalid or too large.
   void begin_broker_stats(const std::string& broker) { state_.brokers.begin_stats(broker); }
   void ingest_loaded_topic(const std::string& broker, pulsar::BrokerStatsTopic topic) {
     ingester_.ingest_summary(broker, std::move(topic));
   }
-  // See pulsar::BrokerStatsReader::skip_unchanged().
+  // Ingests a topic without decoding it if its JSON has the same hash as in the last poll. Otherwise returns false.
   bool ingest_unchanged_topic(const std::string& broker, std::string_view topic, std::uint64_t fingerprint) {
     return ingester_.ingest_unchanged(broker, topic, fingerprint);
   }
@@ -55,11 +56,12 @@ class Inventory {
     state_.access.on_broker_stats(status, connect_failed);
   }
 
-  // Ingest a topic list name by name. `valid` is false if the body could not be decoded to its end.
+  // Call the first method for each name in a topic list, and the second at its end. `valid` is false if the body could
+  // not be decoded completely.
   void ingest_listed_topic(const std::string& topic);
   void end_topic_list(const model::Exchange& exchange, bool valid);
 
-  // Ingests the result of a request from RequestScheduler::preloads_before().
+  // Ingests the response to a request that loaded a namespace's __change_events topic; see NamespaceLoads.
   void ingest_preload(const model::Exchange& exchange);
   // Records when a request was sent, to detect topic loads that it caused.
   void on_request_sent(const Request& request, TimeMs sent);
@@ -68,7 +70,7 @@ class Inventory {
     state_.clocks.add_sample(broker, date, sent, received);
   }
 
-  // The number of topics added since the last call for which Prometheus may hold history worth restoring.
+  // Returns and resets the number of new topics whose history may be available in Prometheus.
   std::size_t release_new_topic_count() { return std::exchange(state_.new_topics, 0); }
 
   // Throws std::bad_optional_access if Options::replay is set, because a replay has no scheduler.

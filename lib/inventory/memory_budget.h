@@ -20,7 +20,7 @@ class MemoryBudget {
 
   // Leaves at least a fifth of the memory for inspections and findings.
   std::size_t max_objects() const { return bytes_ / 5 * 4 / kBytesPerObject; }
-  // These take the number of monitored objects.
+  // The limits for inspected objects and for the memory of findings, given the number of monitored `objects`.
   std::size_t max_inspected_objects(std::size_t objects) const { return spare(objects) / 2 / kBytesPerInspectedObject; }
   std::size_t max_detail_bytes(std::size_t objects) const { return spare(objects) / 2 / kDetailCopies; }
 

@@ -72,7 +72,8 @@ void Topology::on_result(const model::Exchange& exchange, bool valid) {
   const auto status = exchange.status;
   if (exchange.path == pulsar::tenants_path()) tenants_denied_ = status == 401 || status == 403;
   if (status == 404) {
-    // A sidecar reads no namespace lists, so this is how it finds the namespaces of add_implicit_namespaces().
+    // A sidecar does not list namespaces. HTTP 404 for the policies shows that the namespace does not exist, so the
+    // broker defaults apply.
     const auto route = pulsar::parse_path(exchange.path);
     if (route.endpoint == pulsar::Endpoint::kPolicies && is_v1_namespace(route.ns) && !lists(route.ns))
       ingest_policies(route.ns, {});
@@ -195,7 +196,7 @@ bool Topology::lists(const std::string& ns) const {
 void Topology::add_implicit_namespaces() {
   for (const auto& ns : active_namespaces_) {
     if (!is_v1_namespace(ns) || namespaces_.contains(ns) || lists(ns)) continue;
-    // "a/b" is either a namespace or the tenant and cluster of V1 namespaces, never both.
+    // If "a/b" is a namespace, "a/b/c" cannot be a real V1 namespace (tenant/cluster/namespace).
     const bool has_v2_parent = namespaces_.contains(ns.substr(0, ns.rfind('/')));
     if (has_v2_parent || namespaces_of_.contains(ns.substr(0, ns.find('/')))) ingest_policies(ns, {});
   }

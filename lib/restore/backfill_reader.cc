@@ -39,7 +39,7 @@ BackfillReader::BackfillReader(PrometheusHistoryClient& client, std::string sele
   if (selector_.starts_with('{') && selector_.ends_with('}')) selector_ = selector_.substr(1, selector_.size() - 2);
 }
 
-// A search that ends at detect.abandoned_after or sooner could not show that a subscription is abandoned.
+// Look back further than detect.abandoned_after. A shorter history cannot show that a subscription is abandoned.
 Duration BackfillReader::lookback() const { return std::max(client_.lookback(), 2 * thresholds_.abandoned_after); }
 
 boost::asio::awaitable<BackfillReader::Response> BackfillReader::read(std::shared_ptr<const model::Snapshot> snapshot,
@@ -61,7 +61,7 @@ boost::asio::awaitable<BackfillReader::Response> BackfillReader::read(std::share
     co_return response;
   }
   if (trend_attempts_left_ > 0) {
-    // Leave at least half of the time for idle times.
+    // The trend queries may use only half of the remaining time. The rest is for finding inactive subscriptions.
     const auto halfway = deadline - (deadline - std::chrono::steady_clock::now()) / 2;
     auto* trends = &response.backfill.trends.emplace();
     const auto done = co_await read_trends(snapshot.get(), halfway, trends);

@@ -16,7 +16,7 @@ inline constexpr const char* kBacklogMetric = "pulsar_subscription_back_log";
 inline constexpr const char* kFlowMetric = "pulsar_subscription_last_consumed_flow_timestamp";
 inline constexpr const char* kAdvanceMetric = "pulsar_subscription_last_mark_delete_advanced_timestamp";
 inline constexpr const char* kConsumersMetric = "pulsar_subscription_consumers_count";  // Pulsar 2.11 and later
-// The maximum over the connected consumers, and therefore 0 if there is none.
+// The latest time at which any connected consumer received a message. It is 0 if no consumer is connected.
 inline constexpr const char* kConsumedMetric = "pulsar_subscription_last_consumed_timestamp";
 inline constexpr const char* kPublishedMetric = "pulsar_throughput_in";
 

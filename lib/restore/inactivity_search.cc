@@ -15,7 +15,8 @@ constexpr Duration kWindowOverlap = std::chrono::minutes{10};
 constexpr std::int64_t kMaxWindows = 2000;  // Prometheus rejects a query with more than 11,000 steps
 constexpr std::size_t kMaxSubscriptionsPerQuery = 50;
 
-// Bounds the backlog of an unloaded topic's subscription by the entries that follow its stored position.
+// Estimates the backlog of a subscription on an unloaded topic by counting the entries after its stored position. Also
+// sets an upper bound if the size of a ledger is unknown.
 void set_stored_backlog(const model::Snapshot& snapshot, const model::TopicView& topic, const model::CursorView& cursor,
                         CurrentState& current) {
   constexpr std::int64_t kUnlimited = std::int64_t{1} << 53;
@@ -103,7 +104,8 @@ std::string InactivitySearch::matchers() const {
   return fmt::format("{},{},subscription=~{}", labels_.matchers, topic_matchers(topics), promql_any_of(names));
 }
 
-// Queries Trace::windows. resets() counts the decreases of the backlog.
+// Returns the query that summarizes each time window: 0 if it had activity, otherwise its number of samples. resets()
+// counts the decreases of the backlog.
 Query InactivitySearch::summary_query() const {
   const auto range = fmt::format("{{{}}}[{}]", matchers(), promql_duration(step_ + kWindowOverlap));
   auto promql = fmt::format(

@@ -26,13 +26,14 @@ struct IdleSubscription {
   CurrentState current;
 };
 
-// Returns the subscriptions that have a known position, no consumer, and no consumer activity that the broker dates
-// within `abandoned_after`. The largest backlog comes first.
+// Returns the subscriptions that may be abandoned: they have a known position and no consumer, and the broker reports
+// no consumer activity within `abandoned_after`. The largest backlog comes first.
 std::vector<IdleSubscription> idle_subscriptions(const model::Snapshot& snapshot, Duration abandoned_after);
 
 class InactivitySearch {
  public:
-  // Searches `lookback` before `now`, for as many of the first `subscriptions` as fit in one query.
+  // Searches the period `lookback` before `now`. Takes subscriptions from the start of `subscriptions` until the query
+  // is full; size() returns how many it took.
   InactivitySearch(ClusterLabels labels, std::span<const IdleSubscription> subscriptions, Duration lookback,
                    TimeMs now);
 
@@ -49,7 +50,7 @@ class InactivitySearch {
  private:
   struct Trace {
     InactivityTracer tracer;
-    // The number of samples by window end time. It is 0 for a window with activity, and absent without samples.
+    // Maps each window's end time to its number of samples, or to 0 if it had activity. Omits windows without samples.
     std::map<TimeMs, double> windows;
   };
 

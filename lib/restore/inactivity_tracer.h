@@ -1,6 +1,7 @@
 #pragma once
-// Follows one subscription's broker metrics backward in time, until its last activity or a gap that cannot be bridged.
-// docs/prometheus-history.md states the conditions. Performs no I/O. Not thread-safe.
+// Finds how long a subscription has been inactive by reading its broker metrics backward in time. The search ends at
+// the last activity, or at a gap in the samples that may hide activity. A gap is "bridged", that is, assumed to be
+// inactive, if the backlog was not empty and did not shrink across it. Performs no I/O. Not thread-safe.
 
 #include <cstdint>
 #include <optional>
@@ -28,8 +29,9 @@ class InactivityTracer {
 
   // The next two functions take overlapping time windows, newest first.
 
-  // Accepts a window without activity in which one series has `count` samples. Returns false, and changes nothing, if
-  // the window may contain a gap or a topic reload. Pass its samples to add_samples() in that case.
+  // Extends the inactive period over a window that had no activity, without reading its samples. `count` is the number
+  // of samples in the window. Returns false, and changes nothing, if the window may contain a gap or a topic reload.
+  // Pass its samples to add_samples() in that case.
   bool skip_quiet_window(TimeMs from, TimeMs to, double count);
   // Takes the samples of the subscription's backlog, consumer and timestamp metrics in one window. A metric has several
   // series if the topic moved between brokers or several Prometheus replicas scraped it.
@@ -56,16 +58,17 @@ class InactivityTracer {
   bool cross_gap(const Sample& before);
 
   CurrentState current_;
-  TimeMs since_ms_;                       // the samples cover the time from here to the present
-  double backlog_;                        // backlog at `since_ms_`; an upper bound after skip_quiet_window()
-  std::optional<TimeMs> bridged_gap_ms_;  // end of the newest bridged gap
-  TimeMs last_change_ms_ = 0;             // latest consumer, timestamp advance or backlog decrease
-  TimeMs connected_ms_ = 0;               // latest sample with a consumer
-  TimeMs flow_ms_ = 0;                    // latest request for messages by a consumer
-  std::int64_t scrape_ms_ = 0;            // scrape interval; 0 until it is known
+  TimeMs since_ms_;  // the samples cover the time from here to the present
+  double backlog_;   // backlog at `since_ms_`; an upper bound after skip_quiet_window()
+  // End of the newest gap in the samples during which the subscription is assumed to have been inactive.
+  std::optional<TimeMs> bridged_gap_ms_;
+  TimeMs last_change_ms_ = 0;   // latest time with any sign of activity
+  TimeMs connected_ms_ = 0;     // latest sample with a consumer
+  TimeMs flow_ms_ = 0;          // latest request for messages by a consumer
+  std::int64_t scrape_ms_ = 0;  // scrape interval; 0 until it is known
   std::set<TimeMs> reloads_;
   bool has_samples_ = false;
-  bool blocked_ = false;  // a gap could not be bridged
+  bool blocked_ = false;  // true if the search stopped because older samples cannot prove inactivity
 };
 
 }  // namespace tidemark::restore

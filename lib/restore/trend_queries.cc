@@ -97,7 +97,7 @@ TrendQuery disk_query(const ClusterLabels& labels, const model::Snapshot& snapsh
         add_disk(*series, snapshot.clock_offset, trends.disks[bookie.name]);
     }
     if (!trends.disks.empty() || std::ranges::any_of(snapshot.bookies, &model::BookieView::reachable)) return;
-    // Without usable bookie addresses, only a label with the cluster's name shows that a bookie belongs to it.
+    // No bookie could be matched by address. Use the series whose `cluster` label has this cluster's name instead.
     for (const auto& series : result) {
       if (series.label("cluster") != labels.name || target_namespace_of(series) != labels.target_namespace) continue;
       const auto name = pod_of(series).empty() ? series.label("instance") : pod_of(series);
@@ -138,8 +138,8 @@ void add_storage_queries(const ClusterLabels& labels, const model::Snapshot& sna
   add_size(stored, &TrendBackfill::stored);
   add_size(fmt::format("{0} < {1} or {1}", stored, per_topic(labels, "pulsar_storage_backlog_size")),
            &TrendBackfill::backlog);
-  // The publish rate enables disk_growth_flat_traffic. It follows the sizes, so that a timeout cannot produce a finding
-  // with the wrong cause.
+  // Query the publish rate after the sizes. disk_growth_flat_traffic needs the rate to report a finding, and the sizes
+  // to name its cause. In this order, a timeout cannot produce a finding with the wrong cause.
   add_rate(kPublishedMetric, &TrendBackfill::published);
   add_rate("pulsar_throughput_out", &TrendBackfill::dispatched);
 }
@@ -175,7 +175,7 @@ void add_count_queries(const ClusterLabels& labels, const model::Snapshot& snaps
                        Duration window, std::vector<TrendQuery>& queries) {
   using history::CountBackfill;
   const auto add = [&](const std::string& by, const std::string& consumers, CountBackfill TrendBackfill::* level) {
-    // The connected count comes first, because it can explain a growing idle count.
+    // Query the connected subscriptions first, because their number can explain a growing number of idle ones.
     for (const auto member : {&CountBackfill::connected, &CountBackfill::idle}) {
       const auto ingest = [=, offset = snapshot.clock_offset](const QueryResult& result, TrendBackfill& trends) {
         for (const auto& series : result) {

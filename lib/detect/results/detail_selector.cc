@@ -9,7 +9,7 @@
 namespace tidemark::detect {
 namespace {
 
-// Estimates of the memory for one object with its strings and evidence, and for its share of building the metrics.
+// Estimated memory per object, including its strings, its evidence and the metrics that are built from it.
 constexpr std::size_t kBytesPerVerdict = sizeof(model::CursorVerdict) + 250;
 constexpr std::size_t kBytesPerFinding = sizeof(model::Finding) + 1300;
 
@@ -47,7 +47,7 @@ void DetailSelector::offer(std::shared_ptr<const model::TopicView> topic, const 
   details.reclaimable_bytes = pinned.reclaimable_bytes.value_or(0);
   details.pinned_bytes = pinned.pinned_bytes.value_or(topic->backlog_bytes.value_or(0));
   details.topic = std::move(topic);
-  // A topic that cannot fit must not displace the others first.
+  // Reject a topic that exceeds the whole budget before it can evict other topics.
   if (details.memory_bytes > max_bytes_) {
     omit(details);
     return kept_.pop_back();
@@ -84,7 +84,8 @@ std::vector<model::TopicRow*> DetailSelector::partitions_of(const Details& detai
   return partitions;
 }
 
-// Applies the budget again, now including the verdicts of the other partitions. Returns the total number of verdicts.
+// Marks the partitions whose verdicts must be unpacked for the selected topics. Drops the topics that no longer fit in
+// the budget with those verdicts. Returns the total number of verdicts.
 std::size_t DetailSelector::mark_expanded_rows() {
   std::ranges::sort(kept_, ranks_higher);
   std::size_t bytes = 0;

@@ -32,7 +32,7 @@ RowReuse::RowReuse(const model::Snapshot& snapshot, PreviousPoll previous, const
   if (previous.snapshot == nullptr) return;
   const auto& before = *previous.snapshot;
   remaining_rows_ = previous.evaluation->rows;
-  // After a longer time, the history records a monitoring gap or a pause in the cursor's activity.
+  // Reuse rows only after a short interval. After a longer one, every topic's history must record the gap.
   const Duration elapsed{snapshot.at_ms - before.at_ms};
   const bool continuous = elapsed.count() > 0 && elapsed <= std::min(2 * snapshot.interval, options.rhythm_merge);
   same_cluster_ = continuous && snapshot.interval == before.interval && snapshot.version == before.version &&

@@ -33,10 +33,12 @@ class RowReuse {
   // Returns the topic's row in the previous poll, or nullptr. Topics must be passed in ascending order.
   const model::TopicRow* previous_row(std::string_view topic);
 
-  // True if the inputs that the topic shares with other topics are the same as in the previous poll.
+  // True if no poll was missed, and neither the broker settings nor any policy in the topic's namespace has changed
+  // since the previous poll.
   bool has_same_context(std::string_view topic) const;
 
-  // Returns the time until which a topic without findings keeps its result if its inputs do not change, or 0.
+  // Returns the time until which a healthy topic's row can be reused if its inputs do not change. Returns 0 if the
+  // topic must be evaluated again in the next poll.
   TimeMs valid_until(const model::TopicView& topic, std::span<const model::CursorVerdict> verdicts,
                      const history::Topic& history) const;
 

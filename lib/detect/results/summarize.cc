@@ -94,7 +94,7 @@ class NamespaceAdder {
  private:
   struct PartitionedTopic {
     std::string_view prefix;  // the name of a partition without its number
-    bool expanded = false;    // the same for all partitions
+    bool expanded = false;    // TopicRow::expanded, which all partitions of a topic share
     std::map<std::string_view, model::CursorSummary> subscriptions;
   };
 

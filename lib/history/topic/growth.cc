@@ -42,9 +42,9 @@ void Growth::skip_interval(const Sample& now) {
   risen_ms_ += now.at - newest_.at;
 }
 
-// Measures storage growth against published bytes. The measurement restarts when storage shrinks or when publishing
-// explains the growth for a whole `window`. A possible topic reload also restarts it, unless excess growth is already
-// being reported.
+// Compares storage growth with published bytes. The comparison starts again if storage shrinks, or if publishing
+// explains the growth for a whole `window`. It also starts again if the topic may have been reloaded, unless excess
+// growth is already being reported.
 void Growth::observe(const model::TopicView& topic, Duration window, Duration max_gap) {
   const auto at = std::max(topic.broker_stats_at_ms, topic.stats_at_ms);
   if (!topic.total_bytes || !topic.bytes_in || at <= newest_.at) return;

@@ -25,7 +25,7 @@ class Growth {
   // Returns nullopt until that has lasted for `window`.
   std::optional<Unexplained> unexplained(Duration window) const;
 
-  // Returns the time until which observe() only advances the latest sample, provided that the stats stay the same.
+  // Returns the time until which unchanged stats cannot change the result, or 0 if the next poll can change it.
   TimeMs steady_until(Duration window) const { return risen_ms_ == newest_.at ? 0 : first_.at + window.count(); }
 
   bool operator==(const Growth&) const = default;

@@ -27,8 +27,8 @@ class TopicHistory {
   // Last time the producer count was read or the topic was confirmed unloaded; 0 if never.
   TimeMs monitored_ms() const { return producers_ms_; }
 
-  // Returns when a ledger without a reported close time was first seen closed, or nullopt if the rollover was not
-  // observed.
+  // Returns the time at which Tidemark first saw the ledger closed, or nullopt if it missed the rollover. Used for
+  // brokers that do not report close times.
   std::optional<TimeMs> closed_ms(std::int64_t ledger) const;
 
   // The topic's reload count and published-message counter, as last observed.
@@ -53,7 +53,7 @@ class TopicHistory {
   // had, such subscriptions.
   std::optional<ReclaimTracker> reclaim;
 
-  // Recent samples of the ID of the oldest ledger that any durable cursor needs. Updated during rule evaluation.
+  // The ID of the oldest ledger that a durable cursor needs, over recent polls. Updated during rule evaluation.
   SampleWindow bound;
   std::vector<LastFinding> last_findings;  // findings of topic-level rules
   TimeMs seen_ms = 0;                      // last poll that included the topic

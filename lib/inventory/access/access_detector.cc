@@ -19,13 +19,14 @@ void AccessDetector::on_broker_stats(int status, bool connect_failed) {
 
 void AccessDetector::decide(TimeMs now, bool succeeded, bool all_empty) {
   const auto results = std::exchange(results_, Results{});
-  // Sidecars divide topics by broker, which needs broker stats.
+  // Sidecar modes always use direct access, because only broker stats show which broker owns a topic.
   if (results.requests == 0 || options_.scope.mode != model::DeploymentMode::kCluster) return;
   // A single broker is always contacted through the configured URL, so its own address is never tested.
   const auto& brokers = topology_.brokers();
   const bool advertised = brokers.size() > 1;
   if (succeeded) {
-    // A restart also resets all idle times, so per-topic requests are worthwhile only with history from Prometheus.
+    // Brokers report empty stats just after a restart. The restart has also reset their activity timestamps, so reading
+    // topics one by one is useful only if Prometheus has the history.
     const bool restarted = all_empty && options_.single_scan && options_.has_prometheus;
     mode_ = restarted ? AccessMode::kRestarted : AccessMode::kDirect;
     was_permitted_ = true;
@@ -34,7 +35,8 @@ void AccessDetector::decide(TimeMs now, bool succeeded, bool all_empty) {
     return;
   }
   if (!topology_.has_namespace_list()) return;
-  // A role that lists all brokers and tenants is meant to be a super-user, so its denial is reported as an error.
+  // Fall back to tenant-admin mode only if the role cannot list brokers or the user named a tenant. Any other role is
+  // expected to be a super-user, so a denial is reported as an error.
   const bool limited_role = !topology_.has_broker_list() || !options_.filter.tenant_name().empty();
   const bool url_is_broker = std::ranges::count(brokers, options_.seed) > 0;
   if (results.denied == results.requests && limited_role && !was_permitted_) mode_ = AccessMode::kTenantAdmin;

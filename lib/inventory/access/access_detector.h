@@ -17,8 +17,8 @@ enum class AccessMode {
 // Returns "direct", "proxy", "tenant-admin" or "restarted".
 const char* name_of(AccessMode mode);
 
-// Selects the access mode from the results of broker stats requests. Per-topic requests are expensive, so a failure
-// of something that has worked before counts as an outage and does not change the mode.
+// Selects the access mode from the results of broker stats requests. Once broker stats have been read, later failures
+// count as an outage and do not change the mode, because per-topic requests are expensive.
 class AccessDetector {
  public:
   // Both arguments must outlive the detector.

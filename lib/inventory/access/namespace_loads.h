@@ -35,18 +35,19 @@ class NamespaceLoads {
   // Whether no topic of the namespace is loaded. In `per_topic` mode, this is inferred from events_topic().
   bool is_unloaded(const std::string& ns, bool per_topic) const;
 
-  // The partitions of __change_events that have not been preloaded in this poll.
+  // The partitions of __change_events whose internalStats have not been requested in this poll.
   std::vector<std::string> pending_preloads(const std::string& ns) const;
-  // Records the result of a preload request. Returns true, once per load, if the topic was loaded after `sent_ms` on
-  // the broker's clock.
+  // Records the internalStats response of __change_events. Returns true if the request loaded that topic. `sent_ms` is
+  // when the request was sent, on the broker's clock.
   bool on_preload(const model::Exchange& exchange, TimeMs sent_ms);
-  // Whether a preload request of this poll did not reach a broker that could acquire the bundle.
+  // Whether an internalStats request for __change_events failed in this poll, so that its bundle may still have no
+  // owner.
   bool preload_failed(const std::string& ns) const { return find(ns).preload_failed_ms == now_; }
 
  private:
   struct Preload {
     TimeMs poll_ms = 0;
-    TimeMs ledger_created_ms = 0;  // a load creates a ledger
+    TimeMs ledger_created_ms = 0;  // creation time of the last ledger, which changes whenever the topic is loaded
   };
   struct Namespace {
     std::map<std::string, Preload> events;  // __change_events or its partitions

@@ -119,8 +119,8 @@ void PolicyRequests::queue_after(const pulsar::Route& route, const std::string& 
     state_.topic_policies.expect_retention(topic);
     queue(Endpoint::kTopicRetention, requested_[topic].retention_ms);
   }
-  // Telling expiry from consumption takes several polls, so a one-time scan needs the TTL only if there is a sign of
-  // one.
+  // The TTL is used to distinguish expired from consumed messages, which takes several polls. A one-time scan therefore
+  // requests it only if the topic has expired or delayed messages.
   if (inherits_ttl || (loaded && (!state_.options.single_scan || has_expired_or_delayed_messages(entry))))
     queue(Endpoint::kTopicTtl, requested_[topic].ttl_ms);
 }

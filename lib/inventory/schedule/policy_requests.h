@@ -23,7 +23,7 @@ class PolicyRequests {
   // Queues the requests for the topic of a stats or internal-info response that `broker` has just sent.
   void queue_after(const pulsar::Route& route, const std::string& broker);
 
-  // Removes and returns the requests that follow an inspection through `broker`.
+  // Removes and returns the queued policy requests that must be sent to `broker`.
   std::vector<Request> take_for(const std::string& broker);
   // Removes and returns the next request whose owning broker is unknown.
   std::optional<Request> take_for_any_broker();
@@ -36,7 +36,8 @@ class PolicyRequests {
   };
 
   bool is_recent(TimeMs at) const { return at != 0 && state_.now - at < state_.options.topology_interval.count(); }
-  // Whether the topic can have policies that can be read safely. Forgets its policies if it provably has none.
+  // Whether the topic may have topic-level policies, and requesting them will not load other topics. Discards the
+  // cached policies if the topic cannot have any.
   bool should_request(const model::TopicName& name, bool loaded);
 
   ClusterState& state_;

@@ -151,7 +151,7 @@ std::vector<Request> RequestScheduler::next_inspection(const std::string& broker
   return inspection_of(entry, broker);
 }
 
-// Returns every request that the next topic may need. should_send() drops the unnecessary ones.
+// Returns all requests for the next topic in the rotation. should_send() later drops the unnecessary ones.
 std::vector<Request> RequestScheduler::next_in_sweep() {
   const auto topic = sweep_.next();
   if (!topic) return {};
@@ -190,7 +190,7 @@ std::vector<Request> RequestScheduler::preloads_before(const Request& request) c
   if (version && version->major < 4) return {};
   const auto route = pulsar::parse_path(request.path);
   const auto& loads = state_.namespace_loads;
-  // Without broker stats, the namespaces of a crashed broker look loaded, so every namespace is preloaded.
+  // Without broker stats, the topics of a crashed broker look loaded. Treat every namespace as possibly unloaded.
   const bool may_be_unloaded = state_.access.is_per_topic() || loads.is_unloaded(route.ns, /*per_topic=*/false);
   if (!may_be_unloaded || route.topic == loads.events_topic(route.ns)) return {};
   std::vector<Request> requests;

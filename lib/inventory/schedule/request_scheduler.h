@@ -34,8 +34,8 @@ class RequestScheduler {
   void rebuild_queues();
   // Queues the requests that the ledger scan is waiting for.
   void queue_ledger_references();
-  // Queues the topic policy requests that a per-topic response from `broker` calls for. next_inspection() and
-  // next_metadata_request() return them ahead of other requests.
+  // Queues requests for a topic's retention and TTL, if needed, after `broker` has sent a response about that topic.
+  // next_inspection() and next_metadata_request() return them ahead of other requests.
   void queue_policies(const pulsar::Route& route, const std::string& broker) { policies_.queue_after(route, broker); }
 
   // The internalStats and stats requests for the broker's next topic, to be sent in that order. Empty if no topic is
@@ -48,7 +48,8 @@ class RequestScheduler {
   // Call just before sending a request from these queues. Returns false if earlier responses show that the request is
   // unnecessary or would load a topic.
   bool should_send(const Request& request) const;
-  // The requests that must complete first so that `request` does not load a bundle of topics; see NamespaceLoads.
+  // Returns the __change_events requests to complete before sending `request`. Without them, Pulsar 4 would load a
+  // whole bundle of topics; see NamespaceLoads.
   std::vector<Request> preloads_before(const Request& request) const;
 
   std::size_t inspection_queue_length() const;

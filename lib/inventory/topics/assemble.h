@@ -20,7 +20,7 @@ struct AssembleContext {
   // Whether broker stats are available. Without them, only per-topic responses show whether a topic is loaded.
   bool has_broker_stats = false;
   model::CursorNames cursor_names = {};
-  // Set in the per-topic access modes: how long a stats response shows that its topic is loaded.
+  // How long a topic counts as loaded after a successful stats request. Set only in the per-topic access modes.
   std::optional<Duration> per_topic_max_age = {};
 };
 

@@ -172,7 +172,8 @@ std::optional<TimeMs> TopicCache::listed_ms(const std::string& ns) const {
   return found == listed_ms_.end() ? std::nullopt : std::optional(found->second);
 }
 
-// A loaded topic can be rejected from both the broker stats and the topic list. A sum would count it twice.
+// Returns the larger of two counts, not their sum, because a rejected topic can be in both the broker stats and the
+// topic list.
 std::int64_t TopicCache::rejected_in(const std::string& ns) const {
   const auto found = rejected_.find(ns);
   return found == rejected_.end() ? 0 : std::max(found->second.in_broker_stats, found->second.in_last_list);

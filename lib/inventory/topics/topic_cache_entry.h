@@ -49,7 +49,7 @@ struct Schedule {
   bool forced = false;  // a change in the topic calls for a new request, regardless of `interval`
 };
 
-// A backlog size of a subscription with consumers, and the time since which the backlog has not been smaller.
+// A low point of a connected subscription's backlog: the backlog has not been below this size since the given time.
 struct BacklogFloor {
   TimeMs since_ms = 0;
   std::int64_t backlog = 0;
@@ -86,11 +86,11 @@ struct TopicCacheEntry {
   bool changed = true;  // something other than the time of the broker stats has changed since the last snapshot
   bool inspection_deferred = false;   // the topic is not inspected, because larger backlogs use up memory.max_bytes
   bool has_delayed_messages = false;  // some subscription had delayed messages in the latest stats
-  bool may_need_protection = false;   // some response had evidence for model::ProtectionMarks
+  bool may_need_protection = false;   // a response suggests that cleanup must skip the topic
 
   // Values derived from the latest broker stats, so that scheduling need not unpack them.
   InspectionReason broker_stats_reason = InspectionReason::kUnconsumedBacklog;
-  std::uint64_t fingerprint = 0;          // see pulsar::BrokerStatsTopic
+  std::uint64_t fingerprint = 0;          // hash of the topic's JSON
   std::int64_t backlog_bytes = 0;         // never negative
   model::OptionalInt64 backlog_since_ms;  // the earliest time in `backlog_floors`
 
@@ -124,22 +124,24 @@ struct TopicCacheEntry {
   model::Packed<RestoredTopic> restored;
   TimeMs requested_ms = 0;                 // when the latest pair of internalStats and stats requests began
   model::OptionalInt64 triggered_load_ms;  // broker time of the last topic load that Tidemark caused
-  // Used to detect backlogs that do not drain. Has the order of the subscriptions in `broker_stats`, or is empty.
+  // The low point of each subscription's backlog, to detect backlogs that do not shrink. Either empty or in the same
+  // order as the subscriptions in `broker_stats`.
   model::Packed<std::vector<BacklogFloor>> backlog_floors;
   TimeMs backlog_age_read_ms = 0;  // when the age of the oldest backlog message was last read
 
   model::Packed<std::string> parent_shadow_source;  // source topic if this is a partition of a shadow topic
 
-  // A broker can keep reporting a topic for one stats period after losing it. Returns true if `broker` is the previous
-  // owner, and the current owner has reported the topic at or after `before`.
+  // Returns true if a report of this topic from `broker` may be outdated. That is the case if the topic has moved away
+  // from `broker`, and its new owner has reported it since the time `before`. A broker can keep reporting a topic for
+  // one stats period after the move.
   bool may_be_stale_owner(const std::string& broker, TimeMs before) const {
     return !previous_owner.empty() && broker == previous_owner && broker_stats.at_ms >= before;
   }
 
   bool is_candidate() const { return schedule.reason != InspectionReason::kNone; }
-  // Whether the topic's metadata is gone, that is, internal-info reported "not found" in two polls. A metadata store
-  // outage gives the same response. The last successful store read, `metadata_read_ms`, must therefore not precede the
-  // first "not found".
+  // Whether the topic's metadata has been deleted, that is, internal-info returned "not found" in two polls. A metadata
+  // store outage causes the same response, so the store must also have been readable since the first of them.
+  // `metadata_read_ms` is the last poll in which it was readable.
   bool lacks_metadata(TimeMs metadata_read_ms) const {
     return not_found_ms > not_found_since_ms && not_found_since_ms != 0 && metadata_read_ms >= not_found_since_ms;
   }
@@ -160,8 +162,8 @@ struct TopicCacheEntry {
   void ingest_info(pulsar::InternalInfo response, TimeMs at);
 
  private:
-  // Increments the reload counter `epoch` for a topic load between `before` and `at`, unless another response already
-  // revealed a load in that period.
+  // Records that the topic was loaded between `before` and `at`, by incrementing `epoch`. Does nothing if a load in
+  // that period has already been counted.
   void count_load(TimeMs before, TimeMs at);
   void update_backlog_floors(const pulsar::BrokerStatsTopic* before, const pulsar::BrokerStatsTopic& now, TimeMs at);
 

@@ -26,8 +26,8 @@ std::optional<TimeMs> last_load_ms(const TopicCacheEntry& entry) {
   return oldest;
 }
 
-// Like last_load_ms() without broker stats. Empty unless the topic has opened a ledger since its internal-info was
-// read.
+// Estimates the time of the last topic load when broker stats are unavailable. Returns nullopt unless the topic has
+// opened a ledger since its internal-info was read.
 std::optional<TimeMs> load_after_info_ms(const TopicCacheEntry& entry) {
   if (!entry.info.response) return std::nullopt;
   const auto info = entry.info.response.unpack();
@@ -66,7 +66,8 @@ bool TopicIngester::is_after_gap(const TopicCacheEntry& entry) const {
 bool TopicIngester::ingest_unchanged(const std::string& broker, std::string_view topic, std::uint64_t fingerprint) {
   auto* entry = state_.topics.find(topic);
   if (entry == nullptr || entry->fingerprint != fingerprint || entry->owner != broker) return false;
-  // Leave the rare cases to ingest_summary(). An internal-info response can change the topic's reserved capacity.
+  // Decode the topic in rare cases: it is too large for the cache, an internal-info response may have changed its
+  // subscription count, or monitoring was interrupted.
   if (entry->oversized || entry->info.at_ms >= entry->broker_stats.at_ms || is_after_gap(*entry)) return false;
   state_.brokers.count_topic(broker);
   state_.namespace_loads.on_loaded(topic);
@@ -166,7 +167,7 @@ Result<void> TopicIngester::ingest_info(TopicCacheEntry* entry, const model::Exc
 
 void TopicIngester::update_load_hint(TopicCacheEntry& entry, const pulsar::InternalInfo& info) {
   using pulsar::LoadHint;
-  // __change_events is read out of turn, so it does not show the progress of a sweep.
+  // __change_events is read ahead of the rotation, so it does not count toward the time to read all topics.
   if (!entry.system) state_.sweep_timer.on_topic_read(state_.now, state_.previous_poll_ms, entry.info.at_ms);
   entry.load_hint = pulsar::infer_load_state(info);
   // A property update can make a loaded topic look unloaded. Keep reading the stats of a topic that had consumers, at

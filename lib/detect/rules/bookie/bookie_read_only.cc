@@ -8,7 +8,7 @@
 namespace tidemark::detect::rules::bookie_read_only {
 namespace {
 
-// A full directory stays unwritable below the limit until usage falls to diskUsageLwmThreshold.
+// Once a directory is full, it stays unwritable until its usage falls to diskUsageLwmThreshold.
 bool is_index_full(const model::BookieView& bookie) {
   return bookie.writable_index_dirs == 0 || index_usage_of(bookie).value_or(0) >= usage_limit_of(bookie);
 }

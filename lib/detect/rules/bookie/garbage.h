@@ -1,7 +1,7 @@
 #pragma once
 // Estimates the garbage (deleted ledger data) in bookie entry logs for `reclaim_pending` and `reclaim_stuck`.
-// BookKeeper before 4.18 does not export the entry log size, so live bytes are assumed to stay on disk until the
-// reclaim counter rises or disk usage drops.
+// BookKeeper before 4.18 reports only the size of live data. When that size drops, the difference counts as garbage
+// until the bookie reports reclaimed space or its disk usage drops.
 
 #include <optional>
 #include <string_view>

@@ -49,7 +49,7 @@ std::optional<Cause> cause_of(const model::Snapshot& snapshot, const Survivor& s
   if (survivor.cursor.replicated) return Cause{"replicated"};
   if (survivor.topic.loaded == model::Loaded::kNo) return Cause{"unloaded"};
   if (!model::load_restarts_expiration(snapshot.version)) return std::nullopt;
-  // A topic reload restarts the expiration timer. Rule it out as the cause if the restarted timer has also run out.
+  // A topic reload restarts the expiration timer. If even the restarted timer has run out, a reload is not the cause.
   const auto& started = survivor.topic.epoch_started_ms;
   if (started && snapshot.at_ms - *started > survivor.allowed.count()) return std::nullopt;
   const auto loads = loads_since(survivor, topic_history);

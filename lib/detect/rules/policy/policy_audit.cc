@@ -50,9 +50,9 @@ void audit_retention(const Audit& audit) {
   }
 }
 
-// Reports a namespace without TTL, backlog quota or subscription expiration. Unknown expiration counts as disabled.
-// A `policies_only` audit has no backlogs to look at, so it also reports a namespace that sets no limit itself while
-// the default quota is unknown.
+// Reports a namespace whose backlog can grow without limit, because it has no TTL, backlog quota or subscription
+// expiration. An unknown expiration time counts as disabled. `policies_only` means that the cluster has no topics; in
+// that case, an unknown default quota is reported too.
 void audit_bounds(const Audit& audit, bool policies_only) {
   const auto ttl = model::ttl_seconds_of(audit.ns, audit.broker);
   const auto quota = model::quota_of(audit.ns, audit.broker);
@@ -102,7 +102,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
   for (const auto& [name, ns] : c.snapshot.namespaces) {
     if (ns.evaluated_elsewhere > 0) used.insert(name);
   }
-  // Empty namespaces are noise next to used ones. Without any topic, the policies are all there is to check.
+  // Skip namespaces without topics, unless the whole cluster has no topics.
   const bool audit_all = used.empty() && c.snapshot.scope == model::MonitoringScope{};
   for (const auto& [name, ns] : c.snapshot.namespaces) {
     if (!ns.policies_known || ns.deleted || !(audit_all || used.contains(name))) continue;

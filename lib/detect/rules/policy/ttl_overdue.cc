@@ -13,8 +13,8 @@
 namespace tidemark::detect::rules::ttl_overdue {
 namespace {
 
-// Returns the last time at which the subscription's expired-message counter had been unchanged for a full message
-// expiry check interval, or nullopt if unknown. This is when the counter was read; messages may have expired since.
+// Returns the latest time at which the broker had expired none of the subscription's messages for a whole expiry check
+// interval. Returns nullopt if that is unknown. Messages may have expired since then.
 std::optional<TimeMs> nothing_expired_until(const CursorContext& c) {
   const auto& expiry = c.history.expiry;
   if (c.topic.loaded == model::Loaded::kNo || !expiry || expiry->at_ms() == 0) return std::nullopt;
