@@ -101,6 +101,8 @@ def require_defaults(schema, defaults):
 def values_schema():
     secret_key = record(name=NAME, key=matching(r"[\w.-]+"))
     credential = {**secret_key, "required": ["name", "key"]}
+    selector = fields("matchExpressions matchLabels")  # Helm 3 drops a misspelled field, and an empty selector matches everything.
+    peer = record(ipBlock=fields("cidr except"), namespaceSelector=selector, podSelector=selector)
     resources = record(cpu=CORES, memory=BYTES, **{"ephemeral-storage": BYTES})
     security = "appArmorProfile runAsGroup runAsNonRoot runAsUser seLinuxOptions seccompProfile"
     return {"$schema": "http://json-schema.org/draft-07/schema#", "$comment": NOTICE, **record(
@@ -122,8 +124,8 @@ def values_schema():
                           tlsConfig=fields("ca cert insecureSkipVerify keySecret serverName")),
         rules=record(enabled=BOOLEAN, runbookBaseUrl=URL),
         dashboards=record(enabled=BOOLEAN, labels=STRING_MAP, annotations=STRING_MAP),
-        networkPolicy=record(enabled=BOOLEAN, ingressFrom={**array(fields("ipBlock namespaceSelector podSelector")), "minItems": 1},
-                             egress=array(fields("ports to"))),
+        networkPolicy=record(enabled=BOOLEAN, ingressFrom={**array(peer), "minItems": 1},
+                             egress=array(record(ports=array(fields("endPort port protocol")), to=array(peer)))),
         resources=record(requests=resources, limits=resources),
         podSecurityContext=fields(f"{security} fsGroup fsGroupChangePolicy supplementalGroups sysctls"),
         securityContext=fields(f"{security} allowPrivilegeEscalation capabilities privileged readOnlyRootFilesystem"),

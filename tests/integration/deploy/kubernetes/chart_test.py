@@ -113,7 +113,8 @@ def test_only_sidecar_mode_sets_the_role_label(mode, expected):
     ("config.restore.prometheus_url=http://prometheus:99999", "config.restore.prometheus_url"),
     ("config.owners[0].pattern=a,config.owners[0].owner=", "config.owners.0.owner"),
     ("config.silences[0].pattern=a,config.silences[0].reason=two\nlines", "config.silences.0.reason"),
-    # Without their values, these two would allow every peer and scrape every pod.
+    # These three would allow every peer or scrape every pod.
+    ("networkPolicy.ingressFrom[0].podSelector.matchLabel.app=prometheus", "matchLabel"),
     ("networkPolicy.enabled=true,networkPolicy.ingressFrom=null", "missing property 'ingressFrom'"),
     ("mode=sidecar-companion,sidecar.podLabels=null", "missing property 'podLabels'"),
     ("pulsar.tokenSecret=null", "missing property 'tokenSecret'"),

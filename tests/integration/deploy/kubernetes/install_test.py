@@ -125,3 +125,14 @@ def test_install_fails_and_names_the_invalid_value(cluster, setting, name):
     result = cluster.helm("install", "--generate-name", CHART, *REQUIRED, "--set", setting, check=False)
     assert result.returncode != 0
     assert name in result.stderr.partition("INSTALLATION FAILED")[2].replace("/", "."), result.stderr
+
+
+@pytest.mark.parametrize("setting, value", [
+    ("podSecurityContext.runAsUser=nobody", "runAsUser"),
+    ("tolerations[0].operator=Exists,tolerations[0].effect=Noschedule", "Noschedule"),
+    ("podLabels.team=two words", "two words"),
+    ("extraVolumeMounts[0].name=undefined,extraVolumeMounts[0].mountPath=/extra", "undefined"),
+])
+def test_install_fails_for_a_pod_field_that_only_the_api_server_checks(namespace, setting, value):
+    result = namespace.helm("install", *RELEASE, "--set", setting, check=False)
+    assert value in result.stderr.partition("INSTALLATION FAILED")[2], result.stderr
