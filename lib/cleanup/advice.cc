@@ -16,7 +16,8 @@ namespace {
 
 struct NamespaceUsage {
   Duration longest_pause{0};  // longest inactivity after which a consumer returned
-  std::string kept;           // describes one subscription that must not expire
+  // One silenced or skipped subscription that must not expire, as "topic [subscription]". Empty if there is none.
+  std::string kept;
 };
 
 // Returns the larger of `minimum` and 1.5 times the longest pause, rounded up to whole days.
@@ -38,7 +39,8 @@ std::vector<std::string> expiration_advice(const Plan& plan, const model::Snapsh
                                            const model::Evaluation& evaluation, Duration minimum) {
   std::map<std::string_view, NamespaceUsage> usage;
   for (const auto& removal : plan.removals) usage.try_emplace(report::location_of(removal.topic).ns);
-  // The namespace of a topic with a slash in its name has three parts. It usually does not exist, and has no policies.
+  // Give no advice for three-part namespaces. Pulsar parses "persistent://a/b/c/d" as a V1 topic in the namespace
+  // "a/b/c". That namespace usually does not exist, so an expiration time cannot be set on it.
   std::erase_if(usage, [](const auto& entry) { return std::ranges::count(entry.first, '/') > 1; });
   if (usage.empty()) return {};
   for (const auto& pause : evaluation.pauses) {

@@ -39,7 +39,9 @@ Query labels_query(const ClusterLabels& candidate, Duration window, TimeMs now) 
 }
 
 Result<ClusterLabels> complete_labels(ClusterLabels candidate, const QueryResult& result) {
-  std::map<std::string, std::set<std::string>> targets;  // values by label
+  // The distinct values of each label that identifies a Pulsar installation, keyed by label name. A label with more
+  // than one value means that the query matched several installations.
+  std::map<std::string, std::set<std::string>> targets;
   for (const auto& series : result) {
     candidate.metrics.insert(series.label("__name__"));
     if (is_pulsar_namespace(series.label("exported_namespace"))) candidate.namespace_label = "exported_namespace";

@@ -16,7 +16,9 @@ struct TemporaryGrowth {
   double share = 0;  // fraction of the total growth of all namespaces
   // Name of the growing namespace. The cluster snapshot owns the string.
   std::string_view ns;
-  bool acknowledged = true;  // true if retention ends the growth, false if the TTL does
+  // True if the growing data is acknowledged messages, which are deleted after the retention time. False for all other
+  // data, such as backlog, which is assumed to be deleted after the message TTL or retention time, whichever is longer.
+  bool acknowledged = true;
 };
 
 // Returns the storage growth since `from` that will stop once data reaches its retention time or TTL, sorted by end
