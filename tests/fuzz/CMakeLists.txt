@@ -1,4 +1,5 @@
-# Every target has a test that replays its corpus. With TIDEMARK_FUZZ (clang only) it is also built for libFuzzer:
+# Every target has a test that replays its corpus. With TIDEMARK_FUZZ (clang-19 and libclang-rt-19-dev) it is
+# also built for libFuzzer:
 #   cmake --preset fuzz && cmake --build --preset fuzz --target fuzz_splitter
 #   build/fuzz/bin/fuzz_splitter -max_total_time=300 tests/fuzz/corpus/splitter
 function(fuzz_target name)
@@ -18,7 +19,10 @@ endif()
 
 fuzz_target(splitter DEPS formats)
 fuzz_target(broker_stats DEPS pulsar)
-fuzz_target(internal_stats DEPS pulsar)
+fuzz_target(responses DEPS bookie pulsar restore)
 fuzz_target(metrics_text DEPS bookie)
 fuzz_target(paths DEPS pulsar)
 fuzz_target(plan_file DEPS cleanup)
+fuzz_target(recording DEPS recording)
+fuzz_target(configuration DEPS http settings)
+fuzz_target(state_file DEPS storage)
