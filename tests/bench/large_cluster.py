@@ -35,10 +35,21 @@ def noise(number, salt):
     return zlib.crc32(b"%d %d" % (number, salt)) * 2654435761 % 2**32
 
 
-class LargeCluster:
-    """Topics are numbered from 0, the loaded ones first. `changing` and `abandoned` are shares of the loaded topics."""
+def endless_whitespace():
+    while True:
+        yield b" "
+        time.sleep(1)
 
-    def __init__(self, loaded, unloaded, changing, abandoned):
+
+class LargeCluster:
+    """Topics are numbered from 0, the loaded ones first. `changing` and `abandoned` are shares of the loaded topics.
+
+    An abandoned topic has one abandoned subscription, or only abandoned ones if `whole_topics` is set. After `polls` polls, the brokers
+    keep the daemon waiting.
+    """
+
+    def __init__(self, loaded, unloaded, changing, abandoned, whole_topics, polls):
+        self.whole_topics, self.polls = whole_topics, polls
         self.loaded, self.total, self.changing, self.abandoned = loaded, loaded + unloaded, changing, abandoned
         self.connect_times = [iso(time.time() - 600 - 97.3 * i) for i in range(1000)]
         self.namespaces = [f"team-{n // 25}/{WORDS[n % len(WORDS)]}-{n}" for n in range(-(-self.total // PER_NAMESPACE))]
@@ -68,7 +79,8 @@ class LargeCluster:
         seed = noise(self.parent(number), 3)
         result = [(f"{WORDS[(seed + i) % len(WORDS)]}-service-{seed % 499}", 0) for i in range(1 + seed % (2 * SUBSCRIPTIONS - 1))]
         if self.has_leak(number):
-            result[-1] = (result[-1][0], 101 + seed % 99)
+            first = 0 if self.whole_topics else -1
+            result[first:] = [(name, 101 + seed % 99) for name, _ in result[first:]]
         elif seed < CHURN * 2**32 and number < self.loaded:
             result[-1] = (f"worker-{noise(seed, poll):08x}", 0)
         return result
@@ -124,7 +136,7 @@ class LargeBroker(Broker):
         self.on_poll()
         self.poll += 1
         self.requests.clear()
-        return self.broker_stats_chunks()
+        return self.broker_stats_chunks() if self.poll <= self.large.polls else endless_whitespace()
 
     def response_for(self, path):
         body = self.body_for(path)

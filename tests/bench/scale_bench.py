@@ -2,9 +2,11 @@
 """Measures the CPU time, memory and responsiveness of `tidemark serve` on a large fake cluster, and compares it with jq.
 
 TIDEMARK_BUILD_DIR selects the build; use build/release. Exits with 1 if the daemon does not find exactly the abandoned subscriptions.
+With --memory-limit-mb, it may miss some if it reports that, but must stay within the limit.
 """
 import argparse
 import contextlib
+import http.client
 import multiprocessing
 import os
 import pathlib
@@ -20,7 +22,8 @@ from bench.large_cluster import LargeCluster  # noqa: E402
 from support.program import Daemon  # noqa: E402
 
 WARM_UP_POLLS = 3
-API_PATHS = ["/metrics", "/api/v1/findings", "/api/v1/cursors", "/api/v1/cursors?state=abandoned"]
+API_PATHS = ["/metrics", "/api/v1/findings", "/api/v1/findings?include=healthy", "/api/v1/cursors?state=abandoned&limit=100000000",
+             "/api/v1/what-if?expire=1d", "/"]
 JQ_FILTER = """.[][][] | to_entries[] | .key as $topic | .value.subscriptions | to_entries[]
                | select(.value.consumers == []) | [$topic, .key, .value.msgBacklog] | @tsv"""
 
@@ -68,13 +71,21 @@ def watch(daemon, poll_started, polls):
     return used, longest
 
 
-def extra_memory(daemon, path):
-    """Returns by how many bytes the RSS peaks during one request. This includes any growth that a concurrent poll causes."""
-    pid = daemon.process.pid
-    pathlib.Path(f"/proc/{pid}/clear_refs").write_text("5")  # resets VmHWM
+def extra_memory(daemon):
+    """Requests each path and returns by how many bytes the RSS peaks above its value before the first request."""
+    pid, peaks = daemon.process.pid, []
     before = memory_bytes(pid, "VmRSS")
-    assert daemon.request(path)[0] == 200, path
-    return memory_bytes(pid, "VmHWM") - before
+    for path in API_PATHS:
+        pathlib.Path(f"/proc/{pid}/clear_refs").write_text("5")  # resets VmHWM
+        began = time.monotonic()
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", daemon.port)) as connection:
+            connection.request("GET", path)
+            response = connection.getresponse()
+            assert response.status == 200, path
+            size = sum(map(len, iter(lambda: response.read(1 << 20), b"")))
+        peaks.append(memory_bytes(pid, "VmHWM") - before)
+        print(f"{path}: {size / 1e6:.1f} MB in {time.monotonic() - began:.2f} s, RSS {peaks[-1] / 1e6:+.1f} MB", flush=True)
+    return max(peaks)
 
 
 def jq_seconds(cluster):
@@ -96,30 +107,40 @@ def main():
     parser.add_argument("--unloaded", type=int, default=0, help="additional unloaded topics without a finding")
     parser.add_argument("--changing", type=float, default=1.0, help="share of the topics that change in every poll")
     parser.add_argument("--abandoned", type=float, default=0.02, help="share of the topics with an abandoned subscription")
+    parser.add_argument("--whole-topics", action="store_true", help="abandon all subscriptions of those topics")
+    parser.add_argument("--memory-limit-mb", type=int, help="sets memory.max_bytes")
     parser.add_argument("--polls", type=int, default=3, help=f"polls to measure after {WARM_UP_POLLS} warm-up polls")
     parser.add_argument("--set", action="append", default=[], metavar="KEY=VALUE", help="a Tidemark setting")
     args = parser.parse_args()
 
-    cluster = LargeCluster(args.topics, args.unloaded, args.changing, args.abandoned)
+    cluster = LargeCluster(args.topics, args.unloaded, args.changing, args.abandoned, args.whole_topics, WARM_UP_POLLS + args.polls)
     cursors = sum(len(cluster.subscriptions(number, 0)) for number in range(cluster.total))
-    expected = len({cluster.parent(number) for number in range(cluster.total) if cluster.has_leak(number)})  # partitions count once
+    leaking = {cluster.parent(number) for number in range(cluster.total) if cluster.has_leak(number)}  # partitions count once
+    expected = sum(backlog > 0 for number in leaking for _, backlog in cluster.subscriptions(number, 0))
     # High request rates shorten the warm-up. The sample ratio keeps the number of inspected healthy topics at its default.
     settings = {"poll.interval": f"{max(2, cluster.total // 10_000)}s", "poll.topic_requests_per_second": 10_000,
                 "poll.metadata_requests_per_second": 10_000, "poll.healthy_sample_ratio": "0.00001",
                 **dict(assignment.split("=", 1) for assignment in args.set)}
+    if args.memory_limit_mb:
+        settings["memory.max_bytes"] = args.memory_limit_mb * 10**6
     with (serving(cluster) as poll_started, tempfile.TemporaryDirectory() as state,
           Daemon(cluster.brokers[0].url, defaults={**settings, "state.path": state}) as daemon):
         used, longest_wait = watch(daemon, poll_started, WARM_UP_POLLS + args.polls)
         peak = memory_bytes(daemon.process.pid, "VmHWM")
-        api_memory = max(extra_memory(daemon, path) for path in API_PATHS)
         found = int(sum(daemon.values("tidemark_subscriptions", state="abandoned")))
+        omitted, skipped = (int(daemon.total("tidemark_memory_limited_topics", effect=effect)) for effect in ("findings_omitted", "not_inspected"))
+        api_memory = extra_memory(daemon)
+        print(*(line for line in daemon.log_text().splitlines() if "max_bytes" in line), sep="\n")
     cpu = statistics.median(used[WARM_UP_POLLS:])
     print(f"{cluster.total} topics, {cursors} cursors, {args.changing:.0%} of the loaded topics changing\n"
           f"CPU per poll:              {cpu:.2f} s, {cpu / cluster.total * 1e6:.1f} us per topic, {jq_seconds(cluster) / cpu:.1f} times as fast as jq\n"
           f"Peak RSS:                  {peak / 1e6:.0f} MB, {peak / cursors:.0f} B per cursor\n"
           f"Longest /-/healthy wait:   {longest_wait * 1000:.0f} ms\n"
           f"Extra memory per request:  {api_memory / 1e6:.1f} MB\n"
-          f"Abandoned subscriptions:   {found} of {expected}")
+          f"Abandoned subscriptions:   {found} of {expected}\n"
+          f"Limited by memory:         findings of {omitted} topics omitted, {skipped} topics not inspected")
+    if args.memory_limit_mb:
+        return int(peak > args.memory_limit_mb * 1e6 or found > expected or (found < expected and not skipped))
     return int(found != expected)
 
 
