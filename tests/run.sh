@@ -21,6 +21,7 @@ Added by --all:
   slow         slow case and daemon tests
   simulation   190 simulated cluster-weeks, and disk forecasts
   soak         11 simulated days with daily restarts
+  kills        the state file after each of 1,000 kills at random times
   alerts       alerts through a real Prometheus and Alertmanager
   dashboards   the dashboard files against their generator and Grafana's schema (needs PyPI and npm)
   versions     all real-broker tests on every supported Pulsar version
@@ -78,6 +79,7 @@ stage_lint() { deploy/install.sh build lint && tests/lint.sh; }
 stage_slow() { build default && run_pytest tests/integration/{cases,daemon} -m slow -n "$jobs"; }
 stage_simulation() { build default && run_ctest -L simulation; }
 stage_soak() { build default soak_node && run_pytest tests/simulation/soak; }
+stage_kills() { build default tidemark && TIDEMARK_KILLS=1000 run_pytest tests/integration/daemon/state_test.py::Kills; }
 stage_alerts() { build default tidemark && run_pytest tests/integration/deploy/alerts_test.py; }
 stage_dashboards() {
   command -v npm >/dev/null || deploy/install.sh node || return

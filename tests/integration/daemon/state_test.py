@@ -1,6 +1,7 @@
 """The state file preserves ages and states across restarts and crashes. Corruption is logged and loses only the affected records."""
 import datetime
 import json
+import os
 import random
 import re
 import subprocess
@@ -11,7 +12,7 @@ from support.fake_broker import BROKER_STATS, Broker, Subscription, Topic, topic
 from support.program import SANITIZED, Daemon, Folder, run
 from support.waiting import wait_until
 
-KILLS = 50
+KILLS = int(os.environ.get("TIDEMARK_KILLS", 50))
 FILE = "fake.state"
 NAMED = "    name: fake"
 
