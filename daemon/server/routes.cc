@@ -18,6 +18,7 @@ using Query = std::vector<std::pair<std::string, std::string>>;
 
 constexpr const char* kMetricsType = "text/plain; version=0.0.4; charset=utf-8";
 constexpr const char* kJsonType = "application/json";
+constexpr std::size_t kMaxWhatIfEntries = 1000;
 
 http::ServerResponse make_response(int status, std::string type, std::string body) {
   http::ServerResponse response;
@@ -32,6 +33,15 @@ http::ServerResponse deferred_response(std::string type, std::function<std::stri
   http::ServerResponse response;
   response.content_type = std::move(type);
   response.make_body = std::move(make);
+  return response;
+}
+
+// Sends a document of any size piece by piece. `stream` reads `evaluation`, which the response keeps alive.
+http::ServerResponse streamed_json(std::shared_ptr<const model::Evaluation> evaluation, formats::JsonStream stream) {
+  http::ServerResponse response;
+  response.content_type = kJsonType;
+  response.next_piece = [owner = std::move(evaluation), json = std::make_shared<formats::JsonStream>(
+                                                            std::move(stream))] { return json->next_piece(); };
   return response;
 }
 
@@ -85,7 +95,7 @@ http::ServerResponse what_if(const PollResult& result, const Query& query) {
   const auto expire = cleanup::parse_expiration(query.front().second);
   if (!expire) return json_error(400, expire.error().at("expire").text());
   return deferred_response(kJsonType, [result, after = *expire] {
-    return cleanup::what_if_json(cleanup::what_if(*result.snapshot, *result.evaluation, after));
+    return cleanup::what_if_json(cleanup::what_if(*result.snapshot, *result.evaluation, after, kMaxWhatIfEntries));
   });
 }
 
@@ -98,15 +108,15 @@ http::ServerResponse api(const Pages* pages, const std::string& path, const std:
   if (cluster == nullptr) return json_error(400, error);
   const auto evaluation = cluster->result.evaluation;
   if (path == "/api/v1/findings") {
-    if (!query.empty())
-      return json_error(400, "unknown parameter '" + query.front().first + "'; use /api/v1/cursors to filter");
-    return deferred_response(kJsonType, [evaluation] { return report::findings_json(*evaluation); });
+    if (!query.empty() && query != Query{{"include", "healthy"}})
+      return json_error(400, "/api/v1/findings accepts only include=healthy; use /api/v1/cursors to filter");
+    const auto healthy = query.empty() ? report::HealthyCursors::kOmit : report::HealthyCursors::kInclude;
+    return streamed_json(evaluation, report::findings_stream(*evaluation, healthy));
   }
   if (path == "/api/v1/what-if") return what_if(cluster->result, query);
   const auto filter = report::parse_cursor_filter(query);
   if (!filter) return json_error(400, filter.error().text());
-  return deferred_response(kJsonType,
-                           [evaluation, wanted = *filter] { return report::cursors_json(*evaluation, wanted); });
+  return streamed_json(evaluation, report::cursors_stream(*evaluation, *filter));
 }
 
 http::ServerResponse page(std::shared_ptr<const Pages> pages) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <span>
 #include <string_view>
 #include <tuple>
 #include <utility>
@@ -68,6 +69,7 @@ void add_subscription(WhatIf& result, const retention::Protections& protections,
   if (outcome.expired_in_pause) result.resumed.push_back(expired_of(verdict, protection, *absence.longest));
   if (outcome.expired_in_pause) result.resumed.back().inactive_again = outcome.expires_now;
   if (outcome.expires_now) result.deleted.push_back(expired_of(verdict, protection, *absence.present));
+  if (outcome.expired_in_pause || outcome.expires_now) ++result.expiring;
   if (outcome.expired_in_pause && outcome.expires_now) ++result.inactive_again;
   if ((outcome.expired_in_pause || outcome.expires_now) && (verdict.silence || !protection.empty())) ++result.silenced;
 }
@@ -92,18 +94,34 @@ void add_packed_topic(WhatIf& result, const retention::Protections& protections,
   }
 }
 
-void fill_freed_bytes(WhatIf& result, const model::Snapshot& snapshot) {
-  std::map<std::string_view, std::vector<Expired*>> by_topic;
-  for (auto& entry : result.deleted) {
-    if (!entry.is_protected) by_topic[entry.topic].push_back(&entry);
+// `deleted` are the entries of one topic.
+void add_freed_bytes(std::span<Expired> deleted, const model::Snapshot& snapshot, Freed& total) {
+  std::vector<std::string_view> names;
+  for (const auto& entry : deleted) {
+    if (!entry.is_protected) names.push_back(entry.subscription);
   }
-  for (const auto& [topic, expired] : by_topic) {
-    std::vector<std::string_view> names;
-    for (const auto* entry : expired) names.push_back(entry->subscription);
-    const auto freed = freed_in_order(snapshot, topic, names);
-    for (std::size_t i = 0; i < expired.size(); ++i) expired[i]->frees = freed[i];
+  if (names.empty()) return;
+  const auto freed = freed_in_order(snapshot, deleted.front().topic, names);
+  auto next = freed.begin();
+  for (auto& entry : deleted) {
+    if (!entry.is_protected) entry.frees = *next++;
+    total += entry.frees;
   }
-  for (const auto& entry : result.deleted) result.frees += entry.frees;
+}
+
+void sort_and_truncate(WhatIf& result, std::size_t max_entries) {
+  const auto longer = [](const Expired& a, const Expired& b) {
+    return std::tie(b.pause, a.topic) < std::tie(a.pause, b.topic);
+  };
+  std::stable_sort(result.resumed.begin(), result.resumed.end(), longer);
+  std::stable_sort(result.at_risk.begin(), result.at_risk.end(), longer);
+  std::stable_sort(result.deleted.begin(), result.deleted.end(),
+                   [](const auto& a, const auto& b) { return a.frees.bytes > b.frees.bytes; });
+  for (auto* list : {&result.resumed, &result.at_risk, &result.deleted}) {
+    if (list->size() <= max_entries) continue;
+    result.omitted += list->size() - max_entries;
+    list->resize(max_entries);
+  }
 }
 
 std::string lines_of(std::string_view heading, const std::vector<Expired>& expired) {
@@ -148,7 +166,8 @@ Result<Duration> parse_expiration(std::string_view text) {
   return length;
 }
 
-WhatIf what_if(const model::Snapshot& snapshot, const model::Evaluation& evaluation, Duration expire) {
+WhatIf what_if(const model::Snapshot& snapshot, const model::Evaluation& evaluation, Duration expire,
+               std::size_t max_entries) {
   WhatIf result;
   result.expire = expire;
   const retention::Protections protections(snapshot);
@@ -162,20 +181,24 @@ WhatIf what_if(const model::Snapshot& snapshot, const model::Evaluation& evaluat
     add_subscription(result, protections, topic, verdict,
                      absence_of(verdict, evaluation.at_ms, pause != pauses.end() ? pause->second : std::nullopt));
   };
-  std::ranges::for_each(evaluation.cursors, add);
-  for (const auto& row : evaluation.rows) {
-    if (!row.expanded || model::find_topic(snapshot, row.name()) == nullptr)
-      add_packed_topic(result, protections, row, evaluation.at_ms);
-  }
-  result.expiring = result.resumed.size() + result.deleted.size() - result.inactive_again;
-  fill_freed_bytes(result, snapshot);
-  const auto longer = [](const Expired& a, const Expired& b) {
-    return std::tie(b.pause, a.topic) < std::tie(a.pause, b.topic);
+  std::size_t finished = 0;  // entries of `deleted` that belong to earlier topics
+  const auto finish_topic = [&] {
+    add_freed_bytes(std::span(result.deleted).subspan(finished), snapshot, result.frees);
+    const auto longest = std::max({result.resumed.size(), result.at_risk.size(), result.deleted.size()});
+    if (longest / 2 > max_entries) sort_and_truncate(result, max_entries);
+    finished = result.deleted.size();
   };
-  std::stable_sort(result.resumed.begin(), result.resumed.end(), longer);
-  std::stable_sort(result.at_risk.begin(), result.at_risk.end(), longer);
-  std::stable_sort(result.deleted.begin(), result.deleted.end(),
-                   [](const auto& a, const auto& b) { return a.frees.bytes > b.frees.bytes; });
+  const auto& cursors = evaluation.cursors;
+  for (std::size_t i = 0; i < cursors.size(); ++i) {
+    add(cursors[i]);
+    if (i + 1 == cursors.size() || cursors[i + 1].topic != cursors[i].topic) finish_topic();
+  }
+  for (const auto& row : evaluation.rows) {
+    if (row.expanded && model::find_topic(snapshot, row.name()) != nullptr) continue;
+    add_packed_topic(result, protections, row, evaluation.at_ms);
+    finish_topic();
+  }
+  sort_and_truncate(result, max_entries);
   return result;
 }
 
@@ -217,6 +240,7 @@ std::string what_if_json(const WhatIf& result) {
   write(json, "at_risk", result.at_risk);
   json.member("unloaded", static_cast<std::int64_t>(result.unloaded));
   json.member("replicated", static_cast<std::int64_t>(result.replicated));
+  if (result.omitted > 0) json.member("omitted", static_cast<std::int64_t>(result.omitted));
   json.end_object();
   return json.take();
 }

@@ -41,6 +41,7 @@ struct WhatIf {
   std::vector<Expired> deleted;
   // Subscriptions whose longest time without a consumer came close to the expiration time.
   std::vector<Expired> at_risk;
+  std::size_t omitted = 0;  // number of entries left out of these three lists
   std::size_t subscriptions = 0;
   // Number of subscriptions whose consumers have returned after at least two pauses. Only these can be in `at_risk`.
   std::size_t with_known_pauses = 0;
@@ -57,7 +58,9 @@ struct WhatIf {
 // Parses an expiration time such as "7d". Fails with kConfig if it is invalid or shorter than one minute.
 Result<Duration> parse_expiration(std::string_view text);
 
-WhatIf what_if(const model::Snapshot& snapshot, const model::Evaluation& evaluation, Duration expire);
+// Each list of the result keeps only its first `max_entries` entries, which bounds memory use. The totals count all.
+WhatIf what_if(const model::Snapshot& snapshot, const model::Evaluation& evaluation, Duration expire,
+               std::size_t max_entries = SIZE_MAX);
 
 // These functions render an expiration policy simulation as text, with unprintable characters escaped, or as JSON.
 std::string what_if_text(const WhatIf& result);

@@ -18,6 +18,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD_DIR = pathlib.Path(os.environ.get("TIDEMARK_BUILD_DIR") or ROOT / "build" / "default").resolve()
 BINARY = str(BUILD_DIR / "daemon" / "tidemark")
 CLEANUP_BINARY = f"{BINARY}-cleanup"
+FULL_REPORT = "/api/v1/findings?include=healthy"
 SANITIZED = bool(os.environ.get("TIDEMARK_SANITIZE"))
 os.environ.pop("PULSAR_TOKEN", None)  # keeps a developer's own token out of the tests
 
@@ -217,7 +218,8 @@ class Daemon:
         wait_until(lambda: self.get("/-/ready")[0] == 200, "/-/ready returns 200", deadline)
 
     def findings(self):
-        status, text = self.get("/api/v1/findings")
+        """Returns the JSON report of the last poll, including healthy cursors."""
+        status, text = self.get(FULL_REPORT)
         assert status == 200, f"/api/v1/findings: {status} {text[:300]}"
         return json.loads(text)
 
@@ -240,11 +242,11 @@ class Daemon:
     def wait_states(self, **expected):
         """Waits for a poll in which every named cursor has the given state, and returns its JSON report."""
         def matching_report():
-            status, text = self.get("/api/v1/findings")
+            status, text = self.get(FULL_REPORT)
             report = json.loads(text)
             actual = {cursor: state for (_, cursor), state in states(report).items()} if status == 200 else {}
             return report if all(actual.get(cursor) == state for cursor, state in expected.items()) else None
-        return wait_until(matching_report, lambda: f"{expected}; got {self.get('/api/v1/findings')}")
+        return wait_until(matching_report, lambda: f"{expected}; got {self.get(FULL_REPORT)}")
 
     def wait_polls(self, count=1):
         """Waits for the results of `count` polls that start after this call."""

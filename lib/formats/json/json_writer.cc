@@ -75,8 +75,12 @@ void JsonWriter::value(double number) {
   impl_->writer.RawValue(text.data(), text.size(), rapidjson::kNumberType);
 }
 
+std::size_t JsonWriter::size() const { return impl_->sink.text.size(); }
+
+std::string JsonWriter::take_piece() { return std::exchange(impl_->sink.text, {}); }
+
 std::string JsonWriter::take() {
-  auto text = std::exchange(impl_->sink.text, {});
+  auto text = take_piece();
   impl_->writer.Reset(impl_->sink);
   return text;
 }

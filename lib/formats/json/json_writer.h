@@ -53,6 +53,10 @@ class JsonWriter {
   // Returns the JSON written so far and resets the writer.
   std::string take();
 
+  // Returns and removes the text written so far. Later calls continue the same document.
+  std::string take_piece();
+  std::size_t size() const;  // bytes that have not been taken
+
  private:
   struct Impl;
   std::unique_ptr<Impl> impl_;

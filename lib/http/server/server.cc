@@ -1,10 +1,13 @@
 #include "http/server/server.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/error.hpp>
 #include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
@@ -19,6 +22,7 @@
 #include <sstream>
 #include <string_view>
 
+#include "async/offload.h"
 #include "async/spawn.h"
 #include "base/log.h"
 #include "base/url.h"
@@ -60,6 +64,7 @@ struct Session {
   asio::awaitable<bool> write(std::string_view bytes);
   asio::awaitable<std::optional<ServerRequest>> read_request();
   asio::awaitable<bool> send(ServerResponse response, bool header_only);
+  asio::awaitable<bool> send_pieces(std::function<std::string()> next_piece);
   asio::awaitable<void> reject(int status);
   asio::awaitable<void> linger();
   int parse_buffered(RequestParser& parser);
@@ -70,6 +75,7 @@ struct Session {
   ReadBuffer buffer;
   bool close_on_stop = false;  // True if the server can close this connection without waiting for a response.
   bool keep_alive = false;
+  bool accepts_chunks = false;  // False for HTTP/1.0, where closing the connection ends a body of unknown length.
 };
 
 // Returns true if an Accept-Encoding header value lists gzip with a non-zero weight.
@@ -184,6 +190,7 @@ asio::awaitable<std::optional<ServerRequest>> Session::read_request() {
     close_on_stop = false;
   }
   keep_alive = parser.keep_alive();
+  accepts_chunks = parser.get().version() >= 11;
   co_return to_request(parser.get());
 }
 
@@ -198,11 +205,37 @@ asio::awaitable<bool> Session::send(ServerResponse response, bool header_only) {
     response.headers.emplace_back(configured);
   }
   response.headers.emplace_back("Date", format_http_date(SystemClock().now()));
+  const bool streamed = response.next_piece != nullptr;
+  if (streamed && !accepts_chunks) keep_alive = false;
   if (!keep_alive) response.headers.emplace_back("Connection", "close");
-  const auto header = serialize_header(response, false);
+  const auto header = serialize_header(response, streamed && accepts_chunks);
   const bool sent = co_await write(header);
   if (!sent || header_only) co_return sent;
-  co_return co_await write(response.payload());
+  if (!streamed) co_return co_await write(response.payload());
+  auto job = send_pieces(std::move(response.next_piece));
+  co_return co_await std::move(job);
+}
+
+// Sends the body of a streamed response. Returns false if it is incomplete.
+asio::awaitable<bool> Session::send_pieces(std::function<std::string()> next_piece) {
+  const auto deadline_ms = SystemClock().steady() + limits.streaming.count();
+  std::string piece;
+  const std::function<void()> produce = [&] { piece = next_piece(); };
+  bool sent = true;
+  try {
+    do {
+      co_await async::offload(limits.workers, produce);
+      const auto bytes = accepts_chunks ? fmt::format("{:x}\r\n{}\r\n", piece.size(), piece) : piece;
+      sent = co_await write(bytes);
+      if (!piece.empty() && SystemClock().steady() >= deadline_ms) sent = false;
+    } while (sent && !piece.empty());
+  } catch (...) {
+    log::error("http", "Response aborted error=\"" + async::exception_message(std::current_exception()) + "\"");
+    sent = false;
+  }
+  // The callback may be the last owner of a large result, which takes too long to free on the I/O thread.
+  asio::post(limits.workers, [finished = std::move(next_piece)] {});
+  co_return sent;
 }
 
 asio::awaitable<void> Session::reject(int status) {
@@ -241,7 +274,7 @@ std::string serialize_header(const ServerResponse& response, bool chunked) {
   message.result(static_cast<unsigned>(response.status));
   if (response.allows_body()) {
     message.set(field::content_type, response.content_type);
-    message.content_length(response.payload().size());
+    if (!response.next_piece) message.content_length(response.payload().size());
     if (chunked) message.chunked(true);
     if (response.gzip_body) {
       message.set(field::content_encoding, "gzip");
@@ -350,8 +383,7 @@ asio::awaitable<ServerResponse> Server::State::respond(ServerRequest request) {
     response = handler(request);
     if (response.make_body) {
       auto job = call(std::move(response.make_body));
-      const auto executor = limits.workers ? limits.workers : asio::any_io_executor(acceptor.get_executor());
-      auto text = co_await asio::co_spawn(executor, std::move(job), asio::use_awaitable);
+      auto text = co_await asio::co_spawn(limits.workers, std::move(job), asio::use_awaitable);
       response.body = std::make_shared<const std::string>(std::move(text));
     }
   } catch (...) {
@@ -367,6 +399,7 @@ Result<std::unique_ptr<Server>> Server::listen(asio::any_io_executor executor, s
   const auto ip = asio::ip::make_address(address, ec);
   if (ec)
     return Error{Errc::kConfig, "cannot listen on '" + address + "': 'listen' needs an IP address, not a host name"};
+  if (!limits.workers) limits.workers = executor;
   auto state = std::make_shared<State>(executor, std::move(handler), limits);
   const auto where = (ip.is_v6() ? "[" + address + "]" : address) + ":" + std::to_string(port);
   ec = state->open(tcp::endpoint(ip, port));

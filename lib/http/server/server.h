@@ -36,6 +36,10 @@ struct ServerResponse {
   std::shared_ptr<const std::string> body;  // Null means an empty body.
   // An optional callback that builds the response body. It runs on the executor in ServerLimits::workers.
   std::function<std::string()> make_body;
+  // An optional callback that returns the next piece of a body of unknown length, or an empty string at its end. It
+  // runs on the same executor, once the previous piece has been sent. It is not called for HEAD requests. An exception
+  // is logged and closes the connection.
+  std::function<std::string()> next_piece;
   bool gzip_body = false;  // True if the body is already gzip-compressed.
   std::vector<std::pair<std::string, std::string>> headers;
 
@@ -56,10 +60,12 @@ struct ServerLimits {
   std::size_t head_bytes = std::size_t{16} << 10;
   std::size_t body_bytes = std::size_t{64} << 10;
   bool allow_delete = false;  // Accepts DELETE in addition to GET, HEAD, POST and PUT.
-  // The executor that builds response bodies with ServerResponse::make_body. The default is the I/O thread. Join the
+  // The executor that builds response bodies with make_body and next_piece. The default is the I/O thread. Join the
   // executor's threads before destroying the io_context.
   boost::asio::any_io_executor workers = {};
   Duration idle{60'000};  // Timeout for receiving a complete request, and for sending each 64 KiB of a response.
+  // Timeout for a whole response that uses next_piece, so that a slow client cannot keep its data in memory forever.
+  Duration streaming{300'000};
 };
 
 // Handles a request on the I/O thread and must not block. An exception is logged and results in HTTP 500. For HEAD

@@ -6,6 +6,7 @@
 
 #include "model/compact/byte_codec.h"
 #include "model/finding.h"
+#include "model/topics/verdict_reader.h"
 
 namespace tidemark::model {
 
@@ -110,13 +111,8 @@ std::vector<CursorVerdict> verdicts_of(const Evaluation& evaluation, std::string
 
 void for_each_verdict(const Evaluation& evaluation, const std::function<void(const CursorVerdict&)>& visit,
                       const std::function<bool(const TopicRow&)>& wanted) {
-  auto next = evaluation.cursors.begin();
-  for (const auto& row : evaluation.rows) {
-    if (row.expanded || (wanted && !wanted(row))) continue;
-    for (; next != evaluation.cursors.end() && topic_of(*next) < row.name(); ++next) visit(*next);
-    for (const auto& verdict : row.verdicts(evaluation.at_ms)) visit(verdict);
-  }
-  std::for_each(next, evaluation.cursors.end(), visit);
+  VerdictReader reader(evaluation, wanted);
+  while (const auto* verdict = reader.next()) visit(*verdict);
 }
 
 }  // namespace tidemark::model

@@ -1,6 +1,7 @@
 #include "report/web/api_json.h"
 
 #include <algorithm>
+#include <memory>
 #include <string_view>
 #include <type_traits>
 #include <variant>
@@ -8,11 +9,13 @@
 #include "base/text.h"
 #include "formats/json/json_writer.h"
 #include "model/names.h"
+#include "model/topics/verdict_reader.h"
 #include "report/logical.h"
 
 namespace tidemark::report {
 namespace {
 
+using formats::JsonStream;
 using formats::JsonWriter;
 
 std::optional<double> seconds(std::optional<std::int64_t> ms) {
@@ -158,47 +161,74 @@ void write_unattributed(JsonWriter& json, const std::optional<model::Unattribute
   json.end_object();
 }
 
-void write_coverage(JsonWriter& json, const model::Evaluation& evaluation) {
-  json.key("coverage");
-  json.begin_object();
-  write_counts(json, evaluation.coverage);
-  write_unattributed(json, evaluation.unattributed_ledgers);
-  json.key("by_namespace");
-  json.begin_object();
-  for (const auto& [ns, coverage] : evaluation.coverage_by_namespace) {
-    json.key(ns);
+// Adds the member `coverage` and ends the document.
+void end_with_coverage(JsonStream& stream, const model::Evaluation& evaluation) {
+  stream.add([&evaluation](JsonWriter& json) {
+    json.key("coverage");
     json.begin_object();
-    write_counts(json, coverage);
+    write_counts(json, evaluation.coverage);
+    write_unattributed(json, evaluation.unattributed_ledgers);
+    json.key("by_namespace");
+    json.begin_object();
+  });
+  stream.add_each(evaluation.coverage_by_namespace, [](JsonWriter& json, const auto& entry) {
+    json.key(entry.first);
+    json.begin_object();
+    write_counts(json, entry.second);
     json.end_object();
-  }
-  json.end_object();
+  });
+  stream.add([](JsonWriter& json) {
+    json.end_object();
+    json.end_object();
+    json.end_object();
+  });
+}
+
+void write_removed(JsonWriter& json, const model::RemovedCursor& cursor) {
+  json.begin_object();
+  json.member("topic", cursor.topic);
+  json.member("cursor", cursor.cursor);
+  json.member("state", model::name_of(cursor.state));
+  json.member("removed_ms", cursor.removed_ms);
+  json.member("since_ms", cursor.since_ms);
+  json.member("pinned_bytes", cursor.pinned_bytes);
+  json.member("reclaimable_bytes", cursor.reclaimable_bytes);
+  json.member("topic_reclaimable_bytes", cursor.topic_reclaimable_bytes);
+  json.member("removed_reclaimable_bytes", cursor.removed_reclaimable_bytes);
+  json.member("freed_bytes", cursor.freed_bytes);
+  json.member("freed_open_bytes", cursor.freed_open_bytes);
+  write_split(json, "removed_reclaimable_bookie_bytes", "removed_reclaimable_offloaded_bytes",
+              split_storage(cursor.removed_reclaimable_bytes, cursor.removed_reclaimable_offloaded_bytes.value_or(0)));
+  write_split(json, "freed_bookie_bytes", "freed_offloaded_bytes",
+              split_storage(cursor.freed_bytes, cursor.freed_offloaded_bytes.value_or(0)));
   json.end_object();
 }
 
-void write_removed(JsonWriter& json, const std::vector<model::RemovedCursor>& removed) {
-  json.key("removed");
-  json.begin_array();
-  for (const auto& cursor : removed) {
-    json.begin_object();
-    json.member("topic", cursor.topic);
-    json.member("cursor", cursor.cursor);
-    json.member("state", model::name_of(cursor.state));
-    json.member("removed_ms", cursor.removed_ms);
-    json.member("since_ms", cursor.since_ms);
-    json.member("pinned_bytes", cursor.pinned_bytes);
-    json.member("reclaimable_bytes", cursor.reclaimable_bytes);
-    json.member("topic_reclaimable_bytes", cursor.topic_reclaimable_bytes);
-    json.member("removed_reclaimable_bytes", cursor.removed_reclaimable_bytes);
-    json.member("freed_bytes", cursor.freed_bytes);
-    json.member("freed_open_bytes", cursor.freed_open_bytes);
-    write_split(
-        json, "removed_reclaimable_bookie_bytes", "removed_reclaimable_offloaded_bytes",
-        split_storage(cursor.removed_reclaimable_bytes, cursor.removed_reclaimable_offloaded_bytes.value_or(0)));
-    write_split(json, "freed_bookie_bytes", "freed_offloaded_bytes",
-                split_storage(cursor.freed_bytes, cursor.freed_offloaded_bytes.value_or(0)));
-    json.end_object();
-  }
-  json.end_array();
+void begin_array(JsonStream& stream, const char* name) {
+  stream.add([name](JsonWriter& json) {
+    json.key(name);
+    json.begin_array();
+  });
+}
+
+template <class Item>
+void add_array(JsonStream& stream, const char* name, const std::vector<Item>& items,
+               void (*write)(JsonWriter&, const Item&)) {
+  begin_array(stream, name);
+  stream.add_each(items, write);
+  stream.add(&JsonWriter::end_array);
+}
+
+// Adds the array `cursors` with the verdicts that `select` accepts. It is called once per verdict, in order.
+void add_cursors(JsonStream& stream, model::VerdictReader reader,
+                 std::function<bool(const model::CursorVerdict&)> select) {
+  begin_array(stream, "cursors");
+  stream.add_loop([verdicts = std::move(reader), wanted = std::move(select)](JsonWriter& json) mutable {
+    const auto* verdict = verdicts.next();
+    if (verdict != nullptr && wanted(*verdict)) write_cursor(json, *verdict);
+    return verdict != nullptr;
+  });
+  stream.add(&JsonWriter::end_array);
 }
 
 bool read_count(std::string_view text, std::size_t& out) {
@@ -225,23 +255,30 @@ Error bad_query(const std::string& text) { return {Errc::kConfig, text}; }
 }  // namespace
 
 std::string findings_json(const model::Evaluation& evaluation, bool interrupted) {
-  JsonWriter json;
-  json.begin_object();
-  if (interrupted) json.member("partial", true);
-  json.member("at_ms", evaluation.at_ms);
-  json.key("cursors");
-  json.begin_array();
-  model::for_each_verdict(evaluation, [&](const auto& cursor) { write_cursor(json, cursor); });
-  json.end_array();
-  json.key("findings");
-  json.begin_array();
-  for (const auto& finding : evaluation.findings) write_finding(json, finding);
-  json.end_array();
-  write_omitted(json, evaluation.omitted);
-  write_removed(json, evaluation.removed);
-  write_coverage(json, evaluation);
-  json.end_object();
-  return json.take();
+  return findings_stream(evaluation, HealthyCursors::kInclude, interrupted).rest();
+}
+
+JsonStream findings_stream(const model::Evaluation& evaluation, HealthyCursors healthy, bool interrupted) {
+  JsonStream stream;
+  stream.add([&evaluation, interrupted](JsonWriter& json) {
+    json.begin_object();
+    if (interrupted) json.member("partial", true);
+    json.member("at_ms", evaluation.at_ms);
+  });
+  const auto is_listed = [healthy](model::State state) {
+    return healthy == HealthyCursors::kInclude || state != model::State::kOk;
+  };
+  const auto has_listed = [is_listed, summary = model::TopicSummary()](const model::TopicRow& row) mutable {
+    row.read_summary(summary);
+    return std::ranges::any_of(summary.cursors, is_listed, &model::CursorSummary::state);
+  };
+  add_cursors(stream, model::VerdictReader(evaluation, has_listed),
+              [is_listed](const model::CursorVerdict& cursor) { return is_listed(counted_state(cursor)); });
+  add_array(stream, "findings", evaluation.findings, write_finding);
+  stream.add([&evaluation](JsonWriter& json) { write_omitted(json, evaluation.omitted); });
+  add_array(stream, "removed", evaluation.removed, write_removed);
+  end_with_coverage(stream, evaluation);
+  return stream;
 }
 
 Result<CursorFilter> parse_cursor_filter(const std::vector<std::pair<std::string, std::string>>& query) {
@@ -278,32 +315,30 @@ bool matches(const CursorFilter& filter, const model::CursorVerdict& verdict) {
          (!filter.state || *filter.state == counted_state(verdict));
 }
 
-std::string cursors_json(const model::Evaluation& evaluation, const CursorFilter& filter) {
-  JsonWriter json;
-  json.begin_object();
-  json.member("at_ms", evaluation.at_ms);
-  json.key("cursors");
-  json.begin_array();
-  std::size_t total = 0;
-  model::TopicSummary summary;
-  const auto may_match = [&](const model::TopicRow& row) {
+JsonStream cursors_stream(const model::Evaluation& evaluation, const CursorFilter& filter) {
+  JsonStream stream;
+  stream.add([&evaluation](JsonWriter& json) {
+    json.begin_object();
+    json.member("at_ms", evaluation.at_ms);
+  });
+  const auto may_match = [filter, summary = model::TopicSummary()](const model::TopicRow& row) mutable {
     if (filter.topic && !row.name().starts_with(*filter.topic)) return false;
     row.read_summary(summary);
     return !filter.state || std::ranges::count(summary.cursors, *filter.state, &model::CursorSummary::state) > 0;
   };
-  const auto add = [&](const model::CursorVerdict& cursor) {
-    if (!matches(filter, cursor)) return;
-    if (total >= filter.offset && total - filter.offset < filter.limit) write_cursor(json, cursor);
-    ++total;
-  };
-  model::for_each_verdict(evaluation, add, may_match);
-  json.end_array();
-  json.member("total", static_cast<std::int64_t>(total));
-  json.member("offset", static_cast<std::int64_t>(filter.offset));
-  json.member("limit", static_cast<std::int64_t>(filter.limit));
-  write_coverage(json, evaluation);
-  json.end_object();
-  return json.take();
+  const auto total = std::make_shared<std::size_t>(0);
+  add_cursors(stream, model::VerdictReader(evaluation, may_match), [filter, total](const model::CursorVerdict& cursor) {
+    if (!matches(filter, cursor)) return false;
+    const auto index = (*total)++;
+    return index >= filter.offset && index - filter.offset < filter.limit;
+  });
+  stream.add([filter, total](JsonWriter& json) {
+    json.member("total", static_cast<std::int64_t>(*total));
+    json.member("offset", static_cast<std::int64_t>(filter.offset));
+    json.member("limit", static_cast<std::int64_t>(filter.limit));
+  });
+  end_with_coverage(stream, evaluation);
+  return stream;
 }
 
 }  // namespace tidemark::report

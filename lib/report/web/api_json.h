@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "formats/json/json_stream.h"
 #include "model/finding.h"
 
 namespace tidemark::report {
@@ -16,6 +17,13 @@ namespace tidemark::report {
 // Returns the complete evaluation as {at_ms, cursors, findings, removed, coverage}. The result of an
 // `interrupted` scan also has "partial": true.
 std::string findings_json(const model::Evaluation& evaluation, bool interrupted = false);
+
+enum class HealthyCursors { kOmit, kInclude };
+
+// Returns the document of findings_json() in pieces. A cursor is healthy if its last known state is `ok`. `evaluation`
+// must outlive the stream.
+formats::JsonStream findings_stream(const model::Evaluation& evaluation, HealthyCursors healthy,
+                                    bool interrupted = false);
 
 // The query parameters of /api/v1/cursors. An empty member matches every cursor.
 struct CursorFilter {
@@ -35,7 +43,8 @@ Result<CursorFilter> parse_cursor_filter(const std::vector<std::pair<std::string
 
 bool matches(const CursorFilter& filter, const model::CursorVerdict& verdict);
 
-// Returns one page of matching cursors as {at_ms, cursors, total, offset, limit, coverage}.
-std::string cursors_json(const model::Evaluation& evaluation, const CursorFilter& filter);
+// Returns one page of matching cursors as {at_ms, cursors, total, offset, limit, coverage}. `evaluation` must
+// outlive the stream.
+formats::JsonStream cursors_stream(const model::Evaluation& evaluation, const CursorFilter& filter);
 
 }  // namespace tidemark::report

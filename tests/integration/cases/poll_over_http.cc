@@ -128,7 +128,7 @@ class PollDriver {
       origin.host = kLoopback;
       origin.port = port_;
       http::GetOptions options;
-      auto response = co_await (*client)->get(origin, "/api/v1/findings", options);
+      auto response = co_await (*client)->get(origin, "/api/v1/findings?include=healthy", options);
       if (!response) {
         findings_ = response.error();
       } else if (response->head.status != 200) {

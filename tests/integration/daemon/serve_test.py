@@ -61,7 +61,10 @@ class Metrics(WithDaemon):
                 self.assertEqual((status, body), (full_status, b""))
                 self.assertEqual(headers.keys(), full_headers.keys())
                 self.assertEqual(headers["content-type"], full_headers["content-type"])
-                self.assertGreater(int(headers["content-length"]), 0)
+                if path == "/api/v1/findings":
+                    self.assertEqual(headers["transfer-encoding"], "chunked")
+                else:
+                    self.assertGreater(int(headers["content-length"]), 0)
 
     def test_gzip_is_the_same_text(self):
         status, headers, body = self.daemon.request("/metrics", headers={"Accept-Encoding": "gzip"})
@@ -133,6 +136,12 @@ class Api(WithDaemon):
         gone = next(cursor for cursor in report["cursors"] if cursor["cursor"] == "gone")
         self.assertEqual((gone["mark_delete"], gone["last_confirmed"], gone["pinned_entries"]), ("10:79", "11:99", 120))
 
+    def test_findings_omit_healthy_cursors(self):
+        _, headers, body = self.daemon.request("/api/v1/findings")
+        self.assertEqual(headers["transfer-encoding"], "chunked")
+        self.assertEqual([cursor["cursor"] for cursor in json.loads(body)["cursors"]], ["gone"])
+        self.assertEqual([cursor["cursor"] for cursor in self.daemon.findings()["cursors"]], ["gone", "live", "billing"])
+
     def cursors(self, **parameters):
         status, text = self.daemon.get("/api/v1/cursors?" + urllib.parse.urlencode(parameters))
         self.assertEqual(status, 200, text)
@@ -159,7 +168,7 @@ class Api(WithDaemon):
     def test_invalid_parameters(self):
         for path in ("/api/v1/cursors?colour=red", "/api/v1/cursors?state=asleep", "/api/v1/cursors?cluster=other", "/api/v1/findings?state=ok",
                      "/api/v1/findings?cluster=other", "/api/v1/what-if", "/api/v1/what-if?expire=soon", "/api/v1/what-if?expire=3s",
-                     "/api/v1/what-if?expire=7d&state=ok", "/api/v1/cursors?limit=5&limit=6"):
+                     "/api/v1/what-if?expire=7d&state=ok", "/api/v1/cursors?limit=5&limit=6", "/api/v1/findings?include=all"):
             with self.subTest(path):
                 status, headers, body = self.daemon.request(path)
                 self.assertEqual(status, 400)

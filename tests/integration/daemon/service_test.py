@@ -82,12 +82,12 @@ def test_compressed_metrics_are_one_gzip_member(broker, serve):
 
 
 def test_queued_api_requests_do_not_delay_polls():
-    topic = Topic("orders", *(Subscription(f"subscription-{i}", backlog=1) for i in range(2000)))
+    topic = Topic("orders", *(Subscription(f"subscription-{i}", backlog=1, idle_days=30) for i in range(2000)))
     with Broker([topic]) as broker, Daemon(broker.url, poll__interval="100ms") as daemon, contextlib.ExitStack() as stack:
-        daemon.wait_ready()
+        daemon.wait_total(0, "tidemark_subscriptions", state="abandoned")
         clients = [stack.enter_context(socket.create_connection(("127.0.0.1", daemon.port))) for _ in range(400)]
         for client in clients:
-            client.sendall(b"HEAD /api/v1/findings HTTP/1.1\r\nHost: test\r\n\r\n")
+            client.sendall(b"HEAD /api/v1/what-if?expire=1d HTTP/1.1\r\nHost: test\r\n\r\n")
         polls = "tidemark_poll_duration_seconds_count"
         before = daemon.total(polls)
         wait_until(lambda: daemon.total(polls) >= before + 2, "two more polls", 60)

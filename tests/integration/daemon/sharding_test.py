@@ -34,7 +34,7 @@ def companion(cluster, **settings):
 
 def reported(daemon):
     """Returns the daemon's cursor states, a Counter of its other findings by (rule, subject), and its removed subscriptions."""
-    status, text = daemon.get("/api/v1/findings")
+    status, text = daemon.get("/api/v1/findings?include=healthy")
     if status != 200:
         return {}, Counter(), []
     report = json.loads(text)

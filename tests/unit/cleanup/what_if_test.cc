@@ -103,6 +103,28 @@ TEST_CASE("a subscription that resumed and is inactive again appears in both lis
   }
 }
 
+TEST_CASE("limited lists keep their first entries and do not change the totals") {
+  Cluster all;
+  all.snapshot.topics.clear();
+  for (std::int64_t i = 10; i < 30; ++i) {
+    Cluster one;
+    one.topic->name += std::to_string(i);
+    one.topic->ledgers = model::Ledgers({{1, 10, 100 + i * 7 % 20, 1000, false}, {2, 0, 0, {}, false}});
+    one.add("gone", State::kAbandoned, 30);
+    one.evaluation.cursors[0].topic = one.topic->name;
+    all.snapshot.topics.push_back(one.topic);
+    all.evaluation.cursors.push_back(one.evaluation.cursors[0]);
+  }
+  auto expected = all.simulate(10);
+  REQUIRE(expected.deleted.size() == 20);
+  CHECK(expected.deleted[0].frees.bytes == 119);
+  expected.deleted.resize(3);
+  expected.omitted = 17;
+  const auto limited = what_if_json(what_if(all.snapshot, all.evaluation, Duration{10 * kDay}, 3));
+  CHECK(limited == what_if_json(expected));
+  CHECK(limited.ends_with(R"("omitted":17})"));
+}
+
 // --what-if must agree with the expiration_at_risk rule.
 TEST_CASE("a subscription whose longest pause is close to the expiration time is at risk") {
   Cluster cluster;

@@ -166,6 +166,50 @@ TEST_CASE("make_body runs on a worker and its exceptions produce HTTP 500") {
   pool.join();  // The worker may still reference the io_context after the response is sent.
 }
 
+TEST_CASE("a streamed body is produced on a worker and sent piece by piece") {
+  asio::thread_pool pool(1);
+  ServerLimits limits;
+  limits.workers = pool.get_executor();
+  Fixture f(limits);
+  std::thread::id maker;
+  f.response.next_piece = [&maker, count = 0]() mutable {
+    maker = std::this_thread::get_id();
+    return std::string(++count <= 2 ? "0123456789" : "");
+  };
+  const std::string chunks = "a\r\n0123456789\r\na\r\n0123456789\r\n0\r\n\r\n";
+  SECTION("HTTP/1.1 uses chunks and keeps the connection") {
+    const auto replies = f.round_trip(std::string("GET / HTTP/1.1\r\nHost: h\r\n\r\nGET / HTTP/1.1\r\n") + kClose);
+    CHECK(replies.find("Transfer-Encoding: chunked\r\n") != std::string::npos);
+    CHECK(replies.find("Content-Length") == std::string::npos);
+    CHECK(body_of(replies).starts_with(chunks + "HTTP/1.1 200"));
+    CHECK(replies.ends_with(chunks));
+    CHECK(maker != std::this_thread::get_id());
+  }
+  SECTION("HTTP/1.0 ends the body by closing the connection") {
+    const auto reply = f.round_trip("GET / HTTP/1.0\r\nConnection: keep-alive\r\n\r\n");
+    CHECK(reply.find("Content-Length") == std::string::npos);
+    CHECK(body_of(reply) == "01234567890123456789");
+  }
+  SECTION("HEAD produces nothing") {
+    CHECK(body_of(f.round_trip(std::string("HEAD / HTTP/1.1\r\n") + kClose)).empty());
+    CHECK(maker == std::thread::id());
+  }
+  pool.join();
+}
+
+TEST_CASE("a streamed body that fails or takes too long ends without its last chunk") {
+  const bool fails = GENERATE(true, false);
+  ServerLimits limits;
+  if (!fails) limits.streaming = Duration{0};
+  Fixture f(limits);
+  f.response.next_piece = [fails, count = 0]() mutable {
+    if (++count == 2 && fails) throw std::runtime_error("a bug");
+    return std::string(count <= 2 ? "x" : "");
+  };
+  log::set_level(log::Level::kOff);
+  CHECK(body_of(f.round_trip(std::string("GET / HTTP/1.1\r\n") + kClose)) == "1\r\nx\r\n");
+}
+
 TEST_CASE("HEAD has the headers of GET and no body") {
   Fixture f;
   f.response.body = shared("hello");

@@ -141,30 +141,30 @@ TEST_CASE("cursors are filtered and paged") {
   CursorFilter filter;
   filter.ns = "acme/orders";
   filter.state = State::kAbandoned;
-  CHECK(names(cursors_json(evaluation, filter)) == "worker-1 worker-2 worker-3 billing spark-7");
+  CHECK(names(cursors_stream(evaluation, filter).rest()) == "worker-1 worker-2 worker-3 billing spark-7");
   filter.offset = 1;
   filter.limit = 2;
-  const auto page = parsed(cursors_json(evaluation, filter));
+  const auto page = parsed(cursors_stream(evaluation, filter).rest());
   CHECK(page["total"].GetInt() == 5);
   CHECK(page["offset"].GetInt() == 1);
   CHECK(page["limit"].GetInt() == 2);
-  CHECK(names(cursors_json(evaluation, filter)) == "worker-2 worker-3");
+  CHECK(names(cursors_stream(evaluation, filter).rest()) == "worker-2 worker-3");
   filter.offset = 100;
-  CHECK(names(cursors_json(evaluation, filter)).empty());
+  CHECK(names(cursors_stream(evaluation, filter).rest()).empty());
 
   CursorFilter by_topic;
   by_topic.topic = "persistent://acme/orders/events";
-  CHECK(names(cursors_json(evaluation, by_topic)) == "billing billing");
+  CHECK(names(cursors_stream(evaluation, by_topic).rest()) == "billing billing");
   by_topic.topic = "persistent://acme/orders/events-partition-1";
-  CHECK(names(cursors_json(evaluation, by_topic)) == "billing");
+  CHECK(names(cursors_stream(evaluation, by_topic).rest()) == "billing");
 
   CursorFilter by_tenant;
   by_tenant.tenant = "beta";
   by_tenant.state = State::kAbandoned;  // Matches the last known state of an unknown cursor.
-  CHECK(names(cursors_json(evaluation, by_tenant)) == "nightly");
+  CHECK(names(cursors_stream(evaluation, by_tenant).rest()) == "nightly");
   CursorFilter by_name;
   by_name.cursor = "spark-7";
-  CHECK(names(cursors_json(evaluation, by_name)) == "spark-7");
+  CHECK(names(cursors_stream(evaluation, by_name).rest()) == "spark-7");
 }
 
 TEST_CASE("valid query parameters are parsed and invalid ones are rejected") {
@@ -191,6 +191,37 @@ TEST_CASE("valid query parameters are parsed and invalid ones are rejected") {
     INFO(query[0].first << "=" << query[0].second);
     CHECK(parse_cursor_filter(query).has_error());
   }
+}
+
+TEST_CASE("the findings stream omits cursors whose last known state is ok") {
+  model::Evaluation evaluation;
+  const auto add = [&](const char* name, State state, std::optional<State> last_state) {
+    evaluation.cursors.push_back(report_samples::cursor("persistent://a/b/c", name, state));
+    evaluation.cursors.back().last_state = last_state;
+  };
+  add("gone", State::kAbandoned, {});
+  add("live", State::kOk, {});
+  add("new", State::kUnknown, {});
+  add("was-gone", State::kUnknown, State::kAbandoned);
+  add("was-live", State::kUnknown, State::kOk);
+  CHECK(names(findings_stream(evaluation, HealthyCursors::kOmit).rest()) == "gone new was-gone");
+  CHECK(names(findings_json(evaluation)) == "gone live new was-gone was-live");
+}
+
+TEST_CASE("a large document is produced in small pieces") {
+  auto evaluation = report_samples::evaluation();
+  evaluation.cursors.resize(1000, model::CursorVerdict(evaluation.cursors.at(0)));
+  evaluation.findings.resize(1000, model::Finding(evaluation.findings.at(0)));
+  evaluation.removed.resize(1000);
+  for (int i = 0; i < 5000; ++i) evaluation.coverage_by_namespace["acme/" + std::to_string(i)] = {};
+  auto stream = findings_stream(evaluation, HealthyCursors::kInclude);
+  std::string text;
+  for (auto piece = stream.next_piece(); !piece.empty(); piece = stream.next_piece()) {
+    REQUIRE(piece.size() < 70'000);
+    text += piece;
+  }
+  const auto document = parsed(text);
+  for (const auto* array : {"cursors", "findings", "removed"}) CHECK(document[array].Size() == 1000);
 }
 
 }  // namespace api_json_test

@@ -18,7 +18,7 @@ std::string render(const std::string& format) {
   const auto snapshot = report_samples::snapshot();
   report::CardinalityLimiter limiter;
   if (format == "findings") return report::findings_json(evaluation);
-  if (format == "cursors") return report::cursors_json(evaluation, {});
+  if (format == "cursors") return report::cursors_stream(evaluation, {}).rest();
   if (format == "csv") return report::csv_header() + report::csv_rows(evaluation);
   if (format == "empty") return report::findings_json({});
   if (format == "metrics")
