@@ -30,7 +30,7 @@ struct Pages {
   std::vector<PublishedCluster> clusters;
 };
 
-// Renders the cluster metrics once per poll, so that a scrape only copies text. Use on the I/O thread only.
+// Renders the cluster metrics once per poll, so that a scrape only sends text. Use on the I/O thread only.
 class PageCache {
  public:
   // `worker` must have one thread, so that renders finish in order. Both arguments must outlive the cache.

@@ -83,7 +83,13 @@ http::ServerResponse metrics(const RouteContext& context, const http::ServerRequ
   auto pages = context.cache.pages();
   if (!pages) pages = std::make_shared<const Pages>();
   const auto self_metrics = context.metrics.serialize();
-  if (!request.accepts_gzip) return make_response(200, kMetricsType, pages->metrics + self_metrics);
+  if (!request.accepts_gzip) {
+    http::ServerResponse plain;
+    plain.content_type = kMetricsType;
+    plain.body = {pages, &pages->metrics};
+    plain.body_suffix = self_metrics;
+    return plain;
+  }
   auto response = make_response(200, kMetricsType, pages->metrics_gzip.with_suffix(self_metrics));
   response.gzip_body = true;
   return response;

@@ -211,7 +211,11 @@ asio::awaitable<bool> Session::send(ServerResponse response, bool header_only) {
   const auto header = serialize_header(response, streamed && accepts_chunks);
   const bool sent = co_await write(header);
   if (!sent || header_only) co_return sent;
-  if (!streamed) co_return co_await write(response.payload());
+  if (!streamed) {
+    const bool body_sent = co_await write(response.payload());
+    if (!body_sent) co_return false;
+    co_return co_await write(response.body_suffix);
+  }
   auto job = send_pieces(std::move(response.next_piece));
   co_return co_await std::move(job);
 }
@@ -274,7 +278,7 @@ std::string serialize_header(const ServerResponse& response, bool chunked) {
   message.result(static_cast<unsigned>(response.status));
   if (response.allows_body()) {
     message.set(field::content_type, response.content_type);
-    if (!response.next_piece) message.content_length(response.payload().size());
+    if (!response.next_piece) message.content_length(response.payload().size() + response.body_suffix.size());
     if (chunked) message.chunked(true);
     if (response.gzip_body) {
       message.set(field::content_encoding, "gzip");

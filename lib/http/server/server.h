@@ -34,6 +34,7 @@ struct ServerResponse {
   int status = 200;
   std::string content_type = "text/plain; charset=utf-8";
   std::shared_ptr<const std::string> body;  // Null means an empty body.
+  std::string body_suffix;  // Sent after `body`, so that a large shared body need not be copied to extend it.
   // An optional callback that builds the response body. It runs on the executor in ServerLimits::workers.
   std::function<std::string()> make_body;
   // An optional callback that returns the next piece of a body of unknown length, or an empty string at its end. It

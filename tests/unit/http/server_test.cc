@@ -166,6 +166,15 @@ TEST_CASE("make_body runs on a worker and its exceptions produce HTTP 500") {
   pool.join();  // The worker may still reference the io_context after the response is sent.
 }
 
+TEST_CASE("a body suffix is sent after the body and counts toward its length") {
+  Fixture f;
+  f.response.body = shared("shared");
+  f.response.body_suffix = "-own";
+  const auto reply = f.round_trip(std::string("GET / HTTP/1.1\r\n") + kClose);
+  CHECK(reply.find("Content-Length: 10\r\n") != std::string::npos);
+  CHECK(body_of(reply) == "shared-own");
+}
+
 TEST_CASE("a streamed body is produced on a worker and sent piece by piece") {
   asio::thread_pool pool(1);
   ServerLimits limits;
