@@ -8,7 +8,11 @@ namespace tidemark::inventory {
 
 template <class List>
 void sort_by_name(List& list) {
-  std::stable_sort(list.begin(), list.end(), [](const auto& a, const auto& b) { return a.name < b.name; });
+  const auto by_name = [](const auto& a, const auto& b) { return a.name < b.name; };
+  constexpr std::size_t kMaxInsertionSort = 8;  // std::stable_sort allocates even for the shortest lists
+  if (list.size() > kMaxInsertionSort) return std::stable_sort(list.begin(), list.end(), by_name);
+  for (auto item = list.begin(); item != list.end(); ++item)
+    std::rotate(std::upper_bound(list.begin(), item, *item, by_name), item, item + 1);
 }
 
 // Returns the item with this name, or nullptr. The list must be sorted by name.

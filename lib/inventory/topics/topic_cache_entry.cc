@@ -163,7 +163,7 @@ bool TopicCacheEntry::ingest_broker_stats(pulsar::BrokerStatsTopic response, con
 
 void TopicCacheEntry::confirm_broker_stats(const std::string& broker, TimeMs at) {
   not_found_since_ms = not_found_ms = 0;
-  missing_since_ms.reset();
+  missing_since_ms = std::nullopt;
   broker_stats.at_ms = at;
   if (owner == broker) return;
   previous_owner = std::exchange(owner, model::InternedName(broker));
@@ -182,7 +182,7 @@ void TopicCacheEntry::mark_loaded(const std::string& broker, TimeMs at) {
   seen_loaded_ms = at;
   if (owner != broker) owner = broker;
   changed = true;
-  missing_since_ms.reset();
+  missing_since_ms = std::nullopt;
 }
 
 void TopicCacheEntry::ingest_stats(pulsar::TopicStats response, TimeMs at) {

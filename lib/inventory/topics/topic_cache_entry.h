@@ -72,6 +72,7 @@ struct RestoredTopic {
 // members that every poll reads come first.
 struct TopicCacheEntry {
   std::string name;
+  TopicCacheEntry* reported_next = nullptr;  // see TopicTable::find_reported()
   model::InternedName ns;
   std::uint32_t tracked_objects = 0;  // cache capacity reserved for the topic and its subscriptions
   bool system = false;
@@ -100,7 +101,7 @@ struct TopicCacheEntry {
   Schedule schedule;
   Schedule info_schedule;
   // First of the consecutive polls in which no broker had the topic loaded.
-  std::optional<TimeMs> missing_since_ms;
+  model::OptionalInt64 missing_since_ms;
 
   Cached<pulsar::BrokerStatsTopic> broker_stats;
   Cached<pulsar::TopicStats> stats;

@@ -64,7 +64,7 @@ bool TopicIngester::is_after_gap(const TopicCacheEntry& entry) const {
 }
 
 bool TopicIngester::ingest_unchanged(const std::string& broker, std::string_view topic, std::uint64_t fingerprint) {
-  auto* entry = state_.topics.find(topic);
+  auto* entry = state_.topics.find_reported(topic);
   if (entry == nullptr || entry->fingerprint != fingerprint || entry->owner != broker) return false;
   // Decode the topic in rare cases: it is too large for the cache, an internal-info response may have changed its
   // subscription count, or monitoring was interrupted.

@@ -22,6 +22,10 @@ class TopicTable {
   std::size_t size() const { return order_.size(); }
   // Returns nullptr if the topic is not in the table.
   TopicCacheEntry* find(std::string_view topic) const;
+  // Like find(), but faster for the topics of a broker stats response. A broker lists its topics in nearly the same
+  // order in every poll, so the table predicts the next entry and prefetches it. This avoids three cache misses per
+  // topic.
+  TopicCacheEntry* find_reported(std::string_view topic);
   // The topic must not be in the table yet.
   TopicCacheEntry& add(const std::string& topic);
   void erase_if(const std::function<bool(const TopicCacheEntry&)>& should_erase);
@@ -32,6 +36,7 @@ class TopicTable {
   struct Index;
   std::unique_ptr<Index> index_;
   std::vector<TopicCacheEntry*> order_;
+  TopicCacheEntry* last_reported_ = nullptr;
   std::size_t sorted_count_ = 0;  // the length of the sorted prefix of `order_`
 };
 
