@@ -34,7 +34,7 @@ bool Filter::matches_namespace(const std::string& name) const {
 bool Filter::matches_topic(const std::string& name) const {
   if (!topic.empty()) return name == topic || name.starts_with(topic + "-partition-");
   const auto parsed = model::parse_topic(name);
-  return parsed && matches_namespace(std::string(parsed->ns));
+  return parsed && ((tenant.empty() && ns.empty()) || matches_namespace(std::string(parsed->ns)));
 }
 
 Topology::Topology(const Options& options) : options_(options), brokers_{options.seed} {

@@ -16,7 +16,7 @@ namespace tidemark::storage {
 namespace {
 
 // Records are compressed in blocks (frames) of about this size, which limits the data lost if one is corrupt.
-constexpr std::size_t kRecordBytesPerFrame = 2 << 20;
+constexpr std::size_t kRecordBytesPerFrame = 512 << 10;
 constexpr std::size_t kStride = 1 << 20;  // read size when searching for the next frame
 constexpr std::int64_t kMinAppendedBytes = 1 << 20;
 

@@ -44,7 +44,7 @@ class Connection {
   boost::asio::awaitable<Result<void>> handshake(TlsContext tls, Deadline deadline);
 
   urls::Origin origin_;
-  ReadBuffer buffer_{std::size_t{64} * 1024};
+  ReadBuffer buffer_{std::size_t{128} * 1024};
   std::unique_ptr<Streams> streams_;
 };
 
