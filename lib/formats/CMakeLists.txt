@@ -1,7 +1,10 @@
 tidemark_library(formats DEPS base LIBS tidemark_rapidjson ZLIB::ZLIB OpenSSL::Crypto ${UTF8PROC_LIBRARY})
 target_link_libraries(tidemark_formats PRIVATE simdjson::simdjson)
 
-# RapidJSON 1.1.0 does arithmetic on a null pointer before its first allocation, which UBSan reports.
-if(TIDEMARK_SANITIZE)
-  target_compile_options(tidemark_formats PRIVATE -fno-sanitize=pointer-overflow)
+# RapidJSON 1.1.0 does arithmetic on a null pointer before its first allocation, which Clang's UBSan reports. The option
+# is in a library because it must follow the -fsanitize option of tidemark_flags.
+if(TIDEMARK_SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  add_library(tidemark_allow_null_offset INTERFACE)
+  target_compile_options(tidemark_allow_null_offset INTERFACE -fno-sanitize=pointer-overflow)
+  target_link_libraries(tidemark_formats PRIVATE tidemark_allow_null_offset)
 endif()
