@@ -100,7 +100,7 @@ Result<void> ingest_partition_count(ClusterState& state, const model::Exchange& 
   const auto record = [&](const pulsar::PartitionedMetadata& metadata) {
     state.list_check.ingest_count(route.ns, route.topic, metadata.partitions, state.now);
     for (auto* entry : state.topics.with_partitions(route.topic)) {
-      if (entry->parent_shadow_source.assign(metadata.shadow_source))
+      if (entry->mutable_rare().parent_shadow_source.assign(metadata.shadow_source))
         entry->changed = entry->may_need_protection = true;
     }
   };
@@ -248,7 +248,7 @@ void Inventory::ingest_preload(const model::Exchange& exchange) {
 void Inventory::on_request_sent(const Request& request, TimeMs sent) {
   if (request.endpoint != Endpoint::kStats && request.endpoint != Endpoint::kInternalStats) return;
   auto* entry = state_.topics.find(pulsar::parse_path(request.path).topic);
-  if (entry != nullptr && entry->requested_ms < state_.now) entry->requested_ms = sent;
+  if (entry != nullptr && entry->rare().requested_ms < state_.now) entry->mutable_rare().requested_ms = sent;
 }
 
 }  // namespace tidemark::inventory

@@ -30,7 +30,7 @@ std::shared_ptr<const model::TopicView> merged_view(const std::string& name, con
   entry.name = name;
   entry.ns = parts.ns;
   entry.system = model::is_system_topic(parts);
-  entry.parent_shadow_source = shadow_source;
+  entry.mutable_rare().parent_shadow_source = shadow_source;
   entry.ingest_info(stored, context.now - 1);  // older, so that the statistics take precedence
   if (internal != nullptr) entry.ingest_internal(*internal, context.now);
   if (stats != nullptr) entry.ingest_stats(*stats, context.now);

@@ -93,7 +93,7 @@ void RequestScheduler::queue_healthy_samples() {
 void RequestScheduler::queue_infos() {
   std::vector<std::tuple<TimeMs, std::int64_t, std::string>> due;
   for (const auto* entry : state_.topics.entries()) {
-    const auto& schedule = entry->info_schedule;
+    const auto& schedule = entry->rare().info_schedule;
     const bool expired = state_.now - schedule.requested_ms >= schedule.interval.count();
     // internal-info is the only source for an unloaded topic. Read it after the unload and then periodically.
     const bool unloaded = entry->missing_since_ms && (entry->listed_ms != 0 || !state_.topics.has_current_list(*entry));
@@ -131,7 +131,7 @@ void RequestScheduler::queue_ledger_references() {
 // The age of the oldest backlog message matters only if a TTL applies. Pulsar 2.10 and later can report it, but must
 // read entries from the bookies to do so. It is therefore requested at most once a day.
 bool RequestScheduler::needs_backlog_age(const TopicCacheEntry& entry) const {
-  const auto read_ms = entry.backlog_age_read_ms;
+  const auto read_ms = entry.rare().backlog_age_read_ms;
   if (read_ms != 0 && Duration{state_.now - read_ms} < std::chrono::days{1}) return false;
   const auto& topology = state_.topology;
   const auto version = model::parse_version(topology.version());

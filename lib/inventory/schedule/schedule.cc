@@ -121,7 +121,7 @@ void schedule_after_inspection(TopicCacheEntry& entry, TimeMs now, const Refresh
 }
 
 void schedule_after_info(TopicCacheEntry& entry, TimeMs now, const RefreshIntervals& intervals) {
-  entry.info_schedule = {.requested_ms = now, .interval = intervals.info};
+  entry.mutable_rare().info_schedule = {.requested_ms = now, .interval = intervals.info};
 }
 
 }  // namespace tidemark::inventory

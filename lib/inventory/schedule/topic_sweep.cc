@@ -11,7 +11,7 @@ void TopicSweep::rebuild() {
   for (const auto* entry : state_.topics.entries()) {
     // Each "not found" triggers a topology refresh, so a topic without metadata is retried only rarely.
     const bool waiting = entry->lacks_metadata(state_.metadata_read_ms) &&
-                         Duration{state_.now - entry->not_found_ms} < state_.options.topology_interval;
+                         Duration{state_.now - entry->rare().not_found_ms} < state_.options.topology_interval;
     if (!waiting) queue_.push_back(entry->name);
   }
   std::rotate(queue_.begin(), std::ranges::upper_bound(queue_, last_topic_), queue_.end());

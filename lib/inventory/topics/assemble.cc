@@ -115,20 +115,20 @@ void assemble_into(TopicView& view, const TopicCacheEntry& entry, const TopicRes
   view.stats_at_ms = entry.stats.at_ms;
   view.internal_at_ms = entry.internal.at_ms;
   view.info_at_ms = entry.info.at_ms;
-  view.refresh_interval = view.loaded == Loaded::kNo ? entry.info_schedule.interval : entry.schedule.interval;
+  view.refresh_interval = view.loaded == Loaded::kNo ? entry.rare().info_schedule.interval : entry.schedule.interval;
   // Without broker stats, only internal-info can show that the topic is unloaded.
-  view.absent_at_ms = context.has_broker_stats ? entry.missing_ms : entry.info.at_ms;
+  view.absent_at_ms = context.has_broker_stats ? entry.rare().missing_ms : entry.info.at_ms;
   view.read_since_absent =
       !context.has_broker_stats || (entry.missing_since_ms && entry.info.at_ms >= *entry.missing_since_ms);
   view.epoch = entry.epoch;
   if (responses.info != nullptr) view.modified_ms = responses.info->modified_ms;
   if (responses.info != nullptr) view.metadata_created_ms = responses.info->created_ms;
   if (responses.info != nullptr) view.shadow_source = responses.info->shadow_source;
-  if (view.shadow_source.empty()) view.shadow_source = entry.parent_shadow_source.unpack();
+  if (view.shadow_source.empty()) view.shadow_source = entry.rare().parent_shadow_source.unpack();
   if (responses.internal != nullptr)
     view.shadow_topics = pulsar::shadow_topics(*responses.internal, context.cursor_names.replicator_prefix);
   view.ledgers = known_ledgers(entry, responses, view.loaded);
-  view.deleted_ledgers = entry.deleted_ledgers.unpack();
+  view.deleted_ledgers = entry.rare().deleted_ledgers.unpack();
   fill_counters(entry, responses, view);
   fill_internal(responses, view);
   merge_cursors(entry, responses, context, view);

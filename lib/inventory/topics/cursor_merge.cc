@@ -266,7 +266,7 @@ class CursorMerger {
 
   const TopicCacheEntry& topic_;
   const TopicResponses& responses_;
-  const std::set<std::string> outdated_ = topic_.outdated_positions.unpack();
+  const std::set<std::string> outdated_ = topic_.rare().outdated_positions.unpack();
   Loaded loaded_;
   const AssembleContext& context_;
   // The names point into the responses or into `replicator_names_`.

@@ -63,9 +63,9 @@ void TopicCache::end_list(const std::string& ns, bool complete) {
 
 void TopicCache::mark_missing() {
   for (auto* entry : entries()) {
-    if (entry->broker_stats.at_ms == now_ || entry->seen_loaded_ms == now_) continue;
+    if (entry->broker_stats.at_ms == now_ || entry->rare().seen_loaded_ms == now_) continue;
     if (!entry->missing_since_ms) entry->missing_since_ms = now_;
-    entry->missing_ms = now_;
+    entry->mutable_rare().missing_ms = now_;
     entry->changed = true;
   }
 }
@@ -81,8 +81,8 @@ bool TopicCache::should_evict(const TopicCacheEntry& entry, TimeMs metadata_read
   if (entry.broker_stats.at_ms == now_) return false;
   const auto& missing_since = entry.missing_since_ms;
   if (!options_.scope.discovers()) return missing_since && hand_over_elapsed(*missing_since);
-  const auto seen_ms = std::max(
-      {entry.listed_ms, entry.broker_stats.at_ms, entry.stats.at_ms, entry.internal.at_ms, entry.seen_loaded_ms});
+  const auto seen_ms = std::max({entry.listed_ms, entry.broker_stats.at_ms, entry.stats.at_ms, entry.internal.at_ms,
+                                 entry.rare().seen_loaded_ms});
   if (seen_ms < listed_ms(entry.ns)) return true;
   if (!missing_since || options_.replay || has_current_list(entry)) return false;
   // No topic list has been read since the topic left the broker stats, so only internal-info can confirm a deletion. If
@@ -128,7 +128,7 @@ void TopicCache::limit_inspections() {
     entry->stats = {};
     entry->internal = {};
     entry->info = {};
-    entry->info_schedule = {};
+    entry->mutable_rare().info_schedule = {};
     entry->changed = true;
     if (!entry->is_candidate()) continue;
     entry->inspection_deferred = true;
@@ -144,7 +144,7 @@ std::size_t TopicCache::hand_over() {
     if (entry->missing_since_ms) {
       const bool confirmed = options_.single_scan || now_ - *entry->missing_since_ms >= options_.interval.count();
       if (confirmed && !std::exchange(entry->evaluated_here, true)) ++adopted;
-    } else if (entry->seen_loaded_ms == now_ && hand_over_elapsed(entry->loaded_since_ms)) {
+    } else if (entry->rare().seen_loaded_ms == now_ && hand_over_elapsed(entry->rare().loaded_since_ms)) {
       entry->evaluated_here = false;
     }
   }

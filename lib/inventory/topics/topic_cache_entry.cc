@@ -96,9 +96,9 @@ bool all_opened_after(const pulsar::InternalStats& response, TimeMs at) {
 }  // namespace
 
 void TopicCacheEntry::count_load(TimeMs before, TimeMs at) {
-  if (load_counted_ms_ > before) return;
+  if (rare().load_counted_ms > before) return;
   ++epoch;
-  load_counted_ms_ = at;
+  mutable_rare().load_counted_ms = at;
 }
 
 void TopicCacheEntry::update_backlog_floors(const pulsar::BrokerStatsTopic* before, const pulsar::BrokerStatsTopic& now,
@@ -132,22 +132,22 @@ bool TopicCacheEntry::ingest_broker_stats(pulsar::BrokerStatsTopic response, con
   if (before != nullptr) {
     const bool reloaded = response.bytes_in < before->bytes_in || response.messages_in < before->messages_in;
     if (reloaded) count_load(broker_stats.at_ms - age.count(), at);
-    if (idle_subscription_deleted(*before, response)) cleanup_seen_ms = at;
-    const bool storage_freed = cleanup_seen_ms != 0 && at - cleanup_seen_ms < kCleanupWindow.count() &&
+    if (idle_subscription_deleted(*before, response)) mutable_rare().cleanup_seen_ms = at;
+    const bool storage_freed = rare().cleanup_seen_ms != 0 && at - rare().cleanup_seen_ms < kCleanupWindow.count() &&
                                response.storage_bytes < before->storage_bytes;
     // A change in the broker stats triggers an internalStats request only if there is an earlier internalStats response
     // to compare cursor positions with.
     inspect = internal.response && (reloaded || storage_freed || needs_inspection(*before, response, rewound));
-    auto outdated = outdated_positions.unpack();
+    auto outdated = rare().outdated_positions.unpack();
     // Positions read in this poll are newer than its broker stats, whatever order the responses arrive in.
     if (internal.at_ms < at) mark_outdated_positions(*before, response, outdated);
     std::erase_if(outdated, std::not_fn(is_listed));
-    outdated_positions = outdated;
+    if (rare_ || !outdated.empty()) mutable_rare().outdated_positions = outdated;
   } else if (info.response || any_subscription(restored.unpack().cursors, system)) {
     // Request the topic's stats now, because an operator may have deleted a subscription while the topic was unloaded
     // or Tidemark was stopped.
     inspect = true;
-    cleanup_seen_ms = at;
+    mutable_rare().cleanup_seen_ms = at;
   }
   if (before == nullptr && response.messages_in < restored.unpack().messages_in) count_load(0, at);
   update_backlog_floors(before, response, at);
@@ -162,11 +162,12 @@ bool TopicCacheEntry::ingest_broker_stats(pulsar::BrokerStatsTopic response, con
 }
 
 void TopicCacheEntry::confirm_broker_stats(const std::string& broker, TimeMs at) {
-  not_found_since_ms = not_found_ms = 0;
+  if (rare_) rare_->not_found_since_ms = rare_->not_found_ms = 0;
   missing_since_ms = std::nullopt;
   broker_stats.at_ms = at;
   if (owner == broker) return;
-  previous_owner = std::exchange(owner, model::InternedName(broker));
+  if (!owner.empty()) mutable_rare().previous_owner = std::move(owner);
+  owner = broker;
   changed = true;
 }
 
@@ -178,8 +179,8 @@ bool TopicCacheEntry::lacks_creation_time() const {
 }
 
 void TopicCacheEntry::mark_loaded(const std::string& broker, TimeMs at) {
-  if (missing_since_ms) loaded_since_ms = at;
-  seen_loaded_ms = at;
+  if (missing_since_ms) mutable_rare().loaded_since_ms = at;
+  mutable_rare().seen_loaded_ms = at;
   if (owner != broker) owner = broker;
   changed = true;
   missing_since_ms = std::nullopt;
@@ -244,14 +245,14 @@ void TopicCacheEntry::ingest_internal(pulsar::InternalStats response, TimeMs at)
     if (!std::ranges::equal(before.cursors, response.cursors, same)) schedule.interval = Duration{0};
   }
   auto deleted = deleted_since(ledgers_before(*this, at), response.ledgers);
-  add_new(deleted, pending_deleted_ledgers.unpack());
-  pending_deleted_ledgers.reset();
-  deleted_ledgers = deleted;
+  add_new(deleted, rare().pending_deleted_ledgers.unpack());
+  mutable_rare().pending_deleted_ledgers.reset();
+  mutable_rare().deleted_ledgers = deleted;
   may_need_protection |= has_replicated(response.cursors);
   internal.response = response;
   internal.at_ms = at;
   restored.modify([](RestoredTopic& saved) { saved.cursors.clear(); });
-  outdated_positions.reset();
+  mutable_rare().outdated_positions.reset();
   changed = true;
 }
 
@@ -262,14 +263,14 @@ void TopicCacheEntry::ingest_info(pulsar::InternalInfo response, TimeMs at) {
   if (!response.ledgers.empty()) {
     auto missing = deleted_since(ledgers_before(*this, at), response.ledgers);
     std::erase_if(missing, [&](const auto& ledger) { return ledger.id > response.ledgers.front().id; });
-    auto pending = pending_deleted_ledgers.unpack();
+    auto pending = rare().pending_deleted_ledgers.unpack();
     add_new(pending, missing);
-    pending_deleted_ledgers = pending;
+    mutable_rare().pending_deleted_ledgers = pending;
   }
   may_need_protection |= !response.shadow_source.empty() || has_replicated(response.cursors);
   info.response = response;
   info.at_ms = at;
-  not_found_since_ms = not_found_ms = 0;
+  if (rare_) rare_->not_found_since_ms = rare_->not_found_ms = 0;
   restored.modify([](RestoredTopic& saved) { saved.cursors.clear(); });
   changed = true;
 }

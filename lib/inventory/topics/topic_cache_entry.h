@@ -68,6 +68,29 @@ struct RestoredTopic {
   bool has_delayed_messages = false;
 };
 
+// The part of a cache entry that a topic needs only after it is inspected, unloaded, reloaded or moved.
+struct RareTopicState {
+  Schedule info_schedule;
+  model::InternedName previous_owner;
+  // Ledgers that disappeared with the latest internalStats response.
+  model::Packed<std::vector<model::Ledger>> deleted_ledgers;
+  // Ledgers that disappeared from internal-info, to be reported with the next internalStats.
+  model::Packed<std::vector<model::Ledger>> pending_deleted_ledgers;
+  // Cursors whose backlog shrank after their position was read.
+  model::Packed<std::set<std::string>> outdated_positions;
+  model::Packed<std::string> parent_shadow_source;  // source topic if this is a partition of a shadow topic
+  TimeMs cleanup_seen_ms = 0;                       // when a subscription without consumers was last seen to be deleted
+  TimeMs missing_ms = 0;                            // last poll in which no broker had the topic loaded
+  TimeMs not_found_since_ms = 0;                    // first poll in which internal-info reported the topic as not found
+  TimeMs not_found_ms = 0;                          // last poll in which internal-info reported the topic as not found
+  TimeMs seen_loaded_ms = 0;       // last poll in which the topic was loaded but its broker stats were not stored
+  TimeMs loaded_since_ms = 0;      // last poll in which mark_loaded() saw the topic change from unloaded to loaded
+  TimeMs load_counted_ms = 0;      // last poll in which a topic load increased `epoch`
+  TimeMs requested_ms = 0;         // when the latest pair of internalStats and stats requests began
+  TimeMs backlog_age_read_ms = 0;  // when the age of the oldest backlog message was last read
+  model::OptionalInt64 triggered_load_ms;  // broker time of the last topic load that Tidemark caused
+};
+
 // There is one entry for each of up to millions of topics, so values of variable size are interned or packed. The
 // members that every poll reads come first.
 struct TopicCacheEntry {
@@ -97,9 +120,7 @@ struct TopicCacheEntry {
 
   TimeMs listed_ms = 0;       // last poll in which a topic list contained the topic
   model::InternedName owner;  // the broker that last reported the topic as loaded
-  model::InternedName previous_owner;
   Schedule schedule;
-  Schedule info_schedule;
   // First of the consecutive polls in which no broker had the topic loaded.
   model::OptionalInt64 missing_since_ms;
 
@@ -107,36 +128,25 @@ struct TopicCacheEntry {
   Cached<pulsar::TopicStats> stats;
   Cached<pulsar::InternalStats> internal;
   Cached<pulsar::InternalInfo> info;
-  model::Packed<std::vector<model::Ledger>>
-      deleted_ledgers;  // ledgers that disappeared with the latest internalStats response
-  // Ledgers that disappeared from internal-info, to be reported with the next internalStats.
-  model::Packed<std::vector<model::Ledger>> pending_deleted_ledgers;
-  TimeMs cleanup_seen_ms = 0;     // when a subscription without consumers was last seen to be deleted
-  TimeMs missing_ms = 0;          // last poll in which no broker had the topic loaded
-  TimeMs not_found_since_ms = 0;  // first poll in which internal-info reported the topic as not found
-  TimeMs not_found_ms = 0;        // last poll in which internal-info reported the topic as not found
-  TimeMs seen_loaded_ms = 0;      // last poll in which the topic was loaded but its broker stats were not stored
-  // The last poll in which mark_loaded() saw the topic change from unloaded to loaded.
-  TimeMs loaded_since_ms = 0;
-  model::Packed<std::set<std::string>>
-      outdated_positions;  // cursors whose backlog shrank after their position was read
   // A counter that increases each time a broker is seen to reload the topic.
   std::uint64_t epoch = 0;
   model::Packed<RestoredTopic> restored;
-  TimeMs requested_ms = 0;                 // when the latest pair of internalStats and stats requests began
-  model::OptionalInt64 triggered_load_ms;  // broker time of the last topic load that Tidemark caused
   // The low point of each subscription's backlog, to detect backlogs that do not shrink. Either empty or in the same
   // order as the subscriptions in `broker_stats`.
   model::Packed<std::vector<BacklogFloor>> backlog_floors;
-  TimeMs backlog_age_read_ms = 0;  // when the age of the oldest backlog message was last read
 
-  model::Packed<std::string> parent_shadow_source;  // source topic if this is a partition of a shadow topic
+  // The first call of mutable_rare() allocates. Until then, rare() returns default values.
+  const RareTopicState& rare() const { return rare_ ? *rare_ : kNoRareState; }
+  RareTopicState& mutable_rare() {
+    if (!rare_) rare_ = std::make_unique<RareTopicState>();
+    return *rare_;
+  }
 
   // Returns true if a report of this topic from `broker` may be outdated. That is the case if the topic has moved away
   // from `broker`, and its new owner has reported it since the time `before`. A broker can keep reporting a topic for
   // one stats period after the move.
   bool may_be_stale_owner(const std::string& broker, TimeMs before) const {
-    return !previous_owner.empty() && broker == previous_owner && broker_stats.at_ms >= before;
+    return !rare().previous_owner.empty() && broker == rare().previous_owner && broker_stats.at_ms >= before;
   }
 
   bool is_candidate() const { return schedule.reason != InspectionReason::kNone; }
@@ -144,7 +154,8 @@ struct TopicCacheEntry {
   // store outage causes the same response, so the store must also have been readable since the first of them.
   // `metadata_read_ms` is the last poll in which it was readable.
   bool lacks_metadata(TimeMs metadata_read_ms) const {
-    return not_found_ms > not_found_since_ms && not_found_since_ms != 0 && metadata_read_ms >= not_found_since_ms;
+    const auto since_ms = rare().not_found_since_ms;
+    return rare().not_found_ms > since_ms && since_ms != 0 && metadata_read_ms >= since_ms;
   }
   // Whether a durable subscription without consumers is missing from the cached internal-info, which is the only source
   // of its creation time.
@@ -168,7 +179,8 @@ struct TopicCacheEntry {
   void count_load(TimeMs before, TimeMs at);
   void update_backlog_floors(const pulsar::BrokerStatsTopic* before, const pulsar::BrokerStatsTopic& now, TimeMs at);
 
-  TimeMs load_counted_ms_ = 0;
+  static inline const RareTopicState kNoRareState{};
+  std::unique_ptr<RareTopicState> rare_;
 };
 
 // The unpacked responses of one cache entry. A pointer is null if the entry has no such response.

@@ -124,10 +124,10 @@ Result<void> TopicIngester::ingest_stats(TopicCacheEntry& entry, const model::Ex
   // Replay needs the refresh interval too, because it determines how long a response counts as fresh.
   schedule_after_inspection(entry, state_.now, intervals_);
   if (!stats) return stats.error();
-  if (pulsar::requests_earliest_time(exchange.path)) entry.backlog_age_read_ms = state_.now;
+  if (pulsar::requests_earliest_time(exchange.path)) entry.mutable_rare().backlog_age_read_ms = state_.now;
   entry.ingest_stats(std::move(*stats), state_.now);
   entry.load_hint = pulsar::LoadHint::kLoaded;
-  entry.info_schedule.forced = entry.lacks_creation_time();
+  entry.mutable_rare().info_schedule.forced = entry.lacks_creation_time();
   return {};
 }
 
@@ -143,10 +143,10 @@ Result<void> TopicIngester::ingest_internal(TopicCacheEntry& entry, const model:
   if (state_.options.replay || (!per_topic && entry.broker_stats.at_ms != state_.now)) return {};
 
   // If the topic was loaded after the request was sent, the request caused the load. Count each load once.
-  const auto sent_ms = std::max(state_.now, entry.requested_ms - kClockToleranceMs);
+  const auto sent_ms = std::max(state_.now, entry.rare().requested_ms - kClockToleranceMs);
   const auto load_ms = per_topic ? load_after_info_ms(entry) : last_load_ms(entry);
-  if (load_ms >= sent_ms + state_.clocks.of(exchange.name).count() && load_ms > entry.triggered_load_ms.get()) {
-    entry.triggered_load_ms = load_ms;
+  if (load_ms >= sent_ms + state_.clocks.of(exchange.name).count() && load_ms > entry.rare().triggered_load_ms.get()) {
+    entry.mutable_rare().triggered_load_ms = load_ms;
     ++state_.triggered_topic_loads;
   }
   return {};
@@ -187,8 +187,8 @@ void TopicIngester::ingest_failure(TopicCacheEntry& entry, const model::Exchange
   // internal-info returns 404 or 500 for a deleted topic. A new topic list can confirm the deletion.
   if (endpoint == Endpoint::kInternalInfo && (exchange.status == 404 || exchange.status == 500)) {
     state_.topology.refresh_soon();
-    if (entry.not_found_since_ms == 0) entry.not_found_since_ms = state_.now;
-    entry.not_found_ms = state_.now;
+    if (entry.rare().not_found_since_ms == 0) entry.mutable_rare().not_found_since_ms = state_.now;
+    entry.mutable_rare().not_found_ms = state_.now;
   }
   if (state_.options.replay) return;
   if (endpoint == Endpoint::kInternalInfo) return schedule_after_info(entry, state_.now, intervals_);

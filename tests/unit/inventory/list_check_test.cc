@@ -42,8 +42,8 @@ std::array<std::vector<std::string>, 5> faults(const std::vector<Topic>& topics,
     entry.ns = model::parse_topic(entry.name)->ns;
     entry.listed_ms = topic.listed ? kStart : 0;
     entry.broker_stats.at_ms = topic.loaded ? kStart : 0;
-    entry.not_found_since_ms = topic.unknown ? kStart - kHour : 0;
-    entry.not_found_ms = topic.unknown ? kStart : 0;
+    entry.mutable_rare().not_found_since_ms = topic.unknown ? kStart - kHour : 0;
+    entry.mutable_rare().not_found_ms = topic.unknown ? kStart : 0;
     compared.push_back(&entry);
   }
   check.compare(kNs, compared, kStart, kStart);

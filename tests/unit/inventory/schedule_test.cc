@@ -135,16 +135,16 @@ TEST_CASE("ledgers that disappear from internalStats are reported with their siz
   stats.total_bytes = 350;
   stats.last_confirmed = model::Position{3, 4};
   entry.ingest_internal(stats, kStart);
-  CHECK(entry.deleted_ledgers.unpack().empty());
+  CHECK(entry.rare().deleted_ledgers.unpack().empty());
   stats.ledgers = {{4, 0, 0, {}, false}};
   stats.total_bytes = 0;
   stats.last_confirmed.reset();
   entry.ingest_internal(stats, kStart + kMinute);
-  REQUIRE(entry.deleted_ledgers.unpack().size() == 3);
-  CHECK(entry.deleted_ledgers.unpack()[0].bytes == 100);
-  CHECK(entry.deleted_ledgers.unpack()[2].bytes == 50);  // the ledger that was open
+  REQUIRE(entry.rare().deleted_ledgers.unpack().size() == 3);
+  CHECK(entry.rare().deleted_ledgers.unpack()[0].bytes == 100);
+  CHECK(entry.rare().deleted_ledgers.unpack()[2].bytes == 50);  // the ledger that was open
   entry.ingest_internal(stats, kStart + 2 * kMinute);
-  CHECK(entry.deleted_ledgers.unpack().empty());
+  CHECK(entry.rare().deleted_ledgers.unpack().empty());
 }
 
 // If internal-info shows a cleanup before internalStats does, the freed bytes must still be counted.
@@ -153,7 +153,7 @@ TEST_CASE("ledgers that disappear from internal-info are reported once, with the
   pulsar::InternalInfo info;
   info.ledgers = {{1, 10, 100, {}, false}, {2, 10, 200, {}, false}, {3, 10, 300, {}, false}};
   entry.ingest_info(info, kStart);
-  CHECK(entry.pending_deleted_ledgers.unpack().empty());
+  CHECK(entry.rare().pending_deleted_ledgers.unpack().empty());
   pulsar::InternalStats stats;
   stats.ledgers = {{3, 10, 300, {}, false}, {4, 0, 0, {}, false}};
   const bool were_known = GENERATE(false, true);
@@ -168,10 +168,10 @@ TEST_CASE("ledgers that disappear from internal-info are reported once, with the
   entry.ingest_info(info, kStart + kMinute);
   const auto statistics_at = kStart + GENERATE(kMinute, 2 * kMinute);
   entry.ingest_internal(stats, statistics_at);
-  REQUIRE(entry.deleted_ledgers.unpack().size() == 2);
-  CHECK(*entry.deleted_ledgers.unpack()[0].bytes + *entry.deleted_ledgers.unpack()[1].bytes == 300);
+  REQUIRE(entry.rare().deleted_ledgers.unpack().size() == 2);
+  CHECK(*entry.rare().deleted_ledgers.unpack()[0].bytes + *entry.rare().deleted_ledgers.unpack()[1].bytes == 300);
   entry.ingest_internal(stats, kStart + 3 * kMinute);
-  CHECK(entry.deleted_ledgers.unpack().empty());
+  CHECK(entry.rare().deleted_ledgers.unpack().empty());
 }
 
 // Deleting a subscription loads the topic, so a load can be the only sign of a cleanup.
