@@ -12,7 +12,7 @@ namespace {
 namespace asio = boost::asio;
 
 asio::awaitable<std::shared_ptr<const Pages>> render(std::vector<PublishedCluster> clusters,
-                                                     report::MetricLimits limits) {
+                                                     report::MetricLimits limits, std::size_t previous_bytes) {
   if (clusters.empty()) co_return nullptr;
   std::vector<report::ClusterPart> parts;
   for (const auto& cluster : clusters) {
@@ -20,7 +20,7 @@ asio::awaitable<std::shared_ptr<const Pages>> render(std::vector<PublishedCluste
     parts.push_back({cluster.result.snapshot.get(), evaluation, cluster.limiter.get()});
   }
   auto pages = std::make_shared<Pages>();
-  pages->metrics = report::render_cluster_metrics(parts, limits);
+  pages->metrics = report::render_cluster_metrics(parts, limits, previous_bytes);
   pages->metrics_gzip = formats::GzipPrefix(pages->metrics);
   pages->clusters = std::move(clusters);
   co_return pages;
@@ -40,7 +40,7 @@ asio::awaitable<void> PageCache::publish(std::vector<PublishedCluster> clusters,
   clusters_ = std::move(clusters);
   limits_ = limits;
   for (auto& cluster : clusters_) cluster.expired = is_expired(cluster);
-  auto job = render(clusters_, limits_);
+  auto job = render(clusters_, limits_, pages_ ? pages_->metrics.size() : 0);
   auto rendered = co_await asio::co_spawn(worker_, std::move(job), asio::use_awaitable);
   // Freeing the results of a large cluster takes too long for the I/O thread.
   asio::post(worker_, [previous = std::exchange(pages_, std::move(rendered))] {});

@@ -130,11 +130,13 @@ LabelSet MetricSource::namespace_labels(std::string_view ns) const {
   return cluster.with("tenant", ns.substr(0, ns.find('/'))).with("pulsar_namespace", ns);
 }
 
-std::string render_cluster_metrics(const std::vector<ClusterPart>& parts, MetricLimits limits) {
+std::string render_cluster_metrics(const std::vector<ClusterPart>& parts, MetricLimits limits,
+                                   std::size_t expected_bytes) {
   std::vector<MetricSource> sources;
   sources.reserve(parts.size());
   for (const auto& part : parts) sources.push_back(make_source(part, limits));
   std::string out;
+  out.reserve(expected_bytes + expected_bytes / 8);
   write_families(out, freshness_families(), sources);
   std::erase_if(sources, [](const MetricSource& source) { return source.evaluation == nullptr; });
   for (const auto families :

@@ -28,8 +28,10 @@ struct ClusterPart {
 };
 
 // Returns the metrics of all clusters in the Prometheus text format, which allows each metric family only once. Each
-// ClusterPart::limiter records which cursors were exported, to keep their series stable across polls.
-std::string render_cluster_metrics(const std::vector<ClusterPart>& parts, MetricLimits limits);
+// ClusterPart::limiter records which cursors were exported, to keep their series stable across polls. A good
+// `expected_bytes` avoids copying the text as it grows.
+std::string render_cluster_metrics(const std::vector<ClusterPart>& parts, MetricLimits limits,
+                                   std::size_t expected_bytes = 0);
 
 // Renders the metrics of a single cluster.
 std::string render_cluster_metrics(const model::Snapshot& snapshot, const model::Evaluation& evaluation,
