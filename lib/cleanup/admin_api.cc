@@ -4,6 +4,7 @@
 
 #include "pulsar/cluster_responses.h"
 #include "pulsar/paths.h"
+#include "report/logical.h"
 #include "retention/protection.h"
 
 namespace tidemark::cleanup {
@@ -26,7 +27,9 @@ TopicLookups look_up_topics(AdminApi& api, const Plan& draft) {
   for (const auto& removal : draft.removals) {
     for (const auto& cursor : removal.cursors) {
       if (cursor.unloaded) unloaded.insert(removal.topic);
-      if (cursor.last_subscription) emptied.insert(removal.topic);
+      // Pulsar 3.0 takes 15 seconds to reject a request for the policies of a topic with a slash.
+      if (cursor.last_subscription && !has_three_parts(report::location_of(removal.topic).ns))
+        emptied.insert(removal.topic);
     }
   }
   TopicLookups lookups;

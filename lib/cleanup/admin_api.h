@@ -36,6 +36,9 @@ class AdminApi {
   }
 };
 
+// True for the namespace of a topic that has a slash in its name, such as "acme/iot/devices".
+inline bool has_three_parts(std::string_view ns) { return ns.find('/') != ns.rfind('/'); }
+
 // Returns whether the topic's policies list a shadow topic. This is the only sign that an unloaded topic is a source.
 // `topic` must not be a partition. The request does not load it.
 Result<bool> has_shadow_topics(AdminApi& api, std::string_view topic);

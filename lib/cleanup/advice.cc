@@ -7,6 +7,7 @@
 #include <map>
 
 #include "base/units.h"
+#include "cleanup/admin_api.h"
 #include "model/policies.h"
 #include "report/logical.h"
 #include "retention/protection.h"
@@ -41,7 +42,7 @@ std::vector<std::string> expiration_advice(const Plan& plan, const model::Snapsh
   for (const auto& removal : plan.removals) usage.try_emplace(report::location_of(removal.topic).ns);
   // Give no advice for three-part namespaces. Pulsar parses "persistent://a/b/c/d" as a V1 topic in the namespace
   // "a/b/c". That namespace usually does not exist, so an expiration time cannot be set on it.
-  std::erase_if(usage, [](const auto& entry) { return std::ranges::count(entry.first, '/') > 1; });
+  std::erase_if(usage, [](const auto& entry) { return has_three_parts(entry.first); });
   if (usage.empty()) return {};
   for (const auto& pause : evaluation.pauses) {
     const auto ns = usage.find(report::location_of(pause.topic).ns);

@@ -94,8 +94,11 @@ Result<LiveTopic> LiveTopic::read(ClusterReader& cluster, const std::vector<cons
 Result<void> LiveTopic::read_policies(const std::string& topic) {
   const std::string ns(report::location_of(topic).ns);
   const auto reply = api_->get(pulsar::policies_path(ns));
-  // The namespace of a topic with a slash in its name usually does not exist.
-  if (reply.status != 404 && reply.status != 412) {
+  const bool exists = reply.status != 404 && reply.status != 412;
+  // The namespace of a topic with a slash in its name usually does not exist. The topic then cannot have policies, and
+  // Pulsar 3.0 responds to a request for them with HTTP 500 after 15 seconds.
+  if (!exists && has_three_parts(ns)) return {};
+  if (exists) {
     if (!reply.ok()) return reply.error;
     auto inherited = pulsar::decode_policies(reply.body);
     if (!inherited) return inherited.error();
