@@ -1,6 +1,8 @@
 """Applies a default plan to ordinary leftovers and every protected kind, directly and through pulsar-proxy."""
 import contextlib
 import re
+import subprocess
+import sys
 
 import pulsar
 import pytest
@@ -65,14 +67,19 @@ class Scenario:
 
     def send_dead_letters(self, local):
         """Fills a dead-letter topic that has a custom name, and disconnects its producer."""
-        policy = pulsar.ConsumerDeadLetterPolicy(1, self.topic(local))
-        with Clients(self.broker) as own:
-            consumer = own.client.subscribe(self.topic("jobs"), "worker", pulsar.ConsumerType.Shared, negative_ack_redelivery_delay_ms=100, dead_letter_policy=policy,
-                                            message_listener=lambda consumer, message: consumer.negative_acknowledge(message))
-            own.publish(self.topic("jobs"), ENTRIES)
-            wait_until(lambda: self.admin.stats(self.topic(local))["msgInCounter"] >= ENTRIES, "the messages reach the dead-letter topic")
-            consumer.unsubscribe()
-        wait_until(lambda: not self.admin.stats(self.topic(local))["publishers"], "the dead-letter producer disconnects")
+        admin, jobs, dead_letters = self.admin, self.topic("jobs"), self.topic(local)
+        admin.make_topic(jobs)
+        admin.make_subscription(jobs, "worker")
+        self.clients.publish(jobs, ENTRIES)
+        command = [sys.executable, "-m", "e2e.infra.rejecting_consumer", self.broker.binary_url, self.broker.token or "", jobs, "worker", dead_letters]
+        with subprocess.Popen(command) as consumer:
+            try:
+                wait_until(lambda: admin.stats(dead_letters)["msgInCounter"] >= ENTRIES, "the messages reach the dead-letter topic")
+            finally:
+                consumer.kill()
+        wait_until(lambda: not admin.stats(dead_letters)["publishers"] and not admin.stats(jobs)["subscriptions"]["worker"]["consumers"],
+                   "the consumer and its dead-letter producer disconnect")
+        admin.remove_subscription(jobs, "worker")
 
     def add_shadow_topic(self, namespace):
         """The shadow topic is in another namespace, so the plan for this one does not read it."""
@@ -154,6 +161,32 @@ def check_cleanup(scenario, folder, route, *credentials):
 def test_cleanup(standalone, admin, clients, tmp_path):
     names = NAMES + ([".."] if version_tuple(admin.version) >= (2, 11) else [])  # ZooKeeper rejects this name
     check_cleanup(Scenario([standalone], clients, "cleaned", names), tmp_path, lambda: contextlib.nullcontext(standalone.url))
+
+
+def test_unusual_topics(standalone, admin, clients, tmp_path):
+    """The check for dead letters reads the newest message, whatever its format."""
+    namespace, file = "unusual/app", tmp_path / "plan.yaml"
+    admin.make_namespace(namespace)
+    producers = {"compressed": {"batching_enabled": True, "compression_type": pulsar.CompressionType.LZ4}, "large": {}, "terminated": {}, "a+b:c=d": {}}
+    if version_tuple(admin.version) < (5,):  # Pulsar 5 rejects a slash
+        producers.update({"devices/d1": {}, "devices/d1/state": {}})
+    for local, options in producers.items():
+        topic = f"persistent://{namespace}/{local}"
+        clients.subscribe(topic, POD).close()
+        with contextlib.closing(clients.client.create_producer(topic, **options)) as producer:
+            for size in [100] * ENTRIES + [4_000_000 if local == "large" else 100]:
+                producer.send(b"x" * size)
+    admin.call("POST", f"persistent/{namespace}/terminated/terminate")
+
+    count = len(producers)
+    wait_until(lambda: f"{count} to remove" in run("plan", standalone.url, "--tenant", "unusual", "--abandoned-after", "3s", "--out", file).err,
+               lambda: f"a complete plan: {file.read_text()}", 60, every=1)
+    planned = sum(entry["frees_bytes"] for entry in yaml.safe_load(file.read_text())["remove"])
+    result = run_cleanup(file, "--apply", "--yes")
+    print(file.read_text(), result.out)
+    assert f"{count} of {count} removed" in result.out, result
+    assert re.findall(r"(?m)^(?:Predicted|Freed): +(\d+)", result.out) == [str(planned)] * 2
+    assert f"{count} already gone" in run_cleanup(file).out
 
 
 def test_dry_run_loads_no_topic_of_an_unloaded_namespace(standalone, admin, clients, tmp_path):
