@@ -373,7 +373,7 @@ groups:
       - alert: TidemarkDiskGrowthFlatTraffic
         expr: group without (cause) (object:tidemark_finding:recent{rule="disk_growth_flat_traffic", severity="warning"})
         for: 30m
-        keep_firing_for: 4d # Lower weekend traffic can interrupt the trend.
+        keep_firing_for: 7d # A new leak can be visible at the weekly peak of disk usage, and then hidden until the next one.
         labels:
           severity: warning
         annotations:

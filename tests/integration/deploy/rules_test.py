@@ -41,7 +41,7 @@ FINDING_ALERTS = {
     "TidemarkTtlOverdue": ("ttl_overdue", "warning", CURSOR, 15, 15),
     "TidemarkDelayedOutlivesTtl": ("delayed_outlives_ttl", "warning", CURSOR, 1, 15),
     "TidemarkTtlRetention": ("ttl_retention", "info", NAMESPACE | {"cause": "acknowledged"}, 60, 20),
-    "TidemarkDiskGrowthFlatTraffic": ("disk_growth_flat_traffic", "warning", BOOKIE, 30, 4 * DAY + 5),
+    "TidemarkDiskGrowthFlatTraffic": ("disk_growth_flat_traffic", "warning", BOOKIE, 30, 7 * DAY + 5),
     "TidemarkDiskFullForecast": ("disk_full_forecast", "warning", BOOKIE, 30, 4 * DAY + 5),
     "TidemarkDiskFullSoon": ("disk_full_forecast", "critical", BOOKIE, 10, 365),
     "TidemarkReclaimStuck": ("reclaim_stuck", "warning", BOOKIE, 15, 20),

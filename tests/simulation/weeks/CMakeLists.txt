@@ -18,6 +18,8 @@ endfunction()
 simulation_test(year year --days 63)
 # With this seed, growth slows for several hours on the day before a disk is full.
 simulation_test(year_slow_last_day year --seed 6 --days 0 --leak unexplained)
+# With this seed, the leak is reported at the weekly peak and then hidden for more than four days.
+simulation_test(year_early_warning year --seed 7351 --days 0 --leak unexplained)
 foreach(seed 1 2)
   simulation_test(weeks_inventory_full_${seed} weeks --seed ${seed} --weeks 5)
 endforeach()

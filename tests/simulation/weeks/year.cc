@@ -59,7 +59,7 @@ struct KeepsFiring {
 constexpr Duration kHour{3'600'000};
 constexpr std::array<KeepsFiring, 13> kKeepsFiring{{
     {"disk_full_forecast", model::Severity::kWarning, 96 * kHour},
-    {"disk_growth_flat_traffic", model::Severity::kWarning, 96 * kHour},
+    {"disk_growth_flat_traffic", model::Severity::kWarning, 168 * kHour},
     {"subscription_count_growth", model::Severity::kWarning, 24 * kHour},
     {"writable_bookies_low", model::Severity::kWarning, 6 * kHour},
     {"quota_forecast", model::Severity::kWarning, 2 * kHour},
