@@ -16,9 +16,9 @@ data:
         bookies:
           metrics_port: 8000
     history:
-      max_bytes: 64MiB
-    poll:
-      max_tracked_objects: 90000
+      max_bytes: 128MiB
+    memory:
+      max_bytes: 400MiB
     state:
       max_bytes: 256MiB
       path: /var/lib/tidemark
@@ -37,9 +37,9 @@ data:
       - url: http://localhost:8080
         mode: sidecar
     history:
-      max_bytes: 64MiB
-    poll:
-      max_tracked_objects: 90000
+      max_bytes: 128MiB
+    memory:
+      max_bytes: 400MiB
     state:
       max_bytes: 256MiB
       path: /var/lib/tidemark
@@ -113,7 +113,7 @@ spec:
               memory: 512Mi
             requests:
               cpu: 50m
-              memory: 128Mi
+              memory: 256Mi
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:

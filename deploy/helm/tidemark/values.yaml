@@ -73,18 +73,19 @@ config:
   # restore:
   #   prometheus_url: http://vmsingle-pulsar-victoria-metrics-k8s-stack:8428
 
-  # Raise these limits together with resources.limits.memory.
-  poll:
-    max_tracked_objects: 90000
+  # Enough for about 150,000 topics with three subscriptions each. Keep memory.max_bytes at 80% of
+  # resources.limits.memory, and raise the other limits in proportion. See docs/performance.md.
+  memory:
+    max_bytes: 400MiB
   history:
-    max_bytes: 64MiB
+    max_bytes: 128MiB
   state:
     max_bytes: 256MiB
 
 resources:
   requests:
     cpu: 50m
-    memory: 128Mi
+    memory: 256Mi
   limits:
     memory: 512Mi
 

@@ -137,7 +137,7 @@ def test_misplaced_secret_is_rejected_and_not_printed(name, value):
 
 
 def test_optional_defaults_can_be_removed():
-    objects = render(resources=None, podSecurityContext={"runAsUser": None}, tolerations=None, config={"poll": None}, mode="sidecar-companion",
+    objects = render(resources=None, podSecurityContext={"runAsUser": None}, tolerations=None, config={"memory": None}, mode="sidecar-companion",
                      sidecar={"podLabels": {"component": None, "role": "broker"}}, monitoring={"operator": "prometheus"})
     assert "runAsUser" not in objects["StatefulSet/tidemark"]["spec"]["template"]["spec"]["securityContext"]
     assert objects["PodMonitor/tidemark-sidecar"]["spec"]["selector"]["matchLabels"] == {"role": "broker"}
