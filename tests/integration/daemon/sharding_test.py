@@ -71,6 +71,8 @@ class SplitMonitoring(unittest.TestCase):
         self.cluster = self.enterContext(Cluster())
         with Daemon(self.cluster.brokers[0].url, **SETTINGS) as single:
             wait_until(lambda: Counter(reported(single)[0].values()) == {"abandoned": 28, "ok": 24}, lambda: reported(single))
+            # A topic's reclaimable bytes can become known a poll after its subscriptions are abandoned.
+            wait_until(lambda: single.total("tidemark_namespace_reclaimable_bytes") == 640_000, "all reclaimable bytes are known")
             self.states, self.others, _ = reported(single)
             self.metrics = {metric: sums([single], metric) for metric in (
                 "tidemark_subscriptions", "tidemark_topics", "tidemark_namespace_reclaimable_bytes", "tidemark_namespace_pinned_bytes",
