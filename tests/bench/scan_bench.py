@@ -1,7 +1,8 @@
 """Compares `tidemark scan` with a curl and jq loop on a real broker. Run it with: tests/e2e/run.sh bench
 
 Every topic has one subscription whose consumer left a backlog. Tidemark runs with default settings, except for
---abandoned-after, because the subscriptions are new. Exits with 1 if a leak is missed or the scan is too slow.
+--abandoned-after, because the subscriptions are new. Exits with 1 if a leak is missed, the scan is too slow, or it
+does not back off when the broker slows down.
 """
 import argparse
 import concurrent.futures
@@ -11,6 +12,7 @@ import pathlib
 import signal
 import subprocess
 import sys
+import threading
 import time
 
 from e2e.infra.client import Admin, Clients, receive
@@ -19,6 +21,8 @@ from support.program import BINARY
 
 NAMESPACE = "bench/leaks"
 THRESHOLD = ("--abandoned-after", "1s")
+FULL_CONCURRENCY = 4  # a scan without a backoff keeps two topic requests and two metadata requests in flight
+SLOW_SECONDS, PAUSE_SECONDS = 20, 0.4
 
 # One request per topic. Unlike the scan, the loop reports neither ages nor reclaimable bytes.
 LOOP = r"""
@@ -76,6 +80,31 @@ def measure_scan(broker, name, topics, *options):
     return elapsed
 
 
+def slow_down(process):
+    """Suspends a process for most of SLOW_SECONDS, like back-to-back garbage collection pauses."""
+    end = time.monotonic() + SLOW_SECONDS
+    while time.monotonic() < end:
+        process.send_signal(signal.SIGSTOP)
+        time.sleep(PAUSE_SECONDS)
+        process.send_signal(signal.SIGCONT)
+        time.sleep(0.005)
+
+
+def concurrency_during_slowdown(broker):
+    """Slows the broker down during a recorded scan. Returns the mean number of requests in flight during that time."""
+    slowdown = threading.Thread(target=slow_down, args=[broker.process])
+    waited_ms = 0
+    with subprocess.Popen([BINARY, "record", broker.url, "--out", "-"], stdout=subprocess.PIPE) as recorder:
+        for number, line in enumerate(recorder.stdout):
+            if number == 200:  # the scan has measured the normal latency
+                slowdown.start()
+            if slowdown.is_alive():
+                waited_ms += json.loads(line).get("took_ms", 0)
+    if recorder.returncode != 0 or waited_ms == 0 or slowdown.is_alive():
+        sys.exit("the scan failed or ended before the slowdown did; if it ended early, increase --topics")
+    return waited_ms / 1000 / SLOW_SECONDS  # Little's law
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("version", help="Pulsar version")
@@ -96,6 +125,7 @@ def main():
         require_all("the loop", output.split(), topics)
         measure(broker, "plan", BINARY, "plan", broker.url, *THRESHOLD)
         measure(broker, "record", BINARY, "record", broker.url, "--out", "-")
+        concurrency = concurrency_during_slowdown(broker)
         token_file = broker.folder / "tenant-admin.token"
         token_file.write_text(broker.tokens.tenant_admin)
         measure_scan(broker, "scan as tenant admin", topics, "--tenant", "bench", "--token-file", token_file)
@@ -108,7 +138,9 @@ def main():
     speedup = loop_seconds / scan_seconds
     print(f"Pulsar {arguments.version}, {len(topics)} leaking topics: scan is {speedup:.1f} times as fast as the loop "
           f"(required: {arguments.min_speedup:g})")
-    return int(speedup < arguments.min_speedup)
+    max_concurrency = 0.75 * FULL_CONCURRENCY
+    print(f"While the broker was slow, the scan kept {concurrency:.1f} of {FULL_CONCURRENCY} requests in flight (allowed: {max_concurrency:g})")
+    return int(speedup < arguments.min_speedup or concurrency > max_concurrency)
 
 
 if __name__ == "__main__":
