@@ -1,0 +1,981 @@
+openapi: 3.1.0
+info:
+  title: Tidemark
+  version: v1
+  description: |
+    The HTTP API of `tidemark serve`. Responses come from the last poll; a request never contacts Pulsar.
+
+    Every listed property is always present, unless it has `x-optional`. An unknown value is `null`.
+    Names that end in `_ms` are Unix milliseconds. Sizes count one copy of the data, except those of bookie disks.
+    Ratios range from 0 to 1. Names come from the cluster and may contain any character, so escape them for display.
+
+paths:
+  /api/v1/status:
+    get:
+      summary: The version and the state of each cluster. Also works before the first poll.
+      responses:
+        "200":
+          description: The status.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  version: {type: string}
+                  now_ms: {type: integer}
+                  clusters: {type: array, items: {$ref: "#/components/schemas/ClusterStatus"}}
+              example:
+                version: 1.0.0
+                now_ms: 1767225612000
+                clusters:
+                  - name: prod
+                    poll:
+                      at_ms: 1767225600000
+                      duration_seconds: 0.42
+                      interval_seconds: 60
+                      stale: false
+                      reached_ms: 1767225600000
+                      pulsar_version: 4.0.7
+                      mode: cluster
+                      shard: {index: 0, count: 1}
+                      access:
+                        mode: direct
+                        description: "access mode: direct (reading the stats of each broker)"
+                        not_visible: []
+                      coverage: {listed: 120, evaluated: 118, unknown: 2}
+                      inspection_queue_length: 0
+                      omitted_topics: 0
+                      brokers:
+                        - {name: "broker-0:8080", reachable: true, partial: false, topics: 118, problem: null}
+                      errors:
+                        - {message: "broker-1:8080: timed out", first_ms: 1767225000000, last_ms: 1767225540000, active: false}
+                  - {name: "staging:8080", poll: null}
+        "400": {$ref: "#/components/responses/BadRequest"}
+
+  /api/v1/overview:
+    get:
+      summary: Totals and trends of a cluster.
+      parameters:
+        - $ref: "#/components/parameters/cluster"
+      responses:
+        "200":
+          description: The overview.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Overview"}
+              example:
+                at_ms: 1767225600000
+                pinned_bytes: 912000000000
+                pinned_complete: true
+                reclaimable_bytes: 640000000000
+                reclaimable_offloaded_bytes: 0
+                subscriptions: {abandoned: 41, idle: 7, ok: 230}
+                storage_by_cause: {acknowledged: 88000000000, pinned: 850000000000, idle: 50000000000, lagging: 12000000000, replication: 0}
+                findings_by_severity: {critical: 0, warning: 44, info: 9}
+                findings_by_rule:
+                  - {rule: abandoned, severity: warning, count: 41}
+                disk_usage_ratio: [[1767139200000, 0.52], [1767225600000, 0.56]]
+                published_bytes_per_second: [[1767139200000, 1210000], [1767225600000, 1190000]]
+                disk_growth:
+                  from_ms: 1766620800000
+                  ratio_per_day: 0.041
+                  flat_traffic: true
+                  cause: pinned
+                  bytes_by_cause: {pinned: 820000000000, garbage: 0, unexplained: 0, lagging: 0, replication: 0, retention_filling: 0, re_replication: 0}
+                first_read_only: &bookie
+                  name: "bookie-0:8000"
+                  reachable: true
+                  problem: null
+                  status: writable
+                  capacity_bytes: 1000000000000
+                  live_bytes: 540000000000
+                  limit_ratio: 0.95
+                  writes_stop_ms: 1768050000000
+                  disks:
+                    - directory: /data/ledgers
+                      index: false
+                      usage_ratio: 0.56
+                      history: [[1767139200000, 0.52], [1767225600000, 0.56]]
+                      forecast:
+                        from_ms: 1766620800000
+                        grows: true
+                        ratio_per_day: 0.041
+                        within_horizon: true
+                        full_earliest_ms: 1767990000000
+                        full_ms: 1768050000000
+                        full_latest_ms: 1768120000000
+                namespaces:
+                  - {name: shop/orders, pinned_bytes: 700000000000, reclaimable_bytes: 640000000000, subscriptions: {abandoned: 41, ok: 12}}
+                owners:
+                  - {name: team-checkout, subscriptions: {abandoned: 40}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "503": {$ref: "#/components/responses/NotReady"}
+
+  /api/v1/subscriptions:
+    get:
+      summary: One page of subscriptions and internal cursors. The partitions of a topic are merged, and readers are left out.
+      parameters:
+        - $ref: "#/components/parameters/cluster"
+        - $ref: "#/components/parameters/search"
+        - $ref: "#/components/parameters/states"
+        - $ref: "#/components/parameters/namespace"
+        - $ref: "#/components/parameters/topic"
+        - $ref: "#/components/parameters/owner"
+        - $ref: "#/components/parameters/group"
+        - name: collapse
+          in: query
+          description: |
+            Returns one row for the subscriptions without a consumer that share a namespace and a name group. To list
+            them, repeat the request with `namespace` and `group` instead. At most 10,000 groups are collapsed.
+          schema: {type: boolean, default: false}
+        - name: sort
+          in: query
+          description: "`state` orders by how bad the state is, and then by size. Unknown values count as the smallest."
+          schema: {enum: [state, reclaimable, pinned, backlog, age, topic, subscription], default: state}
+        - name: order
+          in: query
+          description: The default is `asc` for `topic` and `subscription`, and otherwise `desc`.
+          schema: {enum: [asc, desc]}
+        - $ref: "#/components/parameters/limit"
+        - name: offset
+          in: query
+          description: The sum of `offset` and `limit` must not exceed 10,000.
+          schema: {type: integer, minimum: 0, default: 0}
+      responses:
+        "200":
+          description: The page.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  at_ms: {type: integer}
+                  total: {type: integer, description: The number of rows on all pages.}
+                  total_subscriptions: {type: integer, description: The same number before groups are collapsed.}
+                  offset: {type: integer}
+                  limit: {type: integer}
+                  subscriptions: {type: array, items: {$ref: "#/components/schemas/Subscription"}}
+              example:
+                at_ms: 1767225600000
+                total: 239
+                total_subscriptions: 278
+                offset: 0
+                limit: 50
+                subscriptions:
+                  - &subscription
+                    topic: persistent://shop/orders/created
+                    namespace: shop/orders
+                    subscription: checkout-7d9f8b6c5d-x2k4q
+                    kind: subscription
+                    state: abandoned
+                    severity: warning
+                    stale: false
+                    silenced: null
+                    owner: team-checkout
+                    origin: per_instance
+                    group: checkout-*
+                    members: 1
+                    partitions: 4
+                    consumers: 0
+                    age_seconds: 1209600
+                    age_is_lower_bound: false
+                    backlog_entries: 18400000
+                    pinned_bytes: 700000000000
+                    reclaimable_bytes: 32000000000
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "503": {$ref: "#/components/responses/NotReady"}
+
+  /api/v1/plan:
+    get:
+      summary: A cleanup plan for the abandoned and unused subscriptions that match all parameters.
+      description: |
+        The plan can cover up to 5,000 subscriptions, counting each partition. It contains the cluster's URL, but no
+        credentials. See `docs/cleanup.md` for the formats and the protections.
+      parameters:
+        - $ref: "#/components/parameters/cluster"
+        - $ref: "#/components/parameters/search"
+        - $ref: "#/components/parameters/states"
+        - $ref: "#/components/parameters/namespace"
+        - $ref: "#/components/parameters/topic"
+        - $ref: "#/components/parameters/owner"
+        - $ref: "#/components/parameters/group"
+        - name: select
+          in: query
+          description: |
+            A topic, a line feed (`%0A`) and a subscription name. Repeat the parameter for each subscription. The whole
+            request header must fit in 16 KiB.
+          schema: {type: array, items: {type: string}}
+        - name: select_group
+          in: query
+          description: A namespace, a line feed and a name group. It adds to `select` and can be repeated.
+          schema: {type: array, items: {type: string}}
+        - name: include
+          in: query
+          description: Also remove these kinds, as `tidemark plan --include` does.
+          explode: false
+          schema: {type: array, items: {enum: [dead-letter, replicated, frees-nothing, never-acknowledged, estimated-age]}}
+        - name: format
+          in: query
+          description: "`tidemark-cleanup` reads `yaml`. `yaml` and `markdown` are sent as attachments."
+          schema: {enum: [yaml, json, markdown], default: yaml}
+      responses:
+        "200":
+          description: The plan.
+          content:
+            application/yaml: {schema: {type: string}}
+            text/markdown: {schema: {type: string}}
+            application/json:
+              schema: {$ref: "#/components/schemas/Plan"}
+              example:
+                remove:
+                  - topic: persistent://shop/orders/created-partition-0
+                    subscription: checkout-7d9f8b6c5d-x2k4q
+                    state: abandoned
+                    owner: team-checkout
+                    group: checkout-*
+                    mark_delete: "1041:77"
+                    pinned_bytes: 175000000000
+                    frees_bytes: 8000000000
+                    frees_bookie_bytes: 8000000000
+                    frees_offloaded_bytes: 0
+                    retention: null
+                    last_subscription: false
+                    topic_deleted: false
+                    reason: No consumer and no activity for 14d. Pins 175.0 GB.
+                skipped:
+                  - topic: persistent://shop/orders/created-DLQ
+                    subscription: hold
+                    reason: "protected dead-letter or retry topic: the subscription keeps failed messages from being deleted"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "503": {$ref: "#/components/responses/NotReady"}
+
+  /api/v1/topic:
+    get:
+      summary: The ledgers and cursors of one topic or partition.
+      parameters:
+        - $ref: "#/components/parameters/cluster"
+        - name: topic
+          in: query
+          required: true
+          description: For a partitioned topic, the response describes the partition with the most reclaimable bytes.
+          schema: {type: string}
+        - name: remove
+          in: query
+          description: A subscription to include in `selection`. Repeat the parameter for each subscription.
+          schema: {type: array, items: {type: string}}
+      responses:
+        "200":
+          description: The topic.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Topic"}
+              example:
+                at_ms: 1767225600000
+                topic: persistent://shop/orders/created-partition-0
+                parent: persistent://shop/orders/created
+                namespace: shop/orders
+                loaded: true
+                pinned_bytes: 2500
+                reclaimable_bytes: 2000
+                last_confirmed: "1103:49"
+                retention: {minutes: 0, megabytes: 0}
+                partitions:
+                  - {topic: "persistent://shop/orders/created-partition-0", pinned_bytes: 2500, reclaimable_bytes: 2000}
+                ledgers:
+                  - {id: 1041, entries: 100, bytes: 1000, offloaded: true, part: reclaimable, freed: true}
+                  - {id: 1077, entries: 100, bytes: 1000, offloaded: false, part: reclaimable, freed: true}
+                  - {id: 1103, entries: 50, bytes: 500, offloaded: false, part: pinned, freed: false}
+                total_cursors: 1
+                cursors:
+                  - subscription: checkout-7d9f8b6c5d-x2k4q
+                    kind: subscription
+                    state: abandoned
+                    severity: warning
+                    silenced: null
+                    owner: team-checkout
+                    consumers: 0
+                    mark_delete: "1041:-1"
+                    offset_bytes: 0
+                    backlog_entries: 250
+                    pinned_bytes: 2500
+                selection:
+                  partition: {frees_bytes: 2000, frees_bookie_bytes: 1000, frees_offloaded_bytes: 1000}
+                  all_partitions: {frees_bytes: 2000, frees_bookie_bytes: 1000, frees_offloaded_bytes: 1000}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "503": {$ref: "#/components/responses/NotReady"}
+
+  /api/v1/subscription:
+    get:
+      summary: The state of one subscription, with its evidence, remedy and history.
+      parameters:
+        - $ref: "#/components/parameters/cluster"
+        - name: topic
+          in: query
+          required: true
+          description: For a partitioned topic, the explanation and history describe the partition in the worst state.
+          schema: {type: string}
+        - {name: subscription, in: query, required: true, schema: {type: string}}
+      responses:
+        "200":
+          description: The subscription.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/SubscriptionDetails"}
+              example:
+                at_ms: 1767225600000
+                subscription: *subscription
+                partition: persistent://shop/orders/created-partition-0
+                partitions:
+                  - {topic: "persistent://shop/orders/created-partition-0", state: abandoned, mark_delete: "1041:77", backlog_entries: 4600000, pinned_bytes: 175000000000}
+                explanation:
+                  summary: No consumer and no activity for 14d. Pins 175.0 GB.
+                  evidence:
+                    - No consumer is connected. Tidemark last saw one 14d ago.
+                    - The mark-delete position is 1041:77 and has not changed for at least 14d.
+                  remedy:
+                    - Ask team-checkout whether the subscription is still needed.
+                  commands:
+                    - tidemark plan --config tidemark.yml --topic persistent://shop/orders/created --out plan.yaml
+                history:
+                  - {at_ms: 1767139200000, mark_delete: "1041:77", last_confirmed: "2203:5", backlog_entries: 4270000, pinned_bytes: 162000000000, consumers: 0}
+                  - {at_ms: 1767225600000, mark_delete: "1041:77", last_confirmed: "2291:40", backlog_entries: 4600000, pinned_bytes: 175000000000, consumers: 0}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "503": {$ref: "#/components/responses/NotReady"}
+
+  /api/v1/bookies:
+    get:
+      summary: All bookies with their disks and forecasts.
+      parameters:
+        - $ref: "#/components/parameters/cluster"
+      responses:
+        "200":
+          description: The bookies.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  at_ms: {type: integer}
+                  bookies: {type: array, items: {$ref: "#/components/schemas/Bookie"}}
+              example: {at_ms: 1767225600000, bookies: [*bookie]}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "503": {$ref: "#/components/responses/NotReady"}
+
+  /api/v1/findings/search:
+    get:
+      summary: One page of findings with their remedies, highest severity first.
+      parameters:
+        - $ref: "#/components/parameters/cluster"
+        - {name: severity, in: query, schema: {$ref: "#/components/schemas/Severity"}}
+        - {name: rule, in: query, description: The name of a rule or cursor state., schema: {type: string}}
+        - {name: level, in: query, schema: {$ref: "#/components/schemas/Level"}}
+        - $ref: "#/components/parameters/namespace"
+        - $ref: "#/components/parameters/topic"
+        - {name: subscription, in: query, schema: {type: string}}
+        - name: cursor_states
+          in: query
+          description: Whether to include the findings that report a cursor state, such as `abandoned`.
+          schema: {type: boolean, default: true}
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/offset"
+      responses:
+        "200":
+          description: The page.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  at_ms: {type: integer}
+                  total: {type: integer}
+                  offset: {type: integer}
+                  limit: {type: integer}
+                  findings:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        rule: {type: string}
+                        level: {$ref: "#/components/schemas/Level"}
+                        severity: {$ref: "#/components/schemas/Severity"}
+                        subject: {type: string}
+                        namespace: &text {type: [string, "null"]}
+                        topic: *text
+                        subscription: *text
+                        since_ms: &integer {type: [integer, "null"]}
+                        summary: {type: string}
+                        remedy: {type: string}
+              example:
+                at_ms: 1767225600000
+                total: 1
+                offset: 0
+                limit: 50
+                findings:
+                  - rule: disk_full_forecast
+                    level: bookie
+                    severity: warning
+                    subject: "bookie-0:8000"
+                    namespace: null
+                    topic: null
+                    subscription: null
+                    since_ms: 1766620800000
+                    summary: Disk is 56.0% full and growing 4.10% per day. The bookie becomes read-only at 95%, expected in 9d 13h.
+                    remedy: Remove the subscriptions that pin the most storage, reduce retention or add capacity.
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "503": {$ref: "#/components/responses/NotReady"}
+
+  /api/v1/findings:
+    get:
+      summary: The cursors and findings of the last poll. `docs/reference/api.md` describes the fields.
+      parameters:
+        - $ref: "#/components/parameters/cluster"
+      responses:
+        "200":
+          description: The result of the poll.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  at_ms: {type: integer}
+                  cursors: {type: array, items: {$ref: "#/components/schemas/Cursor"}}
+                  findings: {type: array, items: {$ref: "#/components/schemas/Finding"}}
+                  omitted:
+                    x-optional: true
+                    type: object
+                    properties: {topics: {type: integer}, findings: {type: integer}, reclaimable_bytes: {type: integer}}
+                  removed: {type: array, items: {$ref: "#/components/schemas/RemovedCursor"}}
+                  coverage: {$ref: "#/components/schemas/Coverage"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "503": {$ref: "#/components/responses/NotReady"}
+
+  /api/v1/cursors:
+    get:
+      summary: One page of cursors, with one entry per partition.
+      parameters:
+        - $ref: "#/components/parameters/cluster"
+        - {name: tenant, in: query, schema: {type: string}}
+        - $ref: "#/components/parameters/namespace"
+        - $ref: "#/components/parameters/topic"
+        - {name: cursor, in: query, schema: {type: string}}
+        - {name: state, in: query, schema: {$ref: "#/components/schemas/State"}}
+        - {name: limit, in: query, schema: {type: integer, minimum: 0, default: 1000}}
+        - $ref: "#/components/parameters/offset"
+      responses:
+        "200":
+          description: The page.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  at_ms: {type: integer}
+                  cursors: {type: array, items: {$ref: "#/components/schemas/Cursor"}}
+                  total: {type: integer}
+                  offset: {type: integer}
+                  limit: {type: integer}
+                  coverage: {$ref: "#/components/schemas/Coverage"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "503": {$ref: "#/components/responses/NotReady"}
+
+  /api/v1/what-if:
+    get:
+      summary: The subscriptions that an expiration policy would delete.
+      parameters:
+        - $ref: "#/components/parameters/cluster"
+        - {name: expire, in: query, required: true, schema: {type: string}, example: 7d}
+      responses:
+        "200":
+          description: The simulation.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/WhatIf"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "503": {$ref: "#/components/responses/NotReady"}
+
+  /metrics:
+    get:
+      summary: Prometheus metrics.
+      responses:
+        "200": {description: The metrics., content: &plain {text/plain: {schema: {type: string}}}}
+  /-/healthy:
+    get:
+      summary: Liveness probe.
+      responses:
+        "200": {description: The daemon is running., content: *plain}
+  /-/ready:
+    get:
+      summary: Readiness probe.
+      responses:
+        "200": {description: A poll has ended., content: *plain}
+        "503": {description: No poll has ended yet., content: *plain}
+  /-/reload:
+    post:
+      summary: Reloads the configuration.
+      responses:
+        "202": {description: The reload was requested., content: *plain}
+        "403": {description: The daemon was started without `--enable-reload`., content: *plain}
+
+components:
+  parameters:
+    cluster: {name: cluster, in: query, description: Required if several clusters are configured., schema: {type: string}}
+    search:
+      name: search
+      in: query
+      description: Text that the topic or subscription name must contain, ignoring ASCII case.
+      schema: {type: string}
+    states:
+      name: state
+      in: query
+      description: A comma-separated list of states.
+      explode: false
+      schema: {type: array, items: {$ref: "#/components/schemas/State"}}
+    namespace: {name: namespace, in: query, schema: {type: string}, example: shop/orders}
+    topic:
+      name: topic
+      in: query
+      description: The name of a partitioned topic matches all its partitions.
+      schema: {type: string}
+      example: persistent://shop/orders/created
+    owner: {name: owner, in: query, schema: {type: string}}
+    group:
+      name: group
+      in: query
+      description: Matches the subscriptions of this name group that have no consumer.
+      schema: {type: string}
+      example: checkout-*
+    limit: {name: limit, in: query, schema: {type: integer, minimum: 0, maximum: 1000, default: 50}}
+    offset: {name: offset, in: query, schema: {type: integer, minimum: 0, default: 0}}
+
+  responses:
+    BadRequest:
+      description: A parameter is unknown, repeated, missing or invalid. The error names it.
+      content: &error
+        application/json:
+          schema: {type: object, properties: {error: {type: string}}}
+          example: {error: "limit must be an integer from 0 to 1000"}
+    NotFound: {description: The topic or subscription is not monitored., content: *error}
+    Conflict: {description: "The daemon runs in a sidecar mode, so it does not see every partition.", content: *error}
+    NotReady: {description: The cluster's first poll has not ended yet., content: *error}
+
+  schemas:
+    State: {enum: [unknown, rewound, delayed, abandoned, idle, unused, unacked_blocked, ack_hole, stalled, lagging, ok]}
+    Severity: {enum: [info, warning, critical]}
+    Level: {enum: [cursor, subscription, topic, namespace, tenant, bookie, broker, cluster]}
+    Kind: {enum: [subscription, replicator, dedup, compaction, system, reader]}
+    Origin: {enum: [per_instance, batch_job, test_or_dev, function_or_sink, reader_like, named]}
+    Position: {type: [string, "null"], pattern: "^-?[0-9]+:-?[0-9]+$", description: The ledger ID and the entry ID.}
+    Counts: {type: object, additionalProperties: {type: integer}}
+    StateCounts:
+      description: Numbers of subscriptions by state. States without a subscription are left out.
+      type: object
+      propertyNames: {$ref: "#/components/schemas/State"}
+      additionalProperties: {type: integer}
+    Series:
+      description: Up to about 200 pairs of time and value, oldest first.
+      type: array
+      items: {type: array, prefixItems: [{type: integer}, {type: number}], minItems: 2, maxItems: 2}
+    Freed:
+      type: object
+      properties: {frees_bytes: *integer, frees_bookie_bytes: *integer, frees_offloaded_bytes: *integer}
+    TopicCounts:
+      type: object
+      properties: {listed: {type: integer}, evaluated: {type: integer}, unknown: {type: integer}}
+
+    ClusterStatus:
+      type: object
+      properties:
+        name: {type: string, description: The value for the `cluster` parameter. It may change with the first poll.}
+        poll:
+          description: The last poll, or null before the first one has ended.
+          type: [object, "null"]
+          properties:
+            at_ms: {type: integer}
+            duration_seconds: {type: number}
+            interval_seconds: {type: number}
+            stale: {type: boolean, description: "True if no broker responded, or if the next poll is long overdue."}
+            reached_ms: {type: [integer, "null"], description: The last poll in which a broker responded.}
+            pulsar_version: *text
+            mode: {enum: [cluster, sidecar, sidecar_companion]}
+            shard: {type: object, properties: {index: {type: integer}, count: {type: integer}}}
+            access:
+              type: object
+              properties:
+                mode: {enum: [direct, restarted, proxy, tenant-admin]}
+                description: {type: string}
+                not_visible: &texts {type: array, items: {type: string}}
+            coverage: {$ref: "#/components/schemas/TopicCounts"}
+            inspection_queue_length: {type: integer}
+            omitted_topics: {type: integer, description: Topics whose findings do not fit in `memory.max_bytes`.}
+            brokers:
+              type: array
+              items:
+                type: object
+                properties:
+                  name: {type: string}
+                  reachable: {type: boolean}
+                  partial: {type: boolean}
+                  topics: {type: integer}
+                  problem: *text
+            errors:
+              description: Up to 50 errors, the most recent first. `active` ones occurred in the last poll.
+              type: array
+              items:
+                type: object
+                properties: {message: {type: string}, first_ms: {type: integer}, last_ms: {type: integer}, active: {type: boolean}}
+
+    Overview:
+      type: object
+      properties:
+        at_ms: {type: integer}
+        pinned_bytes: *integer
+        pinned_complete: {type: boolean, description: False if `pinned_bytes` is a lower bound.}
+        reclaimable_bytes: *integer
+        reclaimable_offloaded_bytes: {type: integer}
+        subscriptions: {$ref: "#/components/schemas/StateCounts"}
+        storage_by_cause:
+          description: Bytes on the bookies. A topic's whole backlog counts toward the cause of its slowest cursor.
+          type: object
+          properties:
+            acknowledged: {type: integer, description: Acknowledged data that is not yet deleted.}
+            pinned: {type: integer, description: Backlog of abandoned or stuck cursors.}
+            idle: {type: integer, description: Backlog of subscriptions that may resume.}
+            lagging: {type: integer, description: Backlog of active consumers.}
+            replication: {type: integer, description: Backlog of geo-replication.}
+        findings_by_severity:
+          type: object
+          properties: {critical: {type: integer}, warning: {type: integer}, info: {type: integer}}
+        findings_by_rule:
+          description: Highest severity first.
+          type: array
+          items:
+            type: object
+            properties: {rule: {type: string}, severity: {$ref: "#/components/schemas/Severity"}, count: {type: integer}}
+        disk_usage_ratio: {$ref: "#/components/schemas/Series", description: The usage of all ledger disks together.}
+        published_bytes_per_second: {$ref: "#/components/schemas/Series"}
+        disk_growth:
+          description: Null unless the disks are growing. The bytes include all replicas.
+          type: [object, "null"]
+          properties:
+            from_ms: {type: integer}
+            ratio_per_day: {type: number}
+            flat_traffic: {type: boolean, description: True if the publish rate does not explain the growth.}
+            cause: {enum: [pinned, garbage, unexplained, lagging, replication, retention_filling, re_replication]}
+            bytes_by_cause: {$ref: "#/components/schemas/Counts"}
+        first_read_only:
+          description: A bookie that is read-only, or else the one whose writes are forecast to stop first.
+          oneOf: [{$ref: "#/components/schemas/Bookie"}, {type: "null"}]
+        namespaces:
+          description: Up to 1,000 namespaces, those with the most reclaimable bytes first.
+          type: array
+          items:
+            type: object
+            properties:
+              name: {type: string}
+              pinned_bytes: *integer
+              reclaimable_bytes: *integer
+              subscriptions: {$ref: "#/components/schemas/StateCounts"}
+        owners:
+          description: Up to 1,000 owners of subscriptions that have a finding, by name.
+          type: array
+          items:
+            type: object
+            properties: {name: {type: string}, subscriptions: {$ref: "#/components/schemas/StateCounts"}}
+
+    Bookie:
+      type: object
+      properties:
+        name: {type: string}
+        reachable: {type: boolean}
+        problem: *text
+        status: {enum: [writable, read_only, unregistered, null]}
+        capacity_bytes: *integer
+        live_bytes: *integer
+        limit_ratio: {type: number, description: The usage above which a disk counts as full.}
+        writes_stop_ms: {type: [integer, "null"], description: When the bookie is forecast to become read-only.}
+        disks:
+          type: array
+          items:
+            type: object
+            properties:
+              directory: {type: string}
+              index: {type: boolean}
+              usage_ratio: {type: number}
+              history: {$ref: "#/components/schemas/Series"}
+              forecast:
+                description: Null until `detect.disk_min_history` has been observed.
+                type: [object, "null"]
+                properties:
+                  from_ms: {type: integer}
+                  grows: {type: boolean}
+                  ratio_per_day: {type: number}
+                  within_horizon: {type: boolean, description: False if `full_ms` is too far ahead to be reliable.}
+                  full_earliest_ms: *integer
+                  full_ms: *integer
+                  full_latest_ms: *integer
+
+    Subscription:
+      description: |
+        Sizes and counts are sums over the partitions, and the other values are those of the partition in the worst state.
+        A collapsed group has the sizes of the group, and the other values of its worst member.
+      type: object
+      properties:
+        topic: {type: string, description: The name without `-partition-N`.}
+        namespace: {type: string}
+        subscription: {type: string}
+        kind: {$ref: "#/components/schemas/Kind"}
+        state: {$ref: "#/components/schemas/State", description: The last known state.}
+        severity: {$ref: "#/components/schemas/Severity"}
+        stale: {type: boolean}
+        silenced: {type: [string, "null"], description: The reason of a silence or a built-in protection.}
+        owner: *text
+        origin: {$ref: "#/components/schemas/Origin"}
+        group: {type: [string, "null"], description: "The name group, if the subscription is abandoned, unused or idle."}
+        members: {type: integer, description: "The number of subscriptions in a collapsed group, otherwise 1."}
+        partitions: {type: integer, description: 1 for a topic that is not partitioned.}
+        consumers: *integer
+        age_seconds: {type: [integer, "null"], description: "The time since the last activity, or since a stuck cursor advanced."}
+        age_is_lower_bound: {type: boolean}
+        backlog_entries: *integer
+        pinned_bytes: *integer
+        reclaimable_bytes:
+          description: |
+            The storage freed by removing the subscription together with any that pin the same oldest ledger. Null unless
+            the subscription is abandoned or unused, and not silenced.
+          type: [integer, "null"]
+
+    SubscriptionDetails:
+      type: object
+      properties:
+        at_ms: {type: integer}
+        subscription: {$ref: "#/components/schemas/Subscription"}
+        partition: {type: string, description: The topic or partition that `explanation` and `history` describe.}
+        partitions:
+          type: array
+          items:
+            type: object
+            properties:
+              topic: {type: string}
+              state: {$ref: "#/components/schemas/State"}
+              mark_delete: &position {$ref: "#/components/schemas/Position"}
+              backlog_entries: *integer
+              pinned_bytes: *integer
+        explanation:
+          description: Plain sentences and shell commands, as `tidemark explain` prints them.
+          type: object
+          properties: {summary: {type: string}, evidence: *texts, remedy: *texts, commands: *texts}
+        history:
+          description: |
+            Up to 64 samples, oldest first. The last one is from the last poll. Earlier samples exist for 1,000 cursors;
+            those with a finding and the most pinned bytes are preferred. Ledger IDs increase over time.
+          type: array
+          items:
+            type: object
+            properties:
+              at_ms: {type: integer}
+              mark_delete: *position
+              last_confirmed: *position
+              backlog_entries: *integer
+              pinned_bytes: *integer
+              consumers: *integer
+
+    Topic:
+      type: object
+      properties:
+        at_ms: {type: integer}
+        topic: {type: string, description: The topic or partition that the response describes.}
+        parent: {type: string, description: The name without `-partition-N`.}
+        namespace: {type: string}
+        loaded: {type: [boolean, "null"]}
+        pinned_bytes: *integer
+        reclaimable_bytes: *integer
+        last_confirmed: *position
+        retention:
+          description: The effective policy, in which -1 means unlimited. Null if unknown or if `ledgers` is null.
+          type: [object, "null"]
+          properties: {minutes: {type: integer}, megabytes: {type: integer}}
+        partitions:
+          description: Empty for a topic that is not partitioned.
+          type: array
+          items: {type: object, properties: {topic: {type: string}, pinned_bytes: *integer, reclaimable_bytes: *integer}}
+        ledgers:
+          description: Oldest first. Null unless the topic has a finding, because Tidemark keeps only their ledgers.
+          type: [array, "null"]
+          items:
+            type: object
+            properties:
+              id: {type: integer}
+              entries: *integer
+              bytes: *integer
+              offloaded: {type: boolean}
+              part:
+                description: |
+                  `reclaimable`: deleted if the abandoned and unused subscriptions that are not silenced are removed.
+                  `pinned`: needed by a cursor, and not reclaimable. `retained`: needed by no cursor, but not yet deleted.
+                  `unknown`: the position of a cursor is unknown.
+                enum: [reclaimable, pinned, retained, unknown]
+              freed: {type: boolean, description: True if removing the subscriptions in `remove` deletes the ledger.}
+        total_cursors: {type: integer}
+        cursors:
+          description: Up to 1,000 cursors, the slowest first.
+          type: array
+          items:
+            type: object
+            properties:
+              subscription: {type: string}
+              kind: {$ref: "#/components/schemas/Kind"}
+              state: {$ref: "#/components/schemas/State"}
+              severity: {$ref: "#/components/schemas/Severity"}
+              silenced: *text
+              owner: *text
+              consumers: *integer
+              mark_delete: *position
+              offset_bytes: {type: [integer, "null"], description: The bytes in `ledgers` up to the mark-delete position.}
+              backlog_entries: *integer
+              pinned_bytes: *integer
+        selection:
+          description: What removing the subscriptions in `remove` together would free. Null without that parameter.
+          type: [object, "null"]
+          properties:
+            partition: {$ref: "#/components/schemas/Freed"}
+            all_partitions: {$ref: "#/components/schemas/Freed"}
+
+    Plan:
+      description: Both arrays have one entry per partition.
+      type: object
+      properties:
+        remove:
+          type: array
+          items:
+            type: object
+            properties:
+              topic: {type: string}
+              subscription: {type: string}
+              state: {$ref: "#/components/schemas/State"}
+              owner: *text
+              group: {type: string}
+              mark_delete: *position
+              pinned_bytes: *integer
+              frees_bytes: *integer
+              frees_bookie_bytes: *integer
+              frees_offloaded_bytes: *integer
+              retention: *text
+              last_subscription: {type: boolean}
+              topic_deleted: {type: [boolean, "null"]}
+              reason: {type: string}
+        skipped:
+          type: array
+          items: {type: object, properties: {topic: {type: string}, subscription: {type: string}, reason: {type: string}}}
+
+    Facts: {type: object, additionalProperties: {type: [string, number, boolean, "null"]}}
+    Cursor:
+      type: object
+      properties:
+        topic: {type: string}
+        cursor: {type: string}
+        kind: {$ref: "#/components/schemas/Kind"}
+        state: {$ref: "#/components/schemas/State"}
+        last_state: {oneOf: [{$ref: "#/components/schemas/State"}, {type: "null"}]}
+        state_since_ms: *integer
+        severity: {$ref: "#/components/schemas/Severity"}
+        drain: {enum: [none, ttl, eviction]}
+        origin: {$ref: "#/components/schemas/Origin"}
+        group: {type: string}
+        owner: *text
+        exception: {type: [object, "null"], properties: {reason: {type: string}, until_ms: *integer}}
+        since_ms: *integer
+        created_ms: *integer
+        age_seconds: {type: object, properties: {low: {type: [number, "null"]}, high: {type: [number, "null"]}}}
+        evidence: {enum: [observed, bounded]}
+        mark_delete: *position
+        last_confirmed: *position
+        consumers: *integer
+        backlog_entries: *integer
+        pinned_entries: *integer
+        pinned_bytes: *integer
+        pinned_bookie_bytes: *integer
+        pinned_offloaded_bytes: *integer
+        reclaimable_bytes: *integer
+        reclaimable_bookie_bytes: *integer
+        reclaimable_offloaded_bytes: *integer
+        topic_reclaimable_bytes: *integer
+        topic_reclaimable_bookie_bytes: *integer
+        topic_reclaimable_offloaded_bytes: *integer
+        reclaimable_shared_with: *texts
+        hole:
+          type: [object, "null"]
+          properties:
+            first: *position
+            last: *position
+            entries: {type: integer}
+            holes: {type: integer}
+            acked_entries_behind: {type: integer}
+            holder: *text
+            inconsistent_ranges: {type: boolean}
+        stale: {type: boolean}
+        evidence_facts: {$ref: "#/components/schemas/Facts"}
+    Finding:
+      type: object
+      properties:
+        rule: {type: string}
+        level: {$ref: "#/components/schemas/Level"}
+        severity: {$ref: "#/components/schemas/Severity"}
+        topic: *text
+        cursor: *text
+        namespace: *text
+        subject: {type: string}
+        since_ms: *integer
+        summary: {type: string}
+        evidence: {$ref: "#/components/schemas/Facts"}
+    RemovedCursor:
+      type: object
+      properties:
+        topic: {type: string}
+        cursor: {type: string}
+        state: {$ref: "#/components/schemas/State"}
+        removed_ms: {type: integer}
+        since_ms: *integer
+        pinned_bytes: *integer
+        reclaimable_bytes: *integer
+        topic_reclaimable_bytes: *integer
+        removed_reclaimable_bytes: *integer
+        removed_reclaimable_bookie_bytes: *integer
+        removed_reclaimable_offloaded_bytes: *integer
+        freed_bytes: *integer
+        freed_bookie_bytes: *integer
+        freed_offloaded_bytes: *integer
+        freed_open_bytes: *integer
+    Coverage:
+      type: object
+      properties:
+        listed: {type: integer}
+        evaluated: {type: integer}
+        unknown: {type: integer}
+        unattributed_ledgers:
+          type: [object, "null"]
+          properties: {count: {type: integer}, bytes: {type: integer}, oldest_ms: *integer}
+        by_namespace: {type: object, additionalProperties: {$ref: "#/components/schemas/TopicCounts"}}
+    WhatIf:
+      type: object
+      properties:
+        expire_seconds: {type: integer}
+        subscriptions: {type: integer}
+        would_go: {type: integer, description: Subscriptions that would expire now or would have expired earlier.}
+        away_again: {type: integer, description: Subscriptions that resumed after the expiration time and are inactive again.}
+        silenced: {type: integer}
+        with_rhythm: {type: integer, description: Subscriptions whose pauses are known.}
+        frees_bytes: {type: integer}
+        frees_bookie_bytes: {type: integer}
+        frees_offloaded_bytes: {type: integer}
+        all_told: {type: boolean, description: False if the sizes are lower bounds.}
+        hurt: {$ref: "#/components/schemas/Expired", description: Would have been deleted before their consumer returned.}
+        deleted: {$ref: "#/components/schemas/Expired", description: Would be deleted now.}
+        at_risk: {$ref: "#/components/schemas/Expired", description: Their longest pause came close to the expiration time.}
+        unloaded: {type: integer}
+        replicated: {type: integer}
+    Expired:
+      type: array
+      items: {type: object}
