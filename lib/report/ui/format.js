@@ -1,0 +1,45 @@
+// Formats numbers and times in the same units as the command line. An unknown value (null) becomes a dash, never zero.
+
+export const UNKNOWN = "–";
+export const HOUR_MS = 3600e3;
+export const DAY_MS = 24 * HOUR_MS;
+
+const known = (format) => (value, ...rest) => (value == null ? UNKNOWN : format(value, ...rest));
+
+export const number = known((value) => value.toLocaleString("en-US", { maximumFractionDigits: 1 }));
+
+export const shortNumber = known((value) => value.toLocaleString("en-US", { notation: "compact", maximumSignificantDigits: 3 }));
+
+export const count = (value, noun) => `${number(value)} ${noun}${value === 1 ? "" : "s"}`;
+
+/** Formats a ratio from 0 to 1. */
+export const percent = known((ratio, digits = 1) => `${Number((ratio * 100).toFixed(digits))}%`);
+
+export const bytes = known((value) => {
+  const units = ["B", "kB", "MB", "GB", "TB", "PB"];
+  let step = 0;
+  for (; Math.abs(value) >= 999.95 && step + 1 < units.length; step++) value /= 1000;
+  return `${value.toFixed(step ? 1 : 0)}\u00a0${units[step]}`;
+});
+
+/** Formats milliseconds with the two largest units, such as "7d 17h". */
+export const duration = known((ms) => {
+  const units = [["d", DAY_MS], ["h", HOUR_MS], ["m", 60e3], ["s", 1e3]];
+  const first = units.findIndex(([, size]) => ms >= size);
+  if (first < 0) return "0s";
+  const [[unit, size], [nextUnit, nextSize] = []] = units.slice(first);
+  const rest = Math.floor((ms % size) / nextSize);
+  return `${Math.floor(ms / size)}${unit}` + (rest ? `\u00a0${rest}${nextUnit}` : "");
+});
+
+export const day = known((ms) => new Date(ms).toLocaleDateString("en-US", { month: "short", day: "numeric" }));
+
+export const clock = known((ms) => new Date(ms).toLocaleTimeString("en-US", { hour: "2-digit", minute: "2-digit", hourCycle: "h23" }));
+
+/** Formats Unix milliseconds in the browser's time zone. */
+export const time = known((ms) => `${day(ms)}, ${clock(ms)}`);
+
+/** Turns an identifier such as "retention_filling" into "Retention filling". */
+export const words = known((name) => name.charAt(0).toUpperCase() + name.slice(1).replaceAll("_", " "));
+
+export const shortTopic = (topic) => topic.replace(/^persistent:\/\//, "");
