@@ -54,11 +54,16 @@ function contentOf(route, status, cluster) {
   return page({ ...route, api: new Api(cluster.name), status, cluster, rerender: render });
 }
 
+/** Leaves an unchanged element alone, so that an open list stays open and a screen reader does not repeat a banner. */
+function replaceIfChanged(parent, child) {
+  if (!parent.firstChild?.isEqualNode(child)) replace(parent, child);
+}
+
 function showClusterStatus(status, cluster) {
   const poll = cluster?.poll;
   const ago = (ms) => `${format.duration(status.now_ms - ms)} ago`;
   const switchCluster = ({ target }) => location.assign(href("", { cluster: target.value }));
-  replace($("#cluster-name"), status.clusters.length === 1 ? name(status.clusters[0].name)
+  replaceIfChanged($("#cluster-name"), status.clusters.length === 1 ? name(status.clusters[0].name)
     : el("select", { id: "cluster", "aria-label": "Cluster", onchange: switchCluster }, !cluster && el("option", "Select a cluster"),
       status.clusters.map((other) => el("option", { value: other.name, selected: other === cluster }, other.name))));
   replace($("#data-age"), poll && [swatch(poll.stale ? "critical" : "good"), muted(`Polled ${ago(shownPollMs ?? poll.at_ms)}`)]);
@@ -77,8 +82,7 @@ function showClusterStatus(status, cluster) {
 }
 
 function showBanner(tone, text, details = link(href("status"), "See the status")) {
-  const banner = text && notice(tone, el("span", text), details);
-  if (!$("#banner").firstChild?.isEqualNode(banner)) replace($("#banner"), banner); // Screen readers announce each change.
+  replaceIfChanged($("#banner"), text && notice(tone, el("span", text), details));
 }
 
 async function loadStatus({ params }) {
@@ -131,8 +135,7 @@ async function refresh() {
   try {
     if (document.hidden) return;
     const { status, cluster } = await loadStatus(currentRoute());
-    if (isInUse()) return;
-    if (cluster?.poll?.at_ms === shownPollMs) showClusterStatus(status, cluster);
+    if (isInUse() || cluster?.poll?.at_ms === shownPollMs) showClusterStatus(status, cluster);
     else await render({ background: true });
   } catch (error) {
     replace($("#data-age"), swatch("critical"), muted("Disconnected"));

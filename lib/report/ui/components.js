@@ -35,7 +35,7 @@ export const stateBadges = (cursor) => el("span.badges",
 /** True for a subscription that a cleanup plan considers. */
 export const isLeftover = (cursor) => cursor.state === "abandoned" || cursor.state === "unused";
 
-export const inactiveFor = (row) => row.state === "ok" || row.age_seconds == null ? format.UNKNOWN
+export const inactiveFor = (row) => row.state === "ok" || !row.age_seconds ? format.UNKNOWN
   : (row.age_is_lower_bound ? "≥\u00a0" : "") + format.duration(row.age_seconds * 1000);
 
 export const heading = (title, subtitle, ...actions) =>
@@ -65,8 +65,9 @@ export const facts = (...pairs) =>
 export function command(text) {
   const code = el("code", text.split(/( )/).map((word) => (word === " " ? word : el("span", word))));
   async function copy({ target }) {
-    getSelection().selectAllChildren(code);
-    target.textContent = await navigator.clipboard?.writeText(text).then(() => "Copied", () => null) ?? "Selected";
+    const copied = await navigator.clipboard?.writeText(text).then(() => true, () => false);
+    if (!copied) getSelection().selectAllChildren(code);
+    target.textContent = copied ? "Copied" : "Selected";
   }
   return el("div.command", code, el("button", { type: "button", onclick: copy }, "Copy"));
 }

@@ -14,13 +14,13 @@ function subjectOf({ level, subject, namespace, topic, subscription }) {
   return [muted(`${level} `), target ? link(target, name(subject)) : name(subject)];
 }
 
-/** Lists entries of /api/v1/findings/search. */
-export const findingList = (findings) => el("ul.findings", findings.map((finding) => el("li",
+/** Lists entries of /api/v1/findings/search. A run of findings with the same remedy shows it once. */
+export const findingList = (findings) => el("ul.findings", findings.map((finding, i) => el("li",
   badge(finding.severity, finding.severity),
   el("div",
     el("p", el("strong", finding.rule), subjectOf(finding)),
     el("p", finding.summary),
-    finding.remedy && el("p.muted", finding.remedy)),
+    finding.remedy !== findings[i - 1]?.remedy && el("p.muted", finding.remedy)),
   finding.since_ms != null && muted(`since ${format.time(finding.since_ms)}`))));
 
 export async function findingsPage({ api, params }) {
