@@ -11,6 +11,13 @@ from grafana_foundation_sdk.models.prometheus import PromQueryFormat
 DATASOURCE = style.DataSourceRef(type_val="prometheus", uid="${datasource}")
 GRID_WIDTH = 24
 TAG = "tidemark"
+UI_URL = "http://localhost:10920"  # The Helm chart replaces this default.
+# Label of a table column: the page of the web UI that it links to, and the label that fills each parameter.
+UI_LINKS = {"topic": ("topic", {"topic": "topic"}),
+            "subscription": ("subscription", {"topic": "topic", "subscription": "subscription"}),
+            "group": ("subscriptions", {"namespace": "pulsar_namespace", "group": "group"}),
+            "subscription_owner": ("subscriptions", {"owner": "subscription_owner"}),
+            "bookie": ("bookies", {"bookie": "bookie"})}
 
 Property = model.DynamicConfigValue
 
@@ -36,13 +43,19 @@ class DataLink:
 
 
 def link(title, uid, variables="${tenant:queryparam}&${namespace:queryparam}"):
-    """Returns a link to another dashboard that keeps the time range, data source and cluster."""
-    parameters = ["${__url_time_range}", "${datasource:queryparam}", "${cluster:queryparam}", variables]
+    """Returns a link to another dashboard that keeps the time range, data source, cluster and web UI address."""
+    parameters = ["${__url_time_range}", "${datasource:queryparam}", "${cluster:queryparam}", "${ui:queryparam}", variables]
     return DataLink(title, f"/d/{uid}?" + "&".join(filter(None, parameters)))
 
 
 def namespace_link(field):
     return link("Show this namespace", "tidemark-namespace", f"var-namespace=${{{field}:percentencode}}")
+
+
+def ui_url(page, **fields):
+    """Returns the URL of a page of the web UI. `fields` maps its parameters to the titles of table columns."""
+    parameters = {"cluster": "cluster", **{key: f"__data.fields.{title}" for key, title in fields.items()}}
+    return f"${{ui:raw}}/#/{page}?" + "&".join(f"{key}=${{{value}:percentencode}}" for key, value in parameters.items())
 
 
 def _panel(kind, title, description, height):
@@ -89,6 +102,10 @@ def table_panel(title, description, labels, *queries):
         columns[f"Value #{ref_id}" if len(queries) > 1 else "Value"] = query.name
     if "pulsar_namespace" in labels:
         panel.override_by_name(labels["pulsar_namespace"], [Property("links", [namespace_link("__value.raw").build()])])
+    for label, (page, parameters) in UI_LINKS.items():
+        if label in labels:
+            url = ui_url(page, **{key: labels[source] for key, source in parameters.items()})
+            panel.override_by_name(labels[label], [Property("links", [DataLink("Open in Tidemark", url).build()])])
     organize = {"excludeByName": {"Time": True}, "renameByName": columns,
                 "indexByName": {name: index for index, name in enumerate(columns)}}
     panel.with_transformation(model.DataTransformerConfig("merge", options={}))
@@ -116,10 +133,15 @@ def variable(name, selector, label, multi=True):
 def build_dashboard(name, description, variables, *rows, time_range="7d"):
     """Each row is a section title, or a list of panels that share the width equally."""
     navigation = dashboard.DashboardLink("Tidemark").type(model.DashboardLinkType.DASHBOARDS).tags([TAG])
+    ui_page = {"Namespace": "subscriptions", "Bookies": "bookies", "Health": "status"}.get(name, "")
+    ui_link = dashboard.DashboardLink("Open in Tidemark").type(model.DashboardLinkType.LINK).url(ui_url(ui_page)).icon("external link")
+    ui_variable = (dashboard.TextBoxVariable("ui").label("Tidemark URL").description("Address of the web UI, without a trailing slash.")
+                   .default_value(UI_URL).current(model.VariableOption(text=UI_URL, value=UI_URL)))
     result = (dashboard.Dashboard(f"Tidemark / {name}").uid(f"tidemark-{name.lower()}").description(description)
               .tags([TAG, "pulsar"]).time(f"now-{time_range}", "now").refresh("1m").tooltip(model.DashboardCursorSync.CROSSHAIR)
               .link(navigation.include_vars(True).keep_time(True).placement(None))  # The default placement hides the links in a menu.
-              .variables([dashboard.DatasourceVariable("datasource").label("Data source").type("prometheus"), *variables]))
+              .link(ui_link.target_blank(True).placement(None))
+              .variables([dashboard.DatasourceVariable("datasource").label("Data source").type("prometheus"), *variables, ui_variable]))
     ids = itertools.count(1)
     for row in rows:
         if isinstance(row, str):

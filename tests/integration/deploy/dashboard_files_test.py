@@ -45,6 +45,17 @@ def test_variables_and_links_resolve(uid):
         assert {"datasource", "cluster"} <= set(re.findall(r"(?:\$\{|var-)([a-z]\w*)", query)) <= variables(destination)
 
 
+def test_links_to_the_web_ui_use_documented_pages_and_existing_columns():
+    documented = dict(re.findall(r"^\| `#/(\w*)` \|(.*?)\|", (ROOT / "docs/web-ui.md").read_text(), re.M))
+    pages = set()
+    for source in [*PANELS.values(), *(dashboard["links"] for dashboard in DASHBOARDS.values())]:
+        for page, query in re.findall(r'"\$\{ui:raw\}/#/(\w*)\?cluster=([^"]*)"', json.dumps(source)):
+            pages.add(page)
+            for key, column in re.findall(r"&(\w+)=\$\{__data\.fields\.(\w+)", query):
+                assert f"`{key}`" in documented[page] and column in source["transformations"][-1]["options"]["renameByName"].values()
+    assert pages == documented.keys() - {"findings"}
+
+
 @pytest.mark.parametrize("uid", DASHBOARDS)
 def test_panels_are_unique_and_do_not_overlap(uid):
     panels = DASHBOARDS[uid]["panels"]
