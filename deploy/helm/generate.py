@@ -112,7 +112,7 @@ def values_schema():
         pulsar=record(url=URL, clusterName=LINE, prometheusSelector=LINE, tenant=matching(r"[\w=:.-]*"), tokenSecret=secret_key, caSecret=secret_key,
                       oauth2=record(keySecret=secret_key, issuerUrl=URL, audience=LINE, scope=LINE),
                       bookies=record(metricsPort=integer(1, 65535), urls=array(URL))),
-        web=record(configSecret=secret_key, tlsSecret=record(name=NAME), clientCaSecret=secret_key),
+        web=record(externalUrl=URL, configSecret=secret_key, tlsSecret=record(name=NAME), clientCaSecret=secret_key),
         mode={"enum": MODES},
         shards=integer(2, 1000),
         sidecar=record(brokerPort=integer(1, 65535), podLabels={**STRING_MAP, "minProperties": 1}),

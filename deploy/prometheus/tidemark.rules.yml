@@ -2,6 +2,7 @@
 #
 # Every runbook_url starts with the same placeholder. Replace it with the address where you publish docs/runbooks:
 #   sed 's|https://runbooks.example.com/tidemark|https://YOUR-HOST/docs/runbooks|' tidemark.rules.yml
+# Likewise, replace https://tidemark.example.com in every ui_url with the address of Tidemark's web UI.
 groups:
   # Totals across shards and sidecars. While a topic moves between brokers, two sidecars report it for a few polls.
   - name: tidemark-totals
@@ -82,6 +83,7 @@ groups:
             {{- with printf `topk(1, tidemark_topic_reclaimable_bytes{pulsar_cluster=%q,pulsar_namespace=%q} > 0)` $labels.pulsar_cluster $labels.pulsar_namespace | query }}
             Worst topic in the namespace: {{ . | first | label "topic" }} ({{ . | first | value | humanize1024 }}B).{{ end }}
           runbook_url: https://runbooks.example.com/tidemark/abandoned.md#abandoned
+          ui_url: https://tidemark.example.com/#/subscriptions?cluster={{ urlquery $labels.pulsar_cluster }}&namespace={{ urlquery $labels.pulsar_namespace }}&group={{ urlquery $labels.group }}&state=abandoned
 
       - alert: TidemarkSubscriptionCountGrowth
         expr: object:tidemark_finding:recent{rule="subscription_count_growth", severity="warning"}
@@ -96,6 +98,7 @@ groups:
             A client creates subscriptions and does not unsubscribe. Each one retains every message published after
             it was last used.
           runbook_url: https://runbooks.example.com/tidemark/abandoned.md#subscription_count_growth
+          ui_url: https://tidemark.example.com/#/subscriptions?cluster={{ urlquery $labels.pulsar_cluster }}&namespace={{ urlquery $labels.pulsar_namespace }}&topic={{ urlquery $labels.topic }}&state=abandoned,unused,idle
 
       - alert: TidemarkCreationBurst
         expr: object:tidemark_finding:recent{rule="creation_burst", severity="warning"}
@@ -110,6 +113,7 @@ groups:
             At least five subscriptions were created within ten minutes and then left without a consumer. They
             retain every new message on the topic.
           runbook_url: https://runbooks.example.com/tidemark/abandoned.md#creation_burst
+          ui_url: https://tidemark.example.com/#/topic?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}
 
       - alert: TidemarkAckHole
         expr: object:tidemark_finding:recent{rule="ack_hole", severity="warning"}
@@ -127,6 +131,7 @@ groups:
             {{ with printf `max(tidemark_cursor_pinned_bytes{pulsar_cluster=%q,topic=%q,subscription=%q})`
             $labels.pulsar_cluster $labels.topic $labels.subscription | query }}{{ . | first | value | humanize1024 }}B{{ else }}unknown{{ end }}
           runbook_url: https://runbooks.example.com/tidemark/stuck.md#ack_hole
+          ui_url: https://tidemark.example.com/#/subscription?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}&subscription={{ urlquery $labels.subscription }}
 
       - alert: TidemarkUnackedBlocked
         expr: object:tidemark_finding:recent{rule="unacked_blocked", severity="warning"}
@@ -142,6 +147,7 @@ groups:
             and the backlog grows.
           pinned_storage: *pinned_storage
           runbook_url: https://runbooks.example.com/tidemark/stuck.md#unacked_blocked
+          ui_url: https://tidemark.example.com/#/subscription?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}&subscription={{ urlquery $labels.subscription }}
 
       - alert: TidemarkLagging
         expr: object:tidemark_finding:recent{rule="lagging", severity="warning"}
@@ -157,6 +163,7 @@ groups:
             are read.
           pinned_storage: *pinned_storage
           runbook_url: https://runbooks.example.com/tidemark/stuck.md#lagging
+          ui_url: https://tidemark.example.com/#/subscription?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}&subscription={{ urlquery $labels.subscription }}
 
       - alert: TidemarkStalled
         expr: group without (severity) (object:tidemark_finding:recent{rule="stalled", severity!="info"})
@@ -172,6 +179,7 @@ groups:
             message until the cursor advances.
           pinned_storage: *pinned_storage
           runbook_url: https://runbooks.example.com/tidemark/stuck.md#stalled
+          ui_url: https://tidemark.example.com/#/subscription?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}&subscription={{ urlquery $labels.subscription }}
 
       - alert: TidemarkReplicationFillsDisk
         expr: object:tidemark_finding:recent{rule="stalled", severity="critical"}
@@ -187,6 +195,7 @@ groups:
             Deleting subscriptions will not free this backlog.
           pinned_storage: *pinned_storage
           runbook_url: https://runbooks.example.com/tidemark/stuck.md#stalled
+          ui_url: https://tidemark.example.com/#/subscription?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}&subscription={{ urlquery $labels.subscription }}
 
       - alert: TidemarkLeftoverReplicator
         expr: object:tidemark_finding:recent{rule="leftover_replicator", severity="warning"}
@@ -201,6 +210,7 @@ groups:
             Its cursor was not deleted and retains every new message. Clients cannot unsubscribe it.
           pinned_storage: *pinned_storage
           runbook_url: https://runbooks.example.com/tidemark/replication.md#leftover_replicator
+          ui_url: https://tidemark.example.com/#/subscription?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}&subscription={{ urlquery $labels.subscription }}
 
       - alert: TidemarkGrowthWithoutPublishers
         expr: object:tidemark_finding:recent{rule="growth_without_publishers", severity="info"}
@@ -215,6 +225,7 @@ groups:
             The broker is writing its own entries, usually markers for replicated subscriptions. They use storage
             until every subscription has passed them.
           runbook_url: https://runbooks.example.com/tidemark/replication.md#growth_without_publishers
+          ui_url: https://tidemark.example.com/#/topic?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}
 
       - alert: TidemarkHeldWithoutCursor
         expr: object:tidemark_finding:recent{rule="held_without_cursor", severity="warning"}
@@ -228,6 +239,7 @@ groups:
           description: >-
             The data uses bookie disk space, and deleting subscriptions will not free it.
           runbook_url: https://runbooks.example.com/tidemark/storage.md#held_without_cursor
+          ui_url: https://tidemark.example.com/#/topic?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}
 
       - alert: TidemarkDanglingPosition
         expr: object:tidemark_finding:recent{rule="dangling_position", severity="warning"}
@@ -243,6 +255,7 @@ groups:
             it advances.
           pinned_storage: *pinned_storage
           runbook_url: https://runbooks.example.com/tidemark/storage.md#dangling_position
+          ui_url: https://tidemark.example.com/#/subscription?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}&subscription={{ urlquery $labels.subscription }}
 
       - alert: TidemarkPositionNotPersisted
         expr: object:tidemark_finding:recent{rule="position_not_persisted", severity="warning"}
@@ -257,6 +270,7 @@ groups:
             The position advances only in broker memory. After a broker restart or a topic unload, acknowledged
             messages will be delivered again.
           runbook_url: https://runbooks.example.com/tidemark/storage.md#position_not_persisted
+          ui_url: https://tidemark.example.com/#/subscription?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}&subscription={{ urlquery $labels.subscription }}
 
       - alert: TidemarkStaleTopicMetadata
         expr: object:tidemark_finding:recent{rule="stale_topic_metadata", severity="info"}
@@ -271,6 +285,7 @@ groups:
             Clients may fail on a missing partition, or data may be unreachable. A loaded topic that is not listed
             loses its data when it is unloaded.
           runbook_url: https://runbooks.example.com/tidemark/storage.md#stale_topic_metadata
+          ui_url: https://tidemark.example.com/#/findings?cluster={{ urlquery $labels.pulsar_cluster }}&rule={{ urlquery $labels.rule }}&namespace={{ urlquery $labels.pulsar_namespace }}
 
       - alert: TidemarkQuotaForecast
         expr: object:tidemark_finding:recent{rule="quota_forecast", severity="warning"}
@@ -284,6 +299,7 @@ groups:
           description: >-
             At the quota, the broker blocks or disconnects producers until the backlog shrinks.
           runbook_url: https://runbooks.example.com/tidemark/storage.md#quota_forecast
+          ui_url: https://tidemark.example.com/#/topic?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}
 
       - alert: TidemarkOrphanLedgers
         expr: object:tidemark_finding:recent{rule="orphan_ledgers", severity="warning"}
@@ -298,6 +314,7 @@ groups:
             The ledgers use bookie disk space, and Pulsar will never delete them. The finding lists their IDs and
             total size.
           runbook_url: https://runbooks.example.com/tidemark/storage.md#orphan_ledgers
+          ui_url: https://tidemark.example.com/#/findings?cluster={{ urlquery $labels.pulsar_cluster }}&rule={{ urlquery $labels.rule }}
 
       - alert: TidemarkExpirationIneffective
         expr: object:tidemark_finding:recent{rule="expiration_ineffective", severity="warning"}
@@ -312,6 +329,7 @@ groups:
             Subscription expiration is configured, but the brokers do not delete these subscriptions. Their backlog
             keeps using storage.
           runbook_url: https://runbooks.example.com/tidemark/expiration.md#expiration_ineffective
+          ui_url: https://tidemark.example.com/#/findings?cluster={{ urlquery $labels.pulsar_cluster }}&rule={{ urlquery $labels.rule }}&namespace={{ urlquery $labels.pulsar_namespace }}
 
       - alert: TidemarkExpirationAtRisk
         expr: object:tidemark_finding:recent{rule="expiration_at_risk", severity="warning"}
@@ -326,6 +344,7 @@ groups:
             Its consumer connects periodically and may stay disconnected for longer than the expiration time. If the
             subscription expires, its unread messages are lost.
           runbook_url: https://runbooks.example.com/tidemark/expiration.md#expiration_at_risk
+          ui_url: https://tidemark.example.com/#/subscription?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}&subscription={{ urlquery $labels.subscription }}
 
       - alert: TidemarkTtlOverdue
         expr: object:tidemark_finding:recent{rule="ttl_overdue", severity="warning"}
@@ -340,6 +359,7 @@ groups:
             The broker is not expiring them. They use storage and may violate data retention requirements.
           pinned_storage: *pinned_storage
           runbook_url: https://runbooks.example.com/tidemark/ttl.md#ttl_overdue
+          ui_url: https://tidemark.example.com/#/subscription?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}&subscription={{ urlquery $labels.subscription }}
 
       - alert: TidemarkDelayedOutlivesTtl
         expr: group without (severity) (object:tidemark_finding:recent{rule="delayed_outlives_ttl", severity!="info"})
@@ -355,6 +375,7 @@ groups:
             {{ if printf `tidemark_finding{rule="delayed_outlives_ttl",severity="critical",pulsar_cluster=%q,topic=%q,subscription=%q}` $labels.pulsar_cluster $labels.topic $labels.subscription | query -}}
             Some messages have already been lost.{{ else }}No loss has been detected yet.{{ end }}
           runbook_url: https://runbooks.example.com/tidemark/ttl.md#delayed_outlives_ttl
+          ui_url: https://tidemark.example.com/#/subscription?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}&subscription={{ urlquery $labels.subscription }}
 
       - alert: TidemarkTtlRetention
         expr: object:tidemark_finding:recent{rule="ttl_retention", severity="info"}
@@ -369,6 +390,7 @@ groups:
             The data uses storage and may violate data retention requirements. The usual cause is an unloaded topic,
             which brokers do not trim.
           runbook_url: https://runbooks.example.com/tidemark/ttl.md#ttl_retention
+          ui_url: https://tidemark.example.com/#/findings?cluster={{ urlquery $labels.pulsar_cluster }}&rule={{ urlquery $labels.rule }}&namespace={{ urlquery $labels.pulsar_namespace }}
 
       - alert: TidemarkDiskGrowthFlatTraffic
         expr: group without (cause) (object:tidemark_finding:recent{rule="disk_growth_flat_traffic", severity="warning"})
@@ -383,6 +405,7 @@ groups:
             The cause is pinned backlog, uncompacted garbage or unreferenced ledgers. If the growth continues,
             bookies become read-only.
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_growth_flat_traffic
+          ui_url: https://tidemark.example.com/#/?cluster={{ urlquery $labels.pulsar_cluster }}
 
       - alert: TidemarkDiskFullForecast
         expr: object:tidemark_finding:recent{rule="disk_full_forecast", severity="warning"}
@@ -398,6 +421,7 @@ groups:
             {{- with printf `min(tidemark_bookie_full_timestamp_seconds{bound="expected",pulsar_cluster=%q,bookie=%q}) - time() > 0` $labels.pulsar_cluster $labels.bookie | query }}
             Estimated time left: {{ . | first | value | humanizeDuration }}.{{ end }}
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_full_forecast
+          ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
 
       - alert: TidemarkDiskFullSoon
         expr: object:tidemark_finding:recent{rule="disk_full_forecast", severity="critical"}
@@ -413,6 +437,7 @@ groups:
             {{- with printf `min(tidemark_bookie_full_timestamp_seconds{bound="expected",pulsar_cluster=%q,bookie=%q}) - time() > 0` $labels.pulsar_cluster $labels.bookie | query }}
             Estimated time left: {{ . | first | value | humanizeDuration }}.{{ end }}
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_full_forecast
+          ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
 
       - alert: TidemarkReclaimStuck
         expr: object:tidemark_finding:recent{rule="reclaim_stuck", severity="warning"}
@@ -427,6 +452,7 @@ groups:
             Compaction is suspended because the disk is full. The bookie cannot free the space until you force a
             compaction.
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#reclaim_stuck
+          ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
 
       - alert: TidemarkReadCacheThrash
         expr: object:tidemark_finding:recent{rule="read_cache_thrash", severity="warning"}
@@ -440,6 +466,7 @@ groups:
           description: >-
             Entries are evicted before they are read. The extra disk reads slow down consumers that are catching up.
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#read_cache_thrash
+          ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
 
       - alert: TidemarkWritableBookiesLow
         expr: object:tidemark_finding:recent{rule="writable_bookies_low", severity="warning"}
@@ -453,6 +480,7 @@ groups:
           description: >-
             If one more bookie fails or fills up, topics cannot create ledgers and producers fail.
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#writable_bookies_low
+          ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}
 
       # The next four alerts read tidemark_finding directly. With the five-minute window, a single sample would fire them.
       - alert: TidemarkWritesFail
@@ -467,6 +495,7 @@ groups:
           description: >-
             Topics cannot create ledgers. Producers fail or hang, and brokers cannot trim old data.
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#writable_bookies_low
+          ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}
 
       - alert: TidemarkBookieReadOnly
         expr: group by (pulsar_cluster, bookie, rule) (tidemark_finding{rule="bookie_read_only", severity="critical"})
@@ -481,6 +510,7 @@ groups:
             A ledger or index disk is probably full. The other bookies now fill faster, and producers fail if fewer
             bookies are writable than the ensemble size.
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#bookie_read_only
+          ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
 
       - alert: TidemarkBookieUnregistered
         expr: group by (pulsar_cluster, bookie, rule) (tidemark_finding{rule="bookie_unregistered", severity="critical"})
@@ -495,6 +525,7 @@ groups:
             Brokers cannot write to it. Its ledgers have one replica fewer until it returns or autorecovery copies
             them.
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#bookie_unregistered
+          ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
 
       - alert: TidemarkAdminApiStall
         expr: group by (pulsar_cluster, broker, rule) (tidemark_finding{rule="admin_api_stall", severity="warning"})
@@ -508,6 +539,7 @@ groups:
           description: >-
             Client lookups may be affected too. Findings for the topics on this broker may be out of date.
           runbook_url: https://runbooks.example.com/tidemark/daemon.md#admin_api_stall
+          ui_url: https://tidemark.example.com/#/status?cluster={{ urlquery $labels.pulsar_cluster }}
 
   - name: tidemark-health
     rules:
@@ -572,6 +604,7 @@ groups:
             The brokers are unreachable, reject requests or respond too slowly. New problems are not detected, and
             firing alerts may resolve even if their cause remains.
           runbook_url: https://runbooks.example.com/tidemark/daemon.md#tidemarksnapshotstale
+          ui_url: https://tidemark.example.com/#/status?cluster={{ urlquery $labels.pulsar_cluster }}
 
       # If no broker responds, TidemarkSnapshotStale fires instead.
       - alert: TidemarkBrokersPartial
@@ -588,6 +621,7 @@ groups:
           description: >-
             New problems on this broker's topics are not detected. Tidemark's log gives the cause.
           runbook_url: https://runbooks.example.com/tidemark/daemon.md#tidemarkbrokerspartial
+          ui_url: https://tidemark.example.com/#/status?cluster={{ urlquery $labels.pulsar_cluster }}
 
       # For an unregistered bookie, TidemarkBookieUnregistered fires instead.
       - alert: TidemarkBookiesUnreadable
@@ -604,6 +638,7 @@ groups:
           description: >-
             The bookie could fill up or become read-only without an alert.
           runbook_url: https://runbooks.example.com/tidemark/daemon.md#tidemarkbookiesunreadable
+          ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
 
       # TidemarkSubscriptionAbandoned does not use tidemark_finding, so the limit does not affect it.
       - alert: TidemarkFindingsOverflow
@@ -618,6 +653,7 @@ groups:
           description: >-
             The rule has more findings than metrics.max_finding_series allows. /api/v1/findings lists all of them.
           runbook_url: https://runbooks.example.com/tidemark/daemon.md#tidemarkfindingsoverflow
+          ui_url: https://tidemark.example.com/#/findings?cluster={{ urlquery $labels.pulsar_cluster }}&rule={{ urlquery $labels.rule }}
 
       - alert: TidemarkHistoryFull
         expr: |
@@ -637,6 +673,7 @@ groups:
             It has reached memory.max_bytes, poll.max_tracked_objects, history.max_bytes or history.max_series.
             Abandoned subscriptions and other problems may raise no alert.
           runbook_url: https://runbooks.example.com/tidemark/daemon.md#tidemarkhistoryfull
+          ui_url: https://tidemark.example.com/#/status?cluster={{ urlquery $labels.pulsar_cluster }}
 
       # The state file is an hour and at least two polls behind, or no write has ever succeeded.
       - alert: TidemarkStateNotWritten
@@ -656,6 +693,7 @@ groups:
             Monitoring continues, but a restart would lose recent history and delay the detection of abandoned
             subscriptions.
           runbook_url: https://runbooks.example.com/tidemark/daemon.md#tidemarkstatenotwritten
+          ui_url: https://tidemark.example.com/#/status?cluster={{ urlquery $labels.pulsar_cluster }}
 
       # A shard is missing or duplicated, or the instances disagree on the number of shards.
       - alert: TidemarkShardsIncomplete
@@ -673,6 +711,7 @@ groups:
           description: >-
             Some namespaces are not monitored, or are counted twice.
           runbook_url: https://runbooks.example.com/tidemark/daemon.md#tidemarkshardsincomplete
+          ui_url: https://tidemark.example.com/#/status?cluster={{ urlquery $labels.pulsar_cluster }}
 
       - alert: TidemarkTopicsLoaded
         expr: increase(tidemark_topics_loaded_total[30m]) > 0
@@ -687,3 +726,4 @@ groups:
             A topic load writes metadata and resets the broker's last-activity timestamps. An occasional load is
             harmless; report frequent ones as a bug.
           runbook_url: https://runbooks.example.com/tidemark/daemon.md#tidemarktopicsloaded
+          ui_url: https://tidemark.example.com/#/status?cluster={{ urlquery $labels.pulsar_cluster }}

@@ -41,6 +41,8 @@ pulsar:
 
 # TLS and authentication for Tidemark's own port; see docs/https.md. Changes to these Secrets need no restart.
 web:
+  # URL at which people open the web UI. Alerts and dashboards link to it. If empty, alerts have no ui_url.
+  externalUrl: ""
   # Existing Secret with a Prometheus web configuration file. If set, the probes use the separate port 10921.
   configSecret:
     name: ""

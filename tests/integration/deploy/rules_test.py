@@ -1,6 +1,7 @@
 """Unit tests of the Prometheus rules. In promtool's notation, "1x9" is ten samples of 1 and "_x3" is three missing samples."""
 import re
 import subprocess
+import urllib.parse
 
 import pytest
 
@@ -9,6 +10,7 @@ from support.program import ROOT
 
 RUNBOOKS = ROOT / "docs/runbooks"
 RUNBOOK_BASE = "https://runbooks.example.com/tidemark/"
+UI_BASE = "https://tidemark.example.com/#/"
 
 NAMESPACE = CLUSTER | {"tenant": "shop", "pulsar_namespace": "shop/eu"}
 TOPIC = NAMESPACE | {"topic": "persistent://shop/eu/orders"}
@@ -166,11 +168,14 @@ def test_every_alert_is_tested():
 
 
 def test_annotations_name_the_object_and_the_cost(tmp_path):
-    def text(alert, labels, **annotations):
+    def text(alert, labels, ui_url, **annotations):
+        annotations["ui_url"] = UI_BASE + ui_url
         return {"alertname": alert, "eval_time": "30m", "exp_alerts": [
             {"exp_labels": labels | {"severity": "warning"}, "exp_annotations": ALERTS[alert]["annotations"] | annotations}]}
 
     stalled, delayed, disk = CURSOR | {"rule": "stalled"}, CURSOR | {"rule": "delayed_outlives_ttl"}, BOOKIE | {"rule": "disk_full_forecast"}
+    group_page = "subscriptions?cluster=prod&namespace=shop%2Feu&group=pod-%2A&state=abandoned"
+    cursor_page = "subscription?cluster=prod&topic=persistent%3A%2F%2Fshop%2Feu%2Forders&subscription=billing"
     check(tmp_path, [
         series("tidemark_group_subscriptions", "100x30", state="abandoned", **GROUP),
         series("tidemark_group_subscriptions", "43x30", state="abandoned", instance="b", **GROUP),
@@ -184,19 +189,20 @@ def test_annotations_name_the_object_and_the_cost(tmp_path):
         series("tidemark_finding", "1x30", severity="critical", **delayed),
         series("tidemark_finding", "1x30", severity="warning", **disk),
     ], [
-        text("TidemarkSubscriptionAbandoned", GROUP, summary="143 abandoned subscriptions named pod-* in shop/eu.",
+        text("TidemarkSubscriptionAbandoned", GROUP, group_page, summary="143 abandoned subscriptions named pod-* in shop/eu.",
              description="The backlog uses storage and has had no consumer for at least detect.abandoned_after (8 days by default). "
                          "Unsubscribing would free 3MiB. Worst topic in the namespace: persistent://shop/eu/orders (2MiB)."),
-        text("TidemarkStalled", stalled, summary="Cursor billing on persistent://shop/eu/orders has a backlog but is not advancing.",
+        text("TidemarkStalled", stalled, cursor_page, summary="Cursor billing on persistent://shop/eu/orders has a backlog but is not advancing.",
              pinned_storage="5MiB"),
-        text("TidemarkDelayedOutlivesTtl", delayed, summary="Delayed messages for billing on persistent://shop/eu/orders may expire before delivery.",
+        text("TidemarkDelayedOutlivesTtl", delayed, cursor_page, summary="Delayed messages for billing on persistent://shop/eu/orders may expire before delivery.",
              description="Raise the message TTL above the longest delivery delay. Some messages have already been lost."),
-        text("TidemarkDiskFullForecast", disk, summary="Bookie bookie-0:8000 in cluster prod is forecast to run out of disk space.",
+        text("TidemarkDiskFullForecast", disk, "bookies?cluster=prod&bookie=bookie-0%3A8000",
+             summary="Bookie bookie-0:8000 in cluster prod is forecast to run out of disk space.",
              description="When a ledger or index disk is full, the bookie becomes read-only or fails. Estimated time left: 2d 0h 0m 0s."),
     ])
     # Without the byte metrics, the sentences about cost are omitted.
     check(tmp_path, [series("tidemark_group_subscriptions", "1x30", state="abandoned", **GROUP)], [
-        text("TidemarkSubscriptionAbandoned", GROUP, summary="1 abandoned subscription named pod-* in shop/eu.",
+        text("TidemarkSubscriptionAbandoned", GROUP, group_page, summary="1 abandoned subscription named pod-* in shop/eu.",
              description="The backlog uses storage and has had no consumer for at least detect.abandoned_after (8 days by default).")])
 
 
@@ -235,6 +241,18 @@ def test_every_alert_links_to_a_complete_runbook_entry():
         _, link = rule["annotations"]["runbook_url"].split(RUNBOOK_BASE)
         assert alert in entries[link]
         assert f"[`{alert}`]({link}) | {rule['labels']['severity']}" in (RUNBOOKS / "README.md").read_text()
+
+
+def test_alerts_link_to_documented_pages_of_the_web_ui():
+    rows = re.findall(r"^\| `#/(\w*)` \|(.*?)\|", (ROOT / "docs/web-ui.md").read_text(), re.M)
+    documented = {page: {"cluster", *re.findall(r"`(\w+)`", parameters)} for page, parameters in rows}
+    for alert in ALERTS.keys() - {"TidemarkDown", "TidemarkAbsent"}:  # The UI is unavailable when these fire.
+        page, _, parameters = ALERTS[alert]["annotations"]["ui_url"].removeprefix(UI_BASE).partition("?")
+        assert {"cluster"} <= urllib.parse.parse_qs(parameters).keys() <= documented[page], alert
+        labels = re.findall(r"{{ urlquery \$labels\.(\w+) }}", parameters)
+        assert len(labels) == parameters.count("{{"), f"{alert} must encode every label"
+        if alert in FINDING_ALERTS:
+            assert set(labels) <= {"rule", *FINDING_ALERTS[alert][2]}, alert
 
 
 def test_rules_and_runbooks_use_only_existing_metrics_and_rule_names():

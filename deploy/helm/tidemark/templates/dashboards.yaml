@@ -2,6 +2,7 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
+  {{- $ui := trimSuffix "/" (.Values.web.externalUrl | default "http://localhost:10920") }}
   {{- include "tidemark.metadata" (dict "root" . "suffix" "-dashboards" "labels" .Values.dashboards.labels) | nindent 2 }}
   {{- with .Values.dashboards.annotations }}
   annotations:
@@ -9,7 +10,7 @@ metadata:
   {{- end }}
 data:
   {{- range $path, $_ := .Files.Glob "files/dashboards/*.json" }}
-  {{ base $path }}: {{ $.Files.Get $path | mustFromJson | toJson | quote }}
+  {{ base $path }}: {{ $.Files.Get $path | replace "http://localhost:10920" $ui | mustFromJson | toJson | quote }}
   {{- else }}
   {{- fail "files/dashboards has no dashboards. Clone the repository with core.symlinks=true." }}
   {{- end }}

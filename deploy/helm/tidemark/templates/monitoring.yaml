@@ -50,6 +50,11 @@ spec:
 {{- else }}
 {{- $rules = regexReplaceAll "(?m)^ +runbook_url: .*\n" $rules "" }}
 {{- end }}
+{{- with .Values.web.externalUrl }}
+{{- $rules = replace "https://tidemark.example.com" (trimSuffix "/" .) $rules }}
+{{- else }}
+{{- $rules = regexReplaceAll "(?m)^ +ui_url: .*\n" $rules "" }}
+{{- end }}
 ---
 apiVersion: {{ $apiVersion }}
 kind: {{ $prometheus | ternary "PrometheusRule" "VMRule" }}

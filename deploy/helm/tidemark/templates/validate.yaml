@@ -33,7 +33,7 @@
 {{- range .Values.pulsar.bookies.urls -}}
   {{- include "tidemark.checkUrl" (dict "key" "pulsar.bookies.urls" "url" . "example" "http://bookie-0:8000") -}}
 {{- end -}}
-{{- $baseUrls := dict "pulsar.oauth2.issuerUrl" .Values.pulsar.oauth2.issuerUrl "rules.runbookBaseUrl" .Values.rules.runbookBaseUrl "config.restore.prometheus_url" (dig "restore" "prometheus_url" "" .Values.config) -}}
+{{- $baseUrls := dict "pulsar.oauth2.issuerUrl" .Values.pulsar.oauth2.issuerUrl "rules.runbookBaseUrl" .Values.rules.runbookBaseUrl "web.externalUrl" .Values.web.externalUrl "config.restore.prometheus_url" (dig "restore" "prometheus_url" "" .Values.config) -}}
 {{- range $key, $url := $baseUrls -}}
   {{- if $url -}}
     {{- include "tidemark.checkUrl" (dict "key" $key "url" $url "example" "https://HOST:PORT/PATH" "path" true) -}}

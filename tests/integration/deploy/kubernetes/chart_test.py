@@ -54,8 +54,9 @@ def test_packaged_chart_renders_the_same_objects(tmp_path):
 
 @pytest.mark.parametrize("api, scrape, rule", OPERATORS)
 def test_rules_equal_the_rule_file_with_the_runbook_url_replaced(api, scrape, rule):
-    spec = render("--api-versions", f"{api}/{scrape}", rules={"runbookBaseUrl": "https://wiki.test/books/"})[f"{rule}/tidemark"]["spec"]
-    source = (ROOT / "deploy/prometheus/tidemark.rules.yml").read_text()
+    spec = render("--api-versions", f"{api}/{scrape}", rules={"runbookBaseUrl": "https://wiki.test/books/"},
+                  web={"externalUrl": "https://ops.test/tidemark/"})[f"{rule}/tidemark"]["spec"]
+    source = (ROOT / "deploy/prometheus/tidemark.rules.yml").read_text().replace("https://tidemark.example.com", "https://ops.test/tidemark")
     assert spec == yaml.safe_load(source.replace("https://runbooks.example.com/tidemark", "https://wiki.test/books"))
     urls = [item["annotations"]["runbook_url"] for group in spec["groups"] for item in group["rules"] if "alert" in item]
     assert {url.rpartition("/")[0] for url in urls} == {"https://wiki.test/books"}
@@ -66,8 +67,15 @@ def test_dashboards_equal_the_dashboard_files():
     assert rendered == {path.name: json.loads(path.read_text()) for path in (ROOT / "deploy/grafana").glob("*.json")}
 
 
-def test_alerts_have_no_runbook_url_without_a_base_url():
-    assert "runbook_url" not in str(render(monitoring={"operator": "prometheus"})["PrometheusRule/tidemark"])
+def test_dashboards_link_to_the_external_url():
+    for text in render(web={"externalUrl": "https://ops.test/tidemark/"})["ConfigMap/tidemark-dashboards"]["data"].values():
+        ui = next(variable for variable in json.loads(text)["templating"]["list"] if variable["name"] == "ui")
+        assert ui["query"] == ui["current"]["value"] == "https://ops.test/tidemark"
+
+
+@pytest.mark.parametrize("annotation", ["runbook_url", "ui_url"])
+def test_alerts_have_no_link_without_a_base_url(annotation):
+    assert annotation not in str(render(monitoring={"operator": "prometheus"})["PrometheusRule/tidemark"])
 
 
 @pytest.mark.parametrize("api, scrape, rule", OPERATORS)
@@ -110,6 +118,7 @@ def test_only_sidecar_mode_sets_the_role_label(mode, expected):
     ("persistence.size=10", "persistence.size"),
     ("monitoring.basicAuth.username.name=a,monitoring.basicAuth.username.key=b", "password"),
     ("rules.runbookBaseUrl=wiki/runbooks", "rules.runbookBaseUrl"),
+    ("web.externalUrl=ops.test/tidemark", "web.externalUrl"),
     ("config.restore.prometheus_url=http://prometheus:99999", "config.restore.prometheus_url"),
     ("config.owners[0].pattern=a,config.owners[0].owner=", "config.owners.0.owner"),
     ("config.silences[0].pattern=a,config.silences[0].reason=two\nlines", "config.silences.0.reason"),
