@@ -104,7 +104,10 @@ ServerRequest to_request(RequestParser::value_type& message) {
           .body = std::move(message.body())};
 }
 
-asio::awaitable<std::string> call(std::function<std::string()> make) { co_return make(); }
+template <class T>
+asio::awaitable<T> call(std::function<T()> make) {
+  co_return make();
+}
 
 ServerResponse text_response(int status, const std::string& text) {
   ServerResponse response;
@@ -385,6 +388,11 @@ asio::awaitable<ServerResponse> Server::State::respond(ServerRequest request) {
   ServerResponse response;
   try {
     response = handler(request);
+    if (response.make_response) {
+      auto job = call(std::move(response.make_response));
+      auto made = co_await asio::co_spawn(limits.workers, std::move(job), asio::use_awaitable);
+      response = std::move(made);
+    }
     if (response.make_body) {
       auto job = call(std::move(response.make_body));
       auto text = co_await asio::co_spawn(limits.workers, std::move(job), asio::use_awaitable);

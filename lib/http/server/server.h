@@ -41,6 +41,8 @@ struct ServerResponse {
   // runs on the same executor, once the previous piece has been sent. It is not called for HEAD requests. An exception
   // is logged and closes the connection.
   std::function<std::string()> next_piece;
+  // Like `make_body`, but its result replaces the whole response.
+  std::function<ServerResponse()> make_response;
   bool gzip_body = false;  // True if the body is already gzip-compressed.
   std::vector<std::pair<std::string, std::string>> headers;
 
