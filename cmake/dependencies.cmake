@@ -41,3 +41,9 @@ target_compile_definitions(tidemark_asio INTERFACE BOOST_ASIO_SEPARATE_COMPILATI
 # Boost.System's result is header only.
 add_library(tidemark_boost INTERFACE)
 target_link_libraries(tidemark_boost INTERFACE Boost::headers)
+
+# The web UI embeds Chart.js. Debian 12 and 13 both have version 3.9.
+find_file(CHART_JS chart.min.js PATHS /usr/share/javascript/chart.js NO_DEFAULT_PATH)
+if(NOT CHART_JS)
+  message(FATAL_ERROR "Chart.js was not found. Install libjs-chart.js, or pass -DCHART_JS=FILE.")
+endif()

@@ -19,9 +19,9 @@ die() {
 declare -A groups=(
   [build]="g++ cmake ninja-build mold libboost-url-dev|libboost-url1.83-dev|libboost-url1.81-dev libcli11-dev libre2-dev
     libsimdjson-dev libcrypt-dev libspdlog-dev libssl-dev libutf8proc-dev libxxhash-dev libyaml-cpp-dev
-    libzstd-dev prometheus-cpp-dev rapidjson-dev zlib1g-dev"
+    libjs-chart.js libzstd-dev prometheus-cpp-dev rapidjson-dev zlib1g-dev"
   [test]="libcatch2-dev|catch2 ca-certificates curl git jq openssl python3-pytest python3-pytest-xdist python3-venv
-    python3-yaml"
+    python3-jsonschema python3-yaml"
   [pulsar]="openjdk-21-jre-headless|openjdk-17-jre-headless maven"
   [lint]="clang-format-19 clang-tidy-19 git pyflakes3 shellcheck"
   [node]="nodejs npm"

@@ -1,7 +1,6 @@
 #include "daemon/cli/next_step.h"
 
 #include <algorithm>
-#include <cctype>
 #include <string_view>
 
 #include "report/text/display_text.h"
@@ -10,24 +9,13 @@
 namespace tidemark::daemon {
 namespace {
 
-std::string quoted_if_needed(const std::string& word) {
-  const auto is_plain = [](char c) {
-    return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
-           std::string_view("-_./:=,+").find(c) != std::string_view::npos;
-  };
-  if (std::ranges::all_of(word, is_plain)) return word;
-  std::string text = "'";
-  for (const char c : report::escape_unprintable(word)) text += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return text + "'";
-}
-
 std::string wrapped_command(const std::string& command, const std::vector<GivenArgument>& arguments,
                             std::size_t width) {
   constexpr std::string_view kContinuation = " \\";
   std::string text;
   std::string line = "  tidemark " + command;
   for (const auto& [name, value] : arguments) {
-    const auto words = " " + name + (name.empty() || value.empty() ? "" : " ") + quoted_if_needed(value);
+    const auto words = " " + name + (name.empty() || value.empty() ? "" : " ") + report::shell_word(value);
     if (width > 0 && report::columns(line + words) + kContinuation.size() > width) {
       text.append(line).append(kContinuation).append("\n");
       line = "   ";

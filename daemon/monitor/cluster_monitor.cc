@@ -132,6 +132,7 @@ ClusterMonitor::ClusterMonitor(asio::any_io_executor io, asio::thread_pool& pool
                                detect::Patterns patterns)
     : pool_(pool),
       address_(connection.seed.authority()),
+      url_(connection.seed.url()),
       thresholds_(thresholds_of(settings)),
       history_options_(history_options_of(settings)),
       patterns_(std::move(patterns)),
@@ -224,6 +225,10 @@ void ClusterMonitor::evaluate(const model::Snapshot& snapshot, PollResult& resul
         detect::evaluate_compact(*selected, inventory_.topics(), history_, patterns_, thresholds_,
                                  {previous_.snapshot.get(), previous_.evaluation.get()}, max_bytes));
     result.snapshot = std::move(selected);
+    auto details = std::make_shared<PollDetails>(*details_, result, history_, inventory_.state());
+    details->url = url_;
+    details->silences = thresholds_.silences;
+    result.details = details_ = std::move(details);
     previous_ = result;
   } else {
     result.evaluation =

@@ -13,6 +13,7 @@
 #include "collect/poller.h"
 #include "daemon/monitor/from_settings.h"
 #include "daemon/monitor/metrics_observer.h"
+#include "daemon/monitor/poll_details.h"
 #include "detect/evaluate.h"
 #include "history/history.h"
 #include "inventory/inventory.h"
@@ -32,6 +33,7 @@ inline constexpr const char* kRestoreProblem = "restore";
 struct PollResult {
   std::shared_ptr<const model::Snapshot> snapshot;
   std::shared_ptr<const model::Evaluation> evaluation;
+  std::shared_ptr<const PollDetails> details;   // Null unless MonitorOptions::compact is set.
   std::map<std::string, std::string> problems;  // Error messages, keyed by "HOST ENDPOINT".
   inventory::AccessMode access = inventory::AccessMode::kDirect;
   Duration took{0};
@@ -88,6 +90,8 @@ class ClusterMonitor {
     history_ = std::move(history);
     history_.set_options(history_options_);
   }
+  // Continues the charts and the list of recent errors of the monitor that this one replaces.
+  void inherit_details(const ClusterMonitor& previous) { details_ = previous.details_; }
   const history::HistoryOptions& history_options() const { return history_options_; }
   // Returns how many cursors the latest successful history query found in Prometheus, or nullopt if none has succeeded.
   std::optional<std::size_t> exported_cursors() const { return exported_cursors_; }
@@ -124,11 +128,13 @@ class ClusterMonitor {
 
   boost::asio::thread_pool& pool_;
   std::string address_;
+  std::string url_;
   detect::Thresholds thresholds_;
   history::HistoryOptions history_options_;
   detect::Patterns patterns_;
   history::History history_;
   PollResult previous_;  // The last compact result, whose rows the next poll can reuse.
+  std::shared_ptr<const PollDetails> details_ = std::make_shared<const PollDetails>();
   report::HistoryUsage history_use_;
   std::unique_ptr<http::Client> client_;
   std::unique_ptr<restore::PrometheusHistoryClient> prometheus_;

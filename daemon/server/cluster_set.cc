@@ -44,6 +44,7 @@ void ClusterSet::inherit(ClusterSet& previous) {
   const auto transfer = [&](Cluster& cluster, auto old) {
     if (old == old_clusters.end()) return false;
     cluster.monitor->set_history(old->second.monitor->release_history());
+    cluster.monitor->inherit_details(*old->second.monitor);
     if (cluster.checkpointer) cluster.checkpointer->inherit(*old->second.checkpointer);
     cluster.published = std::move(old->second.published);
     cluster.log = std::move(old->second.log);
@@ -117,16 +118,20 @@ void ClusterSet::record_poll(Cluster& cluster, PollResult result) {
 boost::asio::awaitable<void> ClusterSet::publish() {
   std::set<std::string> names;
   std::vector<PublishedCluster> results;
+  std::vector<std::string> pending;
   for (const auto& [url, cluster] : clusters_) {
     names.insert(cluster.monitor->name());
-    if (!cluster.published.result.snapshot) continue;
+    if (!cluster.published.result.snapshot) {
+      pending.push_back(cluster.monitor->name());
+      continue;
+    }
     // Also keep the metrics labeled with the cluster name from the last poll. After a configuration reload, the new
     // monitor does not know a broker-reported name until its first poll.
     names.insert(cluster.published.result.snapshot->cluster);
     results.push_back(cluster.published);
   }
   context_.metrics.retain_clusters(names);
-  return context_.cache.publish(std::move(results), metric_limits_of(settings_));
+  return context_.cache.publish(std::move(results), std::move(pending), metric_limits_of(settings_));
 }
 
 // Returns true if the system clock has jumped by a minute or more. The poll loops must then restart, because request

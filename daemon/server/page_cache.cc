@@ -36,12 +36,16 @@ bool PageCache::is_expired(const PublishedCluster& cluster) const {
   return Duration{clock_.steady() - cluster.poll_end_ms} > kPeriodsUntilExpiry * period;
 }
 
-asio::awaitable<void> PageCache::publish(std::vector<PublishedCluster> clusters, report::MetricLimits limits) {
+asio::awaitable<void> PageCache::publish(std::vector<PublishedCluster> clusters, std::vector<std::string> pending,
+                                         report::MetricLimits limits) {
   clusters_ = std::move(clusters);
+  next_pending_ = pending;
+  if (clusters_.empty()) pending_ = pending;
   limits_ = limits;
   for (auto& cluster : clusters_) cluster.expired = is_expired(cluster);
   auto job = render(clusters_, limits_, pages_ ? pages_->metrics.size() : 0);
   auto rendered = co_await asio::co_spawn(worker_, std::move(job), asio::use_awaitable);
+  pending_ = std::move(pending);
   // Freeing the results of a large cluster takes too long for the I/O thread.
   asio::post(worker_, [previous = std::exchange(pages_, std::move(rendered))] {});
 }
@@ -49,7 +53,7 @@ asio::awaitable<void> PageCache::publish(std::vector<PublishedCluster> clusters,
 asio::awaitable<void> PageCache::expire() {
   const auto newly_expired = [this](const auto& cluster) { return !cluster.expired && is_expired(cluster); };
   if (std::ranges::none_of(clusters_, newly_expired)) co_return;
-  auto job = publish(clusters_, limits_);
+  auto job = publish(clusters_, next_pending_, limits_);
   co_await std::move(job);
 }
 

@@ -39,8 +39,13 @@ class PageCache {
   // Returns the latest data for HTTP responses, or nullptr if no cluster has completed a poll.
   std::shared_ptr<const Pages> pages() const { return pages_; }
 
+  // The names of the configured clusters that pages() lacks, because their first poll has not ended.
+  const std::vector<std::string>& pending_clusters() const { return pending_; }
+  const Clock& clock() const { return clock_; }
+
   // Replaces the poll results that are served over HTTP. Completes once their metrics have been rendered.
-  boost::asio::awaitable<void> publish(std::vector<PublishedCluster> clusters, report::MetricLimits limits);
+  boost::asio::awaitable<void> publish(std::vector<PublishedCluster> clusters, std::vector<std::string> pending,
+                                       report::MetricLimits limits);
 
   // Removes the series of clusters whose latest poll ended more than three poll periods ago. Call it periodically.
   boost::asio::awaitable<void> expire();
@@ -51,8 +56,10 @@ class PageCache {
   boost::asio::thread_pool& worker_;
   const Clock& clock_;
   std::vector<PublishedCluster> clusters_;
+  std::vector<std::string> next_pending_;  // becomes `pending_` when `clusters_` has been rendered
   report::MetricLimits limits_;
   std::shared_ptr<const Pages> pages_;
+  std::vector<std::string> pending_;
 };
 
 }  // namespace tidemark::daemon

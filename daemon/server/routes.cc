@@ -7,9 +7,9 @@
 
 #include "base/url.h"
 #include "cleanup/what_if.h"
+#include "daemon/api/router.h"
 #include "formats/json/json_writer.h"
 #include "report/web/api_json.h"
-#include "report/web/landing_page.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -96,8 +96,10 @@ http::ServerResponse metrics(const RouteContext& context, const http::ServerRequ
 }
 
 http::ServerResponse what_if(const PollResult& result, const Query& query) {
-  if (query.size() != 1 || query.front().first != "expire")
-    return json_error(400, "/api/v1/what-if requires expire=TIME and accepts no filters, e.g. expire=7d");
+  for (const auto& [name, value] : query) {
+    if (name != "expire") return json_error(400, "unknown parameter '" + name + "'; this endpoint accepts expire");
+  }
+  if (query.empty()) return json_error(400, "expire is required, e.g. expire=7d");
   const auto expire = cleanup::parse_expiration(query.front().second);
   if (!expire) return json_error(400, expire.error().at("expire").text());
   return deferred_response(kJsonType, [result, after = *expire] {
@@ -105,7 +107,7 @@ http::ServerResponse what_if(const PollResult& result, const Query& query) {
   });
 }
 
-http::ServerResponse api(const Pages* pages, const std::string& path, const std::string& query_text) {
+http::ServerResponse poll_api(const Pages* pages, const std::string& path, const std::string& query_text) {
   if (pages == nullptr) return json_error(503, "the first poll has not completed yet");
   auto query = urls::parse_query(query_text);
   if (const auto* name = find_duplicate(query)) return json_error(400, *name + " is given twice");
@@ -123,19 +125,6 @@ http::ServerResponse api(const Pages* pages, const std::string& path, const std:
   const auto filter = report::parse_cursor_filter(query);
   if (!filter) return json_error(400, filter.error().text());
   return streamed_json(evaluation, report::cursors_stream(*evaluation, *filter));
-}
-
-http::ServerResponse page(std::shared_ptr<const Pages> pages) {
-  return deferred_response("text/html; charset=utf-8", [pages = std::move(pages)] {
-    std::vector<report::PagePart> parts;
-    if (pages) {
-      for (const auto& cluster : pages->clusters) {
-        parts.push_back(
-            {cluster.result.snapshot->cluster, cluster.result.evaluation.get(), cluster.result.problem_lines()});
-      }
-    }
-    return report::landing_page(parts, TIDEMARK_VERSION);
-  });
 }
 
 }  // namespace
@@ -156,9 +145,9 @@ http::ServerResponse respond(const RouteContext& context, const http::ServerRequ
   if (request.path == "/-/ready")
     return pages ? text(200, "ok\n") : text(503, "the first poll has not completed yet\n");
   if (request.path == "/api/v1/findings" || request.path == "/api/v1/cursors" || request.path == "/api/v1/what-if")
-    return api(pages.get(), request.path, request.query);
-  if (request.path == "/") return page(pages);
-  return text(404, "Not found. See / for the available endpoints.\n");
+    return poll_api(pages.get(), request.path, request.query);
+  if (auto response = api::route(context.cache, request)) return std::move(*response);
+  return text(404, "Not found. The web UI is at /.\n");
 }
 
 }  // namespace tidemark::daemon

@@ -769,7 +769,7 @@ components:
           properties: {summary: {type: string}, evidence: *texts, remedy: *texts, commands: *texts}
         history:
           description: |
-            Up to 64 samples, oldest first. The last one is from the last poll. Earlier samples exist for 1,000 cursors;
+            Up to 64 samples, oldest first. Only 1,000 cursors have more than the sample of the last poll;
             those with a finding and the most pinned bytes are preferred. Ledger IDs increase over time.
           type: array
           items:
@@ -978,4 +978,16 @@ components:
         replicated: {type: integer}
     Expired:
       type: array
-      items: {type: object}
+      items:
+        type: object
+        properties:
+          topic: {type: string}
+          cursor: {type: string}
+          state: {$ref: "#/components/schemas/State"}
+          pause_seconds: {type: integer}
+          pinned_bytes: *integer
+          frees_bytes: *integer
+          frees_bookie_bytes: *integer
+          frees_offloaded_bytes: *integer
+          away_again: {type: boolean}
+          exception: *text

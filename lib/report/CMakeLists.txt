@@ -1,12 +1,12 @@
-# Output formats: Prometheus metrics, JSON, CSV, terminal tables and the landing page.
+# Output formats: Prometheus metrics, JSON, CSV, terminal tables and the files of the web UI.
 tidemark_library(report DEPS base detect formats model retention LIBS prometheus-cpp::core fmt::fmt)
 
-# Embeds the landing page's template and style sheet in the binary.
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS web/landing_page.html web/landing_page.css)
-file(READ web/landing_page.html page_template)
-file(READ web/landing_page.css page_style)
-file(CONFIGURE OUTPUT landing_page_assets.h @ONLY CONTENT [[
-constexpr const char* kPageTemplate = R"asset(@page_template@)asset";
-constexpr const char* kPageStyle = R"asset(@page_style@)asset";
-]])
-target_include_directories(tidemark_report PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
+file(GLOB ui_files CONFIGURE_DEPENDS ui/[a-z]*[a-z])
+set(embed_ui ${PROJECT_SOURCE_DIR}/cmake/embed_ui.cmake)
+add_custom_command(
+  OUTPUT ui_files.cc
+  COMMAND ${CMAKE_COMMAND} "-DFILES=${ui_files}" -DCHART_JS=${CHART_JS} -DOUTPUT=ui_files.cc -P ${embed_ui}
+  DEPENDS ${ui_files} ${CHART_JS} ${embed_ui}
+  VERBATIM)
+target_sources(tidemark_report PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/ui_files.cc)
+set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/ui_files.cc PROPERTIES COMPILE_OPTIONS -Wno-overlength-strings)

@@ -20,14 +20,9 @@ struct KeyHash {
 };
 
 void add_partition(LogicalSubscription& merged, const model::CursorVerdict& verdict) {
-  const auto state = counted_state(verdict);
-  // The partition in the worst state represents the whole subscription. On a tie, prefer one that is not silenced, then
-  // the one that keeps the most bytes from being deleted.
-  const auto weight = [](const model::CursorVerdict& item) { return std::pair{!item.silence, item.pinned_bytes}; };
-  const bool preferred = merged.worst != nullptr && state == merged.state && weight(verdict) > weight(*merged.worst);
-  if (merged.worst == nullptr || is_worse(state, merged.state) || preferred) {
+  if (merged.worst == nullptr || represents_better(verdict, *merged.worst)) {
     merged.worst = &verdict;
-    merged.state = state;
+    merged.state = counted_state(verdict);
   }
   merged.partitions.push_back(&verdict);
   merged.offloaded.add({offloaded_of(verdict).pinned, offloaded_of(verdict).reclaimable});
@@ -38,6 +33,11 @@ void add_partition(LogicalSubscription& merged, const model::CursorVerdict& verd
 }
 
 }  // namespace
+
+bool represents_better(const model::CursorVerdict& a, const model::CursorVerdict& b) {
+  if (counted_state(a) != counted_state(b)) return is_worse(counted_state(a), counted_state(b));
+  return std::pair{!a.silence, a.pinned_bytes} > std::pair{!b.silence, b.pinned_bytes};
+}
 
 bool is_consumerless(model::State state) { return is_leftover(state) || state == model::State::kIdle; }
 

@@ -1,6 +1,6 @@
 #pragma once
-// The sorted summary that the terminal table and the landing page both show: subscription groups, then single
-// subscriptions, then all other findings.
+// The sorted summary that the terminal table shows: subscription groups, then single subscriptions, then
+// all other findings.
 
 #include <cstddef>
 #include <cstdint>
@@ -44,7 +44,7 @@ struct SubscriptionRow {
   std::string reason;
 };
 
-// The summary shown in the terminal and on the landing page. It points into an Evaluation, which must outlive it.
+// The summary shown in the terminal. It points into an Evaluation, which must outlive it.
 struct Overview {
   std::vector<std::pair<model::State, std::size_t>> counts;  // Subscriptions per state, worst state first.
   std::size_t subscriptions = 0;

@@ -1,6 +1,6 @@
 #pragma once
-// Formats the values of an Overview for the terminal table and the landing page. The results may contain untrusted
-// names, so callers must escape them (see text/display_text.h).
+// Formats the values of an Overview for the terminal table. The results may contain untrusted names, so callers must
+// escape them (see text/display_text.h).
 
 #include <cstdint>
 #include <optional>

@@ -28,7 +28,7 @@ std::optional<std::int64_t> freed_by(const Members& members) {
   return freed;
 }
 
-void add_groups(Sums& sums, Cursors cursors, const TopicSum& topic) {
+void add_groups(std::map<GroupKey, GroupSum>& sums, Cursors cursors, const TopicSum& topic) {
   std::map<std::string_view, Members> groups;
   std::map<std::string_view, Members> leftovers;
   std::size_t all_leftovers = 0;
@@ -41,7 +41,7 @@ void add_groups(Sums& sums, Cursors cursors, const TopicSum& topic) {
     if (!cursor.group.empty()) leftovers[cursor.group].push_back(&cursor);
   }
   for (const auto& [group, members] : groups) {
-    auto& sum = sums.groups[{topic.location.ns, group}];
+    auto& sum = sums[{topic.location.ns, group}];
     sum.tenant = topic.location.tenant;
     model::PinnedTotals pinned;
     for (const auto* member : members) pinned.include_pinned(*member);
@@ -59,7 +59,7 @@ void add_groups(Sums& sums, Cursors cursors, const TopicSum& topic) {
 void add_topic(Sums& sums, Cursors cursors) {
   const auto topic = sum_of_topic(cursors);
   sums.namespaces[topic.location.ns] += topic;
-  add_groups(sums, cursors, topic);
+  add_groups(sums.groups, cursors, topic);
   sums.topics.push_back(topic);
 }
 
@@ -69,6 +69,12 @@ TopicSum sum_of_topic(Cursors cursors) {
   const auto topic = cursors.front().topic.view();
   const auto subscriptions = std::ranges::count(cursors, model::CursorKind::kSubscription, &model::CursorVerdict::kind);
   return {model::PinnedTotals::of_topic(cursors), topic, location_of(topic), static_cast<std::size_t>(subscriptions)};
+}
+
+std::map<GroupKey, GroupSum> group_sums_of_topic(Cursors cursors) {
+  std::map<GroupKey, GroupSum> sums;
+  add_groups(sums, cursors, sum_of_topic(cursors));
+  return sums;
 }
 
 Sums sum_up(const model::Evaluation& evaluation) {

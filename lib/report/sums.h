@@ -41,6 +41,9 @@ struct GroupSum {
 // Identifies a group of similarly named subscriptions as (namespace, group name).
 using GroupKey = std::pair<std::string_view, std::string_view>;
 
+// Returns what one topic adds to each group. `cursors` must not be empty and must outlive the result.
+std::map<GroupKey, GroupSum> group_sums_of_topic(std::span<const model::CursorVerdict> cursors);
+
 // Bytes that a cluster's cursors retain (pinned) and that cleanup would free (reclaimable). The names point into an
 // Evaluation, which must outlive this object.
 struct Sums : model::PinnedTotals {

@@ -1,5 +1,5 @@
 #pragma once
-// Prepares untrusted names for terminals and HTML pages. The layout functions expect text from escape_unprintable().
+// Prepares untrusted names for terminals. The layout functions expect text from escape_unprintable().
 
 #include <cstddef>
 #include <string>
@@ -11,8 +11,8 @@ namespace tidemark::report {
 
 using formats::escape_unprintable;
 
-// Escapes unprintable characters and HTML metacharacters. The result is safe in element text and quoted attributes.
-std::string html(std::string_view text);
+// Quotes `word` for a POSIX shell if necessary, and escapes unprintable characters.
+std::string shell_word(std::string_view word);
 
 // Returns the width of `text` in terminal columns.
 std::size_t columns(std::string_view text);

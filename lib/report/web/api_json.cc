@@ -301,7 +301,8 @@ Result<CursorFilter> parse_cursor_filter(const std::vector<std::pair<std::string
       auto& count = name == "limit" ? filter.limit : filter.offset;
       if (!read_count(value, count)) return bad_query(name + " must be a non-negative integer");
     } else {
-      return bad_query("unknown query parameter; use tenant, namespace, topic, cursor, state, limit or offset");
+      return bad_query("unknown query parameter '" + name +
+                       "'; use tenant, namespace, topic, cursor, state, limit or offset");
     }
   }
   return filter;

@@ -1,4 +1,4 @@
-"""The HTTP endpoints of `tidemark serve`: health, metrics, API and landing page."""
+"""The HTTP endpoints of `tidemark serve`: health, metrics and findings. tests/integration/api covers those of the web UI."""
 import gzip
 import json
 import shutil
@@ -53,7 +53,7 @@ class Health(unittest.TestCase):
 
 class Metrics(WithDaemon):
     def test_head_is_get_without_the_body(self):
-        for path in ("/metrics", "/api/v1/findings", "/", "/-/healthy"):
+        for path in ("/metrics", "/api/v1/findings", "/api/v1/overview", "/", "/-/healthy"):
             with self.subTest(path):
                 # Content-Length is not compared, because the self metrics change between requests.
                 status, headers, body = self.daemon.request(path, "HEAD")
@@ -114,7 +114,7 @@ class Metrics(WithDaemon):
         with Broker() as broker, Daemon(broker.url, poll__interval="1h", poll__topic_requests_per_second="1000") as daemon:
             daemon.wait_ready()
             before = len(broker.requests)
-            for path in ("/metrics", "/api/v1/findings", "/api/v1/cursors", "/"):
+            for path in ("/metrics", "/api/v1/findings", "/api/v1/cursors", "/api/v1/overview", "/api/v1/plan", "/"):
                 self.assertEqual(daemon.get(path)[0], 200)
             self.assertEqual(len(broker.requests), before)
 
@@ -174,12 +174,6 @@ class Api(WithDaemon):
                 self.assertEqual(status, 400)
                 self.assertEqual(headers["content-type"], "application/json")
                 self.assertTrue(json.loads(body)["error"])
-
-    def test_page(self):
-        status, headers, body = self.daemon.request("/")
-        self.assertEqual((status, headers["content-type"]), (200, "text/html; charset=utf-8"))
-        self.assertIn("persistent://acme/shop/orders", body.decode())
-        self.assertIn("abandoned", body.decode())
 
     def test_unknown_paths_and_methods(self):
         for path in ("/nothing", "/api/v1/", "/api/v2/findings", "/-/", "/metrics/"):

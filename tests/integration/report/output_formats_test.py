@@ -1,6 +1,5 @@
-"""Checks the sample cluster's JSON, CSV, HTML and metrics with parsers that are independent of Tidemark."""
+"""Checks the sample cluster's JSON, CSV and metrics with parsers that are independent of Tidemark."""
 import csv
-import html.parser
 import io
 import json
 import subprocess
@@ -77,33 +76,6 @@ def object_violations(value, shape, path):
     return errors + [error for key in shape if key in value for error in violations(value[key], shape[key], f"{path}.{key}")]
 
 
-class Page(html.parser.HTMLParser):
-    """Collects links, and reports unexpected tags and attributes, which would indicate HTML injection."""
-    TAGS = {"html", "head", "meta", "title", "style", "body", "h1", "h2", "h3", "p", "a", "br", "span", "table", "tr",
-            "th", "td"}
-    VOID = {"meta", "br"}
-    ATTRIBUTES = {"lang", "charset", "name", "content", "class", "href"}
-
-    def __init__(self):
-        super().__init__()
-        self.errors, self.open, self.links = [], [], set()
-
-    def handle_starttag(self, tag, attrs):
-        if tag not in self.TAGS:
-            self.errors.append(f"page: <{tag}>")
-        for name, value in attrs:
-            if name not in self.ATTRIBUTES:
-                self.errors.append(f"page: <{tag} {name}=...>")
-            if name == "href":
-                self.links.add(value)
-        if tag not in self.VOID:
-            self.open.append(tag)
-
-    def handle_endtag(self, tag):
-        if not self.open or self.open.pop() != tag:
-            self.errors.append(f"page: </{tag}> has no matching start tag")
-
-
 @pytest.fixture
 def render(build_dir):
     return lambda output: subprocess.check_output([build_dir / "bin/report_samples", output]).decode()
@@ -112,15 +84,6 @@ def render(build_dir):
 @pytest.mark.parametrize("output, schema", [("findings", FINDINGS), ("empty", FINDINGS), ("cursors", CURSORS)])
 def test_json_matches_schema(render, output, schema):
     assert violations(json.loads(render(output)), (schema,), output) == []
-
-
-def test_landing_page_has_only_expected_markup(render):
-    page = Page()
-    page.feed(render("page"))
-    page.close()
-    assert page.errors == []
-    assert page.open == []
-    assert page.links == {"/metrics", "/api/v1/findings", "/api/v1/cursors", "/-/healthy", "/-/ready"}
 
 
 def test_metrics_pass_promtool_lint(render):

@@ -39,10 +39,9 @@ TEST_CASE("terminal control characters are escaped") {
   for (const auto& row : rows) CHECK(escape_unprintable(row.name) == row.shown);
 }
 
-TEST_CASE("HTML metacharacters are escaped") {
-  CHECK(html("<script>alert('x' & \"y\")</script>") ==
-        "&lt;script&gt;alert(&#39;x&#39; &amp; &quot;y&quot;)&lt;/script&gt;");
-  CHECK(html("a\nb") == "a\\nb");
+TEST_CASE("shell_word quotes only words with special characters") {
+  CHECK(shell_word("persistent://a/b/c-1") == "persistent://a/b/c-1");
+  CHECK(shell_word("it's $(x)") == R"('it'\''s $(x)')");
 }
 
 TEST_CASE("display_width counts terminal columns") {

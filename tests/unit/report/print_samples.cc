@@ -6,7 +6,6 @@
 #include "report/metrics/cluster_metrics.h"
 #include "report/text/csv.h"
 #include "report/web/api_json.h"
-#include "report/web/landing_page.h"
 #include "unit/report/samples.h"
 
 using namespace tidemark;
@@ -23,7 +22,6 @@ std::string render(const std::string& format) {
   if (format == "empty") return report::findings_json({});
   if (format == "metrics")
     return report::render_cluster_metrics(snapshot, evaluation, {}, limiter) + report_samples::self_metrics();
-  if (format == "page") return report::landing_page({{"prod", &evaluation, {"broker-1:8080: timed out"}}}, "0.1.0");
   return {};
 }
 

@@ -1,0 +1,25 @@
+# Writes the C++ source that defines ui_files(). See lib/report/web/ui_files.h.
+# Usage: cmake -DFILES=a;b -DCHART_JS=FILE -DOUTPUT=FILE -P embed_ui.cmake
+set(type.html "text/html; charset=utf-8")
+set(type.css "text/css; charset=utf-8")
+set(type.js "text/javascript; charset=utf-8")
+set(type.svg "image/svg+xml")
+
+function(embed name path)
+  cmake_path(GET name EXTENSION LAST_ONLY extension)
+  if(NOT DEFINED type${extension})
+    message(FATAL_ERROR "${path} has an unknown content type. Add it to cmake/embed_ui.cmake.")
+  endif()
+  file(SIZE ${path} size)
+  file(READ ${path} hex HEX)
+  string(REGEX REPLACE "(..)" "\\\\x\\1" escaped "${hex}")
+  file(APPEND ${OUTPUT} "{\"${name}\", \"${type${extension}}\", {\"${escaped}\", ${size}}},\n")
+endfunction()
+
+file(WRITE ${OUTPUT} "#include \"report/web/ui_files.h\"\nstatic constexpr tidemark::report::UiFile kFiles[] = {\n")
+embed(chart.js ${CHART_JS})
+foreach(path ${FILES})
+  cmake_path(GET path FILENAME name)
+  embed(${name} ${path})
+endforeach()
+file(APPEND ${OUTPUT} "};\nstd::span<const tidemark::report::UiFile> tidemark::report::ui_files() { return kFiles; }\n")

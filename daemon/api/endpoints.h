@@ -1,0 +1,40 @@
+#pragma once
+// The endpoints behind the web UI. docs/reference/openapi.yaml specifies them. They run on the API thread and read only
+// immutable poll results.
+
+#include <cstddef>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "daemon/api/query.h"
+#include "daemon/monitor/cluster_monitor.h"
+#include "formats/json/json_writer.h"
+#include "http/server/server.h"
+
+namespace tidemark::daemon {
+struct PublishedCluster;
+}
+
+namespace tidemark::daemon::api {
+
+// Page sizes.
+inline constexpr std::size_t kDefaultLimit = 50;
+inline constexpr std::size_t kMaxLimit = 1000;
+
+// Each endpoint reads its parameters from `query`, and responds with 400 if one is invalid.
+http::ServerResponse get_overview(const PollResult& poll, Query& query);
+http::ServerResponse get_bookies(const PollResult& poll, Query& query);
+http::ServerResponse get_subscriptions(const PollResult& poll, Query& query);
+http::ServerResponse get_subscription(const PollResult& poll, Query& query);
+http::ServerResponse get_topic(const PollResult& poll, Query& query);
+http::ServerResponse get_findings(const PollResult& poll, Query& query);
+http::ServerResponse get_plan(const PollResult& poll, Query& query);
+// `pending` names the clusters whose first poll has not ended.
+http::ServerResponse get_status(std::span<const PublishedCluster> clusters, const std::vector<std::string>& pending,
+                                TimeMs now);
+
+http::ServerResponse json_response(formats::JsonWriter& json);
+http::ServerResponse error_response(int status, const std::string& message);
+
+}  // namespace tidemark::daemon::api

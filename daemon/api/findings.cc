@@ -1,0 +1,89 @@
+// GET /api/v1/findings/search
+#include <array>
+#include <limits>
+#include <vector>
+
+#include "daemon/api/endpoints.h"
+#include "daemon/api/json_values.h"
+#include "detect/rules/registry.h"
+#include "report/explanation.h"
+#include "report/summaries.h"
+
+namespace tidemark::daemon::api {
+namespace {
+
+// Reads a value of an enumeration whose values run from 0 to `last`.
+template <class Enum>
+std::optional<Enum> read_enum(Query& query, std::string_view name, Enum last) {
+  std::vector<std::string_view> names;
+  for (int i = 0; i <= static_cast<int>(last); ++i) names.emplace_back(model::name_of(static_cast<Enum>(i)));
+  const auto index = query.choice(name, names);
+  return index ? std::optional(static_cast<Enum>(*index)) : std::nullopt;
+}
+
+struct FindingFilter {
+  explicit FindingFilter(Query& query)
+      : severity(read_enum(query, "severity", model::Severity::kCritical)),
+        level(read_enum(query, "level", model::Level::kCluster)),
+        rule(query.text("rule")),
+        ns(query.ns()),
+        topic(query.topic()),
+        subscription(query.text("subscription")),
+        cursor_states(query.flag("cursor_states", true)) {
+    if (!rule.empty() && !report::is_state(rule) && detect::find_rule(rule) == nullptr)
+      query.reject("rule", "must be the name of a rule or cursor state; see docs/reference/rules.md");
+  }
+
+  bool matches(const model::Finding& finding) const {
+    return (!severity || finding.severity == severity) && (!level || finding.level == level) &&
+           (rule.empty() || finding.rule == rule) && (ns.empty() || finding.ns == ns) &&
+           (topic.empty() || finding.topic == topic ||
+            (finding.topic && model::without_partition(*finding.topic) == topic)) &&
+           (subscription.empty() || finding.cursor == subscription) &&
+           (cursor_states || !report::is_state(finding.rule));
+  }
+
+  std::optional<model::Severity> severity;
+  std::optional<model::Level> level;
+  std::string rule;
+  std::string ns;
+  std::string topic;
+  std::string subscription;
+  bool cursor_states;
+};
+
+}  // namespace
+
+http::ServerResponse get_findings(const PollResult& poll, Query& query) {
+  const FindingFilter filter(query);
+  const auto limit = query.count("limit", kDefaultLimit, kMaxLimit);
+  const auto offset = query.count("offset", 0, std::numeric_limits<std::int32_t>::max());
+  if (const auto error = query.error()) return error_response(400, *error);
+  std::vector<const model::Finding*> page;
+  std::size_t total = 0;
+  for (const auto& finding : poll.evaluation->findings) {
+    if (filter.matches(finding) && total++ >= offset && page.size() < limit) page.push_back(&finding);
+  }
+  JsonWriter json;
+  json.begin_object();
+  json.member("at_ms", poll.evaluation->at_ms);
+  json.member("total", static_cast<std::int64_t>(total));
+  json.member("offset", static_cast<std::int64_t>(offset));
+  json.member("limit", static_cast<std::int64_t>(limit));
+  write_objects(json, "findings", page, [&](const model::Finding* finding) {
+    json.member("rule", finding->rule);
+    json.member("level", model::name_of(finding->level));
+    json.member("severity", model::name_of(finding->severity));
+    json.member("subject", finding->subject);
+    json.member("namespace", finding->ns);
+    json.member("topic", finding->topic);
+    json.member("subscription", finding->cursor);
+    json.member("since_ms", finding->since_ms);
+    json.member("summary", finding->summary);
+    json.member("remedy", report::remedy_of(*finding));
+  });
+  json.end_object();
+  return json_response(json);
+}
+
+}  // namespace tidemark::daemon::api

@@ -1,0 +1,133 @@
+// GET /api/v1/plan
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <set>
+#include <utility>
+
+#include "cleanup/plan_formats.h"
+#include "daemon/api/endpoints.h"
+#include "daemon/api/subscriptions.h"
+
+namespace tidemark::daemon::api {
+namespace {
+
+constexpr std::int64_t kMaxPlannedCursors = 5000;  // bounds the memory of a request
+
+struct PlanFormat {
+  const char* content_type;
+  const char* file_name;  // null unless the plan is sent as an attachment
+  std::string (*render)(const cleanup::Plan&);
+};
+constexpr std::array<std::string_view, 3> kPlanFormatNames{"yaml", "json", "markdown"};
+constexpr std::array<PlanFormat, 3> kPlanFormats{{{"application/yaml", "plan.yaml", cleanup::plan_yaml},
+                                                  {"application/json", nullptr, cleanup::plan_json},
+                                                  {"text/markdown; charset=utf-8", "plan.md", cleanup::plan_markdown}}};
+
+using NamePair = std::pair<std::string, std::string>;
+using NamePairs = std::set<NamePair>;
+
+// Reads a repeated parameter whose values are two names with a line feed between them.
+NamePairs read_pairs(Query& query, std::string_view name, std::string_view description) {
+  NamePairs pairs;
+  for (const auto& value : query.repeated(name)) {
+    const auto end = value.find('\n');
+    if (end == std::string::npos) query.reject(name, fmt::format("must be {}, separated by %0A", description));
+    pairs.emplace(value.substr(0, end), value.substr(end + 1));
+  }
+  return pairs;
+}
+
+cleanup::OptIns read_opt_ins(Query& query) {
+  cleanup::OptIns kinds;
+  for (const auto& name : query.list("include")) {
+    const auto kind = cleanup::parse_opt_in(name);
+    if (kind) kinds.insert(*kind);
+    if (!kind) query.reject("include", "is invalid: " + kind.error().text());
+  }
+  return kinds;
+}
+
+// Returns the part of `evaluation` that describes the selected subscriptions. make_plan() indexes all that it is given.
+model::Evaluation selected_part(const model::Evaluation& evaluation, const NamePairs& selection) {
+  const std::set<std::pair<std::string_view, std::string_view>> names(selection.begin(), selection.end());
+  const auto is_selected = [&](std::string_view topic, std::string_view cursor) {
+    return names.contains({model::without_partition(topic), cursor});
+  };
+  model::Evaluation part;
+  part.at_ms = evaluation.at_ms;
+  std::string_view previous;
+  for (const auto& [topic, subscription] : names) {
+    if (std::exchange(previous, topic) == topic) continue;
+    for_each_partition(evaluation, topic, [&](const model::TopicRow&, Cursors cursors) {
+      std::ranges::copy_if(cursors, std::back_inserter(part.cursors),
+                           [&](const auto& cursor) { return is_selected(cursor.topic, cursor.cursor); });
+    });
+  }
+  std::ranges::copy_if(evaluation.findings, std::back_inserter(part.findings), [&](const model::Finding& finding) {
+    return finding.topic && finding.cursor && is_selected(*finding.topic, *finding.cursor);
+  });
+  return part;
+}
+
+// `tidemark plan` asks the brokers whether an unloaded topic has shadow topics, but the API sends no requests.
+void warn_about_unloaded_topics(cleanup::Plan& plan) {
+  for (auto& removal : plan.removals) {
+    if (std::ranges::none_of(removal.cursors, &cleanup::PlannedCursor::unloaded)) continue;
+    removal.warnings.insert("The topic is unloaded. tidemark-cleanup skips it if it is the source of a shadow topic.");
+  }
+}
+
+http::ServerResponse plan_response(const cleanup::Plan& plan, const PlanFormat& format) {
+  http::ServerResponse response;
+  response.content_type = format.content_type;
+  response.body = std::make_shared<const std::string>(format.render(plan));
+  if (format.file_name != nullptr)
+    response.headers.emplace_back("Content-Disposition", fmt::format("attachment; filename=\"{}\"", format.file_name));
+  return response;
+}
+
+}  // namespace
+
+http::ServerResponse get_plan(const PollResult& poll, Query& query) {
+  auto filter = SubscriptionFilter::read(query);
+  NamePairs subscriptions;
+  for (const auto& [topic, name] : read_pairs(query, "select", "a topic and a subscription"))
+    subscriptions.emplace(model::without_partition(topic), name);
+  const auto groups = read_pairs(query, "select_group", "a namespace and a name group");
+  cleanup::PlanOptions options;
+  options.include = read_opt_ins(query);
+  const auto& format = kPlanFormats.at(query.choice("format", kPlanFormatNames).value_or(0));
+  if (const auto error = query.error()) return error_response(400, *error);
+  if (poll.snapshot->scope.mode != model::DeploymentMode::kCluster) {
+    return error_response(409,
+                          "a plan must check every partition, but this instance monitors only some topics; run "
+                          "`tidemark plan` with --set clusters.0.mode=cluster");
+  }
+
+  NamePairs selection;
+  std::int64_t cursors = 0;
+  filter.skip_packed_rows = poll.evaluation->omitted.topics == 0;
+  for_each_subscription(*poll.evaluation, filter, [&](const Subscription& subscription) {
+    if (!subscription.has_leftover_partition) return;
+    NamePair names(subscription.topic(), subscription.worst.cursor.view());
+    const bool selected = (subscriptions.empty() && groups.empty()) || subscriptions.contains(names) ||
+                          groups.contains(NamePair(subscription.ns(), subscription.group()));
+    if (!selected) return;
+    cursors += subscription.partitions;
+    if (cursors <= kMaxPlannedCursors) selection.insert(std::move(names));
+  });
+  if (cursors > kMaxPlannedCursors) {
+    return error_response(400, fmt::format("the selection has {} subscriptions, counting each partition, and the limit "
+                                           "is {}; narrow it with namespace, topic or owner, or run `tidemark plan`",
+                                           cursors, kMaxPlannedCursors));
+  }
+  options.url = poll.details->url;
+  options.silences = detect::Silences::compile(poll.details->silences).value();  // validated with the configuration
+  auto plan = cleanup::make_plan(*poll.snapshot, selected_part(*poll.evaluation, selection), options);
+  warn_about_unloaded_topics(plan);
+  return plan_response(plan, format);
+}
+
+}  // namespace tidemark::daemon::api

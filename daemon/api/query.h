@@ -1,0 +1,44 @@
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace tidemark::daemon::api {
+
+// Reads and validates the parameters of a request. Each accessor returns a default for an invalid value and remembers
+// the first error, so check error() after reading all parameters. An empty value counts as absent. Not thread-safe.
+class Query {
+ public:
+  // `encoded` is the part of the URL after the '?'.
+  explicit Query(std::string_view encoded);
+
+  std::string text(std::string_view name);
+  // Returns the values of a parameter that may be repeated.
+  std::vector<std::string> repeated(std::string_view name);
+  // Returns the items of a comma-separated value.
+  std::vector<std::string> list(std::string_view name);
+  std::size_t count(std::string_view name, std::size_t fallback, std::size_t max);
+  bool flag(std::string_view name, bool fallback);
+  // Returns the index of the value in `allowed`.
+  std::optional<std::size_t> choice(std::string_view name, std::span<const std::string_view> allowed);
+  // These read the parameters `topic` and `namespace`.
+  std::string topic();
+  std::string ns();
+
+  // Records the error "NAME PROBLEM".
+  void reject(std::string_view name, std::string_view problem);
+  // Returns the first error, or names a parameter that no accessor has read.
+  std::optional<std::string> error() const;
+
+ private:
+  std::vector<std::pair<std::string, std::string>> parameters_;
+  std::vector<std::string> known_;
+  std::optional<std::string> error_;
+};
+
+}  // namespace tidemark::daemon::api

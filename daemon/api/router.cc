@@ -1,0 +1,113 @@
+#include "daemon/api/router.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "daemon/api/endpoints.h"
+#include "report/web/ui_files.h"
+
+namespace tidemark::daemon::api {
+namespace {
+
+struct Endpoint {
+  std::string_view path;
+  http::ServerResponse (*respond)(const PollResult&, Query&);
+};
+
+constexpr std::array<Endpoint, 7> kEndpoints{{{"/api/v1/overview", get_overview},
+                                              {"/api/v1/bookies", get_bookies},
+                                              {"/api/v1/subscriptions", get_subscriptions},
+                                              {"/api/v1/subscription", get_subscription},
+                                              {"/api/v1/topic", get_topic},
+                                              {"/api/v1/findings/search", get_findings},
+                                              {"/api/v1/plan", get_plan}}};
+
+constexpr const char* kContentSecurityPolicy =
+    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; "
+    "form-action 'self'; frame-ancestors 'none'";
+
+http::ServerResponse with_security_headers(http::ServerResponse response) {
+  response.headers.emplace_back("Content-Security-Policy", kContentSecurityPolicy);
+  response.headers.emplace_back("X-Content-Type-Options", "nosniff");
+  response.headers.emplace_back("Referrer-Policy", "no-referrer");
+  response.headers.emplace_back("Cache-Control", "no-cache");
+  return response;
+}
+
+std::optional<http::ServerResponse> ui_file(std::string_view name) {
+  const auto files = report::ui_files();
+  const auto file = std::ranges::find(files, name, &report::UiFile::name);
+  if (file == files.end()) return std::nullopt;
+  http::ServerResponse response;
+  response.content_type = file->content_type;
+  response.body = std::make_shared<const std::string>(file->content);
+  return with_security_headers(std::move(response));
+}
+
+// What a request may read after it has left the I/O thread.
+struct Clusters {
+  std::shared_ptr<const Pages> pages;  // null before the first poll
+  std::vector<std::string> pending;
+
+  std::span<const PublishedCluster> polled() const {
+    return pages ? pages->clusters : std::span<const PublishedCluster>();
+  }
+};
+
+http::ServerResponse respond_for_cluster(const Endpoint& endpoint, const Clusters& clusters, Query& query) {
+  const auto wanted = query.text("cluster");
+  auto names = clusters.pending;
+  const bool implied = wanted.empty() && names.size() + clusters.polled().size() == 1;
+  for (const auto& cluster : clusters.polled()) {
+    if (implied || cluster.result.snapshot->cluster == wanted) return endpoint.respond(cluster.result, query);
+    names.push_back(cluster.result.snapshot->cluster);
+  }
+  // A cluster may get its name from the first poll, so no name is wrong before that.
+  if (clusters.polled().empty() || std::ranges::count(clusters.pending, wanted) > 0)
+    return error_response(503, "the first poll has not completed yet");
+  return error_response(400, fmt::format("cluster must be one of: {}", fmt::join(names, ", ")));
+}
+
+}  // namespace
+
+http::ServerResponse json_response(formats::JsonWriter& json) {
+  http::ServerResponse response;
+  response.content_type = "application/json";
+  response.body = std::make_shared<const std::string>(json.take());
+  return response;
+}
+
+http::ServerResponse error_response(int status, const std::string& message) {
+  formats::JsonWriter json;
+  json.begin_object();
+  json.member("error", message);
+  json.end_object();
+  auto response = json_response(json);
+  response.status = status;
+  return response;
+}
+
+std::optional<http::ServerResponse> route(const PageCache& cache, const http::ServerRequest& request) {
+  constexpr std::string_view kUiFolder = "/ui/";
+  const std::string_view path = request.path;
+  if (path == "/") return ui_file("index.html");
+  if (path.starts_with(kUiFolder)) return ui_file(path.substr(kUiFolder.size()));
+  const auto* endpoint = std::ranges::find(kEndpoints, path, &Endpoint::path);
+  if (endpoint == kEndpoints.end() && path != "/api/v1/status") return std::nullopt;
+  http::ServerResponse response;
+  response.make_response = [endpoint, clusters = Clusters{cache.pages(), cache.pending_clusters()},
+                            encoded = request.query, now = cache.clock().now()] {
+    Query query(encoded);
+    if (endpoint != kEndpoints.end()) return with_security_headers(respond_for_cluster(*endpoint, clusters, query));
+    const auto error = query.error();
+    return with_security_headers(error ? error_response(400, *error)
+                                       : get_status(clusters.polled(), clusters.pending, now));
+  };
+  return response;
+}
+
+}  // namespace tidemark::daemon::api

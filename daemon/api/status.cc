@@ -1,0 +1,82 @@
+// GET /api/v1/status
+#include <chrono>
+
+#include "daemon/api/endpoints.h"
+#include "daemon/api/json_values.h"
+#include "daemon/server/page_cache.h"
+
+namespace tidemark::daemon::api {
+namespace {
+
+const char* mode_name(model::DeploymentMode mode) {
+  if (mode == model::DeploymentMode::kCluster) return "cluster";
+  return mode == model::DeploymentMode::kSidecar ? "sidecar" : "sidecar_companion";
+}
+
+void write_problems(JsonWriter& json, const PollResult& poll) {
+  write_objects(json, "brokers", poll.snapshot->brokers, [&](const model::BrokerView& broker) {
+    json.member("name", broker.name);
+    json.member("reachable", broker.reachable);
+    json.member("partial", broker.partial);
+    json.member("topics", broker.topics);
+    json.member("problem", or_null(broker.problem));
+  });
+  write_objects(json, "errors", poll.details->errors, [&](const RecentError& error) {
+    json.member("message", error.message);
+    json.member("first_ms", error.first_ms);
+    json.member("last_ms", error.last_ms);
+    json.member("active", error.last_ms == poll.snapshot->at_ms);
+  });
+}
+
+void write_poll(JsonWriter& json, const PublishedCluster& cluster) {
+  using Seconds = std::chrono::duration<double>;
+  const auto& poll = cluster.result;
+  const auto& snapshot = *poll.snapshot;
+  json.member("at_ms", snapshot.at_ms);
+  json.member("duration_seconds", Seconds(poll.took).count());
+  json.member("interval_seconds", Seconds(snapshot.interval).count());
+  json.member("stale", cluster.expired || !poll.reached());
+  json.member("reached_ms", snapshot.reached_ms != 0 ? std::optional(snapshot.reached_ms) : std::nullopt);
+  json.member("pulsar_version", or_null(snapshot.version));
+  json.member("mode", mode_name(snapshot.scope.mode));
+  write_object(json, "shard", [&] {
+    json.member("index", snapshot.scope.shard.index);
+    json.member("count", snapshot.scope.shard.count);
+  });
+  write_object(json, "access", [&] {
+    json.member("mode", name_of(poll.access));
+    json.member("description", poll.details->access_description);
+    write_texts(json, "not_visible", poll.details->not_visible);
+  });
+  write_object(json, "coverage", [&] {
+    json.member("listed", poll.evaluation->coverage.listed);
+    json.member("evaluated", poll.evaluation->coverage.evaluated);
+    json.member("unknown", poll.evaluation->coverage.unknown);
+  });
+  json.member("inspection_queue_length", snapshot.inspection_queue_length);
+  json.member("omitted_topics", poll.evaluation->omitted.topics);
+  write_problems(json, poll);
+}
+
+}  // namespace
+
+http::ServerResponse get_status(std::span<const PublishedCluster> clusters, const std::vector<std::string>& pending,
+                                TimeMs now) {
+  std::multimap<std::string_view, const PublishedCluster*> by_name;
+  for (const auto& cluster : clusters) by_name.emplace(cluster.result.snapshot->cluster, &cluster);
+  for (const auto& name : pending) by_name.emplace(name, nullptr);
+  JsonWriter json;
+  json.begin_object();
+  json.member("version", TIDEMARK_VERSION);
+  json.member("now_ms", now);
+  write_objects(json, "clusters", by_name, [&](const auto& entry) {
+    json.member("name", entry.first);
+    if (entry.second == nullptr) return json.member("poll", nullptr);
+    write_object(json, "poll", [&] { write_poll(json, *entry.second); });
+  });
+  json.end_object();
+  return json_response(json);
+}
+
+}  // namespace tidemark::daemon::api

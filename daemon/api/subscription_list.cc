@@ -1,0 +1,199 @@
+// GET /api/v1/subscriptions
+#include <algorithm>
+#include <array>
+#include <compare>
+#include <map>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "daemon/api/endpoints.h"
+#include "daemon/api/json_values.h"
+#include "daemon/api/subscriptions.h"
+#include "report/overview_text.h"
+#include "report/sums.h"
+
+namespace tidemark::daemon::api {
+namespace {
+
+// These limits bound the memory of a request. Each row and each group takes less than 1 kB.
+constexpr std::size_t kMaxRankedRows = 10000;
+constexpr std::size_t kMaxGroups = 10000;
+
+enum class SortKey { kState, kReclaimable, kPinned, kBacklog, kAge, kTopic, kSubscription };
+constexpr std::array<std::string_view, 7> kSortKeys{"state", "reclaimable", "pinned",      "backlog",
+                                                    "age",   "topic",       "subscription"};
+
+// A total order of subscriptions, so that pages neither overlap nor leave gaps.
+struct RowOrder {
+  SortKey key = SortKey::kState;
+  bool descending = true;
+  TimeMs now = 0;
+
+  bool operator()(const Subscription& a, const Subscription& b) const {
+    const auto order = descending ? compare(b, a) : compare(a, b);
+    if (std::is_neq(order)) return std::is_lt(order);
+    return std::tie(a.worst.topic, a.worst.cursor) < std::tie(b.worst.topic, b.worst.cursor);
+  }
+
+  std::weak_ordering compare(const Subscription& a, const Subscription& b) const {
+    const auto sizes = [](const Subscription& row) { return std::tie(row.reclaimable_bytes, row.pinned_bytes); };
+    switch (key) {
+      case SortKey::kState:
+        if (is_more_urgent(a, b)) return std::weak_ordering::greater;
+        if (is_more_urgent(b, a)) return std::weak_ordering::less;
+        return sizes(a) <=> sizes(b);
+      case SortKey::kReclaimable:
+        return sizes(a) <=> sizes(b);
+      case SortKey::kPinned:
+        return a.pinned_bytes <=> b.pinned_bytes;
+      case SortKey::kBacklog:
+        return a.backlog_entries <=> b.backlog_entries;
+      case SortKey::kAge:
+        return report::age_of(a.worst, now) <=> report::age_of(b.worst, now);
+      case SortKey::kTopic:
+        return a.topic() <=> b.topic();
+      case SortKey::kSubscription:
+        break;
+    }
+    return a.worst.cursor <=> b.worst.cursor;
+  }
+
+  // Silenced findings come after the other findings, and before the healthy subscriptions.
+  static bool is_more_urgent(const Subscription& a, const Subscription& b) {
+    const auto needs_action = [](const Subscription& row) {
+      return model::descriptor_of(row.state()).is_finding && !row.worst.silence;
+    };
+    return needs_action(a) != needs_action(b) ? needs_action(a) : model::is_worse(a.state(), b.state());
+  }
+};
+
+// Keeps the first `capacity` rows of an order, and counts all rows.
+class FirstRows {
+ public:
+  FirstRows(RowOrder order, std::size_t capacity) : order_(order), capacity_(capacity) { heap_.reserve(capacity); }
+
+  void offer(const Subscription& row) {
+    ++total_;
+    if (heap_.size() == capacity_) {
+      if (heap_.empty() || !order_(row, heap_.front())) return;
+      std::ranges::pop_heap(heap_, order_);
+      heap_.pop_back();
+    }
+    heap_.push_back(row);
+    std::ranges::push_heap(heap_, order_);
+  }
+
+  std::int64_t total() const { return total_; }
+  std::vector<Subscription> take_sorted() {
+    std::ranges::sort_heap(heap_, order_);
+    return std::move(heap_);
+  }
+
+ private:
+  RowOrder order_;
+  std::size_t capacity_;
+  std::vector<Subscription> heap_;  // the last row is on top
+  std::int64_t total_ = 0;
+};
+
+// Collapses the subscriptions of each name group into one row.
+class NameGroups {
+ public:
+  // Adds the sizes of the groups on one topic. Call it before add() for the topic's subscriptions.
+  void add_sizes(Cursors cursors) {
+    if (cursors.empty()) return;
+    for (const auto& [key, sum] : report::group_sums_of_topic(cursors)) {
+      // Most names that are not a pattern occur only once, so they get only half of the room.
+      const bool is_literal = key.second.find('*') == std::string_view::npos;
+      Key owned(key);
+      if (groups_.size() >= (is_literal ? kMaxGroups / 2 : kMaxGroups) && !groups_.contains(owned)) continue;
+      auto& group = groups_[std::move(owned)];
+      group.pinned_bytes = model::plus(group.pinned_bytes, sum.pinned_bytes);
+      group.reclaimable_bytes = model::plus(group.reclaimable_bytes, sum.reclaimable_bytes);
+    }
+  }
+
+  // Returns false if the subscription belongs to no group.
+  bool add(const Subscription& member) {
+    const auto found = member.group().empty() ? groups_.end() : groups_.find(Key(member.ns(), member.group()));
+    if (found == groups_.end()) return false;
+    auto& group = found->second;
+    if (group.members++ == 0 || RowOrder{}(member, group.worst)) group.worst = member;
+    group.backlog_entries = model::plus(group.backlog_entries, member.backlog_entries);
+    return true;
+  }
+
+  void move_to(FirstRows& rows) {
+    for (; !groups_.empty(); groups_.erase(groups_.begin())) {
+      auto& group = groups_.begin()->second;
+      if (group.members > 1) {
+        group.worst.members = group.members;
+        group.worst.backlog_entries = group.backlog_entries;
+        group.worst.pinned_bytes = group.pinned_bytes;
+        group.worst.reclaimable_bytes = group.reclaimable_bytes;
+      }
+      if (group.members > 0) rows.offer(group.worst);
+    }
+  }
+
+ private:
+  using Key = std::pair<std::string, std::string>;  // namespace and group name
+  struct Group {
+    Subscription worst;
+    std::int64_t members = 0;
+    std::optional<std::int64_t> backlog_entries;
+    std::optional<std::int64_t> pinned_bytes;
+    std::optional<std::int64_t> reclaimable_bytes;
+  };
+
+  std::map<Key, Group> groups_;
+};
+
+RowOrder read_order(Query& query, TimeMs now) {
+  constexpr std::array<std::string_view, 2> kOrders{"asc", "desc"};
+  const auto key = static_cast<SortKey>(query.choice("sort", kSortKeys).value_or(0));
+  const bool is_name = key == SortKey::kTopic || key == SortKey::kSubscription;
+  return {key, query.choice("order", kOrders).value_or(is_name ? 0 : 1) == 1, now};
+}
+
+}  // namespace
+
+http::ServerResponse get_subscriptions(const PollResult& poll, Query& query) {
+  const auto& evaluation = *poll.evaluation;
+  const auto filter = SubscriptionFilter::read(query);
+  const bool collapse = query.flag("collapse", false);
+  const auto order = read_order(query, evaluation.at_ms);
+  const auto limit = query.count("limit", kDefaultLimit, kMaxLimit);
+  const auto offset = query.count("offset", 0, kMaxRankedRows - limit);
+  if (const auto error = query.error()) return error_response(400, *error);
+
+  FirstRows rows(order, offset + limit);
+  NameGroups groups;
+  std::int64_t subscriptions = 0;
+  const auto add = [&](const Subscription& subscription) {
+    ++subscriptions;
+    if (!collapse || !groups.add(subscription)) rows.offer(subscription);
+  };
+  for_each_subscription(evaluation, filter, add, [&](Cursors cursors) {
+    if (collapse) groups.add_sizes(cursors);
+  });
+  groups.move_to(rows);
+
+  JsonWriter json;
+  json.begin_object();
+  json.member("at_ms", evaluation.at_ms);
+  json.member("total", rows.total());
+  json.member("total_subscriptions", subscriptions);
+  json.member("offset", static_cast<std::int64_t>(offset));
+  json.member("limit", static_cast<std::int64_t>(limit));
+  json.key("subscriptions");
+  json.begin_array();
+  const auto sorted = rows.take_sorted();
+  for (auto i = offset; i < sorted.size(); ++i) write_subscription(json, sorted[i], evaluation.at_ms);
+  json.end_array();
+  json.end_object();
+  return json_response(json);
+}
+
+}  // namespace tidemark::daemon::api

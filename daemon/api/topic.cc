@@ -1,0 +1,215 @@
+// GET /api/v1/topic
+#include <algorithm>
+#include <set>
+#include <tuple>
+#include <vector>
+
+#include "cleanup/topic_trim.h"
+#include "daemon/api/endpoints.h"
+#include "daemon/api/json_values.h"
+#include "daemon/api/subscriptions.h"
+#include "model/lookup.h"
+#include "model/policies.h"
+#include "report/logical.h"
+#include "retention/pins.h"
+#include "retention/view.h"
+
+namespace tidemark::daemon::api {
+namespace {
+
+constexpr std::size_t kMaxTopicCursors = 1000;
+
+using Names = std::set<std::string_view>;
+
+// Predicts which ledgers of a topic the broker deletes. The constructor's arguments must outlive it.
+class LedgerFates {
+ public:
+  LedgerFates(const model::Snapshot& snapshot, const model::TopicView& view) : view_(view) {
+    topic_.behavior = retention::trim_behavior_of(snapshot.version);
+    known_ = retention::fill_topic(snapshot, view, topic_, cursor_of_);
+    if (!known_) return;
+    unpinned_ = retention::unpinned(topic_);
+    first_needed_ = retention::slowest_bound(topic_);
+  }
+
+  // Returns the sorted IDs of the ledgers that are deleted only if these cursors are removed.
+  std::vector<std::int64_t> freed_by(const Names& removed) const {
+    if (!known_ || removed.empty()) return {};
+    auto after = topic_;
+    after.durable.clear();
+    for (std::size_t i = 0; i < cursor_of_.size(); ++i) {
+      if (!removed.contains(view_.cursors[cursor_of_[i]].name)) after.durable.push_back(topic_.durable[i]);
+    }
+    std::vector<std::int64_t> freed;
+    std::ranges::set_difference(retention::unpinned(after).deletable_ids, unpinned_.deletable_ids,
+                                std::back_inserter(freed));
+    return freed;
+  }
+
+  // Classifies a ledger that is not reclaimable.
+  const char* part_of(const model::Ledger& ledger) const {
+    if (!known_) return "unknown";
+    const bool acknowledged = unpinned_.last > 0 && ledger.id == view_.ledgers.list().back().id;
+    return ledger.id < first_needed_ || acknowledged ? "retained" : "pinned";
+  }
+
+ private:
+  const model::TopicView& view_;
+  retention::Topic topic_;
+  std::vector<std::size_t> cursor_of_;
+  bool known_ = false;
+  retention::Unpinned unpinned_;
+  std::int64_t first_needed_ = 0;
+};
+
+void write_ledgers(JsonWriter& json, const model::Snapshot& snapshot, const model::TopicView& view, Cursors cursors,
+                   const Names& selected) {
+  Names leftovers;
+  for (const auto& cursor : cursors) {
+    if (is_leftover(counted_state(cursor)) && !cursor.silence) leftovers.insert(cursor.cursor);
+  }
+  const LedgerFates fates(snapshot, view);
+  const auto reclaimable = fates.freed_by(leftovers);
+  const auto freed = fates.freed_by(selected);
+  write_objects(json, "ledgers", view.ledgers.list(), [&](const model::Ledger& ledger) {
+    json.member("id", ledger.id);
+    json.member("entries", ledger.entries);
+    json.member("bytes", ledger.bytes);
+    json.member("offloaded", ledger.offloaded);
+    json.member("part", std::ranges::binary_search(reclaimable, ledger.id) ? "reclaimable" : fates.part_of(ledger));
+    json.member("freed", std::ranges::binary_search(freed, ledger.id));
+  });
+}
+
+void write_retention(JsonWriter& json, const std::optional<model::Retention>& policy) {
+  if (!policy) return json.member("retention", nullptr);
+  write_object(json, "retention", [&] {
+    json.member("minutes", policy->minutes);
+    json.member("megabytes", policy->megabytes);
+  });
+}
+
+// Returns the bytes up to and including `position`. Ledgers of unknown size count as empty.
+std::int64_t bytes_through(const model::Ledgers& ledgers, const model::Position& position) {
+  std::int64_t bytes = 0;
+  for (const auto& ledger : ledgers.list()) {
+    if (ledger.id < position.ledger_id) bytes += ledger.bytes.value_or(0);
+    if (ledger.id != position.ledger_id || !ledger.bytes) continue;
+    bytes += *ledger.bytes - retention::pinned(model::Ledgers({ledger}), position).bytes.value_or(*ledger.bytes);
+  }
+  return bytes;
+}
+
+void write_cursors(JsonWriter& json, const model::TopicView* view, Cursors cursors) {
+  std::vector<const model::CursorVerdict*> listed;
+  for (const auto& cursor : cursors) listed.push_back(&cursor);
+  std::ranges::sort(listed, {}, [](const auto* cursor) {
+    return std::tuple(!cursor->mark_delete, cursor->mark_delete, cursor->cursor.view());
+  });
+  listed.resize(std::min(listed.size(), kMaxTopicCursors));
+  json.member("total_cursors", static_cast<std::int64_t>(cursors.size()));
+  write_objects(json, "cursors", listed, [&](const model::CursorVerdict* cursor) {
+    const bool placed = view != nullptr && cursor->mark_delete;
+    write_identity(json, *cursor);
+    json.member("consumers", cursor->consumers);
+    json.member("mark_delete", text_of(cursor->mark_delete));
+    json.member("offset_bytes",
+                placed ? std::optional(bytes_through(view->ledgers, *cursor->mark_delete)) : std::nullopt);
+    json.member("backlog_entries", cursor->backlog_entries.get());
+    json.member("pinned_bytes", cursor->pinned_bytes.get());
+  });
+}
+
+struct Partition {
+  const model::TopicRow* row = nullptr;
+  model::PinnedTotals pinned;
+  cleanup::Freed freed;  // by removing the selected subscriptions
+};
+
+// Returns the topic or its partitions. Removes the names that occur in them from `missing`.
+std::vector<Partition> partitions_of(const PollResult& poll, std::string_view topic, const Names& selected,
+                                     Names& missing) {
+  std::vector<Partition> partitions;
+  for_each_partition(*poll.evaluation, topic, [&](const model::TopicRow& row, Cursors cursors) {
+    std::vector<std::string_view> removed;
+    for (const auto& cursor : cursors) {
+      if (cursor.kind == model::CursorKind::kReader || !selected.contains(cursor.cursor)) continue;
+      removed.push_back(cursor.cursor);
+      missing.erase(cursor.cursor);
+    }
+    partitions.push_back({&row, model::PinnedTotals::of_topic(cursors), {}});
+    if (removed.empty()) return;
+    for (const auto& step : cleanup::freed_in_order(*poll.snapshot, row.name(), removed))
+      partitions.back().freed += step;
+  });
+  return partitions;
+}
+
+void write_selection(JsonWriter& json, const Partition& shown, const std::vector<Partition>& partitions) {
+  cleanup::Freed all;
+  for (const auto& partition : partitions) all += partition.freed;
+  write_object(json, "selection", [&] {
+    write_object(json, "partition", [&] { cleanup::write_members(json, shown.freed); });
+    write_object(json, "all_partitions", [&] { cleanup::write_members(json, all); });
+  });
+}
+
+void write_partition(JsonWriter& json, const PollResult& poll, const Partition& shown, const Names& selected) {
+  const auto name = shown.row->name();
+  model::TopicSummary summary;
+  shown.row->read_summary(summary);
+  const auto cursors = model::verdicts_of(*poll.evaluation, name);
+  const auto* view = model::find_topic(*poll.snapshot, name);
+  if (view != nullptr && view->ledgers.empty()) view = nullptr;
+  json.member("topic", name);
+  json.member("parent", model::without_partition(name));
+  json.member("namespace", report::location_of(name).ns);
+  json.member("loaded", summary.loaded != model::Loaded::kUnknown ? std::optional(summary.loaded == model::Loaded::kYes)
+                                                                  : std::nullopt);
+  json.member("pinned_bytes", shown.pinned.pinned_bytes);
+  json.member("reclaimable_bytes", shown.pinned.reclaimable_bytes);
+  json.member("last_confirmed", text_of(cursors.empty() ? std::nullopt : cursors.front().last_confirmed));
+  write_retention(json, view != nullptr ? model::retention_of(*poll.snapshot, *view).value : std::nullopt);
+  if (view != nullptr) write_ledgers(json, *poll.snapshot, *view, cursors, selected);
+  if (view == nullptr) json.member("ledgers", nullptr);
+  write_cursors(json, view, cursors);
+}
+
+}  // namespace
+
+http::ServerResponse get_topic(const PollResult& poll, Query& query) {
+  const auto topic = query.topic();
+  const auto removed = query.repeated("remove");
+  if (topic.empty()) query.reject("topic", "is required");
+  if (const auto error = query.error()) return error_response(400, *error);
+  const Names selected(removed.begin(), removed.end());
+  auto missing = selected;
+  const auto parent = model::without_partition(topic);
+  const auto partitions = partitions_of(poll, parent, selected, missing);
+  auto shown = std::ranges::find(partitions, topic, [](const Partition& partition) { return partition.row->name(); });
+  if (shown == partitions.end() && topic == parent) {
+    shown = std::ranges::max_element(partitions, {}, [](const Partition& partition) {
+      return std::tie(partition.pinned.reclaimable_bytes, partition.pinned.pinned_bytes);
+    });
+  }
+  if (shown == partitions.end()) return error_response(404, "the last poll did not find the topic " + topic);
+  if (!missing.empty())
+    return error_response(400, "remove: the topic has no subscription '" + std::string(*missing.begin()) + "'");
+
+  JsonWriter json;
+  json.begin_object();
+  json.member("at_ms", poll.evaluation->at_ms);
+  write_partition(json, poll, *shown, selected);
+  const auto listed = std::span(partitions).first(shown->row->name() == parent ? 0 : partitions.size());
+  write_objects(json, "partitions", listed, [&](const Partition& partition) {
+    json.member("topic", partition.row->name());
+    json.member("pinned_bytes", partition.pinned.pinned_bytes);
+    json.member("reclaimable_bytes", partition.pinned.reclaimable_bytes);
+  });
+  if (selected.empty()) json.member("selection", nullptr);
+  if (!selected.empty()) write_selection(json, *shown, partitions);
+  json.end_object();
+  return json_response(json);
+}
+
+}  // namespace tidemark::daemon::api

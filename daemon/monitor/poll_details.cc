@@ -1,0 +1,54 @@
+#include "daemon/monitor/poll_details.h"
+
+#include <algorithm>
+
+#include "daemon/monitor/access_text.h"
+#include "daemon/monitor/cluster_monitor.h"
+#include "detect/rules/disk/disks.h"
+#include "detect/trend/traffic.h"
+
+namespace tidemark::daemon {
+namespace {
+
+std::vector<RecentError> with_errors_of(const PollResult& result, std::vector<RecentError> errors) {
+  constexpr std::size_t kMaxErrors = 50;
+  const auto now = result.snapshot->at_ms;
+  auto lines = result.problem_lines();
+  lines.resize(std::min(lines.size(), kMaxErrors));
+  for (auto& line : lines) {
+    const auto known = std::ranges::find(errors, line, &RecentError::message);
+    if (known != errors.end()) {
+      known->last_ms = now;
+    } else {
+      errors.push_back({std::move(line), now, now});
+    }
+  }
+  std::ranges::stable_partition(errors, [now](const auto& error) { return error.last_ms == now; });
+  errors.resize(std::min(errors.size(), kMaxErrors));
+  return errors;
+}
+
+}  // namespace
+
+PollDetails::PollDetails(const PollDetails& previous, const PollResult& result, const history::History& history,
+                         const inventory::ClusterState& state)
+    : cursors(previous.cursors, *result.evaluation, history),
+      errors(with_errors_of(result, previous.errors)),
+      access_description(describe_access(state)),
+      not_visible(access_limits(state)) {
+  const auto copy = [&](const std::string& name) { series[name] = detect::points_in(history.series(), name); };
+  copy(detect::kAllDisks);
+  copy(detect::kPublished);
+  for (const auto& bookie : result.snapshot->bookies) {
+    for (const auto* directories : {&bookie.dir_usage_ratio, &bookie.index_usage_ratio}) {
+      for (const auto& [directory, ratio] : *directories) copy(detect::disk_series(bookie.name, directory));
+    }
+  }
+}
+
+std::span<const history::Point> PollDetails::points(std::string_view name) const {
+  const auto found = series.find(name);
+  return found != series.end() ? found->second : std::span<const history::Point>();
+}
+
+}  // namespace tidemark::daemon

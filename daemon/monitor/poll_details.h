@@ -1,0 +1,45 @@
+#pragma once
+
+#include <functional>
+#include <map>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "daemon/monitor/cursor_trends.h"
+#include "detect/thresholds.h"
+#include "history/history.h"
+#include "inventory/cluster_state.h"
+
+namespace tidemark::daemon {
+
+struct PollResult;
+
+struct RecentError {
+  std::string message;
+  TimeMs first_ms = 0;
+  TimeMs last_ms = 0;
+};
+
+// Copies of the values that the API needs from the history, the inventory and the configuration, because the API thread
+// must not read those. Its size does not depend on the number of topics. Immutable once it is published.
+struct PollDetails {
+  PollDetails() = default;
+  // Call on the evaluation thread, after `result` has been evaluated.
+  PollDetails(const PollDetails& previous, const PollResult& result, const history::History& history,
+              const inventory::ClusterState& state);
+
+  // Returns a time series of disk usage or throughput by its name in the history. It is empty if there is none.
+  std::span<const history::Point> points(std::string_view name) const;
+
+  std::map<std::string, std::vector<history::Point>, std::less<>> series;
+  CursorTrends cursors;
+  std::vector<RecentError> errors;  // the most recent first
+  std::string access_description;
+  std::vector<std::string> not_visible;  // see access_limits()
+  std::string url;                       // the cluster's web service URL, without credentials
+  std::vector<detect::SilencePattern> silences;
+};
+
+}  // namespace tidemark::daemon

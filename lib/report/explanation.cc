@@ -1,0 +1,210 @@
+#include "report/explanation.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+#include <variant>
+
+#include "base/units.h"
+#include "detect/rules/registry.h"
+#include "report/logical.h"
+#include "report/overview_text.h"
+#include "report/summaries.h"
+#include "report/text/display_text.h"
+
+namespace tidemark::report {
+namespace {
+
+using model::State;
+
+std::string_view remedy_of_state(State state) {
+  switch (state) {
+    case State::kAbandoned:
+    case State::kUnused:
+      return "Remove the subscription if it is no longer needed; its unread messages cannot be recovered. To keep it, "
+             "set its tidemark.keep property or add a silence.";
+    case State::kIdle:
+      return "Check whether the consumer is meant to be running. The subscription becomes a cleanup candidate after "
+             "detect.abandoned_after.";
+    case State::kUnackedBlocked:
+      return "Restart the blocked consumer so that its messages are redelivered, and find out why it does not "
+             "acknowledge them.";
+    case State::kAckHole:
+      return "Restart the consumer that holds the unacknowledged message. Make the client acknowledge or negatively "
+             "acknowledge every message.";
+    case State::kStalled:
+      return "Search the broker log for the topic name. For a replicator, check the connection to the remote cluster. "
+             "For a subscription, check for open transactions and dispatch rate limits.";
+    case State::kLagging:
+      return "Add consumers or speed up message processing. If the consumers have available permits, check the "
+             "dispatch rate limits.";
+    case State::kRewound:
+      return "No action is needed if the seek or reset was intended.";
+    case State::kDelayed:
+      return "No action is needed. The storage is freed after the delayed messages are acknowledged.";
+    case State::kUnknown:
+      return "Run `tidemark check` to find out why the data is missing.";
+    case State::kOk:
+      break;
+  }
+  return {};
+}
+
+// Writes the sentences about one cursor. The arguments must outlive it.
+class Explainer {
+ public:
+  Explainer(const model::Evaluation& evaluation, const model::CursorVerdict& verdict)
+      : evaluation_(evaluation), verdict_(verdict), state_(counted_state(verdict)) {}
+
+  Explanation explain(std::string_view plan_command) && {
+    out_.summary = model::descriptor_of(verdict_.state).description;
+    if (verdict_.state != state_) add("The last confirmed state is {}.", model::name_of(state_));
+    if (verdict_.stale) add("Some of these values come from an earlier poll.");
+    add_consumers();
+    add_position();
+    add_activity();
+    add_storage();
+    add_remedy(plan_command);
+    add_findings();
+    return std::move(out_);
+  }
+
+ private:
+  template <class... Values>
+  void add(fmt::format_string<Values...> format, Values&&... values) {
+    out_.evidence.push_back(fmt::format(format, std::forward<Values>(values)...));
+  }
+
+  template <class T>
+  std::optional<T> fact(std::string_view name) const {
+    const auto found = std::ranges::find(verdict_.evidence, name, &model::Evidence::value_type::first);
+    const auto* value = found != verdict_.evidence.end() ? std::get_if<T>(&found->second) : nullptr;
+    return value != nullptr ? std::optional(*value) : std::nullopt;
+  }
+
+  std::string time_since(TimeMs at) const {
+    return format_duration(Duration{std::max<TimeMs>(0, evaluation_.at_ms - at)});
+  }
+
+  void add_consumers() {
+    if (fact<bool>("topic_loaded") == false) add("The topic is not loaded on any broker.");
+    if (fact<bool>("connected") == false) add("The replicator is not connected to the remote cluster.");
+    if (verdict_.kind != model::CursorKind::kSubscription || !verdict_.consumers) return;
+    if (*verdict_.consumers > 0)
+      return add("{} connected.", counted(*verdict_.consumers, "consumer is", "consumers are"));
+    const auto seen = fact<std::int64_t>("consumer_last_seen_ms");
+    add("No consumer is connected.{}", seen ? " Tidemark last saw one " + time_since(*seen) + " ago." : "");
+  }
+
+  void add_position() {
+    if (verdict_.mark_delete) {
+      const auto since = fact<std::int64_t>("position_first_seen_ms");
+      const auto read = fact<std::int64_t>("position_document_ms");
+      const Duration unchanged{since && read ? *read - *since : 0};
+      add("The mark-delete position is {}{}.", model::to_string(*verdict_.mark_delete),
+          unchanged.count() > 0 ? " and has not changed for at least " + format_duration(unchanged) : "");
+    }
+    if (const auto from = fact<std::string>("rewound_from")) add("A seek or reset moved it back from {}.", *from);
+    if (verdict_.backlog_entries) add("The backlog has {}.", counted(*verdict_.backlog_entries, "entry", "entries"));
+    const auto before = fact<std::int64_t>("backlog_entries_before");
+    if (const auto start = fact<std::int64_t>("window_start_ms"); start && before)
+      add("It had {} {} ago.", counted(*before, "entry", "entries"), time_since(*start));
+    if (verdict_.hole) {
+      add("Entry {} is not acknowledged, although {}.", model::to_string(verdict_.hole->first),
+          counted(verdict_.hole->acked_entries_behind, "later entry is", "later entries are"));
+    }
+    if (const auto holder = fact<std::string>("holder"))
+      add("The consumer {} holds the most unacknowledged messages.", *holder);
+  }
+
+  void add_activity() {
+    if (verdict_.drain == model::Drain::kTtl) add("Only the message TTL advances the cursor.");
+    if (verdict_.drain == model::Drain::kEviction) add("Only backlog quota eviction advances the cursor.");
+    if (!is_consumerless(state_)) return;
+    const auto source = fact<std::string_view>("not_active_after_source");
+    if (source && verdict_.since_ms && *verdict_.since_ms < evaluation_.at_ms) {
+      add("There has been no activity for {} {} (source: {}).", verdict_.confirmed_since_ms ? "about" : "at least",
+          time_since(*verdict_.since_ms), *source == "observed" ? "Tidemark's own polls" : *source);
+    }
+    if (verdict_.created_ms) add("The subscription was created {} ago.", time_since(*verdict_.created_ms));
+    if (const auto seconds = fact<std::int64_t>("longest_pause_seconds"))
+      add("Its longest recent pause before a consumer returned was {}.", format_duration(Duration{*seconds * 1000}));
+    if (!verdict_.group.empty() && verdict_.cursor != verdict_.group)
+      add("Its name looks generated and matches {}.", verdict_.group);
+  }
+
+  void add_storage() {
+    const auto offloaded = offloaded_of(verdict_);
+    if (verdict_.pinned_bytes.value_or(0) > 0)
+      add("It keeps {} from being deleted.", bytes_text(verdict_.pinned_bytes, offloaded.pinned));
+    if (!is_leftover(state_) || verdict_.silence || !verdict_.reclaimable_bytes) return;
+    const auto freed = bytes_text(verdict_.reclaimable_bytes, offloaded.reclaimable);
+    if (verdict_.tie && *verdict_.reclaimable_bytes > 0) {
+      add("Removing it frees nothing while {} the same ledger. Removing all of them frees {}.",
+          counted(verdict_.tie->count - 1, "other cursor needs", "other cursors need"), freed);
+    } else {
+      add("Removing only this subscription frees {}.", *verdict_.reclaimable_bytes > 0 ? freed : "nothing");
+    }
+    if (verdict_.topic_reclaimable_bytes.value_or(0) > 0 &&
+        (verdict_.tie || verdict_.topic_reclaimable_bytes != verdict_.reclaimable_bytes)) {
+      add("Removing all abandoned and unused subscriptions of the topic frees {}.",
+          bytes_text(verdict_.topic_reclaimable_bytes, offloaded.topic_reclaimable));
+    }
+  }
+
+  void add_remedy(std::string_view plan_command) {
+    if (verdict_.silence) {
+      out_.remedy.push_back("Keep the subscription. The finding is silenced: " + verdict_.silence->reason);
+      return;
+    }
+    if (verdict_.state == State::kOk) return;
+    const bool is_warning = model::descriptor_of(verdict_.state).severity != model::Severity::kInfo;
+    if (verdict_.owner && (is_warning || is_consumerless(verdict_.state)))
+      out_.remedy.push_back(fmt::format("Contact the owner, {}.", *verdict_.owner));
+    out_.remedy.emplace_back(remedy_of_state(verdict_.state));
+    if (is_leftover(verdict_.state)) {
+      out_.commands = {
+          fmt::format("{} --topic {} --out plan.yaml", plan_command, shell_word(location_of(verdict_.topic).parent)),
+          "tidemark-cleanup plan.yaml"};
+    } else if (is_warning) {
+      if (verdict_.kind == model::CursorKind::kSubscription)
+        out_.remedy.emplace_back("Do not remove the subscription: it is in use, and its messages would be lost.");
+      out_.commands = {"pulsar-admin topics stats " + shell_word(verdict_.topic)};
+    }
+  }
+
+  void add_findings() {
+    for (const auto& finding : evaluation_.findings) {
+      if (finding.cursor != verdict_.cursor.view() || finding.topic != verdict_.topic.view()) continue;
+      if (is_state(finding.rule)) {
+        out_.summary = finding.summary;
+        continue;
+      }
+      add("{} (rule {})", finding.summary, finding.rule);
+      if (!verdict_.silence) out_.remedy.emplace_back(remedy_of(finding));
+    }
+  }
+
+  const model::Evaluation& evaluation_;
+  const model::CursorVerdict& verdict_;
+  State state_;
+  Explanation out_;
+};
+
+}  // namespace
+
+Explanation explain(const model::Evaluation& evaluation, const model::CursorVerdict& verdict,
+                    std::string_view plan_command) {
+  return Explainer(evaluation, verdict).explain(plan_command);
+}
+
+std::string_view remedy_of(const model::Finding& finding) {
+  if (std::ranges::count(finding.evidence, "exception", &model::Evidence::value_type::first) > 0)
+    return "No action is needed, because the finding is silenced.";
+  if (const auto state = model::state_named(finding.rule)) return remedy_of_state(*state);
+  const auto* found = detect::find_rule(finding.rule);
+  return found != nullptr ? found->remedy : std::string_view();
+}
+
+}  // namespace tidemark::report
