@@ -27,6 +27,14 @@ struct ScanArguments {
 };
 int run(const ScanArguments& arguments);
 
+struct ExplainArguments {
+  ConfigArguments common;
+  std::string topic;
+  std::string subscription;
+  ReusableArguments reusable;
+};
+int run(const ExplainArguments& arguments);
+
 struct CheckArguments {
   ConfigArguments common;
 };

@@ -7,7 +7,6 @@
 #include <memory>
 #include <string>
 #include <string_view>
-#include <type_traits>
 
 #include "base/units.h"
 #include "daemon/cli/output.h"
@@ -112,6 +111,14 @@ void add_options(CLI::App& command, ScanArguments& scan) {
   add_filter(command, scan.filter);
   add_abandoned_after(command, scan.common);
   add_output(command, scan.output);
+}
+
+void add_options(CLI::App& command, ExplainArguments& explain) {
+  add_text(command, "topic-name", "TOPIC", explain.topic, "Topic or partition, e.g. shop/orders/created")->required();
+  add_text(command, "subscription", "NAME", explain.subscription, "Name of the subscription")->required();
+  add_cluster(command, explain.common);
+  add_prometheus(command, explain.common);
+  add_abandoned_after(command, explain.common);
 }
 
 void add_options(CLI::App& command, CheckArguments& check) {
@@ -219,6 +226,11 @@ The largest backlogs are inspected first. Ctrl-C prints the results so far.)");
   add(app.get_subcommand("serve"), R"(
   tidemark serve http://localhost:8080
   tidemark serve --config tidemark.yml)");
+  add(app.get_subcommand("explain"), R"(
+  tidemark explain shop/orders/created billing http://localhost:8080
+  tidemark explain shop/orders/created billing --config tidemark.yml
+
+With the daemon's configuration, explain uses the history in its state file.)");
   add(app.get_subcommand("plan"), R"(
   tidemark plan http://localhost:8080 --abandoned-after 30d --out plan.yaml
   tidemark plan http://localhost:8080 --what-if expire=7d)");
@@ -240,7 +252,7 @@ void add_command(CLI::App& app, int& status, const char* name, const char* help)
   add_config(command, arguments->common);
   add_options(command, *arguments);
   command.callback([&, arguments] {
-    if constexpr (std::is_same_v<Arguments, ScanArguments>) arguments->reusable = reusable_arguments(command);
+    if constexpr (requires { arguments->reusable; }) arguments->reusable = reusable_arguments(command);
     status = run(*arguments);
   });
 }
@@ -287,6 +299,7 @@ int run_command_line(int argc, const char* const* argv) {
   int status = kClean;
   add_command<ServeArguments>(app, status, "serve", "Monitor clusters and export findings to Prometheus");
   add_command<ScanArguments>(app, status, "scan", "Scan a cluster once and print the findings");
+  add_command<ExplainArguments>(app, status, "explain", "Explain the state of a subscription and what to do");
   add_command<PlanArguments>(app, status, "plan", "Write a cleanup plan for review; tidemark-cleanup applies it");
   add_command<CheckArguments>(app, status, "check", "Test the configuration, connectivity and permissions");
   add_command<RecordArguments>(app, status, "record", "Save a cluster's API responses for replay");

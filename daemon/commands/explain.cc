@@ -1,0 +1,78 @@
+// `tidemark explain` scans one topic and explains the state of a subscription, as the web UI does.
+#include <fmt/format.h>
+
+#include <iostream>
+#include <string>
+#include <vector>
+
+#include "base/log.h"
+#include "daemon/api/subscriptions.h"
+#include "daemon/cli/options.h"
+#include "daemon/cli/output.h"
+#include "daemon/cli/single_scan.h"
+#include "daemon/commands/commands.h"
+#include "report/explanation.h"
+#include "report/text/display_text.h"
+#include "report/text/table_layout.h"
+
+namespace tidemark::daemon {
+namespace {
+
+std::string plan_command_of(const ReusableArguments& reusable) {
+  std::string command = "tidemark plan";
+  for (const auto& [name, value] : reusable.at("plan"))
+    command += (name.empty() ? "" : " " + name) + " " + report::shell_word(value);
+  return command;
+}
+
+void print_explanation(const api::FoundSubscription& found, const report::Explanation& explanation) {
+  const auto width = terminal_options().width;
+  const auto print_list = [&](const char* title, const std::vector<std::string>& sentences) {
+    if (!sentences.empty()) std::cout << "\n" << title << "\n";
+    for (const auto& sentence : sentences)
+      std::cout << report::wrap(report::escape_unprintable(sentence), width, 4).replace(2, 1, "-");
+  };
+  const auto& cursor = found.selected;
+  auto heading = fmt::format("{}: {} [{}]", model::name_of(cursor.state), cursor.topic.view(), cursor.cursor.view());
+  if (found.partitions.size() > 1) heading += fmt::format(", one of {} partitions", found.partitions.size());
+  std::cout << report::escape_unprintable(heading) << "\n"
+            << report::wrap(report::escape_unprintable(explanation.summary), width);
+  print_list("Evidence:", explanation.evidence);
+  print_list("Remedy:", explanation.remedy);
+  if (!explanation.commands.empty()) std::cout << "\nThese commands change nothing in the cluster:\n";
+  for (const auto& command : explanation.commands) std::cout << "  " << command << "\n";
+}
+
+}  // namespace
+
+int run(const ExplainArguments& arguments) {
+  const auto settings = load_settings(arguments.common);
+  if (!settings) return fail(settings.error());
+  const auto cluster = chosen_cluster(*settings, arguments.common);
+  if (!cluster) return fail(cluster.error());
+  const auto topic = model::full_topic_name(arguments.topic);
+  const auto filter = parse_filter({"", "", std::string(model::without_partition(topic))});
+  if (!filter) return fail(Error{Errc::kConfig, "'" + arguments.topic + "' is not a persistent topic; see --help"});
+  log::set_level(settings->log.level);
+  const auto result = scan_once(*settings, *cluster, *filter);
+  if (!result) {
+    // The scan reports a missing topic as an error in --topic, an option that this command does not have.
+    constexpr std::string_view kOption = "--topic: ";
+    const auto text = result.error().text();
+    return fail(Error{result.error().code(), text.substr(text.starts_with(kOption) ? kOption.size() : 0)});
+  }
+  const auto problems = result->problem_lines();
+  for (const auto& line : problems) std::cerr << "tidemark: " << report::escape_unprintable(line) << "\n";
+  const auto found = api::find_subscription(*result->evaluation, topic, arguments.subscription);
+  if (!found) {
+    return fail(
+        Error{problems.empty() ? Errc::kConfig : Errc::kNetwork,
+              fmt::format("found no subscription '{}' on {}; list them with `pulsar-admin topics subscriptions`",
+                          arguments.subscription, topic)});
+  }
+  print_explanation(*found, report::explain(*result->evaluation, found->selected, plan_command_of(arguments.reusable)));
+  if (!std::cout.flush()) return fail(Error{Errc::kIo, "cannot write to standard output"});
+  return kClean;
+}
+
+}  // namespace tidemark::daemon
