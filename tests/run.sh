@@ -60,7 +60,7 @@ run_sanitized() {
   local status=0
   build "$1" || return
   run_ctest -LE simulation || status=1
-  TIDEMARK_SANITIZE=$2 run_pytest tests/integration/{cases,daemon} -m "not slow" -n $((2 * jobs)) "${@:3}" || status=1
+  TIDEMARK_SANITIZE=$2 run_pytest tests/integration/{api,cases,daemon} -m "not slow" -n $((2 * jobs)) "${@:3}" || status=1
   return "$status"
 }
 

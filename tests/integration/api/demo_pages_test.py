@@ -1,0 +1,88 @@
+"""`tidemark demo` has data for every page, and its responses agree with /api/v1/cursors and /metrics."""
+import collections
+import re
+import subprocess
+import urllib.request
+
+import pytest
+
+from support.openapi import Api
+from support.program import parse_metrics
+from support.waiting import wait_until
+
+DAY_MS = 86400000
+
+
+@pytest.fixture(scope="module")
+def api(tidemark, tmp_path_factory):
+    output = tmp_path_factory.mktemp("demo") / "stdout"
+    with output.open("w") as stream, subprocess.Popen([tidemark, "demo", "--serve", "--set", "listen=127.0.0.1:0"], stdout=stream) as process:
+        try:
+            yield Api(wait_until(lambda: re.search(r"Serving .* (http://\S+) ", output.read_text()), "the demo prints its URL", 300)[1])
+        finally:
+            process.kill()
+
+
+def from_one_poll(api, read):
+    """Returns the result of `read()` from an attempt during which no poll ended."""
+    def attempt():
+        before = api.get("bookies")["at_ms"]
+        result = read()
+        return result if api.get("bookies")["at_ms"] == before else None
+    return wait_until(attempt, "responses from the same poll")
+
+
+def metrics(api):
+    with urllib.request.urlopen(api.url + "/metrics") as response:
+        return parse_metrics(response.read().decode())
+
+
+def test_overview_agrees_with_the_metrics(api):
+    overview, samples = from_one_poll(api, lambda: (api.get("overview"), metrics(api)))
+    counts = collections.Counter()
+    for name, labels, value in samples:
+        if name == "tidemark_subscriptions":
+            counts[labels["state"]] += value
+    assert overview["subscriptions"] == dict(+counts)
+    assert overview["reclaimable_bytes"] == sum(value for name, _, value in samples if name == "tidemark_namespace_reclaimable_bytes") > 0
+
+
+def test_disks_have_history_and_a_forecast(api):
+    overview, bookies = from_one_poll(api, lambda: (api.get("overview"), api.get("bookies")["bookies"]))
+    for series in [overview["disk_usage_ratio"], overview["published_bytes_per_second"], *(bookie["disks"][0]["history"] for bookie in bookies)]:
+        assert len(series) > 20 and series[-1][0] - series[0][0] > 7 * DAY_MS and series[-1][1] > 0
+    assert overview["disk_growth"]["cause"] == "pinned"
+    first = overview["first_read_only"]
+    assert first["writes_stop_ms"] == min(bookie["writes_stop_ms"] for bookie in bookies if bookie["writes_stop_ms"]) > overview["at_ms"]
+    assert first["disks"][0]["history"][-1][1] == pytest.approx(first["disks"][0]["usage_ratio"], abs=0.02)
+
+
+def test_subscriptions_agree_with_the_cursors(api):
+    states = "abandoned,idle,unused,rewound,delayed,unacked_blocked,ack_hole,stalled,lagging"
+    everything, with_findings, cursors = from_one_poll(api, lambda: (
+        api.get("subscriptions", limit=1000), api.get("subscriptions", limit=1000, state=states), api.get("cursors", limit=10000)["cursors"]))
+    expected = collections.Counter((re.sub(r"-partition-\d+$", "", cursor["topic"]), cursor["cursor"]) for cursor in cursors if cursor["kind"] != "reader")
+    assert {(row["topic"], row["subscription"]): row["partitions"] for row in everything["subscriptions"]} == expected
+    assert with_findings["subscriptions"] == [row for row in everything["subscriptions"] if row["state"] in states.split(",")]
+
+
+def test_every_subscription_has_a_topic_page_and_an_explanation(api):
+    rows = api.get("subscriptions", collapse="true", limit=1000)["subscriptions"]
+    assert {"abandoned", "ok"} < {row["state"] for row in rows} and max(row["members"] for row in rows) > 1
+    for row in rows:
+        details = api.get("subscription", topic=row["topic"], subscription=row["subscription"])
+        assert details["explanation"]["evidence"] and bool(details["explanation"]["remedy"]) == (row["state"] != "ok"), details
+        if row["state"] == "abandoned":
+            assert details["history"][-1]["at_ms"] - details["history"][0]["at_ms"] > 7 * DAY_MS
+            topic = api.get("topic", topic=row["topic"])
+            assert sum(ledger["bytes"] for ledger in topic["ledgers"] if ledger["part"] == "reclaimable") == (topic["reclaimable_bytes"] or 0)
+            cursor = topic["cursors"][0]
+            assert cursor["offset_bytes"] + cursor["pinned_bytes"] == sum(ledger["bytes"] or 0 for ledger in topic["ledgers"])
+
+
+def test_remaining_endpoints_have_data(api):
+    assert api.get("plan", format="json")["remove"]
+    assert api.get("what-if", expire="2d")["deleted"]
+    assert api.get("findings")["findings"]
+    assert all(finding["remedy"] for finding in api.get("findings/search", limit=1000)["findings"])
+    assert api.get("status")["clusters"][0]["poll"]["coverage"]["evaluated"] > 0

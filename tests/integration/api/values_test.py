@@ -1,0 +1,292 @@
+"""The values that the API and `tidemark explain` report for a fake cluster.
+
+Each topic has two closed ledgers of 100 entries and 20,000 bytes, so the expected sizes follow from the backlogs.
+"""
+import json
+import types
+
+import pytest
+import yaml
+
+from support.fake_broker import Broker, Subscription, Topic, topic_name, topic_path
+from support.openapi import Api
+from support.program import FAST, Daemon, options, run, run_cleanup
+from support.waiting import wait_until
+
+HOSTILE = "<b>it's\x1b[31m"
+WEB = ["web-6tqg7r5tvm-blgsd", "web-6tqg7r5tvm-x2k4p", "web-6tqg7r5tvm-zq9fd"]
+SETTINGS = "owners: [{pattern: 'acme/shop/web', owner: team-web}]\nsilences: [{pattern: 'yearly', reason: read once a year}]\n"
+
+
+def abandoned(name, backlog, days=30):
+    return Subscription(name, backlog=backlog, idle_days=days)
+
+
+def live(name="live"):
+    return Subscription(name, consumers=1, backlog=3)
+
+
+def topics():
+    return [
+        Topic("orders", abandoned("gone", 120, days=20), live()),
+        Topic("web", abandoned(WEB[0], 180), abandoned(WEB[1], 150), abandoned(WEB[2], 50)),
+        Topic("parts-partition-0", abandoned("old", 110), live()),
+        Topic("parts-partition-1", abandoned("old", 190), live()),
+        # This topic sorts between the partitions of "parts".
+        Topic("parts-partition-0-DLQ", abandoned("hold", 130)),
+        Topic("audit", abandoned("yearly", 140), abandoned(HOSTILE, 10, days=1), ns="acme/books"),
+        Topic("healthy-partition-0", live("billing"), ns="acme/books"),
+        Topic("healthy-partition-1", live("billing"), ns="acme/books"),
+    ]
+
+
+def wait_inspected(daemon):
+    def inspected():
+        status, text = daemon.get("/api/v1/cursors?state=abandoned")
+        return status == 200 and sum(cursor["created_ms"] is not None for cursor in json.loads(text)["cursors"]) == 8
+    wait_until(inspected, "eight abandoned cursors with their metadata")
+    daemon.wait_polls(2)
+    return Api("http://" + daemon.address)
+
+
+@pytest.fixture(scope="module")
+def cluster():
+    with Broker(topics()) as broker, Daemon(broker.url, config=Daemon(broker.url).config_text(SETTINGS)) as daemon:
+        yield types.SimpleNamespace(broker=broker, daemon=daemon, api=wait_inspected(daemon))
+
+
+@pytest.fixture
+def api(cluster):
+    return cluster.api
+
+
+def names(api, **parameters):
+    return [row["subscription"] for row in api.get("subscriptions", **parameters)["subscriptions"]]
+
+
+def pick(row, *keys):
+    return tuple(row[key] for key in keys)
+
+
+def test_overview(api):
+    overview = api.get("overview")
+    assert overview["subscriptions"] == {"abandoned": 7, "idle": 1, "ok": 3}
+    assert overview["reclaimable_bytes"] == 20000 + 40000 + 2 * 20000
+    assert overview["storage_by_cause"]["pinned"] == 200 * (120 + 180 + 110 + 190 + 130 + 140)
+    assert sum(overview["storage_by_cause"].values()) == 8 * 40000
+    assert [pick(ns, "name", "subscriptions") for ns in overview["namespaces"]] == [
+        ("acme/shop", {"abandoned": 6, "ok": 2}), ("acme/books", {"abandoned": 1, "idle": 1, "ok": 1})]
+    assert overview["owners"] == [{"name": "team-web", "subscriptions": {"abandoned": 3}}]
+    assert {"rule": "abandoned", "severity": "warning", "count": 6} in overview["findings_by_rule"]
+    assert (overview["first_read_only"], overview["disk_usage_ratio"]) == (None, [])
+
+
+@pytest.mark.parametrize("parameters, expected", [
+    ({"state": "idle,ok"}, [HOSTILE, "billing", "live", "live"]),
+    ({"state": "idle"}, [HOSTILE]),
+    ({"namespace": "acme/books"}, [HOSTILE, "billing", "yearly"]),
+    ({"topic": topic_name("parts")}, ["live", "old"]),
+    ({"topic": topic_name("parts-partition-1")}, ["live", "old"]),
+    ({"owner": "team-web"}, WEB),
+    ({"group": "web-*"}, WEB),
+    ({"search": "BILL"}, ["billing"]),
+    ({"search": "dlq"}, ["hold"]),
+    ({"search": "partition-1"}, []),
+    ({"search": "web", "state": "ok"}, []),
+])
+def test_filters(api, parameters, expected):
+    assert names(api, sort="subscription", **parameters) == expected
+
+
+def test_partitions_are_merged(api):
+    [row] = api.get("subscriptions", search="old", topic=topic_name("parts"))["subscriptions"]
+    assert pick(row, "topic", "partitions", "backlog_entries", "pinned_bytes", "reclaimable_bytes") == (topic_name("parts"), 2, 300, 60000, 40000)
+    [row] = api.get("subscriptions", search="billing")["subscriptions"]
+    assert pick(row, "state", "partitions", "consumers", "backlog_entries") == ("ok", 2, 2, 6)
+
+
+def test_sorting(api):
+    by_backlog = ["old", WEB[0], WEB[1], "yearly", "hold", "gone", WEB[2]]
+    assert names(api, state="abandoned", sort="backlog") == names(api, state="abandoned", sort="pinned") == by_backlog
+    assert names(api, state="abandoned", sort="backlog", order="asc") == by_backlog[::-1]
+    assert names(api, state="abandoned", sort="age", order="asc")[0] == "gone"
+    assert names(api)[:8] == ["old", WEB[0], WEB[1], "gone", WEB[2], HOSTILE, "yearly", "hold"]
+
+
+@pytest.mark.parametrize("sort", ["state", "reclaimable", "topic"])
+@pytest.mark.parametrize("collapse, total", [("false", 11), ("true", 9)])
+def test_pages_add_up_to_the_whole_list(api, sort, collapse, total):
+    pages = [api.get("subscriptions", sort=sort, collapse=collapse, limit=4, offset=offset) for offset in (0, 4, 8, 12)]
+    assert {pick(page, "total", "total_subscriptions") for page in pages} == {(total, 11)}
+    assert [row["subscription"] for page in pages for row in page["subscriptions"]] == names(api, sort=sort, collapse=collapse)
+
+
+def test_a_collapsed_group_counts_shared_bytes_once(api):
+    [row] = api.get("subscriptions", collapse="true", owner="team-web")["subscriptions"]
+    assert pick(row, "group", "members", "backlog_entries", "pinned_bytes", "reclaimable_bytes") == ("web-*", 3, 380, 36000, 40000)
+
+
+def test_topic_shows_ledgers_and_positions(api):
+    topic = api.get("topic", topic=topic_name("orders"))
+    assert [pick(ledger, "id", "bytes", "part") for ledger in topic["ledgers"]] == [(10, 20000, "reclaimable"), (11, 20000, "pinned"), (12, 0, "pinned")]
+    assert pick(topic["cursors"][0], "subscription", "mark_delete", "offset_bytes") == ("gone", "10:79", 16000)
+    assert pick(topic, "partitions", "selection", "total_cursors") == ([], None, 2)
+    silenced = api.get("topic", topic=topic_name("audit", "acme/books"))
+    assert {ledger["part"] for ledger in silenced["ledgers"]} == {"pinned"}
+    healthy = api.get("topic", topic=topic_name("healthy", "acme/books"))
+    assert (healthy["ledgers"], len(healthy["partitions"]), healthy["cursors"][0]["state"]) == (None, 2, "ok")
+
+
+@pytest.mark.parametrize("removed, ledgers", [(WEB[:1], []), (WEB[1:], []), (WEB[:2], [10]), (WEB, [10, 11]), (WEB[:2] + WEB[:1], [10])])
+def test_selection_frees_only_ledgers_that_no_other_cursor_needs(api, removed, ledgers):
+    topic = api.get("topic", topic=topic_name("web"), remove=removed)
+    assert topic["selection"]["partition"]["frees_bytes"] == 20000 * len(ledgers)
+    assert [ledger["id"] for ledger in topic["ledgers"] if ledger["freed"]] == ledgers
+
+
+def test_selection_covers_all_partitions(api):
+    topic = api.get("topic", topic=topic_name("parts"), remove="old")
+    assert topic["topic"] == topic_name("parts-partition-1")
+    assert [freed["frees_bytes"] for freed in topic["selection"].values()] == [20000, 40000]
+
+
+def test_retained_and_offloaded_ledgers(serve):
+    topic = Topic("tiered", abandoned("gone", 50))
+    topic.policies["retention"] = {"retentionTimeInMinutes": -1, "retentionSizeInMB": -1}
+    stats = topic.internal_stats()
+    stats["ledgers"][0]["offloaded"] = True
+    with Broker([topic]) as broker:
+        broker.override(topic_path("tiered", "internalStats"), body=json.dumps(stats))
+        daemon = serve(broker.url)
+        daemon.wait_states(gone="abandoned")
+        api = Api("http://" + daemon.address)
+        wait_until(lambda: api.get("topic", topic=topic.name)["retention"] == {"minutes": -1, "megabytes": -1}, "the topic's policy")
+        response = api.get("topic", topic=topic.name, remove="gone")
+    assert [pick(ledger, "part", "offloaded", "freed") for ledger in response["ledgers"][:2]] == [("retained", True, False), ("pinned", False, False)]
+    assert response["selection"]["partition"]["frees_bytes"] == 0
+
+
+def test_subscription_is_explained(api):
+    details = api.get("subscription", topic=topic_name("web"), subscription=WEB[0])
+    explanation = details["explanation"]
+    assert explanation["summary"].startswith("No consumer and no activity for ")
+    assert {"No consumer is connected.", "The backlog has 180 entries.", "It keeps 36.0 kB from being deleted.",
+            "Removing it frees nothing while 1 other cursor needs the same ledger. Removing all of them frees 20.0 kB.",
+            "Removing all abandoned and unused subscriptions of the topic frees 40.0 kB."} <= set(explanation["evidence"])
+    assert explanation["remedy"][0] == "Contact the owner, team-web."
+    for topic, name in [("parts-partition-0-DLQ", "hold"), ("orders", "live")]:
+        assert api.get("subscription", topic=topic_name(topic), subscription=name)["explanation"]["commands"] == []
+    assert [api.get("subscription", topic=topic_name(local), subscription="old")["partition"] for local in ("parts", "parts-partition-0")] == [
+        topic_name("parts-partition-1"), topic_name("parts-partition-0")]
+
+
+def test_history_follows_a_cursor_and_survives_a_reload(broker, serve):
+    daemon = serve(broker.url, poll__interval="100ms")
+    daemon.wait_states(live="ok")
+    api = Api("http://" + daemon.address)
+
+    def history():
+        return api.get("subscription", topic=topic_name("payments"), subscription="billing")["history"]
+    first = history()[0]
+    broker.topics[1].subscriptions[0].backlog = 2
+    wait_until(lambda: history()[-1]["backlog_entries"] == 2, "the new backlog")
+    daemon.request("/-/reload", "POST")
+    wait_until(lambda: len(history()) == 64, "a full history")
+    daemon.wait_polls(3)
+    times = [sample["at_ms"] for sample in history()]
+    assert (len(times), times) == (64, sorted(set(times)))
+    assert (history()[0], first["backlog_entries"]) == (first, 1)
+
+
+def test_findings_search(api):
+    def subscriptions(**parameters):
+        return sorted(finding["subscription"] for finding in api.get("findings/search", **parameters)["findings"])
+    assert subscriptions(rule="abandoned", severity="info") == ["hold", "yearly"]
+    assert subscriptions(rule="abandoned", topic=topic_name("parts")) == ["old", "old"]
+    assert subscriptions(rule="idle", namespace="acme/books") == [HOSTILE]
+    assert subscriptions(rule="abandoned", cursor_states="false") == []
+    page = api.get("findings/search", rule="abandoned", limit=3, offset=6)
+    assert (page["total"], [finding["remedy"] for finding in page["findings"]]) == (8, 2 * ["No action is needed, because the finding is silenced."])
+
+
+@pytest.mark.parametrize("include", [[], ["dead-letter"]])
+def test_plan_equals_that_of_the_command(cluster, include):
+    result = run("plan", "--config", cluster.daemon.config, "--format", "json", *[f"--include={kind}" for kind in include])
+    expected, actual = result.json(), cluster.api.get("plan", format="json", include=include)
+    for entry in expected["remove"] + actual["remove"]:
+        del entry["reason"]  # contains the age
+    assert actual == expected
+    assert {entry["subscription"] for entry in actual["skipped"]} == ({"yearly"} if include else {"yearly", "hold"})
+
+
+@pytest.mark.parametrize("parameters, removed, frees", [
+    ({"owner": "team-web"}, WEB, 40000),
+    ({"select": [topic_name("web") + "\n" + WEB[0]]}, WEB[:1], 0),
+    ({"select": [topic_name("parts-partition-0") + "\nold"], "select_group": ["acme/shop\nweb-*"]}, ["old", "old", *WEB], 80000),
+    ({"select": [topic_name("orders") + "\nlive", topic_name("audit", "acme/books") + "\nyearly"]}, [], 0),
+])
+def test_plan_covers_only_the_selection(api, parameters, removed, frees):
+    entries = api.get("plan", format="json", **parameters)["remove"]
+    assert (sorted(entry["subscription"] for entry in entries), sum(entry["frees_bytes"] for entry in entries)) == (removed, frees)
+
+
+def test_downloaded_plan_is_applied_and_spares_a_shadow_source(serve, tmp_path):
+    token = tmp_path / "token"
+    token.write_text("secret-token")
+    parked = [Topic(name, abandoned(name, 120, days=50), parked=True) for name in ("source", "ordinary")]
+    with Broker([Topic("orders", abandoned("gone", 120), live()), *parked], token="secret-token") as broker:
+        broker.loaded = {"orders"}
+        broker.override(topic_path("source", "shadowTopics"), body=json.dumps([topic_name("shadow", "other/ns")]))
+        daemon = serve(broker.url, arguments=("--token-file", str(token)))
+        daemon.wait_states(gone="abandoned", source="abandoned", ordinary="abandoned")
+        api = Api("http://" + daemon.address)
+        wait_until(lambda: len(api.get("plan", format="json")["remove"]) == 3, "a plan with three removals")
+        _, headers, text = api.request("plan")
+        assert headers["content-disposition"] == 'attachment; filename="plan.yaml"'
+        assert yaml.safe_load(text)["url"] == broker.url and "secret" not in text and str(token) not in text
+        assert broker.methods == {"GET"}
+        (tmp_path / "plan.yaml").write_text(text)
+        result = run_cleanup(tmp_path / "plan.yaml", "--token-file", token, "--apply", "--yes", "--rate", "1000", "--wait", "0s")
+        assert (result.code, sorted(broker.removed)) == (0, [("orders", "gone"), ("ordinary", "ordinary")]), result
+        assert "source of a shadow topic" in result.out
+
+
+def test_a_sidecar_refuses_to_plan(broker, serve):
+    daemon = serve(broker.url, url_settings="    mode: sidecar")
+    daemon.wait_ready()
+    assert Api("http://" + daemon.address).request("plan")[0] == 409
+
+
+def test_a_plan_that_is_too_large_is_refused(serve):
+    with Broker([Topic(f"t{i}", *[abandoned(f"s{j}", 120) for j in range(1700)]) for i in range(3)]) as broker:
+        api = Api("http://" + serve(broker.url, poll__interval="2s").address)
+        wait_until(lambda: api.request("subscriptions", state="abandoned", limit=0)[2].get("total") == 5100, "all subscriptions")
+        status, _, body = api.request("plan")
+        assert status == 400 and "5100" in body["error"]
+        topic = api.get("topic", topic=topic_name("t0"))
+        assert (len(topic["cursors"]), topic["total_cursors"]) == (1000, 1700)
+
+
+def test_explain_prints_the_explanation_of_the_api(cluster):
+    result = run("explain", "acme/shop/web", WEB[0], "--config", cluster.daemon.config)
+    assert (result.code, result.err) == (0, ""), result
+    assert result.out.startswith(f"abandoned: {topic_name('web')} [{WEB[0]}]\n")
+    explanation = cluster.api.get("subscription", topic=topic_name("web"), subscription=WEB[0])["explanation"]
+    # Only the daemon has watched the position, and the ages differ by the time between the two runs.
+    timeless = [sentence for sentence in explanation["evidence"] if " ago" not in sentence and "at least" not in sentence]
+    assert len(timeless) >= 5
+    for sentence in timeless + explanation["remedy"]:
+        assert sentence in " ".join(result.out.split())
+    assert f"  tidemark plan --config {cluster.daemon.config} --topic {topic_name('web')} --out plan.yaml\n" in result.out
+
+
+def test_explain_escapes_names(cluster):
+    result = run("explain", "acme/books/audit", HOSTILE, cluster.broker.url, *options(FAST))
+    assert result.code == 0 and result.out.startswith("idle: ") and "\x1b" not in result.out, result
+
+
+@pytest.mark.parametrize("topic, subscription, named", [("acme/shop/orders", "nobody", "nobody"), ("acme/shop/nothing", "gone", "nothing"),
+                                                         ("a/b", "gone", "a/b")])
+def test_explain_reports_unknown_names(cluster, topic, subscription, named):
+    result = run("explain", topic, subscription, cluster.broker.url, *options(FAST))
+    assert (result.code, result.out, len(result.err.splitlines())) == (2, "", 1) and named in result.err and "--topic" not in result.err, result
