@@ -19,7 +19,10 @@ export class Api {
 
   url(path, params) {
     // The base keeps a path prefix. It omits a user name and password in the page's URL, which fetch() would reject.
-    return new URL(`api/v1/${path}${queryString({ cluster: this.cluster, ...params })}`, location.origin + location.pathname);
+    return new URL(
+      `api/v1/${path}${queryString({ cluster: this.cluster, ...params })}`,
+      location.origin + location.pathname,
+    );
   }
 
   /** Returns the parsed response, or throws an ApiError. */

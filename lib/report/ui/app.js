@@ -16,8 +16,13 @@ import { topicPage } from "./topic.js";
 
 const REFRESH_MS = 5e3;
 const PAGES = new Map([
-  ["", overviewPage], ["subscriptions", subscriptionsPage], ["subscription", subscriptionPage], ["topic", topicPage],
-  ["findings", findingsPage], ["bookies", bookiesPage], ["status", statusPage],
+  ["", overviewPage],
+  ["subscriptions", subscriptionsPage],
+  ["subscription", subscriptionPage],
+  ["topic", topicPage],
+  ["findings", findingsPage],
+  ["bookies", bookiesPage],
+  ["status", statusPage],
 ]);
 
 const $ = (selector) => document.querySelector(selector);
@@ -26,30 +31,56 @@ let renderCount = 0; // identifies the latest render, so that a slow response ca
 let shownView = null; // the page and object on screen
 let shownPollMs = null; // the time of the data on screen, or null if the screen shows no data
 
-const message = (title, ...content) => el("div.message", el("h1", title), content.map((line) => line && el("p", line)));
+const message = (title, ...content) =>
+  el(
+    "div.message",
+    el("h1", title),
+    content.map((line) => line && el("p", line)),
+  );
 
-const skeleton = () => el("div.skeleton", { role: "status", "aria-label": "Loading" }, Array.from({ length: 6 }, () => el("div")));
+const skeleton = () =>
+  el(
+    "div.skeleton",
+    { role: "status", "aria-label": "Loading" },
+    Array.from({ length: 6 }, () => el("div")),
+  );
 
 function errorMessage(error, { page, params }) {
   const subscriptions = (text, filter) => el("a.button", { href: href("subscriptions", filter) }, text);
   if (error.status === 404 && (page === "topic" || page === "subscription")) {
-    return message(`${format.words(page)} not found`, error.message, "It may have been deleted, or another instance may monitor it.",
-      subscriptions("Search subscriptions", { search: params.subscription ?? format.shortTopic(params.topic) }));
+    return message(
+      `${format.words(page)} not found`,
+      [name(params.subscription ?? params.topic), " is not in the last poll."],
+      "It may have been deleted, or another instance may monitor it.",
+      subscriptions("Search subscriptions", { search: params.subscription ?? format.shortTopic(params.topic) }),
+    );
   }
-  if (error.status === 400) return message("This link is not valid", error.message, subscriptions("Show all subscriptions"));
-  return message("Cannot load this page", error.message, "Check that Tidemark is running. This page retries automatically.",
-    el("button", { type: "button", onclick: () => render() }, "Retry now"));
+  if (error.status === 400)
+    return message("This link is not valid", error.message, subscriptions("Show all subscriptions"));
+  return message(
+    "Cannot load this page",
+    error.message,
+    "Check that Tidemark is running. This page retries automatically.",
+    el("button", { type: "button", onclick: () => render() }, "Retry now"),
+  );
 }
 
 function contentOf(route, status, cluster) {
   const page = PAGES.get(route.page);
   if (!page) return message("Page not found", link(href(""), "Go to the overview"));
   if (!cluster) {
-    return message("Cluster not found", ["This instance does not monitor ", name(route.params.cluster), ". It monitors:"],
-      ...status.clusters.map((other) => link(href("", { cluster: other.name }), name(other.name))));
+    return message(
+      "Cluster not found",
+      ["This instance does not monitor ", name(route.params.cluster), ". It monitors:"],
+      ...status.clusters.map((other) => link(href("", { cluster: other.name }), name(other.name))),
+    );
   }
   if (!cluster.poll) {
-    return message("Waiting for the first poll", ["Tidemark is reading ", name(cluster.name), ". This page updates when the poll ends."]);
+    return message("Waiting for the first poll", [
+      "Tidemark is reading ",
+      name(cluster.name),
+      ". This page updates when the poll ends.",
+    ]);
   }
   return page({ ...route, api: new Api(cluster.name), status, cluster, rerender: render });
 }
@@ -63,19 +94,40 @@ function showClusterStatus(status, cluster) {
   const poll = cluster?.poll;
   const ago = (ms) => `${format.duration(status.now_ms - ms)} ago`;
   const switchCluster = ({ target }) => location.assign(href("", { cluster: target.value }));
-  replaceIfChanged($("#cluster-name"), status.clusters.length === 1 ? name(status.clusters[0].name)
-    : el("select", { id: "cluster", "aria-label": "Cluster", onchange: switchCluster }, !cluster && el("option", "Select a cluster"),
-      status.clusters.map((other) => el("option", { value: other.name, selected: other === cluster }, other.name))));
-  replace($("#data-age"), poll && [swatch(poll.stale ? "critical" : "good"), muted(`Polled ${ago(shownPollMs ?? poll.at_ms)}`)]);
+  replaceIfChanged(
+    $("#cluster-name"),
+    status.clusters.length === 1
+      ? name(status.clusters[0].name)
+      : el(
+          "select",
+          { id: "cluster", "aria-label": "Cluster", onchange: switchCluster },
+          !cluster && el("option", "Select a cluster"),
+          status.clusters.map((other) => el("option", { value: other.name, selected: other === cluster }, other.name)),
+        ),
+  );
+  replace(
+    $("#data-age"),
+    poll && [swatch(poll.stale ? "critical" : "good"), muted(`Polled ${ago(shownPollMs ?? poll.at_ms)}`)],
+  );
 
   const failing = poll?.brokers.filter((broker) => !broker.reachable || broker.partial).length;
   if (poll?.stale) {
-    showBanner("critical", poll.reached_ms ? `The data is out of date. A broker last responded at ${format.time(poll.reached_ms)}.`
-      : "No broker has responded yet.");
+    showBanner(
+      "critical",
+      poll.reached_ms
+        ? `The data is out of date. A broker last responded at ${format.time(poll.reached_ms)}.`
+        : "No broker has responded yet.",
+    );
   } else if (failing) {
-    showBanner("warning", `Stats are missing from ${failing} of ${format.count(poll.brokers.length, "broker")}. Their topics keep the last known state.`);
+    showBanner(
+      "warning",
+      `Stats are missing from ${failing} of ${format.count(poll.brokers.length, "broker")}. Their topics keep the last known state.`,
+    );
   } else if (poll?.omitted_topics) {
-    showBanner("warning", `The findings of ${format.count(poll.omitted_topics, "topic")} are omitted because of memory.max_bytes.`);
+    showBanner(
+      "warning",
+      `The findings of ${format.count(poll.omitted_topics, "topic")} are omitted because of memory.max_bytes.`,
+    );
   } else {
     showBanner();
   }
@@ -95,7 +147,11 @@ async function render({ background = false } = {}) {
   const id = ++renderCount;
   const route = currentRoute();
   const isDetail = route.page === "topic" || route.page === "subscription";
-  const view = JSON.stringify([route.page, route.params.cluster, isDetail && [route.params.topic, route.params.subscription]]);
+  const view = JSON.stringify([
+    route.page,
+    route.params.cluster,
+    isDetail && [route.params.topic, route.params.subscription],
+  ]);
   if (view !== shownView) {
     if (shownView) $("#page").focus({ preventScroll: true });
     [shownView, shownPollMs] = [view, null];
@@ -103,12 +159,15 @@ async function render({ background = false } = {}) {
     scrollTo(0, 0);
     for (const item of document.querySelectorAll("[data-page]")) {
       item.href = href(item.dataset.page);
-      item.ariaCurrent = item.closest("nav") && item.dataset.page === (isDetail ? "subscriptions" : route.page) ? "page" : null;
+      item.ariaCurrent =
+        item.closest("nav") && item.dataset.page === (isDetail ? "subscriptions" : route.page) ? "page" : null;
     }
   }
   if (!background) $("main").ariaBusy = "true";
 
-  let content, loaded, pollMs = null;
+  let content,
+    loaded,
+    pollMs = null;
   try {
     loaded = await loadStatus(route);
     content = await contentOf(route, loaded.status, loaded.cluster);
@@ -128,7 +187,10 @@ async function render({ background = false } = {}) {
 }
 
 /** True while replacing the page would interrupt the user. */
-const isInUse = () => $("main").ariaBusy === "true" || $("dialog[open]") || !getSelection().isCollapsed ||
+const isInUse = () =>
+  $("main").ariaBusy === "true" ||
+  $("dialog[open]") ||
+  !getSelection().isCollapsed ||
   (CSS.supports("selector(:open)") && $("select:open"));
 
 async function refresh() {
@@ -139,7 +201,8 @@ async function refresh() {
     else await render({ background: true });
   } catch (error) {
     replace($("#data-age"), swatch("critical"), muted("Disconnected"));
-    if (shownPollMs) showBanner("critical", `${error.message} This page shows data from ${format.time(shownPollMs)}.`, null);
+    if (shownPollMs)
+      showBanner("critical", `${error.message} This page shows data from ${format.time(shownPollMs)}.`, null);
   } finally {
     setTimeout(refresh, REFRESH_MS);
   }

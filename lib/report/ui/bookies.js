@@ -1,5 +1,5 @@
 // The bookies with their disks, and the usage and forecast of the selected bookie.
-import { forecastSeries, limitSeries, timeChart, USAGE_AXIS } from "./charts.js";
+import { forecastSeries, limitSeries, timeChart, USAGE_AXIS, usagePoints } from "./charts.js";
 import { badge, card, empty, heading, meter, muted, name, notice, table } from "./components.js";
 import { el } from "./dom.js";
 import { findingList } from "./findings.js";
@@ -8,14 +8,15 @@ import { largestLeak, loadLeaks } from "./leaks.js";
 import { href } from "./route.js";
 
 const isStopped = (bookie) => bookie.status === "read_only" || bookie.status === "unregistered";
-const stopTime = (bookie) => (isStopped(bookie) ? 0 : bookie.writes_stop_ms ?? Number.MAX_VALUE);
+const stopTime = (bookie) => (isStopped(bookie) ? 0 : (bookie.writes_stop_ms ?? Number.MAX_VALUE));
 const fullTime = (disk) => (disk.forecast?.within_horizon && disk.forecast.full_ms) || Number.MAX_VALUE;
 
 /** Returns the disk that is forecast to fill first, or else the fullest one. Undefined if the bookie has no known disk. */
-export const diskToWatch = (bookie) => bookie.disks.toSorted((a, b) => fullTime(a) - fullTime(b) || b.usage_ratio - a.usage_ratio)[0];
+export const diskToWatch = (bookie) =>
+  bookie.disks.toSorted((a, b) => fullTime(a) - fullTime(b) || b.usage_ratio - a.usage_ratio)[0];
 
 export function readOnlyIn(bookie, nowMs) {
-  if (bookie.status === "read_only" || bookie.writes_stop_ms <= nowMs && bookie.writes_stop_ms != null) return "Now";
+  if (bookie.status === "read_only" || (bookie.writes_stop_ms <= nowMs && bookie.writes_stop_ms != null)) return "Now";
   return format.duration(bookie.writes_stop_ms && bookie.writes_stop_ms - nowMs);
 }
 
@@ -25,60 +26,119 @@ export function urgencyTone(bookie, nowMs) {
   return days < 1 ? "critical" : days < 14 ? "warning" : "";
 }
 
-const statusBadges = (bookie) => el("span.badges",
-  bookie.status && badge(isStopped(bookie) ? "critical" : "good", bookie.status.replace("_", "-")),
-  !bookie.reachable && badge("warning", "not responding", bookie.problem));
+const statusBadges = (bookie) =>
+  el(
+    "span.badges",
+    bookie.status && badge(isStopped(bookie) ? "critical" : "good", bookie.status.replace("_", "-")),
+    !bookie.reachable && badge("warning", "not responding", bookie.problem),
+  );
 
 function forecastText({ forecast }) {
   if (!forecast) return muted("Not enough history");
   if (!forecast.grows) return muted("Not growing");
   if (!forecast.within_horizon || !forecast.full_ms) return muted("Not soon");
-  return [format.time(forecast.full_ms),
-    forecast.full_earliest_ms && forecast.full_latest_ms && muted(` (${format.day(forecast.full_earliest_ms)} to ${format.day(forecast.full_latest_ms)})`)];
+  return [
+    format.time(forecast.full_ms),
+    forecast.full_earliest_ms &&
+      forecast.full_latest_ms &&
+      muted(` (${format.day(forecast.full_earliest_ms)} to ${format.day(forecast.full_latest_ms)})`),
+  ];
 }
 
-function bookieTable(bookies, shown, nowMs) {
+function bookieTable(bookies, shown, findingsOf, nowMs) {
   const perDisk = (cell) => (bookie) => bookie.disks.map((disk) => el("div", cell(disk, bookie)));
-  return table("Bookies", [
-    { title: "Bookie", cell: (bookie) => el("a", { href: href("bookies", { bookie: bookie.name }), onclick: () => scrollTo(0, 0) }, name(bookie.name)) },
-    { title: "Status", cell: statusBadges },
-    { title: "Read-only in", kind: "number.strong", cell: (bookie) => readOnlyIn(bookie, nowMs) },
-    { title: "Capacity", kind: "number", cell: (bookie) => format.bytes(bookie.capacity_bytes) },
-    { title: "Directory", kind: "nowrap", cell: perDisk((disk) => [name(disk.directory), disk.index && muted(" index")]) },
-    { title: "Usage", kind: "number", cell: perDisk((disk, bookie) => [format.percent(disk.usage_ratio), meter(disk.usage_ratio, urgencyTone(bookie, nowMs) || "info")]) },
-    { title: "Growth per day", kind: "number", cell: perDisk(({ forecast }) => (forecast?.grows ? format.percent(forecast.ratio_per_day, 2) : format.UNKNOWN)) },
-    { title: "Disk full", kind: "nowrap", cell: perDisk(forecastText) },
-  ], bookies, (bookie) => (bookie === shown ? "current" : ""));
+  return table(
+    "Bookies",
+    [
+      {
+        title: "Bookie",
+        cell: (bookie) =>
+          el("a", { href: href("bookies", { bookie: bookie.name }), onclick: () => scrollTo(0, 0) }, name(bookie.name)),
+      },
+      { title: "Status", cell: statusBadges },
+      { title: "Findings", kind: "number", cell: (bookie) => findingsOf(bookie).length },
+      { title: "Read-only in", kind: "number.strong", cell: (bookie) => readOnlyIn(bookie, nowMs) },
+      { title: "Capacity", kind: "number", cell: (bookie) => format.bytes(bookie.capacity_bytes) },
+      {
+        title: "Directory",
+        kind: "nowrap",
+        cell: perDisk((disk) => [name(disk.directory), disk.index && muted(" index")]),
+      },
+      {
+        title: "Usage",
+        kind: "number",
+        cell: perDisk((disk, bookie) => [
+          format.percent(disk.usage_ratio),
+          meter(disk.usage_ratio, urgencyTone(bookie, nowMs) || "info"),
+        ]),
+      },
+      {
+        title: "Growth per day",
+        kind: "number",
+        cell: perDisk(({ forecast }) => (forecast?.grows ? format.percent(forecast.ratio_per_day, 2) : format.UNKNOWN)),
+      },
+      { title: "Disk full", kind: "nowrap", cell: perDisk(forecastText) },
+    ],
+    bookies,
+    (bookie) => (bookie === shown ? "current" : ""),
+  );
 }
 
 function usageChart(bookie, nowMs) {
-  if (!bookie.disks.some((disk) => disk.history.length > 1)) return empty("No history yet", bookie.problem ?? "The chart appears after a few polls.");
+  if (!bookie.disks.some((disk) => disk.history.length > 1))
+    return empty("No history yet", bookie.problem ?? "The chart fills in while Tidemark runs.");
   const watched = diskToWatch(bookie);
   const series = [
-    { label: watched.directory, tone: "warning", points: watched.history, fill: "origin" },
+    { label: watched.directory, tone: "warning", points: usagePoints(watched, nowMs), fill: "origin" },
     ...forecastSeries(watched, bookie.limit_ratio, nowMs),
-    ...bookie.disks.filter((disk) => disk !== watched).map((disk, i) => ({ label: disk.directory, tone: ["info", "offloaded", "good", "retained"][i % 4], points: disk.history })),
+    ...bookie.disks
+      .filter((disk) => disk !== watched)
+      .map((disk, i) => ({
+        label: disk.directory,
+        tone: ["info", "offloaded", "good", "retained"][i % 4],
+        points: usagePoints(disk, nowMs),
+      })),
   ];
-  return timeChart(`Disk usage of ${bookie.name} over time`, [...series, limitSeries(bookie.limit_ratio, series)], { y: USAGE_AXIS });
+  return timeChart(`Disk usage of ${bookie.name} over time`, [...series, limitSeries(bookie.limit_ratio, series)], {
+    y: USAGE_AXIS,
+  });
 }
 
 export async function bookiesPage({ api, params }) {
   const [{ bookies, at_ms: nowMs }, { findings }, leaks] = await Promise.all([
-    api.get("bookies"), api.get("findings/search", { level: "bookie", limit: 1000 }), loadLeaks(api, 1),
+    api.get("bookies"),
+    api.get("findings/search", { level: "bookie", limit: 1000 }),
+    loadLeaks(api, 1),
   ]);
   if (!bookies.length) {
-    return [heading("Bookies"), el("section.card", empty("No bookie metrics", "Set clusters[].bookies in the configuration to see disk usage and forecasts."))];
+    return [
+      heading("Bookies"),
+      el(
+        "section.card",
+        empty("No bookie metrics", "Set clusters[].bookies in the configuration to see disk usage and forecasts."),
+      ),
+    ];
   }
   bookies.sort((a, b) => stopTime(a) - stopTime(b));
   const shown = bookies.find((bookie) => bookie.name === params.bookie) ?? bookies[0];
-  const own = findings.filter((finding) => finding.subject === shown.name);
+  const findingsOf = (bookie) => findings.filter((finding) => finding.subject === bookie.name);
   const writable = bookies.filter((bookie) => bookie.status === "writable").length;
   return [
-    heading("Bookies", `${writable} of ${bookies.length} are writable. Disk sizes include all replicas.`,
-      el("a.button", { href: href("subscriptions", { sort: "pinned" }) }, "Show what pins the most storage")),
-    params.bookie && params.bookie !== shown.name && notice("warning", el("span", "Bookie ", name(params.bookie), " is not monitored by this instance.")),
+    heading(
+      "Bookies",
+      `${writable} of ${bookies.length} are writable. Disk sizes include all replicas.`,
+      el("a.button", { href: href("subscriptions", { sort: "pinned" }) }, "Show what pins the most storage"),
+    ),
+    params.bookie &&
+      params.bookie !== shown.name &&
+      notice("warning", el("span", "Bookie ", name(params.bookie), " is not monitored by this instance.")),
     urgencyTone(shown, nowMs) && largestLeak(leaks),
-    card(["Disk usage of ", name(shown.name)], statusBadges(shown), usageChart(shown, nowMs), own.length > 0 && findingList(own)),
-    card("All bookies", "The first to become read-only is at the top.", bookieTable(bookies, shown, nowMs)),
+    card(
+      ["Disk usage of ", name(shown.name)],
+      statusBadges(shown),
+      usageChart(shown, nowMs),
+      findingList(findingsOf(shown)),
+    ),
+    card("All bookies", "The first to become read-only is at the top.", bookieTable(bookies, shown, findingsOf, nowMs)),
   ];
 }

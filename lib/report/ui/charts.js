@@ -28,15 +28,17 @@ function timeLabel(value, _, ticks) {
   return daily || format.clock(value) === "00:00" ? format.day(value + format.HOUR_MS) : format.clock(value);
 }
 
-function dataset({ label, tone, points, axis = "y", dashed, fill = false, guide }) {
+function dataset({ label, tone, points, axis = "y", dashed, thin, fill = false, guide }) {
   return {
-    label, guide, fill,
+    label,
+    guide,
+    fill,
     data: points.map(([x, y, text]) => ({ x, y, text })),
     yAxisID: axis,
     borderColor: color(tone),
     backgroundColor: color(tone, 0.12),
     pointBackgroundColor: color(tone),
-    borderWidth: guide === "band" ? 0 : guide ? 1 : 2,
+    borderWidth: guide === "band" ? 0 : guide || thin ? 1 : 2,
     borderDash: dashed ? [5, 4] : [],
     pointRadius: points.length === 1 ? 3 : 0,
     pointHoverRadius: guide ? 0 : 4,
@@ -46,7 +48,7 @@ function dataset({ label, tone, points, axis = "y", dashed, fill = false, guide 
 /**
  * Returns a chart with its legend. `description` is read by screen readers.
  * A series has a `label`, a `tone` and `points` of [Unix ms, value, optional tooltip text]. It may set `axis: "right"`, `dashed`,
- * Chart.js's `fill`, and `guide: "line" | "band"` to have no tooltip. `axes.y` and `axes.right` have a `format` function and
+ * `thin`, Chart.js's `fill`, and `guide: "line" | "band"` to have no tooltip. `axes.y` and `axes.right` have a `format` function and
  * any options of a Chart.js scale.
  */
 export function timeChart(description, series, axes) {
@@ -54,11 +56,20 @@ export function timeChart(description, series, axes) {
   const ticks = { color: color("muted"), font: { family: getComputedStyle(document.body).fontFamily, size: 11 } };
   const grid = { color: color("border", 0.6), drawBorder: false, tickLength: 6, tickColor: "transparent" };
   const scales = {
-    x: { type: "linear", bounds: "data", grid, afterBuildTicks: placeTimeTicks, ticks: { ...ticks, maxRotation: 0, callback: timeLabel } },
+    x: {
+      type: "linear",
+      bounds: "data",
+      grid,
+      afterBuildTicks: placeTimeTicks,
+      ticks: { ...ticks, maxRotation: 0, callback: timeLabel },
+    },
   };
   for (const [id, { format: callback, precision, ...options }] of Object.entries(axes)) {
     scales[id] = {
-      display: "auto", position: id === "y" ? "left" : "right", beginAtZero: true, ...options,
+      display: "auto",
+      position: id === "y" ? "left" : "right",
+      beginAtZero: true,
+      ...options,
       grid: { ...grid, drawOnChartArea: id === "y" },
       ticks: { ...ticks, maxTicksLimit: 6, precision, callback: (value) => callback(value) },
     };
@@ -72,13 +83,23 @@ export function timeChart(description, series, axes) {
     },
   };
   const canvas = el("canvas", { role: "img", "aria-label": description });
-  const figure = el("figure.chart", el("div", canvas), el("figcaption.legend",
-    series.filter((line) => line.label).map((line) => el("span", swatch(`${line.tone}.${line.dashed ? "dashed" : "line"}`), line.label))));
+  const figure = el(
+    "figure.chart",
+    el("div", canvas),
+    el(
+      "figcaption.legend",
+      series
+        .filter((line) => line.label)
+        .map((line) => el("span", swatch(`${line.tone}.${line.dashed ? "dashed" : "line"}`), line.label)),
+    ),
+  );
   new Chart(canvas, {
     type: "line",
     data: { datasets: series.map(dataset) },
     options: {
-      animation: false, maintainAspectRatio: false, scales,
+      animation: false,
+      maintainAspectRatio: false,
+      scales,
       interaction: { mode: "nearest", axis: "x", intersect: false },
       plugins: { legend: { display: false }, tooltip },
     },
@@ -93,6 +114,9 @@ export function destroyDetachedCharts() {
   }
 }
 
+/** Returns a disk's history up to its current usage. */
+export const usagePoints = (disk, nowMs) => [...disk.history.filter(([ms]) => ms < nowMs), [nowMs, disk.usage_ratio]];
+
 /** Returns the series that extend a disk's usage to its limit: the expected course and its range. */
 export function forecastSeries(disk, limitRatio, nowMs) {
   const { forecast, usage_ratio: usage } = disk;
@@ -104,9 +128,11 @@ export function forecastSeries(disk, limitRatio, nowMs) {
   const series = [{ label: "Forecast", tone: "warning", dashed: true, points: course(expected, steps) }];
   if (!(earliest > nowMs && latest)) return series;
   const times = [nowMs, earliest, Math.min(latest, 2 * expected - nowMs)]; // A distant upper bound would squeeze the history.
-  return [...series,
+  return [
+    ...series,
     { tone: "warning", guide: "band", points: course(earliest, times), fill: "+1" },
-    { tone: "warning", guide: "band", points: course(latest, times) }];
+    { tone: "warning", guide: "band", points: course(latest, times) },
+  ];
 }
 
 /** Returns a horizontal line at a bookie's usage limit that spans the given series. */

@@ -12,11 +12,17 @@ export const muted = (...content) => el("span.muted", content);
 export const link = (target, ...content) => el("a", { href: target }, content);
 
 /** Shows a name from the cluster. Lines break only after a separator. */
-export const name = (text) => el("bdi.name", { title: text }, text.split(/(?<=[/._])/).map((part, i) => [i > 0 && el("wbr"), part]));
+export const name = (text) =>
+  el(
+    "bdi.name",
+    { title: text },
+    text.split(/(?<=[/._])/).map((part, i) => [i > 0 && el("wbr"), part]),
+  );
 
 export const topicLink = (topic) => link(href("topic", { topic }), name(format.shortTopic(topic)));
 
-export const subscriptionLink = (topic, subscription) => link(href("subscription", { topic, subscription }), name(subscription));
+export const subscriptionLink = (topic, subscription) =>
+  link(href("subscription", { topic, subscription }), name(subscription));
 
 export const namespaceLink = (namespace) => link(href("subscriptions", { namespace }), name(namespace));
 
@@ -27,25 +33,44 @@ export const badge = (tone, text, title) => el(`span.badge.${tone}`, { title }, 
 export const stateTone = ({ state, severity }) => ({ ok: "good", unknown: "neutral" })[state] ?? severity;
 
 /** Shows the state of a subscription or cursor, and whether it is stale or silenced. */
-export const stateBadges = (cursor) => el("span.badges",
-  badge(stateTone(cursor), cursor.state),
-  cursor.stale && badge("neutral", "stale", "This is the last confirmed state."),
-  cursor.silenced != null && badge("neutral", "silenced", cursor.silenced));
+export const stateBadges = (cursor) =>
+  el(
+    "span.badges",
+    badge(stateTone(cursor), cursor.state),
+    cursor.stale && badge("neutral", "stale", "This is the last confirmed state."),
+    cursor.silenced != null && badge("neutral", "silenced", cursor.silenced),
+  );
 
-/** True for a subscription that a cleanup plan considers. */
-export const isLeftover = (cursor) => cursor.state === "abandoned" || cursor.state === "unused";
+/** True for an abandoned or unused subscription that is not silenced. A plan may still protect it. */
+export const isRemovable = (cursor) =>
+  (cursor.state === "abandoned" || cursor.state === "unused") && cursor.silenced == null;
 
-export const inactiveFor = (row) => row.state === "ok" || !row.age_seconds ? format.UNKNOWN
-  : (row.age_is_lower_bound ? "≥\u00a0" : "") + format.duration(row.age_seconds * 1000);
+/** Shows a sentence from the API, in which backticks mark code. */
+export const prose = (text) => text.split("`").map((part, i) => (i % 2 ? el("code", part) : part));
+
+export const inactiveFor = (row) =>
+  row.state === "ok" || !row.age_seconds
+    ? format.UNKNOWN
+    : (row.age_is_lower_bound ? "≥\u00a0" : "") + format.duration(row.age_seconds * 1000);
 
 export const heading = (title, subtitle, ...actions) =>
-  el("header.page-heading", el("div", el("h1", title), subtitle && el("p.muted", subtitle)), el("div.actions", actions));
+  el(
+    "header.page-heading",
+    el("div", el("h1", title), subtitle && el("p.muted", subtitle)),
+    el("div.actions", actions),
+  );
 
 export const card = (title, note, ...content) =>
   el("section.card", el("header", el("h2", title), note && el("div.muted", note)), content);
 
 export const stat = (label, value, note, { tone = "", target } = {}) =>
-  el(`${target ? "a" : "div"}.stat.${tone}`, { href: target }, el("span.label", label), el("strong", value), el("span.muted", note));
+  el(
+    `${target ? "a" : "div"}.stat.${tone}`,
+    { href: target },
+    el("span.label", label),
+    el("strong", value),
+    el("span.muted", note),
+  );
 
 export const empty = (title, ...content) => el("div.empty", el("strong", title), el("p", content));
 
@@ -59,13 +84,22 @@ export const meter = (ratio, tone) =>
 
 /** Lists the [label, value] pairs that are not false. */
 export const facts = (...pairs) =>
-  el("dl.facts", pairs.filter(Boolean).map(([label, value]) => el("div", el("dt", label), el("dd", value))));
+  el(
+    "dl.facts",
+    pairs.filter(Boolean).map(([label, value]) => el("div", el("dt", label), el("dd", value))),
+  );
 
 /** A shell command. Browsers offer the clipboard only over HTTPS and on localhost; elsewhere the button selects the text. */
 export function command(text) {
-  const code = el("code", text.split(/( )/).map((word) => (word === " " ? word : el("span", word))));
+  const code = el(
+    "code",
+    text.split(/( )/).map((word) => (word === " " ? word : el("span", word))),
+  );
   async function copy({ target }) {
-    const copied = await navigator.clipboard?.writeText(text).then(() => true, () => false);
+    const copied = await navigator.clipboard?.writeText(text).then(
+      () => true,
+      () => false,
+    );
     if (!copied) getSelection().selectAllChildren(code);
     target.textContent = copied ? "Copied" : "Selected";
   }
@@ -79,31 +113,73 @@ export function command(text) {
 export function table(label, columns, items, rowKind = () => "") {
   columns = columns.filter(Boolean);
   const header = ({ title, kind = "", sorted }) => el(`th.${kind}`, { scope: "col", "aria-sort": sorted }, title);
-  const row = (item) => el(`tr.${rowKind(item)}`, columns.map(({ cell, kind = "" }) => el(`td.${kind}`, cell(item))));
-  return el("div.table", { role: "group", "aria-label": label, tabindex: 0 },
-    el("table", el("thead", el("tr", columns.map(header))), el("tbody", items.map(row))));
+  const row = (item) =>
+    el(
+      `tr.${rowKind(item)}`,
+      columns.map(({ cell, kind = "" }) => el(`td.${kind}`, cell(item))),
+    );
+  return el(
+    "div.table",
+    { role: "group", "aria-label": label, tabindex: 0 },
+    el("table", el("thead", el("tr", columns.map(header))), el("tbody", items.map(row))),
+  );
 }
 
 /** A drop-down list that sets the URL parameter `key`. It also offers the current value if `values` lacks it. */
 export function filterSelect(key, label, values, current) {
   const onchange = ({ target }) => location.assign(hrefWith({ [key]: target.value }));
-  return el("select", { id: `filter-${key}`, "aria-label": format.words(key), onchange },
+  return el(
+    "select",
+    { id: `filter-${key}`, "aria-label": format.words(key), onchange },
     el("option", { value: "" }, label),
-    [...new Set([...values, current])].filter(Boolean).sort().map((value) => el("option", { value, selected: value === current }, value)));
+    [...new Set([...values, current])]
+      .filter(Boolean)
+      .sort()
+      .map((value) => el("option", { value, selected: value === current }, value)),
+  );
 }
 
 /** Shows each of the URL parameters `keys` that is set, as a link that removes it. */
-export const filterChips = (params, keys) => keys.filter((key) => params[key]).map((key) =>
-  el("a.chip", { href: hrefWith({ [key]: null }), "aria-current": "true", "aria-label": `Remove the ${key} filter ${params[key]}` },
-    `${format.words(key)}:`, name(format.shortTopic(params[key])), "×"));
+export const filterChips = (params, keys) =>
+  keys
+    .filter((key) => params[key])
+    .map((key) =>
+      el(
+        "a.chip",
+        {
+          href: hrefWith({ [key]: null }),
+          "aria-current": "true",
+          "aria-label": `Remove the ${key} filter ${params[key]}`,
+        },
+        `${format.words(key)}:`,
+        name(format.shortTopic(params[key])),
+        "×",
+      ),
+    );
 
 /** Links to the adjacent pages of an API response. The API returns no rows beyond `maxRows`. */
 export function pager({ offset, limit, total }, maxRows = Infinity) {
-  const step = (label, to, enabled) => el("a.button",
-    { id: `page-${label}`, href: enabled && hrefWith({ offset: to || null }), role: "link", "aria-disabled": !enabled && "true" }, label);
+  const step = (label, to, enabled) =>
+    el(
+      "a.button",
+      {
+        id: `page-${label}`,
+        href: enabled && hrefWith({ offset: to || null }),
+        role: "link",
+        "aria-disabled": !enabled && "true",
+      },
+      label,
+    );
   const end = Math.min(offset + limit, total);
-  return el("footer.pager",
-    muted(`Rows ${format.number(offset + 1)}–${format.number(end)} of ${format.number(total)}`,
-      end < total && end >= maxRows && ". Add a filter to see the rest."),
-    total > limit && [step("Previous", Math.max(offset - limit, 0), offset > 0), step("Next", end, end < Math.min(total, maxRows))]);
+  return el(
+    "footer.pager",
+    muted(
+      `Rows ${format.number(offset + 1)}–${format.number(end)} of ${format.number(total)}`,
+      end < total && end >= maxRows && ". Add a filter to see the rest.",
+    ),
+    total > limit && [
+      step("Previous", Math.max(offset - limit, 0), offset > 0),
+      step("Next", end, end < Math.min(total, maxRows)),
+    ],
+  );
 }

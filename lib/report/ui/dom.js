@@ -15,7 +15,8 @@ export function el(selector, ...children) {
   for (const [key, value] of Object.entries(attributes)) {
     if (value == null || value === false) continue;
     if (key.startsWith("on")) element.addEventListener(key.slice(2), value);
-    else if (key === "style") Object.assign(element.style, value); // The Content-Security-Policy forbids the attribute.
+    else if (key === "style")
+      Object.assign(element.style, value); // The Content-Security-Policy forbids the attribute.
     else element.setAttribute(key, value === true ? "" : value);
   }
   element.append(...nodesOf(children));

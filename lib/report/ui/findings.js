@@ -1,6 +1,19 @@
 // The list of findings with their remedies.
 import {
-  badge, empty, filterChips, filterSelect, heading, link, muted, name, namespaceLink, PAGE_SIZE, pager, subscriptionLink, topicLink,
+  badge,
+  empty,
+  filterChips,
+  filterSelect,
+  heading,
+  link,
+  muted,
+  name,
+  namespaceLink,
+  PAGE_SIZE,
+  pager,
+  prose,
+  subscriptionLink,
+  topicLink,
 } from "./components.js";
 import { el } from "./dom.js";
 import * as format from "./format.js";
@@ -15,13 +28,23 @@ function subjectOf({ level, subject, namespace, topic, subscription }) {
 }
 
 /** Lists entries of /api/v1/findings/search. A run of findings with the same remedy shows it once. */
-export const findingList = (findings) => el("ul.findings", findings.map((finding, i) => el("li",
-  badge(finding.severity, finding.severity),
-  el("div",
-    el("p", el("strong", finding.rule), subjectOf(finding)),
-    el("p", finding.summary),
-    finding.remedy !== findings[i - 1]?.remedy && el("p.muted", finding.remedy)),
-  finding.since_ms != null && muted(`since ${format.time(finding.since_ms)}`))));
+export const findingList = (findings) =>
+  el(
+    "ul.findings",
+    findings.map((finding, i) =>
+      el(
+        "li",
+        badge(finding.severity, finding.severity),
+        el(
+          "div",
+          el("p", el("strong", finding.rule), subjectOf(finding)),
+          el("p", finding.summary),
+          finding.remedy !== findings[i - 1]?.remedy && el("p.muted", prose(finding.remedy)),
+        ),
+        finding.since_ms != null && muted(`since ${format.time(finding.since_ms)}`),
+      ),
+    ),
+  );
 
 export async function findingsPage({ api, params }) {
   const { severity, rule, namespace, topic, subscription, offset } = params;
@@ -30,17 +53,42 @@ export async function findingsPage({ api, params }) {
     api.get("findings/search", { severity, rule, namespace, topic, subscription, offset, limit: PAGE_SIZE }),
   ]);
   const filtered = rule || namespace || topic || subscription;
-  const chip = (value, label) => el("a.chip", { id: `severity-${label}`, href: hrefWith({ severity: value }), "aria-current": value === severity && "true" },
-    label, value && !filtered && muted(format.number(overview.findings_by_severity[value])));
-  const none = filtered || severity || offset ? empty("No matching findings", "The problem may be resolved. ", link(href("findings"), "Clear all filters"))
-    : empty("No findings", "No rule reports a problem.");
+  const chip = (value, label) =>
+    el(
+      "a.chip",
+      { id: `severity-${label}`, href: hrefWith({ severity: value }), "aria-current": value === severity && "true" },
+      label,
+      value && !filtered && muted(format.number(overview.findings_by_severity[value])),
+    );
+  const none =
+    filtered || severity || offset
+      ? empty("No matching findings", "The problem may be resolved. ", link(href("findings"), "Clear all filters"))
+      : empty("No findings", "No rule reports a problem.");
   return [
     heading("Findings", `${format.number(page.total)} found, the most severe first.`),
-    el("div.toolbar", { role: "search" },
-      filterSelect("rule", "All rules", overview.findings_by_rule.map((item) => item.rule), rule),
-      filterSelect("namespace", "All namespaces", overview.namespaces.map((item) => item.name), namespace),
-      el("div.chips", { role: "group", "aria-label": "Severities" }, chip(undefined, "All"), ["critical", "warning", "info"].map((value) => chip(value, value))),
-      filterChips(params, ["topic", "subscription"])),
+    el(
+      "div.toolbar",
+      { role: "search" },
+      filterSelect(
+        "rule",
+        "All rules",
+        overview.findings_by_rule.map((item) => item.rule),
+        rule,
+      ),
+      filterSelect(
+        "namespace",
+        "All namespaces",
+        overview.namespaces.map((item) => item.name),
+        namespace,
+      ),
+      el(
+        "div.chips",
+        { role: "group", "aria-label": "Severities" },
+        chip(undefined, "All"),
+        ["critical", "warning", "info"].map((value) => chip(value, value)),
+      ),
+      filterChips(params, ["topic", "subscription"]),
+    ),
     el("section.card", page.findings.length ? [findingList(page.findings), pager(page)] : none),
   ];
 }

@@ -4,11 +4,16 @@ export const UNKNOWN = "–";
 export const HOUR_MS = 3600e3;
 export const DAY_MS = 24 * HOUR_MS;
 
-const known = (format) => (value, ...rest) => (value == null ? UNKNOWN : format(value, ...rest));
+const known =
+  (format) =>
+  (value, ...rest) =>
+    value == null ? UNKNOWN : format(value, ...rest);
 
 export const number = known((value) => value.toLocaleString("en-US", { maximumFractionDigits: 1 }));
 
-export const shortNumber = known((value) => value.toLocaleString("en-US", { notation: "compact", maximumSignificantDigits: 3 }));
+export const shortNumber = known((value) =>
+  value.toLocaleString("en-US", { notation: "compact", maximumSignificantDigits: 3 }),
+);
 
 export const count = (value, noun) => `${number(value)} ${noun}${value === 1 ? "" : "s"}`;
 
@@ -24,7 +29,12 @@ export const bytes = known((value) => {
 
 /** Formats milliseconds with the two largest units, such as "7d 17h". */
 export const duration = known((ms) => {
-  const units = [["d", DAY_MS], ["h", HOUR_MS], ["m", 60e3], ["s", 1e3]];
+  const units = [
+    ["d", DAY_MS],
+    ["h", HOUR_MS],
+    ["m", 60e3],
+    ["s", 1e3],
+  ];
   const first = units.findIndex(([, size]) => ms >= size);
   if (first < 0) return "0s";
   const [[unit, size], [nextUnit, nextSize] = []] = units.slice(first);
@@ -34,7 +44,9 @@ export const duration = known((ms) => {
 
 export const day = known((ms) => new Date(ms).toLocaleDateString("en-US", { month: "short", day: "numeric" }));
 
-export const clock = known((ms) => new Date(ms).toLocaleTimeString("en-US", { hour: "2-digit", minute: "2-digit", hourCycle: "h23" }));
+export const clock = known((ms) =>
+  new Date(ms).toLocaleTimeString("en-US", { hour: "2-digit", minute: "2-digit", hourCycle: "h23" }),
+);
 
 /** Formats Unix milliseconds in the browser's time zone. */
 export const time = known((ms) => `${day(ms)}, ${clock(ms)}`);

@@ -18,7 +18,8 @@ export function queryString(params) {
 }
 
 /** Returns the link to a page of the current cluster. */
-export const href = (page, params = {}) => `#/${page}${queryString({ cluster: currentRoute().params.cluster, ...params })}`;
+export const href = (page, params = {}) =>
+  `#/${page}${queryString({ cluster: currentRoute().params.cluster, ...params })}`;
 
 /** Returns the link to the current page with changed parameters. It starts at the first row unless `offset` is given. */
 export function hrefWith(changes) {

@@ -1,7 +1,21 @@
 // One subscription: its state, the evidence, the remedy and its history.
 import { timeChart } from "./charts.js";
 import {
-  card, command, empty, heading, inactiveFor, isLeftover, link, name, notice, stat, stateBadges, stateTone, table, topicLink,
+  card,
+  command,
+  empty,
+  heading,
+  inactiveFor,
+  isRemovable,
+  link,
+  name,
+  notice,
+  prose,
+  stat,
+  stateBadges,
+  stateTone,
+  table,
+  topicLink,
 } from "./components.js";
 import { el } from "./dom.js";
 import { findingList } from "./findings.js";
@@ -9,7 +23,11 @@ import * as format from "./format.js";
 import { planButton, selectorOf } from "./plan.js";
 import { href } from "./route.js";
 
-const sentences = (tag, lines) => el(`${tag}.sentences`, lines.map((line) => el("li", line)));
+const sentences = (tag, lines) =>
+  el(
+    `${tag}.sentences`,
+    lines.map((line) => el("li", line)),
+  );
 
 /** Plots a "ledger:entry" position as its ledger ID plus a fraction, so that progress within a ledger is visible. */
 function positionChart(history) {
@@ -19,64 +37,129 @@ function positionChart(history) {
     const [ledger, entry] = parse(position);
     entries.set(ledger, Math.max(entries.get(ledger) ?? 0, entry + 2));
   }
-  const points = (field) => history.filter((sample) => sample[field]).map((sample) => {
-    const [ledger, entry] = parse(sample[field]);
-    return [sample.at_ms, ledger + (entry + 1) / entries.get(ledger), sample[field]];
-  });
-  return timeChart("The mark-delete position and the end of the topic over time", [
-    { label: "Mark-delete position", tone: "warning", points: points("mark_delete") },
-    { label: "End of the topic", tone: "info", points: points("last_confirmed") },
-  ], { y: { format: String, precision: 0, beginAtZero: false, grace: "5%" } });
+  const points = (field) =>
+    history
+      .filter((sample) => sample[field])
+      .map((sample) => {
+        const [ledger, entry] = parse(sample[field]);
+        return [sample.at_ms, ledger + (entry + 1) / entries.get(ledger), sample[field]];
+      });
+  return timeChart(
+    "The mark-delete position and the end of the topic over time",
+    [
+      { label: "Mark-delete position", tone: "warning", points: points("mark_delete") },
+      { label: "End of the topic", tone: "info", points: points("last_confirmed") },
+    ],
+    { y: { format: String, precision: 0, beginAtZero: false, grace: "5%" } },
+  );
 }
 
 function backlogChart(history) {
-  const points = (field) => history.filter((sample) => sample[field] != null).map((sample) => [sample.at_ms, sample[field]]);
-  return timeChart("The backlog and the number of consumers over time", [
-    { label: "Backlog entries", tone: "warning", points: points("backlog_entries"), fill: "origin" },
-    { label: "Consumers (right axis)", tone: "retained", points: points("consumers"), axis: "right" },
-  ], { y: { format: format.shortNumber, precision: 0 }, right: { format: format.number, precision: 0, suggestedMax: 4 } });
+  const points = (field) =>
+    history.filter((sample) => sample[field] != null).map((sample) => [sample.at_ms, sample[field]]);
+  return timeChart(
+    "The backlog and the number of consumers over time",
+    [
+      { label: "Backlog entries", tone: "warning", points: points("backlog_entries"), fill: "origin" },
+      { label: "Consumers (right axis)", tone: "retained", points: points("consumers"), axis: "right" },
+    ],
+    {
+      y: { format: format.shortNumber, precision: 0 },
+      right: { format: format.number, precision: 0, suggestedMax: 4 },
+    },
+  );
 }
 
 function historyCards(history, partition) {
   if (history.length < 2) {
-    return card("History", null, empty("No history yet", "Tidemark records up to 1,000 cursors while it runs, and prefers those with a finding."));
+    return card(
+      "History",
+      null,
+      empty("No history yet", "Tidemark records up to 1,000 cursors while it runs, and prefers those with a finding."),
+    );
   }
-  return el("div.columns", card("Position", ["Ledger ID", partition], positionChart(history)), card("Backlog", partition, backlogChart(history)));
+  return el(
+    "div.columns",
+    card("Position", ["Ledger ID", partition], positionChart(history)),
+    card("Backlog", partition, backlogChart(history)),
+  );
 }
 
 export async function subscriptionPage({ api, params }) {
   const key = { topic: params.topic, subscription: params.subscription };
-  const [details, { findings }] = await Promise.all([api.get("subscription", key), api.get("findings/search", { ...key, cursor_states: false })]);
+  const [details, { findings }] = await Promise.all([
+    api.get("subscription", key),
+    api.get("findings/search", { ...key, cursor_states: false }),
+  ]);
   const { subscription: row, explanation, partitions } = details;
   const partitioned = details.partition !== row.topic;
-  const removable = isLeftover(row) && row.kind === "subscription";
+  const removable = isRemovable(row);
   const ledgers = href("topic", { topic: details.partition, remove: removable ? row.subscription : null });
   return [
-    heading([name(row.subscription), stateBadges(row)],
-      [`${format.words(row.kind)}${row.kind === "subscription" ? "" : " cursor"} on `, topicLink(row.topic),
-        row.group && row.group !== row.subscription && [", in the name group ", link(href("subscriptions", { namespace: row.namespace, group: row.group }), name(row.group))]],
+    heading(
+      [name(row.subscription), stateBadges(row)],
+      [
+        `${format.words(row.kind)}${row.kind === "subscription" ? "" : " cursor"} on `,
+        topicLink(row.topic),
+        row.group &&
+          row.group !== row.subscription && [
+            ", in the name group ",
+            link(href("subscriptions", { namespace: row.namespace, group: row.group }), name(row.group)),
+          ],
+      ],
       el("a.button", { href: ledgers }, "Show ledgers"),
-      removable && planButton(api, "Cleanup plan…", { select: selectorOf(row.topic, row.subscription) })),
+      removable && planButton(api, "Cleanup plan…", { select: selectorOf(row.topic, row.subscription) }),
+    ),
     notice(stateTone(row), explanation.summary),
-    el("div.stats",
-      stat("Owner", row.owner ? name(row.owner) : "Unknown", row.owner ? "Show their subscriptions" : "No owner is configured",
-        { target: row.owner && href("subscriptions", { owner: row.owner }) }),
+    el(
+      "div.stats",
+      stat(
+        "Owner",
+        row.owner ? name(row.owner) : "Unknown",
+        row.owner ? "Show their subscriptions" : "No owner is configured",
+        { target: row.owner && href("subscriptions", { owner: row.owner }) },
+      ),
       stat("Pinned", format.bytes(row.pinned_bytes), `Backlog entries: ${format.number(row.backlog_entries)}`),
-      stat("Reclaimable", format.bytes(row.reclaimable_bytes), removable ? "With others that pin the same ledger" : "Only if abandoned or unused", { target: ledgers }),
-      stat("Inactive for", inactiveFor(row), `Consumers: ${format.number(row.consumers)}`)),
-    el("div.columns",
-      card("Evidence", partitioned && name(format.shortTopic(details.partition)), sentences("ul", explanation.evidence)),
-      card("What to do", null, explanation.remedy.length ? sentences("ol", explanation.remedy) : empty("No action is needed"),
-        explanation.commands.map(command))),
+      stat(
+        "Reclaimable",
+        format.bytes(row.reclaimable_bytes),
+        removable ? "Show which ledgers" : "Not a candidate for removal",
+        { target: removable && ledgers },
+      ),
+      stat("Inactive for", inactiveFor(row), `Consumers: ${format.number(row.consumers)}`),
+    ),
+    el(
+      "div.columns",
+      card(
+        "Evidence",
+        partitioned && name(format.shortTopic(details.partition)),
+        sentences("ul", explanation.evidence),
+      ),
+      card(
+        "What to do",
+        null,
+        explanation.remedy.length ? sentences("ol", explanation.remedy.map(prose)) : empty("No action is needed"),
+        explanation.commands.map(command),
+      ),
+    ),
     historyCards(details.history, partitioned && el("span", details.partition.slice(row.topic.length + 1))),
     // The explanation already includes the findings of its own partition.
     partitioned && findings.length > 0 && card("Other findings on all partitions", null, findingList(findings)),
-    partitions.length > 1 && card("Partitions", null, table("Partitions", [
-      { title: "Partition", cell: ({ topic }) => topicLink(topic) },
-      { title: "State", cell: ({ state }) => state },
-      { title: "Position", kind: "number", cell: (partition) => partition.mark_delete ?? format.UNKNOWN },
-      { title: "Backlog", kind: "number", cell: (partition) => format.number(partition.backlog_entries) },
-      { title: "Pinned", kind: "number", cell: (partition) => format.bytes(partition.pinned_bytes) },
-    ], partitions)),
+    partitions.length > 1 &&
+      card(
+        "Partitions",
+        null,
+        table(
+          "Partitions",
+          [
+            { title: "Partition", cell: ({ topic }) => topicLink(topic) },
+            { title: "State", cell: ({ state }) => state },
+            { title: "Position", kind: "number", cell: (partition) => partition.mark_delete ?? format.UNKNOWN },
+            { title: "Backlog", kind: "number", cell: (partition) => format.number(partition.backlog_entries) },
+            { title: "Pinned", kind: "number", cell: (partition) => format.bytes(partition.pinned_bytes) },
+          ],
+          partitions,
+        ),
+      ),
   ];
 }

@@ -1,7 +1,22 @@
 // The subscription list. The server filters, sorts and paginates it.
 import {
-  empty, filterChips, filterSelect, heading, inactiveFor, isLeftover, link, muted, name, namespaceLink, ownerLink, PAGE_SIZE, pager,
-  stateBadges, subscriptionLink, table, topicLink,
+  empty,
+  filterChips,
+  filterSelect,
+  heading,
+  inactiveFor,
+  isRemovable,
+  link,
+  muted,
+  name,
+  namespaceLink,
+  ownerLink,
+  PAGE_SIZE,
+  pager,
+  stateBadges,
+  subscriptionLink,
+  table,
+  topicLink,
 } from "./components.js";
 import { el, replace } from "./dom.js";
 import * as format from "./format.js";
@@ -10,7 +25,19 @@ import { currentRoute, href, hrefWith } from "./route.js";
 
 const MAX_ROWS = 10000; // the API's limit for offset + limit
 const SEARCH_DELAY_MS = 250;
-const STATES = ["abandoned", "unused", "idle", "stalled", "ack_hole", "unacked_blocked", "lagging", "delayed", "rewound", "unknown", "ok"];
+const STATES = [
+  "abandoned",
+  "unused",
+  "idle",
+  "stalled",
+  "ack_hole",
+  "unacked_blocked",
+  "lagging",
+  "delayed",
+  "rewound",
+  "unknown",
+  "ok",
+];
 
 // These last until the filter changes. Their keys come from keyOf().
 const selected = new Map(); // the selected rows
@@ -21,7 +48,8 @@ let pendingSearch = null; // typed text that is not in the URL yet
 let searchTimer;
 
 const isGroup = (row) => row.members > 1;
-const selector = (row) => (isGroup(row) ? selectorOf(row.namespace, row.group) : selectorOf(row.topic, row.subscription));
+const selector = (row) =>
+  isGroup(row) ? selectorOf(row.namespace, row.group) : selectorOf(row.topic, row.subscription);
 const keyOf = (row) => encodeURIComponent(selector(row));
 
 function searchBox() {
@@ -34,20 +62,42 @@ function searchBox() {
     }, SEARCH_DELAY_MS);
   }
   return el("input", {
-    id: "search", type: "search", value: pendingSearch ?? currentRoute().params.search, oninput, autocomplete: "off", spellcheck: "false",
-    placeholder: "Search topics and subscriptions (press /)", "aria-label": "Search topics and subscriptions",
+    id: "search",
+    type: "search",
+    value: pendingSearch ?? currentRoute().params.search,
+    oninput,
+    autocomplete: "off",
+    spellcheck: "false",
+    placeholder: "Search topics and subscriptions (press /)",
+    "aria-label": "Search topics and subscriptions",
   });
 }
 
 /** One link per state that toggles it in the filter. The counts are for the whole cluster, so other filters hide them. */
-function stateChips(counts, filter) {
+function stateChips({ subscriptions: counts, findings_by_rule: rules }, filter) {
+  const occurs = (state) => counts[state] || rules.some(({ rule }) => rule === state); // Internal cursors are not in `counts`.
   const active = filter.state?.split(",") ?? [];
   const showCounts = Object.entries(filter).every(([key, value]) => key === "state" || !value);
-  const chip = (label, states, current, count) => el("a.chip", { id: `state-${label}`, href: hrefWith({ state: states.join(",") }), "aria-current": current && "true" },
-    label, showCounts && count > 0 && muted(format.number(count)));
-  return el("div.chips", { role: "group", "aria-label": "States" }, chip("All", [], !active.length),
-    STATES.filter((state) => counts[state] || active.includes(state)).map((state) =>
-      chip(state, active.includes(state) ? active.filter((other) => other !== state) : [...active, state], active.includes(state), counts[state])));
+  const chip = (label, states, current, count) =>
+    el(
+      "a.chip",
+      { id: `state-${label}`, href: hrefWith({ state: states.join(",") }), "aria-current": current && "true" },
+      label,
+      showCounts && count > 0 && muted(format.number(count)),
+    );
+  return el(
+    "div.chips",
+    { role: "group", "aria-label": "States" },
+    chip("All", [], !active.length),
+    STATES.filter((state) => occurs(state) || active.includes(state)).map((state) =>
+      chip(
+        state,
+        active.includes(state) ? active.filter((other) => other !== state) : [...active, state],
+        active.includes(state),
+        counts[state],
+      ),
+    ),
+  );
 }
 
 function sortable(params, key, title, kind, cell) {
@@ -58,30 +108,43 @@ function sortable(params, key, title, kind, cell) {
 }
 
 function nameCell(row, rerender) {
-  if (!isGroup(row)) return [subscriptionLink(row.topic, row.subscription), row.kind !== "subscription" && muted(` ${row.kind}`)];
+  if (!isGroup(row))
+    return [subscriptionLink(row.topic, row.subscription), row.kind !== "subscription" && muted(` ${row.kind}`)];
   const key = keyOf(row);
   function onclick() {
     if (!expanded.delete(key)) expanded.add(key);
     rerender();
   }
-  return el("button.expander", { id: `expand-${key}`, type: "button", "aria-expanded": String(expanded.has(key)), onclick },
-    name(row.group), muted(`×${format.number(row.members)}`));
+  return el(
+    "button.expander",
+    { id: `expand-${key}`, type: "button", "aria-expanded": String(expanded.has(key)), onclick },
+    name(row.group),
+    muted(`×${format.number(row.members)}`),
+  );
 }
 
 function selectionColumn(rows, redraw) {
-  const checkbox = (id, label, targets) => targets.length > 0 && el("input", {
-    id: `select-${id}`, type: "checkbox", "aria-label": label, checked: targets.every((row) => selected.has(keyOf(row))),
-    onchange({ target }) {
-      for (const row of targets) target.checked ? selected.set(keyOf(row), row) : selected.delete(keyOf(row));
-      redraw();
-    },
-  });
-  const selectable = rows.filter(isLeftover);
-  return selectable.length > 0 && {
-    kind: "checkbox",
-    title: checkbox("all", "Select all abandoned and unused subscriptions on this page", selectable),
-    cell: (row) => checkbox(keyOf(row), `Select ${isGroup(row) ? row.group : row.subscription}`, [row].filter(isLeftover)),
-  };
+  const checkbox = (id, label, targets) =>
+    targets.length > 0 &&
+    el("input", {
+      id: `select-${id}`,
+      type: "checkbox",
+      "aria-label": label,
+      checked: targets.every((row) => selected.has(keyOf(row))),
+      onchange({ target }) {
+        for (const row of targets) target.checked ? selected.set(keyOf(row), row) : selected.delete(keyOf(row));
+        redraw();
+      },
+    });
+  const selectable = rows.filter(isRemovable);
+  return (
+    selectable.length > 0 && {
+      kind: "checkbox",
+      title: checkbox("all", "Select all abandoned and unused subscriptions on this page", selectable),
+      cell: (row) =>
+        checkbox(keyOf(row), `Select ${isGroup(row) ? row.group : row.subscription}`, [row].filter(isRemovable)),
+    }
+  );
 }
 
 function planActions(api, filter, redraw) {
@@ -91,18 +154,27 @@ function planActions(api, filter, redraw) {
     selected.clear();
     redraw();
   }
-  const selection = { select: rows.filter((row) => !isGroup(row)).map(selector), select_group: rows.filter(isGroup).map(selector) };
-  return [el("button", { type: "button", onclick: clear }, "Clear selection"),
-    planButton(api, `Cleanup plan for ${format.count(rows.length, "selected row")}…`, { ...filter, ...selection })];
+  const selection = {
+    select: rows.filter((row) => !isGroup(row)).map(selector),
+    select_group: rows.filter(isGroup).map(selector),
+  };
+  return [
+    el("button", { type: "button", onclick: clear }, "Clear selection"),
+    planButton(api, `Cleanup plan for ${format.count(rows.length, "selected row")}…`, { ...filter, ...selection }),
+  ];
 }
 
 /** Returns the rows of a page, with the members of each expanded group after the group. */
 async function withMembers(api, query, rows) {
-  return (await Promise.all(rows.map(async (row) => {
-    if (!isGroup(row) || !expanded.has(keyOf(row))) return row;
-    const members = await api.get("subscriptions", { ...query, namespace: row.namespace, group: row.group });
-    return [row, ...members.subscriptions.map((member) => ({ ...member, isMember: true }))];
-  }))).flat();
+  return (
+    await Promise.all(
+      rows.map(async (row) => {
+        if (!isGroup(row) || !expanded.has(keyOf(row))) return row;
+        const members = await api.get("subscriptions", { ...query, namespace: row.namespace, group: row.group });
+        return [row, ...members.subscriptions.map((member) => ({ ...member, isMember: true }))];
+      }),
+    )
+  ).flat();
 }
 
 export async function subscriptionsPage({ api, params, rerender }) {
@@ -114,41 +186,75 @@ export async function subscriptionsPage({ api, params, rerender }) {
     expanded.clear();
   }
   const query = { ...filter, sort, order, limit: PAGE_SIZE };
-  const [overview, page] = await Promise.all([api.get("overview"), api.get("subscriptions", { ...query, offset, collapse: !group })]);
+  const [overview, page] = await Promise.all([
+    api.get("overview"),
+    api.get("subscriptions", { ...query, offset, collapse: !group }),
+  ]);
   const rows = await withMembers(api, query, page.subscriptions);
 
-  const topicCell = (row) => isGroup(row)
-    ? [namespaceLink(row.namespace), row.members > PAGE_SIZE && expanded.has(keyOf(row)) &&
-      [" · ", link(hrefWith({ namespace: row.namespace, group: row.group }), `Show all ${format.number(row.members)}`)]]
-    : [topicLink(row.topic), row.partitions > 1 && muted(` ${format.count(row.partitions, "partition").replace(" ", "\u00a0")}`)];
+  const topicCell = (row) =>
+    isGroup(row)
+      ? [
+          namespaceLink(row.namespace),
+          row.members > PAGE_SIZE &&
+            expanded.has(keyOf(row)) && [
+              " · ",
+              link(hrefWith({ namespace: row.namespace, group: row.group }), `Show all ${format.number(row.members)}`),
+            ],
+        ]
+      : [
+          topicLink(row.topic),
+          row.partitions > 1 && muted(` ${format.count(row.partitions, "partition").replace(" ", "\u00a0")}`),
+        ];
   const actions = el("div.actions");
   const list = el("section.card");
   function redraw() {
     replace(actions, planActions(api, filter, redraw));
-    replace(list, !rows.length ? empty("No matching subscriptions", link(href("subscriptions"), "Clear all filters")) : [
-      table("Subscriptions", [
-        selectionColumn(rows, redraw),
-        sortable(params, "subscription", "Subscription", "indented", (row) => nameCell(row, rerender)),
-        sortable(params, "topic", "Topic", "quiet", topicCell),
-        sortable(params, "state", "State", "", stateBadges),
-        { title: "Owner", kind: "quiet", cell: (row) => ownerLink(row.owner) },
-        sortable(params, "age", "Inactive for", "number", inactiveFor),
-        sortable(params, "backlog", "Backlog", "number", (row) => format.shortNumber(row.backlog_entries)),
-        sortable(params, "pinned", "Pinned", "number", (row) => format.bytes(row.pinned_bytes)),
-        sortable(params, "reclaimable", "Reclaimable", "number.strong", (row) => format.bytes(row.reclaimable_bytes)),
-      ], rows, (row) => (row.isMember ? "member" : "")),
-      pager(page, MAX_ROWS),
-    ]);
+    replace(
+      list,
+      !rows.length
+        ? empty("No matching subscriptions", link(href("subscriptions"), "Clear all filters"))
+        : [
+            table(
+              "Subscriptions",
+              [
+                selectionColumn(rows, redraw),
+                sortable(params, "subscription", "Subscription", "indented", (row) => nameCell(row, rerender)),
+                sortable(params, "topic", "Topic", "quiet", topicCell),
+                sortable(params, "state", "State", "", stateBadges),
+                { title: "Owner", kind: "quiet", cell: (row) => ownerLink(row.owner) },
+                sortable(params, "age", "Inactive for", "number", inactiveFor),
+                sortable(params, "backlog", "Backlog", "number", (row) => format.shortNumber(row.backlog_entries)),
+                sortable(params, "pinned", "Pinned", "number", (row) => format.bytes(row.pinned_bytes)),
+                sortable(params, "reclaimable", "Reclaimable", "number.strong", (row) =>
+                  format.bytes(row.reclaimable_bytes),
+                ),
+              ],
+              rows,
+              (row) => (row.isMember ? "member" : ""),
+            ),
+            pager(page, MAX_ROWS),
+          ],
+    );
   }
   redraw();
 
   const names = (items) => items.map((item) => item.name);
   return [
-    heading("Subscriptions", `${format.number(page.total_subscriptions)} found. Subscriptions on one topic can pin the same bytes, so their sizes do not add up.`, actions),
-    el("div.toolbar", { role: "search" }, searchBox(),
+    heading(
+      "Subscriptions",
+      `${format.number(page.total_subscriptions)} found, including any internal cursors. Rows of one topic can pin the same bytes.`,
+      actions,
+    ),
+    el(
+      "div.toolbar",
+      { role: "search" },
+      searchBox(),
       filterSelect("namespace", "All namespaces", names(overview.namespaces), namespace),
       filterSelect("owner", "All owners", names(overview.owners), owner),
-      stateChips(overview.subscriptions, filter), filterChips(params, ["topic", "group"])),
+      stateChips(overview, filter),
+      filterChips(params, ["topic", "group"]),
+    ),
     list,
   ];
 }

@@ -1,6 +1,20 @@
 // One topic or partition: its ledgers, the position of each cursor, and what removing subscriptions would free.
 import {
-  card, empty, heading, isLeftover, muted, name, namespaceLink, ownerLink, stat, stateBadges, stateTone, subscriptionLink, sum, swatch, table,
+  card,
+  empty,
+  heading,
+  isRemovable,
+  muted,
+  name,
+  namespaceLink,
+  ownerLink,
+  stat,
+  stateBadges,
+  stateTone,
+  subscriptionLink,
+  sum,
+  swatch,
+  table,
 } from "./components.js";
 import { el } from "./dom.js";
 import { findingList } from "./findings.js";
@@ -10,12 +24,12 @@ import { href } from "./route.js";
 
 const MAX_SEGMENTS = 80;
 
-// The values of a ledger's `part`, with their tones and meanings.
+// The values of a ledger's `part`, with their tones, labels and meanings.
 const PARTS = {
-  reclaimable: ["warning", "Needed only by abandoned or unused subscriptions"],
-  pinned: ["info", "Needed by a cursor, and not reclaimable"],
-  retained: ["retained", "Needed by no cursor, but not yet deleted"],
-  unknown: ["neutral", "The position of a cursor is unknown"],
+  reclaimable: ["warning", "Reclaimable", "Needed only by abandoned or unused subscriptions"],
+  pinned: ["info", "Pinned, not reclaimable", "Needed by a cursor that a cleanup would keep"],
+  retained: ["retained", "Retained", "Needed by no cursor, but not yet deleted"],
+  unknown: ["neutral", "Unknown", "The position of a cursor is unknown"],
 };
 
 const bytesOf = (ledgers) => sum(ledgers.map((ledger) => ledger.bytes));
@@ -25,7 +39,9 @@ function runsOf(ledgers) {
   const runs = [];
   for (const ledger of ledgers) {
     const last = runs.at(-1);
-    const joins = last?.length < ledgers.length / MAX_SEGMENTS && ["part", "offloaded", "freed"].every((key) => last[0][key] === ledger[key]);
+    const joins =
+      last?.length < ledgers.length / MAX_SEGMENTS &&
+      ["part", "offloaded", "freed"].every((key) => last[0][key] === ledger[key]);
     if (joins) last.push(ledger);
     else runs.push([ledger]);
   }
@@ -36,49 +52,102 @@ function ledgerBar(ledgers, cursors, share) {
   const segment = (run) => {
     const [{ id, part, offloaded, freed }] = run;
     const label = run.length > 1 ? `Ledgers ${id} to ${run.at(-1).id}` : `Ledger ${id}`;
-    return el(`span.${PARTS[part][0]}.${offloaded ? "striped" : ""}.${freed ? "freed" : ""}`,
-      { style: { width: share(bytesOf(run)) }, title: `${label}: ${format.bytes(bytesOf(run))}, ${part}${offloaded ? ", offloaded" : ""}` });
+    return el(`span.${PARTS[part][0]}.${offloaded ? "striped" : ""}.${freed ? "freed" : ""}`, {
+      style: { width: share(bytesOf(run)) },
+      title: `${label}: ${format.bytes(bytesOf(run))}, ${part}${offloaded ? ", offloaded" : ""}`,
+    });
   };
-  const marker = (cursor) => el("i", { style: { left: share(cursor.offset_bytes) }, title: `${cursor.subscription} at ${cursor.mark_delete}` });
+  const marker = (cursor) =>
+    el("i", { style: { left: share(cursor.offset_bytes) }, title: `${cursor.subscription} at ${cursor.mark_delete}` });
   return [
-    el("div.ledger-range", el("span", `Oldest: ledger ${ledgers[0].id}`), el("span", `Newest: ledger ${ledgers.at(-1).id}`)),
-    el("div.ledger-bar", { role: "img", "aria-label": `${format.count(ledgers.length, "ledger")} with ${format.bytes(bytesOf(ledgers))}` },
-      runsOf(ledgers).map(segment), cursors.filter((cursor) => cursor.offset_bytes != null).map(marker)),
+    el(
+      "div.ledger-range",
+      el("span", `Oldest: ledger ${ledgers[0].id}`),
+      el("span", `Newest: ledger ${ledgers.at(-1).id}`),
+    ),
+    el(
+      "div.ledger-bar",
+      { role: "img", "aria-label": `${format.count(ledgers.length, "ledger")} with ${format.bytes(bytesOf(ledgers))}` },
+      runsOf(ledgers).map(segment),
+      cursors.filter((cursor) => cursor.offset_bytes != null).map(marker),
+    ),
   ];
 }
 
 function ledgerLegend(ledgers) {
   const item = (tone, label, title, matching) =>
     matching.length > 0 && el("span", { title }, swatch(tone), label, el("strong", format.bytes(bytesOf(matching))));
-  return el("div.legend",
-    Object.entries(PARTS).map(([part, [tone, title]]) => item(tone, format.words(part), title, ledgers.filter((ledger) => ledger.part === part))),
-    item("neutral.striped", "Offloaded", "In tiered storage", ledgers.filter((ledger) => ledger.offloaded)),
-    item("freed", "Freed by the selection", null, ledgers.filter((ledger) => ledger.freed)));
+  return el(
+    "div.legend",
+    Object.entries(PARTS).map(([part, [tone, label, title]]) =>
+      item(
+        tone,
+        label,
+        title,
+        ledgers.filter((ledger) => ledger.part === part),
+      ),
+    ),
+    item(
+      "neutral.striped",
+      "Offloaded",
+      "In tiered storage",
+      ledgers.filter((ledger) => ledger.offloaded),
+    ),
+    item(
+      "freed",
+      "Freed by the selection",
+      null,
+      ledgers.filter((ledger) => ledger.freed),
+    ),
+  );
 }
 
 /** A line from the cursor's position to the end of the topic, which is the data that the cursor pins. */
-const lane = (cursor, share) => cursor.offset_bytes == null ? muted("Position unknown")
-  : el(`div.lane.${stateTone(cursor)}`, { role: "img", "aria-label": `At ${cursor.mark_delete}`, title: `Mark-delete position ${cursor.mark_delete}` },
-    el("span", { style: { left: share(cursor.offset_bytes) } }));
+const lane = (cursor, share) =>
+  cursor.offset_bytes == null
+    ? muted("Position unknown")
+    : el(
+        `div.lane.${stateTone(cursor)}`,
+        { role: "img", "aria-label": `At ${cursor.mark_delete}`, title: `Mark-delete position ${cursor.mark_delete}` },
+        el("span", { style: { left: share(cursor.offset_bytes) } }),
+      );
 
 function selectionSummary(api, topic, remove, select) {
-  const leftovers = topic.cursors.filter(isLeftover).map((cursor) => cursor.subscription);
-  const button = (label, names) => el("button", { id: "select-leftovers", type: "button", onclick: () => select(names) }, label);
+  const leftovers = topic.cursors.filter(isRemovable).map((cursor) => cursor.subscription);
+  const button = (label, names) =>
+    el("button", { id: "select-leftovers", type: "button", onclick: () => select(names) }, label);
   if (!topic.selection) {
-    return el("div.selection", el("span", { role: "status" }, muted("Select subscriptions to see what removing them together would free.")),
-      leftovers.length > 0 && button("Select abandoned and unused", leftovers));
+    return el(
+      "div.selection",
+      el("span", { role: "status" }, muted("Select subscriptions to see what removing them together would free.")),
+      leftovers.length > 0 && button("Select abandoned and unused", leftovers),
+    );
   }
   const { partition, all_partitions: all } = topic.selection;
-  const amount = (freed) => [el("strong", freed.frees_bytes == null ? "an unknown amount" : format.bytes(freed.frees_bytes)),
-    freed.frees_offloaded_bytes > 0 && ` (${format.bytes(freed.frees_offloaded_bytes)} in tiered storage)`];
+  const amount = (freed) => [
+    el("strong", freed.frees_bytes == null ? "an unknown amount" : format.bytes(freed.frees_bytes)),
+    freed.frees_offloaded_bytes > 0 && ` (${format.bytes(freed.frees_offloaded_bytes)} in tiered storage)`,
+  ];
   const needed = remove.filter((subscription) => !leftovers.includes(subscription)).length;
-  return el("div.selection",
-    el("span", { role: "status" }, `Removing ${format.count(remove.length, "subscription")} frees `, amount(partition),
-      topic.partitions.length > 1 && [" on this partition and ", amount(all), " on all partitions"], ". ",
-      partition.frees_bytes === 0 && muted("Another cursor or the retention policy keeps the oldest ledger, or it is still open. "),
-      needed > 0 && muted(`A plan leaves out the ${needed} that ${needed === 1 ? "is" : "are"} not abandoned or unused.`)),
+  return el(
+    "div.selection",
+    el(
+      "span",
+      { role: "status" },
+      `Removing ${format.count(remove.length, "subscription")} frees `,
+      amount(partition),
+      topic.partitions.length > 1 && [" on this partition and ", amount(all), " on all partitions"],
+      ". ",
+      partition.frees_bytes === 0 &&
+        muted("Another cursor or the retention policy keeps the oldest ledger, or it is still open. "),
+      needed > 0 && muted(`A plan leaves out the ${needed} that may still be needed.`),
+    ),
     button("Clear selection", []),
-    needed < remove.length && planButton(api, "Cleanup plan…", { select: remove.map((subscription) => selectorOf(topic.parent, subscription)) }));
+    needed < remove.length &&
+      planButton(api, "Cleanup plan…", {
+        select: remove.map((subscription) => selectorOf(topic.parent, subscription)),
+      }),
+  );
 }
 
 function cursorCard(api, topic, remove) {
@@ -86,37 +155,78 @@ function cursorCard(api, topic, remove) {
   const total = ledgers ? bytesOf(ledgers) : 0;
   const share = (bytes) => format.percent(Math.min(bytes / total, 1), 3);
   const select = (names) => location.replace(href("topic", { topic: topic.topic, remove: names }));
-  const onchange = () => select([...document.querySelectorAll("input[name=remove]:checked")].map((input) => input.value));
-  const checkbox = ({ subscription, kind }) => kind === "subscription" && el("input", {
-    id: `remove-${encodeURIComponent(subscription)}`, type: "checkbox", name: "remove", value: subscription, onchange,
-    checked: remove.includes(subscription), "aria-label": `Select ${subscription}`,
-  });
-  return card("Ledgers and cursors", total > 0 ? ledgerLegend(ledgers) : !ledgers && "Tidemark keeps the ledgers only of topics with a finding.",
+  const onchange = () =>
+    select([...document.querySelectorAll("input[name=remove]:checked")].map((input) => input.value));
+  const checkbox = ({ subscription, kind }) =>
+    kind === "subscription" &&
+    el("input", {
+      id: `remove-${encodeURIComponent(subscription)}`,
+      type: "checkbox",
+      name: "remove",
+      value: subscription,
+      onchange,
+      checked: remove.includes(subscription),
+      "aria-label": `Select ${subscription}`,
+    });
+  return card(
+    "Ledgers and cursors",
+    total > 0 ? ledgerLegend(ledgers) : !ledgers && "Tidemark keeps the ledgers only of topics with a finding.",
     total > 0 && selectionSummary(api, topic, remove, select),
-    table("Ledgers and cursors", [
-      total > 0 && { title: el("span.visually-hidden", "Select"), kind: "checkbox", cell: checkbox },
-      { title: "Cursor", cell: (cursor) => [subscriptionLink(topic.topic, cursor.subscription), cursor.kind !== "subscription" && muted(` ${cursor.kind}`)] },
-      { title: "State", cell: stateBadges },
-      { title: "Backlog", kind: "number", cell: (cursor) => format.shortNumber(cursor.backlog_entries) },
-      { title: "Pinned", kind: "number", cell: (cursor) => format.bytes(cursor.pinned_bytes) },
-      total > 0 ? { title: ledgerBar(ledgers, cursors, share), kind: "ledgers", cell: (cursor) => lane(cursor, share) }
-        : { title: "Position", kind: "number", cell: (cursor) => cursor.mark_delete ?? format.UNKNOWN },
-    ], cursors),
+    table(
+      "Ledgers and cursors",
+      [
+        total > 0 && { title: el("span.visually-hidden", "Select"), kind: "checkbox", cell: checkbox },
+        {
+          title: "Cursor",
+          cell: (cursor) => [
+            subscriptionLink(topic.topic, cursor.subscription),
+            cursor.kind !== "subscription" && muted(` ${cursor.kind}`),
+          ],
+        },
+        { title: "State", cell: stateBadges },
+        { title: "Backlog", kind: "number", cell: (cursor) => format.shortNumber(cursor.backlog_entries) },
+        { title: "Pinned", kind: "number", cell: (cursor) => format.bytes(cursor.pinned_bytes) },
+        total > 0
+          ? { title: ledgerBar(ledgers, cursors, share), kind: "ledgers", cell: (cursor) => lane(cursor, share) }
+          : { title: "Position", kind: "number", cell: (cursor) => cursor.mark_delete ?? format.UNKNOWN },
+      ],
+      cursors,
+    ),
     !cursors.length && empty("No cursors", "The topic has no subscription."),
-    topic.total_cursors > cursors.length && el("footer.pager", muted(`The slowest ${format.number(cursors.length)} of ${format.count(topic.total_cursors, "cursor")}`)));
+    topic.total_cursors > cursors.length &&
+      el(
+        "footer.pager",
+        muted(`The slowest ${format.number(cursors.length)} of ${format.count(topic.total_cursors, "cursor")}`),
+      ),
+  );
 }
 
 function retentionText(retention) {
   if (!retention) return format.UNKNOWN;
   const { minutes, megabytes } = retention;
   if (minutes === 0 || megabytes === 0) return "None";
-  return [minutes > 0 && format.duration(minutes * 60e3), megabytes > 0 && format.bytes(megabytes * 2 ** 20)].filter(Boolean).join(", ") || "Unlimited";
+  return (
+    [minutes > 0 && format.duration(minutes * 60e3), megabytes > 0 && format.bytes(megabytes * 2 ** 20)]
+      .filter(Boolean)
+      .join(", ") || "Unlimited"
+  );
 }
 
 const partitionSelect = (topic, remove) =>
-  el("select", { "aria-label": "Partition", onchange: ({ target }) => location.assign(href("topic", { topic: target.value, remove })) },
-    topic.partitions.map((partition) => el("option", { value: partition.topic, selected: partition.topic === topic.topic },
-      `${partition.topic.slice(topic.parent.length + 1)}: ${format.bytes(partition.pinned_bytes)} pinned`)));
+  el(
+    "select",
+    {
+      "aria-label": "Partition",
+      onchange: ({ target }) => location.assign(href("topic", { topic: target.value, remove })),
+    },
+    topic.partitions.map((partition) =>
+      el(
+        "option",
+        { value: partition.topic, selected: partition.topic === topic.topic },
+        `${partition.topic.slice(topic.parent.length + 1)}: ${format.bytes(partition.pinned_bytes)} pinned`,
+      ),
+    ),
+  );
 
 export async function topicPage({ api, params, query }) {
   const remove = query.getAll("remove").filter(Boolean);
@@ -126,15 +236,26 @@ export async function topicPage({ api, params, query }) {
   ]);
   const owners = [...new Set(topic.cursors.map((cursor) => cursor.owner))].filter(Boolean);
   return [
-    heading(name(format.shortTopic(topic.topic)),
-      [topic.loaded === false ? "Unloaded topic in " : "Topic in ", namespaceLink(topic.namespace),
-        owners.length > 0 && [", with subscriptions of ", owners.map((owner, i) => [i > 0 && ", ", ownerLink(owner)])]],
-      topic.partitions.length > 1 && partitionSelect(topic, remove)),
-    el("div.stats",
-      stat("Stored", format.bytes(topic.ledgers && bytesOf(topic.ledgers)), topic.ledgers ? `in ${format.count(topic.ledgers.length, "ledger")}` : "Known for topics with a finding"),
+    heading(
+      name(format.shortTopic(topic.topic)),
+      [
+        topic.loaded === false ? "Unloaded topic in " : "Topic in ",
+        namespaceLink(topic.namespace),
+        owners.length > 0 && [", with subscriptions of ", owners.map((owner, i) => [i > 0 && ", ", ownerLink(owner)])],
+      ],
+      topic.partitions.length > 1 && partitionSelect(topic, remove),
+    ),
+    el(
+      "div.stats",
+      stat(
+        "Stored",
+        format.bytes(topic.ledgers && bytesOf(topic.ledgers)),
+        topic.ledgers ? `in ${format.count(topic.ledgers.length, "ledger")}` : "Known for topics with a finding",
+      ),
       stat("Pinned", format.bytes(topic.pinned_bytes), "after the slowest cursor"),
       stat("Reclaimable", format.bytes(topic.reclaimable_bytes), "from abandoned and unused cursors"),
-      stat("Retention", retentionText(topic.retention), "for acknowledged messages")),
+      stat("Retention", retentionText(topic.retention), "for acknowledged messages"),
+    ),
     cursorCard(api, topic, remove),
     findings.length > 0 && card("Other findings", null, findingList(findings)),
   ];
