@@ -7,6 +7,7 @@
 #   pulsar  Java and Maven, to run real Pulsar brokers
 #   lint    formatter and static analyzers
 #   node    Node.js and npm, to validate the Grafana dashboards and to run an OpenID Connect server
+#   browser Chromium and Selenium, to test the web UI
 #   image   tools that build the container image without a Docker engine
 set -euo pipefail
 
@@ -25,6 +26,7 @@ declare -A groups=(
   [pulsar]="openjdk-21-jre-headless|openjdk-17-jre-headless maven"
   [lint]="clang-format-19 clang-tidy-19 git pyflakes3 shellcheck"
   [node]="nodejs npm"
+  [browser]="chromium chromium-driver fonts-inter python3-pil python3-selenium"
   [image]="buildah debootstrap"
 )
 

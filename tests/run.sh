@@ -24,6 +24,7 @@ Added by --all:
   kills        the state file after each of 1,000 kills at random times
   alerts       alerts through a real Prometheus and Alertmanager
   dashboards   the dashboard files against their generator and Grafana's schema (needs PyPI and npm)
+  ui           the web UI in headless Chromium, with accessibility checks (needs npm)
   versions     all real-broker tests on every supported Pulsar version
   cluster      a real cluster with several brokers and bookies
   tls          a real two-broker cluster with TLS and JWT
@@ -84,6 +85,10 @@ stage_alerts() { build default tidemark && run_pytest tests/integration/deploy/a
 stage_dashboards() {
   command -v npm >/dev/null || deploy/install.sh node || return
   build default tidemark && run_pytest tests/integration/deploy/dashboard_*_test.py -m slow
+}
+stage_ui() {
+  command -v npm >/dev/null || deploy/install.sh node || return
+  deploy/install.sh browser && build default tidemark tidemark-cleanup && run_pytest tests/ui
 }
 stage_versions() { run_e2e versions; }
 stage_cluster() { run_e2e cluster; }

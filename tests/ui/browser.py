@@ -1,0 +1,118 @@
+"""Drives the web UI in headless Chromium, and runs the demo that it shows."""
+import contextlib
+import os
+import shutil
+import urllib.parse
+
+from selenium import webdriver
+from selenium.common.exceptions import StaleElementReferenceException
+from selenium.webdriver.chrome.service import Service
+from selenium.webdriver.common.by import By
+
+from support.processes import free_ports, kill_group, start_process
+from support.program import BINARY
+from support.waiting import wait_until
+
+LEAK = {"topic": "persistent://shop/clicks/raw-0", "subscription": "dashboard-trial"}  # the demo's largest leak
+GROUP_TOPIC = "persistent://analytics/reports/sales-0"  # a demo topic with many generated subscriptions
+
+
+def fragment(page, **parameters):
+    return f"#/{page}?{urllib.parse.urlencode(parameters, doseq=True)}".rstrip("?")
+
+
+DEMO_PAGES = {
+    "overview": fragment(""),
+    "subscriptions": fragment("subscriptions"),
+    "subscription": fragment("subscription", **LEAK),
+    "topic": fragment("topic", topic=GROUP_TOPIC),
+    "findings": fragment("findings"),
+    "bookies": fragment("bookies"),
+    "status": fragment("status"),
+}
+
+
+@contextlib.contextmanager
+def running_demo(folder):
+    """Yields the URL of `tidemark demo` once it has simulated its history."""
+    address, log = f"127.0.0.1:{free_ports(1)[0]}", folder / "demo.log"
+    demo = start_process([BINARY, "demo", "--serve", "--set", f"listen={address}"], folder, log)
+
+    def is_serving():
+        assert demo.poll() is None, log.read_text()
+        return "Serving" in log.read_text()
+    try:
+        wait_until(is_serving, "the demo finishes fast-forwarding", 300)
+        yield f"http://{address}/"
+    finally:
+        kill_group(demo)
+
+
+class Browser:
+    """Context manager for one Chromium tab. Its methods wait for their element, and retry if a refresh replaces it."""
+
+    def __init__(self, download_folder):
+        options = webdriver.ChromeOptions()
+        options.binary_location = shutil.which("chromium")
+        for flag in ("headless", "disable-gpu", "disable-background-networking", "disable-component-update", "disable-dev-shm-usage",
+                     "no-proxy-server", "hide-scrollbars", *(["no-sandbox"] if os.geteuid() == 0 else [])):
+            options.add_argument(f"--{flag}")
+        options.add_experimental_option("prefs", {"download.default_directory": str(download_folder)})
+        options.set_capability("goog:loggingPrefs", {"browser": "WARNING"})
+        self.download_folder = download_folder
+        self.driver = webdriver.Chrome(service=Service(shutil.which("chromedriver")), options=options)
+        self.driver.set_script_timeout(120)
+        self.emulate()
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        self.driver.quit()
+
+    def emulate(self, theme="light", width=1360, height=900):
+        """Sets the operating system's theme and the size of the viewport in pixels."""
+        self.driver.execute_cdp_cmd("Emulation.setEmulatedMedia", {"features": [{"name": "prefers-color-scheme", "value": theme}]})
+        self.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {"width": width, "height": height, "deviceScaleFactor": 1, "mobile": False})
+
+    def open(self, url):
+        """Loads `url` in a new document and waits until the page is rendered."""
+        self.driver.get("about:blank")
+        self.driver.get(url)
+        self.wait(lambda: self.all("main[aria-busy=false]"), "the page is rendered")
+
+    def run(self, script, *arguments):
+        """Runs the body of a JavaScript function. If it returns a promise, waits for its value."""
+        return self.driver.execute_script(script, *arguments)
+
+    def wait(self, condition, description):
+        def attempt():
+            with contextlib.suppress(StaleElementReferenceException):
+                return condition()
+        return wait_until(attempt, lambda: f"{description}; {self.driver.current_url} shows {self.texts('body')[0][:1500]!r}")
+
+    def all(self, selector):
+        return self.driver.find_elements(By.CSS_SELECTOR, selector)
+
+    def texts(self, selector):
+        return self.run(r"return [...document.querySelectorAll(arguments[0])].map((e) => e.innerText.replace(/\s+/g, ' ').trim())", selector)
+
+    def wait_text(self, selector, text):
+        """Waits until an element that matches `selector` contains `text`, and returns its whole text."""
+        return self.wait(lambda: next((found for found in self.texts(selector) if text in found), None), f"{selector} shows {text!r}")
+
+    def click(self, selector, text=""):
+        """Clicks the first element that matches `selector` and contains `text`."""
+        def attempt():
+            element = self.run("return [...document.querySelectorAll(arguments[0])].find((e) => e.textContent.includes(arguments[1]))", selector, text)
+            if element:
+                element.click()
+            return element
+        self.wait(attempt, f"{selector} with {text!r} is clicked")
+
+    def press(self, *keys):
+        webdriver.ActionChains(self.driver).send_keys(*keys).perform()
+
+    def console(self):
+        """Returns the warnings and errors since the last call. They include failed requests and Content-Security-Policy violations."""
+        return [entry["message"] for entry in self.driver.get_log("browser")]

@@ -1,0 +1,44 @@
+"""Fixtures for the browser tests. `tests/run.sh ui` installs what they need."""
+import subprocess
+
+import pytest
+
+from ui.browser import Browser, running_demo
+
+AXE_PACKAGE = "axe-core@4.14.1"
+
+
+@pytest.fixture(scope="session")
+def demo(tmp_path_factory):
+    """The URL of a running demo."""
+    with running_demo(tmp_path_factory.mktemp("demo")) as url:
+        yield url
+
+
+@pytest.fixture(scope="session")
+def chromium(tmp_path_factory):
+    with Browser(tmp_path_factory.mktemp("downloads")) as running:
+        yield running
+
+
+@pytest.fixture
+def browser(chromium):
+    """A browser whose console must be empty at the end of the test."""
+    chromium.emulate()
+    yield chromium
+    chromium.driver.get("about:blank")
+    assert chromium.console() == []
+
+
+@pytest.fixture(scope="session")
+def axe_violations(chromium, build_dir):
+    """A function that returns the serious and critical accessibility violations of the current page."""
+    folder = build_dir / "ui-npm"
+    subprocess.run(["npm", "install", "--prefix", folder, "--ignore-scripts", "--no-audit", "--prefer-offline", AXE_PACKAGE], check=True)
+    source = (folder / "node_modules/axe-core/axe.min.js").read_text()
+
+    def violations():
+        results = chromium.run(source + "; return axe.run({ preload: false }).then((results) => results.violations)")
+        return [f"{item['id']}: {node['html'][:200]}: {node['failureSummary']}"
+                for item in results if item["impact"] in ("serious", "critical") for node in item["nodes"][:3]]
+    return violations

@@ -1,0 +1,262 @@
+"""The main flows of the web UI on the demo. The `browser` fixture fails any test that leaves an error in the console."""
+import json
+import re
+import threading
+import urllib.parse
+import urllib.request
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+
+import pytest
+import yaml
+from selenium.webdriver.common.keys import Keys
+
+from support.program import ROOT, parse_metrics, run_cleanup
+from support.waiting import TIMEOUT
+from ui.browser import DEMO_PAGES, GROUP_TOPIC, LEAK, fragment
+
+PAGE_CONTENT = {"overview": "Largest leaks", "subscriptions": "dashboard-trial", "subscription": "No consumer is connected",
+                "topic": "Oldest: ledger", "findings": "disk_full_forecast", "bookies": "All bookies", "status": "Whole cluster"}
+UNITS = {"B": 1, "kB": 1e3, "MB": 1e6, "GB": 1e9}
+
+
+def api(demo, path, **parameters):
+    with urllib.request.urlopen(f"{demo}api/v1{fragment(path, **parameters)[1:]}", timeout=TIMEOUT) as response:
+        return json.load(response)
+
+
+def size_in(text):
+    number, unit = re.search(r"([\d.]+) ([kMG]?B)", text).groups()
+    return float(number) * UNITS[unit]
+
+
+def column(browser, title):
+    """Returns the texts of a table column, or [] if the table is not shown yet."""
+    titles = browser.texts("th")
+    return browser.texts(f"td:nth-child({titles.index(title) + 1})") if title in titles else []
+
+
+def download_plan(browser):
+    path = browser.download_folder / "plan.yaml"
+    path.unlink(missing_ok=True)
+    browser.click("dialog a", "Download plan")
+    browser.wait(lambda: path.exists() and path.stat().st_size, "the plan is downloaded")
+    return path
+
+
+def planned(path):
+    return {(entry["topic"], entry["subscription"]) for entry in yaml.safe_load(path.read_text())["remove"]}
+
+
+@pytest.mark.parametrize("theme", ["light", "dark"])
+@pytest.mark.parametrize("page", DEMO_PAGES)
+def test_page_is_complete_and_accessible(browser, demo, axe_violations, page, theme):
+    browser.emulate(theme)
+    browser.open(demo + DEMO_PAGES[page])
+    assert not re.search(r"undefined|NaN|null|false|Infinity|\[object", browser.wait_text("#page", PAGE_CONTENT[page]))
+    assert axe_violations() == []
+
+
+def test_accessibility_check_reports_a_violation(browser, demo, axe_violations):
+    browser.open(demo)
+    browser.run("document.body.append(document.createElement('button'))")
+    assert [violation.split(":")[0] for violation in axe_violations()] == ["button-name"]
+
+
+@pytest.mark.parametrize("page", DEMO_PAGES)
+def test_page_fits_a_phone(browser, demo, page):
+    browser.emulate(width=390)
+    browser.open(demo + DEMO_PAGES[page])
+    assert browser.run("return document.documentElement.scrollWidth") <= 390
+
+
+def test_overview_leads_to_a_plan_for_the_largest_leak(browser, demo):
+    browser.open(demo)
+    overview = api(demo, "overview")
+    assert size_in(browser.wait_text(".stat", "Reclaimable storage")) == pytest.approx(overview["reclaimable_bytes"], rel=0.02)
+    assert f" {overview['subscriptions']['abandoned']} of " in browser.wait_text(".stat", "Abandoned subscriptions")
+    assert re.search(r"in \d+d", browser.wait_text(".stat", "First bookie read-only"))
+    assert {"Forecast", "All ledger disks", "Publish rate (right axis)"} <= set(browser.texts(".legend > span"))
+    assert "dashboard-trial in shop/clicks, owned by team-clicks" in browser.wait_text(".notice", "largest leak")
+
+    browser.click("a", "See what to do")
+    assert "team-clicks" in browser.wait_text(".card", "What to do")
+    assert browser.run("return Object.values(Chart.instances).map((chart) => chart.data.datasets[0].data.length > 10)") == [True, True]
+    browser.click("#plan")
+    browser.wait_text("dialog", "removes 1 subscription and")
+    path = download_plan(browser)
+    assert planned(path) == {(LEAK["topic"], LEAK["subscription"])}
+    dry_run = run_cleanup(str(path))
+    assert dry_run.code == 0 and LEAK["subscription"] in dry_run.out, dry_run
+
+
+def test_search_and_filters_are_in_the_url(browser, demo):
+    browser.open(demo + fragment("subscriptions"))
+    browser.press("/", "sal")
+    browser.wait(lambda: set(column(browser, "Owner")) == {"team-reports"}, "the search narrows the list")
+    browser.press("es-none")  # The search box keeps the focus and the caret while the list changes.
+    browser.wait_text(".empty", "No matching subscriptions")
+    assert browser.driver.current_url.endswith("search=sales-none")
+
+    browser.click("a", "Clear all filters")
+    browser.click("#state-abandoned")
+    browser.wait(lambda: {text.split()[0] for text in column(browser, "State")} == {"abandoned"}, "only abandoned subscriptions are listed")
+    browser.click("#filter-namespace option", "analytics/archive")
+    browser.wait(lambda: set(column(browser, "Owner")) == {"team-archive"}, "only one namespace is listed")
+    browser.open(browser.driver.current_url)
+    assert set(column(browser, "Owner")) == {"team-archive"}
+    browser.click("#filter-owner option", "team-clicks")
+    browser.wait_text(".empty", "No matching subscriptions")
+    browser.driver.back()
+    browser.wait(lambda: set(column(browser, "Owner")) == {"team-archive"}, "the back button restores the filter")
+
+
+def test_sorting_and_pagination(browser, demo):
+    def sizes():
+        return [size_in(text) for text in column(browser, "Pinned") if text != "–"]
+
+    browser.open(demo + fragment("subscriptions"))
+    browser.click("#sort-pinned")
+    browser.wait_text("th[aria-sort=descending]", "Pinned")
+    first_page = sizes()
+    assert len(first_page) == 50 and first_page == sorted(first_page, reverse=True)
+    browser.click("#page-Next")
+    browser.wait_text(".pager", "Rows 51–100 of")
+    assert max(sizes()) < first_page[25]
+    browser.click("#sort-pinned")
+    browser.wait_text("th[aria-sort=ascending]", "Pinned")
+    assert "Rows 1–50" in browser.texts(".pager")[0] and sizes() == sorted(sizes())
+
+
+def test_group_expands_and_plan_covers_only_the_selection(browser, demo, axe_violations):
+    browser.open(demo + fragment("subscriptions", state="abandoned"))
+    count = int(browser.wait_text(".expander", "report-*").split("×")[1])
+    browser.click(".expander", "report-*")
+    browser.wait(lambda: len(browser.all("tr.member")) == count, "the group's members are listed")
+    members = {(GROUP_TOPIC, name) for name in browser.texts("tr.member td.indented")}
+    browser.click("input[aria-label='Select report-*']")
+    browser.click("input[aria-label='Select dashboard-trial']")
+    browser.click("#plan", "2 selected rows")
+    browser.wait_text("dialog", f"removes {count + 1} subscriptions")
+    assert axe_violations() == []
+    assert planned(download_plan(browser)) == members | {(LEAK["topic"], LEAK["subscription"])}
+
+
+def test_plan_explains_a_protected_subscription(browser, demo):
+    browser.open(demo + fragment("subscriptions", namespace="shop/geo"))
+    assert browser.wait_text("tr", "abandoned silenced") and not browser.all("input[type=checkbox]")
+    browser.click("#plan")
+    assert "replicated" in browser.wait_text("dialog", "Nothing to remove")
+    assert not browser.all("dialog a[download]")
+
+
+def test_topic_shows_what_a_selection_frees(browser, demo):
+    browser.open(demo + DEMO_PAGES["topic"])
+    topic = api(demo, "topic", topic=GROUP_TOPIC)
+    offsets = browser.run("return [...document.querySelectorAll('.lane span')].map((lane) => lane.offsetLeft / lane.parentNode.offsetWidth)")
+    stored = sum(ledger["bytes"] for ledger in topic["ledgers"])
+    assert offsets == pytest.approx([cursor["offset_bytes"] / stored for cursor in topic["cursors"]], abs=0.01)
+
+    browser.click(f"input[value='{topic['cursors'][1]['subscription']}']")  # The slowest cursor still needs these ledgers.
+    browser.wait_text(".selection", "Removing 1 subscription frees 0 B")
+    assert not browser.all(".ledger-bar .freed")
+    browser.click("button", "Clear selection")
+    browser.click("button", "Select abandoned and unused")
+    assert size_in(browser.wait_text(".selection", "subscriptions frees")) == pytest.approx(topic["reclaimable_bytes"], rel=0.01)
+    browser.open(browser.driver.current_url)
+    assert len(browser.all(".ledger-bar .freed")) == len(browser.all(".ledger-bar .warning")) > 0
+
+
+def test_alert_links_open_their_object(browser, demo):
+    """Fills each alert's ui_url with the labels of the demo's findings, as Prometheus does."""
+    with urllib.request.urlopen(demo + "metrics", timeout=TIMEOUT) as response:
+        samples = parse_metrics(response.read().decode())
+    findings = {labels["rule"]: labels for name, labels, _ in samples if name == "tidemark_finding"}
+    groups = yaml.safe_load((ROOT / "deploy/prometheus/tidemark.rules.yml").read_text())["groups"]
+    opened = set()
+    for alert in (rule for group in groups for rule in group["rules"] if "alert" in rule):
+        labels = findings.get(alert["annotations"]["runbook_url"].partition("#")[2])
+        if labels:
+            url = re.sub(r"{{ urlquery \$labels\.(\w+) }}", lambda match: urllib.parse.quote_plus(labels.get(match[1], "")), alert["annotations"]["ui_url"])
+            browser.open(url.replace("https://tidemark.example.com/", demo))
+            assert browser.all(".card") and not browser.all(".message") and "No matching" not in browser.texts("#page")[0], url
+            assert labels.get("subscription", labels.get("bookie", "")) in browser.texts("#page")[0], url
+            opened.add(re.search(r"#/(\w*)", url)[1])
+    assert opened == {"", "subscriptions", "subscription", "topic", "findings", "bookies"}
+
+
+def test_keyboard_reaches_the_plan_and_returns(browser, demo):
+    def focused():
+        return browser.run("return document.activeElement.textContent")
+
+    def tab_to(text):
+        for _ in range(30):
+            browser.press(Keys.TAB)
+            if focused() == text:
+                return
+        pytest.fail(f"the Tab key does not reach {text!r}")
+
+    browser.open(demo)
+    tab_to("Skip to content")
+    browser.press(Keys.ENTER)
+    tab_to("See what to do")
+    browser.press(Keys.ENTER)
+    browser.wait_text("h1", "dashboard-trial")
+    tab_to("Cleanup plan…")
+    browser.press(Keys.ENTER)
+    browser.wait_text("dialog", "Download plan")
+    tab_to("Download plan")
+    browser.press(Keys.ESCAPE)
+    browser.wait(lambda: not browser.all("dialog") and focused() == "Cleanup plan…", "the focus returns to the button")
+
+
+def test_chosen_theme_overrides_the_system_and_is_remembered(browser, demo):
+    def background():
+        return browser.run("return getComputedStyle(document.documentElement).backgroundColor")
+
+    browser.open(demo)
+    light = background()
+    browser.click("#theme option", "Dark")
+    browser.open(demo)
+    assert background() != light
+    browser.click("#theme option", "System")
+    assert background() == light
+
+
+def test_content_security_policy_blocks_injected_code(browser, demo):
+    browser.open(demo)
+    browser.run("""document.body.insertAdjacentHTML("beforeend", "<p id=injected style='color: red' onclick='window.injected = 1'>x</p>");
+                   document.head.append(Object.assign(document.createElement("script"), { text: "window.injected = 2" }));""")
+    browser.click("#injected")
+    assert browser.run("return typeof window.injected") != "number"
+    messages = browser.console()
+    assert len(messages) == 3 and all("Content Security Policy" in message for message in messages), messages
+
+
+def test_works_under_a_path_prefix(browser, demo):
+    outside = []
+
+    class Proxy(BaseHTTPRequestHandler):
+        def do_GET(self):
+            if not self.path.startswith("/tools/tidemark/"):
+                outside.append(self.path)
+                return self.send_error(404)
+            with urllib.request.urlopen(demo + self.path.removeprefix("/tools/tidemark/"), timeout=TIMEOUT) as response:
+                self.send_response_only(response.status)
+                for header in response.getheaders():
+                    self.send_header(*header)
+                self.end_headers()
+                self.wfile.write(response.read())
+
+    with ThreadingHTTPServer(("127.0.0.1", 0), Proxy) as proxy:
+        threading.Thread(target=proxy.serve_forever, daemon=True).start()
+        base = f"http://127.0.0.1:{proxy.server_address[1]}/tools/tidemark/"
+        for page, content in PAGE_CONTENT.items():
+            browser.open(base + DEMO_PAGES[page])
+            browser.wait_text("#page", content)
+            assert all(url.startswith(base) for url in browser.run("return [...document.links].map((link) => link.href)"))
+        browser.open(base)
+        browser.click("#plan")
+        assert planned(download_plan(browser))
+        browser.driver.get("about:blank")
+        proxy.shutdown()
+    assert outside == []

@@ -1,0 +1,45 @@
+#!/usr/bin/python3
+"""Takes screenshots of the web UI on the demo. Needs a build and `deploy/install.sh browser`."""
+import argparse
+import io
+import pathlib
+import sys
+import tempfile
+
+from PIL import Image
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
+
+from support.program import ROOT  # noqa: E402
+from ui.browser import DEMO_PAGES, Browser, running_demo  # noqa: E402
+
+README_IMAGE = ROOT / "docs/images/overview.png"
+WIDTH = 1280
+
+
+def capture(browser, url, theme, path):
+    """Saves the whole page. A palette keeps the file small."""
+    browser.emulate(theme, WIDTH)
+    browser.open(url)
+    browser.emulate(theme, WIDTH, browser.run("return document.body.offsetHeight"))
+    browser.run("return new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))")
+    image = Image.open(io.BytesIO(browser.driver.get_screenshot_as_png())).convert("RGB")
+    image.quantize(256, Image.Quantize.MAXCOVERAGE, kmeans=50, dither=Image.Dither.NONE).save(path, optimize=True)
+    print(f"{path}: {path.stat().st_size // 1000} kB")
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--all", type=pathlib.Path, metavar="FOLDER", help="save every page in both themes, instead of the README's image")
+    folder = parser.parse_args().all
+    with tempfile.TemporaryDirectory() as work, running_demo(pathlib.Path(work)) as url, Browser(work) as browser:
+        if not folder:
+            return capture(browser, url, "light", README_IMAGE)
+        folder.mkdir(parents=True, exist_ok=True)
+        for name, page in DEMO_PAGES.items():
+            for theme in ("light", "dark"):
+                capture(browser, url + page, theme, folder / f"{name}-{theme}.png")
+
+
+if __name__ == "__main__":
+    main()

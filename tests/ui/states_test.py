@@ -1,0 +1,160 @@
+"""The web UI on fake brokers: hostile names, and the waiting, empty, stale and error states."""
+import json
+import re
+import threading
+
+import pytest
+
+from support.fake_broker import BROKER_STATS, Broker, Subscription, Topic
+from support.waiting import TIMEOUT
+from ui.browser import fragment
+
+
+@pytest.fixture
+def show(browser, serve):
+    """A function that starts a daemon, opens a page once `ready`, and returns the daemon. The page is closed before the daemon stops."""
+    def start(url, page="", ready=True, **settings):
+        daemon = serve(url, poll__interval="2s", **settings)
+        if ready:
+            daemon.wait_ready()
+        browser.open(f"http://{daemon.address}/{page}")
+        return daemon
+    yield start
+    browser.driver.get("about:blank")
+
+
+def assert_only_failed_requests(browser, pattern):
+    browser.driver.get("about:blank")
+    messages = browser.console()
+    assert messages and all(re.search(f"Failed to load resource.*({pattern})", message) for message in messages), messages
+
+
+def test_names_with_html_are_shown_as_text(browser, broker, show):
+    local, name = "<img src=x onerror=alert(1)>&amp;#?a=%41+", "\"'><script>alert(2)<\\script>&b=,%2F+"
+    broker.topics = [Topic(local, Subscription(name, backlog=120, idle_days=30), Subscription("live", consumers=1, backlog=3))]
+    show(broker.url)
+
+    def shows_both(selector):
+        browser.wait_text(selector, name)
+        browser.wait_text(selector, local)
+        assert not browser.all("main img, main script, dialog img, dialog script")
+
+    shows_both("#page")
+    for page in ("Findings", "Subscriptions"):
+        browser.click("nav a", page)
+        browser.wait_text("h1", page)
+        shows_both("#page")
+    browser.click("td a", name)
+    browser.wait_text("h1", name)
+    shows_both("#page")
+    browser.click("a", "Show ledgers")
+    browser.wait_text(".selection", "Removing 1 subscription frees 20.0 kB")
+    shows_both("#page")
+    browser.click("#plan")
+    shows_both("dialog")
+
+
+def test_long_names_wrap_only_at_separators(browser, broker, show):
+    local = "customer-notification-preferences.reconciliation_deadline.europe-west-production-generation-seventeen"
+    broker.topics = [Topic(local, Subscription("uninterrupted" * 12, backlog=120, idle_days=30))]
+    browser.emulate(width=700)
+    daemon = show(broker.url)
+    for page in ("", fragment("subscriptions"), fragment("findings"), fragment("topic", topic=broker.topics[0].name)):
+        browser.open(f"http://{daemon.address}/{page}")
+        browser.wait_text("#page", "uninterrupted")
+        broken = browser.run(r"""
+            const texts = [...document.querySelectorAll(".name")].flatMap((name) => [...name.childNodes]).filter((node) => node.data);
+            return texts.flatMap((node) => [...node.data.matchAll(/[a-z]+/g)].filter((word) => {
+              const range = new Range();
+              range.setStart(node, word.index);
+              range.setEnd(node, word.index + word[0].length);
+              return new Set([...range.getClientRects()].map((box) => box.top)).size > 1;
+            }).map(String));""")
+        assert broken == [] and browser.run("return document.documentElement.scrollWidth") <= 700, page
+
+
+def test_partitioned_topic_switches_partitions(browser, broker, show):
+    broker.topics = [Topic(f"orders-partition-{i}", Subscription("gone", backlog=120, idle_days=30), Subscription("live", consumers=1, backlog=3),
+                           first_ledger=10 + 10 * i) for i in range(2)]
+    show(broker.url, fragment("topic", topic="persistent://acme/shop/orders", remove="gone"))
+    browser.wait_text(".selection", "20.0 kB on this partition and 40.0 kB on all partitions")
+    browser.click("select[aria-label=Partition] option", "partition-1")
+    browser.wait_text(".ledger-range", "Oldest: ledger 20")
+    browser.click("#plan")
+    browser.wait_text("dialog", "removes 1 subscription and frees 40.0 kB")
+
+
+def test_waits_for_the_first_poll(browser, broker, show, axe_violations):
+    released = threading.Event()
+
+    def held_stats(_):
+        released.wait(TIMEOUT)
+        yield json.dumps(broker.broker_stats()).encode()
+    broker.override(BROKER_STATS, pieces=held_stats, chunked=True, times=1)
+    show(broker.url, ready=False, poll__broker_stats_idle_timeout="2m")
+    browser.wait_text("h1", "Waiting for the first poll")
+    assert axe_violations() == []
+    released.set()
+    browser.wait_text(".notice", "The largest leak is gone")
+
+
+def test_healthy_cluster_shows_empty_states(browser, broker, show, axe_violations):
+    broker.topics = [Topic("payments", Subscription("billing", consumers=2, backlog=1))]
+    show(broker.url)
+    browser.wait_text(".empty", "No abandoned subscriptions")
+    browser.wait_text(".stat", "No bookie metrics")
+    assert not browser.all(".notice") and axe_violations() == []
+    browser.click("nav a", "Bookies")
+    browser.wait_text(".empty", "No bookie metrics")
+    browser.click("nav a", "Subscriptions")
+    browser.click("td a", "payments")
+    browser.wait_text(".card", "only of topics with a finding")
+    browser.click("td a", "billing")
+    browser.wait_text(".empty", "No action is needed")
+
+
+def test_broker_outage_marks_the_data_as_stale(browser, broker, show, axe_violations):
+    show(broker.url, fragment("subscriptions"))
+    browser.wait_text("tr", "abandoned")
+    broker.override(".*", status=500, body="{}")
+    browser.wait_text("#banner", "The data is out of date")
+    assert "gone" in browser.wait_text("tr", "abandoned stale") and axe_violations() == []
+    browser.click("#banner a")
+    assert "500" in browser.wait_text("tr", "active")
+    broker.clear_overrides()
+    browser.wait(lambda: browser.texts("#banner") == [""], "the banner disappears")
+
+
+def test_stopped_daemon_keeps_the_last_data_on_screen(browser, broker, show):
+    daemon = show(broker.url)
+    browser.wait_text(".notice", "The largest leak")
+    daemon.end()
+    browser.wait_text("#banner", "Tidemark is not responding. This page shows data from")
+    browser.wait_text(".notice", "The largest leak")
+    browser.click("nav a", "Bookies")
+    browser.wait_text("h1", "Cannot load this page")
+    assert_only_failed_requests(browser, "net::ERR_")
+
+
+def test_bad_links_are_explained(browser, broker, show):
+    daemon = show(broker.url)
+    for page, text in {fragment("nowhere"): "Page not found",
+                       fragment("", cluster="other"): "does not monitor other",
+                       fragment("subscriptions", state="asleep"): "This link is not valid state",
+                       fragment("topic", topic="persistent://acme/shop/none"): "Topic not found",
+                       fragment("subscription", topic=broker.topics[0].name, subscription="none"): "Subscription not found"}.items():
+        browser.open(f"http://{daemon.address}/{page}")
+        browser.wait_text(".message", text)
+    assert_only_failed_requests(browser, "400|404")
+
+
+def test_links_stay_in_the_selected_cluster(browser, broker, show):
+    with Broker([Topic("parcels", Subscription("west-leak", backlog=120, idle_days=30))], cluster="west") as west:
+        show(broker.url, url_settings=f"    name: east\n  - url: {west.url}\n    name: west")
+        browser.wait_text(".notice", "The largest leak is gone")
+        browser.click("#cluster option", "west")
+        browser.wait_text(".notice", "The largest leak is west-leak")
+        browser.click("nav a", "Subscriptions")
+        browser.wait_text("h1", "Subscriptions")
+        browser.click("td a", "west-leak")
+        browser.wait_text("h1", "west-leak")
