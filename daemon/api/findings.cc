@@ -1,6 +1,7 @@
 // GET /api/v1/findings/search
 #include <array>
 #include <limits>
+#include <variant>
 #include <vector>
 
 #include "daemon/api/endpoints.h"
@@ -80,6 +81,10 @@ http::ServerResponse get_findings(const PollResult& poll, Query& query) {
     json.member("subscription", finding->cursor);
     json.member("since_ms", finding->since_ms);
     json.member("summary", finding->summary);
+    write_object(json, "evidence", [&] {
+      for (const auto& fact : finding->evidence)
+        std::visit([&](const auto& value) { json.member(fact.first, value); }, fact.second);
+    });
     json.member("remedy", report::remedy_of(*finding));
   });
   json.end_object();

@@ -407,6 +407,7 @@ paths:
                         subscription: *text
                         since_ms: &integer {type: [integer, "null"]}
                         summary: {type: string}
+                        evidence: {$ref: "#/components/schemas/Facts"}
                         remedy: {type: string}
               example:
                 at_ms: 1767225600000
@@ -423,6 +424,7 @@ paths:
                     subscription: null
                     since_ms: 1766620800000
                     summary: Disk is 56.0% full and growing 4.10% per day. The bookie becomes read-only at 95%, expected in 9d 13h.
+                    evidence: {directory: /data/ledgers, usage_percent: 56.0, full_ms: 1768050000000}
                     remedy: Remove the subscriptions that pin the most storage, reduce retention or add capacity.
         "400": {$ref: "#/components/responses/BadRequest"}
         "503": {$ref: "#/components/responses/NotReady"}

@@ -205,6 +205,7 @@ def test_findings_search(api):
     assert subscriptions(rule="abandoned", topic=topic_name("parts")) == ["old", "old"]
     assert subscriptions(rule="idle", namespace="acme/books") == [HOSTILE]
     assert subscriptions(rule="abandoned", cursor_states="false") == []
+    assert api.get("findings/search", rule="abandoned", subscription="gone")["findings"][0]["evidence"]["pinned_bytes"] == 24000
     page = api.get("findings/search", rule="abandoned", limit=3, offset=6)
     assert (page["total"], [finding["remedy"] for finding in page["findings"]]) == (8, 2 * ["No action is needed, because the finding is silenced."])
 
@@ -265,6 +266,18 @@ def test_a_plan_that_is_too_large_is_refused(serve):
         assert status == 400 and "5100" in body["error"]
         topic = api.get("topic", topic=topic_name("t0"))
         assert (len(topic["cursors"]), topic["total_cursors"]) == (1000, 1700)
+
+
+def test_subscriptions_beyond_the_memory_limit_are_listed_but_not_planned(serve):
+    with Broker([Topic(f"t{i}", live(), *[abandoned(f"s{j}", 120) for j in range(200)]) for i in range(10)]) as broker:
+        daemon = serve(broker.url, memory__max_bytes="64MiB", poll__interval="1s")
+        api = Api("http://" + daemon.address)
+        wait_until(lambda: api.request("subscriptions", state="abandoned", limit=0)[2].get("total") == 2000, "all subscriptions")
+        omitted = api.get("status")["clusters"][0]["poll"]["omitted_topics"]
+        plan = api.get("plan", format="json")
+        assert omitted > 0 and (len(plan["remove"]), len(plan["skipped"])) == (200 * (10 - omitted), 200 * omitted)
+        overview = api.get("overview")
+        assert (overview["subscriptions"], overview["reclaimable_bytes"]) == ({"abandoned": 2000, "ok": 10}, 10 * 20000)
 
 
 def test_explain_prints_the_explanation_of_the_api(cluster):
