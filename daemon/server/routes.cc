@@ -116,8 +116,10 @@ http::ServerResponse poll_api(const Pages* pages, const std::string& path, const
   if (cluster == nullptr) return json_error(400, error);
   const auto evaluation = cluster->result.evaluation;
   if (path == "/api/v1/findings") {
-    if (!query.empty() && query != Query{{"include", "healthy"}})
-      return json_error(400, "/api/v1/findings accepts only include=healthy; use /api/v1/cursors to filter");
+    for (const auto& [name, value] : query) {
+      if (name != "include") return json_error(400, "unknown parameter '" + name + "'; use /api/v1/cursors to filter");
+      if (value != "healthy") return json_error(400, "include must be 'healthy'");
+    }
     const auto healthy = query.empty() ? report::HealthyCursors::kOmit : report::HealthyCursors::kInclude;
     return streamed_json(evaluation, report::findings_stream(*evaluation, healthy));
   }

@@ -431,9 +431,10 @@ paths:
 
   /api/v1/findings:
     get:
-      summary: The cursors and findings of the last poll. `docs/reference/api.md` describes the fields.
+      summary: The findings and unhealthy cursors of the last poll. `docs/reference/api.md` describes the fields.
       parameters:
         - $ref: "#/components/parameters/cluster"
+        - {name: include, in: query, description: Adds the cursors in state `ok`., schema: {type: string, enum: [healthy]}}
       responses:
         "200":
           description: The result of the poll.
@@ -978,6 +979,7 @@ components:
         at_risk: {$ref: "#/components/schemas/Expired", description: Their longest pause came close to the expiration time.}
         unloaded: {type: integer}
         replicated: {type: integer}
+        omitted: {x-optional: true, type: integer, description: Entries left out because a list has more than 1000.}
     Expired:
       type: array
       items:
