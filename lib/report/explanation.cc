@@ -12,6 +12,7 @@
 #include "report/overview_text.h"
 #include "report/summaries.h"
 #include "report/text/display_text.h"
+#include "retention/protection.h"
 
 namespace tidemark::report {
 namespace {
@@ -51,6 +52,22 @@ std::string_view remedy_of_state(State state) {
   return {};
 }
 
+// Turns the reason of a built-in protection or of a user's silence into a sentence.
+std::string why_kept(std::string_view reason) {
+  if (reason == retention::kReplicatedReason)
+    return "It is replicated, and consumers in another cluster need it after a failover.";
+  if (reason == retention::kDeadLetterReason)
+    return "It keeps the failed messages of a dead-letter or retry topic from being deleted.";
+  if (reason == retention::kShadowReason)
+    return "It is on a shadow topic, so removing it can delete the ledgers of the source topic.";
+  if (reason == retention::kShadowSourceReason) return "Removing it can delete ledgers that a shadow topic reads.";
+  return fmt::format("Its finding is silenced with the reason \"{}\".", reason);
+}
+
+bool is_silenced(const model::Finding& finding) {
+  return std::ranges::count(finding.evidence, "exception", &model::Evidence::value_type::first) > 0;
+}
+
 // Writes the sentences about one cursor. The arguments must outlive it.
 class Explainer {
  public:
@@ -65,8 +82,9 @@ class Explainer {
     add_position();
     add_activity();
     add_storage();
-    add_remedy(plan_command);
     add_findings();
+    add_remedy(plan_command);
+    for (const auto remedy : other_remedies_) out_.remedy.emplace_back(remedy);
     return std::move(out_);
   }
 
@@ -155,15 +173,19 @@ class Explainer {
 
   void add_remedy(std::string_view plan_command) {
     if (verdict_.silence) {
-      out_.remedy.push_back("Keep the subscription. The finding is silenced: " + verdict_.silence->reason);
+      out_.remedy.push_back("Keep the subscription. " + why_kept(verdict_.silence->reason));
       return;
     }
     if (verdict_.state == State::kOk) return;
     const bool is_warning = model::descriptor_of(verdict_.state).severity != model::Severity::kInfo;
     if (verdict_.owner && (is_warning || is_consumerless(verdict_.state)))
       out_.remedy.push_back(fmt::format("Contact the owner, {}.", *verdict_.owner));
-    out_.remedy.emplace_back(remedy_of_state(verdict_.state));
+    const bool needs_no_action = verdict_.state == State::kDelayed || verdict_.state == State::kRewound;
+    if (!needs_no_action || other_remedies_.empty()) out_.remedy.emplace_back(remedy_of_state(verdict_.state));
     if (is_leftover(verdict_.state)) {
+      out_.remedy.emplace_back(
+          "The plan command covers all abandoned and unused subscriptions of the topic. Delete the entries of those "
+          "that must stay from plan.yaml.");
       out_.commands = {
           fmt::format("{} --topic {} --out plan.yaml", plan_command, shell_word(location_of(verdict_.topic).parent)),
           "tidemark-cleanup plan.yaml"};
@@ -182,13 +204,14 @@ class Explainer {
         continue;
       }
       add("{} (rule {})", finding.summary, finding.rule);
-      if (!verdict_.silence) out_.remedy.emplace_back(remedy_of(finding));
+      if (!verdict_.silence && !is_silenced(finding)) other_remedies_.push_back(remedy_of(finding));
     }
   }
 
   const model::Evaluation& evaluation_;
   const model::CursorVerdict& verdict_;
   State state_;
+  std::vector<std::string_view> other_remedies_;  // of the findings that are not about the state
   Explanation out_;
 };
 
@@ -200,8 +223,7 @@ Explanation explain(const model::Evaluation& evaluation, const model::CursorVerd
 }
 
 std::string_view remedy_of(const model::Finding& finding) {
-  if (std::ranges::count(finding.evidence, "exception", &model::Evidence::value_type::first) > 0)
-    return "No action is needed, because the finding is silenced.";
+  if (is_silenced(finding)) return "No action is needed, because the finding is silenced.";
   if (const auto state = model::state_named(finding.rule)) return remedy_of_state(*state);
   const auto* found = detect::find_rule(finding.rule);
   return found != nullptr ? found->remedy : std::string_view();
