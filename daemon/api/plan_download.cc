@@ -15,15 +15,27 @@ namespace {
 
 constexpr std::int64_t kMaxPlannedCursors = 5000;  // bounds the memory of a request
 
+// Renders all formats of one plan, so that a client can save exactly the plan that it has displayed.
+std::string plan_bundle(const cleanup::Plan& plan) {
+  const auto json_string = [](std::string_view text) {
+    formats::JsonWriter json;
+    json.value(text);
+    return json.take();
+  };
+  return fmt::format(R"({{"json":{},"yaml":{},"markdown":{}}})", cleanup::plan_json(plan),
+                     json_string(cleanup::plan_yaml(plan)), json_string(cleanup::plan_markdown(plan)));
+}
+
 struct PlanFormat {
   const char* content_type;
   const char* file_name;  // null unless the plan is sent as an attachment
   std::string (*render)(const cleanup::Plan&);
 };
-constexpr std::array<std::string_view, 3> kPlanFormatNames{"yaml", "json", "markdown"};
-constexpr std::array<PlanFormat, 3> kPlanFormats{{{"application/yaml", "plan.yaml", cleanup::plan_yaml},
+constexpr std::array<std::string_view, 4> kPlanFormatNames{"yaml", "json", "markdown", "bundle"};
+constexpr std::array<PlanFormat, 4> kPlanFormats{{{"application/yaml", "plan.yaml", cleanup::plan_yaml},
                                                   {"application/json", nullptr, cleanup::plan_json},
-                                                  {"text/markdown; charset=utf-8", "plan.md", cleanup::plan_markdown}}};
+                                                  {"text/markdown; charset=utf-8", "plan.md", cleanup::plan_markdown},
+                                                  {"application/json", nullptr, plan_bundle}}};
 
 using NamePair = std::pair<std::string, std::string>;
 using NamePairs = std::set<NamePair>;
@@ -79,6 +91,23 @@ void warn_about_unloaded_topics(cleanup::Plan& plan) {
   }
 }
 
+std::string reason_to_skip(const model::Evaluation& evaluation, const NamePair& names) {
+  const auto found = find_subscription(evaluation, names.first, names.second);
+  if (!found) return "the last poll did not find this subscription; check the topic and subscription names";
+  if (found->selected.kind != model::CursorKind::kSubscription) return "the cursor is not a durable subscription";
+  if (found->merged.has_leftover_partition) return "the subscription does not match the other parameters";
+  return fmt::format("the state is {}, not abandoned or unused", model::name_of(found->merged.state()));
+}
+
+// Adds the selected subscriptions that the plan does not mention to `plan.skipped`.
+void skip_unplanned(cleanup::Plan& plan, const model::Evaluation& evaluation, NamePairs selected) {
+  for (const auto& removal : plan.removals) selected.erase({removal.topic, removal.subscription});
+  for (const auto& entry : plan.skipped)
+    selected.erase(NamePair(model::without_partition(entry.topic), entry.subscription));
+  for (const auto& names : selected)
+    plan.skipped.push_back({names.first, names.second, reason_to_skip(evaluation, names)});
+}
+
 http::ServerResponse plan_response(const cleanup::Plan& plan, const PlanFormat& format) {
   http::ServerResponse response;
   response.content_type = format.content_type;
@@ -107,14 +136,17 @@ http::ServerResponse get_plan(const PollResult& poll, Query& query) {
   }
 
   NamePairs selection;
+  auto empty_groups = groups;
   std::int64_t cursors = 0;
   filter.skip_packed_rows = poll.evaluation->omitted.topics == 0;
   for_each_subscription(*poll.evaluation, filter, [&](const Subscription& subscription) {
     if (!subscription.has_leftover_partition) return;
     NamePair names(subscription.topic(), subscription.worst.cursor.view());
-    const bool selected = (subscriptions.empty() && groups.empty()) || subscriptions.contains(names) ||
-                          groups.contains(NamePair(subscription.ns(), subscription.group()));
+    const NamePair group(subscription.ns(), subscription.group());
+    const bool selected =
+        (subscriptions.empty() && groups.empty()) || subscriptions.contains(names) || groups.contains(group);
     if (!selected) return;
+    empty_groups.erase(group);
     cursors += subscription.partitions;
     if (cursors <= kMaxPlannedCursors) selection.insert(std::move(names));
   });
@@ -127,6 +159,9 @@ http::ServerResponse get_plan(const PollResult& poll, Query& query) {
   options.silences = detect::Silences::compile(poll.details->silences).value();  // validated with the configuration
   auto plan = cleanup::make_plan(*poll.snapshot, selected_part(*poll.evaluation, selection), options);
   warn_about_unloaded_topics(plan);
+  skip_unplanned(plan, *poll.evaluation, std::move(subscriptions));
+  for (const auto& [ns, group] : empty_groups)
+    plan.skipped.push_back({ns, group, "no abandoned or unused subscription of this name group matches"});
   return plan_response(plan, format);
 }
 

@@ -3,6 +3,8 @@
 #include <array>
 #include <compare>
 #include <map>
+#include <set>
+#include <string>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -10,6 +12,7 @@
 #include "daemon/api/endpoints.h"
 #include "daemon/api/json_values.h"
 #include "daemon/api/subscriptions.h"
+#include "report/logical.h"
 #include "report/overview_text.h"
 #include "report/sums.h"
 
@@ -97,43 +100,89 @@ class FirstRows {
   std::int64_t total_ = 0;
 };
 
+// The sizes of a name group on one topic, of which a filter may list only some members.
+class GroupOnTopic {
+ public:
+  // Adds a partition, with all of its members.
+  void add_sizes(const report::GroupSum& sum) {
+    pinned_bytes_ = model::plus(pinned_bytes_, sum.pinned_bytes);
+    reclaimable_bytes_ = model::plus(reclaimable_bytes_, sum.reclaimable_bytes);
+  }
+
+  void add_member(const model::CursorVerdict& cursor) {
+    unlisted_.insert(cursor.cursor);
+    if (is_leftover(counted_state(cursor)) && !cursor.silence) unlisted_removable_.insert(cursor.cursor);
+  }
+
+  void mark_listed(const Subscription& member) {
+    unlisted_.erase(member.worst.cursor);
+    if (unlisted_removable_.erase(member.worst.cursor) > 0) lists_removable_ = true;
+    largest_pinned_bytes_ = std::max(largest_pinned_bytes_, member.pinned_bytes);
+  }
+
+  std::optional<std::int64_t> pinned_bytes() const { return unlisted_.empty() ? pinned_bytes_ : largest_pinned_bytes_; }
+  std::optional<std::int64_t> reclaimable_bytes() const { return lists_removable_ ? reclaimable_bytes_ : std::nullopt; }
+  // True if reclaimable_bytes() also requires the removal of members that are not listed.
+  bool is_removed_in_part() const { return lists_removable_ && !unlisted_removable_.empty(); }
+
+ private:
+  std::set<model::SharedName> unlisted_;
+  std::set<model::SharedName> unlisted_removable_;
+  bool lists_removable_ = false;
+  std::optional<std::int64_t> largest_pinned_bytes_;  // of the listed members
+  std::optional<std::int64_t> pinned_bytes_;
+  std::optional<std::int64_t> reclaimable_bytes_;
+};
+
 // Collapses the subscriptions of each name group into one row.
 class NameGroups {
  public:
-  // Adds the sizes of the groups on one topic. Call it before add() for the topic's subscriptions.
-  void add_sizes(Cursors cursors) {
+  // Adds a topic or partition. Call it in name order, and before add() for the topic's subscriptions.
+  void add_topic(Cursors cursors) {
     if (cursors.empty()) return;
-    for (const auto& [key, sum] : report::group_sums_of_topic(cursors)) {
-      // Most names that are not a pattern occur only once, so they get only half of the room.
-      const bool is_literal = key.second.find('*') == std::string_view::npos;
-      Key owned(key);
-      if (groups_.size() >= (is_literal ? kMaxGroups / 2 : kMaxGroups) && !groups_.contains(owned)) continue;
-      auto& group = groups_[std::move(owned)];
-      group.pinned_bytes = model::plus(group.pinned_bytes, sum.pinned_bytes);
-      group.reclaimable_bytes = model::plus(group.reclaimable_bytes, sum.reclaimable_bytes);
+    close_topics_before(previous_topic_);  // The subscriptions of a partitioned topic arrive after the next topic.
+    previous_topic_ = cursors.front().topic.view();
+    const auto sums = report::group_sums_of_topic(cursors);
+    if (sums.empty()) return;
+    auto& on_topic = open_topics_[std::string(model::without_partition(previous_topic_))];
+    for (const auto& [key, sum] : sums) on_topic[std::string(key.second)].add_sizes(sum);
+    for (const auto& cursor : cursors) {
+      if (cursor.kind != model::CursorKind::kSubscription || !report::is_consumerless(counted_state(cursor))) continue;
+      if (const auto found = on_topic.find(std::string_view(cursor.group)); found != on_topic.end())
+        found->second.add_member(cursor);
     }
   }
 
   // Returns false if the subscription belongs to no group.
   bool add(const Subscription& member) {
-    const auto found = member.group().empty() ? groups_.end() : groups_.find(Key(member.ns(), member.group()));
-    if (found == groups_.end()) return false;
-    auto& group = found->second;
+    const auto topic = open_topics_.find(member.topic());
+    if (topic == open_topics_.end()) return false;
+    const auto on_topic = topic->second.find(member.group());
+    if (on_topic == topic->second.end()) return false;
+    // Most names that are not a pattern occur only once, so they get only half of the room.
+    const bool is_literal = member.group().find('*') == std::string_view::npos;
+    Key key(member.ns(), member.group());
+    if (groups_.size() >= (is_literal ? kMaxGroups / 2 : kMaxGroups) && !groups_.contains(key)) return false;
+    on_topic->second.mark_listed(member);
+    auto& group = groups_[std::move(key)];
     if (group.members++ == 0 || RowOrder{}(member, group.worst)) group.worst = member;
+    ++group.members_by_state.at(static_cast<std::size_t>(member.state()));
     group.backlog_entries = model::plus(group.backlog_entries, member.backlog_entries);
     return true;
   }
 
   void move_to(FirstRows& rows) {
+    close_topics_before({});
     for (; !groups_.empty(); groups_.erase(groups_.begin())) {
       auto& group = groups_.begin()->second;
       if (group.members > 1) {
         group.worst.members = group.members;
+        group.worst.members_in_state = group.members_by_state.at(static_cast<std::size_t>(group.worst.state()));
         group.worst.backlog_entries = group.backlog_entries;
         group.worst.pinned_bytes = group.pinned_bytes;
-        group.worst.reclaimable_bytes = group.reclaimable_bytes;
+        group.worst.reclaimable_bytes = group.is_removed_in_part ? std::nullopt : group.reclaimable_bytes;
       }
-      if (group.members > 0) rows.offer(group.worst);
+      rows.offer(group.worst);
     }
   }
 
@@ -142,12 +191,36 @@ class NameGroups {
   struct Group {
     Subscription worst;
     std::int64_t members = 0;
+    std::array<std::int32_t, model::kStates.size()> members_by_state{};
     std::optional<std::int64_t> backlog_entries;
     std::optional<std::int64_t> pinned_bytes;
     std::optional<std::int64_t> reclaimable_bytes;
+    bool is_removed_in_part = false;
   };
 
+  // Moves the sizes of the topics whose partitions all sort before `topic` to their groups. Empty closes all topics.
+  void close_topics_before(std::string_view topic) {
+    for (auto open = open_topics_.begin(); open != open_topics_.end();) {
+      if (topic.starts_with(open->first)) {
+        ++open;
+        continue;
+      }
+      for (const auto& [name, sizes] : open->second) {
+        const auto found = groups_.find(Key(report::location_of(open->first).ns, name));
+        if (found == groups_.end()) continue;
+        auto& group = found->second;
+        group.pinned_bytes = model::plus(group.pinned_bytes, sizes.pinned_bytes());
+        group.reclaimable_bytes = model::plus(group.reclaimable_bytes, sizes.reclaimable_bytes());
+        if (sizes.is_removed_in_part()) group.is_removed_in_part = true;
+      }
+      open = open_topics_.erase(open);
+    }
+  }
+
   std::map<Key, Group> groups_;
+  // By topic without "-partition-N", and then by group name.
+  std::map<std::string, std::map<std::string, GroupOnTopic, std::less<>>, std::less<>> open_topics_;
+  std::string previous_topic_;
 };
 
 RowOrder read_order(Query& query, TimeMs now) {
@@ -176,7 +249,7 @@ http::ServerResponse get_subscriptions(const PollResult& poll, Query& query) {
     if (!collapse || !groups.add(subscription)) rows.offer(subscription);
   };
   for_each_subscription(evaluation, filter, add, [&](Cursors cursors) {
-    if (collapse) groups.add_sizes(cursors);
+    if (collapse) groups.add_topic(cursors);
   });
   groups.move_to(rows);
 

@@ -192,6 +192,7 @@ void write_subscription(formats::JsonWriter& json, const Subscription& subscript
   json.member("origin", model::name_of(worst.origin));
   json.member("group", or_null(subscription.group()));
   json.member("members", subscription.members);
+  json.member("members_in_state", subscription.members_in_state);
   json.member("partitions", subscription.partitions);
   json.member("consumers", subscription.consumers);
   json.member("age_seconds", age ? std::optional<std::int64_t>(age->count() / 1000) : std::nullopt);

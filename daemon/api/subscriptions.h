@@ -21,7 +21,8 @@ namespace tidemark::daemon::api {
 struct Subscription {
   model::CursorVerdict worst;  // the partition in the worst state
   std::int64_t partitions = 0;
-  std::int64_t members = 1;  // more than 1 if it stands for a name group
+  std::int64_t members = 1;           // more than 1 if it stands for a name group
+  std::int64_t members_in_state = 1;  // the members that are in state()
   bool has_leftover_partition = false;
   std::optional<std::int64_t> consumers;
   std::optional<std::int64_t> backlog_entries;

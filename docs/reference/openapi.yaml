@@ -175,6 +175,7 @@ paths:
                     origin: per_instance
                     group: checkout-*
                     members: 1
+                    members_in_state: 1
                     partitions: 4
                     consumers: 0
                     age_seconds: 1209600
@@ -216,8 +217,10 @@ paths:
           schema: {type: array, items: {enum: [dead-letter, replicated, frees-nothing, never-acknowledged, estimated-age]}}
         - name: format
           in: query
-          description: "`tidemark-cleanup` reads `yaml`. `yaml` and `markdown` are sent as attachments."
-          schema: {enum: [yaml, json, markdown], default: yaml}
+          description: |
+            `tidemark-cleanup` reads `yaml`. `yaml` and `markdown` are sent as attachments. `bundle` returns the other
+            three formats of the same plan in one JSON object; separate requests can be answered from different polls.
+          schema: {enum: [yaml, json, markdown, bundle], default: yaml}
       responses:
         "200":
           description: The plan.
@@ -225,7 +228,12 @@ paths:
             application/yaml: {schema: {type: string}}
             text/markdown: {schema: {type: string}}
             application/json:
-              schema: {$ref: "#/components/schemas/Plan"}
+              schema:
+                oneOf:
+                  - $ref: "#/components/schemas/Plan"
+                  - description: The response to `format=bundle`.
+                    type: object
+                    properties: {json: {$ref: "#/components/schemas/Plan"}, yaml: {type: string}, markdown: {type: string}}
               example:
                 remove:
                   - topic: persistent://shop/orders/created-partition-0
@@ -242,6 +250,7 @@ paths:
                     last_subscription: false
                     topic_deleted: false
                     reason: No consumer and no activity for 14d. Pins 175.0 GB.
+                    warnings: []
                 skipped:
                   - topic: persistent://shop/orders/created-DLQ
                     subscription: hold
@@ -723,7 +732,9 @@ components:
     Subscription:
       description: |
         Sizes and counts are sums over the partitions, and the other values are those of the partition in the worst state.
-        A collapsed group has the sizes of the group, and the other values of its worst member.
+        A collapsed group has the sizes of its matching members, and the other values of the worst one. If only some
+        members on a topic match, the topic adds the largest of their `pinned_bytes`. `reclaimable_bytes` is null if only
+        some of the abandoned and unused members on a topic match, not counting silenced ones.
       type: object
       properties:
         topic: {type: string, description: The name without `-partition-N`.}
@@ -738,6 +749,7 @@ components:
         origin: {$ref: "#/components/schemas/Origin"}
         group: {type: [string, "null"], description: "The name group, if the subscription is abandoned, unused or idle."}
         members: {type: integer, description: "The number of subscriptions in a collapsed group, otherwise 1."}
+        members_in_state: {type: integer, description: How many of the members are in `state`.}
         partitions: {type: integer, description: 1 for a topic that is not partitioned.}
         consumers: *integer
         age_seconds: {type: [integer, "null"], description: "The time since the last activity, or since a stuck cursor advanced."}
@@ -869,7 +881,11 @@ components:
               last_subscription: {type: boolean}
               topic_deleted: {type: [boolean, "null"]}
               reason: {type: string}
+              warnings: {type: array, items: {type: string}, description: The same on all partitions of a subscription.}
         skipped:
+          description: |
+            The subscriptions that a protection keeps. It also has one entry for each `select` and `select_group` that
+            matches no abandoned or unused subscription. For a group, `topic` is the namespace and `subscription` is the group.
           type: array
           items: {type: object, properties: {topic: {type: string}, subscription: {type: string}, reason: {type: string}}}
 

@@ -87,6 +87,10 @@ void write_json_entry(formats::JsonWriter& json, const PlannedRemoval& removal, 
   json.member("last_subscription", cursor.last_subscription);
   json.member("topic_deleted", cursor.topic_deleted);
   json.member("reason", cursor.evidence);
+  json.key("warnings");
+  json.begin_array();
+  for (const auto& warning : removal.warnings) json.value(warning);
+  json.end_array();
   json.end_object();
 }
 

@@ -126,6 +126,28 @@ def test_a_collapsed_group_counts_shared_bytes_once(api):
     assert pick(row, "group", "members", "backlog_entries", "pinned_bytes", "reclaimable_bytes") == ("web-*", 3, 380, 36000, 40000)
 
 
+def test_a_filtered_group_has_only_the_sizes_of_its_matching_members(serve):
+    def idle(name, backlog):
+        return abandoned(name, backlog, days=1)
+    names = [f"job-6tqg7r5tvm-{suffix}" for suffix in ("blgsd", "x2k4p", "zq9fd", "x2k5p", "b7gsd")]
+    mixed = [abandoned(names[0], 190), abandoned(names[1], 180), abandoned(names[2], 170), idle(names[3], 20), idle(names[4], 10)]
+    with Broker([Topic("a-partition-0", *mixed), Topic("a-partition-0-b", live()), Topic("a-partition-1", *mixed),
+                 Topic("c", abandoned(names[0], 150), live())]) as broker:
+        daemon = serve(broker.url)
+        daemon.wait_states(**{names[0]: "abandoned", names[3]: "idle"})
+        api = Api("http://" + daemon.address)
+
+        def group(**parameters):
+            rows = api.get("subscriptions", collapse="true", **parameters)["subscriptions"]
+            return [pick(row, "members", "members_in_state", "pinned_bytes", "reclaimable_bytes") for row in rows if row["group"]]
+        pinned = 200 * (2 * 190 + 150)
+        wait_until(lambda: group() == [(6, 4, pinned, 3 * 20000)], lambda: f"the sizes of the whole group, not {group()}")
+        assert group(state="abandoned") == [(4, 4, pinned, 3 * 20000)]
+        assert group(state="idle") == [(2, 2, 200 * 2 * 20, None)]
+        assert group(search="x2k") == [(2, 1, 200 * 2 * 180, None)]
+        assert group(search="gsd") == [(3, 2, pinned, None)]
+
+
 def test_topic_shows_ledgers_and_positions(api):
     topic = api.get("topic", topic=topic_name("orders"))
     assert [pick(ledger, "id", "bytes", "part") for ledger in topic["ledgers"]] == [(10, 20000, "reclaimable"), (11, 20000, "pinned"), (12, 0, "pinned")]
@@ -174,10 +196,19 @@ def test_subscription_is_explained(api):
             "Removing it frees nothing while 1 other cursor needs the same ledger. Removing all of them frees 20.0 kB.",
             "Removing all abandoned and unused subscriptions of the topic frees 40.0 kB."} <= set(explanation["evidence"])
     assert explanation["remedy"][0] == "Contact the owner, team-web."
+    assert explanation["remedy"][-1].startswith("The plan command covers all abandoned and unused subscriptions of the topic.")
     for topic, name in [("parts-partition-0-DLQ", "hold"), ("orders", "live")]:
         assert api.get("subscription", topic=topic_name(topic), subscription=name)["explanation"]["commands"] == []
     assert [api.get("subscription", topic=topic_name(local), subscription="old")["partition"] for local in ("parts", "parts-partition-0")] == [
         topic_name("parts-partition-1"), topic_name("parts-partition-0")]
+
+
+@pytest.mark.parametrize("topic, name, reason", [
+    (topic_name("parts-partition-0-DLQ"), "hold", "It keeps the failed messages of a dead-letter or retry topic from being deleted."),
+    (topic_name("audit", "acme/books"), "yearly", 'Its finding is silenced with the reason "read once a year".'),
+])
+def test_remedy_says_why_a_subscription_is_kept(api, topic, name, reason):
+    assert api.get("subscription", topic=topic, subscription=name)["explanation"]["remedy"] == ["Keep the subscription. " + reason]
 
 
 def test_history_follows_a_cursor_and_survives_a_reload(broker, serve):
@@ -231,6 +262,29 @@ def test_plan_covers_only_the_selection(api, parameters, removed, frees):
     assert (sorted(entry["subscription"] for entry in entries), sum(entry["frees_bytes"] for entry in entries)) == (removed, frees)
 
 
+@pytest.mark.parametrize("parameter, scope, name, others, reason", [
+    ("select", topic_name("orders"), "gonne", {}, "did not find this subscription"),
+    ("select", topic_name("ordres"), "gone", {}, "did not find this subscription"),
+    ("select", topic_name("audit", "acme/books"), HOSTILE, {}, "the state is idle"),
+    ("select", topic_name("healthy", "acme/books"), "billing", {}, "the state is ok"),
+    ("select", topic_name("orders"), "gone", {"owner": "team-web"}, "does not match the other parameters"),
+    ("select", topic_name("audit", "acme/books"), "yearly", {}, "read once a year"),
+    ("select_group", "acme/shop", "wbe-*", {}, "name group"),
+])
+def test_plan_says_why_it_skips_a_selection(api, parameter, scope, name, others, reason):
+    plan = api.get("plan", format="json", **{parameter: f"{scope}\n{name}"}, **others)
+    [entry] = plan["skipped"]
+    assert (plan["remove"], entry["topic"], entry["subscription"]) == ([], scope, name) and reason in entry["reason"]
+
+
+def test_bundle_has_the_same_plan_and_warnings_in_each_format(api):
+    bundle = api.get("plan", format="bundle", select=topic_name("parts") + "\nold", select_group="acme/shop\nweb-*")
+    warnings = {entry["subscription"]: entry["warnings"] for entry in bundle["json"]["remove"]}
+    assert warnings == {entry["subscription"]: entry.get("warnings", []) for entry in yaml.safe_load(bundle["yaml"])["remove"]}
+    assert (warnings.keys(), bundle["json"]["skipped"]) == ({"old", *WEB}, [])
+    assert "loses its last subscription" in warnings[WEB[2]][0] and warnings[WEB[2]][0] in bundle["markdown"]
+
+
 def test_downloaded_plan_is_applied_and_spares_a_shadow_source(serve, tmp_path):
     token = tmp_path / "token"
     token.write_text("secret-token")
@@ -242,6 +296,8 @@ def test_downloaded_plan_is_applied_and_spares_a_shadow_source(serve, tmp_path):
         daemon.wait_states(gone="abandoned", source="abandoned", ordinary="abandoned")
         api = Api("http://" + daemon.address)
         wait_until(lambda: len(api.get("plan", format="json")["remove"]) == 3, "a plan with three removals")
+        assert {entry["subscription"] for entry in api.get("plan", format="json")["remove"]
+                if "shadow topic" in " ".join(entry["warnings"])} == {"source", "ordinary"}
         _, headers, text = api.request("plan")
         assert headers["content-disposition"] == 'attachment; filename="plan.yaml"'
         assert yaml.safe_load(text)["url"] == broker.url and "secret" not in text and str(token) not in text
