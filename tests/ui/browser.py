@@ -4,6 +4,7 @@ import os
 import shutil
 import urllib.parse
 
+import yaml
 from selenium import webdriver
 from selenium.common.exceptions import StaleElementReferenceException
 from selenium.webdriver.chrome.service import Service
@@ -46,6 +47,18 @@ def running_demo(folder):
         yield f"http://{address}/"
     finally:
         kill_group(demo)
+
+
+def download_plan(browser):
+    path = browser.download_folder / "plan.yaml"
+    path.unlink(missing_ok=True)
+    browser.click("dialog a", "Download plan")
+    browser.wait(lambda: path.exists() and path.stat().st_size, "the plan is downloaded")
+    return path
+
+
+def planned(path):
+    return {(entry["topic"], entry["subscription"]) for entry in yaml.safe_load(path.read_text())["remove"]}
 
 
 class Browser:

@@ -12,7 +12,7 @@ from selenium.webdriver.common.keys import Keys
 
 from support.program import ROOT, parse_metrics, run_cleanup
 from support.waiting import TIMEOUT
-from ui.browser import DEMO_PAGES, GROUP_TOPIC, LEAK, fragment
+from ui.browser import DEMO_PAGES, GROUP_TOPIC, LEAK, download_plan, fragment, planned
 
 PAGE_CONTENT = {"overview": "Largest leaks", "subscriptions": "dashboard-trial", "subscription": "No consumer is connected",
                 "topic": "Oldest: ledger", "findings": "disk_full_forecast", "bookies": "All bookies", "status": "Whole cluster"}
@@ -33,18 +33,6 @@ def column(browser, title):
     """Returns the texts of a table column, or [] if the table is not shown yet."""
     titles = browser.texts("th")
     return browser.texts(f"td:nth-child({titles.index(title) + 1})") if title in titles else []
-
-
-def download_plan(browser):
-    path = browser.download_folder / "plan.yaml"
-    path.unlink(missing_ok=True)
-    browser.click("dialog a", "Download plan")
-    browser.wait(lambda: path.exists() and path.stat().st_size, "the plan is downloaded")
-    return path
-
-
-def planned(path):
-    return {(entry["topic"], entry["subscription"]) for entry in yaml.safe_load(path.read_text())["remove"]}
 
 
 @pytest.mark.parametrize("theme", ["light", "dark"])
@@ -139,6 +127,21 @@ def test_group_expands_and_plan_covers_only_the_selection(browser, demo, axe_vio
     browser.wait_text("dialog", f"removes {count + 1} subscriptions")
     assert axe_violations() == []
     assert planned(download_plan(browser)) == members | {(LEAK["topic"], LEAK["subscription"])}
+
+
+def test_group_shows_how_many_members_are_in_its_state(browser, demo):
+    browser.open(demo + fragment("subscriptions", search="report-"))
+    states = [row["state"] for row in api(demo, "subscriptions", group="report-*")["subscriptions"]]
+    assert 0 < states.count("abandoned") < len(states)
+    assert f"abandoned {states.count('abandoned')} of {len(states)}" in browser.wait_text("tr", "report-*")
+
+
+def test_labels_say_what_is_measured(browser, demo):
+    for page, selector, text in [(DEMO_PAGES["overview"], ".card", "B, counting each message once"),
+                                 (DEMO_PAGES["bookies"], "th", "Reaches usage limit"),
+                                 (DEMO_PAGES["topic"], ".legend", "Pinned, not reclaimable")]:
+        browser.open(demo + page)
+        browser.wait_text(selector, text)
 
 
 def test_plan_explains_a_protected_subscription(browser, demo):

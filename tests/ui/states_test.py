@@ -7,7 +7,7 @@ import pytest
 
 from support.fake_broker import BROKER_STATS, Broker, Subscription, Topic
 from support.waiting import TIMEOUT
-from ui.browser import fragment
+from ui.browser import download_plan, fragment, planned
 
 
 @pytest.fixture
@@ -82,6 +82,35 @@ def test_partitioned_topic_switches_partitions(browser, broker, show):
     browser.wait_text(".ledger-range", "Oldest: ledger 20")
     browser.click("#plan")
     browser.wait_text("dialog", "removes 1 subscription and frees 40.0 kB")
+
+
+def test_plan_shows_its_warnings_above_the_download(browser, broker, show, axe_violations):
+    broker.topics = [Topic(f"orders-{i}", Subscription("gone", backlog=120, idle_days=30)) for i in range(5)]
+    show(broker.url, fragment("subscriptions"))
+    browser.click("#plan")
+    warning = browser.wait_text("dialog .notice:has(+ .actions) li", "The topic loses its last subscription")
+    assert warning.count("gone on acme/shop/orders-") == 3 and "and 2 more" in warning
+    assert axe_violations() == []
+
+
+def test_download_is_the_previewed_plan(browser, broker, show):
+    def leaking(local):
+        return Topic(local, Subscription(local, backlog=120, idle_days=30), Subscription("live", consumers=1, backlog=3))
+    broker.topics = [leaking("previewed")]
+    daemon = show(broker.url, fragment("subscriptions"))
+    browser.click("#plan")
+    browser.wait_text("dialog", "removes 1 subscription and")
+    broker.topics = [*broker.topics, leaking("later")]
+    browser.wait(lambda: len(json.loads(daemon.get("/api/v1/plan?format=json")[1])["remove"]) == 2, "a new plan has both subscriptions")
+    assert planned(download_plan(browser)) == {(broker.topics[0].name, "previewed")}
+
+
+def test_plan_skips_a_selected_subscription_that_is_in_use(browser, broker, show):
+    broker.topics = [Topic("orders", Subscription("gone", backlog=120, idle_days=30), Subscription("live", consumers=1, backlog=3))]
+    show(broker.url, fragment("topic", topic=broker.topics[0].name, remove=["gone", "live"]))
+    browser.wait_text(".selection", "A cleanup plan skips 1 selected subscription that may still be in use.")
+    browser.click("#plan")
+    browser.wait_text("dialog tr", "live acme/shop/orders the state is ok")
 
 
 def test_waits_for_the_first_poll(browser, broker, show, axe_violations):

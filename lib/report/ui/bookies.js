@@ -77,7 +77,7 @@ function bookieTable(bookies, shown, findingsOf, nowMs) {
         kind: "number",
         cell: perDisk(({ forecast }) => (forecast?.grows ? format.percent(forecast.ratio_per_day, 2) : format.UNKNOWN)),
       },
-      { title: "Disk full", kind: "nowrap", cell: perDisk(forecastText) },
+      { title: "Reaches usage limit", kind: "nowrap", cell: perDisk(forecastText) },
     ],
     bookies,
     (bookie) => (bookie === shown ? "current" : ""),

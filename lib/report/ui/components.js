@@ -37,6 +37,8 @@ export const stateBadges = (cursor) =>
   el(
     "span.badges",
     badge(stateTone(cursor), cursor.state),
+    cursor.members_in_state < cursor.members &&
+      muted(`${format.number(cursor.members_in_state)}\u00a0of\u00a0${format.number(cursor.members)}`),
     cursor.stale && badge("neutral", "stale", "This is the last confirmed state."),
     cursor.silenced != null && badge("neutral", "silenced", cursor.silenced),
   );

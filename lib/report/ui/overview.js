@@ -125,7 +125,7 @@ function causeCard(storage) {
   if (!total) return card("Storage by cause", null, empty("No stored data", "The monitored topics are empty."));
   return card(
     "Storage by cause",
-    `${format.bytes(total)} without replicas`,
+    `${format.bytes(total)}, counting each message once`,
     el(
       "ul.causes",
       CAUSES.map(([key, label, tone, state]) =>

@@ -4,6 +4,7 @@ import { el, replace } from "./dom.js";
 import * as format from "./format.js";
 
 const LISTED_ENTRIES = 100;
+const NAMED_PER_WARNING = 3;
 const MAX_URL_LENGTH = 8000; // the default limit of common reverse proxies
 
 /** Merges the entries for the partitions of a topic. */
@@ -40,10 +41,35 @@ const entryTable = (title, entries, ...columns) =>
     ),
   ];
 
+/** Lists each distinct warning once, with the subscriptions that it applies to. */
+function warningList(entries) {
+  const affected = new Map();
+  for (const entry of entries) {
+    for (const warning of entry.warnings) {
+      if (!affected.has(warning)) affected.set(warning, []);
+      affected.get(warning).push(entry);
+    }
+  }
+  const item = ([warning, matching]) =>
+    el(
+      "li",
+      el("strong", warning),
+      matching
+        .slice(0, NAMED_PER_WARNING)
+        .map((entry) => el("div", name(entry.subscription), " on ", name(format.shortTopic(entry.topic)))),
+      matching.length > NAMED_PER_WARNING &&
+        el("div", `and ${format.number(matching.length - NAMED_PER_WARNING)} more, which the plan file lists`),
+    );
+  // The most widespread come first, because a warning that contains a size applies to few subscriptions.
+  const items = [...affected].sort((a, b) => b[1].length - a[1].length).map(item);
+  return items.length > 0 && notice("warning", el("ul.warnings", { "aria-label": "Warnings", tabindex: 0 }, items));
+}
+
 async function preview(api, filter) {
   if (api.url("plan", filter).href.length > MAX_URL_LENGTH)
     throw new Error("Too many rows are selected. Select fewer, or use a filter instead.");
-  const plan = await api.get("plan", { ...filter, format: "json" });
+  // The files come with the preview. A second request could see a later poll, and remove more than the preview shows.
+  const { json: plan, ...files } = await api.get("plan", { ...filter, format: "bundle" });
   const [removed, skipped] = [bySubscription(plan.remove), bySubscription(plan.skipped)];
   const skippedTable = entryTable("Skipped", skipped, { title: "Reason", cell: (entry) => entry.reason });
   if (!removed.length) {
@@ -53,12 +79,8 @@ async function preview(api, filter) {
     ];
   }
   const freed = removed.map((entry) => entry.frees_bytes);
-  const download = (kind, type, label) =>
-    el(
-      `a.button.${kind}`,
-      { href: api.url("plan", { ...filter, format: type }), download: type === "yaml" ? "plan.yaml" : "plan.md" },
-      label,
-    );
+  const download = (kind, text, file, label) =>
+    el(`a.button.${kind}`, { href: URL.createObjectURL(new Blob([text])), download: file }, label);
   return [
     el(
       "p.lead",
@@ -69,10 +91,11 @@ async function preview(api, filter) {
       ".",
       skipped.length > 0 && ` It skips ${format.count(skipped.length, "subscription")}.`,
     ),
+    warningList(removed),
     el(
       "div.actions",
-      download("primary", "yaml", "Download plan"),
-      download("", "markdown", "Download checklist for owners"),
+      download("primary", files.yaml, "plan.yaml", "Download plan"),
+      download("", files.markdown, "plan.md", "Download checklist for owners"),
     ),
     el("p", "Downloading changes nothing in Pulsar. Review the file, and check it with a dry run:"),
     command("tidemark-cleanup plan.yaml"),
@@ -89,9 +112,13 @@ async function preview(api, filter) {
 
 async function openPlan(api, filter) {
   const body = el("div.dialog-body", { "aria-live": "polite" }, empty("Writing the plan…"));
+  function onclose() {
+    for (const link of dialog.querySelectorAll("a[download]")) URL.revokeObjectURL(link.href);
+    dialog.remove();
+  }
   const dialog = el(
     "dialog",
-    { "aria-labelledby": "plan-title", onclose: () => dialog.remove() },
+    { "aria-labelledby": "plan-title", onclose },
     el(
       "header",
       el("h2", { id: "plan-title" }, "Cleanup plan"),

@@ -140,7 +140,8 @@ function selectionSummary(api, topic, remove, select) {
       ". ",
       partition.frees_bytes === 0 &&
         muted("Another cursor or the retention policy keeps the oldest ledger, or it is still open. "),
-      needed > 0 && muted(`A plan leaves out the ${needed} that may still be needed.`),
+      needed > 0 &&
+        muted(`A cleanup plan skips ${format.count(needed, "selected subscription")} that may still be in use.`),
     ),
     button("Clear selection", []),
     needed < remove.length &&
