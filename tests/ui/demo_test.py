@@ -169,6 +169,14 @@ def test_topic_shows_what_a_selection_frees(browser, demo):
     assert len(browser.all(".ledger-bar .freed")) == len(browser.all(".ledger-bar .warning")) > 0
 
 
+def test_finding_shows_the_evidence_that_its_remedy_refers_to(browser, demo, axe_violations):
+    browser.open(demo + fragment("findings", rule="stale_topic_metadata"))
+    browser.wait_text(".findings p", "names in the evidence")
+    browser.click("summary")
+    browser.wait_text(".facts", "names persistent://shop/imports/feed-partition-2")
+    assert axe_violations() == []
+
+
 def test_alert_links_open_their_object(browser, demo):
     """Fills each alert's ui_url with the labels of the demo's findings, as Prometheus does."""
     with urllib.request.urlopen(demo + "metrics", timeout=TIMEOUT) as response:

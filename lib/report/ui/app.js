@@ -189,7 +189,7 @@ async function render({ background = false } = {}) {
 /** True while replacing the page would interrupt the user. */
 const isInUse = () =>
   $("main").ariaBusy === "true" ||
-  $("dialog[open]") ||
+  $("dialog[open], details[open]") ||
   !getSelection().isCollapsed ||
   (CSS.supports("selector(:open)") && $("select:open"));
 

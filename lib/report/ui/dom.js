@@ -25,7 +25,7 @@ export function el(selector, ...children) {
 
 /** Replaces the children of `parent`. The keyboard focus moves to the control with the same `id`, or else the same index. */
 export function replace(parent, ...children) {
-  const controls = () => [...parent.querySelectorAll("a, button, input, select, [tabindex]")];
+  const controls = () => [...parent.querySelectorAll("a, button, input, select, summary, [tabindex]")];
   const focused = document.activeElement;
   const index = controls().indexOf(focused);
   parent.replaceChildren(...nodesOf(children));

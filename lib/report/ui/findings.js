@@ -2,6 +2,7 @@
 import {
   badge,
   empty,
+  facts,
   filterChips,
   filterSelect,
   heading,
@@ -27,6 +28,20 @@ function subjectOf({ level, subject, namespace, topic, subscription }) {
   return [muted(`${level} `), target ? link(target, name(subject)) : name(subject)];
 }
 
+/** Formats a value by the unit in its name. Millisecond values that are too small to be dates are durations. */
+function factText(key, value) {
+  if (typeof value !== "number") return String(value ?? format.UNKNOWN);
+  if (key.endsWith("_bytes")) return format.bytes(value);
+  if (key.endsWith("_seconds")) return format.duration(value * 1000);
+  if (key.endsWith("_ms")) return value > 1e12 ? format.time(value) : format.duration(value);
+  return Number.isInteger(value) ? String(value) : format.number(value, 2);
+}
+
+function evidenceOf({ evidence }) {
+  const pairs = Object.entries(evidence).map(([key, value]) => [key, factText(key, value)]);
+  return pairs.length > 0 && el("details", el("summary", "Evidence"), facts(...pairs));
+}
+
 /** Lists entries of /api/v1/findings/search. A run of findings with the same remedy shows it once. */
 export const findingList = (findings) =>
   el(
@@ -40,6 +55,7 @@ export const findingList = (findings) =>
           el("p", el("strong", finding.rule), subjectOf(finding)),
           el("p", finding.summary),
           finding.remedy !== findings[i - 1]?.remedy && el("p.muted", prose(finding.remedy)),
+          evidenceOf(finding),
         ),
         finding.since_ms != null && muted(`since ${format.time(finding.since_ms)}`),
       ),

@@ -9,7 +9,9 @@ const known =
   (value, ...rest) =>
     value == null ? UNKNOWN : format(value, ...rest);
 
-export const number = known((value) => value.toLocaleString("en-US", { maximumFractionDigits: 1 }));
+export const number = known((value, digits = 1) =>
+  value.toLocaleString("en-US", { maximumFractionDigits: digits, signDisplay: "negative" }),
+);
 
 export const shortNumber = known((value) =>
   value.toLocaleString("en-US", { notation: "compact", maximumSignificantDigits: 3 }),
