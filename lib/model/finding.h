@@ -263,7 +263,7 @@ struct Evaluation : Measurements {
   OmittedFindings omitted;
   std::size_t reused_rows = 0;  // number of unchanged topics that were not evaluated again
   // The verdicts of the topics in Snapshot::topics and of their other partitions, ordered by topic and then by cursor.
-  // for_each_verdict() also visits those that exist only in `rows`.
+  // VerdictReader also reads those that exist only in `rows`.
   std::vector<CursorVerdict> cursors;
   std::vector<Finding> findings;       // all findings, highest severity first
   std::vector<RemovedCursor> removed;  // cursors deleted within the last day

@@ -109,10 +109,4 @@ std::vector<CursorVerdict> verdicts_of(const Evaluation& evaluation, std::string
   return {found.begin(), found.end()};
 }
 
-void for_each_verdict(const Evaluation& evaluation, const std::function<void(const CursorVerdict&)>& visit,
-                      const std::function<bool(const TopicRow&)>& wanted) {
-  VerdictReader reader(evaluation, wanted);
-  while (const auto* verdict = reader.next()) visit(*verdict);
-}
-
 }  // namespace tidemark::model

@@ -68,9 +68,4 @@ const TopicRow* find_row(const Evaluation& evaluation, std::string_view topic);
 // Returns a copy of one topic's verdicts, whether or not they are in Evaluation::cursors.
 std::vector<CursorVerdict> verdicts_of(const Evaluation& evaluation, std::string_view topic);
 
-// Visits the verdict of every cursor, ordered by topic and cursor. The reference is valid only during the call.
-// Unpacking costs about a microsecond per topic; `wanted`, if set, selects the packed topics to visit.
-void for_each_verdict(const Evaluation& evaluation, const std::function<void(const CursorVerdict&)>& visit,
-                      const std::function<bool(const TopicRow&)>& wanted = {});
-
 }  // namespace tidemark::model
