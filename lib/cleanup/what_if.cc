@@ -128,13 +128,13 @@ std::string lines_of(std::string_view heading, const std::vector<Expired>& expir
   if (expired.empty()) return {};
   auto text = fmt::format("\n{}\n", heading);
   for (const auto& entry : expired) {
-    text += formats::escape_unprintable(
-                fmt::format("  {} [{}]: {}, a pause of {}; pins {}, frees {}{}{}", entry.topic, entry.subscription,
-                            model::name_of(entry.state), format_duration(entry.pause),
-                            entry.pinned_bytes ? format_bytes(*entry.pinned_bytes) : "an unknown amount",
-                            to_text(entry.frees), entry.inactive_again ? "; inactive again" : "",
-                            entry.keep_reason ? "; must be kept: " + *entry.keep_reason : "")) +
-            "\n";
+    text +=
+        formats::escape_unprintable(fmt::format(
+            "  {} [{}]: {}, a pause of {}; pins {}{}{}{}", entry.topic, entry.subscription, model::name_of(entry.state),
+            format_duration(entry.pause), entry.pinned_bytes ? format_bytes(*entry.pinned_bytes) : "an unknown amount",
+            entry.is_protected ? "" : ", frees " + to_text(entry.frees), entry.inactive_again ? "; inactive again" : "",
+            entry.keep_reason ? "; must be kept: " + *entry.keep_reason : "")) +
+        "\n";
   }
   return text;
 }

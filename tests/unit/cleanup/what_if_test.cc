@@ -154,6 +154,17 @@ TEST_CASE("silenced subscriptions are marked in the result") {
   CHECK(what_if_json(result).find(R"("exception":"read once a year")") != std::string::npos);
 }
 
+TEST_CASE("the text does not claim that deleting a protected subscription frees nothing") {
+  Cluster cluster;
+  cluster.add("inspector", State::kAbandoned, 30);
+  CHECK(what_if_text(cluster.simulate(7)).find(", frees ") != std::string::npos);
+  cluster.topic->name += "-DLQ";
+  cluster.evaluation.cursors[0].topic = report_samples::cursor(cluster.topic->name, "", State::kOk).topic;
+  const auto text = what_if_text(cluster.simulate(7));
+  CHECK(text.find("; must be kept: ") != std::string::npos);
+  CHECK(text.find(", frees ") == std::string::npos);
+}
+
 TEST_CASE("cursors that are not reported as deleted") {
   Cluster cluster;
   cluster.add("gone", State::kUnused, 30);
