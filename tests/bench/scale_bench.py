@@ -23,7 +23,8 @@ from support.program import Daemon  # noqa: E402
 
 WARM_UP_POLLS = 3
 API_PATHS = ["/metrics", "/api/v1/findings", "/api/v1/findings?include=healthy", "/api/v1/cursors?state=abandoned&limit=100000000",
-             "/api/v1/what-if?expire=1d", "/"]
+             "/api/v1/what-if?expire=1d", "/api/v1/overview", "/api/v1/subscriptions?collapse=true&sort=age&offset=9000&limit=1000",
+             "/api/v1/findings/search"]
 JQ_FILTER = """.[][][] | to_entries[] | .key as $topic | .value.subscriptions | to_entries[]
                | select(.value.consumers == []) | [$topic, .key, .value.msgBacklog] | @tsv"""
 
