@@ -48,7 +48,7 @@ DURATION = matching("([0-9]+(ms|s|m|h|d|w))+")
 SIZE = {**matching("[0-9]+(B|[KMGT](i?B)?)?"), "type": ["string", "integer"]}
 CORES = {**matching(r"[0-9]+(\.[0-9]+)?m?"), "type": ["string", "number"]}
 BYTES = {**matching(r"[0-9]+(\.[0-9]+)?([kMGT]|[KMGT]i)?"), "type": ["string", "number"]}  # Kubernetes would read 512m as 0.512 bytes.
-IMAGE_TAG = {**matching(r"|[\w.-]+(@sha256:[0-9a-f]{64})?"), "type": ["string", "integer"]}
+IMAGE_TAG = {**matching(r"|[\w.-]+(@sha256:[0-9a-f]{64})?"), "type": ["string", "number"]}  # validate.yaml explains how to quote a number.
 STRING_KEYS = {"pattern": {**STRING, "format": "regex"}, "until": {**STRING, "format": "date"}, "prometheus_url": URL}
 # Values that can be set to null as a whole or in part, for example to let OpenShift choose the user ID.
 REMOVABLE = {"resources", "podSecurityContext", "securityContext", "labels"}
@@ -114,7 +114,7 @@ def values_schema():
                       bookies=record(metricsPort=integer(1, 65535), urls=array(URL))),
         web=record(externalUrl=URL, configSecret=secret_key, tlsSecret=record(name=NAME), clientCaSecret=secret_key),
         mode={"enum": MODES},
-        shards=integer(2, 1000),
+        shards={**integer(2, 1000), "type": ["integer", "null"]},  # Helm keeps a null for a value without a default.
         sidecar=record(brokerPort=integer(1, 65535), podLabels={**STRING_MAP, "minProperties": 1}),
         config=config_schema(),
         persistence=record(enabled=BOOLEAN, size=matching(r"[0-9]+(\.[0-9]+)?[MGT]i?"), storageClass=NAME),

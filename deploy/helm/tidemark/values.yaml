@@ -1,7 +1,7 @@
 image:
   # Required. No image is published; docs/kubernetes.md shows how to build and push one.
   repository: ""
-  # Defaults to the chart's appVersion. To pin a digest, use TAG@sha256:DIGEST.
+  # Defaults to the chart's appVersion. Quote a tag such as "1.0". To pin a digest, use TAG@sha256:DIGEST.
   tag: ""
   pullPolicy: IfNotPresent
 imagePullSecrets: []
@@ -59,9 +59,9 @@ web:
 # sharded:           several pods divide the namespaces between them.
 # sidecar-companion: one pod monitors unloaded topics and bookies, and a sidecar in each broker pod monitors loaded topics.
 mode: single
-# Number of pods in sharded mode.
-shards: 3
-# Used in sidecar-companion mode to configure and scrape the sidecars.
+# Number of pods. Requires mode: sharded, where the default is 3.
+# shards: 3
+# Used only in sidecar-companion mode, to configure and scrape the sidecars.
 sidecar:
   # The broker's plain HTTP port, to which the sidecar connects on localhost.
   brokerPort: 8080

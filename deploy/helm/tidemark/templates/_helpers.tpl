@@ -41,6 +41,11 @@ labels:
 {{- end }}
 {{- end }}
 
+{{/* The number of server pods, which is also the number of shards. */}}
+{{- define "tidemark.replicas" -}}
+{{ eq .Values.mode "sharded" | ternary (.Values.shards | default 3) 1 }}
+{{- end }}
+
 {{/* The content of tidemark.yml. Arguments: root, and sidecar (true for the configuration of the sidecars). */}}
 {{- define "tidemark.config" -}}
 {{- $values := .root.Values -}}
@@ -51,7 +56,7 @@ clusters:
   {{- else }}
   - url: {{ $values.pulsar.url | quote }}
     {{- if eq $values.mode "sharded" }}
-    shards: {{ $values.shards }}
+    shards: {{ include "tidemark.replicas" .root }}
     {{- else if eq $values.mode "sidecar-companion" }}
     mode: sidecar_companion
     {{- end }}
@@ -102,7 +107,7 @@ web:
 
 {{/* Container fields shared by the server and the test pod. Ends with volumeMounts, so that callers can append to it. */}}
 {{- define "tidemark.container" -}}
-image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion | toJson | trimAll "\"" }}"
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag | toString | default .Chart.AppVersion }}"
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 {{ pick .Values "resources" "securityContext" | toYaml }}
 volumeMounts:

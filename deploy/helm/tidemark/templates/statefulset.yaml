@@ -5,7 +5,7 @@ metadata:
   {{- include "tidemark.metadata" (dict "root" .) | nindent 2 }}
 spec:
   serviceName: {{ include "tidemark.fullname" . }}
-  replicas: {{ eq .Values.mode "sharded" | ternary .Values.shards 1 }}
+  replicas: {{ include "tidemark.replicas" . }}
   podManagementPolicy: Parallel
   selector:
     matchLabels:

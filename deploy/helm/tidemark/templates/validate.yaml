@@ -26,6 +26,17 @@
 
 {{- $_ := required "pulsar.url is required, for example http://pulsar-broker:8080" .Values.pulsar.url -}}
 {{- $_ := required "image.repository is required. Build and push the image as described in docs/kubernetes.md." .Values.image.repository -}}
+{{- /* YAML reads 1.0 as 1 and 010 as 8. Only --set produces an int64, and it preserves the digits. */ -}}
+{{- if kindIs "float64" .Values.image.tag -}}
+  {{- fail `image.tag was read as a number, which can change it. Quote it, as in tag: "1.0", or use --set-string.` -}}
+{{- end -}}
+{{- if and .Values.shards (ne .Values.mode "sharded") -}}
+  {{- fail (printf "shards has no effect with mode=%s. Set mode=sharded, or remove shards." .Values.mode) -}}
+{{- end -}}
+{{- $sidecarDefaults := dict "brokerPort" 8080 "podLabels" (dict "component" "broker") -}}
+{{- if and (ne (toJson .Values.sidecar) (toJson $sidecarDefaults)) (ne .Values.mode "sidecar-companion") -}}
+  {{- fail (printf "sidecar has no effect with mode=%s. Set mode=sidecar-companion, or remove sidecar." .Values.mode) -}}
+{{- end -}}
 {{- if regexMatch `^pulsar(\+ssl)?://` .Values.pulsar.url -}}
   {{- fail "pulsar.url must be the web service URL, for example http://pulsar-broker:8080 or https://pulsar-broker:8443" -}}
 {{- end -}}

@@ -102,6 +102,10 @@ def test_only_sidecar_mode_sets_the_role_label(mode, expected):
     ("pulsar.url=http://broker:65536", "pulsar.url"),
     ("pulsar.bookies.urls[0]=http://bookie:0", "pulsar.bookies.urls"),
     ("image.tag=sha256:abc", "image.tag"),
+    ("shards=3", "Set mode=sharded"),
+    ("mode=sidecar-companion,shards=4", "Set mode=sharded"),
+    ("sidecar.brokerPort=8081", "Set mode=sidecar-companion"),
+    ("mode=sharded,sidecar.podLabels.app=pulsar", "Set mode=sidecar-companion"),
     ("monitoring.interval=0s", "monitoring.interval"),
     ("monitoring.interval=5m", "monitoring.interval"),
     ("resources.limits.memory=512m", "resources.limits.memory"),
@@ -143,6 +147,23 @@ def test_values_that_cannot_work_are_rejected(setting, message):
 def test_misplaced_secret_is_rejected_and_not_printed(name, value):
     result = run_tool("helm", "template", CHART, *REQUIRED, "--set", f"{name}={value}", check=False)
     assert name.removesuffix("[0]") in result.stderr and "hunter2" not in result.stdout + result.stderr
+
+
+@pytest.mark.parametrize("setting, count", [("mode=sharded", 3), ("mode=sharded,shards=5", 5), ("mode=single,shards=null", 1)])
+def test_every_shard_has_one_pod(setting, count):
+    objects = render("--set", setting)
+    [cluster] = yaml.safe_load(objects["ConfigMap/tidemark"]["data"]["tidemark.yml"])["clusters"]
+    assert objects["StatefulSet/tidemark"]["spec"]["replicas"] == cluster.get("shards", 1) == count
+
+
+@pytest.mark.parametrize("tag", ["1.0", "1.10", "010", "1e3", "0", "20270101"])
+def test_numeric_image_tag_is_preserved_or_rejected(tag, tmp_path):
+    quoted, unquoted = tmp_path / "quoted.yaml", tmp_path / "unquoted.yaml"
+    quoted.write_text(f'image: {{tag: "{tag}"}}')
+    unquoted.write_text(f"image: {{tag: {tag}}}")
+    for arguments in (["--values", quoted], ["--set", f"image.tag={tag}"]):
+        assert render(*arguments)["Pod/tidemark-test"]["spec"]["containers"][0]["image"].endswith(f":{tag}")
+    assert "image.tag was read as a number" in run_tool("helm", "template", CHART, *REQUIRED, "--values", unquoted, check=False).stderr
 
 
 def test_optional_defaults_can_be_removed():

@@ -69,7 +69,7 @@ def test_upgrade_changes_the_mode(namespace):
 
 def test_install_with_optional_values_and_the_longest_release_name(namespace):
     namespace.helm("install", "x" * 53, CHART, *REQUIRED, "--values", "-", stdin={
-        "persistence": {"enabled": False}, "image": {"tag": 20270101}, "imagePullSecrets": [{"name": "registry"}],
+        "persistence": {"enabled": False}, "image": {"tag": "20270101"}, "imagePullSecrets": [{"name": "registry"}],
         "podLabels": {"team": "a"}, "podAnnotations": {"note": "b"}, "nodeSelector": {"pool": "c"}, "tolerations": [{"operator": "Exists"}],
         "extraVolumes": [{"name": "extra", "emptyDir": {}}], "extraVolumeMounts": [{"name": "extra", "mountPath": "/extra"}],
         "networkPolicy": {"enabled": True, "egress": [{"ports": [{"port": 8443}]}]}})
@@ -106,7 +106,7 @@ def test_restricted_profile_admits_the_test_pod_and_the_sidecar(namespace):
     ("persistance.enabled=false", "persistance"),
     ("persistence.size=1GB", "persistence.size"),
     ("mode=shards", "mode"),
-    ("shards=0", "shards"),
+    ("mode=sharded,shards=0", "shards"),
     ("resources.limits.memroy=1Gi", "memroy"),
     ("securityContext.readOnlyRootFileSystem=true", "readOnlyRootFileSystem"),
     ("config.listen=0.0.0.0:80", "listen"),
