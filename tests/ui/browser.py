@@ -1,4 +1,4 @@
-"""Drives the web UI in headless Chromium, and runs the demo that it shows."""
+"""Drives the web UI in headless Chromium."""
 import contextlib
 import os
 import shutil
@@ -10,8 +10,6 @@ from selenium.common.exceptions import StaleElementReferenceException
 from selenium.webdriver.chrome.service import Service
 from selenium.webdriver.common.by import By
 
-from support.processes import free_ports, kill_group, start_process
-from support.program import BINARY
 from support.waiting import wait_until
 
 LEAK = {"topic": "persistent://shop/clicks/raw-0", "subscription": "dashboard-trial"}  # the demo's largest leak
@@ -31,22 +29,6 @@ DEMO_PAGES = {
     "bookies": fragment("bookies"),
     "status": fragment("status"),
 }
-
-
-@contextlib.contextmanager
-def running_demo(folder):
-    """Yields the URL of `tidemark demo` once it has simulated its history."""
-    address, log = f"127.0.0.1:{free_ports(1)[0]}", folder / "demo.log"
-    demo = start_process([BINARY, "demo", "--serve", "--set", f"listen={address}"], folder, log)
-
-    def is_serving():
-        assert demo.poll() is None, log.read_text()
-        return "Serving" in log.read_text()
-    try:
-        wait_until(is_serving, "the demo finishes fast-forwarding", 300)
-        yield f"http://{address}/"
-    finally:
-        kill_group(demo)
 
 
 def download_plan(browser):

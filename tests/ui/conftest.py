@@ -3,7 +3,8 @@ import subprocess
 
 import pytest
 
-from ui.browser import Browser, running_demo
+from support.demo import running_demo
+from ui.browser import Browser
 
 AXE_PACKAGE = "axe-core@4.14.1"
 

@@ -11,7 +11,8 @@ from PIL import Image
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
 from support.program import ROOT  # noqa: E402
-from ui.browser import DEMO_PAGES, Browser, running_demo  # noqa: E402
+from support.demo import running_demo  # noqa: E402
+from ui.browser import DEMO_PAGES, Browser  # noqa: E402
 
 README_IMAGE = ROOT / "docs/images/overview.png"
 WIDTH = 1280

@@ -7,8 +7,8 @@ import urllib.error
 import urllib.parse
 import urllib.request
 
-from support.processes import free_ports, kill_group, start_process
-from support.program import BINARY, ROOT
+from support.demo import running_demo
+from support.program import ROOT
 from support.prometheus import Prometheus
 from support.waiting import TIMEOUT, wait_until
 
@@ -81,16 +81,6 @@ def eventually(check):
 @contextlib.contextmanager
 def scraped_demo(folder):
     """Yields a Prometheus that scrapes the demo, and the URL of the demo's JSON report."""
-    address, log = f"127.0.0.1:{free_ports(1)[0]}", folder / "demo.log"
-    demo = start_process([BINARY, "demo", "--serve", "--set", f"listen={address}"], folder, log)
-
-    def is_serving():
-        assert demo.poll() is None, log.read_text()
-        return "Serving" in log.read_text()
-    try:
-        with Prometheus(folder, [address], JOB) as prometheus:
-            wait_until(is_serving, "the demo finishes fast-forwarding", 300)
-            prometheus.wait_for("time() - tidemark_snapshot_timestamp_seconds < 300")
-            yield prometheus, f"http://{address}/api/v1/findings"
-    finally:
-        kill_group(demo)
+    with running_demo(folder) as url, Prometheus(folder, [urllib.parse.urlsplit(url).netloc], JOB) as prometheus:
+        prometheus.wait_for("time() - tidemark_snapshot_timestamp_seconds < 300")
+        yield prometheus, f"{url}api/v1/findings"
