@@ -10,6 +10,7 @@
 #   browser Chromium and Selenium, to test the web UI
 #   image   tools that build the container image without a Docker engine
 set -euo pipefail
+umask 022 # sudo keeps a stricter umask, which would make the installed files readable only by root
 
 die() {
   echo "install.sh: $*" >&2
@@ -73,7 +74,7 @@ if ! command -v apt-get >/dev/null; then
 fi
 sudo=()
 if ((EUID != 0)); then
-  command -v sudo >/dev/null || die "sudo was not found. Run 'deploy/install.sh $*' as root."
+  command -v sudo >/dev/null || die "sudo was not found. Run 'deploy/install.sh ${*:-build}' as root."
   sudo=(sudo)
 fi
 work=$(mktemp -d)
