@@ -1,4 +1,4 @@
-# Everything comes from Debian's packages (12 and 13); the few names that differ between the two are levelled here.
+# Everything comes from Debian's packages (12 and 13). This file hides the few differences between the two.
 find_package(Threads REQUIRED)
 find_package(Boost 1.81 REQUIRED COMPONENTS url)
 find_package(OpenSSL REQUIRED)

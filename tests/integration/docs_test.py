@@ -7,6 +7,7 @@ import pytest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("deploy/**/*.md")])
+OPTION = re.compile(r"--[a-z][\w.-]*\w")
 each_page = pytest.mark.parametrize("page", PAGES, ids=lambda page: str(page.relative_to(ROOT)))
 
 
@@ -52,6 +53,23 @@ def test_every_command_is_documented(tidemark):
     commands = re.findall(r"^  ([a-z]+)  ", help_text, re.M)
     table = (ROOT / "docs/reference/commands.md").read_text().split("\n## ")[0]
     assert sorted(commands) == sorted(re.findall(r"^\| `(\w+)`", table, re.M))
+
+
+@each_page
+def test_options_in_commands_exist(page, tidemark):
+    text = page.read_text().replace("\\\n", "")
+    for suffix, command, arguments in re.findall(r"(?:^ *|`|sudo | -- )tidemark(?:(-cleanup)| ([a-z]+))( [^`|#\n]*)", text, re.M):
+        help_text = subprocess.check_output([tidemark + suffix, *command.split(), "--help"], text=True)
+        assert set(OPTION.findall(arguments)) <= set(OPTION.findall(help_text)), f"tidemark{suffix} {command}{arguments}"
+
+
+@each_page
+def test_mentioned_configuration_keys_exist(page):
+    keys = {key.replace("[]", "") for key in re.findall(r"^\| `(\S+)`", (ROOT / "docs/reference/configuration.md").read_text(), re.M)}
+    sections = "|".join({key.partition(".")[0] for key in keys} - {"web"})  # The Helm chart has its own `web` section.
+    mentioned = re.findall(rf"(?:`|--set '?)(?:config\.)?((?:{sections})(?:\[\]|\.\d+)?(?:\.[a-z_0-9]+)+)[`=:]", page.read_text())
+    names = {re.sub(r"\[\]|\.\d+", "", name) for name in mentioned}
+    assert {name for name in names if not any(f"{key}.".startswith(f"{name}.") for key in keys)} == set()
 
 
 def test_readme_is_short():

@@ -137,7 +137,7 @@ class FaultyCluster(contextlib.ExitStack):
         self.unreadable.override("/metrics", content_type="text/plain", body=self.metrics())
 
     def configure_shard(self, shard, **sections):
-        """Writes the configuration of topic of the two shards that monitor `healthy`, and returns its path."""
+        """Writes the configuration of one of the two shards that monitor `healthy`, and returns its path."""
         return str(self.folder.write(f"shard-{shard}.yml", json.dumps({  # JSON is valid YAML.
             "clusters": [{"url": self.healthy.url, "name": "healthy", "shards": 2, "shard": shard, "bookies": {"urls": [self.read_only.url]}}],
             "poll": {"interval": "2s", "topology_interval": "2s", "request_timeout": "1s", "broker_stats_idle_timeout": "1s"},
