@@ -4,7 +4,7 @@
 # Usage: deploy/install.sh [GROUP...]
 #   build   compiler and libraries (the default)
 #   test    test frameworks, Prometheus and Alertmanager
-#   pulsar  Java and Maven, to run real Pulsar brokers
+#   pulsar  Java, Maven, Python, curl and jq, to run and query real Pulsar brokers
 #   lint    formatter and static analyzers
 #   node    Node.js and npm, to validate the Grafana dashboards and to run an OpenID Connect server
 #   browser Chromium and Selenium, to test the web UI
@@ -24,7 +24,7 @@ declare -A groups=(
     libjs-chart.js libzstd-dev prometheus-cpp-dev rapidjson-dev zlib1g-dev"
   [test]="libcatch2-dev|catch2 ca-certificates curl git jq openssl python3-pytest python3-pytest-xdist python3-venv
     python3-jsonschema python3-yaml"
-  [pulsar]="openjdk-21-jre-headless|openjdk-17-jre-headless maven"
+  [pulsar]="openjdk-21-jre-headless|openjdk-17-jre-headless maven ca-certificates curl jq python3-venv"
   [lint]="clang-format-19 clang-tidy-19 git pyflakes3 shellcheck"
   [node]="nodejs npm"
   [browser]="chromium chromium-driver fonts-inter python3-pil python3-selenium"

@@ -25,6 +25,7 @@ Added by --all:
   alerts       alerts through a real Prometheus and Alertmanager
   dashboards   the dashboard files against their generator and Grafana's schema (needs PyPI and npm)
   ui           the web UI in headless Chromium, with accessibility checks (needs npm)
+  tutorial     the commands of docs/tutorial.md, on the real broker of deploy/demo.sh --pulsar
   versions     all real-broker tests on every supported Pulsar version
   cluster      a real cluster with several brokers and bookies
   tls          a real two-broker cluster with TLS and JWT
@@ -90,6 +91,7 @@ stage_ui() {
   command -v npm >/dev/null || deploy/install.sh node || return
   deploy/install.sh browser && build default tidemark tidemark-cleanup && run_pytest tests/ui
 }
+stage_tutorial() { run_e2e tutorial; }
 stage_versions() { run_e2e versions; }
 stage_cluster() { run_e2e cluster; }
 stage_tls() { run_e2e tls; }

@@ -14,7 +14,8 @@ Usage: tests/e2e/run.sh COMMAND [VERSION...] [PYTEST_OPTION...]
   bench     scan compared with a curl and jq loop on 1,000 leaking topics
   oauth2    an OpenID Connect server, and the fixes that authentication errors suggest
   prometheus  history from a Prometheus that scrapes a restarting broker
-  fetch     download Pulsar and its client library without running tests
+  tutorial  deploy/demo.sh --pulsar and the commands of docs/tutorial.md
+  fetch     download Pulsar, its client library and, if needed, a newer Java without running tests
   record    regenerate the recordings in tests/data/pulsar-VERSION
 
 TIDEMARK_BUILD_DIR selects the build (default: build/default).
@@ -28,8 +29,11 @@ command=$1 requested=() versions=(4.0.7)
 shift
 while [[ ${1:-} == [0-9]* ]]; do requested+=("$1") && shift; done
 case $command in
-  smoke | cluster | oauth2 | prometheus | tls) marker=$command ;;
-  versions) marker="not cluster and not oauth2 and not prometheus and not tls" versions=(4.0.7 2.8.2 2.10.5 3.0.7 4.2.4 5.0.1) ;;
+  smoke | cluster | oauth2 | prometheus | tls | tutorial) marker=$command ;;
+  versions)
+    marker="not cluster and not oauth2 and not prometheus and not tls and not tutorial"
+    versions=(4.0.7 2.8.2 2.10.5 3.0.7 4.2.4 5.0.1)
+    ;;
   bench | fetch | record) ;;
   *) usage ;;
 esac
@@ -45,7 +49,7 @@ packages=$("$python" -c 'import sysconfig; print(sysconfig.get_path("platlib"))'
 export PYTHONPATH=$packages:$here/.. PYTHONDONTWRITEBYTECODE=1
 
 case $command in
-  fetch) for version in "${versions[@]}"; do "$here/infra/jars.sh" "$version"; done ;;
+  fetch) for version in "${versions[@]}"; do "$here/infra/jars.sh" "$version" && "$here/infra/java.sh" "$version" || exit; done ;;
   bench) exec /usr/bin/python3 -m bench.scan_bench "${versions[0]}" "$@" ;;
   record) exec /usr/bin/python3 -m e2e.record "${requested[@]}" ;;
   *) exec /usr/bin/python3 -m pytest "$here" -v -ra --tb=short -m "$marker" "${versions[@]/#/--pulsar=}" "$@" ;;

@@ -41,11 +41,17 @@ CONFIG = {
 
 
 class Standalone:
-    """Context manager. With `auth`, the broker requires a JWT and `token` is a superuser's. `config` overrides broker settings."""
+    """Context manager. With `auth`, the broker requires a JWT and `token` is a superuser's. `config` overrides broker settings.
+
+    `web_port` selects the port of the admin API. Unless `quiet` is set, the end of the broker's log is printed after it stops.
+    A failed start always prints the log.
+    """
 
     cluster = "standalone"
 
-    def __init__(self, version, auth=False, config=None):
+    def __init__(self, version, auth=False, config=None, web_port=None, quiet=False):
+        self.web_port = web_port
+        self.quiet = quiet
         self.config = config or {}
         self.version = version
         self.tokens = Tokens() if auth else None
@@ -56,7 +62,8 @@ class Standalone:
     def __enter__(self):
         try:
             self.start()
-        except BaseException:
+        except BaseException as error:
+            self.quiet = self.quiet and isinstance(error, KeyboardInterrupt)
             self.stop()
             raise
         return self
@@ -70,6 +77,7 @@ class Standalone:
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix=f"tidemark-pulsar-{self.version}-", dir=data_directory()))
         (self.folder / "data").mkdir()
         web, binary, bookie, zookeeper = free_ports(4)
+        web = self.web_port or web
         self.url = f"http://127.0.0.1:{web}"
         self.binary_url = f"pulsar://127.0.0.1:{binary}"
 
@@ -81,6 +89,8 @@ class Standalone:
 
         command = java_command(java, jars, 500, 500, "org.apache.pulsar.PulsarStandaloneStarter", "--config", str(conf),
                                "--no-functions-worker", "--no-stream-storage", "--bookkeeper-port", str(bookie))
+        if data_directory() == tempfile.gettempdir():  # /dev/shm may forbid loading libraries
+            command.insert(1, f"-Djava.io.tmpdir={self.folder}")  # a killed JVM leaves its unpacked native libraries behind
         if version_tuple(self.version) < (2, 11):  # later versions use RocksDB as the metadata store
             command += ["--zookeeper-port", str(zookeeper)]
 
@@ -101,7 +111,8 @@ class Standalone:
         if self.process is not None:
             kill_group(self.process)
         if self.folder is not None:
-            print_log_tail(f"Pulsar {self.version}", self.folder / "broker.log")
+            if not self.quiet:
+                print_log_tail(f"Pulsar {self.version}", self.folder / "broker.log")
             shutil.rmtree(self.folder, ignore_errors=True)
 
     def _is_ready(self):
