@@ -102,7 +102,7 @@ Result<settings::Settings> load_settings(const ConfigArguments& common, bool nee
       return Error{Errc::kConfig, "several clusters are configured; select one with --cluster instead of a URL"};
     }
     // Validate the URL here, so that the error does not name a configuration key that the user never wrote.
-    if (auto valid = settings::is_url(common.url); !valid) return valid.error();
+    if (auto valid = settings::is_broker_url(common.url); !valid) return valid.error();
     settings.clusters.resize(1);
     if (auto overridden = override_url(settings.clusters.front(), common.url); !overridden) return overridden.error();
   }
@@ -124,7 +124,10 @@ Result<settings::Settings> load_settings(const ConfigArguments& common, bool nee
   if (need_cluster) {
     if (auto applied = apply_credential_flags(settings, common); !applied) return applied.error();
   }
-  if (!common.prometheus.empty()) settings.restore.prometheus_url = common.prometheus;
+  if (!common.prometheus.empty()) {
+    if (auto valid = settings::is_prometheus_url(common.prometheus); !valid) return valid.error().at("--prometheus");
+    settings.restore.prometheus_url = common.prometheus;
+  }
   if (settings.clusters.empty() && !errors.affects("clusters")) {
     errors.add(
         {Errc::kConfig, "no cluster specified; pass a broker URL such as http://localhost:8080, or --config FILE"},

@@ -74,7 +74,7 @@ Result<Url> parse_url(std::string_view text) {
   }
   const bool tls = grammar::ci_is_equal(text.substr(0, begin), std::string_view("https://"));
   if (!tls && !grammar::ci_is_equal(text.substr(0, begin), std::string_view("http://"))) {
-    return invalid(" must start with http:// or https://, e.g. http://HOST:8080");
+    return invalid(" must start with http:// or https://");
   }
   const auto server = parse_host_port(authority);
   if (!server || server->port == 0) {

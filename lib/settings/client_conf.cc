@@ -151,7 +151,7 @@ Result<Cluster> parse_client_conf(std::string_view text, const std::string& path
   cluster.url = properties[url_key].value;
   // Use the first host of a list. A URL with a password stays complete, so that it is rejected without being quoted.
   if (cluster.url.find('@') == std::string::npos) cluster.url = cluster.url.substr(0, cluster.url.find(','));
-  if (const auto valid = is_url(cluster.url); !valid && !cluster.url.empty())
+  if (const auto valid = is_broker_url(cluster.url); !valid && !cluster.url.empty())
     return invalid(url_key, valid.error().text());
 
   if (properties["useKeyStoreTls"].is("true")) {
@@ -168,6 +168,11 @@ Result<Cluster> parse_client_conf(std::string_view text, const std::string& path
 
   const auto& class_name = properties["authPlugin"].value;
   const auto plugin = class_name.substr(class_name.rfind('.') + 1);
+  if (class_name.empty() && !properties["authParams"].value.empty()) {
+    return invalid("authParams",
+                   "has no effect without authPlugin; for a token, add "
+                   "authPlugin=org.apache.pulsar.client.impl.auth.AuthenticationToken");
+  }
   if (class_name.empty() || plugin == "AuthenticationDisabled") {
     if (cluster == Cluster{}) return invalid("webServiceUrl", "not set; pass the client.conf that pulsar-admin uses");
     return cluster;

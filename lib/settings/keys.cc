@@ -52,14 +52,14 @@ constexpr auto kInRestore = [](auto... members) { return at(&Settings::restore, 
 std::vector<Key> cluster_rows() {
   const auto in = kInCluster;
   return {
-      row("clusters[].url", in(&Cluster::url), Text{is_url, true}, "Admin URL of a broker or of a service in front of the brokers."),
+      row("clusters[].url", in(&Cluster::url), Text{is_broker_url, true}, "Admin URL of a broker or of a service in front of the brokers."),
       row("clusters[].name", in(&Cluster::name), kOptionalText, "Value of the `pulsar_cluster` label; required for multiple clusters, otherwise read from the cluster."),
       row("clusters[].tenant", in(&Cluster::tenant), kOptionalText, "Monitor only this tenant; required with a tenant admin's credentials."),
       row("clusters[].mode", in(&Cluster::mode), kMode, "What to monitor: everything (`cluster`), the topics loaded on the broker at `url` (`sidecar`), or unloaded topics, bookies and policies (`sidecar_companion`)."),
       row("clusters[].shards", in(&Cluster::shards), IntegerRange{1, 1000}, "Number of Tidemark instances that divide the cluster's namespaces between them."),
       row("clusters[].shard", in(&Cluster::shard), Text{is_shard}, "Zero-based shard index of this instance; defaults to the number at the end of the host name, as in a StatefulSet."),
       row("clusters[].prometheus_selector", in(&Cluster::prometheus_selector), kOptionalText, "Label matchers, such as `env=\"prod\"`, that select this cluster's brokers and bookies in Prometheus if the cluster name is not enough."),
-      row("clusters[].bookies.urls[]", in(&Cluster::bookies, &Bookies::urls), Text{is_url, true}, "HTTP URLs of the bookies; if omitted, bookies are discovered through the broker."),
+      row("clusters[].bookies.urls[]", in(&Cluster::bookies, &Bookies::urls), Text{is_bookie_url, true}, "HTTP URLs of the bookies; if omitted, bookies are discovered through the broker."),
       row("clusters[].bookies.metrics_port", in(&Cluster::bookies, &Bookies::metrics_port), IntegerRange{1, 65535}, "HTTP port (`prometheusStatsHttpPort`) of discovered bookies; use `urls` if a host runs several bookies."),
   };
 }
@@ -68,7 +68,7 @@ std::vector<Key> oauth2_rows() {
   const auto in = kInCluster;
   return {
       row("clusters[].auth.oauth2.key_file", in(&Cluster::auth, &Auth::oauth2, &OAuth2::key_file), kFile, "Pulsar's OAuth2 key file: JSON with `client_id`, `client_secret` and `issuer_url`."),
-      row("clusters[].auth.oauth2.issuer_url", in(&Cluster::auth, &Auth::oauth2, &OAuth2::issuer_url), Text{is_base_url}, "URL of the OpenID Connect issuer; overrides the URL in the key file."),
+      row("clusters[].auth.oauth2.issuer_url", in(&Cluster::auth, &Auth::oauth2, &OAuth2::issuer_url), Text{is_issuer_url}, "URL of the OpenID Connect issuer; overrides the URL in the key file."),
       row("clusters[].auth.oauth2.audience", in(&Cluster::auth, &Auth::oauth2, &OAuth2::audience), kOptionalText, "Audience of the requested access token."),
       row("clusters[].auth.oauth2.scope", in(&Cluster::auth, &Auth::oauth2, &OAuth2::scope), kOptionalText, "Space-separated scopes of the requested access token."),
       row("clusters[].auth.oauth2.ca_file", in(&Cluster::auth, &Auth::oauth2, &OAuth2::ca_file), kFile, "PEM file of CAs to trust for the issuer in addition to the system trust store; defaults to `tls.ca_file`."),
@@ -78,7 +78,7 @@ std::vector<Key> oauth2_rows() {
 std::vector<Key> restore_rows() {
   const auto in = kInRestore;
   return {
-      row("restore.prometheus_url", in(&Restore::prometheus_url), Text{is_base_url}, "Base URL, without `/api/v1/query`, of a Prometheus-compatible server from which to read idle times and trends; same as `--prometheus`."),
+      row("restore.prometheus_url", in(&Restore::prometheus_url), Text{is_prometheus_url}, "Base URL, without `/api/v1/query`, of a Prometheus-compatible server from which to read idle times and trends; same as `--prometheus`."),
       row("restore.lookback", in(&Restore::lookback), kWindow, "Maximum age of the samples from which idle times are read; broker metrics are read for at least twice `detect.abandoned_after`."),
       row("restore.timeout", in(&Restore::timeout), kDeadline, "Timeout for all queries of one restore attempt, after which the poll continues without them."),
       row("restore.interval", in(&Restore::interval), kPeriod, "Minimum time between restore attempts."),

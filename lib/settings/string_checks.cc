@@ -34,6 +34,29 @@ std::string default_admin_url(std::string_view binary_url) {
   return urls::Origin(tls, first ? first->host : "HOST", tls ? 8443 : 8080).url();
 }
 
+// Accepts http[s]://host[:port][/path]. `example` is suggested if the scheme is wrong.
+Result<void> is_base_url(std::string_view text, std::string_view example) {
+  const auto invalid = [text](const std::string& problem) { return invalid_string(urls::redact(text) + problem); };
+  // Reject '@' anywhere in the URL. The URL parser would mistake a password that contains '/' for a port and a path.
+  if (text.find('@') != std::string_view::npos)
+    return invalid(" must not contain a user name or password; set credentials under 'auth'");
+  if (const auto url = urls::parse_url(text); !url) {
+    if (text.find(',') != std::string_view::npos) return invalid(" lists several hosts; specify only one");
+    static const auto scheme = Pattern::compile("(?i)^https?://");
+    if (scheme->found_in(text)) return url.error();
+    return invalid(fmt::format(" must start with http:// or https://, e.g. {}", example));
+  }
+  if (text.find_first_of("?#") != std::string_view::npos) return invalid(" must not contain a query or fragment");
+  return {};
+}
+
+// Like is_base_url(), but rejects a path.
+Result<void> is_server_url(std::string_view text, std::string_view example) {
+  if (auto valid = is_base_url(text, example); !valid) return valid;
+  if (urls::parse_url(text)->path == "/") return {};
+  return invalid_string(urls::redact(text) + " must not contain a path; use only the scheme, host and port");
+}
+
 }  // namespace
 
 Result<void> is_any_text(std::string_view text) {
@@ -41,28 +64,19 @@ Result<void> is_any_text(std::string_view text) {
   return {};
 }
 
-Result<void> is_base_url(std::string_view text) {
-  const auto invalid = [text](const char* problem) { return invalid_string(urls::redact(text) + problem); };
-  // Reject '@' anywhere in the URL. The URL parser would mistake a password that contains '/' for a port and a path.
-  if (text.find('@') != std::string_view::npos)
-    return invalid(" must not contain a user name or password; set credentials under 'auth'");
-  if (text.starts_with("pulsar://") || text.starts_with("pulsar+ssl://")) {
-    return invalid_string(urls::redact(text) +
-                          " uses the Pulsar binary protocol; use the admin (web service) URL, by default " +
-                          default_admin_url(text));
-  }
-  if (const auto url = urls::parse_url(text); !url) {
-    return text.find(',') == std::string_view::npos ? url.error() : invalid(" lists several hosts; specify only one");
-  }
-  if (text.find_first_of("?#") != std::string_view::npos) return invalid(" must not contain a query or fragment");
-  return {};
+Result<void> is_broker_url(std::string_view text) {
+  const bool binary = text.starts_with("pulsar://") || text.starts_with("pulsar+ssl://");
+  if (!binary || text.find('@') != std::string_view::npos) return is_server_url(text, "http://HOST:8080");
+  return invalid_string(urls::redact(text) +
+                        " uses the Pulsar binary protocol; use the admin (web service) URL, by default " +
+                        default_admin_url(text));
 }
 
-Result<void> is_url(std::string_view text) {
-  if (auto valid = is_base_url(text); !valid) return valid;
-  if (urls::parse_url(text)->path == "/") return {};
-  return invalid_string(urls::redact(text) + " must not contain a path; use only the scheme, host and port");
-}
+Result<void> is_bookie_url(std::string_view text) { return is_server_url(text, "http://HOST:8000"); }
+
+Result<void> is_prometheus_url(std::string_view text) { return is_base_url(text, "http://HOST:9090"); }
+
+Result<void> is_issuer_url(std::string_view text) { return is_base_url(text, "https://HOST"); }
 
 Result<void> is_listen_address(std::string_view text) {
   if (const auto address = urls::parse_host_port(text); address && address->port) return {};

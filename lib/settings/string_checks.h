@@ -10,9 +10,12 @@ namespace tidemark::settings {
 // Accepts any text without control characters.
 Result<void> is_any_text(std::string_view text);
 
-// Accepts http[s]://host[:port] with an optional trailing slash.
-Result<void> is_url(std::string_view text);
-Result<void> is_base_url(std::string_view text);  // Like is_url(), but also allows a path.
+// These accept http[s]://host[:port] with an optional trailing slash. They differ in the URL that an error suggests.
+Result<void> is_broker_url(std::string_view text);
+Result<void> is_bookie_url(std::string_view text);
+// These also allow a path.
+Result<void> is_prometheus_url(std::string_view text);
+Result<void> is_issuer_url(std::string_view text);
 
 // Accepts host:port or [IPv6]:port with a port from 0 to 65535.
 Result<void> is_listen_address(std::string_view text);

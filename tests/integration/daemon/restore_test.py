@@ -260,4 +260,4 @@ class PrometheusErrors(unittest.TestCase):
     def test_invalid_url(self):
         result = scan("http://127.0.0.1:1", restore__prometheus_url="prometheus:9090")
         self.assertEqual((result.code, result.out), (2, ""), result)
-        self.assertIn("restore.prometheus_url: 'prometheus:9090' must start with http:// or https://", result.err)
+        self.assertIn("restore.prometheus_url: 'prometheus:9090' must start with http:// or https://, e.g. http://HOST:9090", result.err)

@@ -45,6 +45,9 @@ TEST_CASE("client.conf errors give the line but no secret") {
   for (const auto* plugin : {"Token", "Basic", "Tls", "OAuth2"})
     check(with_plugin(plugin, R"({"token": "hunter2)"), "client.conf:2: authParams: expected");
   check(with_plugin("Sasl", "hunter2"), "client.conf:1: authPlugin: unsupported");
+  for (const std::string plugin : {"", "\nauthPlugin="})
+    check(parse("webServiceUrl=http://a\nauthParams=token:hunter2" + plugin),
+          "client.conf:2: authParams: has no effect without authPlugin");
   check(parse("\nuseKeyStoreTls=True"), "client.conf:2: useKeyStoreTls:");
   check(parse("webServiceUrl=http://user:hunter2,x@a"), "client.conf:1: webServiceUrl:");
   check(parse("hunter2"), "client.conf: webServiceUrl: not set");
