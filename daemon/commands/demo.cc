@@ -17,6 +17,7 @@
 
 #include "base/log.h"
 #include "base/units.h"
+#include "base/url.h"
 #include "daemon/cli/options.h"
 #include "daemon/cli/output.h"
 #include "daemon/commands/commands.h"
@@ -67,9 +68,6 @@ Result<settings::Settings> demo_settings(const DemoArguments& arguments, const s
                      "poll.healthy_sample_ratio=0", "poll.topic_requests_per_second=10000",
                      "poll.metadata_requests_per_second=10000"});
   }
-  const auto bookies = front.bookie_urls();
-  for (std::size_t i = 0; i < bookies.size(); ++i)
-    defaults.push_back(fmt::format("clusters.0.bookies.urls.{}={}", i, bookies[i]));
   auto common = arguments.common;
   common.url = front.url();
   common.sets.insert(common.sets.begin(), defaults.begin(), defaults.end());
@@ -92,6 +90,7 @@ class Demo {
     if (!playback_clock_) scenario.world.step = std::chrono::minutes{10};  // Longer simulation steps use less CPU.
     cluster_.emplace(scenario, clock());
     sim::FrontOptions front_options;
+    front_options.keep_bookie_names = true;
     if (playback_clock_) front_options.clock_to_pause = &*playback_clock_;
     auto front = sim::HttpFront::open(io_.get_executor(), *cluster_, front_options);
     if (!front) return fail(front.error());
@@ -114,6 +113,10 @@ class Demo {
     if (!settings) return settings.error();
     log::set_level(settings->log.level);
     ServiceOptions options;
+    const auto names = cluster_->bookie_names();
+    const auto addresses = front.bookie_urls();
+    for (std::size_t i = 0; i < names.size(); ++i)
+      options.bookies[names[i]] = urls::parse_url(addresses[i]).value().origin;
     options.on_poll = [this](const std::string&, const PollResult& result) { evaluation_ = result.evaluation; };
     options.on_listening = [this](std::uint16_t port) { url_ = fmt::format("http://127.0.0.1:{}/", port); };
     if (playback_clock_) {

@@ -112,6 +112,7 @@ Result<std::unique_ptr<ClusterMonitor>> ClusterMonitor::create(asio::any_io_exec
                                                                const MonitorOptions& options) {
   auto connection = connection_of(settings, cluster);
   if (!connection) return connection.error();
+  connection->bookies.insert(options.bookies.begin(), options.bookies.end());
   if (options.need_credentials) {
     if (auto readable = connection->credentials.check(); !readable) return readable.error();
   }

@@ -56,6 +56,8 @@ struct MonitorOptions {
   bool need_credentials = true;
   // Simulated seconds per real second. Values above 1 also disable request rate limits.
   double time_scale = 1;
+  // The addresses of simulated bookies, keyed by the host:port under which they are reported.
+  std::map<std::string, urls::Origin> bookies;
 };
 
 // Polls one cluster, updates its history and evaluates the rules. Use on the I/O thread only. Evaluation runs on a

@@ -24,6 +24,7 @@ Result<std::unique_ptr<ClusterSet>> ClusterSet::create(ServiceContext& context, 
   std::unique_ptr<ClusterSet> set(new ClusterSet(context, std::move(settings)));
   MonitorOptions options;
   options.time_scale = context.options.time_scale;
+  options.bookies = context.options.bookies;
   options.need_credentials = false;
   options.compact = true;
   for (const auto& configured : set->settings_.clusters) {

@@ -5,11 +5,13 @@
 #include <boost/asio/thread_pool.hpp>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
 
 #include "base/time.h"
+#include "base/url.h"
 #include "daemon/server/page_cache.h"
 #include "report/metrics/self_metrics.h"
 #include "settings/settings.h"
@@ -28,6 +30,8 @@ struct ServiceOptions {
   std::function<void(std::uint16_t port)> on_listening;
   // Simulated seconds per real second.
   double time_scale = 1;
+  // See MonitorOptions::bookies.
+  std::map<std::string, urls::Origin> bookies;
   // Lets a simulation advance its clock between polls. Receives the time until the next poll is due, and returns how
   // long to actually wait.
   std::function<Duration(Duration remaining)> pause;

@@ -41,7 +41,7 @@ Result<std::unique_ptr<HttpFront>> HttpFront::open(boost::asio::any_io_executor 
   for (std::size_t i = 0; i < bookies.size(); ++i) {
     auto open = front->listen(front->bookies_[i], model::Target::kBookie, i);
     if (!open) return open.error();
-    bookies[i].set_address(front->name_of(front->bookies_[i]));
+    if (!front->options_.keep_bookie_names) bookies[i].set_address(front->name_of(front->bookies_[i]));
   }
   return front;
 }
@@ -74,8 +74,8 @@ http::ServerResponse HttpFront::handle(model::Target target, std::size_t index, 
     return respond(error_page(401, "Authentication required", request.path), false);
   }
   const std::string path = request.query.empty() ? request.path : request.path + '?' + request.query;
-  auto reply =
-      cluster_.reply(target, name_of(broker ? brokers_[index] : bookies_[index]), {path, request.method, request.body});
+  const auto name = broker ? name_of(brokers_[index]) : cluster_.world().bookies().list()[index].address();
+  auto reply = cluster_.reply(target, name, {path, request.method, request.body});
   if (reply.status == 0) {
     // The broker stopped during this request, so close the connection mid-response.
     reply.status = 200;

@@ -19,6 +19,7 @@ struct FrontOptions {
   std::string address = "127.0.0.1";
   std::string token;                      // If set, brokers require this bearer token.
   ScaledClock* clock_to_pause = nullptr;  // Optional clock to pause while the simulation catches up. Not owned.
+  bool keep_bookie_names = false;         // If true, bookies keep names such as "bookie-0:8000", which do not resolve.
 };
 
 class HttpFront {
