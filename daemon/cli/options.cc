@@ -154,7 +154,9 @@ Result<settings::Cluster> chosen_cluster(const settings::Settings& settings, con
     if (!common.cluster.empty() && is_selected(cluster, common)) return cluster;
     names += (names.empty() ? "" : ", ") + name;
   }
-  return Error{Errc::kConfig, "--cluster: choose one of " + names};
+  const auto event = common.cluster.empty() ? std::string("several clusters are configured")
+                                            : "no configured cluster is named '" + common.cluster + "'";
+  return Error{Errc::kConfig, "--cluster: " + event + "; choose one of " + names};
 }
 
 Result<inventory::Filter> parse_filter(const FilterArguments& text) {

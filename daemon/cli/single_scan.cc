@@ -70,6 +70,16 @@ std::string first_problem(const PollResult& result) {
   return "no broker responded";
 }
 
+void drop_bookie_problems(PollResult& result) {
+  std::erase_if(result.problems, [&](const auto& problem) {
+    const std::string_view key = problem.first;
+    const auto is_host = [&](const auto& server) { return server.name == key.substr(0, key.rfind(' ')); };
+    return key == kBookiesProblem || key.substr(key.rfind(' ') + 1) == pulsar::name_of(pulsar::Endpoint::kBookies) ||
+           (std::ranges::any_of(result.snapshot->bookies, is_host) &&
+            std::ranges::none_of(result.snapshot->brokers, is_host));
+  });
+}
+
 Result<PollResult> scan_once(const settings::Settings& settings, const settings::Cluster& cluster,
                              const inventory::Filter& filter, OnInterrupt on_interrupt) {
   boost::asio::io_context io(1);

@@ -21,4 +21,7 @@ enum class OnInterrupt { kFail, kReturnPartial };
 Result<PollResult> scan_once(const settings::Settings& settings, const settings::Cluster& cluster,
                              const inventory::Filter& filter, OnInterrupt on_interrupt = OnInterrupt::kFail);
 
+// Removes the errors about bookies, for commands whose result does not depend on them.
+void drop_bookie_problems(PollResult& result);
+
 }  // namespace tidemark::daemon

@@ -46,6 +46,8 @@ void print_explanation(const api::FoundSubscription& found, const report::Explan
 }  // namespace
 
 int run(const ExplainArguments& arguments) {
+  if (arguments.topic.starts_with("http://") || arguments.topic.starts_with("https://"))
+    return fail(Error{Errc::kConfig, "the URL comes last: tidemark explain TOPIC SUBSCRIPTION URL"});
   const auto settings = load_settings(arguments.common);
   if (!settings) return fail(settings.error());
   const auto cluster = chosen_cluster(*settings, arguments.common);
@@ -54,19 +56,21 @@ int run(const ExplainArguments& arguments) {
   const auto filter = parse_filter({"", "", std::string(model::without_partition(topic))});
   if (!filter) return fail(Error{Errc::kConfig, "'" + arguments.topic + "' is not a persistent topic; see --help"});
   log::set_level(settings->log.level);
-  const auto result = scan_once(*settings, *cluster, *filter);
+  auto result = scan_once(*settings, *cluster, *filter);
   if (!result) {
     // The scan reports a missing topic as an error in --topic, an option that this command does not have.
     constexpr std::string_view kOption = "--topic: ";
     const auto text = result.error().text();
     return fail(Error{result.error().code(), text.substr(text.starts_with(kOption) ? kOption.size() : 0)});
   }
-  const auto problems = result->problem_lines();
-  for (const auto& line : problems) std::cerr << "tidemark: " << report::escape_unprintable(line) << "\n";
+  drop_bookie_problems(*result);
+  for (const auto& line : result->problem_lines())
+    std::cerr << "tidemark: " << report::escape_unprintable(line) << "\n";
   const auto found = api::find_subscription(*result->evaluation, topic, arguments.subscription);
   if (!found) {
+    result->problems.erase(kRestoreProblem);  // Only a failed broker request can hide a subscription.
     return fail(
-        Error{problems.empty() ? Errc::kConfig : Errc::kNetwork,
+        Error{result->problem_lines().empty() ? Errc::kConfig : Errc::kNetwork,
               fmt::format("found no subscription '{}' on {}; list them with `pulsar-admin topics subscriptions`",
                           arguments.subscription, topic)});
   }

@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "base/log.h"
+#include "base/units.h"
 #include "cleanup/plan_formats.h"
 #include "cleanup/what_if.h"
 #include "daemon/cli/admin_session.h"
@@ -42,8 +43,9 @@ Result<PlanInput> scan_cluster(const PlanArguments& command, const settings::Set
                  "Add --set clusters.0.mode=cluster"};
   }
   if (cluster->shards > 1) std::cerr << "tidemark: The plan covers only the namespaces of this shard.\n";
-  const auto result = scan_once(settings, *cluster, filter);
+  auto result = scan_once(settings, *cluster, filter);
   if (!result) return result.error();
+  drop_bookie_problems(*result);
   for (const auto& line : result->problem_lines())
     std::cerr << "tidemark: " << report::escape_unprintable(line) << "\n";
   return PlanInput{result->snapshot, result->evaluation};
@@ -101,16 +103,19 @@ std::string plan_summary(const cleanup::Plan& plan) {
 }
 
 // Returns a note that says how many idle subscriptions the cleanup plan omits, or an empty string if there are none.
-std::string idle_note(const model::Evaluation& evaluation, bool has_history) {
+std::string idle_note(const model::Evaluation& evaluation, Duration abandoned_after, bool has_history) {
   const auto idle = std::count_if(evaluation.cursors.begin(), evaluation.cursors.end(),
                                   [](const auto& cursor) { return cursor.state == model::State::kIdle; });
   if (idle == 0) return {};
-  return fmt::format("; {} idle subscription(s) not included{}", idle,
-                     has_history ? "" : ": pass the daemon's --config to use the history in its state.path");
+  return fmt::format("; {} not included, because {} of inactivity is not proven{}", counted(idle, "idle subscription"),
+                     format_duration(abandoned_after),
+                     has_history ? "" : ". For more history, pass --prometheus URL or the daemon's --config");
 }
 
 // Parses --what-if, such as "expire=7d". Returns an empty value if the option is not given.
 Result<std::optional<Duration>> what_if_expiration(const PlanArguments& command) {
+  if (command.what_if.empty() && command.format == "text")
+    return Error{Errc::kConfig, "--format text needs --what-if; for a plan, use yaml, json or markdown"};
   if (command.what_if.empty()) return std::optional<Duration>{};
   if (command.format == "markdown") return Error{Errc::kConfig, "--what-if: use --format text or --format json"};
   constexpr std::string_view kExpire = "expire=";
@@ -156,8 +161,9 @@ int run(const PlanArguments& command) {
   }
   const auto plan = cleanup::make_plan(*input->snapshot, *input->evaluation, *options);
   if (const auto written = write(plan_text(plan, command.format), command.out); !written) return fail(written.error());
-  const bool has_history = recorded || !settings->state.path.empty();
-  std::cerr << "tidemark: " << plan_summary(plan) << idle_note(*input->evaluation, has_history) << "\n";
+  const bool has_history = recorded || !settings->state.path.empty() || !settings->restore.prometheus_url.empty();
+  std::cerr << "tidemark: " << plan_summary(plan)
+            << idle_note(*input->evaluation, settings->detect.abandoned_after, has_history) << "\n";
   return kClean;
 }
 

@@ -8,7 +8,7 @@ import types
 import pytest
 import yaml
 
-from support.fake_broker import Broker, Subscription, Topic, topic_name, topic_path
+from support.fake_broker import Broker, Subscription, Topic, refusing_url, topic_name, topic_path
 from support.openapi import Api
 from support.program import FAST, Daemon, options, run, run_cleanup
 from support.waiting import wait_until
@@ -347,6 +347,20 @@ def test_explain_prints_the_explanation_of_the_api(cluster):
     for sentence in timeless + explanation["remedy"]:
         assert sentence in " ".join(result.out.split())
     assert f"  tidemark plan --config {cluster.daemon.config} --topic {topic_name('web')} --out plan.yaml\n" in result.out
+
+
+def test_explain_and_plan_ignore_bookie_errors(broker):
+    broker.override("/admin/v2/bookies/all", body=json.dumps({"bookies": [{"bookieId": "127.0.0.1:3181"}, {"bookieId": "127.0.0.1:3182"}]}))
+    port = ["--set", "clusters.0.bookies.metrics_port=" + refusing_url().rpartition(":")[2]]
+    assert "several bookies" in run("scan", broker.url, *port).out
+    for command, code in (["plan"], 0), (["explain", "acme/shop/orders", "nobody"], 2):
+        result = run(*command, broker.url, *port)
+        assert (result.code, len(result.err.splitlines())) == (code, 1), result
+
+
+def test_explain_fails_with_3_if_a_broker_error_may_hide_the_subscription(broker):
+    broker.override(topic_path("orders", "internalStats"), status=500)
+    assert run("explain", "acme/shop/orders", "nobody", broker.url).code == 3
 
 
 def test_explain_escapes_names(cluster):

@@ -41,6 +41,13 @@ class Usage(unittest.TestCase):
             self.assert_rejected(run(command, url, "--set", "poll.interval=1ms"), "poll.interval")
             self.assert_rejected(run(command, url, "--set", "listen=here"), "listen")
 
+    def test_misplaced_and_malformed_arguments(self):
+        url = "http://broker:8080"
+        self.assert_rejected(run("explain", url, "acme/shop/orders", "gone"), "the URL comes last")
+        self.assert_rejected(run("plan", url, "--format", "text"), "--format text needs --what-if")
+        for wrong in ("prometheus:9090", "pulsar://prometheus:6650"):
+            self.assert_rejected(run("scan", url, "--prometheus", wrong), "tidemark: --prometheus: ", "e.g. http://HOST:9090")
+
     def test_clusters(self):
         for command in ("scan", "serve", "check"):
             self.assert_rejected(run(command), "no cluster")
@@ -51,7 +58,7 @@ class Usage(unittest.TestCase):
         with Folder() as folder:
             two = folder.write("two.yaml", "clusters: [{name: a, url: 'http://a:8080'}, {name: b, url: 'http://b:8080'}]\n")
             self.assert_rejected(run("scan", "--config", str(two)), "a, b")
-            self.assert_rejected(run("scan", "--config", str(two), "--cluster", "c"), "a, b")
+            self.assert_rejected(run("scan", "--config", str(two), "--cluster", "c"), "no configured cluster is named 'c'", "a, b")
             self.assert_rejected(run("scan", "http://c:8080", "--config", str(two)), "--cluster")
 
     def test_filters(self):
