@@ -9,6 +9,7 @@
 #include "cleanup/plan_formats.h"
 #include "daemon/api/endpoints.h"
 #include "daemon/api/subscriptions.h"
+#include "formats/json/json_writer.h"
 
 namespace tidemark::daemon::api {
 namespace {
@@ -83,12 +84,15 @@ model::Evaluation selected_part(const model::Evaluation& evaluation, const NameP
   return part;
 }
 
-// `tidemark plan` asks the brokers whether an unloaded topic has shadow topics, but the API sends no requests.
-void warn_about_unloaded_topics(cleanup::Plan& plan) {
-  for (auto& removal : plan.removals) {
-    if (std::ranges::none_of(removal.cursors, &cleanup::PlannedCursor::unloaded)) continue;
-    removal.warnings.insert("The topic is unloaded. tidemark-cleanup skips it if it is the source of a shadow topic.");
+// Only the metadata of a partitioned topic shows that it is a shadow topic. `tidemark plan` reads it before it plans,
+// but the daemon may need several polls.
+cleanup::TopicLookups lookups_of(const PollDetails& details) {
+  cleanup::TopicLookups lookups;
+  for (const auto& topic : details.unread_partitioned_topics) {
+    lookups[topic].skip_reason =
+        "the partitioned topic's metadata has not been read yet, so it may be a shadow topic; try again later";
   }
+  return lookups;
 }
 
 std::string reason_to_skip(const model::Evaluation& evaluation, const NamePair& names) {
@@ -156,9 +160,9 @@ http::ServerResponse get_plan(const PollResult& poll, Query& query) {
                                            cursors, kMaxPlannedCursors));
   }
   options.url = poll.details->url;
+  options.lookups = lookups_of(*poll.details);
   options.silences = detect::Silences::compile(poll.details->silences).value();  // validated with the configuration
   auto plan = cleanup::make_plan(*poll.snapshot, selected_part(*poll.evaluation, selection), options);
-  warn_about_unloaded_topics(plan);
   skip_unplanned(plan, *poll.evaluation, std::move(subscriptions));
   for (const auto& [ns, group] : empty_groups)
     plan.skipped.push_back({ns, group, "no abandoned or unused subscription of this name group matches"});

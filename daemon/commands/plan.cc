@@ -79,7 +79,7 @@ Result<void> add_lookups(const PlanArguments& command, const settings::Settings&
   const auto session = AdminSession::create(settings, chosen_cluster(settings, command.common).value());
   if (!session) return session.error();
   options.url = (*session)->url();
-  options.lookups = cleanup::look_up_topics(**session, cleanup::make_plan(*input.snapshot, *input.evaluation, options));
+  options.lookups = cleanup::look_up_topics(**session, *input.snapshot, *input.evaluation, options);
   return {};
 }
 

@@ -6,6 +6,7 @@
 #include "daemon/monitor/cluster_monitor.h"
 #include "detect/rules/disk/disks.h"
 #include "detect/trend/traffic.h"
+#include "model/names.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -28,6 +29,17 @@ std::vector<RecentError> with_errors_of(const PollResult& result, std::vector<Re
   return errors;
 }
 
+std::set<std::string> unread_among(const model::Snapshot& snapshot, const inventory::ClusterState& state) {
+  auto unread = state.list_check.uncounted(state.now);
+  std::ranges::sort(unread);
+  std::set<std::string> found;
+  for (const auto& topic : snapshot.topics) {
+    const auto parent = model::without_partition(topic->name);
+    if (std::binary_search(unread.begin(), unread.end(), parent)) found.emplace(parent);
+  }
+  return found;
+}
+
 }  // namespace
 
 PollDetails::PollDetails(const PollDetails& previous, const PollResult& result, const history::History& history,
@@ -35,7 +47,8 @@ PollDetails::PollDetails(const PollDetails& previous, const PollResult& result, 
     : cursors(previous.cursors, *result.evaluation, history),
       errors(with_errors_of(result, previous.errors)),
       access_description(describe_access(state)),
-      not_visible(access_limits(state)) {
+      not_visible(access_limits(state)),
+      unread_partitioned_topics(unread_among(*result.snapshot, state)) {
   const auto copy = [&](const std::string& name) { series[name] = detect::points_in(history.series(), name); };
   copy(detect::kAllDisks);
   copy(detect::kPublished);

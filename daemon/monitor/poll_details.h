@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <map>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -23,7 +24,7 @@ struct RecentError {
 };
 
 // Copies of the values that the API needs from the history, the inventory and the configuration, because the API thread
-// must not read those. Its size does not depend on the number of topics. Immutable once it is published.
+// must not read those. Its size does not depend on the number of healthy topics. Immutable once it is published.
 struct PollDetails {
   PollDetails() = default;
   // Call on the evaluation thread, after `result` has been evaluated.
@@ -40,6 +41,8 @@ struct PollDetails {
   std::vector<std::string> not_visible;  // see access_limits()
   std::string url;                       // the cluster's web service URL, without credentials
   std::vector<detect::SilencePattern> silences;
+  // The partitioned topics with a finding whose metadata has not been requested in the last day.
+  std::set<std::string> unread_partitioned_topics;
 };
 
 }  // namespace tidemark::daemon

@@ -191,7 +191,7 @@ paths:
       summary: A cleanup plan for the abandoned and unused subscriptions that match all parameters.
       description: |
         The plan can cover up to 5,000 subscriptions, counting each partition. It contains the cluster's URL, but no
-        credentials. See `docs/cleanup.md` for the formats and the protections.
+        credentials. See `docs/cleanup.md` for the formats and the protections. The plan skips unloaded topics.
       parameters:
         - $ref: "#/components/parameters/cluster"
         - $ref: "#/components/parameters/search"

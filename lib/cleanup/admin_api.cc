@@ -21,7 +21,10 @@ Result<bool> has_shadow_topics(AdminApi& api, std::string_view topic) {
   return !shadows->empty();
 }
 
-TopicLookups look_up_topics(AdminApi& api, const Plan& draft) {
+TopicLookups look_up_topics(AdminApi& api, const model::Snapshot& snapshot, const model::Evaluation& evaluation,
+                            PlanOptions options) {
+  options.require_metadata = false;  // The draft must include the topics that lack a lookup.
+  const auto draft = make_plan(snapshot, evaluation, options);
   std::set<std::string> unloaded;
   std::set<std::string> emptied;
   for (const auto& removal : draft.removals) {
@@ -35,13 +38,14 @@ TopicLookups look_up_topics(AdminApi& api, const Plan& draft) {
   TopicLookups lookups;
   int timeouts_left = 3;  // a hung broker must not cost one timeout per topic
   for (const auto& topic : unloaded) {
+    auto& lookup = lookups[topic];
     Result<bool> is_source = Error{Errc::kTimeout, "not checked, because earlier requests timed out"};
     if (timeouts_left > 0) is_source = has_shadow_topics(api, topic);
     if (!is_source) {
       if (is_source.error().code() == Errc::kTimeout) --timeouts_left;
-      lookups[topic].skip_reason = "the topic may be the source of a shadow topic: " + is_source.error().text();
+      lookup.skip_reason = "the topic may be the source of a shadow topic: " + is_source.error().text();
     } else if (*is_source) {
-      lookups[topic].skip_reason = retention::kShadowSourceReason;
+      lookup.skip_reason = retention::kShadowSourceReason;
     }
   }
   for (const auto& topic : emptied) {

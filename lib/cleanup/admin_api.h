@@ -43,7 +43,8 @@ inline bool has_three_parts(std::string_view ns) { return ns.find('/') != ns.rfi
 // `topic` must not be a partition. The request does not load it.
 Result<bool> has_shadow_topics(AdminApi& api, std::string_view topic);
 
-// Reads the topic-level settings that can change `draft`. Pass the result to make_plan() for the final plan.
-TopicLookups look_up_topics(AdminApi& api, const Plan& draft);
+// Reads the topic-level settings that make_plan() needs for these arguments. Store the result in `options.lookups`.
+TopicLookups look_up_topics(AdminApi& api, const model::Snapshot& snapshot, const model::Evaluation& evaluation,
+                            PlanOptions options);
 
 }  // namespace tidemark::cleanup

@@ -8,6 +8,7 @@
 #include "base/units.h"
 #include "cleanup/advice.h"
 #include "model/lookup.h"
+#include "model/names.h"
 #include "model/policies.h"
 #include "report/logical.h"
 #include "report/summaries.h"
@@ -143,6 +144,11 @@ class Planner {
       objections.forbid("the topic or subscription name cannot be used safely in a URL");
     if (options_.require_metadata && topic->info_at_ms == 0)
       objections.forbid("the topic's internal-info could not be read, so it may be a shadow topic");
+    if (options_.require_metadata && topic->loaded == model::Loaded::kNo &&
+        !options_.lookups.contains(model::without_partition(topic->name))) {
+      objections.forbid(
+          "the topic is unloaded and may be the source of a shadow topic; run `tidemark plan`, which asks the brokers");
+    }
     if (verdict.age_estimated)
       objections.require(OptIn::kEstimatedAge, "the age is an estimate, because the history in Prometheus has a gap");
   }

@@ -78,7 +78,7 @@ struct Plan {
 
 // Topic-level settings that a snapshot does not contain. See look_up_topics().
 struct TopicLookup {
-  std::string skip_reason;  // set if the topic is, or may be, the source of a shadow topic
+  std::string skip_reason;  // set if the topic is, or may be, a shadow topic or the source of one
   std::optional<bool> delete_while_inactive;
 };
 using TopicLookups = std::map<std::string, TopicLookup, std::less<>>;  // keyed by topic without "-partition-N"
@@ -92,7 +92,8 @@ struct PlanOptions {
   // The configured silences. Needed with `include`, because a verdict shows only one of the reasons to keep a cursor.
   detect::Silences silences;
   TopicLookups lookups;
-  // Skips topics whose internal-info was not read, because they could be shadow topics.
+  // Skips topics that could be shadow topics or their sources: those whose internal-info was not read, and unloaded
+  // topics without an entry in `lookups`.
   bool require_metadata = true;
   // The shortest subscription expiration time to suggest. Leave it empty, for no suggestion, if the snapshot lacks some
   // topics of a namespace: expiration could delete their protected subscriptions.

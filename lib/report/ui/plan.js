@@ -1,5 +1,5 @@
 // The dialog that previews a cleanup plan and offers it for download. The server writes the plan and applies its protections.
-import { command, empty, muted, name, notice, sum, table } from "./components.js";
+import { command, empty, muted, name, notice, prose, sum, table } from "./components.js";
 import { el, replace } from "./dom.js";
 import * as format from "./format.js";
 
@@ -71,7 +71,7 @@ async function preview(api, filter) {
   // The files come with the preview. A second request could see a later poll, and remove more than the preview shows.
   const { json: plan, ...files } = await api.get("plan", { ...filter, format: "bundle" });
   const [removed, skipped] = [bySubscription(plan.remove), bySubscription(plan.skipped)];
-  const skippedTable = entryTable("Skipped", skipped, { title: "Reason", cell: (entry) => entry.reason });
+  const skippedTable = entryTable("Skipped", skipped, { title: "Reason", cell: (entry) => prose(entry.reason) });
   if (!removed.length) {
     return [
       empty("Nothing to remove", "A plan removes only abandoned and unused subscriptions that are not protected."),

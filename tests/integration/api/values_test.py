@@ -285,7 +285,7 @@ def test_bundle_has_the_same_plan_and_warnings_in_each_format(api):
     assert "loses its last subscription" in warnings[WEB[2]][0] and warnings[WEB[2]][0] in bundle["markdown"]
 
 
-def test_downloaded_plan_is_applied_and_spares_a_shadow_source(serve, tmp_path):
+def test_downloaded_plan_is_applied_and_omits_possible_shadow_sources(serve, tmp_path):
     token = tmp_path / "token"
     token.write_text("secret-token")
     parked = [Topic(name, abandoned(name, 120, days=50), parked=True) for name in ("source", "ordinary")]
@@ -295,17 +295,37 @@ def test_downloaded_plan_is_applied_and_spares_a_shadow_source(serve, tmp_path):
         daemon = serve(broker.url, arguments=("--token-file", str(token)))
         daemon.wait_states(gone="abandoned", source="abandoned", ordinary="abandoned")
         api = Api("http://" + daemon.address)
-        wait_until(lambda: len(api.get("plan", format="json")["remove"]) == 3, "a plan with three removals")
-        assert {entry["subscription"] for entry in api.get("plan", format="json")["remove"]
-                if "shadow topic" in " ".join(entry["warnings"])} == {"source", "ordinary"}
+        wait_until(lambda: api.get("plan", format="json")["remove"], "a plan with a removal")
+        plan = api.get("plan", format="json", include="dead-letter,replicated,frees-nothing,never-acknowledged,estimated-age")
+        assert [entry["subscription"] for entry in plan["remove"]] == ["gone"]
+        assert {entry["subscription"] for entry in plan["skipped"] if "run `tidemark plan`" in entry["reason"]} == {"source", "ordinary"}
         _, headers, text = api.request("plan")
         assert headers["content-disposition"] == 'attachment; filename="plan.yaml"'
         assert yaml.safe_load(text)["url"] == broker.url and "secret" not in text and str(token) not in text
-        assert broker.methods == {"GET"}
+        assert broker.methods == {"GET"} and broker.requests_to(".*/shadowTopics") == []
+
+        of_command = run("plan", broker.url, "--token-file", str(token), "--json").json()
+        assert {entry["subscription"] for entry in of_command["remove"]} == {"gone", "ordinary"}
         (tmp_path / "plan.yaml").write_text(text)
         result = run_cleanup(tmp_path / "plan.yaml", "--token-file", token, "--apply", "--yes", "--rate", "1000", "--wait", "0s")
-        assert (result.code, sorted(broker.removed)) == (0, [("orders", "gone"), ("ordinary", "ordinary")]), result
-        assert "source of a shadow topic" in result.out
+        assert (result.code, broker.removed) == (0, [("orders", "gone")]), result
+
+
+def test_partitioned_topic_is_planned_only_after_its_metadata_is_read(serve):
+    with Broker([Topic(f"{name}-partition-0", abandoned(name, 120), live()) for name in ("view", "ordinary")]) as broker:
+        broker.override(".*/partitions", raw=b"")
+        api = Api("http://" + serve(broker.url).address)
+
+        def wait_plan(removed, skipped, reason):
+            def matches():
+                status, _, plan = api.request("plan", format="json")
+                return status == 200 and ({entry["subscription"] for entry in plan["remove"]},
+                                          {entry["subscription"] for entry in plan["skipped"] if reason in entry["reason"]}) == (removed, skipped)
+            wait_until(matches, lambda: f"a plan that skips {skipped}, not {api.request('plan', format='json')[2]}")
+        wait_plan(set(), {"view", "ordinary"}, "metadata has not been read yet")
+        broker.override(topic_path("view", "partitions"), body=json.dumps({"partitions": 1, "properties": {"PULSAR.SHADOW_SOURCE": topic_name("source")}}))
+        broker.override(topic_path("ordinary", "partitions"))
+        wait_plan({"ordinary"}, {"view"}, "protected shadow topic")
 
 
 def test_a_sidecar_refuses_to_plan(broker, serve):

@@ -198,11 +198,22 @@ TEST_CASE("the last subscription of a topic with a producer is kept if it never 
   CHECK(names_of(cluster.plan()) == Names{"history"});
 }
 
+TEST_CASE("an unloaded topic is planned only after a lookup of its shadow topics") {
+  Cluster cluster;
+  const auto partition = kTopic + "-partition-0";
+  cluster.topic(partition, {leftover(partition, "billing", 3)}).loaded = model::Loaded::kNo;
+  CHECK(contains(cluster.plan().skipped.at(0).reason, "may be the source of a shadow topic"));
+  SECTION("the lookup found none") { cluster.options.lookups[kTopic] = {}; }
+  SECTION("a recording has no lookups") { cluster.options.require_metadata = false; }
+  CHECK(names_of(cluster.plan()) == Names{"billing"});
+}
+
 TEST_CASE("a missing replicated flag is not trusted after a geo-replicated topic was unloaded") {
   Cluster cluster;
   auto& topic = cluster.topic(kTopic, {leftover(kTopic, "billing", 3)});
   cluster.snapshot.namespaces["acme/orders"].replication_clusters = {"east", "west"};
   topic.loaded = model::Loaded::kNo;
+  cluster.options.lookups[kTopic] = {};
   CHECK(contains(cluster.plan().skipped.at(0).reason, "--include replicated"));
   topic.loaded = model::Loaded::kYes;
   topic.epoch_started_ms = topic.cursors[0].stats_at_ms = 2000;
