@@ -114,7 +114,7 @@ http::ServerResponse get_bookies(const PollResult& poll, Query& query) {
   json.member("at_ms", poll.evaluation->at_ms);
   write_objects(json, "bookies", poll.snapshot->bookies, [&](const auto& bookie) { write_bookie(json, poll, bookie); });
   json.end_object();
-  return json_response(json);
+  return json_response(json.take());
 }
 
 }  // namespace tidemark::daemon::api

@@ -1,5 +1,5 @@
 #pragma once
-// The endpoints behind the web UI. docs/reference/openapi.yaml specifies them. They run on the API thread and read only
+// The endpoints of /api/v1/. docs/reference/openapi.yaml specifies them. They run on the API thread and read only
 // immutable poll results.
 
 #include <cstddef>
@@ -9,7 +9,6 @@
 
 #include "daemon/api/query.h"
 #include "daemon/monitor/cluster_monitor.h"
-#include "formats/json/json_writer.h"
 #include "http/server/server.h"
 
 namespace tidemark::daemon {
@@ -28,13 +27,16 @@ http::ServerResponse get_bookies(const PollResult& poll, Query& query);
 http::ServerResponse get_subscriptions(const PollResult& poll, Query& query);
 http::ServerResponse get_subscription(const PollResult& poll, Query& query);
 http::ServerResponse get_topic(const PollResult& poll, Query& query);
+http::ServerResponse search_findings(const PollResult& poll, Query& query);
 http::ServerResponse get_findings(const PollResult& poll, Query& query);
+http::ServerResponse get_cursors(const PollResult& poll, Query& query);
+http::ServerResponse get_what_if(const PollResult& poll, Query& query);
 http::ServerResponse get_plan(const PollResult& poll, Query& query);
 // `pending` names the clusters whose first poll has not ended.
 http::ServerResponse get_status(std::span<const PublishedCluster> clusters, const std::vector<std::string>& pending,
                                 TimeMs now);
 
-http::ServerResponse json_response(formats::JsonWriter& json);
+http::ServerResponse json_response(std::string json);
 http::ServerResponse error_response(int status, const std::string& message);
 
 }  // namespace tidemark::daemon::api

@@ -1,7 +1,6 @@
 // GET /api/v1/findings/search
 #include <array>
 #include <limits>
-#include <variant>
 #include <vector>
 
 #include "daemon/api/endpoints.h"
@@ -9,6 +8,7 @@
 #include "detect/rules/registry.h"
 #include "report/explanation.h"
 #include "report/summaries.h"
+#include "report/web/api_json.h"
 
 namespace tidemark::daemon::api {
 namespace {
@@ -55,7 +55,7 @@ struct FindingFilter {
 
 }  // namespace
 
-http::ServerResponse get_findings(const PollResult& poll, Query& query) {
+http::ServerResponse search_findings(const PollResult& poll, Query& query) {
   const FindingFilter filter(query);
   const auto limit = query.count("limit", kDefaultLimit, kMaxLimit);
   const auto offset = query.count("offset", 0, std::numeric_limits<std::int32_t>::max());
@@ -72,23 +72,11 @@ http::ServerResponse get_findings(const PollResult& poll, Query& query) {
   json.member("offset", static_cast<std::int64_t>(offset));
   json.member("limit", static_cast<std::int64_t>(limit));
   write_objects(json, "findings", page, [&](const model::Finding* finding) {
-    json.member("rule", finding->rule);
-    json.member("level", model::name_of(finding->level));
-    json.member("severity", model::name_of(finding->severity));
-    json.member("subject", finding->subject);
-    json.member("namespace", finding->ns);
-    json.member("topic", finding->topic);
-    json.member("subscription", finding->cursor);
-    json.member("since_ms", finding->since_ms);
-    json.member("summary", finding->summary);
-    write_object(json, "evidence", [&] {
-      for (const auto& fact : finding->evidence)
-        std::visit([&](const auto& value) { json.member(fact.first, value); }, fact.second);
-    });
+    report::write_finding_members(json, *finding, "subscription");
     json.member("remedy", report::remedy_of(*finding));
   });
   json.end_object();
-  return json_response(json);
+  return json_response(json.take());
 }
 
 }  // namespace tidemark::daemon::api

@@ -131,7 +131,7 @@ http::ServerResponse get_overview(const PollResult& poll, Query& query) {
   write_finding_counts(json, evaluation);
   write_disk_trends(json, poll);
   json.end_object();
-  return json_response(json);
+  return json_response(json.take());
 }
 
 }  // namespace tidemark::daemon::api

@@ -73,6 +73,15 @@ std::string Query::ns() {
   return value;
 }
 
+std::vector<std::pair<std::string, std::string>> Query::remaining() {
+  std::vector<std::pair<std::string, std::string>> unread;
+  for (const auto& parameter : parameters_) {
+    if (std::ranges::find(known_, parameter.first) == known_.end())
+      unread.emplace_back(parameter.first, text(parameter.first));
+  }
+  return unread;
+}
+
 void Query::reject(std::string_view name, std::string_view problem) {
   if (!error_) error_ = fmt::format("{} {}", name, problem);
 }

@@ -29,6 +29,8 @@ class Query {
   // These read the parameters `topic` and `namespace`.
   std::string topic();
   std::string ns();
+  // Returns the names and values of the parameters that no accessor has read, including those with an empty value.
+  std::vector<std::pair<std::string, std::string>> remaining();
 
   // Records the error "NAME PROBLEM".
   void reject(std::string_view name, std::string_view problem);

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "daemon/api/endpoints.h"
+#include "formats/json/json_writer.h"
 #include "report/web/ui_files.h"
 
 namespace tidemark::daemon::api {
@@ -16,15 +17,19 @@ namespace {
 struct Endpoint {
   std::string_view path;
   http::ServerResponse (*respond)(const PollResult&, Query&);
+  bool counts_pending = true;  // If false, a cluster is unknown until its first poll has ended.
 };
 
-constexpr std::array<Endpoint, 7> kEndpoints{{{"/api/v1/overview", get_overview},
-                                              {"/api/v1/bookies", get_bookies},
-                                              {"/api/v1/subscriptions", get_subscriptions},
-                                              {"/api/v1/subscription", get_subscription},
-                                              {"/api/v1/topic", get_topic},
-                                              {"/api/v1/findings/search", get_findings},
-                                              {"/api/v1/plan", get_plan}}};
+constexpr std::array<Endpoint, 10> kEndpoints{{{"/api/v1/overview", get_overview},
+                                               {"/api/v1/bookies", get_bookies},
+                                               {"/api/v1/subscriptions", get_subscriptions},
+                                               {"/api/v1/subscription", get_subscription},
+                                               {"/api/v1/topic", get_topic},
+                                               {"/api/v1/findings/search", search_findings},
+                                               {"/api/v1/findings", get_findings, false},
+                                               {"/api/v1/cursors", get_cursors, false},
+                                               {"/api/v1/what-if", get_what_if, false},
+                                               {"/api/v1/plan", get_plan}}};
 
 constexpr const char* kContentSecurityPolicy =
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; "
@@ -60,24 +65,24 @@ struct Clusters {
 
 http::ServerResponse respond_for_cluster(const Endpoint& endpoint, const Clusters& clusters, Query& query) {
   const auto wanted = query.text("cluster");
-  auto names = clusters.pending;
+  auto names = endpoint.counts_pending ? clusters.pending : std::vector<std::string>();
+  const bool is_pending = std::ranges::count(names, wanted) > 0;
   const bool implied = wanted.empty() && names.size() + clusters.polled().size() == 1;
   for (const auto& cluster : clusters.polled()) {
     if (implied || cluster.result.snapshot->cluster == wanted) return endpoint.respond(cluster.result, query);
     names.push_back(cluster.result.snapshot->cluster);
   }
   // A cluster may get its name from the first poll, so no name is wrong before that.
-  if (clusters.polled().empty() || std::ranges::count(clusters.pending, wanted) > 0)
-    return error_response(503, "the first poll has not completed yet");
+  if (clusters.polled().empty() || is_pending) return error_response(503, "the first poll has not completed yet");
   return error_response(400, fmt::format("cluster must be one of: {}", fmt::join(names, ", ")));
 }
 
 }  // namespace
 
-http::ServerResponse json_response(formats::JsonWriter& json) {
+http::ServerResponse json_response(std::string json) {
   http::ServerResponse response;
   response.content_type = "application/json";
-  response.body = std::make_shared<const std::string>(json.take());
+  response.body = std::make_shared<const std::string>(std::move(json));
   return response;
 }
 
@@ -86,7 +91,7 @@ http::ServerResponse error_response(int status, const std::string& message) {
   json.begin_object();
   json.member("error", message);
   json.end_object();
-  auto response = json_response(json);
+  auto response = json_response(json.take());
   response.status = status;
   return response;
 }

@@ -76,7 +76,7 @@ http::ServerResponse get_status(std::span<const PublishedCluster> clusters, cons
     write_object(json, "poll", [&] { write_poll(json, *entry.second); });
   });
   json.end_object();
-  return json_response(json);
+  return json_response(json.take());
 }
 
 }  // namespace tidemark::daemon::api

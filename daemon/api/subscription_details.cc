@@ -55,7 +55,7 @@ http::ServerResponse get_subscription(const PollResult& poll, Query& query) {
   write_explanation(json, report::explain(evaluation, found->selected, "tidemark plan --config CONFIG_FILE"));
   write_history(json, poll.details->cursors.samples(found->selected, evaluation.at_ms));
   json.end_object();
-  return json_response(json);
+  return json_response(json.take());
 }
 
 }  // namespace tidemark::daemon::api

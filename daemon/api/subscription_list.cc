@@ -266,7 +266,7 @@ http::ServerResponse get_subscriptions(const PollResult& poll, Query& query) {
   for (auto i = offset; i < sorted.size(); ++i) write_subscription(json, sorted[i], evaluation.at_ms);
   json.end_array();
   json.end_object();
-  return json_response(json);
+  return json_response(json.take());
 }
 
 }  // namespace tidemark::daemon::api

@@ -209,7 +209,7 @@ http::ServerResponse get_topic(const PollResult& poll, Query& query) {
   if (selected.empty()) json.member("selection", nullptr);
   if (!selected.empty()) write_selection(json, *shown, partitions);
   json.end_object();
-  return json_response(json);
+  return json_response(json.take());
 }
 
 }  // namespace tidemark::daemon::api

@@ -393,11 +393,6 @@ asio::awaitable<ServerResponse> Server::State::respond(ServerRequest request) {
       auto made = co_await asio::co_spawn(limits.workers, std::move(job), asio::use_awaitable);
       response = std::move(made);
     }
-    if (response.make_body) {
-      auto job = call(std::move(response.make_body));
-      auto text = co_await asio::co_spawn(limits.workers, std::move(job), asio::use_awaitable);
-      response.body = std::make_shared<const std::string>(std::move(text));
-    }
   } catch (...) {
     response = internal_error(request);
   }

@@ -35,14 +35,12 @@ struct ServerResponse {
   std::string content_type = "text/plain; charset=utf-8";
   std::shared_ptr<const std::string> body;  // Null means an empty body.
   std::string body_suffix;  // Sent after `body`, so that a large shared body need not be copied to extend it.
-  // An optional callback that builds the response body. It runs on the executor in ServerLimits::workers.
-  std::function<std::string()> make_body;
+  // An optional callback whose result replaces the whole response. It runs on the executor in ServerLimits::workers.
+  std::function<ServerResponse()> make_response;
   // An optional callback that returns the next piece of a body of unknown length, or an empty string at its end. It
   // runs on the same executor, once the previous piece has been sent. It is not called for HEAD requests. An exception
   // is logged and closes the connection.
   std::function<std::string()> next_piece;
-  // Like `make_body`, but its result replaces the whole response.
-  std::function<ServerResponse()> make_response;
   bool gzip_body = false;  // True if the body is already gzip-compressed.
   std::vector<std::pair<std::string, std::string>> headers;
 
@@ -63,7 +61,7 @@ struct ServerLimits {
   std::size_t head_bytes = std::size_t{16} << 10;
   std::size_t body_bytes = std::size_t{64} << 10;
   bool allow_delete = false;  // Accepts DELETE in addition to GET, HEAD, POST and PUT.
-  // The executor that builds response bodies with make_body and next_piece. The default is the I/O thread. Join the
+  // The executor that builds responses with make_response and next_piece. The default is the I/O thread. Join the
   // executor's threads before destroying the io_context.
   boost::asio::any_io_executor workers = {};
   Duration idle{60'000};  // Timeout for receiving a complete request, and for sending each 64 KiB of a response.

@@ -131,16 +131,7 @@ void write_cursor(JsonWriter& json, const model::CursorVerdict& cursor) {
 
 void write_finding(JsonWriter& json, const model::Finding& finding) {
   json.begin_object();
-  json.member("rule", finding.rule);
-  json.member("level", model::name_of(finding.level));
-  json.member("severity", model::name_of(finding.severity));
-  json.member("topic", finding.topic);
-  json.member("cursor", finding.cursor);
-  json.member("namespace", finding.ns);
-  json.member("subject", finding.subject);
-  json.member("since_ms", finding.since_ms);
-  json.member("summary", finding.summary);
-  write_evidence(json, "evidence", finding.evidence);
+  write_finding_members(json, finding, "cursor");
   json.end_object();
 }
 
@@ -253,6 +244,19 @@ void write_omitted(JsonWriter& json, const model::OmittedFindings& omitted) {
 Error bad_query(const std::string& text) { return {Errc::kConfig, text}; }
 
 }  // namespace
+
+void write_finding_members(JsonWriter& json, const model::Finding& finding, std::string_view cursor_key) {
+  json.member("rule", finding.rule);
+  json.member("level", model::name_of(finding.level));
+  json.member("severity", model::name_of(finding.severity));
+  json.member("topic", finding.topic);
+  json.member(cursor_key, finding.cursor);
+  json.member("namespace", finding.ns);
+  json.member("subject", finding.subject);
+  json.member("since_ms", finding.since_ms);
+  json.member("summary", finding.summary);
+  write_evidence(json, "evidence", finding.evidence);
+}
 
 std::string findings_json(const model::Evaluation& evaluation, bool interrupted) {
   return findings_stream(evaluation, HealthyCursors::kInclude, interrupted).rest();

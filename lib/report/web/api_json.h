@@ -5,14 +5,19 @@
 #include <cstddef>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "base/result.h"
 #include "formats/json/json_stream.h"
+#include "formats/json/json_writer.h"
 #include "model/finding.h"
 
 namespace tidemark::report {
+
+// Writes the fields of `finding` into the JSON object that is open. `cursor_key` names the field of the cursor's name.
+void write_finding_members(formats::JsonWriter& json, const model::Finding& finding, std::string_view cursor_key);
 
 // Returns the complete evaluation as {at_ms, cursors, findings, removed, coverage}. The result of an
 // `interrupted` scan also has "partial": true.

@@ -81,6 +81,11 @@ def test_unknown_objects(daemon, endpoint, parameters):
     assert api_of(daemon).request(endpoint, **parameters)[0] == 404
 
 
+@pytest.mark.parametrize("endpoint", ["findings", "cursors"])
+def test_large_documents_are_streamed(daemon, endpoint):
+    assert api_of(daemon).request(endpoint)[1]["transfer-encoding"] == "chunked"
+
+
 def test_status_lists_clusters_before_their_first_poll(broker, serve):
     with Broker(cluster="slow") as slow:
         slow.override(BROKER_STATS, hang=True)
@@ -94,6 +99,7 @@ def test_status_lists_clusters_before_their_first_poll(broker, serve):
         api = api_of(both)
         assert [(cluster["name"], bool(cluster["poll"])) for cluster in api.get("status")["clusters"]] == [("fake", True), ("slow", False)]
         assert [api.request("overview", cluster=name)[0] for name in ("fake", "slow", [])] == [200, 503, 400]
+        assert [api.request("cursors", cluster=name)[0] for name in ("fake", "slow", [])] == [200, 400, 200]
 
 
 def test_status_remembers_an_outage(broker, serve):

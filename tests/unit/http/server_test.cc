@@ -143,25 +143,27 @@ TEST_CASE("injected faults chunk and truncate the body") {
   CHECK(wire(3, {}) == "3\r\nhel\r\n2\r\nlo\r\n0\r\n\r\n");
 }
 
-TEST_CASE("make_body runs on a worker and its exceptions produce HTTP 500") {
+TEST_CASE("make_response runs on a worker and its exceptions produce HTTP 500") {
   asio::thread_pool pool(1);
   ServerLimits limits;
   const bool has_workers = GENERATE(true, false);
   if (has_workers) limits.workers = pool.get_executor();
   Fixture f(limits);
   std::thread::id maker;
-  f.response.make_body = [&] {
+  f.response.make_response = [&] {
     maker = std::this_thread::get_id();
-    return std::string("made");
+    ServerResponse made;
+    made.body = std::make_shared<const std::string>("made");
+    return made;
   };
   CHECK(body_of(f.round_trip(std::string("GET / HTTP/1.1\r\n") + kClose)) == "made");
   CHECK((maker != std::this_thread::get_id()) == has_workers);
-  f.response.make_body = []() -> std::string { throw std::runtime_error("a bug"); };
+  f.response.make_response = []() -> ServerResponse { throw std::runtime_error("a bug"); };
   log::set_level(log::Level::kOff);
   CHECK(status_of(f.round_trip(std::string("GET / HTTP/1.1\r\n") + kClose)) == "HTTP/1.1 500 Internal Server Error");
-  f.response.make_body = []() -> std::string { throw std::runtime_error(""); };
+  f.response.make_response = []() -> ServerResponse { throw std::runtime_error(""); };
   CHECK(status_of(f.round_trip(std::string("GET / HTTP/1.1\r\n") + kClose)) == "HTTP/1.1 500 Internal Server Error");
-  f.response.make_body = []() -> std::string { throw 7; };
+  f.response.make_response = []() -> ServerResponse { throw 7; };
   CHECK(status_of(f.round_trip(std::string("GET / HTTP/1.1\r\n") + kClose)) == "HTTP/1.1 500 Internal Server Error");
   pool.join();  // The worker may still reference the io_context after the response is sent.
 }
@@ -363,9 +365,11 @@ TEST_CASE("listen reports unusable addresses") {
 
 TEST_CASE("stop completes active requests and closes idle connections") {
   Fixture f;
-  f.response.make_body = [&] {
+  f.response.make_response = [&] {
     f.server->stop();
-    return std::string("hello");
+    ServerResponse made;
+    made.body = std::make_shared<const std::string>("hello");
+    return made;
   };
   auto idle = f.connect();
   auto busy = f.connect();

@@ -1,0 +1,56 @@
+// GET /api/v1/findings, /api/v1/cursors and /api/v1/what-if. Their documents are built outside the daemon, because the
+// commands print most of them too.
+#include <memory>
+#include <utility>
+
+#include "cleanup/what_if.h"
+#include "daemon/api/endpoints.h"
+#include "report/web/api_json.h"
+
+namespace tidemark::daemon::api {
+namespace {
+
+constexpr std::size_t kMaxWhatIfEntries = 1000;
+
+// Sends a document of any size piece by piece. `stream` reads the poll's evaluation, which the response keeps alive.
+http::ServerResponse streamed_response(const PollResult& poll, formats::JsonStream stream) {
+  http::ServerResponse response;
+  response.content_type = "application/json";
+  response.next_piece = [owner = poll.evaluation, json = std::make_shared<formats::JsonStream>(std::move(stream))] {
+    return json->next_piece();
+  };
+  return response;
+}
+
+}  // namespace
+
+http::ServerResponse get_findings(const PollResult& poll, Query& query) {
+  const auto parameters = query.remaining();
+  if (const auto error = query.error()) return error_response(400, *error);
+  for (const auto& [name, value] : parameters) {
+    if (name != "include")
+      return error_response(400, "unknown parameter '" + name + "'; use /api/v1/cursors to filter");
+    if (value != "healthy") return error_response(400, "include must be 'healthy'");
+  }
+  const auto healthy = parameters.empty() ? report::HealthyCursors::kOmit : report::HealthyCursors::kInclude;
+  return streamed_response(poll, report::findings_stream(*poll.evaluation, healthy));
+}
+
+http::ServerResponse get_cursors(const PollResult& poll, Query& query) {
+  const auto filter = report::parse_cursor_filter(query.remaining());
+  if (const auto error = query.error()) return error_response(400, *error);
+  if (!filter) return error_response(400, filter.error().text());
+  return streamed_response(poll, report::cursors_stream(*poll.evaluation, *filter));
+}
+
+http::ServerResponse get_what_if(const PollResult& poll, Query& query) {
+  const auto text = query.text("expire");
+  if (text.empty()) query.reject("expire", "is required, e.g. expire=7d");
+  if (const auto error = query.error()) return error_response(400, *error);
+  const auto expire = cleanup::parse_expiration(text);
+  if (!expire) return error_response(400, expire.error().at("expire").text());
+  return json_response(
+      cleanup::what_if_json(cleanup::what_if(*poll.snapshot, *poll.evaluation, *expire, kMaxWhatIfEntries)));
+}
+
+}  // namespace tidemark::daemon::api
