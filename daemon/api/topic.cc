@@ -1,5 +1,6 @@
 // GET /api/v1/topic
 #include <algorithm>
+#include <numeric>
 #include <set>
 #include <tuple>
 #include <vector>
@@ -166,6 +167,10 @@ void write_partition(JsonWriter& json, const PollResult& poll, const Partition& 
   json.member("namespace", report::location_of(name).ns);
   json.member("loaded", summary.loaded != model::Loaded::kUnknown ? std::optional(summary.loaded == model::Loaded::kYes)
                                                                   : std::nullopt);
+  const auto& stored = summary.totals.stored;
+  json.member("stored_bytes", summary.totals.unknown_size == 0
+                                  ? std::optional(std::reduce(stored.begin(), stored.end()))
+                                  : std::nullopt);
   json.member("pinned_bytes", shown.pinned.pinned_bytes);
   json.member("reclaimable_bytes", shown.pinned.reclaimable_bytes);
   json.member("last_confirmed", text_of(cursors.empty() ? std::nullopt : cursors.front().last_confirmed));

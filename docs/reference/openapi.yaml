@@ -285,6 +285,7 @@ paths:
                 parent: persistent://shop/orders/created
                 namespace: shop/orders
                 loaded: true
+                stored_bytes: 1500
                 pinned_bytes: 2500
                 reclaimable_bytes: 2000
                 last_confirmed: "1103:49"
@@ -805,6 +806,9 @@ components:
         parent: {type: string, description: The name without `-partition-N`.}
         namespace: {type: string}
         loaded: {type: [boolean, "null"]}
+        stored_bytes:
+          description: The size without the ledgers that are known to be offloaded. It is 0 for a shadow topic.
+          type: [integer, "null"]
         pinned_bytes: *integer
         reclaimable_bytes: *integer
         last_confirmed: *position

@@ -5,7 +5,7 @@ import threading
 
 import pytest
 
-from support.fake_broker import BROKER_STATS, Broker, Subscription, Topic
+from support.fake_broker import BROKER_STATS, Broker, Subscription, Topic, topic_path
 from support.waiting import TIMEOUT
 from ui.browser import download_plan, fragment, planned
 
@@ -84,6 +84,39 @@ def test_partitioned_topic_switches_partitions(browser, broker, show):
     browser.wait_text("dialog", "removes 1 subscription and frees 40.0 kB")
 
 
+@pytest.mark.parametrize("backlog, retention, tone, legend, freed", [
+    (50, -1, "retained", "Retained20.0 kB", "frees 0 B."),
+    (190, 0, "warning", "Reclaimable20.0 kB", "frees 20.0 kB (0 B on the bookies, 20.0 kB in tiered storage)."),
+])
+def test_offloaded_ledger_is_striped(browser, broker, show, axe_violations, backlog, retention, tone, legend, freed):
+    topic = Topic("tiered", Subscription("gone", backlog=backlog, idle_days=30), Subscription("live", consumers=1, backlog=3))
+    topic.policies["retention"] = {"retentionTimeInMinutes": retention, "retentionSizeInMB": retention}
+    stats = topic.internal_stats()
+    stats["ledgers"][0]["offloaded"] = True
+    broker.topics = [topic]
+    broker.override(topic_path("tiered", "internalStats"), body=json.dumps(stats))
+    show(broker.url, fragment("topic", topic=topic.name, remove="gone"))
+    browser.wait_text(".selection", freed)
+    assert "Of these, offloaded20.0 kB" in browser.wait_text(".legend", legend)
+    browser.wait_text(".stat", "Stored 40.0 kB in 3 ledgers; 20.0 kB is offloaded")
+    assert len(browser.all(".ledger-bar .striped")) == len(browser.all(f".ledger-bar .striped.{tone}:first-child")) == 1
+    assert axe_violations() == []
+
+
+def test_read_only_bookie_comes_first(browser, broker, show, axe_violations):
+    with Broker([]) as writable, Broker([]) as full:
+        for bookie, status, percent in (writable, 1, 61), (full, 0, 96):
+            bookie.override("/metrics", body=f"bookie_SERVER_STATUS {status}\nbookie_ledger_dir__data_usage {percent}\n", content_type="text/plain")
+        show(broker.url, url_settings=f"    bookies: {{urls: ['{writable.url}', '{full.url}']}}")
+        browser.wait_text(".stat.critical", f"Read-only {full.authority} is 96% full")
+        browser.click(".stat", "Read-only")
+        browser.wait_text(".findings", "bookie_read_only")
+        browser.wait_text(".page-heading", "1 of 2 are writable")
+        assert "Reached" in browser.wait_text("tbody tr:first-child", f"{full.authority} read-only")
+        assert "Reached" not in browser.wait_text("tbody tr:last-child", f"{writable.authority} writable")
+        assert axe_violations() == []
+
+
 def test_plan_shows_its_warnings_above_the_download(browser, broker, show, axe_violations):
     broker.topics = [Topic(f"orders-{i}", Subscription("gone", backlog=120, idle_days=30)) for i in range(5)]
     show(broker.url, fragment("subscriptions"))
@@ -137,7 +170,10 @@ def test_healthy_cluster_shows_empty_states(browser, broker, show, axe_violation
     browser.wait_text(".empty", "No bookie metrics")
     browser.click("nav a", "Subscriptions")
     browser.click("td a", "payments")
-    browser.wait_text(".card", "only of topics with a finding")
+    browser.wait_text(".card", "This topic has no finding, so its ledgers are not shown.")
+    browser.wait_text(".stat", "Stored 40.0 kB")
+    browser.wait_text("tr", "billing ok 2 1")
+    assert not browser.all(".ledger-bar") and axe_violations() == []
     browser.click("td a", "billing")
     browser.wait_text(".empty", "No action is needed")
 

@@ -33,7 +33,8 @@ const statusBadges = (bookie) =>
     !bookie.reachable && badge("warning", "not responding", bookie.problem),
   );
 
-function forecastText({ forecast }) {
+function forecastText({ forecast, usage_ratio: usage }, bookie) {
+  if (usage >= bookie.limit_ratio) return el("strong", "Reached");
   if (!forecast) return muted("Not enough history");
   if (!forecast.grows) return muted("Not growing");
   if (!forecast.within_horizon || !forecast.full_ms) return muted("Not soon");

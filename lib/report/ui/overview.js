@@ -39,7 +39,9 @@ function readOnlyStat({ first_read_only: bookie, disk_usage_ratio: usage, at_ms:
     name(bookie.name),
     bookie.disks.length > 0 && ` is ${format.percent(diskToWatch(bookie).usage_ratio, 0)} full`,
   ];
-  return stat(label, readOnlyIn(bookie, nowMs), note, { tone: urgencyTone(bookie, nowMs), target });
+  const options = { tone: urgencyTone(bookie, nowMs), target };
+  if (bookie.status === "read_only") return stat("A bookie rejects writes", "Read-only", note, options);
+  return stat(label, readOnlyIn(bookie, nowMs), note, options);
 }
 
 function stats(overview) {
@@ -51,7 +53,9 @@ function stats(overview) {
       "Reclaimable storage",
       format.bytes(overview.reclaimable_bytes),
       [
-        `of ${overview.pinned_complete ? "" : "at least "}${format.bytes(overview.pinned_bytes)} pinned`,
+        // Whole ledgers are freed, so more can be reclaimable than is pinned.
+        overview.reclaimable_bytes <= overview.pinned_bytes ? "of " : "in whole ledgers, with ",
+        `${overview.pinned_complete ? "" : "at least "}${format.bytes(overview.pinned_bytes)} pinned`,
         offloaded > 0 && `; ${format.bytes(offloaded)} is offloaded`,
       ],
       { target: leaksHref() },
@@ -90,7 +94,8 @@ function diskCard(overview) {
       null,
       empty(
         "No history yet",
-        "The chart fills in while Tidemark runs. Disk usage needs access to the bookies' metrics.",
+        "The chart fills in while Tidemark runs.",
+        !usage.length && " Disk usage needs access to the bookies' metrics.",
       ),
     );
   }

@@ -79,6 +79,7 @@ function ledgerLegend(ledgers) {
     matching.length > 0 && el("span", { title }, swatch(tone), label, el("strong", format.bytes(bytesOf(matching))));
   return el(
     "div.legend",
+    el("span", "Whole ledgers:"),
     Object.entries(PARTS).map(([part, [tone, label, title]]) =>
       item(
         tone,
@@ -89,7 +90,7 @@ function ledgerLegend(ledgers) {
     ),
     item(
       "neutral.striped",
-      "Offloaded",
+      "Of these, offloaded",
       "In tiered storage",
       ledgers.filter((ledger) => ledger.offloaded),
     ),
@@ -126,7 +127,8 @@ function selectionSummary(api, topic, remove, select) {
   const { partition, all_partitions: all } = topic.selection;
   const amount = (freed) => [
     el("strong", freed.frees_bytes == null ? "an unknown amount" : format.bytes(freed.frees_bytes)),
-    freed.frees_offloaded_bytes > 0 && ` (${format.bytes(freed.frees_offloaded_bytes)} in tiered storage)`,
+    freed.frees_offloaded_bytes > 0 &&
+      ` (${format.bytes(freed.frees_bookie_bytes)} on the bookies, ${format.bytes(freed.frees_offloaded_bytes)} in tiered storage)`,
   ];
   const needed = remove.filter((subscription) => !leftovers.includes(subscription)).length;
   return el(
@@ -151,7 +153,15 @@ function selectionSummary(api, topic, remove, select) {
   );
 }
 
-function cursorCard(api, topic, remove) {
+/** Says why the page has no ledger bar. */
+function missingBarText({ ledgers, cursors }, findings) {
+  if (ledgers) return "The topic's ledgers are empty, or their sizes are unknown.";
+  return !findings.length && cursors.every((cursor) => cursor.state === "ok")
+    ? "This topic has no finding, so its ledgers are not shown. Tidemark keeps them only for topics with a finding, to save memory."
+    : "The ledgers of this topic are not available. See the Status page for failed requests and omitted topics.";
+}
+
+function cursorCard(api, topic, findings, remove) {
   const { ledgers, cursors } = topic;
   const total = ledgers ? bytesOf(ledgers) : 0;
   const share = (bytes) => format.percent(Math.min(bytes / total, 1), 3);
@@ -171,28 +181,30 @@ function cursorCard(api, topic, remove) {
     });
   return card(
     "Ledgers and cursors",
-    total > 0 ? ledgerLegend(ledgers) : !ledgers && "Tidemark keeps the ledgers only of topics with a finding.",
-    total > 0 && selectionSummary(api, topic, remove, select),
-    table(
-      "Ledgers and cursors",
-      [
-        total > 0 && { title: el("span.visually-hidden", "Select"), kind: "checkbox", cell: checkbox },
-        {
-          title: "Cursor",
-          cell: (cursor) => [
-            subscriptionLink(topic.topic, cursor.subscription),
-            cursor.kind !== "subscription" && muted(` ${cursor.kind}`),
-          ],
-        },
-        { title: "State", cell: stateBadges },
-        { title: "Backlog", kind: "number", cell: (cursor) => format.shortNumber(cursor.backlog_entries) },
-        { title: "Pinned", kind: "number", cell: (cursor) => format.bytes(cursor.pinned_bytes) },
-        total > 0
-          ? { title: ledgerBar(ledgers, cursors, share), kind: "ledgers", cell: (cursor) => lane(cursor, share) }
-          : { title: "Position", kind: "number", cell: (cursor) => cursor.mark_delete ?? format.UNKNOWN },
-      ],
-      cursors,
-    ),
+    total > 0 && ledgerLegend(ledgers),
+    total > 0 ? selectionSummary(api, topic, remove, select) : el("p.selection", missingBarText(topic, findings)),
+    (total > 0 || cursors.length > 0) &&
+      table(
+        "Ledgers and cursors",
+        [
+          total > 0 && { title: el("span.visually-hidden", "Select"), kind: "checkbox", cell: checkbox },
+          {
+            title: "Cursor",
+            cell: (cursor) => [
+              subscriptionLink(topic.topic, cursor.subscription),
+              cursor.kind !== "subscription" && muted(` ${cursor.kind}`),
+            ],
+          },
+          { title: "State", cell: stateBadges },
+          total === 0 && { title: "Consumers", kind: "number", cell: (cursor) => format.number(cursor.consumers) },
+          { title: "Backlog", kind: "number", cell: (cursor) => format.shortNumber(cursor.backlog_entries) },
+          { title: "Pinned", kind: "number", cell: (cursor) => format.bytes(cursor.pinned_bytes) },
+          total > 0
+            ? { title: ledgerBar(ledgers, cursors, share), kind: "ledgers", cell: (cursor) => lane(cursor, share) }
+            : { title: "Position", kind: "number", cell: (cursor) => cursor.mark_delete ?? format.UNKNOWN },
+        ],
+        cursors,
+      ),
     !cursors.length && empty("No cursors", "The topic has no subscription."),
     topic.total_cursors > cursors.length &&
       el(
@@ -211,6 +223,15 @@ function retentionText(retention) {
       .filter(Boolean)
       .join(", ") || "Unlimited"
   );
+}
+
+function storedStat({ ledgers, stored_bytes: stored }) {
+  if (!ledgers) return stat("Stored", format.bytes(stored), "counting each message once");
+  const offloaded = bytesOf(ledgers.filter((ledger) => ledger.offloaded));
+  return stat("Stored", format.bytes(bytesOf(ledgers)), [
+    `in ${format.count(ledgers.length, "ledger")}`,
+    offloaded > 0 && `; ${format.bytes(offloaded)} is offloaded`,
+  ]);
 }
 
 const partitionSelect = (topic, remove) =>
@@ -248,16 +269,14 @@ export async function topicPage({ api, params, query }) {
     ),
     el(
       "div.stats",
-      stat(
-        "Stored",
-        format.bytes(topic.ledgers && bytesOf(topic.ledgers)),
-        topic.ledgers ? `in ${format.count(topic.ledgers.length, "ledger")}` : "Known for topics with a finding",
-      ),
+      storedStat(topic),
       stat("Pinned", format.bytes(topic.pinned_bytes), "after the slowest cursor"),
       stat("Reclaimable", format.bytes(topic.reclaimable_bytes), "from abandoned and unused cursors"),
-      stat("Retention", retentionText(topic.retention), "for acknowledged messages"),
+      topic.ledgers
+        ? stat("Retention", retentionText(topic.retention), "for acknowledged messages")
+        : stat("Cursors", format.number(topic.total_cursors), "including readers and replicators"),
     ),
-    cursorCard(api, topic, remove),
+    cursorCard(api, topic, findings, remove),
     findings.length > 0 && card("Other findings", null, findingList(findings)),
   ];
 }

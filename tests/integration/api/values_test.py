@@ -156,7 +156,7 @@ def test_topic_shows_ledgers_and_positions(api):
     silenced = api.get("topic", topic=topic_name("audit", "acme/books"))
     assert {ledger["part"] for ledger in silenced["ledgers"]} == {"pinned"}
     healthy = api.get("topic", topic=topic_name("healthy", "acme/books"))
-    assert (healthy["ledgers"], len(healthy["partitions"]), healthy["cursors"][0]["state"]) == (None, 2, "ok")
+    assert (healthy["ledgers"], len(healthy["partitions"]), healthy["cursors"][0]["state"], healthy["stored_bytes"]) == (None, 2, "ok", 40000)
 
 
 @pytest.mark.parametrize("removed, ledgers", [(WEB[:1], []), (WEB[1:], []), (WEB[:2], [10]), (WEB, [10, 11]), (WEB[:2] + WEB[:1], [10])])
@@ -185,7 +185,7 @@ def test_retained_and_offloaded_ledgers(serve):
         wait_until(lambda: api.get("topic", topic=topic.name)["retention"] == {"minutes": -1, "megabytes": -1}, "the topic's policy")
         response = api.get("topic", topic=topic.name, remove="gone")
     assert [pick(ledger, "part", "offloaded", "freed") for ledger in response["ledgers"][:2]] == [("retained", True, False), ("pinned", False, False)]
-    assert response["selection"]["partition"]["frees_bytes"] == 0
+    assert (response["selection"]["partition"]["frees_bytes"], response["stored_bytes"]) == (0, 20000)
 
 
 def test_subscription_is_explained(api):
