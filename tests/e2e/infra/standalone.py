@@ -37,6 +37,7 @@ CONFIG = {
     "loadBalancerOverrideBrokerNicSpeedGbps": 1,
     "allowLoopback": "true",
     "webSocketServiceEnabled": "false",
+    "enableShadowTopics": "true",  # Pulsar 5 disables them by default; earlier versions ignore this key
 }
 
 
