@@ -23,6 +23,7 @@ class OptionalInt64 {
   constexpr operator std::optional<std::int64_t>() const { return get(); }
 
   friend constexpr auto operator<=>(const OptionalInt64&, const OptionalInt64&) = default;
+  friend constexpr bool operator==(const OptionalInt64&, const OptionalInt64&) = default;
   friend constexpr bool operator==(OptionalInt64 a, std::int64_t b) { return a.has_value() && a.number_ == b; }
   friend constexpr bool operator==(OptionalInt64 a, const std::optional<std::int64_t>& b) { return a.get() == b; }
 
