@@ -8,10 +8,8 @@ target_compile_options(
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # In a unity build GCC treats every source file as a header, and warns about members that have file-local types.
   target_compile_options(tidemark_flags INTERFACE -Wno-subobject-linkage)
-  # GCC 12 inlines only one of a coroutine frame's allocation operators and then reports them as mismatched.
-  if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
-    target_compile_options(tidemark_flags INTERFACE -Wno-mismatched-new-delete)
-  endif()
+  # GCC inlines only one of a coroutine frame's allocation operators and then reports them as mismatched.
+  target_compile_options(tidemark_flags INTERFACE -Wno-mismatched-new-delete)
 else()
   # Without a timestamp, ccache can reuse a precompiled header.
   target_compile_options(tidemark_flags INTERFACE "SHELL:-Xclang -fno-pch-timestamp")
