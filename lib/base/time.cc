@@ -2,18 +2,19 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
 #include <ctime>
 
 namespace tidemark {
 namespace {
 
 // Parses exactly `digits` decimal digits and removes them from the front of `text`.
-bool consume_number(std::string_view& text, std::size_t digits, int& out) {
+inline bool consume_number(std::string_view& text, std::size_t digits, int& out) {
   if (text.size() < digits) return false;
-  const auto end = text.data() + digits;
-  const auto got = std::from_chars(text.data(), end, out);
-  if (got.ec != std::errc{} || got.ptr != end || text[0] == '-') return false;
+  out = 0;
+  for (std::size_t i = 0; i < digits; ++i) {
+    if (text[i] < '0' || text[i] > '9') return false;
+    out = out * 10 + (text[i] - '0');
+  }
   text.remove_prefix(digits);
   return true;
 }

@@ -33,6 +33,7 @@ HEADERS = {
     "boost/asio": NETWORK,
     "boost/beast": {"async", "http"},
     "boost/crc.hpp": {"storage"},
+    "boost/container/": {"formats"},
     "boost/endian/": {"storage"},
     "boost/pfr/": {"model"},
     "boost/pool/": {"history"},
@@ -50,6 +51,7 @@ HEADERS = {
     "zlib.h": {"formats", "http"},
     "simdjson.h": {"formats"},
     "xxhash.h": {"pulsar"},
+    "xxh_x86dispatch.h": {"pulsar"},
     "zstd.h": {"storage"},
 }
 

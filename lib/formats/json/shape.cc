@@ -3,6 +3,7 @@
 #include <simdjson.h>
 
 #include <algorithm>
+#include <boost/container/small_vector.hpp>
 #include <cmath>
 #include <numeric>
 #include <stdexcept>
@@ -93,7 +94,7 @@ using Field = ShapeTable::Field;
 // arrays that are not mapped.
 class ShapeReader {
  public:
-  ShapeReader(const ShapeTable& root, void* out) : root_(root), out_(out) { frames_.reserve(8); }
+  ShapeReader(const ShapeTable& root, void* out) : root_(root), out_(out) {}
 
   bool start_object() {
     if (skip_depth_ > 0) return ++skip_depth_, true;
@@ -204,7 +205,7 @@ class ShapeReader {
 
   const ShapeTable& root_;
   void* out_;
-  std::vector<Frame> frames_;
+  boost::container::small_vector<Frame, 8> frames_;
   int skip_depth_ = 0;  // Nesting depth inside a skipped value.
   std::string key_;     // Key of the current map entry.
   std::string error_message_;
