@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <boost/asio/experimental/channel.hpp>
 #include <boost/asio/ip/address.hpp>
 #include <chrono>
 #include <utility>
@@ -109,14 +110,31 @@ Error interrupted(const Error& error, const Call& call, const ResponseReader& re
   return error;
 }
 
+// Lets coroutines continue one at a time, each in a separate round of the event loop. Decoding one buffer of broker
+// stats takes up to a millisecond. Without this, every other handler would wait for one buffer from each broker.
+class TurnQueue {
+ public:
+  explicit TurnQueue(const asio::any_io_executor& executor) : slot_(executor, 1) {}
+
+  asio::awaitable<void> wait() {
+    co_await slot_.async_send(boost::system::error_code{}, asio::use_awaitable);
+    slot_.try_receive([](boost::system::error_code /*unused*/) {});
+  }
+
+ private:
+  asio::experimental::channel<void(boost::system::error_code)> slot_;
+};
+
 asio::awaitable<Result<void>> read_response(std::shared_ptr<Connection> connection, CallPointer call,
-                                            std::shared_ptr<ResponseReader> reader) {
+                                            std::shared_ptr<ResponseReader> reader, std::shared_ptr<TurnQueue> turns) {
+  constexpr std::size_t kLargeReadBytes = std::size_t{16} << 10;
   Result<void> complete;  // With ASan, g++ 12 wrongly reports a temporary in co_return as uninitialized.
   auto& buffer = connection->buffer();
   while (!reader->done()) {
     const auto got = co_await connection->read(call->next_deadline());
     if (!got) co_return interrupted(got.error(), *call, *reader);
     if (*got == 0) co_return reader->end_of_stream();
+    if (*got >= kLargeReadBytes) co_await turns->wait();
     const auto used = reader->feed(buffer.data());
     if (!used) co_return used.error();
     buffer.consume(*used);
@@ -131,10 +149,11 @@ asio::awaitable<Result<void>> read_response(std::shared_ptr<Connection> connecti
 
 struct Client::State {
   State(const asio::any_io_executor& executor, TlsContext tls_in)
-      : resolver(executor), pool(executor), tls(std::move(tls_in)) {}
+      : resolver(executor), pool(executor), turns(std::make_shared<TurnQueue>(executor)), tls(std::move(tls_in)) {}
 
   Resolver resolver;
   ConnectionPool pool;
+  std::shared_ptr<TurnQueue> turns;
   TlsContext tls;
   bool closed = false;
 
@@ -178,7 +197,7 @@ asio::awaitable<AttemptResult> Client::State::exchange(std::shared_ptr<Connectio
   if (!ok) {
     ok = interrupted(ok.error(), *call, *reader);
   } else {
-    ok = co_await read_response(connection, call, reader);
+    ok = co_await read_response(connection, call, reader, turns);
   }
   if (ok && !buffered.empty()) {
     // A response that contains the complete Authorization header is rejected even when credential masking is enabled.

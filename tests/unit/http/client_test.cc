@@ -3,6 +3,7 @@
 #include "http/client/client.h"
 
 #include <boost/asio/io_context.hpp>
+#include <boost/asio/post.hpp>
 
 #include "http/server/server.h"
 #include "sim/http_faults.h"
@@ -46,6 +47,32 @@ struct Pair {
 };
 
 }  // namespace
+
+TEST_CASE("other handlers run between the large reads of concurrent responses") {
+  constexpr int kRequests = 8;
+  constexpr std::size_t kLargeBytes = 32 << 10;
+  Pair pair;
+  pair.response.body = shared(std::string(4 << 20, 'x'));
+  int finished = 0;
+  int large_reads = 0;  // since the ticker last ran
+  int most_large_reads = 0;
+  const BodySink sink = [&](std::string_view chunk) -> Result<void> {
+    if (chunk.size() >= kLargeBytes) most_large_reads = std::max(most_large_reads, ++large_reads);
+    return {};
+  };
+  for (int i = 0; i < kRequests; ++i) {
+    boost::asio::co_spawn(pair.io.context(), pair.client->stream(pair.origin(), "/", {}, sink),
+                          [&](const std::exception_ptr&, const Result<Head>& head) { finished += head.has_value(); });
+  }
+  const std::function<void()> ticker = [&] {
+    large_reads = 0;
+    if (finished < kRequests) boost::asio::post(pair.io.context(), ticker);
+  };
+  ticker();
+  REQUIRE(pair.io.until([&] { return finished == kRequests; }));
+  pair.io.poll();
+  CHECK(most_large_reads == 1);
+}
 
 TEST_CASE("get returns the status, headers and body") {
   Pair pair;
