@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <chrono>
 #include <functional>
@@ -243,6 +245,9 @@ asio::awaitable<PollResult> ClusterMonitor::poll(TimeMs at) {
   PollResult result;
   result.snapshot = co_await poller_.poll(at);
   observer_.set_cluster(result.snapshot->cluster);
+  // The first poll of a large cluster queues 100,000 updates, which must not block the I/O thread.
+  const auto io = co_await asio::this_coro::executor;
+  while (observer_.apply_queued_updates()) co_await asio::post(io, asio::use_awaitable);
   result.problems = poller_.problems();
   result.access = inventory_.state().access.mode();
   add_bookies_problem(result.problems);

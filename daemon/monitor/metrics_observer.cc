@@ -6,7 +6,16 @@ void MetricsObserver::set_cluster(std::string cluster) {
   if (cluster == cluster_) return;
   cluster_ = std::move(cluster);
   metrics_.add_cluster(cluster_);
-  for (const auto& update : std::exchange(pending_updates_, {})) update();
+}
+
+bool MetricsObserver::apply_queued_updates() {
+  constexpr int kBatchSize = 1000;
+  if (cluster_.empty()) return false;
+  for (int i = 0; i < kBatchSize && !pending_updates_.empty(); ++i) {
+    pending_updates_.front()();
+    pending_updates_.pop_front();
+  }
+  return !pending_updates_.empty();
 }
 
 void MetricsObserver::apply(std::function<void()> update) {

@@ -1,9 +1,9 @@
 #pragma once
 
+#include <deque>
 #include <functional>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include "collect/observer.h"
 #include "report/metrics/self_metrics.h"
@@ -18,6 +18,8 @@ class MetricsObserver final : public collect::Observer {
 
   // Sets the pulsar_cluster label of the request metrics. Updates to them are queued until the first call.
   void set_cluster(std::string cluster);
+  // Applies a few milliseconds' worth of the queued updates. Returns false if none are left. Call after set_cluster().
+  bool apply_queued_updates();
   // Returns the cluster name, which is empty until set_cluster() is called.
   const std::string& cluster() const { return cluster_; }
 
@@ -37,7 +39,7 @@ class MetricsObserver final : public collect::Observer {
   void apply(std::function<void()> update);
 
   std::string cluster_;
-  std::vector<std::function<void()>> pending_updates_;
+  std::deque<std::function<void()>> pending_updates_;
   report::SelfMetrics& metrics_;
   collect::Observer* next_;
 };
