@@ -309,7 +309,8 @@ asio::awaitable<void> Poller::stream_broker_stats(Request request) {
       options_.max_topic_bytes,
       [&](pulsar::BrokerStatsTopic topic) { inventory_.ingest_loaded_topic(request.name, std::move(topic)); },
       [this](std::span<const std::string> path, std::string_view object, const std::string& topic) {
-        if (inventory_.options().filter.matches_topic(topic)) observer_.on_broker_stats_topic(path, object);
+        if (observer_.is_recording() && inventory_.options().filter.matches_topic(topic))
+          observer_.on_broker_stats_topic(path, object);
       },
       names_only ? pulsar::BrokerStatsContent::kNames : pulsar::BrokerStatsContent::kStatistics);
   reader.skip_unchanged(std::bind_front(&inventory::Inventory::ingest_unchanged_topic, &inventory_, request.name));

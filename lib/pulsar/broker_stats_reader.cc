@@ -1,6 +1,9 @@
 #include "pulsar/broker_stats_reader.h"
 
 #include <xxhash.h>
+#if defined(__x86_64__) && __has_include(<xxh_x86dispatch.h>)
+#include <xxh_x86dispatch.h>  // makes XXH3_64bits() use the widest SIMD instructions that the CPU has
+#endif
 
 #include <utility>
 
@@ -12,6 +15,8 @@ namespace {
 
 constexpr std::uint64_t kMaxGapFactor = 64;
 constexpr std::uint64_t kLargeTopic = std::uint64_t{8} << 20;
+// Every topic name has these. Slashes are rare in broker stats, which makes them the fastest thing to search for.
+constexpr std::string_view kSlashes = "//";
 
 formats::MemberSplitter splitter_of(BrokerStatsContent content, std::size_t max_topic_bytes,
                                     formats::MemberSplitter::Sink sink) {
@@ -23,8 +28,7 @@ formats::MemberSplitter splitter_of(BrokerStatsContent content, std::size_t max_
 // its bundle or is malformed, so the caller must validate it. Returns an empty view if no topic follows in `text`.
 std::string_view until_next_topic(std::string_view text) {
   constexpr std::string_view kSeparator = R"(,"persistent:)";
-  // Slashes are rare in broker stats, which makes them the fastest thing to search for.
-  const auto slashes = text.find("//");
+  const auto slashes = text.find(kSlashes);
   if (slashes == std::string_view::npos || !text.substr(0, slashes).ends_with(kSeparator)) return {};
   return text.substr(0, slashes - kSeparator.size());
 }
@@ -48,9 +52,21 @@ BrokerStatsReader::BrokerStatsReader(std::size_t max_topic_bytes, Sink sink, Raw
   });
 }
 
+// Holds back the text after the last "//", so that a topic that spans two chunks reaches the splitter whole and
+// until_next_topic() can find its end. With Jetty's 32 KiB chunks, every twelfth topic spans two chunks.
+Result<void> BrokerStatsReader::feed_whole_topics(std::string_view chunk) {
+  const auto first = chunk.find(kSlashes);
+  const auto head = first == std::string_view::npos ? 0 : first + kSlashes.size();
+  const auto tail = first == std::string_view::npos ? chunk.size() : chunk.rfind(kSlashes) + kSlashes.size();
+  pending_.append(chunk.substr(0, head));
+  auto fed = splitter_.feed(pending_);
+  pending_.assign(chunk.substr(tail));
+  return fed ? splitter_.feed(chunk.substr(head, tail - head)) : fed;
+}
+
 Result<void> BrokerStatsReader::feed(std::string_view chunk) {
   since_topic_ += chunk.size();
-  if (auto fed = splitter_.feed(chunk); !fed) return fed;
+  if (auto fed = feed_whole_topics(chunk); !fed) return fed;
   if (since_topic_ <= max_gap_bytes_) return {};
   return Error{Errc::kTooLarge, "no topic found in " + format_bytes(static_cast<std::int64_t>(since_topic_)) +
                                     "; the response is not broker stats"};
@@ -105,6 +121,7 @@ void BrokerStatsReader::note_skipped(std::string_view raw_name) {
 }
 
 Result<void> BrokerStatsReader::finish() {
+  if (auto fed = splitter_.feed(std::exchange(pending_, {})); !fed) return fed;
   if (auto done = splitter_.finish(); !done) return done;
   complete_ = true;
   if (rejected() > 0) {

@@ -1,6 +1,6 @@
 #pragma once
-// Streaming decoder for broker stats. Memory use is bounded by `max_topic_bytes`. Topics that are malformed or too
-// large are counted and skipped. Not thread-safe.
+// Streaming decoder for broker stats. Memory use is bounded by `max_topic_bytes` plus two chunks. Topics that are
+// malformed or too large are counted and skipped. Not thread-safe.
 
 #include <cstdint>
 #include <functional>
@@ -42,7 +42,7 @@ class BrokerStatsReader {
   void skip_unchanged(UnchangedFilter filter) { unchanged_ = std::move(filter); }
 
   // Decodes the next chunk of the response. To stop an endless response, fails with kTooLarge if no topic appears
-  // within 64 * `max_topic_bytes` bytes.
+  // within 64 * `max_topic_bytes` bytes. The last topic of a chunk may be decoded only in the next call or by finish().
   Result<void> feed(std::string_view chunk);
 
   // Completes decoding after the last chunk. Fails if the response was truncated or malformed, or if topics were
@@ -56,6 +56,7 @@ class BrokerStatsReader {
   std::int64_t rejected() const { return rejected_ + splitter_.skipped_items(); }
 
  private:
+  Result<void> feed_whole_topics(std::string_view chunk);
   Result<void> ingest(std::span<const std::string> path, std::string_view item);
   bool try_ingest_fast(std::span<const std::string> path, std::string_view item);
   void note_accepted(std::span<const std::string> path, std::string_view item, const std::string& name);
@@ -71,6 +72,7 @@ class BrokerStatsReader {
   std::int64_t rejected_ = 0;
   std::vector<std::string> skipped_names_;
   bool complete_ = false;
+  std::string pending_;  // the end of the previous chunk, which the splitter has not seen yet
   formats::MemberSplitter splitter_;
 };
 

@@ -75,11 +75,13 @@ void check_response(std::string_view text) {
 
   std::vector<BrokerStatsTopic> topics;
   BrokerStatsReader reader(kMaxTopicBytes, [&topics](const BrokerStatsTopic& topic) { topics.push_back(topic); });
-  if (reader.feed(text).has_error()) return require(items == 0, "the reader stopped in a response with topics");
+  for (const auto chunk : {text.substr(0, text.size() / 2), text.substr(text.size() / 2)}) {
+    if (reader.feed(chunk).has_error()) return require(items == 0, "the reader stopped in a response with topics");
+  }
+  const bool finished = reader.finish().has_value();
   require(std::ranges::equal(topics, expected, same_topic), "the fast path changed the topics");
   require(reader.rejected() == malformed, "the fast path changed the number of skipped topics");
-  require(reader.finish().has_value() == (splitter.finish().has_value() && malformed == 0),
-          "the fast path changed the result");
+  require(finished == (splitter.finish().has_value() && malformed == 0), "the fast path changed the result");
 }
 
 }  // namespace
