@@ -1,6 +1,7 @@
 #include "pulsar/broker_stats.h"
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <utility>
 
@@ -25,6 +26,14 @@ struct PartialTopic : BrokerStatsTopic {
   }
 };
 
+constexpr std::array<std::string_view, 6> kTypeNames{"", "None", "Exclusive", "Shared", "Failover", "Key_Shared"};
+
+void set_type(BrokerStatsSubscription& self, const Scalar& value) {
+  const auto found = std::ranges::find(kTypeNames, value.as_text().value_or(""));
+  self.type = found == kTypeNames.end() ? SubscriptionType::kUnknown
+                                        : static_cast<SubscriptionType>(found - kTypeNames.begin());
+}
+
 void or_blocked(BrokerStatsSubscription& self, const Scalar& value) {
   self.blocked_on_unacked = value.as_bool().value_or(false) || self.blocked_on_unacked;
 }
@@ -44,7 +53,7 @@ const Shape<BrokerStatsSubscription>& bulk_subscription_shape() {
   }();
   static const auto shape = [] {
     Shape<S> fields;
-    fields.value<&S::type>("type")
+    fields.set<set_type>("type")
         .for_each<&S::consumers>("consumers", consumer)
         .value<&S::backlog_entries>("msgBacklog")
         .value<&S::acked_ranges>("totalNonContiguousDeletedMessagesRange")
@@ -81,6 +90,8 @@ const Shape<PartialTopic>& bulk_topic_shape() {
 }
 
 }  // namespace
+
+std::string_view name_of(SubscriptionType type) { return kTypeNames.at(static_cast<std::size_t>(type)); }
 
 Result<BrokerStatsTopic> decode_broker_stats_topic(std::string_view raw_name, std::string_view object) {
   auto name = formats::unescape_json(raw_name);

@@ -16,10 +16,15 @@
 
 namespace tidemark::pulsar {
 
+// kNone means that no consumer has connected since the topic was loaded.
+enum class SubscriptionType : std::uint8_t { kUnknown, kNone, kExclusive, kShared, kFailover, kKeyShared };
+
+// Returns Pulsar's name for the type, such as "Key_Shared". The name of kUnknown is empty.
+std::string_view name_of(SubscriptionType type);
+
 struct BrokerStatsSubscription {
   std::string name;
-  // Subscription type. "None" if no consumer has connected since the topic was loaded.
-  std::string type;
+  SubscriptionType type = SubscriptionType::kUnknown;
   std::optional<int> consumers;        // number of consumers; empty if the response has no consumer list
   std::optional<TimeMs> connected_ms;  // earliest connectedSince of all consumers
   std::int64_t backlog_entries = 0;
@@ -27,6 +32,8 @@ struct BrokerStatsSubscription {
   std::int64_t unacked_messages = 0;
   bool blocked_on_unacked = false;  // true if the subscription or any of its consumers is blocked
   double rate_out = 0;
+
+  bool operator==(const BrokerStatsSubscription&) const = default;
 };
 
 struct BrokerStatsTopic {
@@ -40,6 +47,8 @@ struct BrokerStatsTopic {
   std::vector<BrokerStatsSubscription> subscriptions;
   std::vector<Replicator> replicators;
   std::uint64_t fingerprint = 0;  // hash of the topic's JSON object, set by BrokerStatsReader; 0 if unknown
+
+  bool operator==(const BrokerStatsTopic&) const = default;
 };
 
 // Topics that were malformed or too large in an otherwise complete broker stats response. `names` may be incomplete.

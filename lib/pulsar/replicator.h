@@ -10,6 +10,8 @@ struct Replicator {
   std::string cluster;  // name of the remote cluster
   bool connected = false;
   std::int64_t backlog_entries = 0;
+
+  bool operator==(const Replicator&) const = default;
 };
 
 }  // namespace tidemark::pulsar

@@ -111,7 +111,7 @@ class CursorMerger {
       view.consumers = subscription.consumers;
       if (view.consumers) view.consumers_at_ms = at;
       view.connected_since_ms = subscription.connected_ms;
-      view.type = subscription.type;
+      view.type = pulsar::name_of(subscription.type);
       view.backlog_entries = subscription.backlog_entries;
       view.backlog_at_ms = at;
       view.acked_ranges = subscription.acked_ranges;

@@ -51,7 +51,7 @@ TEST_CASE("broker stats determine the inspection reason") {
 
 TEST_CASE("a possibly stuck cursor takes priority over an unconsumed backlog") {
   auto topic = topic_with(5, 1);
-  topic.subscriptions.push_back({"left", "None", 0, {}, 5, 0, 0, false, 0});
+  topic.subscriptions.push_back({"left", pulsar::SubscriptionType::kNone, 0, {}, 5, 0, 0, false, 0});
   CHECK(inventory::inspection_reason(topic) == InspectionReason::kUnconsumedBacklog);
   SECTION("no messages are dispatched") { topic.subscriptions[0].rate_out = 0; }
   SECTION("there are acknowledgement holes") { topic.subscriptions[0].acked_ranges = 3; }
@@ -65,7 +65,7 @@ TEST_CASE("a possibly stuck cursor takes priority over an unconsumed backlog") {
 TEST_CASE("a flapping anomaly is inspected at most once per anomaly interval") {
   inventory::TopicCacheEntry entry;
   auto topic = topic_with(5, 1);
-  topic.subscriptions.push_back({"left", "None", 0, {}, 5, 0, 0, false, 0});
+  topic.subscriptions.push_back({"left", pulsar::SubscriptionType::kNone, 0, {}, 5, 0, 0, false, 0});
   int requested = 0;
   for (int minute = 0; minute < 60; ++minute) {
     const auto now = kStart + minute * kMinute;
@@ -83,7 +83,7 @@ TEST_CASE("a flapping anomaly is inspected at most once per anomaly interval") {
 
 TEST_CASE("acknowledgement holes in an unconsumed backlog are not an anomaly") {
   auto topic = topic_with(5, 1);
-  topic.subscriptions.push_back({"left", "None", 0, {}, 5, 3, 0, false, 0});
+  topic.subscriptions.push_back({"left", pulsar::SubscriptionType::kNone, 0, {}, 5, 3, 0, false, 0});
   CHECK(inventory::inspection_reason(topic) == InspectionReason::kUnconsumedBacklog);
 }
 
@@ -91,8 +91,8 @@ TEST_CASE("shrinking storage triggers inspections for a day after a cleanup") {
   inventory::TopicCacheEntry entry;
   entry.ingest_internal({}, kStart);
   auto topic = topic_with(0, 1);
-  topic.subscriptions.push_back({"gone", "None", 0, 5, 0, 0, false, 0});
-  topic.subscriptions.push_back({"reader", "Exclusive", 1, 0, 0, 0, false, 0});
+  topic.subscriptions.push_back({"gone", pulsar::SubscriptionType::kNone, 0, 5, 0, 0, false, 0});
+  topic.subscriptions.push_back({"reader", pulsar::SubscriptionType::kExclusive, 1, 0, 0, 0, false, 0});
   topic.storage_bytes = 1000;
   const auto broker_stats = [&](TimeMs at) { return entry.ingest_broker_stats(topic, "broker-0:8080", at); };
   broker_stats(kStart);

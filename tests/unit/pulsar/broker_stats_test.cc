@@ -79,7 +79,7 @@ TEST_CASE("broker stats: blocked consumer") {
     REQUIRE(topic.subscriptions.size() == 1);
     const auto& workers = topic.subscriptions[0];
     CHECK(workers.name == "workers");
-    CHECK(workers.type == "Shared");
+    CHECK(name_of(workers.type) == "Shared");
     CHECK(workers.consumers == 1);
     CHECK(workers.backlog_entries == 60);
     CHECK(workers.acked_ranges == 0);
