@@ -4,7 +4,6 @@
 #include <cmath>
 #include <iterator>
 #include <set>
-#include <tuple>
 #include <utility>
 
 #include "model/names.h"
@@ -28,7 +27,8 @@ std::vector<Request> RequestScheduler::broker_stats_requests() const {
 void RequestScheduler::rebuild_queues() {
   policies_.begin_poll();
   inspections_.clear();
-  for (auto* queue : {&infos_, &schemas_, &partitions_}) queue->clear();
+  infos_.clear();
+  for (auto* queue : {&ledger_scan_infos_, &schemas_, &partitions_}) queue->clear();
   sweep_.rebuild();
   if (!state_.access.is_per_topic()) {
     queue_candidates();
@@ -45,10 +45,12 @@ void RequestScheduler::rebuild_queues() {
   } else {
     // Only the partitioned topic's metadata shows that an unloaded partition belongs to a shadow topic.
     std::set<std::string_view> parents;
-    for (const auto& topic : state_.access.is_per_topic() ? sweep_.queue() : infos_) {
+    const auto queue_parent = [&](const std::string& topic) {
       const auto name = model::parse_topic(topic);
       if (name && name->partition && parents.insert(name->parent).second) partitions_.emplace_back(name->parent);
-    }
+    };
+    std::ranges::for_each(sweep_.queue(), queue_parent);
+    std::ranges::for_each(infos_, queue_parent, &TopicCacheEntry::name);
   }
   queue_ledger_references();
 }
@@ -91,7 +93,6 @@ void RequestScheduler::queue_healthy_samples() {
 }
 
 void RequestScheduler::queue_infos() {
-  std::vector<std::tuple<TimeMs, std::int64_t, std::string>> due;
   for (const auto* entry : state_.topics.entries()) {
     const auto& schedule = entry->rare().info_schedule;
     const bool expired = state_.now - schedule.requested_ms >= schedule.interval.count();
@@ -100,18 +101,20 @@ void RequestScheduler::queue_infos() {
     const bool refresh = unloaded && (schedule.requested_ms < *entry->missing_since_ms || expired);
     // A topic that looks unhealthy needs internal-info for its cursor creation times and ledger close times.
     const bool needs_times = entry->is_candidate() && (schedule.requested_ms == 0 || (schedule.forced && expired));
-    if (refresh || (needs_times && !entry->inspection_deferred && !is_paused(entry->owner)))
-      due.emplace_back(schedule.requested_ms, -entry->backlog_bytes, entry->name);
+    if (refresh || (needs_times && !entry->inspection_deferred && !is_paused(entry->owner))) infos_.push_back(entry);
   }
-  std::sort(due.begin(), due.end());
-  for (auto& [requested_ms, rank, name] : due) infos_.push_back(std::move(name));
+  std::ranges::stable_sort(infos_, {}, [](const auto* entry) {
+    return std::pair(entry->rare().info_schedule.requested_ms, -entry->backlog_bytes);
+  });
 }
 
 void RequestScheduler::queue_ledger_references() {
   if (!state_.ledger_scan.has_list()) return;
   auto& pending = state_.ledger_scan.pending();
-  const std::set<std::string> queued(infos_.begin(), infos_.end());
-  std::ranges::set_difference(pending.infos, queued, std::back_inserter(infos_));
+  std::set<std::string_view> queued(ledger_scan_infos_.begin(), ledger_scan_infos_.end());
+  for (const auto* entry : infos_) queued.insert(entry->name);
+  std::ranges::copy_if(pending.infos, std::back_inserter(ledger_scan_infos_),
+                       [&](const auto& topic) { return !queued.contains(topic); });
   schemas_.assign(pending.schemas.begin(), pending.schemas.end());
   // Queue internalStats requests, which list schema and compacted ledgers. Partitions share a schema, so one loaded
   // partition is enough. Skip unloaded topics, because the request would load them.
@@ -208,12 +211,14 @@ std::vector<Request> RequestScheduler::inspection_of(const TopicCacheEntry& entr
 
 std::optional<Request> RequestScheduler::next_metadata_request() {
   if (auto policy = policies_.take_for_any_broker()) return policy;
-  const auto pop = [&](std::deque<std::string>& topics, Endpoint endpoint, auto path_of) {
+  const auto pop = [&](auto& topics, Endpoint endpoint, auto path_of) {
     Request request{endpoint, model::Target::kBroker, state_.options.seed, path_of(topics.front())};
     topics.pop_front();
     return request;
   };
-  if (!infos_.empty()) return pop(infos_, Endpoint::kInternalInfo, pulsar::internal_info_path);
+  const auto info_path_of_entry = [](const auto* entry) { return pulsar::internal_info_path(entry->name); };
+  if (!infos_.empty()) return pop(infos_, Endpoint::kInternalInfo, info_path_of_entry);
+  if (!ledger_scan_infos_.empty()) return pop(ledger_scan_infos_, Endpoint::kInternalInfo, pulsar::internal_info_path);
   if (!schemas_.empty()) return pop(schemas_, Endpoint::kSchemaMetadata, pulsar::schema_metadata_path);
   if (!partitions_.empty()) return pop(partitions_, Endpoint::kPartitions, pulsar::partitions_path);
   return std::nullopt;

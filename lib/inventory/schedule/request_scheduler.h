@@ -54,7 +54,9 @@ class RequestScheduler {
 
   std::size_t inspection_queue_length() const;
   std::size_t inspection_queue_length(const std::string& broker) const;
-  std::size_t metadata_queue_length() const { return infos_.size() + schemas_.size() + partitions_.size(); }
+  std::size_t metadata_queue_length() const {
+    return infos_.size() + ledger_scan_infos_.size() + schemas_.size() + partitions_.size();
+  }
   // The earliest due time of any queued topic stats request. Empty if none is queued.
   std::optional<TimeMs> oldest_queued_ms() const;
 
@@ -74,7 +76,8 @@ class RequestScheduler {
   // Topics waiting for stats and internalStats requests, by broker. The pointers stay valid because the queues are
   // rebuilt after every cache eviction.
   std::map<std::string, std::deque<const TopicCacheEntry*>> inspections_;
-  std::deque<std::string> infos_;
+  std::deque<const TopicCacheEntry*> infos_;
+  std::deque<std::string> ledger_scan_infos_;  // these topics need not be in the cache
   std::deque<std::string> schemas_;
   std::deque<std::string> partitions_;
   std::string last_sampled_topic_;
