@@ -57,7 +57,9 @@ class TopicCache {
 
   // Returns nullptr if the topic is not in the cache.
   TopicCacheEntry* find(std::string_view topic) const { return entries_.find(topic); }
-  TopicCacheEntry* find_reported(std::string_view topic) { return entries_.find_reported(topic); }  // see TopicTable
+  TopicCacheEntry* find_reported(const std::string& broker, std::string_view topic) {
+    return entries_.find_reported(broker, topic);
+  }  // see TopicTable
   // All entries in name order. The span is valid until a topic is added or evicted.
   std::span<TopicCacheEntry* const> entries() { return entries_.sorted(); }
   std::vector<TopicCacheEntry*> in_namespace(const std::string& ns) { return with_prefix("persistent://" + ns + '/'); }

@@ -64,8 +64,13 @@ bool TopicIngester::is_after_gap(const TopicCacheEntry& entry) const {
 }
 
 bool TopicIngester::ingest_unchanged(const std::string& broker, std::string_view topic, std::uint64_t fingerprint) {
-  auto* entry = state_.topics.find_reported(topic);
-  if (entry == nullptr || entry->fingerprint != fingerprint || entry->owner != broker) return false;
+  auto* entry = state_.topics.find_reported(broker, topic);
+  if (entry == nullptr) return false;
+  if (entry->fingerprint != fingerprint || entry->owner != broker) {
+    // The caller now decodes the topic, which takes long enough to load its previous stats into the CPU cache.
+    entry->broker_stats.response.prefetch();
+    return false;
+  }
   // Decode the topic in rare cases: it is too large for the cache, an internal-info response may have changed its
   // subscription count, or monitoring was interrupted.
   if (entry->oversized || entry->info.at_ms >= entry->broker_stats.at_ms || is_after_gap(*entry)) return false;

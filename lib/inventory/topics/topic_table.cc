@@ -1,19 +1,10 @@
 #include "inventory/topics/topic_table.h"
 
 #include <algorithm>
+#include <array>
 #include <boost/unordered/unordered_flat_set.hpp>
 
 namespace tidemark::inventory {
-namespace {
-
-void prefetch(const void* start, std::size_t bytes) {
-  constexpr std::size_t kCacheLineBytes = 64;
-  const auto* first = static_cast<const char*>(start);
-  for (std::size_t offset = 0; offset < bytes; offset += kCacheLineBytes) __builtin_prefetch(first + offset);
-  __builtin_prefetch(first + bytes);
-}
-
-}  // namespace
 
 struct TopicTable::Index {
   // Storing the hash lets the table grow without reading every name, which would stall the I/O thread.
@@ -29,7 +20,12 @@ struct TopicTable::Index {
     std::size_t operator()(const Slot& slot) const { return slot.hash; }
     std::size_t operator()(std::string_view name) const { return std::hash<std::string_view>{}(name); }
   };
-  boost::unordered_flat_set<Slot, Hash, std::equal_to<>> slots;
+  using Slots = boost::unordered_flat_set<Slot, Hash, std::equal_to<>>;
+
+  Slots& slots_for(std::string_view name) { return shards[Hash{}(name) % shards.size()]; }
+
+  // Growing one table for a million topics blocks the I/O thread for up to 100 ms, so the index has many small tables.
+  std::array<Slots, 64> shards;
 };
 
 TopicTable::TopicTable() : index_(std::make_unique<Index>()) {}
@@ -37,22 +33,17 @@ TopicTable::~TopicTable() = default;
 
 TopicCacheEntry* TopicTable::find(std::string_view topic) const {
   if (last_reported_ != nullptr && last_reported_->name == topic) return last_reported_;
-  const auto slot = index_->slots.find(topic);
-  return slot != index_->slots.end() ? slot->entry.get() : nullptr;
+  const auto& slots = index_->slots_for(topic);
+  const auto slot = slots.find(topic);
+  return slot != slots.end() ? slot->entry.get() : nullptr;
 }
 
-TopicCacheEntry* TopicTable::find_reported(std::string_view topic) {
-  auto* entry = last_reported_ != nullptr ? last_reported_->reported_next : nullptr;
-  if (entry == nullptr || entry->name != topic) {
-    entry = find(topic);
-    if (entry == nullptr) return nullptr;
-    // The responses of several brokers arrive interleaved.
-    if (last_reported_ != nullptr && last_reported_->owner == entry->owner) last_reported_->reported_next = entry;
-  }
-  if (const auto* next = entry->reported_next) {
-    prefetch(next->name.data(), next->name.size());
-    if (next->reported_next != nullptr) prefetch(next->reported_next, sizeof *next);
-  }
+TopicCacheEntry* TopicTable::find_reported(const std::string& broker, std::string_view topic) {
+  auto& order = report_orders_[broker];
+  auto* entry = order.predicted(topic);
+  if (entry == nullptr) entry = find(topic);
+  // The limit matters only for a malformed response that repeats topics.
+  if (entry != nullptr && order.recorded() < size()) order.add(*entry);
   return last_reported_ = entry;
 }
 
@@ -60,7 +51,7 @@ TopicCacheEntry& TopicTable::add(const std::string& topic) {
   auto entry = std::make_unique<TopicCacheEntry>();
   entry->name = topic;
   order_.push_back(entry.get());
-  index_->slots.insert(Index::Slot{Index::Hash{}(topic), std::move(entry)});
+  index_->slots_for(topic).insert(Index::Slot{Index::Hash{}(topic), std::move(entry)});
   return *order_.back();
 }
 
@@ -70,12 +61,14 @@ void TopicTable::erase_if(const std::function<bool(const TopicCacheEntry&)>& sho
   std::erase_if(order_,
                 [&](const TopicCacheEntry* entry) { return should_erase(*entry) && erased.insert(entry).second; });
   sorted_count_ = order_.size();
-  if (erased.empty()) return;
   last_reported_ = nullptr;
-  for (auto* entry : order_) {
-    if (erased.contains(entry->reported_next)) entry->reported_next = nullptr;
+  for (auto& [broker, order] : report_orders_)
+    order.end_poll([&](const auto* entry) { return erased.contains(entry); });
+  std::erase_if(report_orders_, [](const auto& item) { return item.second.empty(); });
+  for (const auto* entry : erased) {
+    auto& slots = index_->slots_for(entry->name);
+    slots.erase(slots.find(std::string_view(entry->name)));
   }
-  for (const auto* entry : erased) index_->slots.erase(index_->slots.find(std::string_view(entry->name)));
 }
 
 std::span<TopicCacheEntry* const> TopicTable::sorted() {

@@ -2,12 +2,14 @@
 
 #include <cstddef>
 #include <functional>
+#include <map>
 #include <memory>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "inventory/topics/report_order.h"
 #include "inventory/topics/topic_cache_entry.h"
 
 namespace tidemark::inventory {
@@ -22,12 +24,11 @@ class TopicTable {
   std::size_t size() const { return order_.size(); }
   // Returns nullptr if the topic is not in the table.
   TopicCacheEntry* find(std::string_view topic) const;
-  // Like find(), but faster for the topics of a broker stats response. A broker lists its topics in nearly the same
-  // order in every poll, so the table predicts the next entry and prefetches it. This avoids three cache misses per
-  // topic.
-  TopicCacheEntry* find_reported(std::string_view topic);
+  // Like find(), but faster for the topics of a broker stats response; see ReportOrder.
+  TopicCacheEntry* find_reported(const std::string& broker, std::string_view topic);
   // The topic must not be in the table yet.
   TopicCacheEntry& add(const std::string& topic);
+  // Call once per poll, after the broker stats.
   void erase_if(const std::function<bool(const TopicCacheEntry&)>& should_erase);
   // Returns all entries in name order. The span is valid until the table changes.
   std::span<TopicCacheEntry* const> sorted();
@@ -36,6 +37,7 @@ class TopicTable {
   struct Index;
   std::unique_ptr<Index> index_;
   std::vector<TopicCacheEntry*> order_;
+  std::map<std::string, ReportOrder> report_orders_;  // by broker
   TopicCacheEntry* last_reported_ = nullptr;
   std::size_t sorted_count_ = 0;  // the length of the sorted prefix of `order_`
 };

@@ -32,7 +32,7 @@ class Packed {
   void reset() { bytes_ = {}; }
 
   explicit operator bool() const { return static_cast<bool>(bytes_); }
-  std::size_t size_bytes() const { return bytes_.view().size(); }
+  void prefetch() const { bytes_.prefetch(kTypicalBytes); }
 
   // Returns a copy of the value, or a default-constructed T if there is none.
   T unpack() const { return bytes_ ? ByteReader(bytes_.view()).read<T>() : T{}; }
@@ -54,6 +54,8 @@ class Packed {
   }
 
  private:
+  static constexpr std::size_t kTypicalBytes = 192;
+
   SharedBytes bytes_;
 };
 

@@ -8,6 +8,8 @@
 #include <string_view>
 #include <utility>
 
+#include "base/prefetch.h"
+
 namespace tidemark::model {
 
 // An immutable, reference-counted byte string of less than 4 GiB. It has 16 bytes of overhead and one allocation, where
@@ -34,6 +36,9 @@ class SharedBytes {
   std::string_view view() const {
     return header_ != nullptr ? std::string_view(data(), header_->size) : std::string_view();
   }
+
+  // Prefetches the first `bytes` bytes. The string may be shorter.
+  void prefetch(std::size_t bytes) const { tidemark::prefetch(header_, bytes); }
 
  private:
   struct Header {

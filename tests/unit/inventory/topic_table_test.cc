@@ -8,6 +8,8 @@
 
 namespace topic_table_test {
 
+using tidemark::inventory::ReportOrder;
+using tidemark::inventory::TopicCacheEntry;
 using tidemark::inventory::TopicTable;
 
 TEST_CASE("predicted lookups stay correct while topics are added, erased and reordered") {
@@ -19,18 +21,30 @@ TEST_CASE("predicted lookups stay correct while topics are added, erased and reo
   for (int poll = 0; poll < 100; ++poll) {
     if (poll % 10 == 0) std::ranges::shuffle(names, random);
     for (const auto& name : names) {
-      const auto* entry = table.find_reported(name);
+      const auto* entry = table.find_reported(name.size() % 2 == 0 ? "broker-0" : "broker-1", name);
       REQUIRE((entry != nullptr) == present.contains(name));
       REQUIRE(entry == table.find(name));
       if (entry != nullptr) REQUIRE(entry->name == name);
       if (entry == nullptr && random() % 2 == 0) present.insert(table.add(name).name);
     }
     table.erase_if([&](const auto& entry) { return random() % 10 == 0 && present.erase(entry.name) == 1; });
-    const auto entries = table.sorted();
-    REQUIRE(entries.size() == present.size());
-    for (const auto* entry : entries)
-      REQUIRE((entry->reported_next == nullptr || std::ranges::count(entries, entry->reported_next) == 1));
+    REQUIRE(table.sorted().size() == present.size());
   }
+}
+
+TEST_CASE("the report order predicts the next topic, except an erased or new one") {
+  std::vector<TopicCacheEntry> entries(5);
+  for (std::size_t i = 0; i < entries.size(); ++i) entries[i].name = std::to_string(i);
+  ReportOrder order;
+  for (const auto i : {3U, 0U, 2U, 1U}) order.add(entries[i]);
+  order.end_poll([&](const auto* entry) { return entry == &entries[0]; });
+
+  std::string predicted;
+  for (const auto i : {3U, 0U, 4U, 2U, 1U}) {
+    if (order.predicted(entries[i].name) == &entries[i]) predicted += entries[i].name;
+    order.add(entries[i]);
+  }
+  CHECK(predicted == "321");
 }
 
 }  // namespace topic_table_test

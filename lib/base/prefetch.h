@@ -1,0 +1,23 @@
+#pragma once
+
+#include <cstddef>
+
+namespace tidemark {
+
+// How many topics ahead a loop over all topics should prefetch.
+inline constexpr std::size_t kPrefetchDistance = 8;
+
+// Starts loading memory into the CPU cache. Per-topic data is scattered over the heap, so without this a loop over all
+// topics mostly waits for memory. Does nothing for null, and otherwise loads at least one cache line. The memory need
+// not be valid.
+inline void prefetch(const void* start, std::size_t bytes) {
+  constexpr std::size_t kCacheLineBytes = 64;
+  if (start == nullptr) return;
+  const auto* first = static_cast<const char*>(start);
+  for (std::size_t offset = 0; offset < bytes; offset += kCacheLineBytes) __builtin_prefetch(first + offset);
+  __builtin_prefetch(first + bytes);
+  // GCC considers a function that only prefetches to be free of side effects, and removes the calls to it.
+  asm volatile("");
+}
+
+}  // namespace tidemark

@@ -1,0 +1,34 @@
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <string_view>
+#include <vector>
+
+#include "inventory/topics/topic_cache_entry.h"
+
+namespace tidemark::inventory {
+
+// The order of the topics in one broker's stats. It is nearly the same in every poll, so the next cache entries can be
+// predicted and prefetched. A hash lookup instead waits for three cache misses per topic. Does not own the entries.
+class ReportOrder {
+ public:
+  // Returns the entry that came next in the previous poll if its name is `topic`, and nullptr otherwise.
+  TopicCacheEntry* predicted(std::string_view topic) const;
+  // Records the next topic of the current poll.
+  void add(TopicCacheEntry& entry);
+  // Makes the current order the prediction for the next poll, without the entries for which `is_erased` is true.
+  void end_poll(const std::function<bool(const TopicCacheEntry*)>& is_erased);
+
+  // The number of topics recorded in the current poll.
+  std::size_t recorded() const { return current_.size(); }
+  // True if there is no prediction.
+  bool empty() const { return previous_.empty(); }
+
+ private:
+  std::vector<TopicCacheEntry*> previous_;
+  std::vector<TopicCacheEntry*> current_;
+  std::size_t next_ = 0;  // index into `previous_`
+};
+
+}  // namespace tidemark::inventory
