@@ -62,14 +62,12 @@ class TopicPass {
   // Packs the verdicts into the rows, and passes the topics with findings to `details`.
   void run_compact(RowReuse reuse, TimeMs previous_ms, DetailSelector& details) {
     for (std::size_t i = 0; i < topics_.size(); ++i) {
+      topics_.prefetch_after(i);
       const auto name = topics_.name(i);
       const auto* before = reuse.previous_row(name);
-      const bool same_inputs = before != nullptr && topics_.is_unchanged(i) && reuse.has_same_context(name);
-      if (same_inputs && out_.at_ms < before->valid_until_ms && walk_.repeat(name, previous_ms)) {
-        out_.rows.emplace_back(*before).expanded = false;
-        ++out_.reused_rows;
-        continue;
-      }
+      const bool comparable =
+          before != nullptr && topics_.change(i) != model::TopicChange::kOther && reuse.has_same_context(name);
+      if (comparable && keep_verdicts(i, *before, reuse, previous_ms)) continue;
       const auto topic = topics_.view(i);
       const auto unpacked = walk_.observe(*topic);
       const auto writes = context_.store.writes();
@@ -77,9 +75,11 @@ class TopicPass {
       auto& row = out_.rows.emplace_back(name, summary_, out_.cursors, out_.at_ms, before);
       if (has_finding) {
         details.offer(topic, summary_.pinned);
-      } else if (same_inputs && row.has_same_result(*before) && context_.store.writes() == writes) {
-        const auto until = reuse.valid_until(*topic, out_.cursors, unpacked.topic);
-        if (walk_.store_current()) row.valid_until_ms = until;
+      } else if (comparable && row.has_same_result(*before) && context_.store.writes() == writes &&
+                 reuse.has_steady_cursors(*topic, out_.cursors, unpacked.topic)) {
+        const auto change = walk_.store_current();
+        row.steady = change != Change::kCursors && reuse.has_plain_traffic(*topic, row);
+        if (change == Change::kNone) row.valid_until_ms = reuse.valid_until(unpacked.topic.topic_level);
       }
       out_.cursors.clear();
       out_.pauses.clear();
@@ -87,6 +87,30 @@ class TopicPass {
   }
 
  private:
+  using Change = history::PackedTopic::Change;
+
+  // Adds a row with the verdicts of the previous poll. Returns false if the topic must be evaluated instead.
+  bool keep_verdicts(std::size_t index, const model::TopicRow& before, const RowReuse& reuse, TimeMs previous_ms) {
+    const auto name = topics_.name(index);
+    if (topics_.change(index) == model::TopicChange::kNone && out_.at_ms < before.valid_until_ms &&
+        walk_.repeat(name, previous_ms)) {
+      out_.rows.emplace_back(before).expanded = false;
+      ++out_.reused_rows;
+      return true;
+    }
+    if (!before.steady) return false;
+    const auto& traffic = topics_.traffic_view(index);
+    if (traffic.total_bytes <= 0) return false;  // an empty topic changes TopicTotals::empty
+    const auto update = walk_.observe_traffic(name, traffic, previous_ms);
+    if (!update || reuse.has_unexplained_growth(update->history)) return false;
+    auto& row = out_.rows.emplace_back(before);
+    row.expanded = false;
+    row.traffic = traffic_of(traffic);
+    row.valid_until_ms = update->change == Change::kNone ? reuse.valid_until(update->history) : 0;
+    ++out_.traffic_rows;
+    return true;
+  }
+
   // Appends the topic's results to the evaluation and sets `summary_`. Returns the result of
   // TopicEvaluator::run_rules().
   bool evaluate(const std::shared_ptr<const model::TopicView>& topic, const history::History::OpenTopic& unpacked) {

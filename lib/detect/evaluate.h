@@ -28,8 +28,8 @@ model::Evaluation evaluate(const model::Snapshot& snapshot, history::History& hi
 
 // Finds the same results as evaluate() in a fraction of the memory and time. Topics are read one at a time from
 // `topics`. Only those with a finding are put into `snapshot.topics` and Evaluation::cursors, up to about
-// `max_detail_bytes`; the others keep just their TopicRow. Healthy topics that are unchanged since `previous` are not
-// evaluated again.
+// `max_detail_bytes`; the others keep just their TopicRow. Healthy topics keep their verdicts from `previous` while
+// only their traffic changes; see RowReuse.
 model::Evaluation evaluate_compact(model::Snapshot& snapshot, model::TopicSource& topics, history::History& history,
                                    const Patterns& patterns, const Thresholds& thresholds, PreviousPoll previous,
                                    std::size_t max_detail_bytes = SIZE_MAX);

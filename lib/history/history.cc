@@ -51,17 +51,42 @@ History::Walk::Walk(History& history, const model::Snapshot& snapshot, model::To
 
 PackedTopic* History::Walk::seek(std::string_view topic) {
   auto& topics = history_.store_->topics;
+  if (at_ + kPrefetchDistance < topics.size()) topics[at_ + kPrefetchDistance].prefetch();
   if (at_ + 1 < topics.size() && topics[at_ + 1].name() == topic) return &topics[++at_];
   if (at_ > 0 && topics[at_ - 1].name() >= topic) at_ = 0;  // restart the search if topics arrive out of order
   while (at_ < topics.size() && topics[at_].name() < topic) ++at_;
   return at_ < topics.size() && topics[at_].name() == topic ? &topics[at_] : nullptr;
 }
 
-bool History::Walk::repeat(std::string_view topic, TimeMs previous_ms) {
+PackedTopic* History::Walk::seek_repeatable(std::string_view topic, TimeMs previous_ms) {
   auto* known = seek(topic);
-  if (known == nullptr || known->seen_ms() != previous_ms || history_.exported_.topics.contains(topic)) return false;
-  known->seen_again(snapshot_.at_ms);
-  return true;
+  if (known == nullptr || known->seen_ms() != previous_ms || history_.exported_.topics.contains(topic)) return nullptr;
+  return known;
+}
+
+bool History::Walk::repeat(std::string_view topic, TimeMs previous_ms) {
+  auto* known = seek_repeatable(topic, previous_ms);
+  if (known != nullptr) known->seen_again(snapshot_.at_ms);
+  return known != nullptr;
+}
+
+std::optional<History::Walk::TrafficUpdate> History::Walk::observe_traffic(std::string_view topic,
+                                                                           const model::TopicView& traffic,
+                                                                           TimeMs previous_ms) {
+  store_current();
+  auto* known = seek_repeatable(topic, previous_ms);
+  if (known == nullptr) return std::nullopt;
+  const auto cursors = known->unpack_topic_level(open_.topic_level);
+  observe_topic_level(traffic);
+  history_.count(*known, -1);
+  const auto change = known->pack_topic_level(open_.topic_level, cursors, history_.packer_, history_.scratch_);
+  history_.count(*known, 1);
+  return TrafficUpdate{open_.topic_level, change};
+}
+
+void History::Walk::observe_topic_level(const model::TopicView& topic) {
+  open_.topic_level.observe(topic, history_.options_.lag_window, 2 * snapshot_.interval);
+  open_.topic_level.seen_ms = snapshot_.at_ms;
 }
 
 void History::Walk::open(const model::TopicView& topic) {
@@ -82,10 +107,10 @@ void History::Walk::open(const model::TopicView& topic) {
   }
 }
 
-bool History::Walk::store_current() {
-  if (current_ == nullptr) return false;
+PackedTopic::Change History::Walk::store_current() {
+  if (current_ == nullptr) return PackedTopic::Change::kCursors;
   history_.drop_cursors(open_.cursors, snapshot_.at_ms);
-  return !history_.repack(*std::exchange(current_, nullptr), open_);
+  return history_.repack(*std::exchange(current_, nullptr), open_);
 }
 
 History::Walk::~Walk() {
@@ -196,8 +221,7 @@ History::OpenTopic History::Walk::observe(const model::TopicView& topic) {
   auto& [cursors, topic_level] = open_;
   add_missing(topic);
   const auto monitored_ms = topic_level.monitored_ms();
-  topic_level.observe(topic, history_.options_.lag_window, 2 * snapshot_.interval);
-  topic_level.seen_ms = snapshot_.at_ms;
+  observe_topic_level(topic);
   const auto drains = drains_of(snapshot_, topic);
   const auto max_gap = std::max(kExportGap, 2 * snapshot_.interval).count();
   // Polls in which the topic's broker did not respond count as a monitoring gap.
@@ -227,11 +251,11 @@ void History::adjust_to_clock(const ClockSample& now) {
   clock_shift_ += by;
 }
 
-bool History::repack(PackedTopic& packed, Topic& topic) {
+PackedTopic::Change History::repack(PackedTopic& packed, Topic& topic) {
   count(packed, -1);
-  const bool changed = packed.pack(topic, packer_, scratch_);
+  const auto change = packed.pack(topic, packer_, scratch_);
   count(packed, 1);
-  return changed;
+  return change;
 }
 
 void History::shift(Duration by) {

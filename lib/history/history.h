@@ -67,15 +67,26 @@ class History {
     // Updates and returns the history of `topic`. Call once per topic; ascending name order is fastest.
     OpenTopic observe(const model::TopicView& topic);
 
-    // Packs the history that observe() returned. Returns true if only the timestamps of the previous poll changed, and
-    // became those of this poll. Calling it is optional.
-    bool store_current();
+    // Packs the history that observe() returned, and returns which part of it changed. Calling it is optional.
+    PackedTopic::Change store_current();
 
     // Advances the timestamps of the poll at `previous_ms` to this poll, without unpacking the topic's history. Returns
     // false, and changes nothing, if the topic needs observe().
     bool repeat(std::string_view topic, TimeMs previous_ms);
 
+    // Like repeat(), but also updates the topic-level history from a TopicSource::traffic_view(). Returns nullopt if
+    // the topic needs observe(). `history` is valid until the next call. observe() may still be called for the topic
+    // afterwards.
+    struct TrafficUpdate {
+      const TopicHistory& history;
+      PackedTopic::Change change;
+    };
+    std::optional<TrafficUpdate> observe_traffic(std::string_view topic, const model::TopicView& traffic,
+                                                 TimeMs previous_ms);
+
    private:
+    PackedTopic* seek_repeatable(std::string_view topic, TimeMs previous_ms);
+    void observe_topic_level(const model::TopicView& topic);
     void open(const model::TopicView& topic);
     PackedTopic* seek(std::string_view topic);
     void find_cursors(const model::TopicView& topic);
@@ -154,7 +165,7 @@ class History {
   };
 
   const PackedTopic* packed(std::string_view topic) const;
-  bool repack(PackedTopic& packed, Topic& topic);
+  PackedTopic::Change repack(PackedTopic& packed, Topic& topic);
   void compact();
   void count(const PackedTopic& topic, int sign);
   std::size_t available_bytes() const { return options_.max_bytes > bytes_ ? options_.max_bytes - bytes_ : 0; }

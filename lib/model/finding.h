@@ -261,7 +261,8 @@ struct Evaluation : Measurements {
   std::vector<TopicRow> rows;                                  // one row per monitored topic, sorted by name
   std::map<std::string, NamespaceTotals, std::less<>> totals;  // for each namespace that has topics
   OmittedFindings omitted;
-  std::size_t reused_rows = 0;  // number of unchanged topics that were not evaluated again
+  std::size_t reused_rows = 0;   // number of unchanged topics that were not evaluated again
+  std::size_t traffic_rows = 0;  // number of topics for which only the traffic was updated
   // The verdicts of the topics in Snapshot::topics and of their other partitions, ordered by topic and then by cursor.
   // VerdictReader also reads those that exist only in `rows`.
   std::vector<CursorVerdict> cursors;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/prefetch.h"
 #include "detect/cursor/cursor_context.h"
 #include "model/names.h"
 
@@ -61,6 +62,7 @@ void RowReuse::find_changed_namespaces(const model::Snapshot& before) {
 }
 
 const model::TopicRow* RowReuse::previous_row(std::string_view topic) {
+  if (remaining_rows_.size() > kPrefetchDistance) remaining_rows_[kPrefetchDistance].prefetch();
   while (!remaining_rows_.empty()) {
     const auto& row = remaining_rows_.front();
     const auto order = row.name().compare(topic);
@@ -75,14 +77,24 @@ bool RowReuse::has_same_context(std::string_view topic) const {
   return same_cluster_ && (changed_namespaces_.empty() || !changed_namespaces_.contains(namespace_of(topic)));
 }
 
-TimeMs RowReuse::valid_until(const model::TopicView& topic, std::span<const model::CursorVerdict> verdicts,
-                             const history::Topic& history) const {
+bool RowReuse::has_steady_cursors(const model::TopicView& topic, std::span<const model::CursorVerdict> verdicts,
+                                  const history::Topic& history) const {
   const auto is_ok = [](const auto& verdict) { return verdict.state == model::State::kOk; };
   // Deleted and untracked cursors are counted against the history limits in every poll.
   const auto is_live = [](const auto& cursor) { return !cursor.second.removed_ms && !cursor.second.untracked; };
-  const bool steady = has_only_broker_stats(snapshot_, topic) && std::ranges::all_of(verdicts, is_ok) &&
-                      std::ranges::all_of(topic.cursors, is_caught_up) && std::ranges::all_of(history.cursors, is_live);
-  return steady ? history.topic_level.growth.steady_until(growth_window_) : 0;
+  return has_only_broker_stats(snapshot_, topic) && std::ranges::all_of(verdicts, is_ok) &&
+         std::ranges::all_of(topic.cursors, is_caught_up) && std::ranges::all_of(history.cursors, is_live) &&
+         !history.topic_level.reclaim;
+}
+
+bool RowReuse::has_plain_traffic(const model::TopicView& topic, const model::TopicRow& row) const {
+  // A cursor that the broker stats do not list keeps the rate from its last topic stats.
+  const auto has_old_rate = [&](const auto& cursor) {
+    return cursor.rate_out != 0 && cursor.backlog_at_ms != snapshot_.at_ms;
+  };
+  // The acknowledged bytes of a shadow topic, or of a topic with offloaded ledgers, differ from its storage size.
+  return topic.total_bytes > 0 && topic.total_bytes == row.traffic.acknowledged_bytes && topic.backlog_bytes == 0 &&
+         std::ranges::none_of(topic.cursors, has_old_rate);
 }
 
 }  // namespace tidemark::detect

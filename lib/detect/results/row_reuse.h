@@ -18,11 +18,15 @@ struct PreviousPoll {
   const model::Evaluation* evaluation = nullptr;
 };
 
-// Decides when a topic can keep its row from the previous poll instead of being evaluated. That requires all of these:
+// Decides when a topic can keep its verdicts from the previous poll instead of being evaluated. That requires all of
+// these:
 //
-//   - Its broker stats, its policies and the broker settings are unchanged, and no poll was missed.
-//   - Its last evaluation, on those same inputs, changed neither its history nor its row.
-//   - No timer is running on the topic, so the passing of time alone cannot change the result. See valid_until().
+//   - Its policies and the broker settings are unchanged, and no poll was missed.
+//   - Its broker stats are unchanged, or only its traffic changed.
+//   - Its last evaluation, under those same conditions, changed neither its cursor history nor its verdicts.
+//   - It is healthy, and no timer is running on its cursors. See has_steady_cursors().
+//
+// If the traffic changed, the caller must still update the topic-level history and the row's `traffic`.
 //
 // tests/simulation/compact compares the results with those of evaluating every topic in every poll.
 class RowReuse {
@@ -37,10 +41,22 @@ class RowReuse {
   // since the previous poll.
   bool has_same_context(std::string_view topic) const;
 
-  // Returns the time until which a healthy topic's row can be reused if its inputs do not change. Returns 0 if the
-  // topic must be evaluated again in the next poll.
-  TimeMs valid_until(const model::TopicView& topic, std::span<const model::CursorVerdict> verdicts,
-                     const history::Topic& history) const;
+  // True if neither time nor traffic can change the verdicts of a topic without findings.
+  bool has_steady_cursors(const model::TopicView& topic, std::span<const model::CursorVerdict> verdicts,
+                          const history::Topic& history) const;
+
+  // True if the topic's broker stats alone determine the traffic totals of its row. See traffic_of().
+  bool has_plain_traffic(const model::TopicView& topic, const model::TopicRow& row) const;
+
+  // True if the topic's storage grows in a way that the rules must check. This is the only finding that traffic alone
+  // can cause on a topic with steady cursors.
+  bool has_unexplained_growth(const history::TopicHistory& history) const {
+    return history.growth.unexplained(growth_window_).has_value();
+  }
+
+  // Returns the time until which unchanged broker stats cannot change the topic-level history, or 0 if the next poll
+  // can change it.
+  TimeMs valid_until(const history::TopicHistory& history) const { return history.growth.steady_until(growth_window_); }
 
  private:
   void find_changed_namespaces(const model::Snapshot& before);

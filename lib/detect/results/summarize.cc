@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "base/prefetch.h"
 #include "detect/cursor/cursor_context.h"
 #include "detect/rules/disk/stored.h"
 #include "history/cursor/exported.h"
@@ -161,6 +162,13 @@ void summarize(const model::Snapshot& snapshot, const retention::Protections& pr
   }
 }
 
+model::TopicTraffic traffic_of(const model::TopicView& topic) {
+  model::TopicTotals totals;
+  add_traffic(topic, totals);
+  return {topic.total_bytes.value_or(0), totals.published_messages_per_second, totals.published_bytes_per_second,
+          totals.dispatched_bytes_per_second};
+}
+
 void add_totals(const model::Snapshot& snapshot, model::Evaluation& evaluation) {
   // The topics of a namespace need not be adjacent: "a/b/c/d" belongs to "a/b/c" and sorts among those of "a/b".
   const auto folder_of = [](std::string_view topic) { return topic.substr(0, topic.rfind('/')); };
@@ -169,8 +177,10 @@ void add_totals(const model::Snapshot& snapshot, model::Evaluation& evaluation) 
     const auto ns = model::parse_topic(row->name()).value_or(model::TopicName{}).ns;
     auto& adder = adders.try_emplace(ns, evaluation.totals[std::string(ns)]).first->second;
     for (const auto folder = folder_of(row->name()); row != evaluation.rows.end() && folder_of(row->name()) == folder;
-         ++row)
+         ++row) {
+      if (evaluation.rows.end() - row > std::ptrdiff_t{kPrefetchDistance}) row[kPrefetchDistance].prefetch();
       adder.add(*row);
+    }
   }
   for (auto& [ns, adder] : adders) adder.finish();
   const auto add_coverage = [&](const std::string& ns, std::int64_t topics, std::int64_t evaluated) {

@@ -18,4 +18,8 @@ void summarize(const model::Snapshot& snapshot, const retention::Protections& pr
 // Computes the namespace totals and the coverage of `evaluation` from its rows.
 void add_totals(const model::Snapshot& snapshot, model::Evaluation& evaluation);
 
+// Returns the traffic values that summarize() computes for a loaded topic that has no backlog, has no offloaded ledgers
+// and is not a shadow topic. `topic` may be a TopicSource::traffic_view().
+model::TopicTraffic traffic_of(const model::TopicView& topic);
+
 }  // namespace tidemark::detect

@@ -98,7 +98,8 @@ struct Rule {
   // Optional callback that records data about one topic. Called before check_topic.
   void (*update_topic)(const UpdateContext&, const model::TopicView&) = nullptr;
   // Checks one topic, after the state of each cursor is determined. The caller applies the configured owners and
-  // silences to the findings. Per-topic callbacks are skipped for healthy, unchanged topics; see RowReuse.
+  // silences to the findings. Per-topic callbacks are skipped for healthy topics while only their traffic
+  // changes; see RowReuse.
   void (*check_topic)(const TopicContext&, RuleOutput&) = nullptr;
   // Optional. Returns true if check_cluster must find the topic in the snapshot even if the topic has no finding.
   bool (*needs_topic)(const TopicContext&) = nullptr;

@@ -105,6 +105,11 @@ class Packer {
   void position(const std::optional<model::Position>& value) {
     if (presence(value.has_value())) next_position(*value);
   }
+  // Makes the encoding of all later timestamps independent of the earlier ones.
+  void restart_times() {
+    presence(true);
+    last_time_ = kTimeBase;
+  }
   // Writes an optional nested object using its fields() function.
   template <class Part>
   void part(std::optional<Part>& value) {
@@ -221,6 +226,9 @@ class Unpacker {
   }
   void position(std::optional<model::Position>& value) {
     if (presence()) value = next_position();
+  }
+  void restart_times() {
+    if (presence()) last_time_ = kTimeBase;
   }
   template <class Part>
   void part(std::optional<Part>& value) {

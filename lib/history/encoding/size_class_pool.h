@@ -32,7 +32,7 @@ class SizeClassPool {
     std::size_t peak = 0;
   };
 
-  static constexpr std::size_t kStep = 32;
+  static constexpr std::size_t kStep = 16;
   static constexpr std::size_t kMaxPooledSize = 4096;  // larger buffers are allocated directly from the heap
   std::array<std::optional<SizeClass>, kMaxPooledSize / kStep + 1> pools_;
   std::size_t allocated_bytes_ = 0;

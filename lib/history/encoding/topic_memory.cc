@@ -12,12 +12,6 @@ const CursorHistory* Topic::find(std::string_view cursor) const {
   return at != cursors.end() && at->first == cursor ? &at->second : nullptr;
 }
 
-PackedTopic::Head PackedTopic::head_of(const char* buffer) {
-  Head head;
-  std::memcpy(&head, buffer, sizeof head);
-  return head;
-}
-
 void PackedTopic::assign(std::string_view name, Head head, std::string_view packed) {
   head.name = static_cast<std::uint32_t>(name.size());
   head.packed = static_cast<std::uint32_t>(packed.size());
@@ -51,22 +45,47 @@ void PackedTopic::seen_again(TimeMs now) {
   std::memcpy(buffer_.get(), &changed, sizeof changed);
 }
 
+PackedTopic::Change PackedTopic::replace(TimeMs poll_ms, std::size_t cursor_count, std::string_view encoded,
+                                         std::size_t cursors_offset) {
+  auto change = Change::kCursors;
+  if (cursor_count == cursors() && packed().ends_with(encoded.substr(cursors_offset)))
+    change = encoded == packed() ? Change::kNone : Change::kTopicLevel;
+  auto saved = head().saved;
+  if (change != Change::kNone || (saved == Saved::kMissed && poll_ms != seen_ms())) saved = Saved::kDirty;
+  assign(name(), {poll_ms, 0, 0, static_cast<std::uint32_t>(cursor_count), saved}, encoded);
+  return change;
+}
+
 // Layout: the topic record, followed by a name and a record for each cursor.
-bool PackedTopic::pack(Topic& topic, Packer& packer, std::string& scratch) {
+PackedTopic::Change PackedTopic::pack(Topic& topic, Packer& packer, std::string& scratch) {
   scratch.clear();
   const auto poll_ms = topic.topic_level.seen_ms;
   packer.first_record(topic.topic_level, scratch, poll_ms);
+  const auto cursors_offset = scratch.size();
   for (auto& [name, history] : topic.cursors) {
     packer.begin();
     history.fields(packer, poll_ms);
     put_text(name, scratch);
     packer.end(scratch);
   }
-  auto saved = head().saved;
-  const bool changed = scratch != packed();
-  if (changed || (saved == Saved::kMissed && poll_ms != seen_ms())) saved = Saved::kDirty;
-  assign(name(), {poll_ms, 0, 0, static_cast<std::uint32_t>(topic.cursors.size()), saved}, scratch);
-  return changed;
+  return replace(poll_ms, topic.cursors.size(), scratch, cursors_offset);
+}
+
+std::string_view PackedTopic::unpack_topic_level(TopicHistory& topic_level) const {
+  topic_level = {};
+  topic_level.seen_ms = seen_ms();
+  Unpacker unpacker(packed());
+  unpacker.first_record(topic_level, seen_ms());
+  return unpacker.rest();
+}
+
+PackedTopic::Change PackedTopic::pack_topic_level(TopicHistory& topic_level, std::string_view encoded_cursors,
+                                                  Packer& packer, std::string& scratch) {
+  scratch.clear();
+  packer.first_record(topic_level, scratch, topic_level.seen_ms);
+  const auto cursors_offset = scratch.size();
+  scratch += encoded_cursors;
+  return replace(topic_level.seen_ms, cursors(), scratch, cursors_offset);
 }
 
 bool PackedTopic::unpack(Topic& topic, Duration shift) const {

@@ -3,12 +3,14 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <cstring>
 #include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "base/prefetch.h"
 #include "base/time.h"
 #include "history/cursor/cursor_history.h"
 #include "history/encoding/packing.h"
@@ -54,13 +56,27 @@ class PackedTopic {
   // Marks the topic as present and unchanged in the poll at `now`.
   void seen_again(TimeMs now);
 
-  // Returns true if the encoded bytes changed.
-  bool pack(Topic& topic, Packer& packer, std::string& scratch);
+  // Which part of the encoded history a call changed. Timestamps that equal the poll time always have the same
+  // encoding.
+  enum class Change : std::uint8_t { kNone, kTopicLevel, kCursors };
+
+  Change pack(Topic& topic, Packer& packer, std::string& scratch);
   // Decodes into `topic`, adding `shift` to all timestamps. Returns false, with a partial result, if the data is
   // corrupt.
   bool unpack(Topic& topic, Duration shift = Duration{0}) const;
 
+  // Update the topic-level history without decoding the cursors, whose timestamps advance as in seen_again(). Call
+  // pack() first: before state format 5, the encoding of cursor times depends on the topic record.
+  // unpack_topic_level() returns the encoded cursors, which must be passed to pack_topic_level().
+  std::string_view unpack_topic_level(TopicHistory& topic_level) const;
+  Change pack_topic_level(TopicHistory& topic_level, std::string_view encoded_cursors, Packer& packer,
+                          std::string& scratch);
+
+  void prefetch() const { tidemark::prefetch(buffer_.get(), kTypicalTopicLevelBytes); }
+
  private:
+  static constexpr std::size_t kTypicalTopicLevelBytes = 128;  // including the head and the name
+
   struct Head {
     TimeMs seen_ms = 0;
     std::uint32_t name = 0;
@@ -74,11 +90,17 @@ class PackedTopic {
     void operator()(char* buffer) const { pool->deallocate(buffer, size_of(head_of(buffer))); }
   };
 
-  static Head head_of(const char* buffer);
+  static Head head_of(const char* buffer) {
+    Head head;
+    std::memcpy(&head, buffer, sizeof head);
+    return head;
+  }
   static std::size_t size_of(const Head& head) { return SizeClassPool::size_of(sizeof head + head.name + head.packed); }
 
   Head head() const { return head_of(buffer_.get()); }
   void assign(std::string_view name, Head head, std::string_view packed);
+  // Stores `encoded`, whose cursor records start at the offset `cursors_offset`.
+  Change replace(TimeMs poll_ms, std::size_t cursor_count, std::string_view encoded, std::size_t cursors_offset);
 
   std::unique_ptr<char[], Deleter> buffer_;
 };

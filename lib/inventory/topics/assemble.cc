@@ -33,18 +33,20 @@ Loaded loaded_by_hint(const TopicCacheEntry& entry, TimeMs now, Duration max_age
   return Duration{now - entry.stats.at_ms} <= max_age ? Loaded::kYes : Loaded::kUnknown;
 }
 
+// `source` is the topic's broker stats or topic stats.
+void copy_counters(const auto& source, TopicView& view) {
+  view.total_bytes = source.storage_bytes;
+  view.backlog_bytes = source.backlog_bytes;
+  view.messages_in = source.messages_in;
+  view.bytes_in = source.bytes_in;
+  view.publishers = source.publishers;
+  view.rate_in = source.rate_in;
+}
+
 void fill_counters(const TopicCacheEntry& entry, const TopicResponses& responses, TopicView& view) {
-  const auto copy_counters = [&](const auto& source) {
-    view.total_bytes = source.storage_bytes;
-    view.backlog_bytes = source.backlog_bytes;
-    view.messages_in = source.messages_in;
-    view.bytes_in = source.bytes_in;
-    view.publishers = source.publishers;
-    view.rate_in = source.rate_in;
-  };
-  if (responses.broker_stats != nullptr) copy_counters(*responses.broker_stats);
+  if (responses.broker_stats != nullptr) copy_counters(*responses.broker_stats, view);
   const auto* stats = responses.stats;
-  if (stats != nullptr && entry.stats.at_ms >= entry.broker_stats.at_ms) copy_counters(*stats);
+  if (stats != nullptr && entry.stats.at_ms >= entry.broker_stats.at_ms) copy_counters(*stats, view);
   if (stats != nullptr) {
     view.open_transactions = stats->open_transactions;
     view.ended_transactions = stats->committed_transactions + stats->aborted_transactions;
@@ -134,6 +136,17 @@ void assemble_into(TopicView& view, const TopicCacheEntry& entry, const TopicRes
   merge_cursors(entry, responses, context, view);
   const auto offset = context.clocks != nullptr ? context.clocks->of(entry.owner) : Duration{0};
   if (offset != Duration{0}) to_local_time(view, offset);
+}
+
+void assemble_traffic_into(TopicView& view, const TopicCacheEntry& entry,
+                           const pulsar::BrokerStatsTopic& broker_stats) {
+  view.loaded = Loaded::kYes;
+  view.broker_stats_at_ms = entry.broker_stats.at_ms;
+  view.epoch = entry.epoch;
+  copy_counters(broker_stats, view);
+  view.cursors.resize(broker_stats.subscriptions.size());
+  for (std::size_t i = 0; i < view.cursors.size(); ++i)
+    view.cursors[i].rate_out = broker_stats.subscriptions[i].rate_out;
 }
 
 std::shared_ptr<const TopicView> assemble(const TopicCacheEntry& entry, const AssembleContext& context) {

@@ -31,4 +31,8 @@ std::shared_ptr<const model::TopicView> assemble(const TopicCacheEntry& entry, c
 void assemble_into(model::TopicView& view, const TopicCacheEntry& entry, const TopicResponses& responses,
                    const AssembleContext& context);
 
+// Sets only the members of `view` that TopicSource::traffic_view() provides.
+void assemble_traffic_into(model::TopicView& view, const TopicCacheEntry& entry,
+                           const pulsar::BrokerStatsTopic& broker_stats);
+
 }  // namespace tidemark::inventory

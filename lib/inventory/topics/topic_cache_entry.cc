@@ -51,6 +51,19 @@ bool idle_subscription_deleted(const pulsar::BrokerStatsTopic& before, const pul
   });
 }
 
+// Whether the two responses differ only as TopicChange::kTraffic allows. Overwrites the traffic values in `before`.
+bool differs_only_in_traffic(pulsar::BrokerStatsTopic& before, const pulsar::BrokerStatsTopic& now) {
+  if (before.subscriptions.size() != now.subscriptions.size()) return false;
+  before.storage_bytes = now.storage_bytes;
+  // A lower counter means that the topic was reloaded. Keeping the higher value makes the comparison fail.
+  before.messages_in = std::max(before.messages_in, now.messages_in);
+  before.bytes_in = std::max(before.bytes_in, now.bytes_in);
+  before.rate_in = now.rate_in;
+  for (std::size_t i = 0; i < now.subscriptions.size(); ++i)
+    before.subscriptions[i].rate_out = now.subscriptions[i].rate_out;
+  return before == now;
+}
+
 // Whether any of the cursors is a subscription. Broker stats do not list other cursors.
 bool any_subscription(const std::vector<std::string>& cursors, bool system) {
   return std::any_of(cursors.begin(), cursors.end(), [&](const auto& name) {
@@ -156,7 +169,8 @@ bool TopicCacheEntry::ingest_broker_stats(pulsar::BrokerStatsTopic response, con
   // The fingerprint also covers fields that are not decoded, so it must not be part of the comparison.
   fingerprint = std::exchange(response.fingerprint, 0);
   response.name.clear();
-  if (broker_stats.response.assign(response)) changed = true;
+  if (broker_stats.response.assign(response)) traffic_changed = true;
+  if (before == nullptr || !differs_only_in_traffic(buffer, response)) changed = true;
   confirm_broker_stats(broker, at);
   return inspect;
 }
@@ -276,7 +290,7 @@ void TopicCacheEntry::ingest_info(pulsar::InternalInfo response, TimeMs at) {
 }
 
 void TopicResponses::unpack(const TopicCacheEntry& entry) {
-  broker_stats = entry.broker_stats.response.unpack(broker_stats_);
+  unpack_broker_stats(entry);
   stats = entry.stats.response.unpack(stats_);
   internal = entry.internal.response.unpack(internal_);
   info = entry.info.response.unpack(info_);

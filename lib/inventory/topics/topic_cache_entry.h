@@ -95,7 +95,6 @@ struct RareTopicState {
 // members that every poll reads come first.
 struct TopicCacheEntry {
   std::string name;
-  TopicCacheEntry* reported_next = nullptr;  // see TopicTable::find_reported()
   model::InternedName ns;
   std::uint32_t tracked_objects = 0;  // cache capacity reserved for the topic and its subscriptions
   bool system = false;
@@ -107,7 +106,9 @@ struct TopicCacheEntry {
   bool rewound = false;
   // Whether the topic is loaded according to its latest per-topic response. Used if there are no broker stats.
   pulsar::LoadHint load_hint = pulsar::LoadHint::kUnknown;
-  bool changed = true;  // something other than the time of the broker stats has changed since the last snapshot
+  // Changes since the last snapshot; see model::TopicChange.
+  bool traffic_changed = false;
+  bool changed = true;                // something other than the traffic has changed
   bool inspection_deferred = false;   // the topic is not inspected, because larger backlogs use up memory.max_bytes
   bool has_delayed_messages = false;  // some subscription had delayed messages in the latest stats
   bool may_need_protection = false;   // a response suggests that cleanup must skip the topic
@@ -193,6 +194,10 @@ class TopicResponses {
 
   // Replaces the content and reuses its allocations.
   void unpack(const TopicCacheEntry& entry);
+  // Replaces only `broker_stats`.
+  void unpack_broker_stats(const TopicCacheEntry& entry) {
+    broker_stats = entry.broker_stats.response.unpack(broker_stats_);
+  }
 
   const pulsar::BrokerStatsTopic* broker_stats = nullptr;
   const pulsar::TopicStats* stats = nullptr;

@@ -3,18 +3,40 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/prefetch.h"
+
 namespace tidemark::inventory {
 
 void TopicViews::reset(AssembleContext context) {
   context_ = std::move(context);
   entries_.clear();
-  unchanged_.clear();
+  changes_.clear();
   last_view_.reset();  // another thread may be reading it by now
 }
 
 void TopicViews::add(TopicCacheEntry& entry) {
   entries_.push_back(&entry);
-  unchanged_.push_back(!std::exchange(entry.changed, false) && entry.broker_stats.at_ms == context_.now);
+  auto change = entry.traffic_changed ? model::TopicChange::kTraffic : model::TopicChange::kNone;
+  if (entry.changed || entry.broker_stats.at_ms != context_.now) change = model::TopicChange::kOther;
+  changes_.push_back(change);
+  entry.changed = entry.traffic_changed = false;
+}
+
+void TopicViews::prefetch_after(std::size_t index) const {
+  // An entry must be in the CPU cache before the memory that it points to can be prefetched.
+  if (index + 2 * kPrefetchDistance >= size()) return;
+  const auto needs_only_name = [this](std::size_t at) { return changes_[at] == model::TopicChange::kNone; };
+  const auto near = index + kPrefetchDistance;
+  const auto far = near + kPrefetchDistance;
+  prefetch(entries_[far], needs_only_name(far) ? 0 : sizeof(TopicCacheEntry));
+  prefetch(entries_[near]->name.data(), entries_[near]->name.size());
+  if (!needs_only_name(near)) entries_[near]->broker_stats.response.prefetch();
+}
+
+const model::TopicView& TopicViews::traffic_view(std::size_t index) {
+  responses_.unpack_broker_stats(*entries_[index]);
+  assemble_traffic_into(traffic_view_, *entries_[index], *responses_.broker_stats);
+  return traffic_view_;
 }
 
 std::shared_ptr<const model::TopicView> TopicViews::view(std::size_t index) {

@@ -13,13 +13,15 @@ namespace tidemark::inventory {
 class TopicViews final : public model::TopicSource {
  public:
   void reset(AssembleContext context);
-  // Appends a topic and clears its `changed` flag. Topics must be added in name order.
+  // Appends a topic and clears its change flags. Topics must be added in name order.
   void add(TopicCacheEntry& entry);
 
   std::size_t size() const override { return entries_.size(); }
   std::string_view name(std::size_t index) const override { return entries_[index]->name; }
   std::shared_ptr<const model::TopicView> view(std::size_t index) override;
-  bool is_unchanged(std::size_t index) const override { return unchanged_[index]; }
+  model::TopicChange change(std::size_t index) const override { return changes_[index]; }
+  const model::TopicView& traffic_view(std::size_t index) override;
+  void prefetch_after(std::size_t index) const override;
 
   // Returns the views of up to `count` topics that may have a subscription without consumers, sorted by name. The first
   // call returns the largest backlogs, and later calls continue with the remaining topics in rotation.
@@ -28,10 +30,11 @@ class TopicViews final : public model::TopicSource {
  private:
   AssembleContext context_;
   std::vector<const TopicCacheEntry*> entries_;
-  std::vector<bool> unchanged_;
+  std::vector<model::TopicChange> changes_;
   std::size_t next_idle_ = 0;
   TopicResponses responses_;
   std::shared_ptr<model::TopicView> last_view_;
+  model::TopicView traffic_view_;
 };
 
 }  // namespace tidemark::inventory

@@ -1,6 +1,7 @@
 #include "model/topics/topic_row.h"
 
 #include <algorithm>
+#include <array>
 #include <memory>
 #include <string>
 
@@ -47,6 +48,30 @@ void swap_own_group(CursorVerdict& verdict, std::string_view cursor) {
     verdict.group = verdict.group.empty() ? cursor : std::string_view();
 }
 
+void swap_traffic(TopicTotals& totals, TopicTraffic& traffic) {
+  std::swap(totals.stored[static_cast<std::size_t>(StorageCategory::kAcknowledged)], traffic.acknowledged_bytes);
+  std::swap(totals.published_messages_per_second, traffic.published_messages_per_second);
+  std::swap(totals.published_bytes_per_second, traffic.published_bytes_per_second);
+  std::swap(totals.dispatched_bytes_per_second, traffic.dispatched_bytes_per_second);
+}
+
+// Writes each verdict as a string of bytes. Healthy cursors of a topic usually have equal verdicts, so a verdict that
+// repeats the previous one is written as an empty string.
+void write_verdicts(std::span<const CursorVerdict> verdicts, TimeMs now, ByteWriter& out) {
+  thread_local std::array<ByteWriter, 2> encoded;
+  out.write(verdicts.size());
+  for (std::size_t i = 0; i < verdicts.size(); ++i) {
+    auto verdict = verdicts[i];
+    swap_relative_times(verdict, now);
+    swap_own_group(verdict, verdict.cursor);
+    auto& current = encoded[i % 2];
+    current.clear();
+    current.write(verdict);
+    const bool repeats = i > 0 && encoded[0].bytes() == encoded[1].bytes();
+    out.write(repeats ? std::string_view() : current.bytes());
+  }
+}
+
 std::string_view topic_of(const CursorVerdict& verdict) { return verdict.topic.view(); }
 
 }  // namespace
@@ -56,16 +81,14 @@ TopicRow::TopicRow(std::string_view topic, const TopicSummary& summary, std::spa
   for (const auto& cursor : summary.cursors) {
     if (cursor.kind == CursorKind::kSubscription && !summary.system) connections.add(cursor.connection);
   }
+  thread_local TopicSummary without_traffic;
+  without_traffic = summary;
+  swap_traffic(without_traffic.totals, traffic);
   thread_local ByteWriter out;
   out.clear();
   out.write(topic);
-  out.write(summary);
-  out.write(verdicts.size());
-  for (auto verdict : verdicts) {
-    swap_relative_times(verdict, now);
-    swap_own_group(verdict, verdict.cursor);
-    out.write(verdict);
-  }
+  out.write(without_traffic);
+  write_verdicts(verdicts, now, out);
   const bool same = previous != nullptr && previous->bytes_.view() == out.bytes();
   bytes_ = same ? previous->bytes_ : SharedBytes(out.bytes());
 }
@@ -76,16 +99,21 @@ void TopicRow::read_summary(TopicSummary& summary) const {
   ByteReader in(bytes_.view());
   in.read<std::string_view>();
   in.read(summary);
+  auto copy = traffic;
+  swap_traffic(summary.totals, copy);
 }
 
 std::vector<CursorVerdict> TopicRow::verdicts(TimeMs now) const {
   ByteReader in(bytes_.view());
   const SharedName topic(in.read<std::string>());
   const auto summary = in.read<TopicSummary>();
-  auto all = in.read<std::vector<CursorVerdict>>();
+  std::vector<CursorVerdict> all(in.read<std::size_t>());
+  std::string_view encoded;
   const auto tie = std::make_shared<Tie>();
   for (std::size_t i = 0; i < all.size(); ++i) {
+    if (const auto own = in.read<std::string_view>(); !own.empty()) encoded = own;
     auto& verdict = all[i];
+    ByteReader(encoded).read(verdict);
     verdict.topic = topic;
     verdict.cursor = std::string(summary.cursors[i].name);
     swap_relative_times(verdict, now);

@@ -35,8 +35,16 @@ struct TopicSummary {
   std::vector<CursorSummary> cursors;
 };
 
+// The members of TopicTotals that change in every poll while a healthy topic has traffic.
+struct TopicTraffic {
+  std::int64_t acknowledged_bytes = 0;  // see StorageCategory::kAcknowledged
+  double published_messages_per_second = 0;
+  double published_bytes_per_second = 0;
+  double dispatched_bytes_per_second = 0;
+};
+
 // The result of evaluating one topic, packed into about 70 bytes per cursor. Times are stored in a form that does not
-// depend on the poll time, so consecutive polls share the bytes while the result is the same.
+// depend on the poll time, so consecutive polls share the bytes while only `traffic` changes.
 class TopicRow {
  public:
   // `verdicts` has the order of `summary.cursors`, or is empty if verdicts() will not be called. `now` is the poll
@@ -51,14 +59,21 @@ class TopicRow {
   // Unpacks the verdicts, without their `evidence`. `now` is Evaluation::at_ms.
   std::vector<CursorVerdict> verdicts(TimeMs now) const;
 
+  // Ignores `traffic`.
   bool has_same_result(const TopicRow& other) const { return bytes_.view() == other.bytes_.view(); }
+  // Prefetches the name and the summary.
+  void prefetch() const { bytes_.prefetch(kTypicalSummaryBytes); }
 
+  TopicTraffic traffic;  // read_summary() includes it
   // Until this time, the topic need not be evaluated again unless its inputs change. 0 if it must be.
   TimeMs valid_until_ms = 0;
   ConnectionCounts connections;
   bool expanded = false;  // the topic's verdicts are in Evaluation::cursors
+  bool steady = false;    // the verdicts stay the same while only the topic's traffic changes
 
  private:
+  static constexpr std::size_t kTypicalSummaryBytes = 192;
+
   SharedBytes bytes_;
 };
 

@@ -1,12 +1,20 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <string_view>
 
 #include "model/snapshot.h"
 
 namespace tidemark::model {
+
+// How the responses for a topic differ from those of the previous poll.
+enum class TopicChange : std::uint8_t {
+  kNone,     // the broker reported the same stats again
+  kTraffic,  // only the storage size, the publish counters and the message rates changed
+  kOther,
+};
 
 // The topics of one poll, sorted by name. A TopicView takes kilobytes, so a source may build each one on request.
 // Not thread-safe.
@@ -18,8 +26,12 @@ class TopicSource {
   virtual std::string_view name(std::size_t index) const = 0;
   // Release a view before requesting the next one, if possible, so that the source can reuse its memory.
   virtual std::shared_ptr<const TopicView> view(std::size_t index) = 0;
-  // True if the only news about the topic in this poll is broker stats with the same values as before.
-  virtual bool is_unchanged(std::size_t index) const = 0;
+  virtual TopicChange change(std::size_t index) const = 0;
+  // Returns a partial view that is much cheaper to build. It has the topic's counters and rates from the broker stats,
+  // and cursors with only `rate_out` set. Requires a change other than kOther. Valid until the next call.
+  virtual const TopicView& traffic_view(std::size_t index) = 0;
+  // Tells the source that topics are being read in order and that `index` is next.
+  virtual void prefetch_after(std::size_t /*index*/) const {}
 };
 
 // Presents Snapshot::topics as a TopicSource. The snapshot must outlive it.
@@ -30,7 +42,8 @@ class SnapshotTopics final : public TopicSource {
   std::size_t size() const override { return snapshot_.topics.size(); }
   std::string_view name(std::size_t index) const override { return snapshot_.topics[index]->name; }
   std::shared_ptr<const TopicView> view(std::size_t index) override { return snapshot_.topics[index]; }
-  bool is_unchanged(std::size_t /*index*/) const override { return false; }
+  TopicChange change(std::size_t /*index*/) const override { return TopicChange::kOther; }
+  const TopicView& traffic_view(std::size_t index) override { return *snapshot_.topics[index]; }
 
  private:
   const Snapshot& snapshot_;

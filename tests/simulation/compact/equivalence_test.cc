@@ -1,5 +1,6 @@
-// The daemon packs healthy topics and skips unchanged ones. Its output and its history must be the same as if it
-// evaluated everything, after every poll.
+// The daemon packs healthy topics and skips those that have not changed, or only in their traffic. Its output and its
+// history must be the same as if it evaluated everything, after every poll.
+#include <array>
 #include <filesystem>
 #include <optional>
 
@@ -17,8 +18,11 @@ using testing::TwinPipelines;
 namespace {
 
 constexpr TimeMs kStart = 1'790'000'040'000;
+constexpr const char* kUndisturbedTopic = "persistent://busy/a/undisturbed";  // affected only by faults
+constexpr std::array kBusyTopics{"persistent://busy/a/always", "persistent://busy/a/bursts",
+                                 "persistent://busy/a/markers"};
 
-// Mostly idle topics that are disturbed at random, so that they keep entering and leaving the skipped state. The
+// Idle and busy topics that are disturbed at random, so that they keep entering and leaving the skipped state. The
 // thresholds are short, so that every timer expires many times.
 class Simulation {
  public:
@@ -32,24 +36,31 @@ class Simulation {
     for (const auto* name :
          {"a/p-partition-0", "a/p-partition-1", "a/p-partition-1-DLQ", "a/p-partition-2", "a/t", "b/t", "b/u", "b/v"})
       create(topics_.emplace_back(std::string("persistent://idle/") + name));
+    world_.ns("busy/a");
+    for (const auto* name : kBusyTopics) create(topics_.emplace_back(name));
+    create(kUndisturbedTopic);
   }
 
   void run(int polls) {
     std::size_t reused = 0;
+    std::size_t traffic_only = 0;
     std::size_t with_findings = 0;
     for (int poll = 0; poll < polls; ++poll) {
       clock_.advance(1min + Duration{random_.between(0, 2000)});
       cluster_.faults().clear();
       if (random_.fraction() < 0.08) inject_fault();
+      add_traffic(poll);
       cluster_.advance_to(clock_.now());
       if (random_.fraction() < 0.3) disturb(topics_[random_.next() % topics_.size()]);
       twins_.poll(cluster_, clock_.now() + skew_ms_);
       twins_.require_same_results();
       reused += twins_.compact.evaluation.reused_rows;
+      traffic_only += twins_.compact.evaluation.traffic_rows;
       with_findings += twins_.compact.snapshot.topics.size();
     }
-    // The comparison proves nothing unless both paths were taken often.
+    // The comparison proves nothing unless all paths were taken often.
     CHECK(reused > static_cast<std::size_t>(polls) / 2);
+    CHECK(traffic_only > static_cast<std::size_t>(polls) / 10);
     CHECK(with_findings > static_cast<std::size_t>(polls) / 10);
   }
 
@@ -88,6 +99,19 @@ class Simulation {
     auto& topic = world_.find(name) != nullptr ? *world_.find(name) : world_.create_topic(name);
     connect(topic, "first");
     connect(topic, "second");
+  }
+
+  void add_traffic(int poll) {
+    const auto now = world_.now();
+    const auto& [always, bursts, markers] = kBusyTopics;
+    for (const auto* name : {always, bursts, kUndisturbedTopic}) {
+      auto* topic = world_.find(name);
+      if (topic != nullptr && (name != bursts || random_.fraction() < 0.3))
+        topic->publish(random_.between(1, 500), 1024, now, now);
+    }
+    // Storage that grows without producers is a finding after 30 minutes.
+    auto* growing = world_.find(markers);
+    if (growing != nullptr && growing->loaded() && poll % 100 < 70) growing->write_markers(10, 100, now, now);
   }
 
   void disturb(const std::string& name) {

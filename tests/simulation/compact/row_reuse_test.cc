@@ -1,0 +1,32 @@
+// Conditions of RowReuse that the simulated cluster does not produce.
+#include "detect/results/row_reuse.h"
+
+#include "support/catch.h"
+
+namespace row_reuse_test {
+
+using namespace tidemark;
+
+TEST_CASE("traffic is updated without evaluation only if the broker stats determine the totals") {
+  model::Snapshot snapshot;
+  snapshot.at_ms = 1'790'000'040'000;
+  model::TopicView topic;
+  topic.total_bytes = 1000;
+  topic.backlog_bytes = 0;
+  auto& cursor = topic.cursors.emplace_back();
+  cursor.rate_out = 5;
+  cursor.backlog_at_ms = snapshot.at_ms;
+  model::TopicRow row("persistent://acme/shop/orders", {}, {}, snapshot.at_ms, nullptr);
+  row.traffic.acknowledged_bytes = 1000;
+  const detect::RowReuse reuse(snapshot, {}, {});
+  REQUIRE(reuse.has_plain_traffic(topic, row));
+
+  SECTION("some ledgers are offloaded") { row.traffic.acknowledged_bytes = 400; }
+  SECTION("the topic is a shadow topic") { row.traffic.acknowledged_bytes = 0; }
+  SECTION("the topic is empty") { topic.total_bytes = row.traffic.acknowledged_bytes = 0; }
+  SECTION("the backlog size is unknown") { topic.backlog_bytes.reset(); }
+  SECTION("a cursor has a rate from older topic stats") { cursor.backlog_at_ms -= 60'000; }
+  CHECK_FALSE(reuse.has_plain_traffic(topic, row));
+}
+
+}  // namespace row_reuse_test
