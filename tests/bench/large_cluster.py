@@ -44,12 +44,12 @@ def endless_whitespace():
 class LargeCluster:
     """Topics are numbered from 0, the loaded ones first. `changing` and `abandoned` are shares of the loaded topics.
 
-    An abandoned topic has one abandoned subscription, or only abandoned ones if `whole_topics` is set. After `polls` polls, the brokers
-    keep the daemon waiting.
+    An abandoned topic has one abandoned subscription, or only abandoned ones if `whole_topics` is set. With `in_flight`, the consumers of
+    a changing topic have a small, varying backlog. After `polls` polls, the brokers keep the daemon waiting.
     """
 
-    def __init__(self, loaded, unloaded, changing, abandoned, whole_topics, polls):
-        self.whole_topics, self.polls = whole_topics, polls
+    def __init__(self, loaded, unloaded, changing, abandoned, whole_topics, in_flight, polls):
+        self.whole_topics, self.in_flight, self.polls = whole_topics, in_flight, polls
         self.loaded, self.total, self.changing, self.abandoned = loaded, loaded + unloaded, changing, abandoned
         self.connect_times = [iso(time.time() - 600 - 97.3 * i) for i in range(1000)]
         self.namespaces = [f"team-{n // 25}/{WORDS[n % len(WORDS)]}-{n}" for n in range(-(-self.total // PER_NAMESPACE))]
@@ -97,11 +97,12 @@ class LargeCluster:
         rate, throughput = (f"{jitter % 90000 / 1000}", f"{jitter % 90000 / 5}") if step and not leaked else ("0.0", "0.0")
         client = CLIENT % (seed % 250, 30000 + seed % 30000, self.connect_times[seed % 1000])
         consumer = CONSUMER % (client, seed >> 12, 500 + jitter % 500, rate, throughput, rate)
-        members = ",".join([SUBSCRIPTION % (name, "" if backlog else consumer, backlog, rate, rate, throughput, backlog + 1)
+        in_flight = jitter % 20 if self.in_flight and rate != "0.0" else 0
+        members = ",".join([SUBSCRIPTION % (name, "" if backlog else consumer, backlog + in_flight, rate, rate, throughput, backlog + in_flight + 1)
                             for name, backlog in subscriptions])
         sent = messages * len(subscriptions)
         return TOPIC % (self.name(number), client, rate, throughput, jitter % 1000, members, rate, rate, messages, 200 * messages, sent,
-                        200 * sent, throughput, throughput, messages % 50_000 * 200, 200 * leaked)
+                        200 * sent, throughput, throughput, messages % 50_000 * 200, 200 * (leaked + in_flight))
 
     def numbers_in(self, namespace_index, end):
         return range(namespace_index * PER_NAMESPACE, min((namespace_index + 1) * PER_NAMESPACE, end))

@@ -107,6 +107,7 @@ def main():
     parser.add_argument("--topics", type=int, default=100_000, help="loaded topics")
     parser.add_argument("--unloaded", type=int, default=0, help="additional unloaded topics without a finding")
     parser.add_argument("--changing", type=float, default=1.0, help="share of the topics that change in every poll")
+    parser.add_argument("--in-flight", action="store_true", help="give the consumers of those topics a small, varying backlog")
     parser.add_argument("--abandoned", type=float, default=0.02, help="share of the topics with an abandoned subscription")
     parser.add_argument("--whole-topics", action="store_true", help="abandon all subscriptions of those topics")
     parser.add_argument("--memory-limit-mb", type=int, help="sets memory.max_bytes")
@@ -114,7 +115,7 @@ def main():
     parser.add_argument("--set", action="append", default=[], metavar="KEY=VALUE", help="a Tidemark setting")
     args = parser.parse_args()
 
-    cluster = LargeCluster(args.topics, args.unloaded, args.changing, args.abandoned, args.whole_topics, WARM_UP_POLLS + args.polls)
+    cluster = LargeCluster(args.topics, args.unloaded, args.changing, args.abandoned, args.whole_topics, args.in_flight, WARM_UP_POLLS + args.polls)
     cursors = sum(len(cluster.subscriptions(number, 0)) for number in range(cluster.total))
     leaking = {cluster.parent(number) for number in range(cluster.total) if cluster.has_leak(number)}  # partitions count once
     expected = sum(backlog > 0 for number in leaking for _, backlog in cluster.subscriptions(number, 0))
