@@ -4,6 +4,7 @@
 #include <atomic>
 #include <boost/asio/experimental/channel.hpp>
 #include <boost/asio/ip/address.hpp>
+#include <boost/asio/use_awaitable.hpp>
 #include <chrono>
 #include <utility>
 
