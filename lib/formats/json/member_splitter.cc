@@ -144,6 +144,10 @@ std::string_view MemberSplitter::string_text(std::string_view chunk, std::size_t
 }
 
 std::size_t MemberSplitter::read_key(std::string_view chunk, std::size_t i) {
+  // Topic names are long and rarely escaped, so jump to the closing quote if possible.
+  const std::size_t quote = chunk.find('"', i);
+  if (quote != std::string_view::npos && !escaped_ && chunk.substr(i, quote - i).find('\\') == std::string_view::npos)
+    i = quote;
   const std::size_t after = skip_string(chunk, i);
   if (in_string_) return after;
   const auto text = string_text(chunk, after - 1);

@@ -28,6 +28,7 @@ std::optional<double> Scalar::as_real() const {
 void ShapeTable::add(const Field& field) {
   if (fields_.size() == kSlots / 2) throw std::logic_error("shape: too many members");
   fields_.push_back(field);
+  key_lengths_ |= length_bit(field.key);
   reads_in_place_ = reads_in_place_ || field.in_place || (field.inner != nullptr && field.inner->reads_in_place());
   std::size_t slot = slot_of(field.key);
   while (slots_[slot] != 0) slot = (slot + 1) % kSlots;
@@ -139,9 +140,6 @@ class ShapeReader {
     return true;
   }
 
-  // Returns false if the value of the current key would be ignored.
-  bool wants_value() const { return skip_depth_ == 0 && current() != nullptr; }
-
   // Returns true if the string value of the current key should be passed without copying.
   bool wants_text_in_place() const {
     return skip_depth_ == 0 && in_members(frames_.back()) && current() != nullptr && current()->in_place;
@@ -211,39 +209,74 @@ class ShapeReader {
   std::string error_message_;
 };
 
-// Sends a parsed simdjson value to `reader` as SAX events. The parser's depth limit bounds the recursion.
-bool send_events(simdjson::dom::element value, ShapeReader& reader) {
+// The following functions decode a simdjson document by the same rules as ShapeReader. They return false where it
+// fails. The nesting of the shapes bounds the recursion.
+bool read_members(simdjson::dom::object members, const ShapeTable& shape, void* self);
+
+// Returns nullopt for an object or array.
+std::optional<Scalar> scalar_of(simdjson::dom::element value) {
   using Type = simdjson::dom::element_type;
   switch (value.type()) {
-    case Type::OBJECT: {
-      if (!reader.start_object()) return false;
-      const simdjson::dom::object members = value.get_object().value_unsafe();
-      for (const auto member : members) {
-        reader.key(member.key);
-        if (reader.wants_value() && !send_events(member.value, reader)) return false;
-      }
-      return reader.end_object();
-    }
-    case Type::ARRAY: {
-      if (!reader.start_array()) return false;
-      const simdjson::dom::array elements = value.get_array().value_unsafe();
-      for (const auto element : elements) {
-        if (!send_events(element, reader)) return false;
-      }
-      return reader.end_array();
-    }
     case Type::INT64:
-      return reader.integer(value.get_int64().value_unsafe());
+      return Scalar{.kind = Scalar::Kind::kInteger, .integer = value.get_int64().value_unsafe()};
     case Type::UINT64:
     case Type::DOUBLE:
-      return reader.real(value.get_double().value_unsafe());
+      return Scalar{.kind = Scalar::Kind::kReal, .real = value.get_double().value_unsafe()};
     case Type::STRING:
-      return reader.text(value.get_string().value_unsafe());
+      return Scalar{.kind = Scalar::Kind::kText, .text = value.get_string().value_unsafe()};
     case Type::BOOL:
-      return reader.boolean(value.get_bool().value_unsafe());
+      return Scalar{.kind = Scalar::Kind::kBool, .flag = value.get_bool().value_unsafe()};
+    case Type::NULL_VALUE:
+      return Scalar{};
     default:
-      return reader.null();
+      return std::nullopt;
   }
+}
+
+// Decodes a nested object, or one element of a list or map.
+bool read_element(std::string_view key, simdjson::dom::element value, const Field& field, void* self) {
+  if (value.is_object()) {
+    return field.inner == nullptr ||
+           read_members(value.get_object().value_unsafe(), *field.inner, field.element(self, key));
+  }
+  if (field.objects_only && !value.is_null()) return false;
+  if (const auto scalar = scalar_of(value); scalar && field.entry != nullptr) field.entry(self, key, *scalar);
+  return true;
+}
+
+// Decodes an object, list or map whose JSON type matches `field`.
+bool read_nested(simdjson::dom::element value, const Field& field, void* self) {
+  if (field.kind == Kind::kObject) return read_element({}, value, field, self);
+  field.clear(self);
+  if (field.kind == Kind::kList) {
+    const simdjson::dom::array elements = value.get_array().value_unsafe();
+    for (const auto element : elements) {
+      if (!read_element({}, element, field, self)) return false;
+    }
+  } else {
+    const simdjson::dom::object entries = value.get_object().value_unsafe();
+    for (const auto entry : entries) {
+      if (!read_element(entry.key, entry.value, field, self)) return false;
+    }
+  }
+  if (field.done != nullptr) field.done(self);
+  return true;
+}
+
+bool read_members(simdjson::dom::object members, const ShapeTable& shape, void* self) {
+  auto missing = shape.required_bits();
+  for (auto member = members.begin(), end = members.end(); member != end; ++member) {
+    const Field* field = shape.find(member.key());
+    if (field == nullptr) continue;
+    const auto value = member.value();
+    if (field->kind == Kind::kScalar) {
+      if (const auto scalar = scalar_of(value)) field->scalar(self, *scalar);
+    } else if (field->kind == Kind::kList ? value.is_array() : value.is_object()) {
+      missing &= ~field->bit;
+      if (!read_nested(value, *field, self)) return false;
+    }
+  }
+  return missing == 0;
 }
 
 }  // namespace
@@ -261,8 +294,7 @@ bool try_read_shape_fast(std::string_view json, const ShapeTable& shape, void* o
   if (parser.capacity() == 0 && parser.allocate(4096, kMaxJsonDepth) != simdjson::SUCCESS) return false;
   simdjson::dom::element root;
   if (json.size() > kMaxBytes || parser.parse(json.data(), json.size()).get(root) != simdjson::SUCCESS) return false;
-  ShapeReader reader(shape, out);
-  return send_events(root, reader);
+  return read_members(root.get_object().value_unsafe(), shape, out);
 }
 
 }  // namespace tidemark::formats

@@ -7,6 +7,7 @@
 //
 // Build each Shape<T> once, as a function-local static. It can then be used from any thread.
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <map>
@@ -65,7 +66,7 @@ class ShapeTable {
   };
 
   const Field* find(std::string_view key) const {
-    if (key.empty()) return nullptr;
+    if ((key_lengths_ & length_bit(key)) == 0) return nullptr;
     for (std::size_t slot = slot_of(key); slots_[slot] != 0; slot = (slot + 1) % kSlots) {
       const auto& field = fields_[slots_[slot] - 1U];
       if (field.key == key) return &field;
@@ -82,12 +83,15 @@ class ShapeTable {
   std::string_view key_of(std::uint32_t bits) const;
 
  protected:
-  // Adds a field, whose key must be a string literal. Throws std::logic_error beyond kSlots / 2 fields.
+  // Adds a field, whose key must be a non-empty string literal. Throws std::logic_error beyond kSlots / 2 fields.
   void add(const Field& field);
   void require_last();
 
  private:
   static constexpr std::size_t kSlots = 64;
+  static std::uint64_t length_bit(std::string_view key) {
+    return std::uint64_t{1} << std::min<std::size_t>(key.size(), 63);
+  }
   static std::size_t slot_of(std::string_view key) {
     const auto byte = [](char c) { return static_cast<std::size_t>(static_cast<unsigned char>(c)); };
     return (key.size() * 7 + byte(key.front()) + byte(key.back()) * 3 + byte(key[key.size() / 2]) * 5) % kSlots;
@@ -95,6 +99,7 @@ class ShapeTable {
 
   bool reads_in_place_ = false;
   std::uint32_t required_ = 0;
+  std::uint64_t key_lengths_ = 0;  // Rejects most unknown keys without reading them.
   std::vector<Field> fields_;
   // A hash table for finding a field by its JSON key. A slot holds the field's index plus 1, or 0 if it is free.
   std::array<std::uint8_t, kSlots> slots_{};
