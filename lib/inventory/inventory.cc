@@ -100,8 +100,10 @@ Result<void> ingest_partition_count(ClusterState& state, const model::Exchange& 
   const auto record = [&](const pulsar::PartitionedMetadata& metadata) {
     state.list_check.ingest_count(route.ns, route.topic, metadata.partitions, state.now);
     for (auto* entry : state.topics.with_partitions(route.topic)) {
-      if (entry->mutable_rare().parent_shadow_source.assign(metadata.shadow_source))
-        entry->changed = entry->may_need_protection = true;
+      // Compare first, because mutable_rare() allocates and few topics are shadow topics.
+      if (entry->rare().parent_shadow_source.unpack() == metadata.shadow_source) continue;
+      entry->mutable_rare().parent_shadow_source = metadata.shadow_source;
+      entry->changed = entry->may_need_protection = true;
     }
   };
   // After any HTTP response, wait a day before requesting this partition count again. If there was no response, retry
