@@ -7,15 +7,17 @@
 namespace tidemark {
 namespace {
 
-// Parses exactly `digits` decimal digits and removes them from the front of `text`.
-inline bool consume_number(std::string_view& text, std::size_t digits, int& out) {
-  if (text.size() < digits) return false;
-  out = 0;
-  for (std::size_t i = 0; i < digits; ++i) {
+// Parses exactly `Digits` decimal digits and removes them from the front of `text`.
+template <std::size_t Digits>
+inline bool consume_number(std::string_view& text, int& out) {
+  if (text.size() < Digits) return false;
+  int number = 0;
+  for (std::size_t i = 0; i < Digits; ++i) {
     if (text[i] < '0' || text[i] > '9') return false;
-    out = out * 10 + (text[i] - '0');
+    number = number * 10 + (text[i] - '0');
   }
-  text.remove_prefix(digits);
+  out = number;
+  text.remove_prefix(Digits);
   return true;
 }
 
@@ -42,9 +44,9 @@ std::optional<int> consume_offset(std::string_view& text) {
   const int sign = consume(text, '+') ? 1 : (consume(text, '-') ? -1 : 0);
   int hours = 0;
   int minutes = 0;
-  if (sign == 0 || !consume_number(text, 2, hours)) return std::nullopt;
+  if (sign == 0 || !consume_number<2>(text, hours)) return std::nullopt;
   consume(text, ':');
-  if (!text.empty() && text.front() >= '0' && text.front() <= '9' && !consume_number(text, 2, minutes)) {
+  if (!text.empty() && text.front() >= '0' && text.front() <= '9' && !consume_number<2>(text, minutes)) {
     return std::nullopt;
   }
   return sign * (hours * 60 + minutes);
@@ -62,7 +64,8 @@ TimeMs SystemClock::steady() const {
   return TimeMs{at.tv_sec} * 1000 + at.tv_nsec / 1000000;
 }
 
-std::optional<TimeMs> parse_iso8601(std::string_view text) {
+// Broker stats have a timestamp for every consumer. Inlining the helpers keeps `text` in registers.
+[[gnu::flatten]] std::optional<TimeMs> parse_iso8601(std::string_view text) {
   int year = 0;
   int month = 0;
   int day = 0;
@@ -70,12 +73,12 @@ std::optional<TimeMs> parse_iso8601(std::string_view text) {
   int minute = 0;
   int second = 0;
   int ms = 0;
-  if (!consume_number(text, 4, year) || !consume(text, '-') || !consume_number(text, 2, month) || !consume(text, '-') ||
-      !consume_number(text, 2, day) || !consume(text, 'T') || !consume_number(text, 2, hour) || !consume(text, ':') ||
-      !consume_number(text, 2, minute)) {
+  if (!consume_number<4>(text, year) || !consume(text, '-') || !consume_number<2>(text, month) || !consume(text, '-') ||
+      !consume_number<2>(text, day) || !consume(text, 'T') || !consume_number<2>(text, hour) || !consume(text, ':') ||
+      !consume_number<2>(text, minute)) {
     return std::nullopt;
   }
-  if (consume(text, ':') && !consume_number(text, 2, second)) return std::nullopt;
+  if (consume(text, ':') && !consume_number<2>(text, second)) return std::nullopt;
   if (consume(text, '.')) ms = consume_fraction_ms(text);
   const auto offset = consume_offset(text);
   const std::chrono::year_month_day date{std::chrono::year{year}, std::chrono::month{static_cast<unsigned>(month)},

@@ -307,7 +307,7 @@ asio::awaitable<void> Poller::stream_broker_stats(Request request) {
   inventory_.begin_broker_stats(request.name);
   pulsar::BrokerStatsReader reader(
       options_.max_topic_bytes,
-      [&](pulsar::BrokerStatsTopic topic) { inventory_.ingest_loaded_topic(request.name, std::move(topic)); },
+      [&](pulsar::BrokerStatsTopic&& topic) { inventory_.ingest_loaded_topic(request.name, std::move(topic)); },
       [this](std::span<const std::string> path, std::string_view object, const std::string& topic) {
         if (observer_.is_recording() && inventory_.options().filter.matches_topic(topic))
           observer_.on_broker_stats_topic(path, object);

@@ -107,7 +107,7 @@ Result<BrokerStatsTopic> decode_broker_stats_topic(std::string_view raw_name, st
 std::optional<BrokerStatsTopic> try_decode_broker_stats_topic_fast(std::string_view raw_name, std::string_view object) {
   auto name = formats::unescape_json(raw_name);
   PartialTopic topic;
-  topic.subscriptions.reserve(4);  // avoids two reallocations for a typical topic
+  topic.subscriptions.reserve(8);  // avoids reallocations for a typical topic
   if (name.has_error() || !try_read_shape_fast(object, bulk_topic_shape(), topic)) return std::nullopt;
   topic.name = std::move(*name);
   return std::move(topic).finish();

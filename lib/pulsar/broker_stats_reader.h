@@ -23,7 +23,7 @@ enum class BrokerStatsContent {
 
 class BrokerStatsReader {
  public:
-  using Sink = std::function<void(BrokerStatsTopic topic)>;
+  using Sink = std::function<void(BrokerStatsTopic&& topic)>;
   // Receives each topic's raw JSON for recording, before Sink is called. `path` holds the namespace, bundle, domain and
   // topic keys. The arguments are valid only during the call.
   using RawSink =

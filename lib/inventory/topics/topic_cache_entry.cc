@@ -38,9 +38,9 @@ bool needs_inspection(const pulsar::BrokerStatsTopic& before, const pulsar::Brok
 void mark_outdated_positions(const pulsar::BrokerStatsTopic& before, const pulsar::BrokerStatsTopic& now,
                              std::set<std::string>& outdated) {
   for (const auto& subscription : now.subscriptions) {
+    if (subscription.consumers != 0) continue;
     const auto* old = find_named(before.subscriptions, subscription.name);
-    const bool fell = old != nullptr && subscription.backlog_entries < old->backlog_entries;
-    if (fell && subscription.consumers == 0) outdated.insert(subscription.name);
+    if (old != nullptr && subscription.backlog_entries < old->backlog_entries) outdated.insert(subscription.name);
   }
 }
 

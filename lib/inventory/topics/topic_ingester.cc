@@ -45,7 +45,7 @@ bool has_durable_consumer(const pulsar::TopicStats& stats) {
 
 }  // namespace
 
-void TopicIngester::ingest_summary(const std::string& broker, pulsar::BrokerStatsTopic topic) {
+void TopicIngester::ingest_summary(const std::string& broker, pulsar::BrokerStatsTopic&& topic) {
   state_.brokers.count_topic(broker);
   state_.namespace_loads.on_loaded(topic.name);
   auto* entry = state_.topics.admit(topic.name, TopicCache::Source::kBrokerStats);
@@ -88,7 +88,7 @@ void TopicIngester::resolve_owners() {
   }
 }
 
-void TopicIngester::apply_summary(TopicCacheEntry& entry, const std::string& broker, pulsar::BrokerStatsTopic topic) {
+void TopicIngester::apply_summary(TopicCacheEntry& entry, const std::string& broker, pulsar::BrokerStatsTopic&& topic) {
   const auto now = state_.now;
   if (!state_.topics.reserve(entry, topic.subscriptions.size())) return entry.mark_loaded(broker, now);
   const auto epoch = entry.epoch;

@@ -26,7 +26,7 @@ class Packed {
     writer.clear();
     writer.write(value);
     if (writer.bytes() == bytes_.view()) return false;
-    bytes_ = SharedBytes(writer.bytes());
+    bytes_.assign(writer.bytes());
     return true;
   }
   void reset() { bytes_ = {}; }

@@ -12,8 +12,8 @@
 
 namespace tidemark::model {
 
-// An immutable, reference-counted byte string of less than 4 GiB. It has 16 bytes of overhead and one allocation, where
-// std::shared_ptr<std::string> has 64 and two. Copies may be used from different threads.
+// A copy-on-write, reference-counted byte string of less than 4 GiB. It has 16 bytes of overhead and one allocation,
+// where std::shared_ptr<std::string> has 64 and two. Copies may be used from different threads.
 class SharedBytes {
  public:
   SharedBytes() = default;
@@ -31,6 +31,15 @@ class SharedBytes {
     return *this;
   }
   ~SharedBytes();
+
+  // Replaces this handle's string. Reuses the allocation if it has the same size and no other handle shares it.
+  void assign(std::string_view bytes) {
+    if (header_ != nullptr && header_->size == bytes.size() && header_->references == 1) {
+      std::ranges::copy(bytes, data());
+    } else {
+      *this = SharedBytes(bytes);
+    }
+  }
 
   explicit operator bool() const { return header_ != nullptr; }
   std::string_view view() const {
