@@ -357,7 +357,11 @@ void History::compact() {
 }
 
 void History::for_each_packed(const std::function<void(PackedTopic&)>& visit) {
-  for (auto& topic : store_->topics) visit(topic);
+  auto& topics = store_->topics;
+  for (std::size_t i = 0; i < topics.size(); ++i) {
+    if (i + kPrefetchDistance < topics.size()) topics[i + kPrefetchDistance].prefetch();
+    visit(topics[i]);
+  }
 }
 
 void History::put_packed(PackedTopic topic) {

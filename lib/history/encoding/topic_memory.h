@@ -72,10 +72,10 @@ class PackedTopic {
   Change pack_topic_level(TopicHistory& topic_level, std::string_view encoded_cursors, Packer& packer,
                           std::string& scratch);
 
-  void prefetch() const { tidemark::prefetch(buffer_.get(), kTypicalTopicLevelBytes); }
+  void prefetch() const { tidemark::prefetch(buffer_.get(), kTypicalBytes); }
 
  private:
-  static constexpr std::size_t kTypicalTopicLevelBytes = 128;  // including the head and the name
+  static constexpr std::size_t kTypicalBytes = 256;  // including the head and the name
 
   struct Head {
     TimeMs seen_ms = 0;
