@@ -17,7 +17,6 @@ namespace {
 struct Endpoint {
   std::string_view path;
   http::ServerResponse (*respond)(const PollResult&, Query&);
-  bool counts_pending = true;  // If false, a cluster is unknown until its first poll has ended.
 };
 
 constexpr std::array<Endpoint, 10> kEndpoints{{{"/api/v1/overview", get_overview},
@@ -26,9 +25,9 @@ constexpr std::array<Endpoint, 10> kEndpoints{{{"/api/v1/overview", get_overview
                                                {"/api/v1/subscription", get_subscription},
                                                {"/api/v1/topic", get_topic},
                                                {"/api/v1/findings/search", search_findings},
-                                               {"/api/v1/findings", get_findings, false},
-                                               {"/api/v1/cursors", get_cursors, false},
-                                               {"/api/v1/what-if", get_what_if, false},
+                                               {"/api/v1/findings", get_findings},
+                                               {"/api/v1/cursors", get_cursors},
+                                               {"/api/v1/what-if", get_what_if},
                                                {"/api/v1/plan", get_plan}}};
 
 constexpr const char* kContentSecurityPolicy =
@@ -65,7 +64,7 @@ struct Clusters {
 
 http::ServerResponse respond_for_cluster(const Endpoint& endpoint, const Clusters& clusters, Query& query) {
   const auto wanted = query.text("cluster");
-  auto names = endpoint.counts_pending ? clusters.pending : std::vector<std::string>();
+  auto names = clusters.pending;
   const bool is_pending = std::ranges::count(names, wanted) > 0;
   const bool implied = wanted.empty() && names.size() + clusters.polled().size() == 1;
   for (const auto& cluster : clusters.polled()) {

@@ -98,8 +98,8 @@ def test_status_lists_clusters_before_their_first_poll(broker, serve):
         both.wait_ready()
         api = api_of(both)
         assert [(cluster["name"], bool(cluster["poll"])) for cluster in api.get("status")["clusters"]] == [("fake", True), ("slow", False)]
-        assert [api.request("overview", cluster=name)[0] for name in ("fake", "slow", [])] == [200, 503, 400]
-        assert [api.request("cursors", cluster=name)[0] for name in ("fake", "slow", [])] == [200, 400, 200]
+        for endpoint in ("overview", "findings", "cursors"):
+            assert [api.request(endpoint, cluster=name)[0] for name in ("fake", "slow", [])] == [200, 503, 400]
 
 
 def test_status_remembers_an_outage(broker, serve):
