@@ -1,5 +1,7 @@
 // The daemon packs healthy topics and skips those that have not changed, or only in their traffic. Its output and its
 // history must be the same as if it evaluated everything, after every poll.
+#include <fmt/format.h>
+
 #include <array>
 #include <filesystem>
 #include <optional>
@@ -236,6 +238,37 @@ TEST_CASE("compact evaluation equals full evaluation on every recording") {
     ++recordings;
   }
   CHECK(recordings > 50);
+}
+
+TEST_CASE("a topic is evaluated again if its storage falls to zero or outgrows its traffic") {
+  // Storage size in each poll. The topic receives 1,000 bytes per poll.
+  std::int64_t (*storage)(std::int64_t poll) = nullptr;
+  bool expect_finding = false;
+  SECTION("storage falls to zero") {
+    storage = [](std::int64_t poll) { return poll % 10 * 1000; };
+  }
+  SECTION("storage grows faster than publishing explains") {
+    storage = [](std::int64_t poll) { return (poll + 1) * 10'000'000; };
+    expect_finding = true;
+  }
+  inventory::Options options;
+  options.replay = true;
+  TwinPipelines twins(options);
+  std::size_t traffic_only = 0;
+  for (std::int64_t poll = 0; poll < 45; ++poll) {
+    const auto now = kStart + poll * 60'000;
+    const auto stats = fmt::format(
+        R"({{"a/b":{{"0x0_0xf":{{"persistent":{{"persistent://a/b/t":{{"storageSize":{},"backlogSize":0,"msgInCount":{},)"
+        R"("bytesInCount":{},"producerCount":1,"subscriptions":{{"s":{{"consumers":[{{}}],"msgBacklog":0}}}}}}}}}}}}}})",
+        storage(poll), poll, poll * 1000);
+    twins.begin_poll(now);
+    twins.ingest({now, model::Target::kBroker, "broker", "/admin/v2/broker-stats/topics", 200, stats});
+    twins.end_poll();
+    twins.require_same_results();
+    traffic_only += twins.compact.evaluation.traffic_rows;
+  }
+  CHECK(traffic_only >= 20);
+  CHECK(twins.compact.snapshot.topics.empty() != expect_finding);
 }
 
 TEST_CASE("compact evaluation equals full evaluation under faults") { Simulation(1, sim::Scenarios::none()).run(200); }
