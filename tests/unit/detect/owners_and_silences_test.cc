@@ -53,11 +53,11 @@ struct Leftovers {
   }
 };
 
-const model::Finding& finding_on(const model::Evaluation& evaluation, const std::string& cursor) {
+const model::Finding& finding_on(const model::Evaluation& evaluation, std::string_view cursor) {
   for (const auto& finding : evaluation.findings) {
     if (finding.cursor == cursor) return finding;
   }
-  throw std::runtime_error("no finding on " + cursor);
+  throw std::runtime_error("no finding on " + std::string(cursor));
 }
 
 std::optional<std::string> text_in(const model::Evidence& evidence, const std::string& key) {

@@ -82,11 +82,11 @@ struct CleanUp {
   }
 };
 
-const model::RemovedCursor& removal_of(const model::Evaluation& evaluation, const std::string& cursor) {
+const model::RemovedCursor& removal_of(const model::Evaluation& evaluation, std::string_view cursor) {
   for (const auto& removed : evaluation.removed) {
     if (removed.cursor == cursor) return removed;
   }
-  throw std::runtime_error("cursor is not listed as removed: " + cursor);
+  throw std::runtime_error("cursor is not listed as removed: " + std::string(cursor));
 }
 
 void check(const model::Evaluation& evaluation, const std::string& cursor, std::int64_t due, std::int64_t freed) {

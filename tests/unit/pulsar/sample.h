@@ -6,6 +6,7 @@
 #include <iterator>
 #include <stdexcept>
 #include <string>
+#include <string_view>
 
 namespace tidemark::pulsar::testing {
 
@@ -29,11 +30,11 @@ inline std::string with(std::string text, const std::string& from, const std::st
 inline bool near(double a, double b) { return std::abs(a - b) <= 1e-12 * std::abs(b); }
 
 template <class List>
-auto& named(List& list, const std::string& name) {
+auto& named(List& list, std::string_view name) {
   for (auto& element : list) {
     if (element.name == name) return element;
   }
-  throw std::runtime_error("no element named " + name);
+  throw std::runtime_error("no element named " + std::string(name));
 }
 
 }  // namespace tidemark::pulsar::testing

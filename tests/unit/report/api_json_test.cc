@@ -21,7 +21,7 @@ rapidjson::Document parsed(const std::string& text) {
   return document;
 }
 
-const rapidjson::Value& cursor_named(const rapidjson::Document& document, const std::string& name) {
+const rapidjson::Value& cursor_named(const rapidjson::Document& document, std::string_view name) {
   for (const auto& row : document["cursors"].GetArray()) {
     if (name == row["cursor"].GetString()) return row;
   }
