@@ -73,6 +73,17 @@ def test_long_names_wrap_only_at_separators(browser, broker, show):
         assert broken == [] and browser.run("return document.documentElement.scrollWidth") <= 700, page
 
 
+def test_topic_page_outlives_a_selected_subscription(browser, broker, show):
+    live = Subscription("live", consumers=1, backlog=3)
+    broker.topics = [Topic("orders", Subscription("gone", backlog=120, idle_days=30), Subscription("old", backlog=120, idle_days=30), live)]
+    show(broker.url, fragment("topic", topic=broker.topics[0].name, remove=["gone", "old"]))
+    browser.wait_text(".selection", "2 subscriptions")
+    broker.topics = [Topic("orders", Subscription("old", backlog=120, idle_days=30), live)]
+    browser.wait_text(".notice", "The subscription gone no longer exists.")
+    browser.wait_text(".selection", "20.0 kB")
+    assert_only_failed_requests(browser, "400")
+
+
 def test_partitioned_topic_switches_partitions(browser, broker, show):
     broker.topics = [Topic(f"orders-partition-{i}", Subscription("gone", backlog=120, idle_days=30), Subscription("live", consumers=1, backlog=3),
                            first_ledger=10 + 10 * i) for i in range(2)]

@@ -7,6 +7,7 @@ import {
   muted,
   name,
   namespaceLink,
+  notice,
   ownerLink,
   stat,
   stateBadges,
@@ -250,10 +251,23 @@ const partitionSelect = (topic, remove) =>
     ),
   );
 
+/** Returns the topic and those of the `selected` subscriptions that exist. The API rejects the others. */
+async function loadTopic(api, topicName, selected) {
+  const load = async (remove) => ({ topic: await api.get("topic", { topic: topicName, remove }), remove });
+  try {
+    return await load(selected);
+  } catch (error) {
+    if (error.status !== 400 || !selected.length) throw error;
+    const { cursors } = (await load([])).topic;
+    const exists = (wanted) => cursors.some((cursor) => cursor.subscription === wanted && cursor.kind !== "reader");
+    return load(selected.filter(exists));
+  }
+}
+
 export async function topicPage({ api, params, query }) {
-  const remove = query.getAll("remove").filter(Boolean);
-  const [topic, { findings }] = await Promise.all([
-    api.get("topic", { topic: params.topic, remove }),
+  const selected = query.getAll("remove").filter(Boolean);
+  const [{ topic, remove }, { findings }] = await Promise.all([
+    loadTopic(api, params.topic, selected),
     api.get("findings/search", { topic: params.topic, cursor_states: false }),
   ]);
   const owners = [...new Set(topic.cursors.map((cursor) => cursor.owner))].filter(Boolean);
@@ -263,10 +277,13 @@ export async function topicPage({ api, params, query }) {
       [
         topic.loaded === false ? "Unloaded topic in " : "Topic in ",
         namespaceLink(topic.namespace),
-        owners.length > 0 && [", with subscriptions of ", owners.map((owner, i) => [i > 0 && ", ", ownerLink(owner)])],
+        owners.length > 0 && [". Subscription owners: ", owners.map((owner, i) => [i > 0 && ", ", ownerLink(owner)])],
       ],
       topic.partitions.length > 1 && partitionSelect(topic, remove),
     ),
+    selected
+      .filter((subscription) => !remove.includes(subscription))
+      .map((subscription) => notice("good", el("span", "The subscription ", name(subscription), " no longer exists."))),
     el(
       "div.stats",
       storedStat(topic),
