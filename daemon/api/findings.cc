@@ -1,6 +1,10 @@
 // GET /api/v1/findings/search
-#include <array>
+#include <algorithm>
+#include <functional>
 #include <limits>
+#include <span>
+#include <utility>
+#include <variant>
 #include <vector>
 
 #include "daemon/api/endpoints.h"
@@ -53,6 +57,21 @@ struct FindingFilter {
   bool cursor_states;
 };
 
+struct Match {
+  const model::Finding* finding = nullptr;
+  std::int64_t pinned_bytes = 0;
+};
+
+// A finding about a bookie, a broker or the cluster concerns more storage than any cursor, so it ranks first.
+std::int64_t pinned_bytes_of(const model::Finding& finding) {
+  if (!finding.ns) return std::numeric_limits<std::int64_t>::max();
+  for (const auto& [name, value] : finding.evidence) {
+    if (const auto* bytes = std::get_if<std::int64_t>(&value); bytes != nullptr && name == "pinned_bytes")
+      return *bytes;
+  }
+  return 0;
+}
+
 }  // namespace
 
 http::ServerResponse search_findings(const PollResult& poll, Query& query) {
@@ -60,20 +79,23 @@ http::ServerResponse search_findings(const PollResult& poll, Query& query) {
   const auto limit = query.count("limit", kDefaultLimit, kMaxLimit);
   const auto offset = query.count("offset", 0, std::numeric_limits<std::int32_t>::max());
   if (const auto error = query.error()) return error_response(400, *error);
-  std::vector<const model::Finding*> page;
-  std::size_t total = 0;
+  std::vector<Match> matches;
   for (const auto& finding : poll.evaluation->findings) {
-    if (filter.matches(finding) && total++ >= offset && page.size() < limit) page.push_back(&finding);
+    if (filter.matches(finding)) matches.push_back({&finding, pinned_bytes_of(finding)});
   }
+  std::ranges::stable_sort(matches, std::greater{},
+                           [](const Match& match) { return std::pair(match.finding->severity, match.pinned_bytes); });
+  const auto rest = std::span(matches).subspan(std::min(offset, matches.size()));
+  const auto page = rest.first(std::min(limit, rest.size()));
   JsonWriter json;
   json.begin_object();
   json.member("at_ms", poll.evaluation->at_ms);
-  json.member("total", static_cast<std::int64_t>(total));
+  json.member("total", static_cast<std::int64_t>(matches.size()));
   json.member("offset", static_cast<std::int64_t>(offset));
   json.member("limit", static_cast<std::int64_t>(limit));
-  write_objects(json, "findings", page, [&](const model::Finding* finding) {
-    report::write_finding_members(json, *finding, "subscription");
-    json.member("remedy", report::remedy_of(*finding));
+  write_objects(json, "findings", page, [&](const Match& match) {
+    report::write_finding_members(json, *match.finding, "subscription");
+    json.member("remedy", report::remedy_of(*match.finding));
   });
   json.end_object();
   return json_response(json.take());

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <utility>
 #include <vector>
 
@@ -21,9 +22,15 @@ Cursors cursors_of(const model::Evaluation& evaluation, const model::TopicRow& r
   return {found.begin(), found.end()};
 }
 
+// An asterisk in `wanted` matches any text, so that a group name such as "report-*" finds its subscriptions.
 bool contains_ignoring_case(std::string_view text, std::string_view wanted) {
   const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c; };
-  return wanted.empty() || !std::ranges::search(text, wanted, {}, lower, lower).empty();
+  for (const auto part : std::views::split(wanted, '*')) {
+    const auto found = std::ranges::search(text, part, {}, lower, lower);
+    if (found.size() != part.size()) return false;
+    text = {found.end(), text.end()};
+  }
+  return true;
 }
 
 bool matches(const SubscriptionFilter& filter, const Subscription& subscription) {

@@ -376,7 +376,7 @@ paths:
 
   /api/v1/findings/search:
     get:
-      summary: One page of findings with their remedies, highest severity first.
+      summary: One page of findings with their remedies, ordered by severity and then by pinned bytes.
       parameters:
         - $ref: "#/components/parameters/cluster"
         - {name: severity, in: query, schema: {$ref: "#/components/schemas/Severity"}}
@@ -538,7 +538,7 @@ components:
     search:
       name: search
       in: query
-      description: Text that the topic or subscription name must contain, ignoring ASCII case.
+      description: Text that the topic or subscription name must contain, ignoring ASCII case. An asterisk matches any text.
       schema: {type: string}
     states:
       name: state

@@ -145,7 +145,8 @@ def test_a_filtered_group_has_only_the_sizes_of_its_matching_members(serve):
         assert group(state="abandoned") == [(4, 4, pinned, 3 * 20000)]
         assert group(state="idle") == [(2, 2, 200 * 2 * 20, None)]
         assert group(search="x2k") == [(2, 1, 200 * 2 * 180, None)]
-        assert group(search="gsd") == [(3, 2, pinned, None)]
+        assert group(search="gsd") == group(search="*G*sd") == [(3, 2, pinned, None)]
+        assert group(search="sd*gsd") == []
 
 
 def test_topic_shows_ledgers_and_positions(api):
@@ -237,6 +238,8 @@ def test_findings_search(api):
     assert subscriptions(rule="idle", namespace="acme/books") == [HOSTILE]
     assert subscriptions(rule="abandoned", cursor_states="false") == []
     assert api.get("findings/search", rule="abandoned", subscription="gone")["findings"][0]["evidence"]["pinned_bytes"] == 24000
+    pinned = [finding["evidence"]["pinned_bytes"] for finding in api.get("findings/search", rule="abandoned", severity="warning")["findings"]]
+    assert pinned == sorted(pinned, reverse=True) and len(set(pinned)) > 2
     page = api.get("findings/search", rule="abandoned", limit=3, offset=6)
     assert (page["total"], [finding["remedy"] for finding in page["findings"]]) == (8, 2 * ["No action is needed, because the finding is silenced."])
 
