@@ -46,7 +46,10 @@ void print_explanation(const api::FoundSubscription& found, const report::Explan
 }  // namespace
 
 int run(const ExplainArguments& arguments) {
-  if (arguments.topic.starts_with("http://") || arguments.topic.starts_with("https://"))
+  const auto is_url = [](std::string_view text) { return text.starts_with("http://") || text.starts_with("https://"); };
+  // A subscription can have a URL as its name.
+  const bool has_cluster = !arguments.common.url.empty() || !arguments.common.config.empty();
+  if (is_url(arguments.topic) || (is_url(arguments.subscription) && !has_cluster))
     return fail(Error{Errc::kConfig, "the URL comes last: tidemark explain TOPIC SUBSCRIPTION URL"});
   const auto settings = load_settings(arguments.common);
   if (!settings) return fail(settings.error());
