@@ -147,7 +147,8 @@ class Planner {
     if (options_.require_metadata && topic->loaded == model::Loaded::kNo &&
         !options_.lookups.contains(model::without_partition(topic->name))) {
       objections.forbid(
-          "the topic is unloaded and may be the source of a shadow topic; run `tidemark plan`, which asks the brokers");
+          "the topic is unloaded and may be the source of a shadow topic; to check that, run `tidemark plan` "
+          "with the daemon's configuration");
     }
     if (verdict.age_estimated)
       objections.require(OptIn::kEstimatedAge, "the age is an estimate, because the history in Prometheus has a gap");

@@ -184,8 +184,8 @@ class Explainer {
     if (!needs_no_action || other_remedies_.empty()) out_.remedy.emplace_back(remedy_of_state(verdict_.state));
     if (is_leftover(verdict_.state)) {
       out_.remedy.emplace_back(
-          "The plan command covers all abandoned and unused subscriptions of the topic. Delete the entries of those "
-          "that must stay from plan.yaml.");
+          "The plan command covers all abandoned and unused subscriptions of the topic. To keep a subscription, "
+          "delete its entry from plan.yaml.");
       out_.commands = {
           fmt::format("{} --topic {} --out plan.yaml", plan_command, shell_word(location_of(verdict_.topic).parent)),
           "tidemark-cleanup plan.yaml"};

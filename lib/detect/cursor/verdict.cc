@@ -180,7 +180,7 @@ std::string summary_of(const model::CursorVerdict& verdict) {
     case State::kAbandoned:
       return fmt::format("No consumer and no activity for {}. Pins {}.", age_text(verdict), pinned);
     case State::kIdle:
-      return fmt::format("No consumer; last active {} ago. Pins {}.", last_active_text(verdict), pinned);
+      return fmt::format("No consumer; inactive for {}. Pins {}.", last_active_text(verdict), pinned);
     case State::kUnused:
       return "No consumer and no activity. The backlog is empty, but new messages will be pinned.";
     case State::kRewound:

@@ -54,7 +54,7 @@ function stats(overview) {
       format.bytes(overview.reclaimable_bytes),
       [
         // Whole ledgers are freed, so more can be reclaimable than is pinned.
-        overview.reclaimable_bytes <= overview.pinned_bytes ? "of " : "in whole ledgers, with ",
+        overview.reclaimable_bytes <= overview.pinned_bytes ? "of " : "counting whole ledgers; ",
         `${overview.pinned_complete ? "" : "at least "}${format.bytes(overview.pinned_bytes)} pinned`,
         offloaded > 0 && `; ${format.bytes(offloaded)} is offloaded`,
       ],

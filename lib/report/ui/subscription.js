@@ -140,6 +140,8 @@ export async function subscriptionPage({ api, params }) {
         null,
         explanation.remedy.length ? sentences("ol", explanation.remedy.map(prose)) : empty("No action is needed"),
         explanation.commands.map(command),
+        explanation.commands.some((text) => text.includes("--config CONFIG_FILE")) &&
+          el("p.muted", prose("If the daemon has no configuration file, replace `--config CONFIG_FILE` with its Pulsar URL and options.")),
       ),
     ),
     historyCards(details.history, partitioned && el("span", details.partition.slice(row.topic.length + 1))),

@@ -243,7 +243,7 @@ export async function subscriptionsPage({ api, params, rerender }) {
   return [
     heading(
       "Subscriptions",
-      `${format.number(page.total_subscriptions)} found, including any internal cursors. Rows of one topic can pin the same bytes.`,
+      `${format.number(page.total_subscriptions)} subscriptions and internal cursors found. Pinned sizes on the same topic overlap.`,
       actions,
     ),
     el(

@@ -417,7 +417,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kWarning,
     .inputs = kBookieMetrics | kBrokerStats | kPolicies | kBrokerConfiguration,
     .description = "Bookie disk usage grows without a matching increase in the publish rate.",
-    .remedy = "Start with the largest entries of `namespaces` and the `cause` in the evidence.",
+    .remedy = "Check `cause` in the evidence. The cluster's finding also lists the namespaces that grew most.",
     .update = update,
     .check_cluster = check,
 };
