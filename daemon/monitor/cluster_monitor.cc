@@ -107,7 +107,7 @@ std::vector<std::string> PollResult::problem_lines() const {
   return lines;
 }
 
-Result<std::unique_ptr<ClusterMonitor>> ClusterMonitor::create(asio::any_io_executor io, asio::thread_pool& pool,
+Result<std::unique_ptr<ClusterMonitor>> ClusterMonitor::create(const asio::any_io_executor& io, asio::thread_pool& pool,
                                                                const settings::Settings& settings,
                                                                const settings::Cluster& cluster,
                                                                report::SelfMetrics& metrics,
@@ -125,14 +125,14 @@ Result<std::unique_ptr<ClusterMonitor>> ClusterMonitor::create(asio::any_io_exec
   auto patterns = detect::Patterns::compile(thresholds_of(settings));
   if (!patterns) return patterns.error();
   Clients clients{std::move(*client), std::move(*prometheus)};
-  return std::unique_ptr<ClusterMonitor>(new ClusterMonitor(
-      io, pool, settings, cluster, metrics, options, std::move(*connection), std::move(clients), std::move(*patterns)));
+  return std::unique_ptr<ClusterMonitor>(new ClusterMonitor(io, pool, settings, cluster, metrics, options, *connection,
+                                                            std::move(clients), std::move(*patterns)));
 }
 
-ClusterMonitor::ClusterMonitor(asio::any_io_executor io, asio::thread_pool& pool, const settings::Settings& settings,
-                               const settings::Cluster& cluster, report::SelfMetrics& metrics,
-                               const MonitorOptions& options, Connection connection, Clients clients,
-                               detect::Patterns patterns)
+ClusterMonitor::ClusterMonitor(const asio::any_io_executor& io, asio::thread_pool& pool,
+                               const settings::Settings& settings, const settings::Cluster& cluster,
+                               report::SelfMetrics& metrics, const MonitorOptions& options,
+                               const Connection& connection, Clients clients, detect::Patterns patterns)
     : pool_(pool),
       address_(connection.seed.authority()),
       url_(connection.seed.url()),

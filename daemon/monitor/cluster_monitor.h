@@ -66,7 +66,8 @@ class ClusterMonitor {
  public:
   // Creates a monitor, or returns kConfig for an invalid URL, pattern or TLS file. `pool` and `metrics` must outlive
   // the monitor.
-  static Result<std::unique_ptr<ClusterMonitor>> create(boost::asio::any_io_executor io, boost::asio::thread_pool& pool,
+  static Result<std::unique_ptr<ClusterMonitor>> create(const boost::asio::any_io_executor& io,
+                                                        boost::asio::thread_pool& pool,
                                                         const settings::Settings& settings,
                                                         const settings::Cluster& cluster, report::SelfMetrics& metrics,
                                                         const MonitorOptions& options);
@@ -113,9 +114,10 @@ class ClusterMonitor {
     // Reads cursor history back from Prometheus. Null if restore.prometheus_url is not configured.
     std::unique_ptr<restore::PrometheusHistoryClient> prometheus;
   };
-  ClusterMonitor(boost::asio::any_io_executor io, boost::asio::thread_pool& pool, const settings::Settings& settings,
-                 const settings::Cluster& cluster, report::SelfMetrics& metrics, const MonitorOptions& options,
-                 Connection connection, Clients clients, detect::Patterns patterns);
+  ClusterMonitor(const boost::asio::any_io_executor& io, boost::asio::thread_pool& pool,
+                 const settings::Settings& settings, const settings::Cluster& cluster, report::SelfMetrics& metrics,
+                 const MonitorOptions& options, const Connection& connection, Clients clients,
+                 detect::Patterns patterns);
 
   // Evaluates `snapshot`, stores the outcome in `result` and evicts expired history. Runs on the worker thread.
   void evaluate(const model::Snapshot& snapshot, PollResult& result);

@@ -13,7 +13,7 @@ boost::asio::awaitable<void> run_work(std::function<void()> work) {
 
 }  // namespace
 
-boost::asio::awaitable<void> offload(boost::asio::any_io_executor worker, std::function<void()> work) {
+boost::asio::awaitable<void> offload(const boost::asio::any_io_executor& worker, std::function<void()> work) {
   if (!worker) return run_work(std::move(work));
   return boost::asio::co_spawn(worker, run_work(std::move(work)), boost::asio::use_awaitable);
 }

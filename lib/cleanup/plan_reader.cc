@@ -41,7 +41,7 @@ class Fields {
     if (!field || field.mapped().IsNull()) return std::nullopt;
     const auto value = parse(field.mapped().Scalar());
     if (!field.mapped().IsScalar() || !value) reject(field.mapped(), fmt::format("'{}' has an invalid value", key));
-    return *value;
+    return *value;  // NOLINT(bugprone-optional-value-conversion): `value` can also be a Result
   }
 
   template <class Parse>

@@ -75,8 +75,8 @@ std::size_t queue_length(const inventory::RequestScheduler& scheduler, const std
 
 namespace asio = boost::asio;
 
-Poller::Poller(asio::any_io_executor executor, Fetcher& fetcher, inventory::Inventory& inventory, Observer& observer,
-               PollOptions options)
+Poller::Poller(const asio::any_io_executor& executor, Fetcher& fetcher, inventory::Inventory& inventory,
+               Observer& observer, PollOptions options)
     : executor_(executor),
       fetcher_(fetcher),
       inventory_(inventory),

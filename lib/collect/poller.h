@@ -40,8 +40,8 @@ struct PollOptions {
 class Poller {
  public:
   // All references must outlive the poller, and the poller must outlive any running poll().
-  Poller(boost::asio::any_io_executor executor, Fetcher& fetcher, inventory::Inventory& inventory, Observer& observer,
-         PollOptions options);
+  Poller(const boost::asio::any_io_executor& executor, Fetcher& fetcher, inventory::Inventory& inventory,
+         Observer& observer, PollOptions options);
 
   // Runs the poll that starts at `at`. Always returns a snapshot; failed requests are listed by problems().
   boost::asio::awaitable<std::shared_ptr<const model::Snapshot>> poll(TimeMs at);

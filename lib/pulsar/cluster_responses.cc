@@ -154,7 +154,7 @@ void set_number(RuntimeConfiguration& self, const Scalar& value) {
 
 // backlogQuotaDefaultLimitGB is an integer before Pulsar 2.9 and can be fractional in later versions.
 void set_quota_gigabytes(RuntimeConfiguration& self, const Scalar& value) {
-  if (const auto number = parse_number<double>(value.as_text().value_or(""))) self.quota_gigabytes = *number;
+  if (const auto number = parse_number<double>(value.as_text().value_or(""))) self.quota_gigabytes = number;
 }
 
 void set_replicator_prefix(RuntimeConfiguration& self, const Scalar& value) {

@@ -64,7 +64,7 @@ Result<void> ClusterReader::compare_topics(const Plan& plan, bool name_matches) 
 }
 
 Result<std::optional<pulsar::InternalInfo>> ClusterReader::metadata(const std::string& topic) {
-  const std::optional<pulsar::InternalInfo> absent;
+  std::optional<pulsar::InternalInfo> absent;
   const std::string ns(report::location_of(topic).ns);
   // On Pulsar 4, internal-info loads a whole bundle unless __change_events is loaded first (see
   // inventory::NamespaceLoads). This request loads all its partitions, and fails harmlessly if it does not exist.

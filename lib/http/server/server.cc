@@ -296,7 +296,7 @@ std::string serialize_header(const ServerResponse& response, bool chunked) {
 
 struct Server::State : std::enable_shared_from_this<Server::State> {
   State(const asio::any_io_executor& executor, Handler handler_in, ServerLimits limits_in)
-      : acceptor(executor), tasks(executor), handler(std::move(handler_in)), limits(limits_in) {}
+      : acceptor(executor), tasks(executor), handler(std::move(handler_in)), limits(std::move(limits_in)) {}
 
   tcp::acceptor acceptor;
   async::Tasks tasks;

@@ -37,7 +37,7 @@ class IncidentScenarios : private ScenarioBuilder {
 
  private:
   TimeMs day_to_time(double day) const { return world_.now() + static_cast<TimeMs>(day * static_cast<double>(kDay)); }
-  void at(double day, std::function<void(World&)> action) { add(run_once(day_to_time(day), std::move(action))); }
+  void at(double day, const std::function<void(World&)>& action) { add(run_once(day_to_time(day), action)); }
 
   static PublishRate rate(double per_minute, std::int64_t bytes) { return {per_minute, bytes, 0.3}; }
 

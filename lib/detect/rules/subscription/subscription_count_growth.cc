@@ -58,7 +58,7 @@ bool is_outage(const model::Snapshot& snapshot, const ClusterCounts& all, const 
   if (std::none_of(snapshot.bookies.begin(), snapshot.bookies.end(), missing)) return false;
   // No samples are recorded during an outage, so the last sample is the number of connected subscriptions before it.
   const auto* before = store.find(kAllConnected);
-  return before != nullptr && 2 * all.cluster.connected < before->last_value();
+  return before != nullptr && std::int64_t{2} * all.cluster.connected < before->last_value();
 }
 
 void record(const UpdateContext& c, model::Level level, std::string_view name, const Counts& counts) {
