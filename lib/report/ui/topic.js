@@ -251,16 +251,14 @@ const partitionSelect = (topic, remove) =>
     ),
   );
 
-/** Returns the topic and those of the `selected` subscriptions that exist. The API rejects the others. */
-async function loadTopic(api, topicName, selected) {
-  const load = async (remove) => ({ topic: await api.get("topic", { topic: topicName, remove }), remove });
+/** Loads the topic. Drops deleted subscriptions from the selection; the API names one of them in each error. */
+async function loadTopic(api, topic, remove) {
   try {
-    return await load(selected);
+    return { topic: await api.get("topic", { topic, remove }), remove };
   } catch (error) {
-    if (error.status !== 400 || !selected.length) throw error;
-    const { cursors } = (await load([])).topic;
-    const exists = (wanted) => cursors.some((cursor) => cursor.subscription === wanted && cursor.kind !== "reader");
-    return load(selected.filter(exists));
+    const rest = remove.filter((subscription) => !error.message.endsWith(`has no subscription '${subscription}'`));
+    if (rest.length === remove.length) throw error;
+    return loadTopic(api, topic, rest);
   }
 }
 
