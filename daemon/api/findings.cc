@@ -1,9 +1,8 @@
 // GET /api/v1/findings/search
 #include <algorithm>
-#include <functional>
 #include <limits>
 #include <span>
-#include <utility>
+#include <tuple>
 #include <variant>
 #include <vector>
 
@@ -62,7 +61,7 @@ struct Match {
   std::int64_t pinned_bytes = 0;
 };
 
-// A finding about a bookie, a broker or the cluster concerns more storage than any cursor, so it ranks first.
+// Findings without a namespace, such as those of bookies and brokers, rank first within a severity.
 std::int64_t pinned_bytes_of(const model::Finding& finding) {
   if (!finding.ns) return std::numeric_limits<std::int64_t>::max();
   for (const auto& [name, value] : finding.evidence) {
@@ -80,11 +79,14 @@ http::ServerResponse search_findings(const PollResult& poll, Query& query) {
   const auto offset = query.count("offset", 0, std::numeric_limits<std::int32_t>::max());
   if (const auto error = query.error()) return error_response(400, *error);
   std::vector<Match> matches;
+  matches.reserve(poll.evaluation->findings.size());  // growing would double the peak memory
   for (const auto& finding : poll.evaluation->findings) {
     if (filter.matches(finding)) matches.push_back({&finding, pinned_bytes_of(finding)});
   }
-  std::ranges::stable_sort(matches, std::greater{},
-                           [](const Match& match) { return std::pair(match.finding->severity, match.pinned_bytes); });
+  std::ranges::sort(matches, [](const Match& a, const Match& b) {
+    return std::tie(b.finding->severity, b.pinned_bytes, a.finding) <
+           std::tie(a.finding->severity, a.pinned_bytes, b.finding);
+  });
   const auto rest = std::span(matches).subspan(std::min(offset, matches.size()));
   const auto page = rest.first(std::min(limit, rest.size()));
   JsonWriter json;

@@ -376,7 +376,8 @@ paths:
 
   /api/v1/findings/search:
     get:
-      summary: One page of findings with their remedies, ordered by severity and then by pinned bytes.
+      summary: One page of findings with their remedies, highest severity first.
+      description: Within a severity, findings without a namespace come first, and then those with the most pinned bytes.
       parameters:
         - $ref: "#/components/parameters/cluster"
         - {name: severity, in: query, schema: {$ref: "#/components/schemas/Severity"}}
