@@ -47,7 +47,7 @@ void print_explanation(const api::FoundSubscription& found, const report::Explan
 
 int run(const ExplainArguments& arguments) {
   const auto is_url = [](std::string_view text) { return text.starts_with("http://") || text.starts_with("https://"); };
-  // A subscription can have a URL as its name.
+  // A subscription can have a URL as its name, so reject that only if no cluster is given.
   const bool has_cluster = !arguments.common.url.empty() || !arguments.common.config.empty();
   if (is_url(arguments.topic) || (is_url(arguments.subscription) && !has_cluster))
     return fail(Error{Errc::kConfig, "the URL comes last: tidemark explain TOPIC SUBSCRIPTION URL"});

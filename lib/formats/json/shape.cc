@@ -209,8 +209,8 @@ class ShapeReader {
   std::string error_message_;
 };
 
-// The following functions decode a simdjson document by the same rules as ShapeReader. They return false where it
-// fails. The nesting of the shapes bounds the recursion.
+// The following functions decode a simdjson document by the same rules as ShapeReader. They return false for input that
+// it rejects. The nesting of the shapes bounds the recursion.
 bool read_members(simdjson::dom::object members, const ShapeTable& shape, void* self);
 
 // Returns nullopt for an object or array.

@@ -32,7 +32,7 @@ class SharedBytes {
   }
   ~SharedBytes();
 
-  // Replaces this handle's string. Reuses the allocation if it has the same size and no other handle shares it.
+  // Replaces this handle's string, in place if possible. Invalidates its views, so `bytes` must not be one of them.
   void assign(std::string_view bytes) {
     if (header_ != nullptr && header_->size == bytes.size() && header_->references == 1) {
       std::ranges::copy(bytes, data());

@@ -243,7 +243,7 @@ export async function subscriptionsPage({ api, params, rerender }) {
   return [
     heading(
       "Subscriptions",
-      `${format.number(page.total_subscriptions)} subscriptions and internal cursors found. Pinned sizes on the same topic overlap.`,
+      `${format.number(page.total_subscriptions)} subscriptions and internal cursors found. Subscriptions of one topic can pin the same bytes.`,
       actions,
     ),
     el(

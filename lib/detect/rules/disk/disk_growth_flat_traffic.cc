@@ -417,7 +417,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kWarning,
     .inputs = kBookieMetrics | kBrokerStats | kPolicies | kBrokerConfiguration,
     .description = "Bookie disk usage grows without a matching increase in the publish rate.",
-    .remedy = "Check `cause` in the evidence. The cluster's finding also lists the namespaces that grew most.",
+    .remedy = "Check `cause` in the evidence. If present, `namespaces` lists those that grew most.",
     .update = update,
     .check_cluster = check,
 };
