@@ -81,7 +81,7 @@ Poller::Poller(const asio::any_io_executor& executor, Fetcher& fetcher, inventor
       fetcher_(fetcher),
       inventory_(inventory),
       observer_(observer),
-      options_(options),
+      options_(std::move(options)),
       timers_(executor) {}
 
 void Poller::stop() {
