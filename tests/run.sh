@@ -24,7 +24,7 @@ Added by --all:
   kills        the state file after each of 1,000 kills at random times
   alerts       alerts through a real Prometheus and Alertmanager
   dashboards   the dashboard files against their generator and Grafana's schema (needs PyPI and npm)
-  ui           the web UI in headless Chromium, with accessibility checks (needs npm)
+  ui           the web UI in headless Chromium, with accessibility checks and 100,000 topics (needs npm)
   tutorial     the commands of docs/tutorial.md, on the real broker of deploy/demo.sh --pulsar
   versions     all real-broker tests on every supported Pulsar version
   cluster      a real cluster with several brokers and bookies

@@ -1,0 +1,64 @@
+"""The web UI on the benchmark cluster of 100,000 topics. Pages stay small because the server filters and paginates."""
+import contextlib
+
+import pytest
+
+from bench.large_cluster import LargeCluster
+from support.program import Daemon
+from ui.browser import download_plan, fragment, planned
+
+MAX_ELEMENTS = 3000
+MAX_API_BYTES = 100_000
+# The first poll inspects all suspect topics. There is no second poll, so the fake brokers do not compete with the browser for CPU.
+SETTINGS = {"poll.interval": "1h", "poll.topic_requests_per_second": 10_000, "poll.metadata_requests_per_second": 10_000,
+            "poll.healthy_sample_ratio": "0.00001"}
+
+
+@pytest.fixture(scope="module")
+def cluster():
+    return LargeCluster(loaded=100_000, unloaded=0, changing=0.1, abandoned=0.02, whole_topics=False, in_flight=False, polls=1)
+
+
+@pytest.fixture(scope="module")
+def url(cluster):
+    with contextlib.ExitStack() as stack:
+        for broker in cluster.brokers:
+            stack.enter_context(broker)
+        daemon = stack.enter_context(Daemon(cluster.brokers[0].url, defaults=SETTINGS))
+        daemon.wait_ready(deadline=300)
+        yield f"http://{daemon.address}/"
+
+
+@pytest.mark.parametrize("page, text", [
+    (fragment(""), "Largest leaks"),
+    (fragment("subscriptions"), "Rows 1–50 of"),
+    (fragment("subscriptions", sort="age", offset=9000), "Rows 9,001–9,050 of"),
+    (fragment("findings"), "No consumer and no activity"),
+    (fragment("status"), "100,000 of 100,000 topics"),
+], ids=["overview", "subscriptions", "deep-page", "findings", "status"])
+def test_page_is_small(browser, url, page, text):
+    browser.open(url + page)
+    browser.wait_text("#page", text)
+    assert len(browser.all("*")) < MAX_ELEMENTS
+    sizes = browser.run("return performance.getEntriesByType('resource').filter((e) => e.name.includes('/api/')).map((e) => e.decodedBodySize)")
+    assert 0 < max(sizes) < MAX_API_BYTES
+
+
+def test_search_leads_to_a_plan_for_one_leak(browser, url, cluster):
+    number = next(n for n in reversed(range(cluster.total)) if cluster.has_leak(n) and not cluster.is_partition(n))
+    topic, (subscription, _) = cluster.name(number), cluster.subscriptions(number, 0)[-1]
+    browser.open(url + fragment("subscriptions", state="abandoned"))
+    browser.press("/", topic.rpartition("/")[2])
+    browser.wait(lambda: len(browser.all("tbody tr")) == 1, "the search leaves one row")
+    browser.click("td a", subscription)
+    browser.wait_text("h1", subscription)
+    browser.click("#plan")
+    assert planned(download_plan(browser)) == {(topic, subscription)}
+
+
+def test_plan_covers_the_leaks_on_all_pages(browser, url, cluster):
+    leaks = {(cluster.name(cluster.parent(n)).removesuffix("-partition-0"), cluster.subscriptions(n, 0)[-1][0])
+             for n in range(cluster.total) if cluster.has_leak(n)}
+    browser.open(url + fragment("subscriptions"))
+    browser.click("#plan")
+    assert planned(download_plan(browser)) == leaks
