@@ -124,6 +124,8 @@ http::ServerResponse plan_response(const cleanup::Plan& plan, const PlanFormat& 
 }  // namespace
 
 http::ServerResponse get_plan(const PollResult& poll, Query& query) {
+  // An unset variable in a script must not widen the plan to the whole cluster.
+  for (const auto* name : {"search", "state", "namespace", "topic", "owner", "group"}) query.reject_empty(name);
   auto filter = SubscriptionFilter::read(query);
   NamePairs subscriptions;
   for (const auto& [topic, name] : read_pairs(query, "select", "a topic and a subscription"))

@@ -82,6 +82,12 @@ std::vector<std::pair<std::string, std::string>> Query::remaining() {
   return unread;
 }
 
+void Query::reject_empty(std::string_view name) {
+  for (const auto& [key, value] : parameters_) {
+    if (key == name && value.empty()) reject(name, "is empty; give it a value or omit it");
+  }
+}
+
 void Query::reject(std::string_view name, std::string_view problem) {
   if (!error_) error_ = fmt::format("{} {}", name, problem);
 }

@@ -32,6 +32,8 @@ class Query {
   // Returns the names and values of the parameters that no accessor has read, including those with an empty value.
   std::vector<std::pair<std::string, std::string>> remaining();
 
+  // Records an error if parameter `name` is present with an empty value.
+  void reject_empty(std::string_view name);
   // Records the error "NAME PROBLEM".
   void reject(std::string_view name, std::string_view problem);
   // Returns the first error, or names a parameter that no accessor has read.

@@ -192,6 +192,7 @@ paths:
       description: |
         The plan can cover up to 5,000 subscriptions, counting each partition. It contains the cluster's URL, but no
         credentials. See `docs/cleanup.md` for the formats and the protections. The plan skips unloaded topics.
+        A filter with an empty value gets a 400 response.
       parameters:
         - $ref: "#/components/parameters/cluster"
         - $ref: "#/components/parameters/search"

@@ -9,7 +9,7 @@ import pytest
 import yaml
 
 from support.fake_broker import Broker, Subscription, Topic, refusing_url, topic_name, topic_path
-from support.openapi import Api
+from support.openapi import Api, parameters_of
 from support.program import FAST, Daemon, options, run, run_cleanup
 from support.waiting import wait_until
 
@@ -278,6 +278,12 @@ def test_plan_says_why_it_skips_a_selection(api, parameter, scope, name, others,
     plan = api.get("plan", format="json", **{parameter: f"{scope}\n{name}"}, **others)
     [entry] = plan["skipped"]
     assert (plan["remove"], entry["topic"], entry["subscription"]) == ([], scope, name) and reason in entry["reason"]
+
+
+@pytest.mark.parametrize("name", sorted(parameters_of("/api/v1/plan").keys() - {"cluster", "format", "include"}))
+def test_plan_rejects_an_empty_filter(api, name):
+    status, _, body = api.request("plan", **{name: ""})
+    assert status == 400 and body["error"].startswith(name + " ")
 
 
 def test_bundle_has_the_same_plan_and_warnings_in_each_format(api):
