@@ -45,8 +45,15 @@ void add_cluster(CLI::App& command, ConfigArguments& common) {
   add_text(command, "--cluster", "NAME", common.cluster, "Select a configured cluster by name or URL");
 }
 
+// Rejects an empty value, so that an unset shell variable cannot widen a cleanup plan to the whole cluster.
+void add_filter_option(CLI::App& command, const char* name, const char* type, std::string& value, const char* help) {
+  add_text(command, name, type, value, help)->check([](const std::string& text) -> std::string {
+    return text.empty() ? "the value is empty; give a name or omit the option" : "";
+  });
+}
+
 void add_tenant(CLI::App& command, std::string& tenant) {
-  add_text(command, "--tenant", "TENANT", tenant, "Include only this tenant; required for a tenant admin");
+  add_filter_option(command, "--tenant", "TENANT", tenant, "Include only this tenant; required for a tenant admin");
 }
 
 CLI::Option* add_prometheus(CLI::App& command, ConfigArguments& common) {
@@ -65,8 +72,8 @@ void add_config(CLI::App& command, ConfigArguments& common) {
 
 void add_filter(CLI::App& command, FilterArguments& filter) {
   add_tenant(command, filter.tenant);
-  add_text(command, "--namespace", "TENANT/NS", filter.ns, "Include only this namespace");
-  add_text(command, "--topic", "TOPIC", filter.topic, "Include only this topic and its partitions");
+  add_filter_option(command, "--namespace", "TENANT/NS", filter.ns, "Include only this namespace");
+  add_filter_option(command, "--topic", "TOPIC", filter.topic, "Include only this topic and its partitions");
 }
 
 // Must be added after --set, because CLI11 stores options in the order of their definition.

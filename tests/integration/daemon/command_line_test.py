@@ -73,6 +73,12 @@ class Usage(unittest.TestCase):
                                   ("--namespace", "acme/shopping", "--topic", "persistent://acme/shop/orders")):
                 self.assert_rejected(run(*command, *contradiction), *contradiction)
 
+    def test_empty_filter_does_not_select_the_whole_cluster(self):
+        for command in ("scan", "plan"):
+            for option in ("--tenant", "--namespace", "--topic"):
+                self.assert_rejected(run(command, "http://127.0.0.1:1", option, ""), option, "empty")
+                self.assert_rejected(run(command, "http://127.0.0.1:1", option + "="), option)
+
     def test_files(self):
         with Folder() as folder:
             missing = folder.path / "missing.yaml"
