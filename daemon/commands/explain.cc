@@ -57,7 +57,9 @@ int run(const ExplainArguments& arguments) {
   if (!cluster) return fail(cluster.error());
   const auto topic = model::full_topic_name(arguments.topic);
   const auto filter = parse_filter({"", "", std::string(model::without_partition(topic))});
-  if (!filter) return fail(Error{Errc::kConfig, "'" + arguments.topic + "' is not a persistent topic; see --help"});
+  if (!filter)
+    return fail(
+        Error{Errc::kConfig, "'" + arguments.topic + "' is not a persistent topic; use TENANT/NAMESPACE/TOPIC"});
   log::set_level(settings->log.level);
   auto result = scan_once(*settings, *cluster, *filter);
   if (!result) {
