@@ -89,6 +89,7 @@ std::string runtime_configuration_response(const World& world) {
   json.begin_object();
   const auto number = [&](const char* key, std::int64_t value) { json.member(key, std::to_string(value)); };
   json.member("clusterName", s.cluster);
+  json.member("brokerDeleteInactiveTopicsEnabled", "false");
   json.member("statsUpdateFrequencyInSecs", std::to_string(duration_cast<seconds>(s.stats_period).count()));
   number("statsUpdateInitialDelayInSecs", duration_cast<seconds>(s.stats_initial_delay).count());
   number("defaultRetentionTimeInMinutes", s.retention.minutes);
