@@ -70,7 +70,7 @@ def test_overview_leads_to_a_plan_for_the_largest_leak(browser, demo):
     assert "team-clicks" in browser.wait_text(".card", "What to do")
     assert browser.run("return Object.values(Chart.instances).map((chart) => chart.data.datasets[0].data.length > 10)") == [True, True]
     browser.click("#plan")
-    browser.wait_text("dialog", "removes 1 subscription and")
+    assert "could not be read" not in browser.wait_text("dialog", "removes 1 subscription and")
     path = download_plan(browser)
     assert planned(path) == {(LEAK["topic"], LEAK["subscription"])}
     dry_run = run_cleanup(str(path))
@@ -113,6 +113,14 @@ def test_sorting_and_pagination(browser, demo):
     browser.click("#sort-pinned")
     browser.wait_text("th[aria-sort=ascending]", "Pinned")
     assert "Rows 1–50" in browser.texts(".pager")[0] and sizes() == sorted(sizes())
+
+
+@pytest.mark.parametrize("page", ["findings", "subscriptions"])
+def test_page_past_the_end_does_not_claim_that_nothing_matches(browser, demo, page):
+    browser.open(demo + fragment(page, offset=9000))
+    browser.wait_text(".empty", "past the end")
+    browser.click(".empty a", "Show the first page")
+    browser.wait_text(".pager", "Rows 1–")
 
 
 def test_group_expands_and_plan_covers_only_the_selection(browser, demo, axe_violations):

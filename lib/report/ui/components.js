@@ -159,6 +159,12 @@ export const filterChips = (params, keys) =>
       ),
     );
 
+/** Replaces a list whose `offset` is past its last row, as after a cleanup. Returns false for any other API response. */
+export const pastLastPage = ({ offset, total }) =>
+  total > 0 &&
+  offset >= total &&
+  empty("This page is past the end of the list", link(hrefWith({}), "Show the first page"));
+
 /** Links to the adjacent pages of an API response. The API returns no rows beyond `maxRows`. */
 export function pager({ offset, limit, total }, maxRows = Infinity) {
   const step = (label, to, enabled) =>

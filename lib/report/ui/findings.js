@@ -12,6 +12,7 @@ import {
   namespaceLink,
   PAGE_SIZE,
   pager,
+  pastLastPage,
   prose,
   subscriptionLink,
   topicLink,
@@ -77,7 +78,7 @@ export async function findingsPage({ api, params }) {
       value && !filtered && muted(format.number(overview.findings_by_severity[value])),
     );
   const none =
-    filtered || severity || offset
+    filtered || severity
       ? empty("No matching findings", "The problem may be resolved. ", link(href("findings"), "Clear all filters"))
       : empty("No findings", "No rule reports a problem.");
   return [
@@ -105,6 +106,6 @@ export async function findingsPage({ api, params }) {
       ),
       filterChips(params, ["topic", "subscription"]),
     ),
-    el("section.card", page.findings.length ? [findingList(page.findings), pager(page)] : none),
+    el("section.card", page.findings.length ? [findingList(page.findings), pager(page)] : pastLastPage(page) || none),
   ];
 }

@@ -141,7 +141,11 @@ export async function subscriptionPage({ api, params }) {
         explanation.remedy.length ? sentences("ol", explanation.remedy.map(prose)) : empty("No action is needed"),
         explanation.commands.map(command),
         explanation.commands.some((text) => text.includes("--config CONFIG_FILE")) &&
-          el("p.muted", prose("If the daemon has no configuration file, replace `--config CONFIG_FILE` with its Pulsar URL and options.")),
+          el(
+            "p.muted",
+            prose("Replace `CONFIG_FILE` with the path of the daemon's configuration file. "),
+            prose("If there is none, pass the Pulsar URL and credentials instead of `--config`."),
+          ),
       ),
     ),
     historyCards(details.history, partitioned && el("span", details.partition.slice(row.topic.length + 1))),

@@ -13,6 +13,7 @@ import {
   ownerLink,
   PAGE_SIZE,
   pager,
+  pastLastPage,
   stateBadges,
   subscriptionLink,
   table,
@@ -213,7 +214,7 @@ export async function subscriptionsPage({ api, params, rerender }) {
     replace(
       list,
       !rows.length
-        ? empty("No matching subscriptions", link(href("subscriptions"), "Clear all filters"))
+        ? pastLastPage(page) || empty("No matching subscriptions", link(href("subscriptions"), "Clear all filters"))
         : [
             table(
               "Subscriptions",
@@ -243,7 +244,7 @@ export async function subscriptionsPage({ api, params, rerender }) {
   return [
     heading(
       "Subscriptions",
-      `${format.number(page.total_subscriptions)} subscriptions and internal cursors found. Subscriptions of one topic can pin the same bytes.`,
+      `${format.number(page.total_subscriptions)} found, including internal cursors. Subscriptions of one topic can pin the same bytes.`,
       actions,
     ),
     el(
