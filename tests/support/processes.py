@@ -2,17 +2,34 @@
 import contextlib
 import ctypes
 import os
+import random
 import signal
 import socket
 import subprocess
 
 PR_SET_PDEATHSIG = 1
+# Below Linux's ephemeral range. The kernel could give an ephemeral port to another socket while a server is still starting.
+PORTS = range(20000, 32768)
+
+_reservations = []
 
 
 def free_ports(count):
-    """Returns `count` distinct loopback ports that are currently unused."""
-    with contextlib.ExitStack() as stack:
-        return [stack.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1] for _ in range(count)]
+    """Returns `count` unused loopback ports. No other call, in any process, returns them until this process exits."""
+    ports = []
+    for port in random.sample(PORTS, len(PORTS)):
+        reservation = socket.socket(socket.AF_UNIX)
+        try:
+            reservation.bind(f"\0tidemark-port-{port}")  # an abstract socket, which the kernel releases when the process exits
+            socket.create_server(("127.0.0.1", port)).close()
+        except OSError:
+            reservation.close()
+            continue
+        _reservations.append(reservation)
+        ports.append(port)
+        if len(ports) == count:
+            return ports
+    raise RuntimeError(f"fewer than {count} ports are free in {PORTS}")
 
 
 def start_process(command, folder, log_path):
