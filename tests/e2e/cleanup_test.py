@@ -168,7 +168,7 @@ def test_unusual_topics(standalone, admin, clients, tmp_path):
     namespace, file = "unusual/app", tmp_path / "plan.yaml"
     admin.make_namespace(namespace)
     producers = {"compressed": {"batching_enabled": True, "compression_type": pulsar.CompressionType.LZ4}, "large": {}, "terminated": {}, "a+b:c=d": {}}
-    if version_tuple(admin.version) < (5,):  # Pulsar 5 rejects a slash
+    if version_tuple(admin.version) < (4, 2):  # later versions reject a slash
         producers.update({"devices/d1": {}, "devices/d1/state": {}})
     for local, options in producers.items():
         topic = f"persistent://{namespace}/{local}"
