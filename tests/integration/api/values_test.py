@@ -397,6 +397,12 @@ def test_explain_escapes_names(cluster):
     assert result.code == 0 and result.out.startswith("idle: ") and "\x1b" not in result.out, result
 
 
+def test_explain_suggests_a_source_of_history_for_an_idle_subscription(cluster, tmp_path):
+    arguments = ["explain", "acme/books/audit", HOSTILE, cluster.broker.url, *options(FAST)]
+    assert "For more history, pass --prometheus URL" in run(*arguments).err
+    assert "For more history" not in run(*arguments, *options({"state.path": tmp_path})).err
+
+
 @pytest.mark.parametrize("topic, subscription, named", [("acme/shop/orders", "nobody", "nobody"), ("acme/shop/nothing", "gone", "nothing"),
                                                          ("a/b", "gone", "a/b")])
 def test_explain_reports_unknown_names(cluster, topic, subscription, named):
