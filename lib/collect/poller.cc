@@ -11,6 +11,7 @@
 #include "collect/one_line.h"
 #include "pulsar/broker_stats_reader.h"
 #include "pulsar/cluster_responses.h"
+#include "pulsar/internal_stats.h"
 
 namespace tidemark::collect {
 namespace {
@@ -277,14 +278,23 @@ asio::awaitable<Poller::Outcome> Poller::fetch_once(Request request, http::BodyS
 }
 
 asio::awaitable<void> Poller::send_buffered(Request request) {
-  std::string body;
-  auto sink = append_to(body);
-  auto outcome = co_await fetch(request, std::move(sink));
-  auto& exchange = outcome.exchange;
-  if (exchange.status != 0) exchange.body = std::move(body);
-  report(request, outcome.error);
-  observer_.on_exchange(exchange);
-  report(request, with_url(request, inventory_.ingest(exchange)));
+  const bool may_retry = inventory_.options().single_scan && request.endpoint == Endpoint::kInternalStats;
+  for (int retries = may_retry ? pulsar::kIncompleteStatsRetries : 0;; --retries) {
+    std::string body;
+    auto sink = append_to(body);
+    auto outcome = co_await fetch(request, std::move(sink));
+    auto& exchange = outcome.exchange;
+    if (exchange.status != 0) exchange.body = std::move(body);
+    report(request, outcome.error);
+    const auto ingested = inventory_.ingest(exchange);
+    if (ingested || ingested.error().code() != Errc::kTruncated || retries == 0) {
+      observer_.on_exchange(exchange);
+      report(request, with_url(request, ingested));
+      co_return;
+    }
+    co_await timers_.sleep_for(pulsar::kIncompleteStatsRetryDelay);
+    if (stopped_) co_return;
+  }
 }
 
 asio::awaitable<void> Poller::stream_topic_list(Request request) {

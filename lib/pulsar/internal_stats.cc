@@ -62,10 +62,9 @@ const Shape<InternalStats>& stats_shape() {
 Result<InternalStats> decode_internal_stats(std::string_view body) {
   InternalStats stats;
   if (auto done = read_shape("internalStats", body, stats_shape(), stats); done.has_error()) return done.error();
-  // Pulsar 2.8.2 can list no ledgers just after creating a topic. Accepting that would make every cursor look caught
-  // up.
+  // Accepting an empty ledger list would make every cursor look caught up.
   if (stats.ledgers.empty() && stats.entries > 0) {
-    return Error{Errc::kMalformed, "internalStats: " + counted(stats.entries, "entry", "entries") +
+    return Error{Errc::kTruncated, "internalStats: " + counted(stats.entries, "entry", "entries") +
                                        " reported, but the ledger list is empty"};
   }
   decode_names(stats.cursors);

@@ -48,8 +48,14 @@ struct InternalStats {
   std::optional<model::Ledger> compacted_ledger;  // ledger with the compacted topic data; its ID is -1 if there is none
 };
 
-// Decodes an internalStats response. Fails with kMalformed if it is invalid, or reports entries but no ledgers.
+// Decodes an internalStats response. Fails with kMalformed if it is invalid, and with kTruncated if it is incomplete.
+// A response that reports entries but no ledgers is incomplete.
 Result<InternalStats> decode_internal_stats(std::string_view body);
+
+// Pulsar 2.x fills in the ledger list after an asynchronous read of the bookie list, and can respond before that read
+// ends. The broker then caches the bookie list, so a caller with no next poll should repeat the request.
+inline constexpr int kIncompleteStatsRetries = 3;
+inline constexpr Duration kIncompleteStatsRetryDelay{200};
 
 // Parses at most `limit` ranges from an individuallyDeletedMessages string. Malformed ranges are skipped.
 std::vector<model::AckRange> parse_ack_ranges(std::string_view text, std::size_t limit);

@@ -78,6 +78,27 @@ def test_requests_rejected_by_a_rate_limit_are_retried():
         assert (abandoned(result.json()), result.err) == ({"t0", "t1", "t2"}, "")
 
 
+def omit_ledgers(broker, times):
+    """Makes the first topic's internalStats incomplete, as Pulsar 2.x does while it reads the bookie list."""
+    topic = broker.topics[0]
+    broker.override(topic_path(topic.local, "internalStats"), body=json.dumps(topic.internal_stats() | {"ledgers": []}), times=times)
+
+
+def test_response_without_ledgers_is_requested_again():
+    with Broker(leaks(3)) as broker:
+        omit_ledgers(broker, times=2)
+        result = run("scan", broker.url, "--format", "json")
+        assert (abandoned(result.json()), result.err) == ({"t0", "t1", "t2"}, "")
+
+
+def test_scan_reports_a_topic_whose_ledgers_are_never_listed():
+    with Broker(leaks(3)) as broker:
+        omit_ledgers(broker, times=None)
+        result = run("scan", broker.url, "--format", "json")
+        assert abandoned(result.json()) == {"t1", "t2"} and result.err.count("ledger list is empty") == 1
+        assert len(broker.requests_to(topic_path("t0", "internalStats"))) == 4
+
+
 @pytest.fixture
 def stalling():
     """A broker that answers for the two largest of five topics and then hangs."""
