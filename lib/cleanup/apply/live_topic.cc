@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <set>
+#include <thread>
 #include <utility>
 
 #include "inventory/topics/assemble.h"
@@ -15,6 +16,14 @@
 
 namespace tidemark::cleanup {
 namespace {
+
+Result<pulsar::InternalStats> read_internal_stats(AdminApi& api, const std::string& topic) {
+  for (int retries = pulsar::kIncompleteStatsRetries;; --retries) {
+    auto stats = api.read(pulsar::internal_stats_path(topic), pulsar::decode_internal_stats);
+    if (stats || stats.error().code() != Errc::kTruncated || retries == 0) return stats;
+    std::this_thread::sleep_for(pulsar::kIncompleteStatsRetryDelay);
+  }
+}
 
 // Merges the responses of one partition. `internal` and `stats` are null if only the metadata has been read.
 std::shared_ptr<const model::TopicView> merged_view(const std::string& name, const std::string& shadow_source,
@@ -123,7 +132,7 @@ Result<void> LiveTopic::read_policies(const std::string& topic) {
 
 Result<void> LiveTopic::refresh(const std::string& name, bool read_message) {
   auto& partition = partitions_.at(name);
-  const auto internal = api_->read(pulsar::internal_stats_path(name), pulsar::decode_internal_stats);
+  const auto internal = read_internal_stats(*api_, name);
   if (!internal) return internal.error();
   if (read_message && !partition.holds_dead_letters) {
     const auto found = newest_message_is_dead_letter(*api_, name, *internal);

@@ -287,6 +287,15 @@ def test_run_continues_after_failures(cleanup, broker):
     assert broker.removed == [("g", "old")]
 
 
+@pytest.mark.parametrize("times, outcome", [(2, "removed"), (None, "failed")])
+def test_response_without_ledgers_is_requested_again(cleanup, broker, times, outcome):
+    cleanup.plan()
+    incomplete = broker.topics[0].internal_stats() | {"ledgers": []}
+    broker.override(topic_path("orders", "internalStats"), body=json.dumps(incomplete), times=times)
+    cleanup.apply(**{outcome: 1})
+    assert bool(broker.removed) == (outcome == "removed")
+
+
 def test_nothing_is_removed_without_an_audit_entry(cleanup):
     cleanup.plan()
     assert "No space left" in cleanup.apply("--audit-log", "/dev/full", failed=1)
