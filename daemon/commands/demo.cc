@@ -98,7 +98,10 @@ class Demo {
     const auto pace = playback_clock_ ? fmt::format("playing {} days per second", *arguments_.days_per_second)
                                       : fmt::format("fast-forwarding {} days", kFastForward.count());
     std::cout << fmt::format("Monitoring a simulated cluster at {}, {}...", (*front)->url(), pace) << std::endl;
-    if (playback_clock_) keep_serving();
+    if (playback_clock_) {
+      print_bookie_urls(**front);
+      keep_serving();
+    }
     io_.run();
     (*front)->stop();
     if (playback_clock_ && evaluation_) print_summary();
@@ -148,6 +151,14 @@ class Demo {
       service_->stop();
     }
     return kRealTimePollInterval;
+  }
+
+  // The names of the bookies do not resolve, so a user needs these URLs to try the commands of a runbook.
+  void print_bookie_urls(const sim::HttpFront& front) const {
+    const auto names = cluster_->bookie_names();
+    const auto addresses = front.bookie_urls();
+    for (std::size_t i = 0; i < names.size(); ++i)
+      std::cout << fmt::format("The admin API of {} is at {}\n", names[i], addresses[i]);
   }
 
   void keep_serving() {

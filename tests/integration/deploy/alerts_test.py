@@ -76,13 +76,14 @@ def stack(tidemark, clusters, tmp_path_factory):
 
 
 def demo_bookies(stack):
-    """Returns the addresses of the demo's bookies, emptiest first."""
+    """Returns the names of the demo's bookies, emptiest first."""
     return [bookie for _, bookie in sorted((value, labels["bookie"]) for name, labels, value in parse_metrics(stack.get("demo", "/metrics"))
                                            if name == "tidemark_bookie_dir_usage_ratio")]
 
 
-def set_read_only(bookie, read_only):
-    request(f"http://{bookie}/api/v1/bookie/state/readonly", "PUT", {"readOnly": read_only})
+def set_read_only(stack, bookie, read_only):
+    url = re.search(rf"admin API of {bookie} is at (\S+)", stack.log("demo"))[1]
+    request(f"{url}/api/v1/bookie/state/readonly", "PUT", {"readOnly": read_only})
 
 
 def unsubscribe(stack, namespace, prefix=""):
@@ -100,26 +101,26 @@ def unsubscribe(stack, namespace, prefix=""):
 def test_read_only_bookies_page(stack):
     stack.wait(lambda: len(demo_bookies(stack)) == 3, "the demo exports three bookies")
     first, second, _ = demo_bookies(stack)
-    set_read_only(first, True)
+    set_read_only(stack, first, True)
     stack.wait_firing("pager", "TidemarkBookieReadOnly", bookie=first)
     stack.wait_firing("platform", "TidemarkWritableBookiesLow", pulsar_cluster="demo")
-    set_read_only(second, True)
+    set_read_only(stack, second, True)
     stack.wait_firing("pager", "TidemarkWritesFail", pulsar_cluster="demo")
     for bookie in (first, second):
-        set_read_only(bookie, False)
+        set_read_only(stack, bookie, False)
     for name in ("TidemarkBookieReadOnly", "TidemarkWritesFail", "TidemarkWritableBookiesLow"):
         stack.wait_resolved(name, pulsar_cluster="demo")
 
 
 def test_read_only_bookie_inhibits_only_its_own_forecast(stack):
     bookie = demo_bookies(stack)[0]
-    set_read_only(bookie, True)
+    set_read_only(stack, bookie, True)
     stack.wait_firing("pager", "TidemarkBookieReadOnly", bookie=bookie)
     labels = {"alertname": "TidemarkDiskFullForecast", "severity": "warning", "pulsar_cluster": "demo", "injected": "true"}
     request(f"http://{stack.addresses['alertmanager']}/api/v2/alerts", "POST", [{"labels": labels | {"bookie": name}} for name in (bookie, "other")])
     stack.wait_firing("platform", "TidemarkDiskFullForecast", bookie="other")
     assert not stack.alerts("TidemarkDiskFullForecast", bookie=bookie, injected="true")
-    set_read_only(bookie, False)
+    set_read_only(stack, bookie, False)
     stack.wait_resolved("TidemarkBookieReadOnly", bookie=bookie)
 
 
