@@ -40,6 +40,16 @@ std::set<std::string> unread_among(const model::Snapshot& snapshot, const invent
   return found;
 }
 
+// Series::points() averages each sample over the time until the next one, so it omits the latest sample. A chart of
+// disk usage must end at the current usage, where the forecast starts.
+std::vector<history::Point> points_with_latest(const history::Series* series) {
+  if (series == nullptr) return {};
+  auto points = series->points();
+  if (points.empty() || points.back().at < series->last_ms())
+    points.push_back({series->last_ms(), series->last_value()});
+  return points;
+}
+
 }  // namespace
 
 PollDetails::PollDetails(const PollDetails& previous, const PollResult& result, const history::History& history,
@@ -49,12 +59,14 @@ PollDetails::PollDetails(const PollDetails& previous, const PollResult& result, 
       access_description(describe_access(state)),
       not_visible(access_limits(state)),
       unread_partitioned_topics(unread_among(*result.snapshot, state)) {
-  const auto copy = [&](const std::string& name) { series[name] = detect::points_in(history.series(), name); };
-  copy(detect::kAllDisks);
-  copy(detect::kPublished);
+  series[detect::kPublished] = detect::points_in(history.series(), detect::kPublished);
+  const auto copy_usage = [&](const std::string& name) {
+    series[name] = points_with_latest(history.series().find(name));
+  };
+  copy_usage(detect::kAllDisks);
   for (const auto& bookie : result.snapshot->bookies) {
     for (const auto* directories : {&bookie.dir_usage_ratio, &bookie.index_usage_ratio}) {
-      for (const auto& [directory, ratio] : *directories) copy(detect::disk_series(bookie.name, directory));
+      for (const auto& [directory, ratio] : *directories) copy_usage(detect::disk_series(bookie.name, directory));
     }
   }
 }

@@ -590,7 +590,7 @@ components:
       propertyNames: {$ref: "#/components/schemas/State"}
       additionalProperties: {type: integer}
     Series:
-      description: Up to about 200 pairs of time and value, oldest first.
+      description: Up to about 200 pairs of time and average value, oldest first. A series of disk usage ends with the latest measurement.
       type: array
       items: {type: array, prefixItems: [{type: integer}, {type: number}], minItems: 2, maxItems: 2}
     Freed:

@@ -1,5 +1,5 @@
 // The bookies with their disks, and the usage and forecast of the selected bookie.
-import { forecastSeries, limitSeries, timeChart, USAGE_AXIS, usagePoints } from "./charts.js";
+import { forecastSeries, limitSeries, timeChart, USAGE_AXIS } from "./charts.js";
 import { badge, card, empty, heading, meter, muted, name, notice, table } from "./components.js";
 import { el } from "./dom.js";
 import { findingList } from "./findings.js";
@@ -90,14 +90,14 @@ function usageChart(bookie, nowMs) {
     return empty("No history yet", bookie.problem ?? "The chart fills in while Tidemark runs.");
   const watched = diskToWatch(bookie);
   const series = [
-    { label: watched.directory, tone: "warning", points: usagePoints(watched, nowMs), fill: "origin" },
+    { label: watched.directory, tone: "warning", points: watched.history, fill: "origin" },
     ...forecastSeries(watched, bookie.limit_ratio, nowMs),
     ...bookie.disks
       .filter((disk) => disk !== watched)
       .map((disk, i) => ({
         label: disk.directory,
         tone: ["info", "offloaded", "good", "retained"][i % 4],
-        points: usagePoints(disk, nowMs),
+        points: disk.history,
       })),
   ];
   return timeChart(`Disk usage of ${bookie.name} over time`, [...series, limitSeries(bookie.limit_ratio, series)], {

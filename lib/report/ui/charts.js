@@ -114,9 +114,6 @@ export function destroyDetachedCharts() {
   }
 }
 
-/** Returns a disk's history up to its current usage. */
-export const usagePoints = (disk, nowMs) => [...disk.history.filter(([ms]) => ms < nowMs), [nowMs, disk.usage_ratio]];
-
 /** Returns the series that extend a disk's usage to its limit: the expected course and its range. */
 export function forecastSeries(disk, limitRatio, nowMs) {
   const { forecast, usage_ratio: usage } = disk;

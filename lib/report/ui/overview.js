@@ -1,6 +1,6 @@
 // The overview: how much storage leaks, how urgent it is, and where to start.
 import { diskToWatch, readOnlyIn, urgencyTone } from "./bookies.js";
-import { forecastSeries, limitSeries, timeChart, USAGE_AXIS, usagePoints } from "./charts.js";
+import { forecastSeries, limitSeries, timeChart, USAGE_AXIS } from "./charts.js";
 import { badge, card, empty, link, meter, muted, name, stat, sum, swatch, table } from "./components.js";
 import { el } from "./dom.js";
 import * as format from "./format.js";
@@ -101,7 +101,7 @@ function diskCard(overview) {
   }
   const disk = bookie && diskToWatch(bookie);
   const series = [
-    disk && { label: `Bookie ${bookie.name}`, tone: "warning", points: usagePoints(disk, overview.at_ms) },
+    disk && { label: `Bookie ${bookie.name}`, tone: "warning", points: disk.history },
     disk && forecastSeries(disk, bookie.limit_ratio, overview.at_ms),
     { label: "All ledger disks", tone: "info", points: usage, fill: "origin" },
     { label: "Publish rate (right axis)", tone: "retained", points: published, axis: "right", thin: true },

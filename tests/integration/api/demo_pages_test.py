@@ -55,7 +55,10 @@ def test_disks_have_history_and_a_forecast(api):
     assert overview["disk_growth"]["cause"] == "pinned"
     first = overview["first_read_only"]
     assert first["writes_stop_ms"] == min(bookie["writes_stop_ms"] for bookie in bookies if bookie["writes_stop_ms"]) > overview["at_ms"]
-    assert first["disks"][0]["history"][-1][1] == pytest.approx(first["disks"][0]["usage_ratio"], abs=0.02)
+    assert overview["disk_usage_ratio"][-1][0] == overview["at_ms"]
+    for disk in (bookie["disks"][0] for bookie in [first, *bookies]):
+        time_ms, usage = disk["history"][-1]
+        assert time_ms == overview["at_ms"] and usage == pytest.approx(disk["usage_ratio"], abs=1e-6)
 
 
 def test_subscriptions_agree_with_the_cursors(api):
