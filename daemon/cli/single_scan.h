@@ -1,6 +1,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "base/result.h"
 #include "daemon/monitor/cluster_monitor.h"
@@ -20,6 +21,14 @@ enum class OnInterrupt { kFail, kReturnPartial };
 // kCancelled if interrupted. With kReturnPartial, an interrupted scan fails only if it has not found any topics yet.
 Result<PollResult> scan_once(const settings::Settings& settings, const settings::Cluster& cluster,
                              const inventory::Filter& filter, OnInterrupt on_interrupt = OnInterrupt::kFail);
+
+// Returns whether scan_once() can use history, from a state file or from Prometheus.
+inline bool has_history_source(const settings::Settings& settings) {
+  return !settings.state.path.empty() || !settings.restore.prometheus_url.empty();
+}
+
+// The next step for a user whose scan has no history source.
+inline constexpr std::string_view kHistoryHint = "For more history, pass --prometheus URL or the daemon's --config";
 
 // Removes the errors about bookies, for commands whose result does not depend on them.
 void drop_bookie_problems(PollResult& result);

@@ -81,10 +81,8 @@ int run(const ExplainArguments& arguments) {
   }
   print_explanation(*found, report::explain(*result->evaluation, found->selected, plan_command_of(arguments.reusable)));
   if (!std::cout.flush()) return fail(Error{Errc::kIo, "cannot write to standard output"});
-  const bool has_history = !settings->state.path.empty() || !settings->restore.prometheus_url.empty();
-  if (found->selected.state == model::State::kIdle && !has_history)
-    std::cerr << "tidemark: a broker restart resets the idle time. For more history, pass --prometheus URL or the "
-                 "daemon's --config\n";
+  if (found->selected.state == model::State::kIdle && !has_history_source(*settings))
+    std::cerr << "tidemark: a broker restart resets the idle time. " << kHistoryHint << "\n";
   return kClean;
 }
 

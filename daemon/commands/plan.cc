@@ -108,8 +108,7 @@ std::string idle_note(const model::Evaluation& evaluation, Duration abandoned_af
                                   [](const auto& cursor) { return cursor.state == model::State::kIdle; });
   if (idle == 0) return {};
   return fmt::format("; {} not included, because {} of inactivity is not proven{}", counted(idle, "idle subscription"),
-                     format_duration(abandoned_after),
-                     has_history ? "" : ". For more history, pass --prometheus URL or the daemon's --config");
+                     format_duration(abandoned_after), has_history ? "" : fmt::format(". {}", kHistoryHint));
 }
 
 // Parses --what-if, such as "expire=7d". Returns an empty value if the option is not given.
@@ -161,7 +160,7 @@ int run(const PlanArguments& command) {
   }
   const auto plan = cleanup::make_plan(*input->snapshot, *input->evaluation, *options);
   if (const auto written = write(plan_text(plan, command.format), command.out); !written) return fail(written.error());
-  const bool has_history = recorded || !settings->state.path.empty() || !settings->restore.prometheus_url.empty();
+  const bool has_history = recorded || has_history_source(*settings);
   std::cerr << "tidemark: " << plan_summary(plan)
             << idle_note(*input->evaluation, settings->detect.abandoned_after, has_history) << "\n";
   return kClean;
