@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "base/url.h"
 #include "model/names.h"
+#include "model/namespace_name.h"
 
 namespace tidemark::daemon::api {
 
@@ -68,8 +69,7 @@ std::string Query::topic() {
 
 std::string Query::ns() {
   auto value = text("namespace");
-  if (!value.empty() && value.find('/') == std::string::npos)
-    reject("namespace", "must have the form tenant/namespace");
+  if (!value.empty() && !model::is_namespace_name(value)) reject("namespace", "must have the form tenant/namespace");
   return value;
 }
 

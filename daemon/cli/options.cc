@@ -6,6 +6,7 @@
 #include "base/url.h"
 #include "daemon/monitor/from_settings.h"
 #include "model/names.h"
+#include "model/namespace_name.h"
 #include "settings/load.h"
 #include "settings/string_checks.h"
 #include "settings/validation_errors.h"
@@ -164,7 +165,7 @@ Result<inventory::Filter> parse_filter(const FilterArguments& text) {
   if (!filter.tenant.empty() && filter.tenant.find('/') != std::string::npos) {
     return Error{Errc::kConfig, "--tenant: '" + filter.tenant + "' has a slash; for a namespace use --namespace"};
   }
-  if (!filter.ns.empty() && filter.ns.find('/') == std::string::npos) {
+  if (!filter.ns.empty() && !model::is_namespace_name(filter.ns)) {
     return Error{Errc::kConfig, "--namespace: '" + filter.ns + "' must have the form tenant/namespace"};
   }
   if (!filter.tenant.empty() && !filter.ns.empty() && !filter.ns.starts_with(filter.tenant + "/")) {

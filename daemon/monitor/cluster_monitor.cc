@@ -60,7 +60,8 @@ bool is_reportable(const std::optional<Error>& problem) { return problem && prob
 
 inventory::Options with_overrides(inventory::Options options, const MonitorOptions& overrides) {
   options.single_scan = overrides.single_scan;
-  if (!overrides.filter.tenant_name().empty()) options.filter = overrides.filter;
+  if (const auto& filter = overrides.filter; !filter.tenant.empty() || !filter.ns.empty() || !filter.topic.empty())
+    options.filter = filter;
   options.compact = overrides.compact;
   if (!overrides.compact) options.memory = {};
   const auto scale = [&](Duration length) {

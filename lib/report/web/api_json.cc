@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "formats/json/json_writer.h"
 #include "model/names.h"
+#include "model/namespace_name.h"
 #include "model/topics/verdict_reader.h"
 #include "report/logical.h"
 
@@ -291,7 +292,7 @@ Result<CursorFilter> parse_cursor_filter(const std::vector<std::pair<std::string
     if (name == "tenant") {
       filter.tenant = value;
     } else if (name == "namespace") {
-      if (value.find('/') == std::string::npos) return bad_query("namespace must have the form tenant/namespace");
+      if (!model::is_namespace_name(value)) return bad_query("namespace must have the form tenant/namespace");
       filter.ns = value;
     } else if (name == "topic") {
       if (!model::parse_topic(value)) return bad_query("topic must have the form persistent://tenant/namespace/topic");

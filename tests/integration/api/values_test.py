@@ -286,6 +286,13 @@ def test_plan_rejects_an_empty_filter(api, name):
     assert status == 400 and body["error"].startswith(name + " ")
 
 
+@pytest.mark.parametrize("endpoint", ["plan", "subscriptions", "cursors"])
+@pytest.mark.parametrize("namespace", ["/", "/shop", "acme/"])
+def test_namespace_with_an_empty_part_is_rejected(api, endpoint, namespace):
+    status, _, body = api.request(endpoint, namespace=namespace)
+    assert status == 400 and "namespace must have the form" in body["error"]
+
+
 def test_bundle_has_the_same_plan_and_warnings_in_each_format(api):
     bundle = api.get("plan", format="bundle", select=topic_name("parts") + "\nold", select_group="acme/shop\nweb-*")
     warnings = {entry["subscription"]: entry["warnings"] for entry in bundle["json"]["remove"]}

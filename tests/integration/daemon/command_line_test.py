@@ -79,6 +79,11 @@ class Usage(unittest.TestCase):
                 self.assert_rejected(run(command, "http://127.0.0.1:1", option, ""), option, "empty")
                 self.assert_rejected(run(command, "http://127.0.0.1:1", option + "="), option)
 
+    def test_namespace_with_an_empty_part_does_not_select_the_whole_cluster(self):
+        for command in ("scan", "plan"):
+            for namespace in ("/", "//", "/shop", "acme/", "acme//shop", "acme/shop/", "a/b/c/d"):
+                self.assert_rejected(run(command, "http://127.0.0.1:1", "--namespace", namespace), "--namespace", "tenant/namespace")
+
     def test_files(self):
         with Folder() as folder:
             missing = folder.path / "missing.yaml"
