@@ -15,8 +15,12 @@
 namespace tidemark::daemon {
 namespace {
 
+// Rejects an empty value. Otherwise an unset shell variable would act as an omitted option, which can widen a cleanup
+// plan, select another cluster or skip the configured silences.
 CLI::Option* add_text(CLI::App& command, const char* name, const char* type, std::string& value, const char* help) {
-  return command.add_option(name, value, help)->type_name(type);
+  return command.add_option(name, value, help)->type_name(type)->check([](const std::string& text) -> std::string {
+    return text.empty() ? "the value must not be empty" : "";
+  });
 }
 
 void add_credentials(CLI::App& command, CredentialArguments& credentials) {
@@ -45,15 +49,8 @@ void add_cluster(CLI::App& command, ConfigArguments& common) {
   add_text(command, "--cluster", "NAME", common.cluster, "Select a configured cluster by name or URL");
 }
 
-// Rejects an empty value, so that an unset shell variable cannot widen a cleanup plan to the whole cluster.
-void add_filter_option(CLI::App& command, const char* name, const char* type, std::string& value, const char* help) {
-  add_text(command, name, type, value, help)->check([](const std::string& text) -> std::string {
-    return text.empty() ? "the value is empty; give a name or omit the option" : "";
-  });
-}
-
 void add_tenant(CLI::App& command, std::string& tenant) {
-  add_filter_option(command, "--tenant", "TENANT", tenant, "Include only this tenant; required for a tenant admin");
+  add_text(command, "--tenant", "TENANT", tenant, "Include only this tenant; required for a tenant admin");
 }
 
 CLI::Option* add_prometheus(CLI::App& command, ConfigArguments& common) {
@@ -72,8 +69,8 @@ void add_config(CLI::App& command, ConfigArguments& common) {
 
 void add_filter(CLI::App& command, FilterArguments& filter) {
   add_tenant(command, filter.tenant);
-  add_filter_option(command, "--namespace", "TENANT/NS", filter.ns, "Include only this namespace");
-  add_filter_option(command, "--topic", "TOPIC", filter.topic, "Include only this topic and its partitions");
+  add_text(command, "--namespace", "TENANT/NS", filter.ns, "Include only this namespace");
+  add_text(command, "--topic", "TOPIC", filter.topic, "Include only this topic and its partitions");
 }
 
 // Must be added after --set, because CLI11 stores options in the order of their definition.
@@ -122,7 +119,8 @@ void add_options(CLI::App& command, ScanArguments& scan) {
 
 void add_options(CLI::App& command, ExplainArguments& explain) {
   add_text(command, "topic-name", "TOPIC", explain.topic, "Topic or partition, e.g. shop/orders/created")->required();
-  add_text(command, "subscription", "NAME", explain.subscription, "Name of the subscription")->required();
+  // Pulsar allows an empty subscription name.
+  command.add_option("subscription", explain.subscription, "Name of the subscription")->type_name("NAME")->required();
   add_cluster(command, explain.common);
   add_prometheus(command, explain.common);
   add_abandoned_after(command, explain.common);
@@ -348,9 +346,6 @@ std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv,
   add_text(app, "--cluster", "NAME", arguments.common.cluster, "Select a configured cluster by name or URL");
   add_config(app, arguments.common);
   add_credentials(app, arguments.common.credentials);
-  // An unset shell variable must not select the plan's URL, or omit the configured silences.
-  for (const char* name : {"--url", "--config", "--client-conf"})
-    app.get_option(name)->check([](const std::string& value) { return value.empty() ? "the value is empty" : ""; });
   app.footer("Examples:\n  tidemark-cleanup plan.yaml\n  tidemark-cleanup plan.yaml --config tidemark.yml --apply");
   try {
     parse_without_echoing_secrets(app, argc, argv);
