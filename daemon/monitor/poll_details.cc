@@ -40,7 +40,7 @@ std::set<std::string> unread_among(const model::Snapshot& snapshot, const invent
   return found;
 }
 
-// Series::points() averages each sample over the time until the next one, so it omits the latest sample. A chart of
+// Series::points() weights each sample by the time until the next one, so it omits the latest sample. A chart of
 // disk usage must end at the current usage, where the forecast starts.
 std::vector<history::Point> points_with_latest(const history::Series* series) {
   if (series == nullptr) return {};

@@ -53,7 +53,7 @@ struct InternalStats {
 Result<InternalStats> decode_internal_stats(std::string_view body);
 
 // Pulsar 2.x fills in the ledger list after an asynchronous read of the bookie list, and can respond before that read
-// ends. The broker then caches the bookie list, so `scan` and `tidemark-cleanup` repeat the request.
+// ends. A later response is complete, so commands that poll once, such as `scan` and `tidemark-cleanup`, retry.
 inline constexpr int kIncompleteStatsRetries = 3;
 inline constexpr Duration kIncompleteStatsRetryDelay{200};
 
