@@ -1,6 +1,5 @@
 # The demo with Prometheus, Alertmanager and Grafana. The ports are published on loopback only.
-#   docker compose -f deploy/compose/compose.yaml up --build
-name: tidemark
+#   docker compose -p tidemark -f deploy/compose/compose.yaml up --build
 services:
   tidemark:
     build: ../..
