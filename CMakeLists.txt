@@ -5,7 +5,7 @@ foreach(policy CMP0144 CMP0167)
     cmake_policy(SET ${policy} OLD)
   endif()
 endforeach()
-project(tidemark VERSION 0.1.0 LANGUAGES CXX)
+project(tidemark VERSION 1.0.0 LANGUAGES CXX)
 
 option(BUILD_TESTING "Build the tests (needs Catch2)" OFF)
 option(CMAKE_UNITY_BUILD "Compile each folder as one unit" ON)

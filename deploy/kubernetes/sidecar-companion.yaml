@@ -7,7 +7,7 @@ metadata:
   labels:
     app.kubernetes.io/instance: tidemark
     app.kubernetes.io/name: tidemark
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 data:
   tidemark.yml: |
     clusters:
@@ -30,7 +30,7 @@ metadata:
   labels:
     app.kubernetes.io/instance: tidemark
     app.kubernetes.io/name: tidemark
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 data:
   tidemark.yml: |
     clusters:
@@ -51,7 +51,7 @@ metadata:
   labels:
     app.kubernetes.io/instance: tidemark
     app.kubernetes.io/name: tidemark
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 spec:
   clusterIP: None
   selector:
@@ -70,7 +70,7 @@ metadata:
   labels:
     app.kubernetes.io/instance: tidemark
     app.kubernetes.io/name: tidemark
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 spec:
   serviceName: tidemark
   replicas: 1
@@ -106,7 +106,7 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
           terminationMessagePolicy: FallbackToLogsOnError
-          image: "registry.example.com/tidemark:0.1.0"
+          image: "registry.example.com/tidemark:1.0.0"
           imagePullPolicy: IfNotPresent
           resources:
             limits:

@@ -7,7 +7,7 @@ metadata:
   labels:
     app.kubernetes.io/instance: tidemark
     app.kubernetes.io/name: tidemark
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 data:
   tidemark.yml: |
     clusters:
@@ -29,7 +29,7 @@ metadata:
   labels:
     app.kubernetes.io/instance: tidemark
     app.kubernetes.io/name: tidemark
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 spec:
   clusterIP: None
   selector:
@@ -48,7 +48,7 @@ metadata:
   labels:
     app.kubernetes.io/instance: tidemark
     app.kubernetes.io/name: tidemark
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 1.0.0
 spec:
   serviceName: tidemark
   replicas: 1
@@ -84,7 +84,7 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
           terminationMessagePolicy: FallbackToLogsOnError
-          image: "registry.example.com/tidemark:0.1.0"
+          image: "registry.example.com/tidemark:1.0.0"
           imagePullPolicy: IfNotPresent
           resources:
             limits:

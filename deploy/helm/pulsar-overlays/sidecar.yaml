@@ -6,7 +6,7 @@
 broker:
   initContainers:
     - name: tidemark
-      image: registry.example.com/tidemark:0.1.0
+      image: registry.example.com/tidemark:1.0.0
       imagePullPolicy: IfNotPresent
       restartPolicy: Always
       # A sidecar that exits or fails a probe makes the broker pod unready. This container therefore has no probes,
