@@ -32,7 +32,7 @@ bool Filter::matches_namespace(const std::string& name) const {
 }
 
 bool Filter::matches_topic(const std::string& name) const {
-  if (!topic.empty()) return name == topic || name.starts_with(topic + "-partition-");
+  if (!topic.empty()) return name == topic || model::without_partition(name) == topic;
   const auto parsed = model::parse_topic(name);
   return parsed && ((tenant.empty() && ns.empty()) || matches_namespace(std::string(parsed->ns)));
 }
