@@ -57,6 +57,8 @@ inline void write_identity(JsonWriter& json, const model::CursorVerdict& cursor)
   json.member("state", model::name_of(counted_state(cursor)));
   json.member("severity", model::name_of(cursor.severity));
   json.member("silenced", cursor.silence ? std::optional(cursor.silence->reason) : std::nullopt);
+  const auto protection = descriptor_of(cursor.protection).reason;
+  json.member("protected", protection.empty() ? std::nullopt : std::optional(protection));
   json.member("owner", cursor.owner.get());
 }
 

@@ -52,14 +52,13 @@ NamePairs read_pairs(Query& query, std::string_view name, std::string_view descr
   return pairs;
 }
 
-cleanup::OptIns read_opt_ins(Query& query) {
-  cleanup::OptIns kinds;
+model::ProtectionSet read_included(Query& query) {
+  model::ProtectionSet included;
   for (const auto& name : query.list("include")) {
-    const auto kind = cleanup::parse_opt_in(name);
-    if (kind) kinds.insert(*kind);
-    if (!kind) query.reject("include", "is invalid: " + kind.error().text());
+    if (const auto added = cleanup::add_included(name, included); !added)
+      query.reject("include", "is invalid: " + added.error().text());
   }
-  return kinds;
+  return included;
 }
 
 // Returns the part of `evaluation` that describes the selected subscriptions. make_plan() indexes all that it is given.
@@ -89,7 +88,7 @@ model::Evaluation selected_part(const model::Evaluation& evaluation, const NameP
 cleanup::TopicLookups lookups_of(const PollDetails& details) {
   cleanup::TopicLookups lookups;
   for (const auto& topic : details.unread_partitioned_topics) {
-    lookups[topic].skip_reason =
+    lookups[topic] =
         "the partitioned topic's metadata has not been read yet, so it may be a shadow topic; try again later";
   }
   return lookups;
@@ -132,7 +131,7 @@ http::ServerResponse get_plan(const PollResult& poll, Query& query) {
     subscriptions.emplace(model::without_partition(topic), name);
   const auto groups = read_pairs(query, "select_group", "a namespace and a name group");
   cleanup::PlanOptions options;
-  options.include = read_opt_ins(query);
+  options.include = read_included(query);
   const auto& format = kPlanFormats.at(query.choice("format", kPlanFormatNames).value_or(0));
   if (const auto error = query.error()) return error_response(400, *error);
   if (poll.snapshot->scope.mode != model::DeploymentMode::kCluster) {

@@ -62,10 +62,10 @@ struct RowOrder {
     return a.worst.cursor <=> b.worst.cursor;
   }
 
-  // Silenced findings come after the other findings, and before the healthy subscriptions.
+  // Muted findings come after the other findings, and before the healthy subscriptions.
   static bool is_more_urgent(const Subscription& a, const Subscription& b) {
     const auto needs_action = [](const Subscription& row) {
-      return model::descriptor_of(row.state()).is_finding && !row.worst.silence;
+      return model::descriptor_of(row.state()).is_finding && !is_muted(row.worst);
     };
     return needs_action(a) != needs_action(b) ? needs_action(a) : model::is_worse(a.state(), b.state());
   }
@@ -111,7 +111,7 @@ class GroupOnTopic {
 
   void add_member(const model::CursorVerdict& cursor) {
     unlisted_.insert(cursor.cursor);
-    if (is_leftover(counted_state(cursor)) && !cursor.silence) unlisted_removable_.insert(cursor.cursor);
+    if (is_removable(cursor)) unlisted_removable_.insert(cursor.cursor);
   }
 
   void mark_listed(const Subscription& member) {

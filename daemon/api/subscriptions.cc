@@ -112,7 +112,8 @@ void Subscription::add(const model::CursorVerdict& partition) {
   pinned_bytes = model::plus(pinned_bytes, partition.pinned_bytes);
   if (!is_leftover(counted_state(partition))) return;
   has_leftover_partition = true;
-  if (!partition.silence) reclaimable_bytes = model::plus(reclaimable_bytes, partition.reclaimable_bytes);
+  if (!partition.silence && partition.protection == model::Protection::kNone)
+    reclaimable_bytes = model::plus(reclaimable_bytes, partition.reclaimable_bytes);
 }
 
 std::string_view Subscription::ns() const { return report::location_of(worst.topic).ns; }
@@ -204,6 +205,7 @@ void write_subscription(formats::JsonWriter& json, const Subscription& subscript
   json.member("consumers", subscription.consumers);
   json.member("age_seconds", age ? std::optional<std::int64_t>(age->count() / 1000) : std::nullopt);
   json.member("age_is_lower_bound", worst.evidence_kind == model::EvidenceKind::kBounded);
+  json.member("age_is_estimate", worst.confirmed_since_ms.has_value());
   json.member("backlog_entries", subscription.backlog_entries);
   json.member("pinned_bytes", subscription.pinned_bytes);
   json.member("reclaimable_bytes", subscription.reclaimable_bytes);

@@ -67,7 +67,7 @@ void write_ledgers(JsonWriter& json, const model::Snapshot& snapshot, const mode
                    const Names& selected) {
   Names leftovers;
   for (const auto& cursor : cursors) {
-    if (is_leftover(counted_state(cursor)) && !cursor.silence) leftovers.insert(cursor.cursor);
+    if (is_removable(cursor)) leftovers.insert(cursor.cursor);
   }
   const LedgerFates fates(snapshot, view);
   const auto reclaimable = fates.freed_by(leftovers);

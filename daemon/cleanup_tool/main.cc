@@ -1,5 +1,6 @@
 // tidemark-cleanup applies a plan. It is a separate program so that tidemark itself never changes a cluster.
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <atomic>
@@ -9,6 +10,7 @@
 #include <exception>
 #include <filesystem>
 #include <fstream>
+#include <functional>
 #include <iostream>
 #include <optional>
 #include <sstream>
@@ -19,6 +21,7 @@
 #include "base/units.h"
 #include "cleanup/apply/executor.h"
 #include "cleanup/plan_formats.h"
+#include "daemon/cleanup_tool/review.h"
 #include "daemon/cli/admin_session.h"
 #include "daemon/monitor/from_settings.h"
 #include "daemon/parser/command_line.h"
@@ -76,8 +79,23 @@ Result<settings::Settings> settings_for(ConfigArguments common, const cleanup::P
   return load_settings(common);
 }
 
-bool confirmed(const cleanup::Plan& plan) {
-  std::cerr << "Remove " << counted(plan.removals.size(), "subscription")
+std::function<bool()> rate_limiter(double per_second) {
+  const auto interval =
+      std::chrono::duration_cast<SteadyClock::duration>(std::chrono::duration<double>(1 / per_second));
+  return [interval, next = SteadyClock::now()]() mutable {
+    const bool proceed = sleep_until(next);
+    next = SteadyClock::now() + interval;
+    return proceed;
+  };
+}
+
+// Lists the approved removals with a dry run, and asks for confirmation. `options` must have no write access.
+bool confirm(const cleanup::Plan& plan, cleanup::ClusterReader& cluster, const cleanup::ExecuteOptions& options) {
+  auto approved = plan;
+  std::erase_if(approved.removals, [](const auto& removal) { return !removal.approved; });
+  const auto preview = cleanup::execute(approved, cluster, options, std::cout);
+  std::cerr << "Remove " << counted(preview.removed, "subscription") << " and free "
+            << to_text(preview.storage.predicted())
             << "? Unread messages cannot be recovered. Type 'yes' to continue: " << std::flush;
   std::string answer;
   if (!std::getline(std::cin, answer)) std::cerr << "\n";
@@ -102,28 +120,21 @@ void report_storage(cleanup::StorageMeter& storage, cleanup::ClusterReader& clus
 }
 
 int execute_and_report(const CleanupArguments& arguments, const cleanup::Plan& plan, cleanup::ClusterReader& cluster,
-                       cleanup::ExecuteOptions options, Duration wait) {
+                       const cleanup::ExecuteOptions& options, Duration wait) {
   for (const int number : {SIGINT, SIGTERM, SIGHUP, SIGPIPE}) {
     if (std::signal(number, on_signal) == SIG_IGN) static_cast<void>(std::signal(number, SIG_IGN));  // as under nohup
   }
-  const auto interval =
-      std::chrono::duration_cast<SteadyClock::duration>(std::chrono::duration<double>(1 / arguments.rate));
-  options.wait_for_turn = [interval, next = SteadyClock::now()]() mutable {
-    const bool proceed = sleep_until(next);
-    next = SteadyClock::now() + interval;
-    return proceed;
-  };
   auto summary = cleanup::execute(plan, cluster, options, std::cout);
   std::cout << fmt::format("\n{} of {} {}, {} skipped, {} already gone, {} failed", summary.removed,
                            plan.removals.size(), arguments.apply ? "removed" : "to be removed", summary.skipped,
                            summary.gone, summary.failed)
             << std::endl;
-  if (arguments.apply) {
-    report_storage(summary.storage, cluster, wait);
-  } else {
-    std::cout << "Would free " << to_text(summary.storage.predicted())
-              << ".\nDry run: nothing was changed. Add --apply to remove the subscriptions.\n";
-  }
+  std::cout << cleanup::approval_text({summary.removed, summary.storage.predicted()}, summary.waiting) << std::endl;
+  if (arguments.apply) report_storage(summary.storage, cluster, wait);
+  if (summary.waiting.subscriptions > 0)
+    std::cout << "To approve a subscription, set `approved: true` in the plan, or run with --apply on a terminal.\n";
+  if (!arguments.apply)
+    std::cout << "Dry run: nothing was changed. Add --apply to remove the approved subscriptions.\n";
   if (summary.stopped)
     std::cerr << "tidemark-cleanup: " << summary.stopped->text() << "\nRun the command again to continue.\n";
   return summary.stopped || summary.failed > 0 ? kIncomplete : static_cast<int>(kClean);
@@ -134,7 +145,7 @@ Result<int> run_cleanup(const CleanupArguments& arguments) {
   if (!(arguments.rate >= 0.001)) return Error{Errc::kConfig, "--rate: must be at least 0.001"};  // also rejects NaN
   const auto wait = parse_duration(arguments.wait);
   if (!wait) return wait.error().at("--wait");
-  const auto plan = load_plan(arguments);
+  auto plan = load_plan(arguments);
   if (!plan) return plan.error();
   const auto settings = settings_for(arguments.common, *plan);
   if (!settings) return settings.error();
@@ -150,14 +161,14 @@ Result<int> run_cleanup(const CleanupArguments& arguments) {
   if (const auto connected = cluster.connect(*plan); !connected)
     return Error{connected.error().code(), formats::escape_unprintable(connected.error().text())};
 
-  std::cout << fmt::format("Plan for {}: remove {} and free {}.", session.url(),
-                           counted(plan->removals.size(), "subscription"), to_text(plan->frees()))
+  std::cout << fmt::format("Plan for {}: {} to check.", session.url(), counted(plan->removals.size(), "subscription"))
             << std::endl;
-  for (const auto kind : plan->include)
-    std::cout << "The plan includes the protected kind " << name_of(kind) << "." << std::endl;
+  for (const auto protection : plan->include)
+    std::cout << "The plan waives the protection " << descriptor_of(protection).name << "." << std::endl;
   if (arguments.common.config.empty())
     std::cout << "To keep subscriptions that were silenced after the plan was written, pass --config." << std::endl;
   std::optional<cleanup::WriteAccess> access;
+  cleanup::ExecuteOptions options{*silences, nullptr, rate_limiter(arguments.rate)};
   if (arguments.apply && !plan->removals.empty()) {
     const auto path = arguments.audit_log.empty() ? arguments.plan + ".audit.jsonl" : arguments.audit_log;
     if (std::error_code ignored; std::filesystem::equivalent(path, arguments.plan, ignored))
@@ -165,13 +176,15 @@ Result<int> run_cleanup(const CleanupArguments& arguments) {
     auto audit = cleanup::AuditLog::open(path, session.url());
     if (!audit) return audit.error();
     std::cout << "Audit log: " << path << std::endl;
-    if (!arguments.yes && !confirmed(*plan))
+    if (!arguments.yes && isatty(STDIN_FILENO) != 0) review_removals(*plan, std::cin, std::cerr);
+    if (!arguments.yes && plan->tally(true).subscriptions > 0 && !confirm(*plan, cluster, options))
       return Error{Errc::kConfig, "not confirmed, so nothing was changed. Pass --yes to run without a prompt."};
     access = cleanup::WriteAccess{
         [&session](const std::string& resource) { return session.send(http::Method::kDelete, resource); },
         std::move(*audit)};
+    options.write = &*access;
   }
-  return execute_and_report(arguments, *plan, cluster, {*silences, access ? &*access : nullptr, {}}, *wait);
+  return execute_and_report(arguments, *plan, cluster, options, *wait);
 }
 
 }  // namespace

@@ -34,10 +34,10 @@ std::string next_step(const model::Evaluation& evaluation, bool requests_failed,
     if (command == "plan") given.push_back({"--out", "plan.yaml"});
     return "\n" + report::wrap(sentence, width) + wrapped_command(command, given, width);
   };
-  const auto is_removable = [](const model::CursorVerdict& cursor) {
-    return cursor.kind == model::CursorKind::kSubscription && !cursor.silence && model::is_leftover(cursor.state);
+  const auto can_plan = [](const model::CursorVerdict& cursor) {
+    return is_removable(cursor) && is_leftover(cursor.state);
   };
-  if (std::ranges::any_of(evaluation.cursors, is_removable))
+  if (std::ranges::any_of(evaluation.cursors, can_plan))
     return suggest("plan", "Next, write a cleanup plan to review. This deletes nothing:");
   if (requests_failed) return suggest("check", "Next, find out why the data is incomplete:");
   return suggest("serve", "Next, monitor the cluster to track how long subscriptions stay inactive:");

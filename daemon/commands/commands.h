@@ -45,6 +45,7 @@ struct PlanArguments {
   FilterArguments filter;
   Recording from;
   std::vector<std::string> include;
+  std::string subscription;
   std::string what_if;
   std::string format = "yaml";
   std::string out;

@@ -61,10 +61,9 @@ Result<PlanInput> replay_recording(const PlanArguments& command, const settings:
 Result<cleanup::PlanOptions> plan_options(const PlanArguments& command, const settings::Settings& settings) {
   cleanup::PlanOptions options;
   for (const auto& name : command.include) {
-    const auto kind = cleanup::parse_opt_in(name);
-    if (!kind) return kind.error().at("--include");
-    options.include.insert(*kind);
+    if (const auto added = cleanup::add_included(name, options.include); !added) return added.error().at("--include");
   }
+  if (!command.subscription.empty()) options.released = command.subscription;
   auto silences = detect::Silences::compile(thresholds_of(settings).silences);
   if (!silences) return silences.error();
   options.silences = std::move(*silences);
@@ -73,13 +72,15 @@ Result<cleanup::PlanOptions> plan_options(const PlanArguments& command, const se
   return options;
 }
 
-// Adds the cluster's URL and the topic-level settings that a scan does not read.
-Result<void> add_lookups(const PlanArguments& command, const settings::Settings& settings, const PlanInput& input,
+// Adds the cluster's URL and the evidence for protections that a scan does not read.
+Result<void> add_lookups(const PlanArguments& command, const settings::Settings& settings, PlanInput& input,
                          cleanup::PlanOptions& options) {
   const auto session = AdminSession::create(settings, chosen_cluster(settings, command.common).value());
   if (!session) return session.error();
   options.url = (*session)->url();
-  options.lookups = cleanup::look_up_topics(**session, *input.snapshot, *input.evaluation, options);
+  auto snapshot = std::make_shared<model::Snapshot>(*input.snapshot);
+  options.lookups = cleanup::look_up_topics(**session, *snapshot, *input.evaluation, options);
+  input.snapshot = std::move(snapshot);
   return {};
 }
 
@@ -98,8 +99,7 @@ Result<void> write(const std::string& text, const std::string& file) {
 std::string plan_summary(const cleanup::Plan& plan) {
   std::set<std::pair<std::string_view, std::string_view>> skipped;  // counts all partitions of a subscription as one
   for (const auto& entry : plan.skipped) skipped.emplace(report::location_of(entry.topic).parent, entry.subscription);
-  return fmt::format("{} to remove, expected to free {}; {} skipped", plan.removals.size(), to_text(plan.frees()),
-                     skipped.size());
+  return fmt::format("{} Skipped: {}.", cleanup::approval_text(plan.tally(true), plan.tally(false)), skipped.size());
 }
 
 // Returns a note that says how many idle subscriptions the cleanup plan omits, or an empty string if there are none.
@@ -107,8 +107,9 @@ std::string idle_note(const model::Evaluation& evaluation, Duration abandoned_af
   const auto idle = std::count_if(evaluation.cursors.begin(), evaluation.cursors.end(),
                                   [](const auto& cursor) { return cursor.state == model::State::kIdle; });
   if (idle == 0) return {};
-  return fmt::format("; {} not included, because {} of inactivity is not proven{}", counted(idle, "idle subscription"),
-                     format_duration(abandoned_after), has_history ? "" : fmt::format(". {}", kHistoryHint));
+  return fmt::format("tidemark: {} not included, because {} of inactivity is not proven{}\n",
+                     counted(idle, "idle subscription"), format_duration(abandoned_after),
+                     has_history ? "" : fmt::format(". {}", kHistoryHint));
 }
 
 // Parses --what-if, such as "expire=7d". Returns an empty value if the option is not given.
@@ -144,8 +145,7 @@ int run(const PlanArguments& command) {
   if (auto writable = OutputFile::check(command.out, {command.from.file, command.common.config}); !writable)
     return fail(writable.error());
   log::set_level(settings->log.level);
-  const auto input =
-      recorded ? replay_recording(command, *settings, *filter) : scan_cluster(command, *settings, *filter);
+  auto input = recorded ? replay_recording(command, *settings, *filter) : scan_cluster(command, *settings, *filter);
   if (!input) return recorded ? fail_recording(input.error()) : fail(input.error());
 
   const bool json = command.format == "json";
@@ -159,10 +159,24 @@ int run(const PlanArguments& command) {
     if (const auto added = add_lookups(command, *settings, *input, *options); !added) return fail(added.error());
   }
   const auto plan = cleanup::make_plan(*input->snapshot, *input->evaluation, *options);
+  if (options->released && plan.removals.empty() && plan.skipped.empty()) {
+    return fail(
+        Error{Errc::kConfig,
+              fmt::format("--subscription: {} has no durable subscription '{}'. Check both names with `tidemark scan`.",
+                          filter->topic, report::escape_unprintable(command.subscription))});
+  }
   if (const auto written = write(plan_text(plan, command.format), command.out); !written) return fail(written.error());
-  const bool has_history = recorded || has_history_source(*settings);
-  std::cerr << "tidemark: " << plan_summary(plan)
-            << idle_note(*input->evaluation, settings->detect.abandoned_after, has_history) << "\n";
+  std::cerr << "tidemark: " << plan_summary(plan) << "\n";
+  if (options->released) {
+    for (const auto& entry : plan.skipped)
+      std::cerr << "tidemark: Skipped: " << report::escape_unprintable(entry.reason) << "\n";
+    for (const auto& removal : plan.removals) {
+      for (const auto& risk : removal.risks) std::cerr << "tidemark: Risk: " << risk << "\n";
+    }
+  } else {
+    std::cerr << idle_note(*input->evaluation, settings->detect.abandoned_after,
+                           recorded || has_history_source(*settings));
+  }
   return kClean;
 }
 

@@ -140,8 +140,7 @@ void add_options(CLI::App& command, PlanArguments& plan) {
   add_until(command, plan.from)->needs("--from");
   add_prometheus(command, plan.common)->excludes("--from");
   command
-      .add_option("--include", plan.include,
-                  "Also remove these kinds: dead-letter, replicated, frees-nothing, never-acknowledged, estimated-age")
+      .add_option("--include", plan.include, "Also list these protected kinds, for approval: dead-letter, replicated")
       ->type_name("KIND,...")
       ->delimiter(',')
       ->allow_extra_args(false)
@@ -149,6 +148,10 @@ void add_options(CLI::App& command, PlanArguments& plan) {
   add_text(command, "--what-if", "expire=TIME", plan.what_if,
            "List the subscriptions that this expiration time would delete")
       ->excludes("--include");
+  add_text(command, "--subscription", "NAME", plan.subscription,
+           "Approve this subscription of --topic, even if it is only idle")
+      ->needs("--topic")
+      ->excludes("--what-if");
   command.add_option("--format", plan.format, "Output format (default: yaml, or text with --what-if)")
       ->check(CLI::IsMember({"yaml", "json", "markdown", "text"}));
   command.add_flag_callback("--json", [&plan] { plan.format = "json"; }, "Same as --format json")->excludes("--format");
@@ -238,6 +241,7 @@ The largest backlogs are inspected first. Ctrl-C prints the results so far.)");
 With the daemon's configuration, explain uses the history in its state file.)");
   add(app.get_subcommand("plan"), R"(
   tidemark plan http://localhost:8080 --abandoned-after 30d --out plan.yaml
+  tidemark plan http://localhost:8080 --topic shop/orders/payments --subscription old-export --out plan.yaml
   tidemark plan http://localhost:8080 --what-if expire=7d)");
   add(app.get_subcommand("check"), R"(
   tidemark check http://localhost:8080
@@ -333,10 +337,12 @@ std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv,
   CLI::App app{"Checks the subscriptions in a Tidemark plan again and, with --apply, removes them."};
   app.set_version_flag("--version", "tidemark-cleanup " TIDEMARK_VERSION);
   add_text(app, "plan", "FILE", arguments.plan, "Plan written by `tidemark plan`")->required();
-  auto* apply = app.add_flag("--apply", arguments.apply, "Remove the subscriptions. This cannot be undone");
+  auto* apply =
+      app.add_flag("--apply", arguments.apply,
+                   "Remove the approved subscriptions; on a terminal, ask about the others. This cannot be undone");
   app.add_flag("--dry-run")->description("Only show what would be removed (the default)")->excludes(apply);
-  app.add_flag("--yes", arguments.yes, "Do not ask for confirmation")->needs(apply);
-  app.add_option("--rate", arguments.rate, "Maximum removals per second (default: 5)");
+  app.add_flag("--yes", arguments.yes, "Ask nothing, and remove only what the plan approves")->needs(apply);
+  app.add_option("--rate", arguments.rate, "Maximum subscriptions per second (default: 5)");
   add_text(app, "--max-age", "TIME", arguments.max_age, "Refuse an older plan (default: 7d)");
   add_text(app, "--audit-log", "FILE", arguments.audit_log,
            "Append to this audit log (default: the plan's name + .audit.jsonl)");

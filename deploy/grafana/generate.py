@@ -65,7 +65,7 @@ def leftover_count(by):
     """Counts abandoned and unused subscriptions that are not silenced."""
     findings = selected("finding", 'rule=~"abandoned|unused"')
     # Silenced findings have no label of their own, but their severity is always info.
-    info, silenced = selected("finding", 'severity="info"'), selected("subscriptions_silenced", 'state=~"abandoned|unused"')
+    info, silenced = selected("finding", 'severity="info"'), selected("subscriptions_muted", 'state=~"abandoned|unused"')
     return count_once(selected("group_subscriptions"), f"{findings} unless ({info} and on ({BY_NAMESPACE}) {silenced} > 0)", by)
 
 

@@ -9,8 +9,8 @@ groups:
     rules:
       - record: namespace:tidemark_subscriptions:sum
         expr: sum by (pulsar_cluster, tenant, pulsar_namespace, state) (tidemark_subscriptions)
-      - record: namespace:tidemark_subscriptions_silenced:sum
-        expr: sum by (pulsar_cluster, tenant, pulsar_namespace, state) (tidemark_subscriptions_silenced)
+      - record: namespace:tidemark_subscriptions_muted:sum
+        expr: sum by (pulsar_cluster, tenant, pulsar_namespace, state) (tidemark_subscriptions_muted)
       # Counts a subscription once even if several sidecars report its partitions. Includes silenced subscriptions.
       # Exact while tidemark_series_suppressed is 0.
       - record: namespace:tidemark_subscriptions:abandoned
@@ -75,7 +75,7 @@ groups:
           summary: >-
             {{ $value }} abandoned subscription{{ if gt $value 1.0 }}s{{ end }}{{ with $labels.group }} named {{ . }}{{ end }} in {{ $labels.pulsar_namespace }}.
           description: >-
-            The backlog uses storage and has had no consumer for at least detect.abandoned_after (8 days by default).
+            The backlog uses storage, and no consumer activity has been seen for detect.abandoned_after (8 days by default).
             {{- with printf `sum(tidemark_group_reclaimable_bytes{pulsar_cluster=%q,pulsar_namespace=%q,group=%q})` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query }}
             Unsubscribing would free {{ . | first | value | humanize1024 }}B.{{ end }}
             {{- with printf `sum(tidemark_group_reclaimable_offloaded_bytes{pulsar_cluster=%q,pulsar_namespace=%q,group=%q})` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query }}

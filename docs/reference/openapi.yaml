@@ -180,6 +180,7 @@ paths:
                     consumers: 0
                     age_seconds: 1209600
                     age_is_lower_bound: false
+                    age_is_estimate: false
                     backlog_entries: 18400000
                     pinned_bytes: 700000000000
                     reclaimable_bytes: 32000000000
@@ -757,6 +758,7 @@ components:
         consumers: *integer
         age_seconds: {type: [integer, "null"], description: "The time since the last activity, or since a stuck cursor advanced."}
         age_is_lower_bound: {type: boolean}
+        age_is_estimate: {type: boolean, description: Part or all of the age is unconfirmed.}
         backlog_entries: *integer
         pinned_bytes: *integer
         reclaimable_bytes:

@@ -1,58 +1,121 @@
 #include "cleanup/admin_api.h"
 
-#include <set>
+#include <algorithm>
+#include <memory>
+#include <utility>
 
+#include "base/url.h"
 #include "pulsar/cluster_responses.h"
-#include "pulsar/paths.h"
 #include "report/logical.h"
-#include "retention/protection.h"
 
 namespace tidemark::cleanup {
+namespace {
 
-Result<bool> has_shadow_topics(AdminApi& api, std::string_view topic) {
-  const auto reply = api.get(pulsar::topic_resource_path(topic, "shadowTopics"));
-  // Brokers respond with 404 or 405 if they predate shadow topics or have topic-level policies disabled, and with 404
-  // or 412 for a topic with a slash in its name.
-  if (reply.status == 404 || reply.status == 405 || reply.status == 412 || (reply.ok() && reply.body.empty()))
-    return false;
-  if (!reply.ok()) return reply.error;
-  const auto shadows = pulsar::decode_string_list(reply.body);
-  if (!shadows) return shadows.error().at("shadowTopics");
-  return !shadows->empty();
+// Brokers respond with 404 or 405 if they predate a policy or have topic-level policies disabled, and with 404 or 412
+// for a topic with a slash in its name.
+bool has_no_policies(const Reply& reply) { return reply.status == 404 || reply.status == 405 || reply.status == 412; }
+
+bool reads_topic(const pulsar::FunctionConfig& function, std::string_view topic) {
+  return std::ranges::any_of(function.inputs, [&](const auto& input) {
+    return input.is_pattern || model::without_partition(model::full_topic_name(input.topic)) == topic;
+  });
 }
 
-TopicLookups look_up_topics(AdminApi& api, const model::Snapshot& snapshot, const model::Evaluation& evaluation,
+}  // namespace
+
+Result<void> read_topic_policy(AdminApi& api, const std::string& topic, pulsar::Endpoint endpoint,
+                               model::TopicPolicies& policies) {
+  using pulsar::PolicyQuery;
+  // The applied policy ignores the global one.
+  for (const auto query : {PolicyQuery::kLocal, PolicyQuery::kGlobal, PolicyQuery::kApplied}) {
+    const auto reply = api.get(pulsar::topic_policy_path(topic, endpoint, query));
+    if (has_no_policies(reply)) break;
+    if (!reply.ok()) return reply.error;
+    if (!reply.body.empty() && reply.body != "null") return pulsar::decode_topic_policy(endpoint, reply.body, policies);
+  }
+  return {};
+}
+
+Result<void> read_protecting_policies(AdminApi& api, const std::string& topic, model::ProtectionMarks& marks,
+                                      model::TopicPolicies& policies) {
+  // This policy is the only sign that an unloaded topic is the source of a shadow topic.
+  const auto reply = api.get(pulsar::topic_resource_path(topic, "shadowTopics"));
+  if (!reply.ok() && !has_no_policies(reply)) return reply.error.at("the topic may be the source of a shadow topic");
+  if (reply.ok() && !reply.body.empty()) {
+    const auto shadows = pulsar::decode_string_list(reply.body);
+    if (!shadows) return shadows.error().at("shadowTopics");
+    if (!shadows->empty()) marks.all.emplace(topic, model::Protection::kShadowSource, "");
+  }
+  // Pulsar 3.0 takes 15 seconds to reject a request for the policies of a topic with a slash.
+  if (has_three_parts(report::location_of(topic).ns)) return {};
+  return read_topic_policy(api, topic, pulsar::Endpoint::kTopicInactivity, policies);
+}
+
+Result<FunctionRegistry::Functions> FunctionRegistry::read(const std::string& ns) {
+  Functions functions;
+  for (const bool sinks : {false, true}) {
+    const auto path = pulsar::functions_path(ns, sinks);
+    const auto reply = api_.get(path);
+    if (pulsar::means_no_function_worker(reply.status)) break;
+    if (!reply.ok()) return reply.error;
+    const auto names = pulsar::decode_string_list(reply.body);
+    if (!names) return names.error();
+    for (const auto& name : *names) {
+      // A configuration that cannot be read leaves the default subscription name protected.
+      const auto config = api_.read(path + "/" + urls::percent_encode(name), pulsar::decode_function_config);
+      functions[ns + "/" + name] = config ? *config : pulsar::FunctionConfig{};
+    }
+  }
+  return functions;
+}
+
+Result<void> FunctionRegistry::mark(const std::string& topic, const std::string& subscription,
+                                    model::ProtectionMarks& marks) {
+  constexpr std::chrono::seconds kMaxAge{10};
+  for (const auto name : {model::function_namespace(subscription), report::location_of(topic).ns}) {
+    if (name.empty() || has_three_parts(name)) continue;
+    const std::string ns(name);
+    auto cached = by_namespace_.find(ns);
+    if (cached == by_namespace_.end() || std::chrono::steady_clock::now() - cached->second.read > kMaxAge) {
+      auto functions = read(ns);
+      cached = by_namespace_.insert_or_assign(ns, Cached{std::chrono::steady_clock::now(), std::move(functions)}).first;
+    }
+    const auto& functions = cached->second.functions;
+    if (!functions) return functions.error().at("cannot check whether a function or sink uses the subscription");
+    for (const auto& [default_name, function] : *functions) {
+      if (default_name == subscription || (function.subscription == subscription && reads_topic(function, topic)))
+        marks.all.emplace(topic, model::Protection::kFunction, subscription);
+    }
+  }
+  return {};
+}
+
+TopicLookups look_up_topics(AdminApi& api, model::Snapshot& snapshot, const model::Evaluation& evaluation,
                             PlanOptions options) {
   options.require_metadata = false;  // The draft must include the topics that lack a lookup.
   const auto draft = make_plan(snapshot, evaluation, options);
-  std::set<std::string> unloaded;
-  std::set<std::string> emptied;
-  for (const auto& removal : draft.removals) {
-    for (const auto& cursor : removal.cursors) {
-      if (cursor.unloaded) unloaded.insert(removal.topic);
-      // Pulsar 3.0 takes 15 seconds to reject a request for the policies of a topic with a slash.
-      if (cursor.last_subscription && !has_three_parts(report::location_of(removal.topic).ns))
-        emptied.insert(removal.topic);
-    }
-  }
+  auto marks = std::make_shared<model::ProtectionMarks>(*snapshot.protection_marks);
+  FunctionRegistry functions(api);
   TopicLookups lookups;
   int timeouts_left = 3;  // a hung broker must not cost one timeout per topic
-  for (const auto& topic : unloaded) {
-    auto& lookup = lookups[topic];
-    Result<bool> is_source = Error{Errc::kTimeout, "not checked, because earlier requests timed out"};
-    if (timeouts_left > 0) is_source = has_shadow_topics(api, topic);
-    if (!is_source) {
-      if (is_source.error().code() == Errc::kTimeout) --timeouts_left;
-      lookup.skip_reason = "the topic may be the source of a shadow topic: " + is_source.error().text();
-    } else if (*is_source) {
-      lookup.skip_reason = retention::kShadowSourceReason;
-    }
+  const auto send = [&](const auto& requests) {
+    Result<void> done = Error{Errc::kTimeout, "not checked, because earlier requests timed out"};
+    if (timeouts_left > 0) done = requests();
+    if (!done && done.error().code() == Errc::kTimeout) --timeouts_left;
+    return done;
+  };
+  for (const auto& removal : draft.removals) {
+    const auto& topic = removal.topic;
+    if (std::ranges::none_of(removal.cursors, &PlannedCursor::unloaded) || lookups.contains(topic)) continue;
+    const auto done =
+        send([&] { return read_protecting_policies(api, topic, *marks, snapshot.topic_policies[topic]); });
+    lookups[topic] = done ? "" : done.error().text();
   }
-  for (const auto& topic : emptied) {
-    const auto reply = api.get(pulsar::topic_resource_path(topic, "inactiveTopicPolicies?applied=true"));
-    if (reply.status == 0) break;  // Do not wait for one timeout per topic. The namespace policy is the fallback.
-    if (reply.ok()) lookups[topic].delete_while_inactive = pulsar::decode_delete_while_inactive(reply.body);
+  for (const auto& removal : draft.removals) {
+    // tidemark-cleanup repeats this check and reports a failure.
+    static_cast<void>(send([&] { return functions.mark(removal.topic, removal.subscription, *marks); }));
   }
+  snapshot.protection_marks = std::move(marks);
   return lookups;
 }
 

@@ -1,13 +1,16 @@
 #pragma once
 // Blocking, read-only access to Pulsar's admin API, for the checks that a snapshot cannot answer.
 
-#include <optional>
+#include <chrono>
+#include <map>
 #include <string>
 #include <string_view>
 
 #include "base/result.h"
 #include "base/time.h"
 #include "cleanup/plan.h"
+#include "pulsar/function_config.h"
+#include "pulsar/paths.h"
 
 namespace tidemark::cleanup {
 
@@ -39,12 +42,40 @@ class AdminApi {
 // True for the namespace of a topic that has a slash in its name, such as "acme/iot/devices".
 inline bool has_three_parts(std::string_view ns) { return ns.find('/') != ns.rfind('/'); }
 
-// Returns whether the topic's policies list a shadow topic. This is the only sign that an unloaded topic is a source.
-// `topic` must not be a partition. The request does not load it.
-Result<bool> has_shadow_topics(AdminApi& api, std::string_view topic);
+// Reads the topic-level policies that decide about protections: marks the source of a shadow topic, and sets
+// `policies.inactive_topics`. `topic` must not be a partition. The requests do not load it.
+Result<void> read_protecting_policies(AdminApi& api, const std::string& topic, model::ProtectionMarks& marks,
+                                      model::TopicPolicies& policies);
 
-// Reads the topic-level settings that make_plan() needs for these arguments. Store the result in `options.lookups`.
-TopicLookups look_up_topics(AdminApi& api, const model::Snapshot& snapshot, const model::Evaluation& evaluation,
+// Reads a topic-level policy into `policies`, where the topic's own value wins over a global and an inherited one.
+Result<void> read_topic_policy(AdminApi& api, const std::string& topic, pulsar::Endpoint endpoint,
+                               model::TopicPolicies& policies);
+
+// Finds the registered functions and sinks that own subscriptions. Not thread-safe.
+class FunctionRegistry {
+ public:
+  // `api` must outlive the registry.
+  explicit FunctionRegistry(AdminApi& api) : api_(api) {}
+
+  // Marks `subscription` if it has the default name of a function, or if a function in the namespace of `topic` is
+  // configured to use it. Returns an error if the functions cannot be read, but not if no function worker runs.
+  Result<void> mark(const std::string& topic, const std::string& subscription, model::ProtectionMarks& marks);
+
+ private:
+  using Functions = std::map<std::string, pulsar::FunctionConfig>;  // by default subscription name
+  struct Cached {
+    std::chrono::steady_clock::time_point read;
+    Result<Functions> functions;
+  };
+  Result<Functions> read(const std::string& ns);
+
+  AdminApi& api_;
+  std::map<std::string, Cached> by_namespace_;
+};
+
+// Adds to `snapshot` the evidence for protections that a scan does not read, for the subscriptions that make_plan()
+// would list. Store the result in `options.lookups`.
+TopicLookups look_up_topics(AdminApi& api, model::Snapshot& snapshot, const model::Evaluation& evaluation,
                             PlanOptions options);
 
 }  // namespace tidemark::cleanup

@@ -17,13 +17,14 @@ namespace {
 
 struct NamespaceUsage {
   Duration longest_pause{0};  // longest inactivity after which a consumer returned
-  // One silenced or skipped subscription that must not expire, as "topic [subscription]". Empty if there is none.
+  // One silenced or protected subscription that must not expire, as "topic [subscription]". Empty if there is none.
   std::string kept;
 };
 
-// Returns the larger of `minimum` and 1.5 times the longest pause, rounded up to whole days.
-std::chrono::minutes advised_expiration(Duration longest_pause, Duration minimum) {
-  return std::chrono::ceil<std::chrono::days>(std::max({minimum, longest_pause * 3 / 2, Duration{1}}));
+// Returns the largest of `minimum`, 1.5 times the longest pause, and the time that a weekly job needs.
+std::chrono::days advised_expiration(Duration longest_pause, Duration minimum) {
+  constexpr Duration kWeeklyJob = std::chrono::days{8};
+  return std::chrono::ceil<std::chrono::days>(std::max({minimum, longest_pause * 3 / 2, kWeeklyJob}));
 }
 
 std::string current_expiration(const model::Snapshot& snapshot, std::string_view name) {
@@ -48,30 +49,37 @@ std::vector<std::string> expiration_advice(const Plan& plan, const model::Snapsh
     const auto ns = usage.find(report::location_of(pause.topic).ns);
     if (ns != usage.end()) ns->second.longest_pause = std::max(ns->second.longest_pause, pause.longest);
   }
-  const auto keep = [&](std::string_view topic, std::string_view subscription, std::string_view reason) {
-    if (reason.starts_with(retention::kReplicatedReason)) return;  // replicated subscriptions never expire
+  const auto keep = [&](std::string_view topic, std::string_view subscription) {
     const auto ns = usage.find(report::location_of(topic).ns);
     if (ns != usage.end() && ns->second.kept.empty()) ns->second.kept = fmt::format("{} [{}]", topic, subscription);
   };
   for (const auto& verdict : evaluation.cursors) {
-    if (verdict.kind == model::CursorKind::kSubscription && verdict.silence)
-      keep(verdict.topic, verdict.cursor, verdict.silence->reason);
+    const bool expires =
+        verdict.kind == model::CursorKind::kSubscription && verdict.protection != model::Protection::kReplicated;
+    if (expires && is_muted(verdict)) keep(verdict.topic, verdict.cursor);
   }
-  for (const auto& skipped : plan.skipped) keep(skipped.topic, skipped.subscription, skipped.reason);
-
   const retention::Protections protections(snapshot);
+  for (const auto& topic : snapshot.topics) {
+    if (!usage.contains(topic->ns)) continue;
+    const auto found = protections.against_expiration(*topic);
+    for (std::size_t i = 0; i < found.size(); ++i) {
+      if (found[i] != model::Protection::kNone) keep(topic->name, topic->cursors[i].name);
+    }
+  }
+
   std::vector<std::string> lines{
       "A subscription expiration time prevents new leaks. Preview it with `tidemark plan --what-if expire=TIME`."};
   for (const auto& [name, ns] : usage) {
     lines.push_back(fmt::format("{}: expiration is {}", name, current_expiration(snapshot, name)));
     if (ns.longest_pause.count() > 0)
       lines.back() += "; the longest pause before a consumer returned was " + format_duration(ns.longest_pause);
-    if (!ns.kept.empty() || protections.expiration_is_unsafe(name)) {
-      lines.push_back("  Do not set an expiration time: it could delete " +
-                      (ns.kept.empty() ? "protected subscriptions" : ns.kept));
+    if (!ns.kept.empty()) {
+      lines.push_back("  Do not set an expiration time: it could delete " + ns.kept);
     } else if (name.find('\'') == std::string_view::npos) {
-      lines.push_back(fmt::format("  pulsar-admin namespaces set-subscription-expiration-time -t {} '{}'",
-                                  advised_expiration(ns.longest_pause, minimum).count(), name));
+      const auto days = advised_expiration(ns.longest_pause, minimum);
+      lines.push_back(
+          fmt::format("  pulsar-admin namespaces set-subscription-expiration-time -t {} '{}'  # in minutes: {}",
+                      std::chrono::minutes{days}.count(), name, counted(days.count(), "day")));
     }
   }
   return lines;

@@ -4,26 +4,38 @@
 
 #include <algorithm>
 #include <tuple>
+#include <utility>
 
 #include "base/units.h"
 #include "cleanup/advice.h"
+#include "cleanup/risks.h"
+#include "history/cursor/advance_cause.h"
 #include "model/lookup.h"
 #include "model/names.h"
 #include "model/policies.h"
 #include "report/logical.h"
 #include "report/summaries.h"
+#include "retention/protection.h"
 
 namespace tidemark::cleanup {
 namespace {
 
-// A subscription that is abandoned or unused on at least one partition.
+// A subscription that is abandoned or unused on at least one partition, or that its owner has released.
 struct Candidate {
   PlannedRemoval removal;
-  Objections objections;
+  std::string skip_reason;  // empty if the subscription is planned
+  model::ProtectionSet protections;
   std::int64_t topic_reclaimable_bytes = 0;
+  bool age_confirmed = true;
+  bool has_delayed_messages = false;
+  bool has_acknowledged = false;
 
-  bool is_planned() const { return objections.skip_reason().empty(); }
-  bool is_named() const { return removal.origin == model::Origin::kNamed; }
+  void skip(std::string_view reason) {
+    if (skip_reason.empty()) skip_reason = reason;
+  }
+  void add_risk(std::string_view risk) {
+    if (std::ranges::count(removal.risks, risk) == 0) removal.risks.emplace_back(risk);
+  }
 };
 
 // The planned removals from one partition or non-partitioned topic.
@@ -46,73 +58,74 @@ std::string retention_text(const model::Policy<model::Retention>& policy) {
                      model::name_of(policy.source));
 }
 
-std::string last_subscription_warning(std::optional<bool> deleted) {
-  const std::string text = "The topic loses its last subscription. ";
-  if (!deleted) return text + "The broker may then delete the topic; its policies could not be read.";
-  if (!*deleted) return text + "The broker will keep the topic.";
-  return text + "The broker will delete the topic once it has no producer and any retention time has passed.";
+bool has_fact(const model::CursorVerdict& verdict, std::string_view name) {
+  const auto found = std::ranges::find(verdict.evidence, name, &model::Evidence::value_type::first);
+  return found != verdict.evidence.end() && found->second != model::Fact(std::int64_t{0});
 }
 
 class Planner {
  public:
   Planner(const model::Snapshot& snapshot, const model::Evaluation& evaluation, const PlanOptions& options)
-      : snapshot_(snapshot),
-        options_(options),
-        safeguards_(snapshot, options.silences),
-        summaries_(report::state_summaries(evaluation)) {
+      : snapshot_(snapshot), options_(options), disposable_(snapshot), summaries_(report::state_summaries(evaluation)) {
     for (const auto& subscription : report::logical_subscriptions(evaluation)) add_candidate(subscription);
   }
 
   // Fills `plan.removals` and `plan.skipped`.
   void fill(Plan& plan) && {
-    keep_retaining_subscriptions();
-    keep_subscriptions_that_free_nothing();
     sort_largest_first();
-    for (const auto& [topic, removals] : by_topic()) describe_effects(*model::find_topic(snapshot_, topic), removals);
+    apply_protections();
+    auto topics = by_topic();
+    for (const auto& [topic, removals] : topics)
+      check_last_subscription(*model::find_topic(snapshot_, topic), removals);
+    decide_approvals(topics);
+    for (auto& [topic, removals] : topics) describe_effects(*model::find_topic(snapshot_, topic), removals);
     for (auto& candidate : candidates_) {
       auto& removal = candidate.removal;
-      if (candidate.is_planned()) {
-        removal.warnings.insert(candidate.objections.warnings().begin(), candidate.objections.warnings().end());
+      if (candidate.skip_reason.empty()) {
         if (const auto offloaded = removal.frees().offloaded_bytes; offloaded > 0)
           removal.warnings.insert(fmt::format("Deletes {} from tiered storage.", format_bytes(offloaded)));
         plan.removals.push_back(std::move(removal));
         continue;
       }
       for (const auto& cursor : removal.cursors)
-        plan.skipped.push_back({cursor.topic, removal.subscription, candidate.objections.skip_reason()});
+        plan.skipped.push_back({cursor.topic, removal.subscription, candidate.skip_reason});
     }
   }
 
  private:
+  bool is_selected(const model::CursorVerdict& verdict) const {
+    if (options_.released) return verdict.cursor == *options_.released;
+    return verdict.kind == model::CursorKind::kSubscription && is_leftover(counted_state(verdict));
+  }
+
   void add_candidate(const report::LogicalSubscription& subscription) {
-    const auto is_inactive = [](const model::CursorVerdict* verdict) {
-      return verdict->kind == model::CursorKind::kSubscription && is_leftover(counted_state(*verdict));
-    };
-    if (std::ranges::none_of(subscription.partitions, is_inactive)) return;
-    Candidate candidate{{}, Objections(options_.include), subscription.topic_reclaimable_bytes.value_or(0)};
+    if (std::ranges::none_of(subscription.partitions, [&](const auto* verdict) { return is_selected(*verdict); }))
+      return;
+    auto& candidate = candidates_.emplace_back();
+    candidate.topic_reclaimable_bytes = subscription.topic_reclaimable_bytes.value_or(0);
     auto& removal = candidate.removal;
     removal.topic = subscription.location.parent;
     removal.subscription = subscription.worst->cursor.str();
-    if (options_.selection && !options_.selection->contains({removal.topic, removal.subscription})) return;
     removal.origin = subscription.worst->origin;
     removal.group = subscription.worst->group;
+    if (!disposable_.contains(*subscription.worst)) candidate.add_risk(kMayReturnRisk);
     for (const auto* verdict : subscription.partitions) {
-      if (is_inactive(verdict)) {
+      if (is_selected(*verdict)) {
         add_cursor(*verdict, candidate);
       } else {
-        candidate.objections.forbid(
+        candidate.skip(
             fmt::format("the state on partition {} is {}", verdict->topic.str(), model::name_of(verdict->state)));
       }
     }
-    const Duration inactive{snapshot_.at_ms - removal.inactive_since_ms};
+    const auto inactive = format_duration(Duration{snapshot_.at_ms - removal.inactive_since_ms});
     removal.inactive_since_ms += snapshot_.clock_offset.count();
-    removal.evidence = removal.cursors.size() == 1
-                           ? removal.cursors.front().evidence
-                           : fmt::format("No consumer and no activity on {} partitions for at least {}.",
-                                         removal.cursors.size(), format_duration(inactive));
+    removal.evidence =
+        removal.cursors.size() == 1
+            ? removal.cursors.front().evidence
+            : fmt::format("Inactive on {} partitions for about {}{}, and no consumer is connected.",
+                          removal.cursors.size(), inactive, candidate.age_confirmed ? "" : " (unconfirmed)");
     if (const auto lookup = options_.lookups.find(removal.topic); lookup != options_.lookups.end())
-      candidate.objections.forbid(lookup->second.skip_reason);
-    candidates_.push_back(std::move(candidate));
+      candidate.skip(lookup->second);
   }
 
   void add_cursor(const model::CursorVerdict& verdict, Candidate& candidate) const {
@@ -125,62 +138,99 @@ class Planner {
     planned.mark_delete = verdict.mark_delete.value_or(model::Position{});
     planned.pinned_bytes = verdict.pinned_bytes;
     planned.moved_by_ttl = verdict.drain == model::Drain::kTtl;
-    if (const auto summary = summaries_.find({verdict.topic, verdict.cursor}); summary != summaries_.end())
-      planned.evidence = summary->second;
-    check(verdict, candidate.objections);
-  }
+    const auto summary = summaries_.find({verdict.topic, verdict.cursor});
+    planned.evidence = summary != summaries_.end() ? summary->second : "No consumer is connected.";
+    // The daemon can remember such a protection from responses that it no longer has.
+    if (descriptor_of(verdict.protection).mutes_finding) candidate.protections.insert(verdict.protection);
+    if (verdict.silence) candidate.skip("silenced: " + verdict.silence->reason);
 
-  void check(const model::CursorVerdict& verdict, Objections& objections) const {
-    if (verdict.silence) objections.add_silence(verdict.silence->reason);
     const auto* topic = model::find_topic(snapshot_, verdict.topic);
     const auto* cursor = topic != nullptr ? model::find_cursor(*topic, verdict.cursor) : nullptr;
-    if (cursor == nullptr || !is_leftover(verdict.state)) {
-      objections.forbid("no recent broker response confirms that the subscription is still inactive");
-      return;
-    }
-    safeguards_.check(*topic, *cursor, objections);
-    if (verdict.stale || !verdict.mark_delete) objections.forbid("the current mark-delete position is unknown");
+    if (cursor == nullptr || verdict.state == model::State::kUnknown)
+      return candidate.skip("no recent broker response confirms that the subscription is still inactive");
+    check(verdict, *topic, *cursor, candidate);
+    planned.acked_entries = history::individually_acked_entries(topic->ledgers, *cursor);
+    planned.position_ms = cursor->position_at_ms + snapshot_.clock_offset.count();
+    candidate.age_confirmed = candidate.age_confirmed && verdict.age_confirmed;
+    candidate.has_acknowledged = candidate.has_acknowledged || !may_never_have_acknowledged(snapshot_, *topic, *cursor);
+    candidate.has_delayed_messages = candidate.has_delayed_messages || has_fact(verdict, "delayed_entries");
+    if (has_fact(verdict, "longest_pause_seconds")) candidate.add_risk(kMayReturnRisk);
+  }
+
+  void check(const model::CursorVerdict& verdict, const model::TopicView& topic, const model::CursorView& cursor,
+             Candidate& candidate) const {
+    if (verdict.kind != model::CursorKind::kSubscription) candidate.skip("the cursor is not a durable subscription");
+    if (verdict.consumers != 0) candidate.skip("a consumer is connected");
+    candidate.skip(silence_objection(options_.silences, topic, cursor, snapshot_.at_ms));
+    if (cursor.position_is_lower_bound)
+      candidate.skip("the topic was not closed cleanly; load it with `pulsar-admin topics stats`, then plan again");
+    if (verdict.stale || !verdict.mark_delete) candidate.skip("the current mark-delete position is unknown");
     if (!is_addressable(verdict.topic, verdict.cursor))
-      objections.forbid("the topic or subscription name cannot be used safely in a URL");
-    if (options_.require_metadata && topic->info_at_ms == 0)
-      objections.forbid("the topic's internal-info could not be read, so it may be a shadow topic");
-    if (options_.require_metadata && topic->loaded == model::Loaded::kNo &&
-        !options_.lookups.contains(model::without_partition(topic->name))) {
-      objections.forbid(
+      candidate.skip("the topic or subscription name cannot be used safely in a URL");
+    if (options_.require_metadata && topic.info_at_ms == 0)
+      candidate.skip("the topic's internal-info could not be read, so it may be a shadow topic");
+    if (options_.require_metadata && topic.loaded == model::Loaded::kNo &&
+        !options_.lookups.contains(model::without_partition(topic.name))) {
+      candidate.skip(
           "the topic is unloaded and may be the source of a shadow topic; to check that, run `tidemark plan` "
           "with the daemon's configuration");
     }
-    if (verdict.age_estimated)
-      objections.require(OptIn::kEstimatedAge, "the age is an estimate, because the history in Prometheus has a gap");
   }
 
-  // Every topic in the result is in the snapshot, because check() has rejected the others.
+  // Every topic in the result is in the snapshot, because add_cursor() has rejected the others.
   std::map<std::string_view, TopicRemovals> by_topic() {
     std::map<std::string_view, TopicRemovals> topics;
     for (auto& candidate : candidates_) {
-      if (!candidate.is_planned()) continue;
+      if (!candidate.skip_reason.empty()) continue;
       for (auto& cursor : candidate.removal.cursors) topics[cursor.topic].emplace_back(&candidate, &cursor);
     }
     return topics;
   }
 
-  void keep_retaining_subscriptions() {
+  void apply_protections() {
+    const retention::Protections protections(snapshot_, options_.include);
     for (const auto& [name, removals] : by_topic()) {
       const auto& topic = *model::find_topic(snapshot_, name);
-      if (!loses_last_subscription(topic, subscriptions_of<std::set<std::string_view>>(removals))) continue;
+      const auto leaving = subscriptions_of<std::set<std::string_view>>(removals);
+      auto found = protections.classify(topic, [&](std::size_t i) { return leaving.contains(topic.cursors[i].name); });
       for (const auto& [candidate, planned] : removals) {
-        const auto& cursor = *model::find_cursor(topic, candidate->removal.subscription);
-        if (candidate->is_named() && may_only_retain_data(snapshot_, topic, cursor))
-          candidate->objections.require(OptIn::kNeverAcknowledged, kNeverAcknowledgedReason);
+        const auto* cursor = model::find_cursor(topic, candidate->removal.subscription);
+        candidate->protections.merge(found[static_cast<std::size_t>(cursor - topic.cursors.data())]);
       }
+    }
+    for (auto& candidate : candidates_) {
+      // A protection is the more useful reason, because planning again does not remove it.
+      if (auto reason = protection_objection(candidate.protections, options_.include); !reason.empty())
+        candidate.skip_reason = std::move(reason);
+      if (!candidate.age_confirmed) candidate.add_risk(kUnconfirmedAgeRisk);
+      if (candidate.has_delayed_messages) candidate.add_risk(kDelayedMessagesRisk);
+      for (const auto protection : candidate.protections)
+        candidate.add_risk(fmt::format("Included on request, although {}.", descriptor_of(protection).reason));
     }
   }
 
-  // Drops the removals that do not help to free storage. Removals are ordered slowest cursor first, so one helps only
-  // if it or a later removal on the same topic frees bytes.
-  void keep_subscriptions_that_free_nothing() {
+  // Approved removals run first. The topic is therefore emptied by one that needs approval anyway, or by the last one.
+  void check_last_subscription(const model::TopicView& topic, const TopicRemovals& removals) const {
+    const auto emptied = emptied_topic(snapshot_, topic, subscriptions_of<std::set<std::string_view>>(removals));
+    if (!emptied) return;
+    auto last = removals.back();
+    for (const auto& entry : removals) {
+      if (!entry.first->removal.risks.empty()) last = entry;
+    }
+    last.second->last_subscription = true;
+    last.second->topic_deleted = emptied->deleted;
+    if (emptied->needs_approval) {
+      last.first->add_risk(emptied->warning);
+    } else {
+      last.first->removal.warnings.insert(emptied->warning);
+    }
+  }
+
+  // Returns the removals that help to free storage. With the slowest cursor first, one helps only if it or a later
+  // removal on the same topic frees bytes.
+  std::set<const Candidate*> freeing_storage(std::map<std::string_view, TopicRemovals> topics) const {
     std::set<const Candidate*> needed;
-    for (auto& [topic, removals] : by_topic()) {
+    for (auto& [topic, removals] : topics) {
       std::ranges::sort(removals, {}, [](const auto& entry) { return entry.second->mark_delete; });
       const auto freed = freed_in_order(snapshot_, topic, subscriptions_of<std::vector<std::string_view>>(removals));
       Freed from_here;
@@ -190,9 +240,19 @@ class Planner {
         if (from_here.bytes > 0 || may_free) needed.insert(removals[i].first);
       }
     }
+    return needed;
+  }
+
+  // Approves the removals without a risk. The others also get the risks that only inform the reviewer.
+  void decide_approvals(const std::map<std::string_view, TopicRemovals>& topics) {
+    const auto needed = freeing_storage(topics);
     for (auto& candidate : candidates_) {
-      if (candidate.is_named() && !needed.contains(&candidate))
-        candidate.objections.require(OptIn::kFreesNothing, kFreesNothingReason);
+      auto& removal = candidate.removal;
+      removal.automatic = removal.risks.empty() && !options_.released;
+      removal.approved = options_.released ? !candidate.has_delayed_messages : removal.automatic;
+      if (removal.risks.empty()) continue;
+      if (!needed.contains(&candidate)) candidate.add_risk(kFreesNothingRisk);
+      if (!candidate.has_acknowledged) candidate.add_risk(kNeverAcknowledgedRisk);
     }
   }
 
@@ -201,9 +261,10 @@ class Planner {
   void sort_largest_first() {
     std::map<std::string, std::int64_t> of_owner;
     std::map<std::string, std::map<std::string, std::int64_t>> of_group;
-    for (const auto& [removal, objections, bytes] : candidates_) {
+    for (const auto& candidate : candidates_) {
+      const auto& removal = candidate.removal;
       for (auto* largest : {&of_owner[removal.owner], &of_group[removal.owner][removal.group]})
-        *largest = std::max(*largest, bytes);
+        *largest = std::max(*largest, candidate.topic_reclaimable_bytes);
     }
     std::ranges::sort(candidates_, {}, [&](const Candidate& candidate) {
       const auto& removal = candidate.removal;
@@ -214,7 +275,8 @@ class Planner {
     });
   }
 
-  void describe_effects(const model::TopicView& topic, const TopicRemovals& removals) const {
+  void describe_effects(const model::TopicView& topic, TopicRemovals& removals) const {
+    std::ranges::stable_partition(removals, [](const auto& entry) { return entry.first->removal.approved; });
     const auto freed = freed_in_order(snapshot_, topic.name, subscriptions_of<std::vector<std::string_view>>(removals));
     for (std::size_t i = 0; i < removals.size(); ++i) {
       const auto& [candidate, planned] = removals[i];
@@ -223,29 +285,11 @@ class Planner {
       if (topic.metadata_created_ms > 0) planned->topic_created_ms = topic.metadata_created_ms;
       candidate->removal.retention = retention_text(model::retention_of(snapshot_, topic));
     }
-    if (!loses_last_subscription(topic, subscriptions_of<std::set<std::string_view>>(removals))) return;
-    const auto& [candidate, last] = removals.back();
-    last->last_subscription = true;
-    last->topic_deleted = is_deleted_when_inactive(topic);
-    candidate->removal.warnings.insert(last_subscription_warning(last->topic_deleted));
-  }
-
-  // Follows PersistentTopic.checkGC: unlimited retention time or the compactor's subscription keeps a topic.
-  std::optional<bool> is_deleted_when_inactive(const model::TopicView& topic) const {
-    const auto retention = model::retention_of(snapshot_, topic).value;
-    if ((retention && retention->minutes < 0) || model::find_cursor(topic, "__compaction") != nullptr) return false;
-    const auto lookup = options_.lookups.find(report::location_of(topic.name).parent);
-    if (lookup != options_.lookups.end() && lookup->second.delete_while_inactive)
-      return lookup->second.delete_while_inactive;
-    const auto ns = snapshot_.namespaces.find(topic.ns);
-    if (ns == snapshot_.namespaces.end() || !ns->second.policies_known) return std::nullopt;
-    return ns->second.delete_inactive_topics ? ns->second.delete_inactive_topics
-                                             : snapshot_.defaults.delete_inactive_topics;
   }
 
   const model::Snapshot& snapshot_;
   const PlanOptions& options_;
-  Safeguards safeguards_;
+  DisposableNames disposable_;
   report::Summaries summaries_;
   std::vector<Candidate> candidates_;
 };
@@ -258,10 +302,20 @@ Freed PlannedRemoval::frees() const {
   return total;
 }
 
-Freed Plan::frees() const {
-  Freed total;
-  for (const auto& removal : removals) total += removal.frees();
-  return total;
+Tally Plan::tally(bool approved) const {
+  Tally tally;
+  for (const auto& removal : removals) {
+    if (removal.approved != approved) continue;
+    ++tally.subscriptions;
+    tally.frees += removal.frees();
+  }
+  return tally;
+}
+
+std::string approval_text(const Tally& approved, const Tally& waiting) {
+  return fmt::format("Approved: {}, freeing {}. Waiting for approval: {}, freeing {} more.",
+                     counted(approved.subscriptions, "subscription"), to_text(approved.frees),
+                     counted(waiting.subscriptions, "subscription"), to_text(waiting.frees));
 }
 
 Plan make_plan(const model::Snapshot& snapshot, const model::Evaluation& evaluation, const PlanOptions& options) {

@@ -9,7 +9,6 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "base/time.h"
@@ -27,8 +26,10 @@ struct PlannedCursor {
   model::Position mark_delete;
   std::optional<TimeMs> topic_created_ms;  // tells the topic from one of the same name in another cluster
   bool unloaded = false;
-  bool moved_by_ttl = false;  // message expiry keeps advancing the position
-  Freed frees;                // bytes freed by this removal after the earlier ones in the plan
+  bool moved_by_ttl = false;       // message expiry keeps advancing the position
+  std::int64_t acked_entries = 0;  // see history::individually_acked_entries()
+  TimeMs position_ms = 0;          // when the position was read; saved only with `moved_by_ttl`
+  Freed frees;                     // bytes freed by this removal after the approved and the earlier ones in the plan
 
   // The remaining members are only displayed, and parse_plan() does not restore them.
   model::State state = model::State::kAbandoned;
@@ -43,15 +44,18 @@ struct PlannedCursor {
 struct PlannedRemoval {
   std::string topic;  // without "-partition-N"
   std::string subscription;
-  std::string owner;  // empty if unknown
-  model::Origin origin = model::Origin::kNamed;
+  bool approved = false;
+  bool automatic = false;              // no person gave the approval, so a risk that appears later withdraws it
   TimeMs inactive_since_ms = 0;        // the latest possible time of the last activity
   std::vector<PlannedCursor> cursors;  // never empty
 
   // The remaining members are only displayed.
+  std::string owner;  // empty if unknown
+  model::Origin origin = model::Origin::kNamed;
   std::string group;
   std::string evidence;
-  std::string retention;  // describes the retention policy; empty if the topic inherits "no retention"
+  std::string retention;           // describes the retention policy; empty if the topic inherits "no retention"
+  std::vector<std::string> risks;  // what a person accepts by approving the removal, in sentences
   std::set<std::string> warnings;
 
   Freed frees() const;
@@ -64,43 +68,50 @@ struct SkippedSubscription {
   std::string reason;
 };
 
+// A number of subscriptions, and the bytes that their removal frees.
+struct Tally {
+  std::size_t subscriptions = 0;
+  Freed frees;
+};
+
+// Describes in one line what the approved removals free, and how much more waits for approval.
+std::string approval_text(const Tally& approved, const Tally& waiting);
+
 struct Plan {
   TimeMs created_ms = 0;
-  std::string cluster;  // the brokers' clusterName; empty if unknown
-  std::string url;      // empty if the plan was made from a recording
-  OptIns include;
+  std::string cluster;                   // the brokers' clusterName; empty if unknown
+  std::string url;                       // empty if the plan was made from a recording
+  model::ProtectionSet include;          // the protections that the user has waived
   std::vector<PlannedRemoval> removals;  // grouped by owner, with the largest reclaimable size first
   std::vector<SkippedSubscription> skipped;
   std::vector<std::string> advice;  // lines of text on how to prevent new leaks, not escaped
 
-  Freed frees() const;
+  // Adds up the approved or the unapproved removals.
+  Tally tally(bool approved) const;
 };
 
-// Topic-level settings that a snapshot does not contain. See look_up_topics().
-struct TopicLookup {
-  std::string skip_reason;  // set if the topic is, or may be, a shadow topic or the source of one
-  std::optional<bool> delete_while_inactive;
-};
-using TopicLookups = std::map<std::string, TopicLookup, std::less<>>;  // keyed by topic without "-partition-N"
+// The topics that look_up_topics() has checked, without "-partition-N". The value is why a check failed, or empty.
+using TopicLookups = std::map<std::string, std::string, std::less<>>;
 
 struct PlanOptions {
   std::string url;  // the cluster's web service URL, without credentials
-  OptIns include;
-  // If set, the plan covers only these pairs of topic (without "-partition-N") and subscription. Sizes and safeguards
-  // then assume that all other subscriptions stay.
-  std::optional<std::set<std::pair<std::string, std::string>>> selection;
-  // The configured silences. Needed with `include`, because a verdict shows only one of the reasons to keep a cursor.
+  model::ProtectionSet include;
+  // If set, the plan covers only the subscription with this name, on any topic of the snapshot. Its owner has released
+  // it, so it needs no minimum age and no further approval.
+  std::optional<std::string> released;
+  // The configured silences. Verdicts lack them in the state `ok`, which a released subscription can have.
   detect::Silences silences;
   TopicLookups lookups;
   // Skips topics that could be shadow topics or their sources: those whose internal-info was not read, and unloaded
   // topics without an entry in `lookups`.
   bool require_metadata = true;
-  // The shortest subscription expiration time to suggest. Leave it empty, for no suggestion, if the snapshot lacks some
-  // topics of a namespace: expiration could delete their protected subscriptions.
+  // The shortest subscription expiration time to suggest, if above eight days. Leave it empty, for no suggestion, if
+  // the snapshot lacks some topics of a namespace: expiration could delete their protected subscriptions.
   std::optional<Duration> min_expiration;
 };
 
-// Plans the removal of the abandoned and unused subscriptions that pass the checks in safeguards.h.
+// Plans the removal of the abandoned and unused subscriptions in `evaluation` that are neither protected nor silenced.
+// Approves those that have no risk; see risks.h.
 Plan make_plan(const model::Snapshot& snapshot, const model::Evaluation& evaluation, const PlanOptions& options);
 
 }  // namespace tidemark::cleanup

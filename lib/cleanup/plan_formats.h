@@ -18,7 +18,7 @@ std::string plan_json(const Plan& plan);
 std::string plan_markdown(const Plan& plan);
 
 // Parses a plan file, apart from its `skipped` list. Returns kMalformed, naming `file` and the line, if the text is
-// truncated, has an unknown, repeated or missing key, or lists a subscription twice.
+// truncated, has an unknown, repeated or missing key, or lists a subscription twice under `remove` or under both lists.
 Result<Plan> parse_plan(const std::string& text, const std::string& file);
 
 }  // namespace tidemark::cleanup

@@ -100,6 +100,8 @@ PlannedCursor read_cursor(Fields& fields, std::string topic) {
   cursor.topic_created_ms = fields.optional("topic_created", as_time);
   cursor.unloaded = fields.optional("unloaded", as_flag).value_or(false);
   cursor.moved_by_ttl = fields.optional("moved_by_ttl", as_flag).value_or(false);
+  if (cursor.moved_by_ttl) cursor.position_ms = fields.required("position_read", as_time);
+  cursor.acked_entries = fields.optional("acknowledged_entries", as_count).value_or(0);
   return cursor;
 }
 
@@ -109,7 +111,11 @@ PlannedRemoval read_removal(const YAML::Node& node) {
   removal.topic = fields.required("topic", as_text);
   removal.subscription = fields.required("subscription", as_text);
   removal.owner = fields.optional("owner", as_text).value_or("");
-  removal.origin = fields.required("origin", model::origin_named);
+  removal.approved = fields.required("approved", as_flag);
+  removal.automatic = fields.optional("automatic", as_flag).value_or(false) && removal.approved;
+  removal.evidence = fields.optional("evidence", as_text).value_or("");
+  for (const auto& risk : fields.list("risks")) removal.risks.push_back(risk.Scalar());
+  for (const auto& warning : fields.list("warnings")) removal.warnings.insert(warning.Scalar());
   removal.inactive_since_ms = fields.required("inactive_since", as_time);
   const auto partitions = fields.list("partitions");
   if (partitions.size() == 0 || fields.has("position")) removal.cursors.push_back(read_cursor(fields, removal.topic));
@@ -126,7 +132,7 @@ PlannedRemoval read_removal(const YAML::Node& node) {
     if (model::parse_topic(cursor.topic)->parent != removal.topic)
       reject(node, "'topic' must not name a single partition");
   }
-  fields.finish({"evidence", "retention", "warnings", "frees_bookie_bytes"});
+  fields.finish({"origin", "retention", "frees_bookie_bytes"});
   return removal;
 }
 
@@ -134,7 +140,7 @@ Plan read_plan(const YAML::Node& document) {
   if (!document.IsMap() || !document["tidemark_plan"])
     reject(document, "this is not a Tidemark plan, or it was not written with --format yaml");
   Fields fields(document);
-  if (fields.required("tidemark_plan", as_count) != 1)
+  if (fields.required("tidemark_plan", as_count) != 2)
     reject(document, "the plan was written by another version of Tidemark");
   if (fields.optional("end_of_plan", as_flag) != true)
     reject(YAML::Node(), "the plan is truncated: its last line, 'end_of_plan: true', is missing");
@@ -143,9 +149,7 @@ Plan read_plan(const YAML::Node& document) {
   plan.cluster = fields.required("cluster", as_text);
   plan.url = fields.required("url", as_text);
   for (const auto& entry : fields.list("include")) {
-    const auto kind = parse_opt_in(entry.Scalar());
-    if (!kind) reject(entry, kind.error().text());
-    plan.include.insert(*kind);
+    if (const auto added = add_included(entry.Scalar(), plan.include); !added) reject(entry, added.error().text());
   }
   if (!fields.has("remove")) reject(document, "'remove' is missing");
   std::set<std::pair<std::string, std::string>> seen;
@@ -153,7 +157,13 @@ Plan read_plan(const YAML::Node& document) {
     const auto& removal = plan.removals.emplace_back(read_removal(entry));
     if (!seen.emplace(removal.topic, removal.subscription).second) reject(entry, "the subscription is listed twice");
   }
-  fields.finish({"skipped"});
+  for (const auto& entry : fields.list("skipped")) {
+    Fields skipped(entry);
+    const auto topic = model::full_topic_name(skipped.required("topic", as_text));
+    if (seen.contains({std::string(model::without_partition(topic)), skipped.required("subscription", as_text)}))
+      reject(entry, "the subscription is listed under both 'remove' and 'skipped'");
+  }
+  fields.finish({});
   return plan;
 }
 

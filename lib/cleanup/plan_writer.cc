@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <set>
 #include <string_view>
 #include <vector>
 
@@ -42,7 +43,11 @@ std::string yaml_fields(const PlannedCursor& cursor, std::string_view separator)
   if (cursor.topic_created_ms)
     fields.push_back("topic_created: " + yaml_string(format_iso8601(*cursor.topic_created_ms)));
   if (cursor.unloaded) fields.emplace_back("unloaded: true");
-  if (cursor.moved_by_ttl) fields.emplace_back("moved_by_ttl: true");
+  if (cursor.acked_entries > 0) fields.push_back(fmt::format("acknowledged_entries: {}", cursor.acked_entries));
+  if (cursor.moved_by_ttl) {
+    fields.emplace_back("moved_by_ttl: true");
+    fields.push_back("position_read: " + yaml_string(format_iso8601(cursor.position_ms)));
+  }
   return fmt::format("{}", fmt::join(fields, separator));
 }
 
@@ -51,7 +56,15 @@ std::string yaml_entry(const PlannedRemoval& removal) {
   const auto add = [&](std::string_view key, std::string_view value) {
     text += fmt::format("    {}: {}\n", key, value);
   };
+  const auto add_list = [&](std::string_view key, const auto& items) {
+    if (!items.empty()) text += fmt::format("    {}:\n", key);
+    for (const auto& item : items) text += "      - " + yaml_string(item) + "\n";
+  };
   add("subscription", yaml_string(removal.subscription));
+  add("approved", removal.approved ? "true" : "false");
+  if (removal.automatic) add("automatic", "true");
+  add_list("risks", removal.risks);
+  add_list("warnings", removal.warnings);
   add("owner", removal.owner.empty() ? "null" : yaml_string(removal.owner));
   add("origin", model::name_of(removal.origin));
   add("evidence", yaml_string(removal.evidence));
@@ -67,8 +80,6 @@ std::string yaml_entry(const PlannedRemoval& removal) {
     }
   }
   if (!partitions.empty()) text += "    partitions:\n" + partitions;
-  if (!removal.warnings.empty()) text += "    warnings:\n";
-  for (const auto& warning : removal.warnings) text += "      - " + yaml_string(warning) + "\n";
   return text + "\n";
 }
 
@@ -77,6 +88,7 @@ void write_json_entry(formats::JsonWriter& json, const PlannedRemoval& removal, 
   json.begin_object();
   json.member("topic", cursor.topic);
   json.member("subscription", removal.subscription);
+  json.member("approved", removal.approved);
   json.member("state", model::name_of(cursor.state));
   json.member("owner", or_null(removal.owner));
   json.member("group", removal.group);
@@ -87,23 +99,28 @@ void write_json_entry(formats::JsonWriter& json, const PlannedRemoval& removal, 
   json.member("last_subscription", cursor.last_subscription);
   json.member("topic_deleted", cursor.topic_deleted);
   json.member("reason", cursor.evidence);
-  json.key("warnings");
-  json.begin_array();
-  for (const auto& warning : removal.warnings) json.value(warning);
-  json.end_array();
+  const auto write_list = [&](std::string_view name, const auto& items) {
+    json.key(name);
+    json.begin_array();
+    for (const auto& item : items) json.value(item);
+    json.end_array();
+  };
+  write_list("risks", removal.risks);
+  write_list("warnings", removal.warnings);
   json.end_object();
 }
 
 }  // namespace
 
 std::string plan_yaml(const Plan& plan) {
-  std::vector<std::string_view> included;
-  for (const auto kind : plan.include) included.push_back(name_of(kind));
-  auto text = fmt::format(R"(# Removes {} and frees {}. A removal cannot be undone.
-# Delete the entry of every subscription that must stay, then run:
+  std::set<std::string_view> included;
+  for (const auto protection : plan.include) included.insert(descriptor_of(protection).include);
+  auto text = fmt::format(R"(# {}
+# Only approved entries are removed, and a removal cannot be undone. To approve an entry, read its
+# risks and change `approved` to true, or answer the questions that --apply asks on a terminal.
 #   tidemark-cleanup FILE           dry run
-#   tidemark-cleanup FILE --apply   remove the subscriptions
-tidemark_plan: 1
+#   tidemark-cleanup FILE --apply   remove the approved subscriptions
+tidemark_plan: 2
 created: "{}"
 cluster: {}
 url: {}
@@ -111,9 +128,9 @@ include: [{}]
 
 remove:{}
 )",
-                          counted(plan.removals.size(), "subscription"), to_text(plan.frees()),
-                          format_iso8601(plan.created_ms), yaml_string(plan.cluster), yaml_string(plan.url),
-                          fmt::join(included, ", "), plan.removals.empty() ? " []" : "");
+                          approval_text(plan.tally(true), plan.tally(false)), format_iso8601(plan.created_ms),
+                          yaml_string(plan.cluster), yaml_string(plan.url), fmt::join(included, ", "),
+                          plan.removals.empty() ? " []" : "");
   for (const auto& removal : plan.removals) text += yaml_entry(removal);
   text += plan.skipped.empty() ? "skipped: []\n" : "skipped:\n";
   for (const auto& entry : plan.skipped) {
@@ -128,6 +145,8 @@ remove:{}
 std::string plan_json(const Plan& plan) {
   formats::JsonWriter json;
   json.begin_object();
+  json.member("approved_bytes", plan.tally(true).frees.bytes);
+  json.member("unapproved_bytes", plan.tally(false).frees.bytes);
   json.key("remove");
   json.begin_array();
   for (const auto& removal : plan.removals) {
@@ -150,19 +169,22 @@ std::string plan_json(const Plan& plan) {
 
 std::string plan_markdown(const Plan& plan) {
   auto text = fmt::format(
-      "# Subscription cleanup: {}\n\nThe plan of {} removes {} and frees {}.\n"
-      "**Unread messages cannot be recovered.** Please tick each subscription that your team no longer needs.\n",
+      "# Subscription cleanup: {}\n\nWritten on {}. {}\n"
+      "**Unread messages cannot be recovered.** Please tick each subscription that your team no longer needs, and "
+      "clear the tick of any that it does.\n",
       markdown_text(plan.cluster.empty() ? plan.url : plan.cluster), format_iso8601(plan.created_ms).substr(0, 10),
-      counted(plan.removals.size(), "subscription"), to_text(plan.frees()));
+      approval_text(plan.tally(true), plan.tally(false)));
   const std::string* owner = nullptr;
   for (const auto& removal : plan.removals) {
     if (owner == nullptr || *owner != removal.owner) {
       owner = &removal.owner;
       text += fmt::format("\n## {}\n\n", owner->empty() ? "No known owner" : markdown_text(*owner));
     }
-    text += fmt::format("- [ ] **{}** on {}\n  - {} Frees {}.\n", markdown_text(removal.subscription),
-                        markdown_text(removal.topic), markdown_text(removal.evidence), to_text(removal.frees()));
+    text += fmt::format("- [{}] **{}** on {}\n  - {} Frees {}.\n", removal.approved ? 'x' : ' ',
+                        markdown_text(removal.subscription), markdown_text(removal.topic),
+                        markdown_text(removal.evidence), to_text(removal.frees()));
     if (!removal.retention.empty()) text += "  - Retention: " + removal.retention + ".\n";
+    for (const auto& risk : removal.risks) text += "  - **Risk:** " + markdown_text(risk) + "\n";
     for (const auto& warning : removal.warnings) text += "  - **Warning:** " + markdown_text(warning) + "\n";
   }
   if (!plan.skipped.empty()) text += "\n## Skipped\n\n| Topic | Subscription | Reason |\n|---|---|---|\n";

@@ -33,21 +33,20 @@ detect::Absence absence_of(const model::CursorVerdict& verdict, TimeMs now, std:
   return absence;
 }
 
-Expired expired_of(const model::CursorVerdict& verdict, std::string_view protection, Duration pause) {
+Expired expired_of(const model::CursorVerdict& verdict, model::Protection protection, Duration pause) {
   Expired entry;
   entry.topic = verdict.topic.str();
   entry.subscription = verdict.cursor.str();
   entry.state = verdict.state;
   entry.pause = pause;
   entry.pinned_bytes = verdict.pinned_bytes;
-  entry.is_protected = !protection.empty();
-  if (entry.is_protected) entry.keep_reason = protection;
+  entry.protection = protection;
   if (verdict.silence) entry.keep_reason = verdict.silence->reason;
   return entry;
 }
 
-// `topic` may be null.
-void add_subscription(WhatIf& result, const retention::Protections& protections, const model::TopicView* topic,
+// `topic` may be null. `protections` has one element for each of its cursors.
+void add_subscription(WhatIf& result, std::span<const model::Protection> protections, const model::TopicView* topic,
                       const model::CursorVerdict& verdict, const detect::Absence& absence) {
   ++result.subscriptions;
   if (absence.longest) ++result.with_known_pauses;
@@ -64,14 +63,17 @@ void add_subscription(WhatIf& result, const retention::Protections& protections,
     return;
   }
   if (topic != nullptr && topic->loaded == model::Loaded::kNo) outcome.expires_now = false;
-  const auto protection = cursor != nullptr ? protections.reason(*topic, *cursor) : std::string_view();
+  auto protection = verdict.protection;
+  if (protection == model::Protection::kNone && cursor != nullptr)
+    protection = protections[static_cast<std::size_t>(cursor - topic->cursors.data())];
   if (at_risk) result.at_risk.push_back(expired_of(verdict, protection, *absence.longest));
   if (outcome.expired_in_pause) result.resumed.push_back(expired_of(verdict, protection, *absence.longest));
   if (outcome.expired_in_pause) result.resumed.back().inactive_again = outcome.expires_now;
   if (outcome.expires_now) result.deleted.push_back(expired_of(verdict, protection, *absence.present));
   if (outcome.expired_in_pause || outcome.expires_now) ++result.expiring;
   if (outcome.expired_in_pause && outcome.expires_now) ++result.inactive_again;
-  if ((outcome.expired_in_pause || outcome.expires_now) && (verdict.silence || !protection.empty())) ++result.silenced;
+  if ((outcome.expired_in_pause || outcome.expires_now) && (verdict.silence || protection != model::Protection::kNone))
+    ++result.must_keep;
 }
 
 // Adds the subscriptions of a topic that has no view in the snapshot. Its row has the few values that are needed.
@@ -89,8 +91,10 @@ void add_packed_topic(WhatIf& result, const retention::Protections& protections,
     if (cursor.kind != model::CursorKind::kSubscription) continue;
     view.name = cursor.name;
     view.replicated = cursor.replicated;
+    view.consumers = verdicts[i].consumers;
     const auto pause = cursor.longest_pause_ms != 0 ? std::optional(Duration{cursor.longest_pause_ms}) : std::nullopt;
-    add_subscription(result, protections, &topic, verdicts[i], absence_of(verdicts[i], now, pause));
+    add_subscription(result, protections.against_expiration(topic), &topic, verdicts[i],
+                     absence_of(verdicts[i], now, pause));
   }
 }
 
@@ -98,13 +102,13 @@ void add_packed_topic(WhatIf& result, const retention::Protections& protections,
 void add_freed_bytes(std::span<Expired> deleted, const model::Snapshot& snapshot, Freed& total) {
   std::vector<std::string_view> names;
   for (const auto& entry : deleted) {
-    if (!entry.is_protected) names.push_back(entry.subscription);
+    if (entry.protection == model::Protection::kNone) names.push_back(entry.subscription);
   }
   if (names.empty()) return;
   const auto freed = freed_in_order(snapshot, deleted.front().topic, names);
   auto next = freed.begin();
   for (auto& entry : deleted) {
-    if (!entry.is_protected) entry.frees = *next++;
+    if (entry.protection == model::Protection::kNone) entry.frees = *next++;
     total += entry.frees;
   }
 }
@@ -128,12 +132,15 @@ std::string lines_of(std::string_view heading, const std::vector<Expired>& expir
   if (expired.empty()) return {};
   auto text = fmt::format("\n{}\n", heading);
   for (const auto& entry : expired) {
+    const auto protection = descriptor_of(entry.protection).reason;
+    auto kept = entry.keep_reason ? "; silenced: " + *entry.keep_reason : "";
+    if (!protection.empty()) kept = fmt::format("; protected: {}", protection);
     text +=
         formats::escape_unprintable(fmt::format(
             "  {} [{}]: {}, a pause of {}; pins {}{}{}{}", entry.topic, entry.subscription, model::name_of(entry.state),
             format_duration(entry.pause), entry.pinned_bytes ? format_bytes(*entry.pinned_bytes) : "an unknown amount",
-            entry.is_protected ? "" : ", frees " + to_text(entry.frees), entry.inactive_again ? "; inactive again" : "",
-            entry.keep_reason ? "; must be kept: " + *entry.keep_reason : "")) +
+            protection.empty() ? ", frees " + to_text(entry.frees) : "", entry.inactive_again ? "; inactive again" : "",
+            kept)) +
         "\n";
   }
   return text;
@@ -152,6 +159,8 @@ void write(formats::JsonWriter& json, std::string_view name, const std::vector<E
     write_members(json, entry.frees);
     json.member("away_again", entry.inactive_again);
     json.member("exception", entry.keep_reason);
+    const auto protection = descriptor_of(entry.protection).name;
+    json.member("protection", protection.empty() ? std::nullopt : std::optional(protection));
     json.end_object();
   }
   json.end_array();
@@ -173,12 +182,14 @@ WhatIf what_if(const model::Snapshot& snapshot, const model::Evaluation& evaluat
   const retention::Protections protections(snapshot);
   std::map<Key, std::optional<Duration>> pauses;
   for (const auto& entry : evaluation.pauses) pauses[{entry.topic, entry.cursor}] = entry.longest;
+  std::vector<model::Protection> of_topic;  // empty until the current topic is classified
   const auto add = [&](const model::CursorVerdict& verdict) {
     if (verdict.kind != model::CursorKind::kSubscription) return;
     const auto* topic = model::find_topic(snapshot, verdict.topic);
     if (topic == nullptr && model::find_row(evaluation, verdict.topic) != nullptr) return;
     const auto pause = pauses.find({verdict.topic, verdict.cursor});
-    add_subscription(result, protections, topic, verdict,
+    if (topic != nullptr && of_topic.empty()) of_topic = protections.against_expiration(*topic);
+    add_subscription(result, of_topic, topic, verdict,
                      absence_of(verdict, evaluation.at_ms, pause != pauses.end() ? pause->second : std::nullopt));
   };
   std::size_t finished = 0;  // entries of `deleted` that belong to earlier topics
@@ -187,6 +198,7 @@ WhatIf what_if(const model::Snapshot& snapshot, const model::Evaluation& evaluat
     const auto longest = std::max({result.resumed.size(), result.at_risk.size(), result.deleted.size()});
     if (longest / 2 > max_entries) sort_and_truncate(result, max_entries);
     finished = result.deleted.size();
+    of_topic.clear();
   };
   const auto& cursors = evaluation.cursors;
   for (std::size_t i = 0; i < cursors.size(); ++i) {
@@ -209,12 +221,12 @@ std::string what_if_text(const WhatIf& result) {
       format_duration(result.expire), result.expiring, counted(result.subscriptions, "subscription"),
       result.deleted.size(), to_text(result.frees), result.resumed.size(),
       result.inactive_again > 0 ? fmt::format(" ({} of them inactive again)", result.inactive_again) : "");
-  if (result.silenced > 0) {
+  if (result.must_keep > 0) {
     text += fmt::format("Do not set this expiration time: it would delete {}.\n",
-                        counted(result.silenced, "protected or silenced subscription"));
+                        counted(result.must_keep, "protected or silenced subscription"));
   }
   text += lines_of("Resumed: a consumer returned after a longer pause", result.resumed);
-  text += lines_of("Inactive: no consumer for longer than the expiration time", result.deleted);
+  text += lines_of("Inactive: no activity seen for longer than the expiration time", result.deleted);
   text += lines_of("At risk: 1.5 times the longest pause exceeds the expiration time", result.at_risk);
   text += fmt::format("\nChecked {} for the risk of future expiration. The check needs two earlier pauses.\n",
                       counted(result.with_known_pauses, "subscription"));
@@ -231,7 +243,7 @@ std::string what_if_json(const WhatIf& result) {
   json.member("subscriptions", static_cast<std::int64_t>(result.subscriptions));
   json.member("would_go", static_cast<std::int64_t>(result.expiring));
   json.member("away_again", static_cast<std::int64_t>(result.inactive_again));
-  json.member("silenced", static_cast<std::int64_t>(result.silenced));
+  json.member("protected_or_silenced", static_cast<std::int64_t>(result.must_keep));
   json.member("with_rhythm", static_cast<std::int64_t>(result.with_known_pauses));
   write_members(json, {result.frees.bytes, result.frees.offloaded_bytes, true});
   json.member("all_told", result.frees.known);

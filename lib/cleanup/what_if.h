@@ -26,10 +26,8 @@ struct Expired {
   Freed frees;
   // True if the subscription would have expired before its consumer returned, and would also expire now.
   bool inactive_again = false;
-  // Why the subscription must not be deleted. Set only if its findings are silenced or `is_protected` is true.
-  std::optional<std::string> keep_reason;
-  // True if the subscription keeps needed data, e.g. on a dead-letter topic. It then adds nothing to the freed bytes.
-  bool is_protected = false;
+  std::optional<std::string> keep_reason;                   // set if the subscription is silenced
+  model::Protection protection = model::Protection::kNone;  // a protected subscription adds nothing to the freed bytes
 };
 
 struct WhatIf {
@@ -51,7 +49,7 @@ struct WhatIf {
   std::size_t expiring = 0;
   // Number of subscriptions whose consumer once returned after the expiration time and is now absent that long again.
   std::size_t inactive_again = 0;
-  std::size_t silenced = 0;  // Number of expiring subscriptions that must not be deleted; see Expired::keep_reason.
+  std::size_t must_keep = 0;  // expiring subscriptions that are protected or silenced
   Freed frees;
 };
 

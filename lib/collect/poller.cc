@@ -51,8 +51,10 @@ int normalized_status(Endpoint endpoint, int status) {
 // HTTP 404 is normal for a topic that was just deleted, and for a bookie whose admin API is disabled.
 bool is_expected(const inventory::Request& request, int status) {
   const auto endpoint = request.endpoint;
-  if (endpoint == Endpoint::kTopicRetention || endpoint == Endpoint::kTopicTtl)
+  if (endpoint == Endpoint::kTopicRetention || endpoint == Endpoint::kTopicTtl ||
+      endpoint == Endpoint::kTopicInactivity)
     return status == 200 || inventory::means_no_topic_policy(status);
+  if (endpoint == Endpoint::kFunctions) return status == 200 || pulsar::means_no_function_worker(status);
   if (normalized_status(endpoint, status) != 404) return status == 200;
   if (request.target == model::Target::kBookie) return endpoint != Endpoint::kBookieMetrics;
   return endpoint == Endpoint::kStats || endpoint == Endpoint::kInternalStats || is_metadata(endpoint);

@@ -126,6 +126,14 @@ void retain_last_verdict(const CursorContext& c, model::CursorVerdict& verdict) 
   verdict.topic_reclaimable_bytes = history.leftover->topic_reclaimable_bytes;
 }
 
+void apply_protection(model::Finding& finding, model::Protection protection) {
+  if (protection == model::Protection::kNone) return;
+  const auto& descriptor = descriptor_of(protection);
+  if (descriptor.mutes_finding) finding.severity = model::Severity::kInfo;
+  finding.summary.append(" Protected: ").append(descriptor.reason).append(".");
+  finding.evidence.emplace_back("protection", descriptor.name);
+}
+
 void store_annotations(const history::SubscriptionAnnotations& annotations, history::CursorHistory& history) {
   history.annotations = annotations == history::SubscriptionAnnotations{} ? std::nullopt : std::optional(annotations);
 }
@@ -190,6 +198,7 @@ bool TopicEvaluator::run_rules(const history::Topic& topic_history) {
   leftovers_.clear();
   findings_.clear();
   for (const auto& cursor : cursors_) classify(cursor, out_.cursors.emplace_back());
+  fill_protections();
   if (slowest_) fill_reclaimable();
   const bool shadow = !slowest_ && protections_.is_shadow(*topic_);
   for (auto& verdict : verdicts()) {
@@ -198,6 +207,7 @@ bool TopicEvaluator::run_rules(const history::Topic& topic_history) {
     if (!model::descriptor_of(state).is_finding) continue;
     add_storage_evidence(verdict);
     out_.findings.push_back(finding_of(verdict, *topic_, state));
+    apply_protection(out_.findings.back(), verdict.protection);
     if (verdict.silence) apply_silence(out_.findings.back(), *verdict.silence);
   }
   const auto* trim = slowest_ ? &trim_ : nullptr;
@@ -220,6 +230,8 @@ void TopicEvaluator::commit(const history::History::OpenTopic& unpacked) {
     if (history == nullptr) continue;
     store_verdict(cursors_[i], verdicts()[i], pending_[i].severity, *history);
     store_annotations(pending_[i].annotations, *history);
+    const auto protection = verdicts()[i].protection;
+    history->protection = descriptor_of(protection).mutes_finding ? protection : model::Protection::kNone;
   }
   if (slowest_)
     track_leftovers({*topic_, trim_, leftovers_, cursors_, verdicts()}, unpacked.cursors, unpacked.topic.topic_level);
@@ -256,9 +268,7 @@ void TopicEvaluator::classify(const CursorContext& c, model::CursorVerdict& verd
     verdict.state_since_ms =
         c.history.evaluated && c.history.state == state ? c.history.state_since_ms : snapshot_.at_ms;
   }
-  auto annotations = annotations_of(c.cursor, &c.history);
-  protections_.annotate(*topic_, c.cursor, counted_state(verdict), annotations.keep_reason);
-  pending_.push_back({verdict.severity, std::move(annotations)});
+  pending_.push_back({verdict.severity, annotations_of(c.cursor, &c.history)});
   annotate(c.cursor, pending_.back().annotations, verdict);
   if (const auto pause = c.history.activity_gaps.longest_gap())
     out_.pauses.push_back({verdict.topic, verdict.cursor, *pause});
@@ -280,7 +290,7 @@ void TopicEvaluator::annotate(const model::CursorView& cursor, const history::Su
   if (verdict.silence) verdict.severity = model::Severity::kInfo;
 }
 
-// Applies the owner and silence of the topic or cursor to a rule's finding.
+// Applies the owner, protection and silence of the topic or cursor to a rule's finding.
 void TopicEvaluator::annotate(const history::Topic& topic_history, model::Finding& finding) const {
   const Subject subject(topic_->name, finding.cursor.value_or(""));
   static const model::CursorView kNoCursor;
@@ -289,8 +299,30 @@ void TopicEvaluator::annotate(const history::Topic& topic_history, model::Findin
                                              : annotations_of(kNoCursor, nullptr);
   auto owner = annotations.owner.empty() ? patterns_.owners.by_pattern(subject) : annotations.owner;
   if (owner) finding.evidence.emplace_back("owner", std::move(*owner));
+  const auto protection = cursor != nullptr
+                              ? verdicts()[static_cast<std::size_t>(cursor - topic_->cursors.data())].protection
+                              : model::Protection::kNone;
+  if (descriptor_of(protection).mutes_finding) apply_protection(finding, protection);
   if (const auto silence = patterns_.silences.find(annotations.keep_reason, subject, snapshot_.at_ms)) {
     apply_silence(finding, *silence);
+  }
+}
+
+void TopicEvaluator::fill_protections() {
+  const auto is_inactive = [](const model::CursorVerdict& verdict) {
+    return is_leftover(counted_state(verdict)) || counted_state(verdict) == State::kIdle;
+  };
+  if (std::ranges::none_of(verdicts(), is_inactive)) return;
+  for (std::size_t i = 0; i < cursors_.size(); ++i) {
+    if (is_inactive(verdicts()[i]) && cursors_[i].cursor.stats_at_ms == 0)
+      verdicts()[i].protection = cursors_[i].history.protection;
+  }
+  const auto found = protections_.classify(*topic_, [&](std::size_t i) { return is_removable(verdicts()[i]); });
+  for (std::size_t i = 0; i < cursors_.size(); ++i) {
+    auto& verdict = verdicts()[i];
+    if (!is_inactive(verdict)) continue;
+    if (!found[i].empty() && verdict.protection == model::Protection::kNone) verdict.protection = *found[i].begin();
+    if (is_muted(verdict)) verdict.severity = model::Severity::kInfo;
   }
 }
 
@@ -302,7 +334,7 @@ void TopicEvaluator::fill_reclaimable() {
     if (verdict.mark_delete) verdict.reclaimable_bytes = 0;
     if (!is_leftover(counted_state(verdict))) continue;
     leftovers_.push_back(i);
-    if (!verdict.silence) removable.push_back(i);
+    if (is_removable(verdict)) removable.push_back(i);
   }
   const auto tie = tie_of(trim_, slowest_->cursors, verdicts());
   for (const auto i : slowest_->cursors) {

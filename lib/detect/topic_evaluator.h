@@ -31,7 +31,7 @@ class TopicEvaluator {
  private:
   // Per-cursor results of run_rules() that commit() saves in the cursor's history.
   struct Pending {
-    // The severity of the cursor's finding before silences are applied.
+    // The severity of the cursor's finding before silences and protections are applied.
     model::Severity severity;
     history::SubscriptionAnnotations annotations;
   };
@@ -43,6 +43,7 @@ class TopicEvaluator {
   void annotate(const model::CursorView& cursor, const history::SubscriptionAnnotations& annotations,
                 model::CursorVerdict& verdict) const;
   void annotate(const history::Topic& topic_history, model::Finding& finding) const;
+  void fill_protections();
   void fill_reclaimable();
 
   const model::Snapshot& snapshot_;

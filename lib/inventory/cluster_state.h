@@ -3,6 +3,7 @@
 #include <map>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "inventory/access/access_detector.h"
 #include "inventory/access/namespace_loads.h"
@@ -40,6 +41,8 @@ struct ClusterState {
   Bookies bookies;
   ListCheck list_check;
   TopicPolicyCache topic_policies;
+  // The default subscription names of registered functions and sinks, by the request path that listed them.
+  std::map<std::string, std::vector<std::string>> function_subscriptions;
 
   TimeMs now = 0;  // start of the current poll
   TimeMs previous_poll_ms = 0;

@@ -199,10 +199,17 @@ Result<void> Inventory::ingest(const model::Exchange& exchange) {
     }
     case Endpoint::kPartitions:
       return ingest_partition_count(state_, exchange, route);
+    case Endpoint::kFunctions:
+      if (exchange.status != 200) return {};
+      return if_decoded(pulsar::decode_string_list(exchange.body), [&](auto names) {
+        for (auto& name : names) name.insert(0, route.ns + "/");
+        state_.function_subscriptions[exchange.path] = std::move(names);
+      });
     case Endpoint::kSchemaMetadata:
       return state_.ledger_scan.ingest_schema(route.topic, exchange);
     case Endpoint::kTopicRetention:
     case Endpoint::kTopicTtl:
+    case Endpoint::kTopicInactivity:
     case Endpoint::kTopicQuotas:
     case Endpoint::kTopicCompaction:
       return state_.topic_policies.ingest(exchange, route);

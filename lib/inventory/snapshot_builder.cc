@@ -18,6 +18,9 @@ void add_topics(ClusterState& state, model::Snapshot& snapshot) {
   const bool clocks_changed = state.clocks.release_changed();
   state.views.reset(context);
   auto marks = std::make_shared<model::ProtectionMarks>();
+  for (const auto& [path, subscriptions] : state.function_subscriptions) {
+    for (const auto& name : subscriptions) marks->all.emplace("", model::Protection::kFunction, name);
+  }
   auto found = snapshot.namespaces.end();
   for (auto* entry : state.topics.entries()) {
     if (clocks_changed) entry->changed = true;

@@ -15,6 +15,7 @@
 #include "inventory/options.h"
 #include "inventory/schedule/request.h"
 #include "model/snapshot.h"
+#include "model/version.h"
 
 namespace tidemark::inventory {
 
@@ -71,6 +72,8 @@ class Topology {
   // How often brokers refresh their broker stats (statsUpdateFrequencyInSecs).
   Duration stats_period() const { return std::chrono::seconds{defaults_.stats_period_seconds.value_or(60)}; }
   const std::string& version() const { return version_; }
+  // Whether the brokers support getEarliestTimeInBacklog, which Pulsar 2.10 added.
+  bool reports_backlog_age() const { return model::parse_version(version_) >= model::Version{2, 10, 0}; }
   // The cluster label for metrics: the configured name, else the name that Pulsar reports, else "host:port". Once a
   // name is known, pin_label() freezes it so that time series keep their labels.
   std::string cluster() const;

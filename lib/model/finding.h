@@ -19,6 +19,7 @@
 #include "model/evidence.h"
 #include "model/names.h"
 #include "model/position.h"
+#include "model/protection.h"
 #include "model/snapshot.h"
 #include "model/states.h"
 #include "model/topics/topic_row.h"
@@ -63,19 +64,21 @@ struct CursorVerdict {
   Severity severity = Severity::kInfo;
   Drain drain = Drain::kNone;
   Origin origin = Origin::kNamed;
+  Protection protection = Protection::kNone;  // set only in the states abandoned, idle and unused
   bool on_shadow_topic = false;  // the pinned bytes belong to the source topic, so totals must not count them
   EvidenceKind evidence_kind = EvidenceKind::kBounded;
   bool stale = false;  // true if the cursor's values come from an earlier poll
   // True if this poll restored the cursor's finding from metrics stored in Prometheus.
   bool handed_over = false;
-  // True if the cursor is abandoned or unused only according to an estimate that bridges a gap in Prometheus history.
-  bool age_estimated = false;
+  // False if `since_ms` is an estimate, and its confirmed part is shorter than detect.abandoned_after.
+  bool age_confirmed = true;
   std::optional<int> consumers;
   // Group name shared by subscriptions with similar generated names. Empty if the cursor state is `ok`.
   std::string group;
   SharedOptional<std::string> owner;
   SharedOptional<Silence> silence;  // set if the finding is silenced; named "exception" in JSON and CSV
-  // Time of the cursor's last activity. If the exact time is unknown, this is the latest possible time.
+  // Time of the cursor's last activity. If the exact time is unknown, this is the latest time that the evidence
+  // suggests.
   OptionalInt64 since_ms;
   // Set if `since_ms` is an estimate. The cursor is known to have been inactive since this later time.
   OptionalInt64 confirmed_since_ms;
@@ -90,7 +93,7 @@ struct CursorVerdict {
   OptionalInt64 pinned_bytes;
   // Bytes that would be freed by removing this cursor together with any equally slow cursors.
   OptionalInt64 reclaimable_bytes;
-  // Bytes freed by removing all of the topic's abandoned and unused cursors, except silenced ones.
+  // Bytes freed by removing all of the topic's abandoned and unused cursors, except silenced and protected ones.
   OptionalInt64 topic_reclaimable_bytes;
   // Set if the topic has ledgers in tiered storage. The byte counts above include them.
   SharedOptional<OffloadedBytes> offloaded;
@@ -104,6 +107,16 @@ struct CursorVerdict {
 // firing during a broker outage.
 inline State counted_state(const CursorVerdict& verdict) {
   return verdict.state == State::kUnknown ? verdict.last_state.value_or(State::kUnknown) : verdict.state;
+}
+
+// True for an abandoned or unused subscription that is neither silenced nor protected.
+inline bool is_removable(const CursorVerdict& verdict) {
+  return is_leftover(counted_state(verdict)) && !verdict.silence && verdict.protection == Protection::kNone;
+}
+
+// True if a silence or a protection lowers the cursor's finding to `info`, so that it raises no alert.
+inline bool is_muted(const CursorVerdict& verdict) {
+  return verdict.silence || descriptor_of(verdict.protection).mutes_finding;
 }
 
 // Returns the cursor's bytes in tiered storage, which are zero if nothing is offloaded.

@@ -54,6 +54,12 @@ Position Ledgers::normalise(const Position& position) const {
   return result;
 }
 
+const Ledger* Ledgers::of_next_entry(const Position& position) const {
+  const auto from = normalise(position);
+  const auto* ledger = find(from.ledger_id);
+  return ledger != nullptr && ledger->entries > from.entry_id + 1 ? ledger : nullptr;
+}
+
 std::int64_t entries_between(const Ledgers& ledgers, const Position& from, bool from_was_at_end, const Position& to) {
   if (from.ledger_id == to.ledger_id) return to.entry_id - from.entry_id;
   if (from.ledger_id < to.ledger_id) return entries_across(ledgers, from, from_was_at_end, to);

@@ -43,6 +43,8 @@ class Ledgers {
   // Returns the canonical form of `position`. The end of a ledger, or any position in a deleted ledger, becomes entry
   // -1 of the next ledger, if there is one.
   Position normalise(const Position& position) const;
+  // Returns the ledger that holds the first entry after `position`, or nullptr if no such entry is known to exist.
+  const Ledger* of_next_entry(const Position& position) const;
 
  private:
   std::vector<Ledger> list_;

@@ -92,6 +92,14 @@ std::string_view shadow_source_of_producer(std::string_view producer) {
   return end == std::string_view::npos ? std::string_view() : producer.substr(begin + 1, end - begin - 1);
 }
 
+std::string_view function_namespace(std::string_view subscription) {
+  const auto first = subscription.find('/');
+  const auto last = subscription.rfind('/');
+  const bool matches =
+      std::ranges::count(subscription, '/') == 2 && first > 0 && last > first + 1 && last + 1 < subscription.size();
+  return matches ? subscription.substr(0, last) : std::string_view();
+}
+
 const char* name_of(CursorKind kind) {
   constexpr const char* kNames[] = {"subscription", "replicator", "dedup", "compaction", "system", "reader"};
   return kNames[static_cast<std::size_t>(kind)];

@@ -44,6 +44,10 @@ std::string_view dead_letter_suffix(std::string_view name);
 // empty string for any other producer. The result points into `producer`.
 std::string_view shadow_source_of_producer(std::string_view producer);
 
+// Returns "tenant/namespace" if `subscription` has the form "tenant/namespace/name" that functions and sinks use by
+// default, or else an empty string. The result points into `subscription`.
+std::string_view function_namespace(std::string_view subscription);
+
 enum class CursorKind : std::uint8_t { kSubscription, kReplicator, kDedup, kCompaction, kSystem, kReader };
 const char* name_of(CursorKind kind);
 

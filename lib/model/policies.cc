@@ -112,6 +112,15 @@ Policy<std::int64_t> write_quorum_of(const Snapshot& snapshot, const TopicView& 
   return first_of({}, ns, ns.write_quorum, snapshot.defaults.write_quorum);
 }
 
+Policy<InactiveTopicPolicy> inactive_topic_policy_of(const Snapshot& snapshot, const TopicView& topic) {
+  const auto retention = retention_of(snapshot, topic);
+  const bool has_data = topic.total_bytes != 0;
+  if (retention.value && retention.value->minutes < 0 && has_data) return {InactiveTopicPolicy{}, retention.source};
+  const auto& ns = namespace_of(snapshot, topic);
+  return first_of(topic_policies_of(snapshot, topic).inactive_topics, ns, ns.inactive_topics,
+                  snapshot.defaults.inactive_topics);
+}
+
 Quota quota_of(const Snapshot& snapshot, const TopicView& topic) {
   const auto& ns = namespace_of(snapshot, topic);
   auto quota = first_quotas(topic_policies_of(snapshot, topic).quota, ns, snapshot.defaults);
@@ -130,6 +139,10 @@ Policy<std::int64_t> ttl_seconds_of(const NamespaceView& ns, const BrokerDefault
 }
 
 Quota quota_of(const NamespaceView& ns, const BrokerDefaults& broker) { return first_quotas({}, ns, broker); }
+
+Policy<InactiveTopicPolicy> inactive_topic_policy_of(const NamespaceView& ns, const BrokerDefaults& broker) {
+  return first_of({}, ns, ns.inactive_topics, broker.inactive_topics);
+}
 
 bool zero_expiration_is_off(std::string_view version) {
   const auto known = parse_version(version);

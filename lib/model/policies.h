@@ -27,6 +27,8 @@ Policy<std::int64_t> ttl_seconds_of(const Snapshot& snapshot, const TopicView& t
 Duration expiry_check(const BrokerDefaults& broker);
 Policy<std::int64_t> compaction_threshold_of(const Snapshot& snapshot, const TopicView& topic);
 Policy<std::int64_t> write_quorum_of(const Snapshot& snapshot, const TopicView& topic);
+// Follows PersistentTopic.checkGC, in which unlimited retention time keeps a topic whatever its inactive-topic policy.
+Policy<InactiveTopicPolicy> inactive_topic_policy_of(const Snapshot& snapshot, const TopicView& topic);
 
 // The effective backlog quota. The size limit and the age limit are inherited independently.
 struct Quota {
@@ -42,6 +44,7 @@ Quota quota_of(const Snapshot& snapshot, const TopicView& topic);
 Policy<Retention> retention_of(const NamespaceView& ns, const BrokerDefaults& broker);
 Policy<std::int64_t> ttl_seconds_of(const NamespaceView& ns, const BrokerDefaults& broker);
 Quota quota_of(const NamespaceView& ns, const BrokerDefaults& broker);
+Policy<InactiveTopicPolicy> inactive_topic_policy_of(const NamespaceView& ns, const BrokerDefaults& broker);
 
 // Returns the subscription expiration time. 0 means that subscriptions never expire.
 Policy<std::int64_t> expiration_minutes_of(const Snapshot& snapshot, const NamespaceView& ns);

@@ -31,6 +31,9 @@ struct AckRange {
   Position through;
 };
 
+// Limits the acknowledged ranges kept per cursor. The full list can take megabytes, and detection needs only its start.
+inline constexpr std::size_t kMaxAckRanges = 4096;
+
 struct Consumer {
   std::string name;
   std::int64_t available_permits = 0;
@@ -53,8 +56,8 @@ struct CursorView {
   std::int64_t acked_ranges = 0;
   std::int64_t cursor_ledger = -1;
   std::int64_t cursor_ledger_last_entry = -1;
-  std::string cursor_state;  // managed cursor state, such as "Open" or "NoLedger"
-  std::optional<TimeMs> ledger_switched_ms;
+  std::string cursor_state;                  // managed cursor state, such as "Open" or "NoLedger"
+  std::optional<TimeMs> ledger_switched_ms;  // when the cursor was opened, or its ledger last rolled over
 
   // Consumer data, from topic stats or broker stats, whichever is newer.
   std::optional<int> consumers;  // number of consumers; 0 if the topic is confirmed unloaded
@@ -84,6 +87,8 @@ struct CursorView {
   // Creation and modification time of the cursor metadata, from internal-info.
   std::optional<TimeMs> created_ms;
   std::optional<TimeMs> modified_ms;
+  // `created_ms` on the metadata store's clock. It tells subscriptions of the same name apart.
+  std::optional<TimeMs> metadata_created_ms;
 
   // For replicators: whether the connection to the remote cluster is up.
   std::optional<bool> connected;
@@ -112,12 +117,21 @@ struct BacklogQuota {
   bool operator==(const BacklogQuota&) const = default;
 };
 
+// Whether and when the broker deletes a topic that has no producers.
+struct InactiveTopicPolicy {
+  bool deletes = false;         // deleteWhileInactive
+  bool when_caught_up = false;  // delete_when_subscriptions_caught_up instead of delete_when_no_subscriptions
+
+  bool operator==(const InactiveTopicPolicy&) const = default;
+};
+
 // Topic-level policies. Empty values are inherited from the namespace.
 struct TopicPolicies {
   std::optional<Retention> retention;
   std::optional<std::int64_t> ttl_seconds;
   std::optional<std::int64_t> compaction_threshold_bytes;
   std::optional<BacklogQuota> quota;
+  std::optional<InactiveTopicPolicy> inactive_topics;
   bool retention_unknown = false;  // the request for the retention policy is pending or has failed
 
   bool operator==(const TopicPolicies&) const = default;
@@ -169,15 +183,16 @@ struct TopicView {
   // scheduled, as when replaying a recording.
   Duration refresh_interval{0};
 
-  std::uint64_t epoch = 0;  // incremented each time a reload of the topic is detected
-  std::optional<TimeMs> epoch_started_ms;
-  std::optional<TimeMs> modified_ms;  // when a ledger was last added to or removed from the topic's metadata
+  std::uint64_t epoch = 0;                 // incremented each time a reload of the topic is detected
+  std::optional<TimeMs> epoch_started_ms;  // the topic was last loaded at or before this time
+  std::optional<TimeMs> modified_ms;       // when a ledger was last added to or removed from the topic's metadata
   // When the topic was created, on the metadata store's clock. It tells topics of the same name apart.
   std::optional<TimeMs> metadata_created_ms;
 
   std::string shadow_source;               // source topic if this is a shadow topic, otherwise empty
   std::vector<std::string> shadow_topics;  // shadow topics that have this topic as their source
   bool dead_letter_producer = false;       // a client's dead-letter producer is connected
+  bool terminated = false;                 // the topic accepts no more messages
 
   std::vector<CursorView> cursors;
 };
@@ -197,7 +212,7 @@ struct NamespaceView {
   std::optional<std::int64_t> expiration_minutes;
   std::optional<std::int64_t> compaction_threshold_bytes;
   std::optional<BacklogQuota> quota;
-  std::optional<bool> delete_inactive_topics;
+  std::optional<InactiveTopicPolicy> inactive_topics;
   TimeMs quota_since_ms = 0;             // when a change of the backlog quota was last detected
   std::optional<std::int64_t> ensemble;  // number of bookies that each ledger is striped across
   std::optional<std::int64_t> write_quorum;
@@ -232,7 +247,7 @@ struct BrokerDefaults {
   std::optional<std::int64_t> max_rollover_minutes;
   std::optional<std::int64_t> max_ledger_entries;
   std::optional<std::int64_t> max_ledger_megabytes;
-  std::optional<bool> delete_inactive_topics;  // broker setting brokerDeleteInactiveTopicsEnabled
+  std::optional<InactiveTopicPolicy> inactive_topics;
   CursorNames cursor_names;
 
   bool operator==(const BrokerDefaults&) const = default;

@@ -48,11 +48,11 @@ inline constexpr std::array<StateDescriptor, 11> kStates{{
     {State::kDelayed, "delayed", Severity::kInfo, true,
      "The backlog consists of delayed messages that are not yet due."},
     {State::kAbandoned, "abandoned", Severity::kWarning, true,
-     "The subscription pins storage and has had no consumer or activity for detect.abandoned_after."},
+     "The subscription pins storage, has no consumer and has shown no activity for detect.abandoned_after."},
     {State::kIdle, "idle", Severity::kInfo, true,
      "The subscription has a backlog and no consumer, but has not been inactive long enough to be abandoned."},
     {State::kUnused, "unused", Severity::kInfo, true,
-     "The subscription has had no consumer or activity for detect.abandoned_after, but pins no storage yet."},
+     "The subscription has no consumer and has shown no activity for detect.abandoned_after, but pins no storage yet."},
     {State::kUnackedBlocked, "unacked_blocked", Severity::kWarning, true,
      "Unacknowledged messages block delivery, and the cursor has not advanced for detect.stuck_after."},
     {State::kAckHole, "ack_hole", Severity::kWarning, true,
@@ -68,8 +68,8 @@ const StateDescriptor& descriptor_of(State state);
 inline std::string_view name_of(State state) { return descriptor_of(state).name; }
 std::optional<State> state_named(std::string_view name);
 
-// True for the states of a subscription that has had no consumer or activity for detect.abandoned_after, and so is a
-// candidate for deletion.
+// True for the states of a subscription that has no consumer and has shown no activity for detect.abandoned_after, and
+// so is a candidate for deletion.
 constexpr bool is_leftover(State state) { return state == State::kAbandoned || state == State::kUnused; }
 
 // Orders states for display: states that are findings first, by severity, then `unknown`, then `ok`.

@@ -95,8 +95,16 @@ struct Policies : model::NamespaceView {
   std::optional<Persistence> persistence;
 };
 
-const Shape<Policies>& inactive_topic_shape() {
-  static const auto shape = Shape<Policies>().value<&Policies::delete_inactive_topics>("deleteWhileInactive");
+constexpr std::string_view kWhenCaughtUp = "delete_when_subscriptions_caught_up";
+
+void set_delete_mode(model::InactiveTopicPolicy& self, const Scalar& value) {
+  self.when_caught_up = value.as_text() == kWhenCaughtUp;
+}
+
+const Shape<model::InactiveTopicPolicy>& inactive_topic_shape() {
+  using P = model::InactiveTopicPolicy;
+  static const auto shape =
+      Shape<P>().value<&P::deletes>("deleteWhileInactive").set<set_delete_mode>("inactiveTopicDeleteMode");
   return shape;
 }
 
@@ -111,7 +119,7 @@ const Shape<Policies>& policies_shape() {
         .value<&P::compaction_threshold_bytes>("compaction_threshold")
         .object<&P::quotas>("backlog_quota_map", quota_shape())
         .object<&P::persistence>("persistence", persistence_shape())
-        .flat("inactive_topic_policies", inactive_topic_shape())
+        .object<&P::inactive_topics>("inactive_topic_policies", inactive_topic_shape())
         .strings<&P::replication_clusters>("replication_clusters")
         .texts<&P::properties>("properties");
     return fields;
@@ -127,6 +135,8 @@ struct RuntimeConfiguration : model::BrokerDefaults {
   std::optional<std::int64_t> quota_seconds;
   std::string quota_policy;
   std::string precise;
+  std::string deletes_inactive;
+  std::string delete_mode;
 };
 
 // Builds the default backlog quota. As in the broker, a limit in gigabytes overrides a limit in bytes, and one policy
@@ -162,11 +172,6 @@ void set_replicator_prefix(RuntimeConfiguration& self, const Scalar& value) {
   if (!prefix.empty()) self.cursor_names.replicator_prefix = prefix;
 }
 
-void set_delete_inactive_topics(RuntimeConfiguration& self, const Scalar& value) {
-  const auto text = value.as_text().value_or("");
-  if (text == "true" || text == "false") self.delete_inactive_topics = text == "true";
-}
-
 void set_system_cursors(RuntimeConfiguration& self, const Scalar& value) {
   self.cursor_names.system = model::parse_java_set(value.as_text().value_or(""));
 }
@@ -197,7 +202,8 @@ const Shape<RuntimeConfiguration>& configuration_shape() {
         .set<set_number<&C::max_rollover_minutes>>("managedLedgerMaxLedgerRolloverTimeMinutes")
         .set<set_number<&C::max_ledger_entries>>("managedLedgerMaxEntriesPerLedger")
         .set<set_number<&C::max_ledger_megabytes>>("managedLedgerMaxSizePerLedgerMbytes")
-        .set<set_delete_inactive_topics>("brokerDeleteInactiveTopicsEnabled")
+        .value<&C::deletes_inactive>("brokerDeleteInactiveTopicsEnabled")
+        .value<&C::delete_mode>("brokerDeleteInactiveTopicsMode")
         .set<set_replicator_prefix>("replicatorPrefix")
         .set<set_system_cursors>("additionalSystemCursorNames");
     return fields;
@@ -251,12 +257,6 @@ bool is_version(std::string_view text) {
          std::all_of(text.begin(), text.end(), is_allowed);
 }
 
-std::optional<bool> decode_delete_while_inactive(std::string_view body) {
-  Policies read;
-  if (read_shape("inactiveTopicPolicies", body, inactive_topic_shape(), read).has_error()) return std::nullopt;
-  return read.delete_inactive_topics;
-}
-
 Result<model::NamespaceView> decode_policies(std::string_view body) {
   Policies read;
   if (auto done = read_shape("policies", body, policies_shape(), read); done.has_error()) return done.error();
@@ -286,6 +286,11 @@ Result<void> decode_topic_policy(Endpoint endpoint, std::string_view body, model
     if (none) return {};
     return read_shape(name_of(endpoint), body, retention_shape(), policies.retention.emplace());
   }
+  if (endpoint == Endpoint::kTopicInactivity) {
+    policies.inactive_topics.reset();
+    if (none) return {};
+    return read_shape(name_of(endpoint), body, inactive_topic_shape(), policies.inactive_topics.emplace());
+  }
   policies.quota.reset();
   if (none) return {};
   QuotaMap quotas;
@@ -299,6 +304,8 @@ Result<model::BrokerDefaults> decode_runtime_configuration(std::string_view body
   if (auto done = read_shape("runtime configuration", body, configuration_shape(), read); done.has_error()) {
     return done.error();
   }
+  if (read.deletes_inactive == "true" || read.deletes_inactive == "false")
+    read.inactive_topics = {read.deletes_inactive == "true", read.delete_mode == kWhenCaughtUp};
   read.quota = quota_of(read);
   if (!read.precise.empty()) read.precise_age_quota = read.precise == "true";
   if (read.retention_minutes || read.retention_megabytes) {

@@ -50,9 +50,6 @@ Result<model::NamespaceView> decode_policies(std::string_view body);
 // `policies`. An empty or null body clears that field.
 Result<void> decode_topic_policy(Endpoint endpoint, std::string_view body, model::TopicPolicies& policies);
 
-// Decodes GET .../{topic}/inactiveTopicPolicies. Returns nullopt if the response is empty or invalid.
-std::optional<bool> decode_delete_while_inactive(std::string_view body);
-
 // Decodes /brokers/configuration/runtime. Settings that are absent from the response stay empty.
 Result<model::BrokerDefaults> decode_runtime_configuration(std::string_view body);
 

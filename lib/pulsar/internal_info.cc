@@ -35,6 +35,7 @@ struct Partition {};
 struct PartialInfo : InternalInfo {
   std::vector<PartialCursor> read;
   std::optional<Partition> partitions;
+  std::optional<PositionParts> terminated_at;
 };
 
 const Shape<PositionParts>& position_shape() {
@@ -94,6 +95,7 @@ const Shape<PartialInfo>& info_shape() {
         .named<&I::read, &InfoCursor::name>("cursors", cursor_shape())
         .required()
         .flat("properties", properties)
+        .object<&I::terminated_at>("terminatedPosition", position_shape())
         .object<&I::partitions>("partitions", no_fields);
     return fields;
   }();
@@ -107,7 +109,7 @@ InfoCursor finished(PartialCursor read) {
     const auto through = range.to.position();
     if (!after || !through) continue;
     ++read.acked_ranges;
-    if (read.acked.size() < kMaxAckRanges) read.acked.push_back({*after, *through});
+    if (read.acked.size() < model::kMaxAckRanges) read.acked.push_back({*after, *through});
   }
   return InfoCursor(std::move(read));
 }
@@ -122,6 +124,7 @@ Result<InternalInfo> decode_internal_info(std::string_view body) {
   }
   if (done.has_error()) return done.error();
   if (!info.ledgers.empty() && !info.ledgers.back().entries) info.ledgers.back().closed_ms.reset();
+  info.terminated = info.terminated_at.has_value();
   for (auto& cursor : info.read) info.cursors.push_back(finished(std::move(cursor)));
   decode_names(info.cursors);
   return InternalInfo(std::move(info));

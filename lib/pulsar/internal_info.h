@@ -39,6 +39,7 @@ struct InternalInfo {
   // for an open ledger is only the time of the request.
   std::vector<model::Ledger> ledgers;
   std::vector<InfoCursor> cursors;
+  bool terminated = false;
   std::string shadow_source;  // source topic if this is a shadow topic, otherwise empty
 };
 

@@ -10,7 +10,7 @@ using formats::Scalar;
 using formats::Shape;
 
 void set_acked(InternalCursor& self, const Scalar& value) {
-  self.acked = parse_ack_ranges(value.as_text().value_or(""), kMaxAckRanges);
+  self.acked = parse_ack_ranges(value.as_text().value_or(""), model::kMaxAckRanges);
 }
 
 const Shape<InternalCursor>& internal_cursor_shape() {

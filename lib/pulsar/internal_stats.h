@@ -29,8 +29,11 @@ struct InternalCursor {
   bool replicated = false;
 };
 
-// Limits the acknowledged ranges kept per cursor. The full list can take megabytes, and detection needs only its start.
-inline constexpr std::size_t kMaxAckRanges = 4096;
+// Returns when the broker opened the cursor, for a topic load or a new subscription. Returns nullopt if the cursor
+// ledger holds only its first entry, as after a rollover, which overwrites the timestamp.
+inline std::optional<TimeMs> opened_ms(const InternalCursor& cursor) {
+  return cursor.state == "Open" && cursor.cursor_ledger_last_entry == 0 ? std::nullopt : cursor.ledger_switched_ms;
+}
 
 struct InternalStats {
   std::int64_t entries_added = 0;  // entries written since the topic was loaded

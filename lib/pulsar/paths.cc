@@ -14,6 +14,8 @@ namespace tidemark::pulsar {
 namespace {
 
 constexpr std::string_view kV2 = "/admin/v2";
+constexpr std::string_view kFunctions = "/admin/v3/functions/";
+constexpr std::string_view kSinks = "/admin/v3/sinks/";
 constexpr std::string_view kEarliest = "getEarliestTimeInBacklog=true";
 constexpr std::string_view kLedgerList = "/api/v1/ledger/list";
 constexpr std::string_view kRegistered = "/api/v1/bookie/list_bookies";
@@ -78,9 +80,10 @@ Route in_namespace(Endpoint endpoint, const Parts& parts, std::size_t to) {
   return {endpoint, model::decode_cursor_name(parts[1]), join(parts, 1, to), {}};
 }
 
-constexpr std::array<std::pair<Endpoint, std::string_view>, 4> kTopicPolicies{{
+constexpr std::array<std::pair<Endpoint, std::string_view>, 5> kTopicPolicies{{
     {Endpoint::kTopicRetention, "retention"},
     {Endpoint::kTopicTtl, "messageTTL"},
+    {Endpoint::kTopicInactivity, "inactiveTopicPolicies"},
     {Endpoint::kTopicQuotas, "backlogQuotaMap"},
     {Endpoint::kTopicCompaction, "compactionThreshold"},
 }};
@@ -203,6 +206,10 @@ const char* name_of(Endpoint endpoint) {
       return "topic_retention";
     case Endpoint::kTopicTtl:
       return "topic_ttl";
+    case Endpoint::kTopicInactivity:
+      return "topic_inactivity";
+    case Endpoint::kFunctions:
+      return "functions";
     case Endpoint::kTopicQuotas:
       return "topic_quotas";
     case Endpoint::kTopicCompaction:
@@ -235,6 +242,10 @@ Route parse_path(std::string_view path) {
   if (path == bookie_suspension_path()) return {Endpoint::kBookieSuspension, {}, {}, {}};
   if (path == kLedgerList) return {Endpoint::kLedgerList, {}, {}, {}};
   if (path == kRegistered) return {Endpoint::kBookiesRegistered, {}, {}, {}};
+  if (path.starts_with(kFunctions) || requests_sinks(path)) {
+    const auto parts = split(path.substr(std::string_view("/admin/v3/").size()));
+    return parts.size() == 3 ? in_namespace(Endpoint::kFunctions, parts, 3) : Route{};
+  }
   const std::string v2 = std::string(kV2) + "/";
   const std::string v1 = std::string(kV1) + "/";
   if (path.starts_with(v2)) return parse_v2(split(path.substr(v2.size())));
@@ -277,6 +288,11 @@ std::string topic_policy_path(std::string_view topic, Endpoint policy, PolicyQue
   }
   return {};
 }
+std::string functions_path(std::string_view ns, bool sinks) {
+  const auto slash = ns.find('/');
+  return std::string(sinks ? kSinks : kFunctions) + encode(ns.substr(0, slash)) + "/" + encode(ns.substr(slash + 1));
+}
+bool requests_sinks(std::string_view functions_path) { return functions_path.starts_with(kSinks); }
 std::string schema_metadata_path(std::string_view topic) { return topic_path(topic, "schemas", "metadata"); }
 std::string topic_resource_path(std::string_view topic, std::string_view resource) {
   return topic_path(topic, resource);

@@ -25,9 +25,11 @@ enum class Endpoint {
   kInternalInfo,
   kPartitions,      // partition count of a topic
   kSchemaMetadata,  // schema ledgers of a topic; Pulsar 4.0+
-  // The next four are topic-level policies. Quotas and compaction thresholds are only read from recordings.
+  kFunctions,       // functions or sinks of a namespace
+  // The next five are topic-level policies. Quotas and compaction thresholds are only read from recordings.
   kTopicRetention,
   kTopicTtl,
+  kTopicInactivity,
   kTopicQuotas,
   kTopicCompaction,
   kBookies,
@@ -85,6 +87,11 @@ enum class PolicyQuery {
 PolicyQuery policy_query_of(std::string_view path);
 // Path of the topic-level policy that `policy` selects. For a partition, pass the name of the partitioned topic.
 std::string topic_policy_path(std::string_view topic, Endpoint policy, PolicyQuery query = PolicyQuery::kLocal);
+// Path that lists a namespace's sinks if `sinks` is true, otherwise its functions.
+std::string functions_path(std::string_view ns, bool sinks);
+bool requests_sinks(std::string_view functions_path);
+// True for the HTTP statuses with which a broker that runs no function worker rejects these requests.
+inline bool means_no_function_worker(int status) { return status == 404 || status == 409; }
 std::string schema_metadata_path(std::string_view topic);
 // Path of any other resource of a topic. `resource` must be percent-encoded.
 std::string topic_resource_path(std::string_view topic, std::string_view resource);

@@ -67,6 +67,8 @@ FieldRule rule_for_response(Endpoint endpoint) {
     case Endpoint::kTopics:
     case Endpoint::kPartitionedTopics:
       return named(NameKind::kTopic);
+    case Endpoint::kFunctions:
+      return named(NameKind::kCursor);
     case Endpoint::kBrokerStats:
       return map_of(Shape::kNamespaces);
     case Endpoint::kRuntimeConfiguration:
@@ -83,6 +85,7 @@ FieldRule rule_for_response(Endpoint endpoint) {
     case Endpoint::kBookieSuspension:
     case Endpoint::kTopicRetention:
     case Endpoint::kTopicTtl:
+    case Endpoint::kTopicInactivity:
     case Endpoint::kTopicQuotas:
     case Endpoint::kTopicCompaction:
       return map_of(Shape::kMembers);

@@ -109,7 +109,7 @@ FieldRule rule_for_setting(std::string_view name) {
   if (name == "backlogQuotaDefaultRetentionPolicy" || name == "isForceGCAllowWhenNoSpace") return kUnchanged;
   if (name == "readOnlyModeOnAnyDiskFullEnabled" || name == "readOnlyModeEnabled") return kUnchanged;
   if (name == "replicatorPrefix") return named(NameKind::kReplicatorPrefix);
-  if (name == "brokerDeleteInactiveTopicsEnabled") return kUnchanged;
+  if (name == "brokerDeleteInactiveTopicsEnabled" || name == "brokerDeleteInactiveTopicsMode") return kUnchanged;
   if (name == "additionalSystemCursorNames") return named(NameKind::kCursorSet);
   return {true, Shape::kMembers, StringAction::kCopyNumbers, {}};
 }

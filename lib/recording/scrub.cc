@@ -30,7 +30,8 @@ bool has(const std::array<std::string_view, N>& names, std::string_view name) {
 bool is_list(pulsar::Endpoint endpoint) {
   using pulsar::Endpoint;
   return endpoint == Endpoint::kClusters || endpoint == Endpoint::kBrokers || endpoint == Endpoint::kTenants ||
-         endpoint == Endpoint::kNamespaces || endpoint == Endpoint::kTopics || endpoint == Endpoint::kPartitionedTopics;
+         endpoint == Endpoint::kNamespaces || endpoint == Endpoint::kTopics ||
+         endpoint == Endpoint::kPartitionedTopics || endpoint == Endpoint::kFunctions;
 }
 
 // SAX handler that copies a JSON document without its sensitive values, such as client addresses and passwords.

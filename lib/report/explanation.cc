@@ -12,7 +12,6 @@
 #include "report/overview_text.h"
 #include "report/summaries.h"
 #include "report/text/display_text.h"
-#include "retention/protection.h"
 
 namespace tidemark::report {
 namespace {
@@ -52,21 +51,11 @@ std::string_view remedy_of_state(State state) {
   return {};
 }
 
-// Turns the reason of a built-in protection or of a user's silence into a sentence.
-std::string why_kept(std::string_view reason) {
-  if (reason == retention::kReplicatedReason)
-    return "It is replicated, and consumers in another cluster need it after a failover.";
-  if (reason == retention::kDeadLetterReason)
-    return "It keeps the failed messages of a dead-letter or retry topic from being deleted.";
-  if (reason == retention::kShadowReason)
-    return "It is on a shadow topic, so removing it can delete the ledgers of the source topic.";
-  if (reason == retention::kShadowSourceReason) return "Removing it can delete ledgers that a shadow topic reads.";
-  return fmt::format("Its finding is silenced with the reason \"{}\".", reason);
+bool has_fact(const model::Finding& finding, std::string_view name) {
+  return std::ranges::count(finding.evidence, name, &model::Evidence::value_type::first) > 0;
 }
 
-bool is_silenced(const model::Finding& finding) {
-  return std::ranges::count(finding.evidence, "exception", &model::Evidence::value_type::first) > 0;
-}
+bool is_silenced(const model::Finding& finding) { return has_fact(finding, "exception"); }
 
 // Writes the sentences about one cursor. The arguments must outlive it.
 class Explainer {
@@ -144,6 +133,11 @@ class Explainer {
     if (source && verdict_.since_ms && *verdict_.since_ms < evaluation_.at_ms) {
       add("There has been no activity for {} {} (source: {}).", verdict_.confirmed_since_ms ? "about" : "at least",
           time_since(*verdict_.since_ms), *source == "observed" ? "Tidemark's own polls" : *source);
+      if (const auto confirmed = verdict_.confirmed_since_ms) {
+        add("{} is confirmed. A waiting consumer or a cursor reset may have gone unnoticed.",
+            *confirmed < evaluation_.at_ms ? "Only the last " + time_since(*confirmed) + " of that age"
+                                           : "None of that age");
+      }
     }
     if (verdict_.created_ms) add("The subscription was created {} ago.", time_since(*verdict_.created_ms));
     if (const auto seconds = fact<std::int64_t>("longest_pause_seconds"))
@@ -156,7 +150,7 @@ class Explainer {
     const auto offloaded = offloaded_of(verdict_);
     if (verdict_.pinned_bytes.value_or(0) > 0)
       add("It keeps {} from being deleted.", bytes_text(verdict_.pinned_bytes, offloaded.pinned));
-    if (!is_leftover(state_) || verdict_.silence || !verdict_.reclaimable_bytes) return;
+    if (!is_removable(verdict_) || !verdict_.reclaimable_bytes) return;
     const auto freed = bytes_text(verdict_.reclaimable_bytes, offloaded.reclaimable);
     if (verdict_.tie && *verdict_.reclaimable_bytes > 0) {
       add("Removing it frees nothing while {} the same ledger. Removing all of them frees {}.",
@@ -172,8 +166,14 @@ class Explainer {
   }
 
   void add_remedy(std::string_view plan_command) {
+    if (verdict_.protection != model::Protection::kNone) {
+      out_.remedy.push_back(
+          fmt::format("Keep the subscription. It is protected: {}.", descriptor_of(verdict_.protection).reason));
+      return;
+    }
     if (verdict_.silence) {
-      out_.remedy.push_back("Keep the subscription. " + why_kept(verdict_.silence->reason));
+      out_.remedy.push_back(fmt::format("Keep the subscription. Its finding is silenced with the reason \"{}\".",
+                                        verdict_.silence->reason));
       return;
     }
     if (verdict_.state == State::kOk) return;
@@ -184,8 +184,8 @@ class Explainer {
     if (!needs_no_action || other_remedies_.empty()) out_.remedy.emplace_back(remedy_of_state(verdict_.state));
     if (is_leftover(verdict_.state)) {
       out_.remedy.emplace_back(
-          "The plan command covers all abandoned and unused subscriptions of the topic. To keep a subscription, "
-          "delete its entry from plan.yaml.");
+          "The plan command covers all abandoned and unused subscriptions of the topic. Only approved entries are "
+          "removed.");
       out_.commands = {
           fmt::format("{} --topic {} --out plan.yaml", plan_command, shell_word(location_of(verdict_.topic).parent)),
           "tidemark-cleanup plan.yaml"};
@@ -224,6 +224,7 @@ Explanation explain(const model::Evaluation& evaluation, const model::CursorVerd
 
 std::string_view remedy_of(const model::Finding& finding) {
   if (is_silenced(finding)) return "No action is needed, because the finding is silenced.";
+  if (has_fact(finding, "protection")) return "Keep the subscription while the reason for its protection applies.";
   if (const auto state = model::state_named(finding.rule)) return remedy_of_state(*state);
   const auto* found = detect::find_rule(finding.rule);
   return found != nullptr ? found->remedy : std::string_view();

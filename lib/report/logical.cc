@@ -36,7 +36,7 @@ void add_partition(LogicalSubscription& merged, const model::CursorVerdict& verd
 
 bool represents_better(const model::CursorVerdict& a, const model::CursorVerdict& b) {
   if (counted_state(a) != counted_state(b)) return is_worse(counted_state(a), counted_state(b));
-  return std::pair{!a.silence, a.pinned_bytes} > std::pair{!b.silence, b.pinned_bytes};
+  return std::pair{!is_muted(a), a.pinned_bytes} > std::pair{!is_muted(b), b.pinned_bytes};
 }
 
 bool is_consumerless(model::State state) { return is_leftover(state) || state == model::State::kIdle; }

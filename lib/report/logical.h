@@ -18,7 +18,7 @@ using model::is_worse;
 using model::plus;
 
 // True if partition `a` should represent its subscription instead of `b`. The worst state wins, then a partition that
-// is not silenced, and then the one that pins the most bytes.
+// is not muted, and then the one that pins the most bytes.
 bool represents_better(const model::CursorVerdict& a, const model::CursorVerdict& b);
 
 // Returns the other cursors that must also be deleted to free this cursor's bytes. Long lists are truncated.

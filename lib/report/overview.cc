@@ -34,6 +34,7 @@ GroupRow row_of(Subscriptions members, const Sums& sums, TimeMs now) {
     if (topics.insert(member->location.parent).second) row.topics.push_back(member->location.parent);
     if (member->worst->owner != first.worst->owner) row.owner.reset();
     row.silenced += member->worst->silence ? 1U : 0U;
+    row.protected_members += member->worst->protection != model::Protection::kNone ? 1U : 0U;
     row.severity = std::max(row.severity, member->worst->severity);
     row.bounded = row.bounded || member->worst->evidence_kind == model::EvidenceKind::kBounded;
     row.estimated = row.estimated || member->worst->confirmed_since_ms;
@@ -77,8 +78,7 @@ void sort_worst_first(Overview& overview) {
   std::ranges::stable_sort(overview.rows, [](const SubscriptionRow& left, const SubscriptionRow& right) {
     const auto& a = left.subscription;
     const auto& b = right.subscription;
-    const bool silenced = a.worst->silence.has_value();
-    if (silenced != b.worst->silence.has_value()) return !silenced;
+    if (is_muted(*a.worst) != is_muted(*b.worst)) return !is_muted(*a.worst);
     if (a.state != b.state) return is_worse(a.state, b.state);
     return std::tie(a.topic_reclaimable_bytes, a.pinned_bytes) > std::tie(b.topic_reclaimable_bytes, b.pinned_bytes);
   });

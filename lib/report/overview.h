@@ -27,6 +27,7 @@ struct GroupRow {
   std::size_t members = 0;
   std::vector<std::string_view> topics;  // The topic on which a member pins the most bytes comes first.
   std::size_t silenced = 0;              // Number of subscriptions in the group whose findings are silenced.
+  std::size_t protected_members = 0;
   // The owner of all subscriptions in the group; empty unless they have the same one.
   std::optional<std::string_view> owner;
   bool bounded = false;    // True if the inactive time of any subscription in the group is only a lower bound.

@@ -75,6 +75,7 @@ std::string bytes_text(std::optional<std::int64_t> bytes, std::int64_t offloaded
 std::string state_text(const LogicalSubscription& subscription) {
   std::string text{model::name_of(subscription.state)};
   if (subscription.worst->state == model::State::kUnknown) text += " (last known)";
+  if (subscription.worst->protection != model::Protection::kNone) return text + " (protected)";
   if (subscription.worst->silence) text += " (silenced)";
   return text;
 }
@@ -121,7 +122,7 @@ std::string reason_text(const LogicalSubscription& subscription, std::string_vie
   if (worst.drain == model::Drain::kEviction) text += "; only backlog quota eviction advances the cursor";
   if (subscription.offloaded.reclaimable > 0)
     text += "; reclaimable " + bytes_text(subscription.reclaimable_bytes, subscription.offloaded.reclaimable);
-  if (worst.tie) {
+  if (worst.tie && worst.protection == model::Protection::kNone) {
     text += "; to free the storage, also delete " + names_text(tied_with(worst), worst.tie->count - 1);
   }
   if (subscription.partitions.size() > 1) {
@@ -142,6 +143,7 @@ std::string members_text(const GroupRow& group) {
   if (group.offloaded.reclaimable > 0)
     text += "; reclaimable " + bytes_text(group.reclaimable_bytes, group.offloaded.reclaimable);
   if (group.silenced > 0) text += fmt::format("; {} silenced", group.silenced);
+  if (group.protected_members > 0) text += fmt::format("; {} protected", group.protected_members);
   if (group.owner) text += fmt::format("; owner {}", *group.owner);
   return text;
 }

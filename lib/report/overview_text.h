@@ -23,7 +23,7 @@ std::string age_text(const GroupRow& group);
 std::string bytes_text(std::optional<std::int64_t> bytes,
                        std::int64_t offloaded = 0);  // Returns "-" for an unknown size.
 
-// Returns the state name, followed by "(last known)" or "(silenced)" where that applies.
+// Returns the state name, followed by "(last known)", "(protected)" or "(silenced)" where that applies.
 std::string state_text(const LogicalSubscription& subscription);
 
 // Returns the headline, such as "3 abandoned, 97 ok of 100 subscriptions; 1.2 GB pinned, 800.0 MB reclaimable."

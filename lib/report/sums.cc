@@ -36,7 +36,7 @@ void add_groups(std::map<GroupKey, GroupSum>& sums, Cursors cursors, const Topic
     const auto state = counted_state(cursor);
     if (cursor.kind != model::CursorKind::kSubscription || !is_consumerless(state)) continue;
     if (!cursor.group.empty()) groups[cursor.group].push_back(&cursor);
-    if (!is_leftover(state) || cursor.silence) continue;
+    if (!is_removable(cursor)) continue;
     ++all_leftovers;
     if (!cursor.group.empty()) leftovers[cursor.group].push_back(&cursor);
   }

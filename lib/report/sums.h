@@ -1,6 +1,7 @@
 #pragma once
 // Totals of pinned and reclaimable bytes. The cursors of a topic pin the same messages, so each topic counts once.
-// "Leftovers" are abandoned and unused subscriptions that are not silenced. An empty total means unknown.
+// "Leftovers" are abandoned and unused subscriptions that are neither silenced nor protected. An empty total means
+// unknown.
 
 #include <cstddef>
 #include <cstdint>
@@ -33,7 +34,7 @@ struct NamespaceSum : model::PinnedTotals {
 struct GroupSum {
   std::string_view tenant;
   std::optional<std::int64_t> pinned_bytes;
-  // Lower bound on the bytes freed by deleting the group's abandoned and unused subscriptions, except silenced ones.
+  // Lower bound on the bytes freed by deleting the group's leftovers.
   std::optional<std::int64_t> reclaimable_bytes;
   OffloadedSum offloaded;
 };

@@ -1,67 +1,167 @@
 #include "retention/protection.h"
 
 #include <algorithm>
+#include <utility>
 
+#include "base/pattern.h"
 #include "model/names.h"
+#include "model/policies.h"
+#include "model/version.h"
+#include "retention/pins.h"
+#include "retention/view.h"
 
 namespace tidemark::retention {
+namespace {
 
-using Mark = model::ProtectionMarks::Kind;
+using model::CursorKind;
+using model::Protection;
 
-Protections::Protections(const model::Snapshot& snapshot) : snapshot_(snapshot), marks_(snapshot.protection_marks) {
+// Recognizes the names that Pulsar's clients generate and common custom ones, also with a version or delay such as
+// "-v2" or ".5m".
+bool has_dead_letter_name(std::string_view topic) {
+  static const auto pattern = Pattern::compile(
+      R"((?i)dead[-_.]?letter|^dl[qt][-_.]|(^|[-_./])(dlq|dlt|retry)([-_.]?v?\d+[a-z]*)?(-partition-\d+)?$)");
+  const auto name = model::parse_topic(topic);
+  return name && pattern->found_in(name->local);
+}
+
+bool is_geo_replicated(const model::Snapshot& snapshot, const model::TopicView& topic) {
+  const auto ns = snapshot.namespaces.find(topic.ns);
+  if (ns != snapshot.namespaces.end() && ns->second.replication_clusters.size() > 1) return true;
+  return std::ranges::count(topic.cursors, CursorKind::kReplicator, &model::CursorView::kind) > 0;
+}
+
+// Pulsar 4.0.7 does not persist the replicated flag after a cursor reset, a skip or a creation through the admin API.
+// A missing flag therefore counts only if the subscription was created or had a consumer since the topic was loaded.
+bool replicated_flag_is_reliable(const model::TopicView& topic, const model::CursorView& cursor) {
+  if (topic.loaded == model::Loaded::kNo || cursor.stats_at_ms == 0) return false;
+  return cursor.flow_ms || (topic.epoch_started_ms && cursor.created_ms >= topic.epoch_started_ms);
+}
+
+bool has_consumer(const model::TopicView& topic, const model::CursorView& cursor) {
+  return topic.loaded != model::Loaded::kNo && cursor.consumers > 0;
+}
+
+// Empty if unknown.
+std::optional<bool> has_backlog(const model::TopicView& topic, const model::CursorView& cursor) {
+  if (topic.loaded != model::Loaded::kNo && cursor.backlog_entries) return *cursor.backlog_entries > 0;
+  if (!cursor.mark_delete || cursor.position_is_lower_bound) return std::nullopt;
+  return pins_entries(topic.ledgers, *cursor.mark_delete);
+}
+
+// Readers do not keep ledgers from being deleted, and skip deleted ones without an error.
+void protect_readers(const model::Snapshot& snapshot, const model::TopicView& view, const std::vector<bool>& leaving,
+                     std::vector<model::ProtectionSet>& protections) {
+  std::optional<model::Position> slowest_reader;
+  for (const auto& cursor : view.cursors) {
+    if (cursor.kind != CursorKind::kReader || !has_consumer(view, cursor)) continue;
+    const auto position = cursor.mark_delete.value_or(model::Position{});
+    slowest_reader = std::min(position, slowest_reader.value_or(position));
+  }
+  Topic topic;
+  std::vector<std::size_t> cursor_of;
+  if (!slowest_reader || !fill_topic(snapshot, view, topic, cursor_of)) return;
+  topic.behavior = trim_behavior_of(snapshot.version);
+  std::vector<std::size_t> removed;
+  for (std::size_t i = 0; i < cursor_of.size(); ++i) {
+    if (leaving[cursor_of[i]]) removed.push_back(i);
+  }
+  // A durable cursor in the reader's place would keep what the reader needs.
+  const auto freed = reclaimable_together(topic, removed);
+  const auto bound = bound_without(topic, removed);
+  topic.durable.push_back(view.ledgers.normalise(*slowest_reader));
+  const bool passed = bound_of(topic, topic.durable.back()) >= std::min(bound, view.ledgers.list().back().id);
+  if (passed || (freed && freed == reclaimable_together(topic, removed))) return;
+  for (const auto i : removed) {
+    if (bound_of(topic, topic.durable[i]) < std::min(bound, view.ledgers.list().back().id))
+      protections[cursor_of[i]].insert(Protection::kReader);
+  }
+}
+
+// In the mode delete_when_subscriptions_caught_up, only a backlog or a producer keeps a topic
+// (PersistentTopic.isActive).
+void protect_topic(const model::Snapshot& snapshot, const model::TopicView& topic, const std::vector<bool>& leaving,
+                   std::vector<model::ProtectionSet>& protections) {
+  if (topic.loaded != model::Loaded::kNo && topic.publishers > 0) return;
+  if (model::inactive_topic_policy_of(snapshot, topic).value != model::InactiveTopicPolicy{true, true}) return;
+  std::vector<std::size_t> last_backlogs;
+  bool has_others = false;
+  for (std::size_t i = 0; i < topic.cursors.size(); ++i) {
+    const auto& cursor = topic.cursors[i];
+    if (cursor.kind != CursorKind::kSubscription) continue;
+    const auto backlog = has_backlog(topic, cursor);
+    if (!leaving[i] && backlog == true && !has_consumer(topic, cursor)) return;
+    if (leaving[i] && backlog != false) last_backlogs.push_back(i);
+    // A candidate without a backlog counts too, because its removal may not be approved.
+    has_others = has_others || !leaving[i] || backlog == false;
+  }
+  if (!has_others) return;
+  for (const auto i : last_backlogs) protections[i].insert(Protection::kTopicDeletion);
+}
+
+}  // namespace
+
+Protections::Protections(const model::Snapshot& snapshot, model::ProtectionSet waived)
+    : snapshot_(snapshot), waived_(std::move(waived)), marks_(snapshot.protection_marks) {
   if (marks_) return;
   auto marks = std::make_shared<model::ProtectionMarks>();
   for (const auto& topic : snapshot.topics) marks->add(*topic);
   marks_ = std::move(marks);
 }
 
-std::string_view Protections::reason(const model::TopicView& topic, const model::CursorView& cursor) const {
-  const auto all = reasons(topic, cursor);
-  return all.empty() ? std::string_view() : all.front();
+model::ProtectionSet Protections::of_topic(const model::TopicView& topic) const {
+  model::ProtectionSet found;
+  for (const auto protection : {Protection::kShadow, Protection::kShadowSource, Protection::kDeadLetter}) {
+    if (marks_->contains(topic.name, protection)) found.insert(protection);
+  }
+  if (has_dead_letter_name(topic.name)) found.insert(Protection::kDeadLetter);
+  // Pulsar 5 terminates a topic when it migrates it to a scalable topic.
+  if (topic.terminated && model::parse_version(snapshot_.version).value_or(model::Version{5, 0, 0}).major >= 5)
+    found.insert(Protection::kMigrated);
+  return found;
 }
 
-std::vector<std::string_view> Protections::reasons(const model::TopicView& topic,
-                                                   const model::CursorView& cursor) const {
-  std::vector<std::string_view> all;
-  if (cursor.kind != model::CursorKind::kSubscription) return all;
-  if (marks_->contains(topic.name, Mark::kReplicated, cursor.name)) all.push_back(kReplicatedReason);
-  if (is_shadow(topic)) all.push_back(kShadowReason);
-  if (marks_->contains(topic.name, Mark::kShadowSource)) all.push_back(kShadowSourceReason);
-  const bool dead_letter = marks_->contains(topic.name, Mark::kDeadLetterProducer) ||
-                           !model::dead_letter_suffix(model::without_partition(topic.name)).empty();
-  if (dead_letter) all.push_back(kDeadLetterReason);
-  return all;
+std::vector<model::ProtectionSet> Protections::classify(const model::TopicView& topic,
+                                                        const IsCandidate& is_candidate) const {
+  std::vector<model::ProtectionSet> protections(topic.cursors.size());
+  std::vector<bool> leaving(topic.cursors.size());
+  const auto shared = of_topic(topic);
+  const bool geo_replicated = is_geo_replicated(snapshot_, topic);
+  for (std::size_t i = 0; i < topic.cursors.size(); ++i) {
+    const auto& cursor = topic.cursors[i];
+    if (cursor.kind != CursorKind::kSubscription) continue;
+    auto& found = protections[i] = shared;
+    if (marks_->contains(topic.name, Protection::kReplicated, cursor.name)) {
+      found.insert(Protection::kReplicated);
+    } else if (geo_replicated && !has_consumer(topic, cursor) && !replicated_flag_is_reliable(topic, cursor)) {
+      found.insert(Protection::kMaybeReplicated);
+    }
+    if (marks_->contains("", Protection::kFunction, cursor.name) ||
+        marks_->contains(topic.name, Protection::kFunction, cursor.name))
+      found.insert(Protection::kFunction);
+    leaving[i] = is_candidate(i) && std::ranges::includes(waived_, found);
+  }
+  if (std::ranges::count(leaving, true) > 0) {
+    protect_readers(snapshot_, topic, leaving, protections);
+    protect_topic(snapshot_, topic, leaving, protections);
+  }
+  return protections;
+}
+
+std::vector<Protection> Protections::against_expiration(const model::TopicView& topic) const {
+  const auto may_expire = [&](std::size_t i) { return !has_consumer(topic, topic.cursors[i]); };
+  std::vector<Protection> first;
+  for (const auto& found : classify(topic, may_expire))
+    first.push_back(found.empty() || topic.cursors[first.size()].replicated ? Protection::kNone : *found.begin());
+  return first;
 }
 
 bool Protections::expiration_is_unsafe(const model::TopicView& topic) const {
-  return std::ranges::any_of(topic.cursors,
-                             [&](const auto& cursor) { return !cursor.replicated && !reason(topic, cursor).empty(); });
+  return std::ranges::any_of(against_expiration(topic), [](auto found) { return found != Protection::kNone; });
 }
 
-bool Protections::expiration_is_unsafe(std::string_view ns) const {
-  // Topics are sorted by name, so the topics of a namespace are adjacent.
-  const auto prefix = "persistent://" + std::string(ns) + "/";
-  auto topic = std::partition_point(snapshot_.topics.begin(), snapshot_.topics.end(),
-                                    [&](const auto& view) { return view->name < prefix; });
-  for (; topic != snapshot_.topics.end() && (*topic)->name.starts_with(prefix); ++topic) {
-    if (expiration_is_unsafe(**topic)) return true;
-  }
-  return false;
-}
-
-bool Protections::is_shadow(const model::TopicView& topic) const { return marks_->contains(topic.name, Mark::kShadow); }
-
-void Protections::annotate(const model::TopicView& topic, const model::CursorView& cursor, model::State state,
-                           std::string& keep_reason) const {
-  if (model::is_leftover(state) || state == model::State::kIdle) {
-    if (keep_reason.empty()) keep_reason = reason(topic, cursor);
-    return;
-  }
-  // A non-empty `keep_reason` silences a subscription's findings. Clear it if Tidemark set it in an earlier poll,
-  // because the subscription may be in use again.
-  for (const auto built_in : {kReplicatedReason, kDeadLetterReason, kShadowReason, kShadowSourceReason}) {
-    if (keep_reason == built_in) keep_reason.clear();
-  }
+bool Protections::is_shadow(const model::TopicView& topic) const {
+  return marks_->contains(topic.name, Protection::kShadow);
 }
 
 }  // namespace tidemark::retention

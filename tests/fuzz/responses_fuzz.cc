@@ -6,6 +6,7 @@
 #include "bookie/suspension.h"
 #include "fuzz/fuzz.h"
 #include "pulsar/cluster_responses.h"
+#include "pulsar/function_config.h"
 #include "pulsar/internal_info.h"
 #include "pulsar/internal_stats.h"
 #include "pulsar/schema_metadata.h"
@@ -28,16 +29,16 @@ void decode_topic_responses(std::string_view text) {
   const auto stats = pulsar::decode_internal_stats(text);
   check(stats);
   if (stats.has_value()) {
-    for (const auto& cursor : stats->cursors) require(cursor.acked.size() <= pulsar::kMaxAckRanges, "too many ranges");
+    for (const auto& cursor : stats->cursors) require(cursor.acked.size() <= model::kMaxAckRanges, "too many ranges");
   }
   require(pulsar::parse_ack_ranges(text, 3).size() <= 3, "range limit exceeded");
   check(pulsar::decode_internal_info(text));
   check(pulsar::decode_topic_stats(text));
   check(pulsar::decode_schema_metadata(text));
   check(pulsar::decode_partitions(text));
-  pulsar::decode_delete_while_inactive(text);
+  check(pulsar::decode_function_config(text));
   using enum pulsar::Endpoint;
-  for (const auto endpoint : {kTopicRetention, kTopicTtl, kTopicQuotas, kTopicCompaction}) {
+  for (const auto endpoint : {kTopicRetention, kTopicTtl, kTopicInactivity, kTopicQuotas, kTopicCompaction}) {
     model::TopicPolicies policies;
     check(pulsar::decode_topic_policy(endpoint, text, policies));
   }

@@ -17,7 +17,7 @@ namespace tidemark::cleanup {
 class ClusterReader {
  public:
   // `api` must outlive the reader.
-  explicit ClusterReader(AdminApi& api) : api_(api) {}
+  explicit ClusterReader(AdminApi& api) : api_(api), functions_(api) {}
 
   // Reads the broker settings and checks that `plan` was written for this cluster. Returns kConfig if it was not, or
   // if that cannot be verified. Call it before the other functions.
@@ -29,11 +29,13 @@ class ClusterReader {
   // A snapshot without topics that holds the broker's version and settings, as far as the credentials can read them.
   const model::Snapshot& settings() const { return settings_; }
   AdminApi& api() const { return api_; }
+  FunctionRegistry& functions() { return functions_; }
 
  private:
   Result<void> compare_topics(const Plan& plan, bool name_matches);
 
   AdminApi& api_;
+  FunctionRegistry functions_;
   model::Snapshot settings_;
   std::set<std::string> prepared_namespaces_;
   std::map<std::string, std::set<std::string>> topics_by_namespace_;

@@ -24,11 +24,12 @@ constexpr int kMaxFailedTopicsInARow = 10;
 using Removals = std::vector<const PlannedRemoval*>;
 
 struct Outcome {
-  enum Kind { kRemoved, kSkipped, kGone, kFailed } kind;
+  enum Kind { kRemoved, kSkipped, kGone, kFailed, kUnapproved } kind;
   std::string detail;
+  std::set<std::string> warnings = {};
 
   std::string_view event() const {
-    constexpr std::string_view kEvents[] = {"removed", "skipped", "gone", "failed"};
+    constexpr std::string_view kEvents[] = {"removed", "skipped", "gone", "failed", "needs approval"};
     return kEvents[kind];
   }
 };
@@ -42,7 +43,8 @@ std::string subscription_path(const std::string& topic, const std::string& subsc
   return pulsar::topic_resource_path(topic, "subscription/" + urls::percent_encode(once));
 }
 
-// Groups the removals by topic, in the order in which the topics first appear.
+// Groups the removals by topic, in the order in which the topics first appear. Within a topic, the automatically
+// approved ones come first, because only a person can approve the removal that empties it. Unapproved ones come last.
 std::vector<Removals> removals_by_topic(const Plan& plan) {
   std::vector<Removals> groups;
   std::map<std::string_view, std::size_t> index;
@@ -51,6 +53,9 @@ std::vector<Removals> removals_by_topic(const Plan& plan) {
     if (is_new) groups.emplace_back();
     groups[found->second].push_back(&removal);
   }
+  for (auto& group : groups)
+    std::ranges::stable_sort(group, {},
+                             [](const auto* removal) { return std::pair(!removal->approved, !removal->automatic); });
   return groups;
 }
 
@@ -82,48 +87,65 @@ class Executor {
   }
 
   void process_topic(const Removals& removals) {
-    leaving_.clear();
-    staying_.clear();
-    for (const auto* removal : removals) leaving_.insert(removal->subscription);
-    auto topic = LiveTopic::read(cluster_, removals);
+    if (!removals.front()->approved && !is_dry_run()) {  // Reading the topic could not change the result.
+      for (const auto* removal : removals) print(*removal, wait_for_approval(removal->frees()));
+      return;
+    }
+    removing_ = {};
     for (const auto* removal : removals) {
-      if (!wait_for_turn()) return;
-      if (topic && removals.size() > 1 && removal == removals.front()) find_staying(removals, *topic);
-      auto outcome = topic ? check_all_partitions(*removal, *topic) : failure(topic.error());
-      if (outcome) {
-        for (const auto& cursor : removal->cursors) audit(outcome->event(), *removal, cursor, outcome->detail);
+      if (removal->approved) removing_.leaving.insert(removal->subscription);
+    }
+    if (!wait_for_turn()) return;
+    auto topic = LiveTopic::read(cluster_, removals, !plan_.include.contains(model::Protection::kDeadLetter));
+    for (const auto* removal : removals) {
+      if (removal != removals.front() && removal->approved && !wait_for_turn()) return;
+      removing_.leaving.insert(removal->subscription);
+      const auto outcome = topic ? process(*removal, *topic, removal->approved || removal == removals.front())
+                                 : reject(*removal, failure(topic.error()));
+      if (outcome.kind == Outcome::kRemoved || outcome.kind == Outcome::kUnapproved) {
+        removing_.removed.push_back(removal->subscription);
       } else {
-        outcome = remove_from_partitions(*removal, *topic);
+        removing_.leaving.erase(removal->subscription);
       }
-      if (outcome->kind != Outcome::kRemoved) leaving_.erase(removal->subscription);
-      print(*removal, *outcome);
+      print(*removal, outcome);
     }
   }
 
-  // Whether a removal frees anything depends on the topic's other removals, including those later in the plan.
-  void find_staying(const Removals& removals, LiveTopic& topic) {
-    if (!refresh_partitions(*removals.front(), topic)) return;  // the check of each removal reports the error
-    for (const auto* removal : removals) {
-      if (auto objection = objection_to(*removal, topic)) staying_.emplace(removal, std::move(*objection));
-    }
-    for (const auto& [removal, objection] : staying_) leaving_.erase(removal->subscription);
-  }
-
-  // Returns nullopt if the subscription can be removed.
-  std::optional<Outcome> check_all_partitions(const PlannedRemoval& removal, LiveTopic& topic) const {
+  Outcome process(const PlannedRemoval& removal, LiveTopic& topic, bool refresh) {
     const auto exists = [&](const PlannedCursor& cursor) {
       return topic.find(cursor.topic, removal.subscription) != nullptr;
     };
-    if (std::ranges::none_of(removal.cursors, exists)) return Outcome{Outcome::kGone, {}};
-    if (const auto found = staying_.find(&removal); found != staying_.end()) return found->second;
-    if (const auto read = refresh_partitions(removal, topic); !read) return failure(read.error());
-    return objection_to(removal, topic);
+    if (std::ranges::none_of(removal.cursors, exists)) return reject(removal, {Outcome::kGone, {}});
+    // A function worker needs writable bookies. Its outage must not block the cleanup of a full cluster.
+    const auto functions = topic.check_functions(removal.subscription);
+    if (!functions && !model::function_namespace(removal.subscription).empty())
+      return reject(removal, failure(functions.error()));
+    if (const auto read = refresh ? refresh_partitions(removal, topic) : Result<void>{}; !read)
+      return reject(removal, failure(read.error()));
+    auto [skip_reason, warnings] = recheck(plan_, removal, topic, removing_, options_.silences);
+    if (!skip_reason.empty()) return reject(removal, {Outcome::kSkipped, skip_reason});
+    auto outcome = remove_from_partitions(removal, topic);
+    if (!functions) warnings.insert(functions.error().text());
+    if (outcome.kind == Outcome::kRemoved || outcome.kind == Outcome::kUnapproved)
+      outcome.warnings = std::move(warnings);
+    return outcome;
+  }
+
+  // Writes the outcome of a subscription that stays on all partitions to the audit log.
+  Outcome reject(const PlannedRemoval& removal, Outcome outcome) {
+    for (const auto& cursor : removal.cursors) audit(outcome.event(), removal, cursor, outcome.detail);
+    return outcome;
+  }
+
+  Outcome wait_for_approval(const Freed& frees) {
+    summary_.waiting.frees += frees;
+    return {Outcome::kUnapproved, "would free " + to_text(frees)};
   }
 
   Result<void> refresh_partitions(const PlannedRemoval& removal, LiveTopic& topic) const {
     for (const auto& [name, partition] : topic.partitions()) {
       if (is_dry_run() && !is_loaded(removal, name, partition)) continue;
-      if (auto read = topic.refresh(name, !plan_.include.contains(OptIn::kDeadLetter)); !read) return read;
+      if (auto read = topic.refresh(name); !read) return read;
     }
     return {};
   }
@@ -135,12 +157,17 @@ class Executor {
            pulsar::infer_load_state(partition.stored) == pulsar::LoadHint::kLoaded;
   }
 
-  std::optional<Outcome> objection_to(const PlannedRemoval& removal, const LiveTopic& topic) const {
-    auto reason = recheck(plan_, removal, topic, leaving_, options_.silences);
-    if (reason.empty()) return std::nullopt;
-    return Outcome{Outcome::kSkipped, std::move(reason)};
+  // The plan's own size is out of date once an entry is approved, deleted or skipped, or the topic has grown.
+  Freed predict(const model::Snapshot& snapshot, const LiveTopic& topic, const PlannedCursor& cursor,
+                std::string_view subscription) const {
+    auto order = removing_.removed;
+    std::erase_if(order, [&](auto name) { return topic.find(cursor.topic, name) == nullptr; });
+    order.push_back(subscription);
+    const auto frees = freed_in_order(snapshot, cursor.topic, order).back();
+    return frees.known ? frees : cursor.frees;
   }
 
+  // Does not pause between partitions, because a consumer that returns meanwhile would lose part of its backlog.
   Outcome remove_from_partitions(const PlannedRemoval& removal, LiveTopic& topic) {
     Freed frees;
     std::size_t removed = 0;
@@ -150,9 +177,8 @@ class Executor {
       if (current == nullptr) continue;
       metadata_only = metadata_only || current->stats_at_ms == 0;
       const auto before = topic.snapshot();
-      if (!is_dry_run()) {
-        if (removed > 0 && !wait_for_turn())
-          return {Outcome::kFailed, "stopped after " + counted(removed, "partition")};
+      const auto predicted = predict(before, topic, cursor, removal.subscription);
+      if (!is_dry_run() && removal.approved) {
         auto outcome = unsubscribe(removal, cursor, topic);
         audit(outcome.event(), removal, cursor, outcome.detail);
         if (outcome.kind == Outcome::kGone) continue;
@@ -162,9 +188,11 @@ class Executor {
         }
       }
       ++removed;
-      frees += summary_.storage.add(before, cursor, removal.subscription);
+      frees += predicted;
+      if (removal.approved) summary_.storage.add(before, cursor.topic, removal.subscription, predicted);
     }
     if (removed == 0) return {Outcome::kGone, {}};
+    if (!removal.approved) return wait_for_approval(frees);
     return {Outcome::kRemoved,
             "frees " + to_text(frees) +
                 (metadata_only ? "; the topic looks unloaded, so only its metadata was checked" : "")};
@@ -172,9 +200,10 @@ class Executor {
 
   Outcome unsubscribe(const PlannedRemoval& removal, const PlannedCursor& cursor, LiveTopic& topic) {
     if (topic.partitions().size() > 1) {  // time has passed since this partition was checked
-      if (const auto read = topic.refresh(cursor.topic, false); !read) return failure(read.error());
+      if (const auto read = topic.refresh(cursor.topic); !read) return failure(read.error());
       if (topic.find(cursor.topic, removal.subscription) == nullptr) return {Outcome::kGone, {}};
-      if (auto objection = objection_to(removal, topic)) return *objection;
+      const auto reason = recheck(plan_, removal, topic, removing_, options_.silences).skip_reason;
+      if (!reason.empty()) return {Outcome::kSkipped, reason};
     }
     audit("removing", removal, cursor, {});
     if (summary_.stopped) return failure(*summary_.stopped);
@@ -183,7 +212,7 @@ class Executor {
     if (reply.status == 412)
       return {Outcome::kSkipped, "the broker refused (HTTP 412), which means that a consumer has just connected"};
     // A request that timed out may still have succeeded, so the topic's state decides.
-    const auto read = topic.refresh(cursor.topic, false);
+    const auto read = topic.refresh(cursor.topic);
     if (read ? topic.find(cursor.topic, removal.subscription) == nullptr : reply.ok()) return {Outcome::kRemoved, {}};
     return {Outcome::kFailed,
             reply.ok() ? "the broker accepted the removal, but the subscription exists" : reply.error.text()};
@@ -197,21 +226,23 @@ class Executor {
   }
 
   void print(const PlannedRemoval& removal, const Outcome& outcome) {
-    std::size_t* const counters[] = {&summary_.removed, &summary_.skipped, &summary_.gone, &summary_.failed};
+    std::size_t* const counters[] = {&summary_.removed, &summary_.skipped, &summary_.gone, &summary_.failed,
+                                     &summary_.waiting.subscriptions};
     ++*counters[outcome.kind];
     const auto event = is_dry_run() && outcome.kind == Outcome::kRemoved ? "would remove" : outcome.event();
     progress_ << formats::escape_unprintable(fmt::format("[{}/{}] {} {} [{}]{}{}", ++printed_, plan_.removals.size(),
                                                          event, removal.topic, removal.subscription,
                                                          outcome.detail.empty() ? "" : ": ", outcome.detail))
               << std::endl;
+    for (const auto& warning : outcome.warnings)
+      progress_ << "    Warning: " << formats::escape_unprintable(warning) << std::endl;
   }
 
   const Plan& plan_;
   ClusterReader& cluster_;
   const ExecuteOptions& options_;
   std::ostream& progress_;
-  std::set<std::string_view> leaving_;  // the current topic's planned subscriptions that are not known to stay
-  std::map<const PlannedRemoval*, Outcome> staying_;  // those that were rejected before the topic's first removal
+  Removing removing_;  // of the current topic
   std::size_t printed_ = 0;
   ExecuteSummary summary_;
 };

@@ -24,7 +24,7 @@ struct WriteAccess {
 struct ExecuteOptions {
   detect::Silences silences;
   WriteAccess* write = nullptr;  // null for a dry run
-  // Blocks until the rate limit allows the next removal. Returns false if the user has interrupted the run.
+  // Blocks until the rate limit allows the next subscription. Returns false if the user has interrupted the run.
   std::function<bool()> wait_for_turn;
 };
 
@@ -34,12 +34,14 @@ struct ExecuteSummary {
   std::size_t skipped = 0;
   std::size_t gone = 0;
   std::size_t failed = 0;
+  Tally waiting;  // the removals that are not approved
   StorageMeter storage;
   std::optional<Error> stopped;  // why the run ended early
 };
 
-// Checks each subscription again and removes it, and writes one line per subscription to `progress`. `cluster` must be
-// connected. Stops early on an interrupt, if the audit log cannot be written, or if ten topics in a row fail.
+// Checks each subscription again, removes it if it is approved, and writes its outcome and warnings to `progress`.
+// `cluster` must be connected. Stops early on an interrupt, if the audit log cannot be written, or if ten topics in a
+// row fail.
 ExecuteSummary execute(const Plan& plan, ClusterReader& cluster, const ExecuteOptions& options, std::ostream& progress);
 
 }  // namespace tidemark::cleanup

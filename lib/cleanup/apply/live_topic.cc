@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <set>
 #include <thread>
 #include <utility>
@@ -46,33 +47,24 @@ std::shared_ptr<const model::TopicView> merged_view(const std::string& name, con
   return inventory::assemble(entry, context);
 }
 
-// Pulsar's clients add the property REAL_TOPIC to every message that they send to a dead-letter or retry topic. Nothing
-// else identifies such a topic if it has a custom name and no producer.
-Result<bool> newest_message_is_dead_letter(AdminApi& api, const std::string& topic,
-                                           const pulsar::InternalStats& internal) {
-  if (internal.entries == 0) return false;
-  auto newest = internal.last_confirmed.value_or(model::Position{});
-  if (newest.entry_id < 0) {
-    for (const auto& ledger : internal.ledgers) {
-      if (ledger.entries > 0) newest = {ledger.id, *ledger.entries - 1};
-    }
-  }
-  const auto reply =
-      api.get(pulsar::topic_resource_path(topic, fmt::format("ledger/{}/entry/{}", newest.ledger_id, newest.entry_id)));
-  if (reply.status == 404) return false;
-  if (!reply.ok())
-    return reply.error.at("cannot check for dead letters (`plan --include dead-letter` omits this check)");
-  // The properties of a batched message are in the body.
-  return (reply.message_headers + reply.body).find("REAL_TOPIC") != std::string::npos;
+// Returns the time in a message's deliver-at header, if it has one.
+std::optional<TimeMs> delivery_time(const std::string& headers) {
+  constexpr std::string_view kHeader = "x-pulsar-deliver-at-time: ";
+  const auto found = std::ranges::search(headers, kHeader, {}, [](unsigned char c) { return std::tolower(c); });
+  if (found.empty()) return std::nullopt;
+  return parse_iso8601(std::string(found.end(), std::find(found.end(), headers.end(), '\n')));
 }
 
 }  // namespace
 
-Result<LiveTopic> LiveTopic::read(ClusterReader& cluster, const std::vector<const PlannedRemoval*>& removals) {
+Result<LiveTopic> LiveTopic::read(ClusterReader& cluster, const std::vector<const PlannedRemoval*>& removals,
+                                  bool needs_messages) {
   LiveTopic live(cluster);
-  const auto& topic = removals.front()->topic;
+  live.needs_messages_ = needs_messages;
+  const auto& topic = live.topic_ = removals.front()->topic;
   std::set<std::string> names;
   for (const auto* removal : removals) {
+    live.subscriptions_.insert(removal->subscription);
     for (const auto& cursor : removal->cursors) names.insert(cursor.topic);
   }
   if (names != std::set{topic}) {
@@ -96,13 +88,14 @@ Result<LiveTopic> LiveTopic::read(ClusterReader& cluster, const std::vector<cons
                                  nullptr, nullptr);
   }
   if (live.partitions_.empty()) return live;
-  if (const auto done = live.read_policies(topic); !done) return done.error();
+  if (const auto done = live.read_policies(); !done) return done.error();
   return live;
 }
 
-Result<void> LiveTopic::read_policies(const std::string& topic) {
-  const std::string ns(report::location_of(topic).ns);
-  const auto reply = api_->get(pulsar::policies_path(ns));
+Result<void> LiveTopic::read_policies() {
+  auto& api = cluster_->api();
+  const std::string ns(report::location_of(topic_).ns);
+  const auto reply = api.get(pulsar::policies_path(ns));
   const bool exists = reply.status != 404 && reply.status != 412;
   // The namespace of a topic with a slash in its name usually does not exist. The topic then cannot have policies, and
   // Pulsar 3.0 responds to a request for them with HTTP 500 after 15 seconds.
@@ -113,38 +106,58 @@ Result<void> LiveTopic::read_policies(const std::string& topic) {
     if (!inherited) return inherited.error();
     policies_.namespaces[ns] = std::move(*inherited);
   }
-  const auto is_source = has_shadow_topics(*api_, topic);
-  if (!is_source) return is_source.error();
-  is_shadow_source_ = *is_source;
-  // Request the global topic policy too, because the applied policy ignores it. A failure is not an error, because the
-  // policy affects only the predicted size.
-  using pulsar::PolicyQuery;
-  constexpr auto kRetention = pulsar::Endpoint::kTopicRetention;
-  auto& own = policies_.topic_policies[topic];
-  for (const auto query : {PolicyQuery::kLocal, PolicyQuery::kGlobal, PolicyQuery::kApplied}) {
-    const auto policy = api_->get(pulsar::topic_policy_path(topic, kRetention, query));
-    if (policy.status == 404 || policy.status == 405) break;  // topic-level policies are disabled
-    own.retention_unknown = !policy.ok() || !pulsar::decode_topic_policy(kRetention, policy.body, own);
-    if (own.retention || own.retention_unknown) break;
+  auto& own = policies_.topic_policies[topic_];
+  // A failure to read the retention is not an error, because it affects only the predicted size.
+  own.retention_unknown = !read_topic_policy(api, topic_, pulsar::Endpoint::kTopicRetention, own);
+  return read_protecting_policies(api, topic_, marks_, own);
+}
+
+// Only messages identify a dead-letter topic that has a custom name and no producer. They are also the only sign of
+// delayed messages that no consumer has been offered since the topic was loaded.
+Result<void> LiveTopic::sample_messages(const model::TopicView& topic, Partition& partition) {
+  std::set<model::Position> positions;
+  for (const auto& ledger : topic.ledgers.list()) {
+    if (ledger.entries > 0) positions = {{ledger.id, *ledger.entries - 1}};
   }
+  for (const auto& cursor : topic.cursors) {
+    if (!subscriptions_.contains(cursor.name) || !cursor.mark_delete) continue;
+    const auto* ledger = topic.ledgers.of_next_entry(*cursor.mark_delete);
+    if (ledger != nullptr) positions.insert({ledger->id, topic.ledgers.normalise(*cursor.mark_delete).entry_id + 1});
+  }
+  for (const auto& position : positions) {
+    const auto reply = cluster_->api().get(pulsar::topic_resource_path(
+        topic.name, fmt::format("ledger/{}/entry/{}", position.ledger_id, position.entry_id)));
+    const bool is_newest = position == *positions.rbegin();
+    if (!reply.ok() && reply.status != 404 && is_newest && needs_messages_)
+      return reply.error.at("cannot check for dead letters (`plan --include dead-letter` omits this check)");
+    // Pulsar's clients add this property to every message that they send to a dead-letter or retry topic. The
+    // properties of a batched message are in the body.
+    if (is_newest && (reply.message_headers + reply.body).find("REAL_TOPIC") != std::string::npos)
+      marks_.all.emplace(topic_, model::Protection::kDeadLetter, "");
+    if (delivery_time(reply.message_headers) > SystemClock{}.now()) partition.last_delayed = position;
+  }
+  partition.sampled = true;
   return {};
 }
 
-Result<void> LiveTopic::refresh(const std::string& name, bool read_message) {
+Result<void> LiveTopic::refresh(const std::string& name) {
   auto& partition = partitions_.at(name);
-  const auto internal = read_internal_stats(*api_, name);
+  const auto internal = read_internal_stats(cluster_->api(), name);
   if (!internal) return internal.error();
-  if (read_message && !partition.holds_dead_letters) {
-    const auto found = newest_message_is_dead_letter(*api_, name, *internal);
-    if (!found) return found.error();
-    partition.holds_dead_letters = *found;
+  const auto& cursor_names = policies_.defaults.cursor_names;
+  if (!partition.sampled) {
+    const auto positions = merged_view(name, shadow_source_, cursor_names, partition.stored, &*internal, nullptr);
+    if (const auto sampled = sample_messages(*positions, partition); !sampled) return sampled.error();
   }
   // Read the consumers last, as close to the removal as possible.
-  const auto stats = api_->read(pulsar::stats_path(name), pulsar::decode_topic_stats);
+  const auto stats = cluster_->api().read(pulsar::stats_path(name), pulsar::decode_topic_stats);
   if (!stats) return stats.error();
-  partition.view =
-      merged_view(name, shadow_source_, policies_.defaults.cursor_names, partition.stored, &*internal, &*stats);
+  partition.view = merged_view(name, shadow_source_, cursor_names, partition.stored, &*internal, &*stats);
   return {};
+}
+
+Result<void> LiveTopic::check_functions(const std::string& subscription) {
+  return cluster_->functions().mark(topic_, subscription, marks_);
 }
 
 const model::CursorView* LiveTopic::find(const std::string& partition, std::string_view subscription) const {
@@ -155,7 +168,12 @@ const model::CursorView* LiveTopic::find(const std::string& partition, std::stri
 model::Snapshot LiveTopic::snapshot() const {
   auto result = policies_;
   result.at_ms = SystemClock{}.now();
-  for (const auto& [name, partition] : partitions_) result.topics.push_back(partition.view);
+  auto marks = std::make_shared<model::ProtectionMarks>(marks_);
+  for (const auto& [name, partition] : partitions_) {
+    result.topics.push_back(partition.view);
+    marks->add(*partition.view);
+  }
+  result.protection_marks = std::move(marks);
   return result;
 }
 

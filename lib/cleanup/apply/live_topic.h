@@ -3,6 +3,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,33 +23,39 @@ class LiveTopic {
     // from the metadata store to respond.
     pulsar::InternalInfo stored;
     std::shared_ptr<const model::TopicView> view;
-    // Whether the newest message came from a dead-letter or retry producer. Empty if it has not been read.
-    std::optional<bool> holds_dead_letters;
+    bool sampled = false;  // whether the newest and the oldest unacknowledged messages have been read
+    std::optional<model::Position> last_delayed;  // the newest of those messages that is not yet due
   };
 
   // Reads the policies and metadata of the topic that all `removals` belong to, without loading it. `cluster` must
-  // outlive the result.
-  static Result<LiveTopic> read(ClusterReader& cluster, const std::vector<const PlannedRemoval*>& removals);
+  // outlive the result. Unless `needs_messages` is set, a failure to read a message is ignored.
+  static Result<LiveTopic> read(ClusterReader& cluster, const std::vector<const PlannedRemoval*>& removals,
+                                bool needs_messages);
 
-  // Reads a partition's positions and consumers, which loads it. With `read_message`, also sets `holds_dead_letters`.
-  Result<void> refresh(const std::string& name, bool read_message);
+  // Reads a partition's positions and consumers, which loads it. The first call also reads some messages.
+  Result<void> refresh(const std::string& name);
+  // Reads whether a registered function or sink uses the subscription.
+  Result<void> check_functions(const std::string& subscription);
 
   // The existing partitions by full name. A non-partitioned topic has one.
   const std::map<std::string, Partition>& partitions() const { return partitions_; }
   // Returns the subscription's cursor on a partition, or nullptr. refresh() invalidates it.
   const model::CursorView* find(const std::string& partition, std::string_view subscription) const;
-  bool is_shadow_source() const { return is_shadow_source_; }
   // Returns the latest views of the partitions together with the policies that apply to them.
   model::Snapshot snapshot() const;
 
  private:
-  explicit LiveTopic(ClusterReader& cluster) : api_(&cluster.api()), policies_(cluster.settings()) {}
-  Result<void> read_policies(const std::string& topic);
+  explicit LiveTopic(ClusterReader& cluster) : cluster_(&cluster), policies_(cluster.settings()) {}
+  Result<void> read_policies();
+  Result<void> sample_messages(const model::TopicView& topic, Partition& partition);
 
-  AdminApi* api_;
+  ClusterReader* cluster_;
+  std::string topic_;                    // without "-partition-N"
+  std::set<std::string> subscriptions_;  // the planned ones
+  bool needs_messages_ = true;
   model::Snapshot policies_;
+  model::ProtectionMarks marks_;  // the evidence that is not in the partitions' views
   std::string shadow_source_;
-  bool is_shadow_source_ = false;
   std::map<std::string, Partition> partitions_;
 };
 

@@ -3,11 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <vector>
 
 #include "base/units.h"
 #include "cleanup/safeguards.h"
 #include "history/cursor/advance_cause.h"
+#include "retention/protection.h"
 
 namespace tidemark::cleanup {
 namespace {
@@ -19,7 +19,6 @@ bool has_moved(const PlannedCursor& planned, const LiveTopic::Partition& partiti
   const auto now = *cursor.mark_delete;
   if (now == planned.mark_delete) return false;
   if (cursor.position_is_lower_bound && now < planned.mark_delete) return false;  // only in a dry run
-  if (planned.moved_by_ttl && now > planned.mark_delete && history::last_advance_was_expiry(cursor)) return false;
   // A load or rollover moves a cursor from the end of a ledger to the start of the next one. If the old ledger is gone,
   // a consumer may have read the rest of it instead. Only the position stored before the load rules that out.
   const auto& ledgers = partition.view->ledgers;
@@ -41,55 +40,62 @@ std::string change_since(TimeMs inactive_ms, const PlannedCursor& planned, const
     return "the topic was deleted and created again";
   if (cursor.created_ms > inactive_ms) return "the subscription was deleted and created again";
   if (!cursor.mark_delete) return "the current mark-delete position is unknown";
-  if (!has_moved(planned, partition, cursor)) return {};
+  if (!has_moved(planned, partition, cursor)) {
+    const auto acked = history::individually_acked_entries(partition.view->ledgers, cursor);
+    if (acked == planned.acked_entries || cursor.position_is_lower_bound) return {};
+    return fmt::format("the acknowledged ranges changed from {} to {}", planned.acked_entries,
+                       counted(acked, "entry", "entries"));
+  }
+  if (planned.moved_by_ttl && cursor.mark_delete > planned.mark_delete && history::last_advance_was_expiry(cursor)) {
+    const auto loaded_ms = partition.view->epoch_started_ms;
+    if (loaded_ms && *loaded_ms <= planned.position_ms) return {};
+    return "the TTL moved the position and the topic may have been loaded again, which would hide a consumer; write a "
+           "new plan";
+  }
   return fmt::format("the position moved from {} to {}", model::to_string(planned.mark_delete),
                      model::to_string(*cursor.mark_delete));
 }
 
-// True if the other `leaving` subscriptions are known to free the same bytes without this one. False once it is gone
-// from a partition, so that an interrupted removal can finish.
-bool frees_nothing(const model::Snapshot& snapshot, const PlannedRemoval& removal, const LiveTopic& topic,
-                   const std::set<std::string_view>& leaving) {
-  return std::ranges::all_of(removal.cursors, [&](const PlannedCursor& planned) {
-    const auto* cursor = topic.find(planned.topic, removal.subscription);
-    if (cursor == nullptr || cursor->stats_at_ms == 0) return false;  // the metadata omits the last ledger's size
-    std::vector<std::string_view> order;
-    for (const auto name : leaving) {
-      if (name != removal.subscription && topic.find(planned.topic, name) != nullptr) order.push_back(name);
-    }
-    order.emplace_back(removal.subscription);
-    return freed_in_order(snapshot, planned.topic, order).back() == Freed{};
-  });
-}
-
 }  // namespace
 
-std::string recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic& topic,
-                    const std::set<std::string_view>& leaving, const detect::Silences& silences) {
+Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic& topic, const Removing& removing,
+                const detect::Silences& silences) {
   const auto snapshot = topic.snapshot();
-  const Safeguards safeguards(snapshot, silences);
+  const retention::Protections classifier(snapshot, plan.include);
   // The plan can be based on statistics that were read some time before it was written.
   const auto inactive_ms = std::min(plan.created_ms, removal.inactive_since_ms + kClockToleranceMs);
-  Objections objections(plan.include);
-  if (topic.is_shadow_source()) objections.forbid(retention::kShadowSourceReason);
+  std::set<std::string_view> removed(removing.removed.begin(), removing.removed.end());
+  removed.insert(removal.subscription);
+  Recheck result;
+  model::ProtectionSet protections;
+  std::string new_risk;
   for (const auto& [name, partition] : topic.partitions()) {
-    if (partition.holds_dead_letters == true) objections.require(OptIn::kDeadLetter, retention::kDeadLetterReason);
     const auto* cursor = topic.find(name, removal.subscription);
     if (cursor == nullptr) continue;
     const auto planned = std::ranges::find(removal.cursors, name, &PlannedCursor::topic);
     if (planned == removal.cursors.end())
-      return "the subscription also exists on " + name + ", which is not in the plan";
+      return {"the subscription also exists on " + name + ", which is not in the plan", {}};
     if (auto change = change_since(inactive_ms, *planned, partition, *cursor); !change.empty())
-      return name == removal.topic ? change : fmt::format("{} ({})", change, name.substr(removal.topic.size() + 1));
+      return {name == removal.topic ? change : fmt::format("{} ({})", change, name.substr(removal.topic.size() + 1)),
+              {}};
     const auto& view = *partition.view;
-    safeguards.check(view, *cursor, objections);
-    if (removal.origin == model::Origin::kNamed && may_only_retain_data(snapshot, view, *cursor) &&
-        loses_last_subscription(view, leaving))
-      objections.require(OptIn::kNeverAcknowledged, kNeverAcknowledgedReason);
+    if (auto silence = silence_objection(silences, view, *cursor, snapshot.at_ms); !silence.empty())
+      return {silence, {}};
+    auto found =
+        classifier.classify(view, [&](std::size_t i) { return removing.leaving.contains(view.cursors[i].name); });
+    protections.merge(found[static_cast<std::size_t>(cursor - view.cursors.data())]);
+    if (const auto emptied = emptied_topic(snapshot, view, removed)) {
+      result.warnings.insert(emptied->warning);
+      if (emptied->needs_approval) new_risk = emptied->warning;
+    }
+    if (cursor->delayed_entries > 0 || partition.last_delayed > cursor->mark_delete)
+      new_risk = *result.warnings.emplace(kDelayedMessagesRisk).first;
   }
-  if (removal.origin == model::Origin::kNamed && frees_nothing(snapshot, removal, topic, leaving))
-    objections.require(OptIn::kFreesNothing, kFreesNothingReason);
-  return objections.skip_reason();
+  result.skip_reason = protection_objection(protections, plan.include);
+  if (result.skip_reason.empty() && removal.automatic && !new_risk.empty())
+    result.skip_reason =
+        "it now needs a person's approval. " + new_risk + " To accept that, delete `automatic: true` from its entry.";
+  return result;
 }
 
 }  // namespace tidemark::cleanup

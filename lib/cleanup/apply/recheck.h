@@ -3,6 +3,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "cleanup/apply/live_topic.h"
 #include "cleanup/plan.h"
@@ -10,10 +11,20 @@
 
 namespace tidemark::cleanup {
 
-// Compares a planned removal with every partition of its topic. Returns why it must be skipped, or an empty string.
-// `leaving` holds the topic's subscriptions that are still expected to be removed. The age is not checked again,
-// because loading a topic resets the broker's activity timestamps. Sends no requests.
-std::string recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic& topic,
-                    const std::set<std::string_view>& leaving, const detect::Silences& silences);
+struct Recheck {
+  std::string skip_reason;         // empty if the subscription can be removed
+  std::set<std::string> warnings;  // the effects of the removal, as they are now
+};
+
+// The subscriptions of one topic during a cleanup.
+struct Removing {
+  std::set<std::string_view> leaving;     // those that are expected to be removed, including `removed`
+  std::vector<std::string_view> removed;  // those that are removed, or would be in a dry run, in that order
+};
+
+// Compares a planned removal with every partition of its topic. The age is not checked again, because loading a topic
+// resets the broker's activity timestamps. Sends no requests.
+Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic& topic, const Removing& removing,
+                const detect::Silences& silences);
 
 }  // namespace tidemark::cleanup

@@ -27,17 +27,12 @@ std::vector<model::Ledger> released_ledgers(const model::Snapshot& snapshot, con
 
 }  // namespace
 
-Freed StorageMeter::add(const model::Snapshot& before, const PlannedCursor& planned, const std::string& subscription) {
-  auto& topic = topics_[planned.topic];
-  const auto& view = *model::find_topic(before, planned.topic);
-  // In a dry run, the subscriptions of earlier calls still exist.
-  std::erase_if(topic.removed, [&](const auto& name) { return model::find_cursor(view, name) == nullptr; });
-  topic.removed.push_back(subscription);
-  auto frees = freed_in_order(before, planned.topic, {topic.removed.begin(), topic.removed.end()}).back();
-  if (!frees.known) frees = planned.frees;
-  topic.predicted += frees;
-  for (const auto& ledger : released_ledgers(before, view, subscription)) topic.released[ledger.id] = ledger;
-  return frees;
+void StorageMeter::add(const model::Snapshot& before, const std::string& topic, const std::string& subscription,
+                       const Freed& frees) {
+  auto& known = topics_[topic];
+  known.predicted += frees;
+  for (const auto& ledger : released_ledgers(before, *model::find_topic(before, topic), subscription))
+    known.released[ledger.id] = ledger;
 }
 
 bool StorageMeter::measure(ClusterReader& cluster) {

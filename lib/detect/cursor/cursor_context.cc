@@ -57,6 +57,15 @@ bool CursorContext::inactive_for(Duration length) const {
   return activity.latest && now - *activity.latest >= length.count();
 }
 
+bool CursorContext::age_is_confirmed() const {
+  return activity.confirmed && now - *activity.confirmed >= thresholds.abandoned_after.count();
+}
+
+bool CursorContext::is_leftover_of_unknown_size() const {
+  return topic.loaded == model::Loaded::kNo && topic.read_since_absent && consumerless() && cursor.mark_delete &&
+         !pins && cursor.kind == model::CursorKind::kSubscription && age_is_confirmed() && !within_usual_gap();
+}
+
 std::optional<TimeMs> CursorContext::frozen_since() const {
   std::optional<TimeMs> since;
   if (history.frozen_since_ms != 0) since = history.frozen_since_ms;

@@ -39,8 +39,12 @@ struct CursorContext {
   bool position_fresh = false;
 
   bool consumerless() const { return consumers_fresh && cursor.consumers.value_or(0) == 0; }
-  // True if the cursor is known to have had no activity for at least `length`.
+  // True if nothing shows activity within the last `length`.
   bool inactive_for(Duration length) const;
+  // True if the cursor is known to have had no activity for detect.abandoned_after.
+  bool age_is_confirmed() const;
+  // True for a subscription on an unloaded topic whose backlog is known only as a range, but whose age is confirmed.
+  bool is_leftover_of_unknown_size() const;
   // True if the current inactivity is at most 1.5 times the cursor's longest recent pause.
   bool within_usual_gap() const;
   // True if the mark-delete position had been unchanged for `length` when it was last read. The time since that read

@@ -36,6 +36,7 @@ bool last_state_is_unconfirmed(const CursorContext& c) {
 
 bool is_unknown(const CursorContext& c) {
   if (c.topic.loaded == model::Loaded::kNo) {
+    if (c.is_leftover_of_unknown_size()) return false;
     // An unloaded topic does not report the size of its last ledger. If only that ledger follows the cursor, the
     // backlog is unknown, which leaves `c.pins` without a value.
     return !c.consumers_fresh || !c.position_fresh || c.cursor.position_is_lower_bound || !c.pins;

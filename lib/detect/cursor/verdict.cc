@@ -15,6 +15,7 @@ using model::State;
 
 constexpr std::size_t kTypicalEvidenceSize = 10;
 constexpr std::string_view kOpenTransaction = "open_transaction";
+constexpr std::string_view kMaxPinnedBytes = "max_pinned_bytes";  // without an unloaded topic's last ledger
 
 bool is_recent(const CursorContext& c, std::optional<TimeMs> at) {
   return at && c.now - *at < c.thresholds.abandoned_after.count();
@@ -62,16 +63,21 @@ bool is_stuck_state(State state) {
 void fill_age(const CursorContext& c, model::CursorVerdict& verdict) {
   const bool kept = verdict.state == State::kUnknown && c.history.evaluated;
   if (is_stuck_state(kept ? c.history.state : verdict.state)) return fill_position_age(c, verdict);
-  verdict.since_ms = c.activity.latest;
-  if (const auto confirmed = c.activity.confirmed_latest) {
-    verdict.confirmed_since_ms = confirmed;
-    verdict.age_estimated = is_leftover(kept ? c.history.state : verdict.state) && is_recent(c, confirmed);
+  auto since = c.activity.latest;
+  // Polling dates the activity that it saw closely enough, unless the difference decides the state.
+  if (c.history.activity && c.age_is_confirmed() == c.inactive_for(c.thresholds.abandoned_after) &&
+      c.activity.confirmed == c.history.activity->latest)
+    since = c.activity.confirmed;
+  verdict.since_ms = since;
+  if (since && since < c.activity.confirmed.value_or(c.now)) {
+    verdict.confirmed_since_ms = c.activity.confirmed.value_or(c.now);
+    verdict.age_confirmed = c.age_is_confirmed();
   }
   if (c.has_backlog() == false) {
     verdict.age_low_ms = verdict.age_high_ms = 0;
     return;
   }
-  if (c.activity.latest) verdict.age_low_ms = std::max<std::int64_t>(0, c.now - *c.activity.latest);
+  if (since) verdict.age_low_ms = std::max<std::int64_t>(0, c.now - *since);
   if (c.activity.earliest)
     verdict.age_high_ms = std::max<std::int64_t>(verdict.age_low_ms.value_or(0), c.now - *c.activity.earliest);
 }
@@ -86,7 +92,7 @@ std::optional<std::string> holder_of(const model::CursorView& cursor) {
   return largest != nullptr && !largest->name.empty() ? std::optional(largest->name) : std::nullopt;
 }
 
-model::Evidence facts_of(const CursorContext& c) {
+model::Evidence facts_of(const CursorContext& c, const model::CursorVerdict& verdict) {
   model::Evidence facts;
   facts.reserve(kTypicalEvidenceSize);
   const auto time = [&](const char* name, std::optional<TimeMs> at) {
@@ -94,8 +100,8 @@ model::Evidence facts_of(const CursorContext& c) {
   };
   if (c.activity.latest) facts.emplace_back("not_active_after_source", c.activity.latest_source);
   if (c.activity.earliest) facts.emplace_back("active_at_or_after_source", c.activity.earliest_source);
-  if (c.activity.confirmed_latest) facts.emplace_back("age_estimated", true);
-  time("confirmed_inactive_since_ms", c.activity.confirmed_latest);
+  if (verdict.confirmed_since_ms) facts.emplace_back("age_confirmed", verdict.age_confirmed);
+  time("confirmed_inactive_since_ms", verdict.confirmed_since_ms.get());
   time("consumer_last_seen_ms", c.history.consumer_seen_ms);
   time("position_first_seen_ms",
        c.history.first_position_ms != 0 ? std::optional(c.history.frozen_since_ms) : std::nullopt);
@@ -108,6 +114,12 @@ model::Evidence facts_of(const CursorContext& c) {
   if (c.history.rewound_from) facts.emplace_back("rewound_from", model::to_string(*c.history.rewound_from));
   if (c.history.delayed_entries) facts.emplace_back("delayed_entries", *c.history.delayed_entries);
   if (c.topic.loaded == model::Loaded::kNo) facts.emplace_back("topic_loaded", false);
+  if (c.cursor.position_is_lower_bound && c.cursor.mark_delete) {
+    std::int64_t bytes = 0;
+    for (const auto& ledger : c.topic.ledgers.list())
+      bytes += ledger.id >= c.cursor.mark_delete->ledger_id ? ledger.bytes.value_or(0) : 0;
+    facts.emplace_back(kMaxPinnedBytes, bytes);
+  }
   return facts;
 }
 
@@ -146,7 +158,7 @@ void add_lag_facts(const CursorContext& c, model::Evidence& facts) {
 std::string age_text(const model::CursorVerdict& verdict) {
   if (!verdict.age_low_ms) return "an unknown time";
   const auto length = format_duration(Duration{*verdict.age_low_ms});
-  if (verdict.confirmed_since_ms) return "about " + length + " (estimated from Prometheus)";
+  if (verdict.confirmed_since_ms) return "about " + length + (verdict.age_confirmed ? "" : " (unconfirmed)");
   return verdict.evidence_kind == model::EvidenceKind::kObserved ? length : "at least " + length;
 }
 
@@ -173,16 +185,24 @@ std::string lagging_text(const model::CursorVerdict& verdict) {
                      counted(verdict.backlog_entries.value_or(0), "entry", "entries"));
 }
 
+std::string pinned_text(const model::CursorVerdict& verdict) {
+  if (verdict.pinned_bytes) return format_stored_bytes(*verdict.pinned_bytes, offloaded_of(verdict).pinned);
+  const auto most = std::ranges::find(verdict.evidence, kMaxPinnedBytes, &model::Evidence::value_type::first);
+  if (most == verdict.evidence.end()) return "an unknown amount of storage";
+  return fmt::format("up to {} and the topic's last ledger", format_bytes(std::get<std::int64_t>(most->second)));
+}
+
 std::string summary_of(const model::CursorVerdict& verdict) {
-  const auto pinned = verdict.pinned_bytes ? format_stored_bytes(*verdict.pinned_bytes, offloaded_of(verdict).pinned)
-                                           : std::string("an unknown amount of storage");
+  const auto pinned = pinned_text(verdict);
   switch (verdict.state) {
     case State::kAbandoned:
-      return fmt::format("No consumer and no activity for {}. Pins {}.", age_text(verdict), pinned);
     case State::kIdle:
-      return fmt::format("No consumer; inactive for {}. Pins {}.", last_active_text(verdict), pinned);
+      return fmt::format("Inactive for {}, and no consumer is connected. Pins {}.", last_active_text(verdict), pinned);
     case State::kUnused:
-      return "No consumer and no activity. The backlog is empty, but new messages will be pinned.";
+      return fmt::format("Inactive{}, and no consumer is connected. {}",
+                         verdict.age_confirmed ? "" : " for an unconfirmed time",
+                         verdict.pinned_bytes ? "The backlog is empty, but new messages will be pinned."
+                                              : "Pins at most the last ledger of the unloaded topic.");
     case State::kRewound:
       return fmt::format("Cursor was moved back by a seek or reset. Pins {}.", pinned);
     case State::kDelayed:
@@ -254,7 +274,7 @@ void fill_verdict(const CursorContext& c, State state, model::CursorVerdict& ver
     hole.holder = holder_of(c.cursor);
     verdict.hole = std::move(hole);
   }
-  if (state != State::kOk) verdict.evidence = facts_of(c);
+  if (state != State::kOk) verdict.evidence = facts_of(c, verdict);
   if (state == State::kStalled) add_stall_facts(c, verdict.evidence);
   if (state == State::kLagging) add_lag_facts(c, verdict.evidence);
   const bool held = state == State::kUnackedBlocked || state == State::kAckHole;

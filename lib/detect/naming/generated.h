@@ -14,6 +14,8 @@ struct Generated {
   bool run_id = false;
   // True if the name contains a date, a time or a Kubernetes CronJob timestamp.
   bool dated = false;
+  // The parts that a restart would not reuse, such as a pod suffix, a UUID or a timestamp. Empty if there are none.
+  std::string single_use;
 };
 
 // Finds the machine-generated parts of a subscription name. Runs in time linear in the length of `name`.

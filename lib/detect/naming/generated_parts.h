@@ -19,6 +19,7 @@ struct Part {
   std::size_t length = 0;
   PartKind kind = PartKind::kInstance;
   std::size_t prefix_length = 0;  // length of a fixed prefix to keep, such as "vmss" in vmss00001a
+  bool single_use = false;        // random or taken from the clock, so a restart would generate a different value
 };
 
 Part timestamp_at(const NameScanner& scanner);

@@ -6,6 +6,7 @@
 #include "base/pattern.h"
 #include "detect/naming/generated.h"
 #include "detect/naming/name_text.h"
+#include "model/names.h"
 
 namespace tidemark::detect {
 namespace {
@@ -89,14 +90,6 @@ std::optional<std::size_t> reader_hash(std::string_view name) {
   return hash.size() == 10 || (alone && hash.size() >= 6) ? std::optional(dash + 1) : std::nullopt;
 }
 
-// Pulsar Functions and connectors use subscription names of the form tenant/namespace/name.
-bool is_function(std::string_view name) {
-  const auto first = name.find('/');
-  const auto second = first == std::string_view::npos ? first : name.find('/', first + 1);
-  return first != 0 && second != std::string_view::npos && second > first + 1 && second + 1 < name.size() &&
-         name.find('/', second + 1) == std::string_view::npos;
-}
-
 // Milvus starts channel and subscription names with "by-dev-" by default, also in production. Replaces that prefix at
 // the start of `group` and after a generated part with a neutral word.
 std::string without_milvus_prefix(std::string group) {
@@ -115,7 +108,7 @@ NameOrigin builtin_origin(std::string_view name) {
   const auto words = count_words(without_milvus_prefix(generated.group));
   const auto contains = [&](std::string_view phrase) { return generated.group.find(phrase) != std::string::npos; };
   auto origin = generated.any ? Origin::kPerInstance : Origin::kNamed;
-  if (is_function(name)) {
+  if (!model::function_namespace(name).empty()) {
     origin = Origin::kFunctionOrSink;
   } else if (words.engines > 0) {
     origin = Origin::kBatchJob;

@@ -118,10 +118,10 @@ class NamespaceAdder {
   static void merge(model::CursorSummary& merged, const model::CursorSummary& partition) {
     merged.connection = std::max(merged.connection, partition.connection);
     if (partition.state == merged.state) {
-      merged.silenced = merged.silenced && partition.silenced;
+      merged.muted = merged.muted && partition.muted;
     } else if (model::is_worse(partition.state, merged.state)) {
       merged.state = partition.state;
-      merged.silenced = partition.silenced;
+      merged.muted = partition.muted;
     }
   }
 
@@ -129,7 +129,7 @@ class NamespaceAdder {
     totals_.connections->add(subscription.connection);
     if (expanded) return;
     ++count_of(subscription).subscriptions;
-    count_of(subscription).silenced += subscription.silenced ? 1 : 0;
+    count_of(subscription).muted += subscription.muted ? 1 : 0;
   }
 
   model::StateCount& count_of(const model::CursorSummary& cursor) {
@@ -157,8 +157,8 @@ void summarize(const model::Snapshot& snapshot, const retention::Protections& pr
     const auto& cursor = topic.cursors[i];
     const bool has_pause = pause != pauses.end() && pause->cursor == cursor.name;
     summary.cursors.push_back({cursor.name, cursor.kind, counted_state(verdicts[i]),
-                               connection_of(snapshot, topic, cursor), verdicts[i].silence.has_value(),
-                               cursor.replicated, has_pause ? (pause++)->longest.count() : 0});
+                               connection_of(snapshot, topic, cursor), is_muted(verdicts[i]), cursor.replicated,
+                               has_pause ? (pause++)->longest.count() : 0});
   }
 }
 

@@ -77,6 +77,19 @@ std::optional<TimeMs> previous_ledger_close(const model::Ledgers& ledgers, const
   return next != ledgers.list().begin() ? (next - 1)->closed_ms : std::nullopt;
 }
 
+std::int64_t individually_acked_entries(const model::Ledgers& ledgers, const model::CursorView& cursor) {
+  constexpr std::int64_t kMaxPerRange = std::int64_t{1} << 40;  // keeps the sum from overflowing
+  const bool truncated = cursor.acked.size() >= model::kMaxAckRanges;
+  auto entries =
+      truncated ? std::clamp<std::int64_t>(cursor.acked_ranges - std::ssize(cursor.acked), 0, kMaxPerRange) : 0;
+  for (const auto& [after, through] : cursor.acked) {
+    const auto from = model::with_bounded_entry(std::max(after, cursor.mark_delete.value_or(after)));
+    entries += std::clamp<std::int64_t>(model::entries_between(ledgers, from, true, model::with_bounded_entry(through)),
+                                        0, kMaxPerRange);
+  }
+  return entries;
+}
+
 AdvanceCause advance_cause(const PreviousObservation& before, const model::TopicView& topic,
                            const model::CursorView& cursor, std::int64_t entries, const DrainPolicies& drains) {
   if (!no_client_activity(before, cursor)) return AdvanceCause::kClient;

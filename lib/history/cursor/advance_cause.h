@@ -31,6 +31,10 @@ bool last_advance_was_expiry(const model::CursorView& cursor);
 // Returns the close time of the last listed ledger before the one that contains `position`, if known.
 std::optional<TimeMs> previous_ledger_close(const model::Ledgers& ledgers, const model::Position& position);
 
+// Counts the individually acknowledged entries after the mark-delete position. Each range beyond model::kMaxAckRanges
+// counts as one entry.
+std::int64_t individually_acked_entries(const model::Ledgers& ledgers, const model::CursorView& cursor);
+
 enum class AdvanceCause { kClient, kExpiry, kEviction };
 
 // Returns whether a client, the TTL or the backlog quota moved the cursor forward by `entries` entries. `cursor` holds

@@ -19,14 +19,12 @@ inline constexpr std::string_view kBrokerMetrics = "broker metrics in Prometheus
 struct LastActivity {
   std::optional<TimeMs> earliest;    // the cursor was active at or after this time
   std::string_view earliest_source;  // where `earliest` comes from, such as an admin API field name
-  std::optional<TimeMs> latest;      // the cursor has not been active after this time
+  std::optional<TimeMs> latest;      // nothing shows activity after this time
   std::string_view latest_source;
-  // Set if `latest` is an estimate that bridges a gap in the broker metrics. It is the bound without that estimate.
-  std::optional<TimeMs> confirmed_latest;
+  // The cursor has not been active after this time, which is never before `latest`. The time between them is an
+  // estimate. Empty if all of the cursor's age is an estimate.
+  std::optional<TimeMs> confirmed;
 };
-
-// Returns the earliest and latest possible time of the cursor's last activity, using only current admin API responses.
-LastActivity bounds_from_responses(const model::TopicView& topic, const model::CursorView& cursor);
 
 // Returns the earliest and latest possible time of the cursor's last activity, using both its history and current admin
 // API responses.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <utility>
 
 namespace tidemark::history {
 namespace {
@@ -12,6 +13,21 @@ Interval when_moved(TimeMs before, const model::CursorView& cursor) {
   const auto advanced = cursor.mark_delete_advanced_ms;
   if (advanced && *advanced > before && *advanced <= cursor.position_at_ms) return {*advanced, *advanced};
   return {before, cursor.position_at_ms};
+}
+
+// State files up to format 5 stored a protection as the reason of a silence.
+void upgrade_protection(CursorHistory& history) {
+  using model::Protection;
+  constexpr std::pair<std::string_view, Protection> kReasons[] = {
+      {"protected replicated subscription:", Protection::kReplicated},
+      {"protected dead-letter or retry topic:", Protection::kDeadLetter},
+      {"protected shadow topic:", Protection::kShadow},
+      {"protected source of a shadow topic:", Protection::kShadowSource}};
+  for (const auto& [prefix, protection] : kReasons) {
+    if (!history.annotations || !history.annotations->keep_reason.starts_with(prefix)) continue;
+    history.annotations->keep_reason.clear();
+    history.protection = protection;
+  }
 }
 
 }  // namespace
@@ -39,6 +55,7 @@ std::optional<Duration> ActivityGaps::longest_gap() const {
 
 void CursorHistory::clear_bounds() {
   no_activity_since_ms.reset();
+  confirmed_since_ms.reset();
   activity_at_ms.reset();
   from_export = false;
   inactivity.reset();
@@ -52,6 +69,7 @@ void CursorHistory::record_activity(Interval when, const HistoryOptions& options
 
 void CursorHistory::record_monitoring_gap(TimeMs now) {
   const bool had_backlog = pin_bytes.value_or(0) > 0 && state != model::State::kDelayed;
+  unobserved_until_ms = now;
   if (had_backlog) return;
   const auto was_active = activity ? std::optional(activity->earliest) : activity_at_ms;
   activity.reset();
@@ -62,16 +80,25 @@ void CursorHistory::record_monitoring_gap(TimeMs now) {
 
 void CursorHistory::observe(const model::TopicView& topic, const model::CursorView& cursor,
                             const HistoryOptions& options, TimeMs now, const DrainPolicies& drains) {
+  if (identity && cursor.metadata_created_ms && identity != cursor.metadata_created_ms) *this = CursorHistory{};
+  if (cursor.metadata_created_ms) identity = cursor.metadata_created_ms;
+  upgrade_protection(*this);
   const bool first = seen_ms == 0;
   const auto active_before = activity;
+  const auto consumers_before_ms = consumers_ms;
   seen_ms = now;
   observe_presence(cursor, options);
   observe_dispatch(topic, cursor);
+  if (was_written_in_place(topic, cursor)) record_activity({persistence_ms_, cursor.position_at_ms}, options);
   observe_persistence(topic, cursor);
   observe_position(topic, cursor, options, drains);
   observe_consumers(cursor, options);
   observe_clocks(topic, cursor, options);
   observe_backlog(topic, cursor, options);
+  observe_unloaded(topic, cursor);
+  // A disconnect sets no timestamp, so a consumer may have stayed until the first poll that counted the consumers.
+  if (activity && activity != active_before && consumers_before_ms < activity->latest)
+    activity->latest = std::max(activity->latest, consumers_ms);
   if (first || activity != active_before) active_epoch = topic.epoch;
   if (drains.ttl_seconds <= 0) {
     expiry.reset();
@@ -106,7 +133,11 @@ void CursorHistory::observe_dispatch(const model::TopicView& topic, const model:
 void CursorHistory::moved_forward(const model::TopicView& topic, const model::CursorView& cursor, std::int64_t entries,
                                   TimeMs before_ms, const HistoryOptions& options, const DrainPolicies& drains) {
   const bool draining = expiry_moved_ms && (!activity || activity->latest <= *expiry_moved_ms);
-  switch (advance_cause({position_epoch, expired_total, flow_ms, draining}, topic, cursor, entries, drains)) {
+  const auto cause = advance_cause({position_epoch, expired_total, flow_ms, draining}, topic, cursor, entries, drains);
+  // The broker's move hides a consumer's acknowledgments if a topic load has also erased the timestamps.
+  if (cause != AdvanceCause::kClient && (topic.epoch != position_epoch || topic.loaded == model::Loaded::kNo))
+    unobserved_until_ms = position_ms;
+  switch (cause) {
     case AdvanceCause::kExpiry:
       expiry_moved_ms = position_ms;
       break;
@@ -121,6 +152,36 @@ void CursorHistory::moved_forward(const model::TopicView& topic, const model::Cu
   rewound_from.reset();
   recovered_from.reset();
   moved_back_ms.reset();
+}
+
+// An unloaded topic has no consumers, so the time counts as inactivity even if a crash has left the position unknown.
+// Must run after observe_position().
+void CursorHistory::observe_unloaded(const model::TopicView& topic, const model::CursorView& cursor) {
+  const bool unloaded = topic.loaded == model::Loaded::kNo;
+  if (unloaded && cursor.position_is_lower_bound && topic.read_since_absent) {
+    // A newer modification date shows a load that no poll saw.
+    if (!unloaded_since_ms || topic.modified_ms > unloaded_since_ms) unloaded_since_ms = topic.absent_at_ms;
+  } else if (unloaded_since_ms && position_ms > *unloaded_since_ms) {
+    // If the topic is still loaded, its timestamps show any visit since the load.
+    if (!unloaded && (!activity || activity->latest <= *unloaded_since_ms))
+      confirmed_since_ms = std::min(*unloaded_since_ms, confirmed_since_ms.value_or(*unloaded_since_ms));
+    unloaded_since_ms.reset();
+  }
+}
+
+// True if a client wrote to the cursor ledger without moving the cursor, as a reset to the current position does. Must
+// run before observe_persistence().
+bool CursorHistory::was_written_in_place(const model::TopicView& topic, const model::CursorView& cursor) const {
+  // The broker limits the rate of these writes, and repeats the last one within
+  // managedLedgerCursorPositionFlushSeconds.
+  constexpr TimeMs kMaxFlushDelayMs = 120000;
+  const bool comparable = persistence_ms_ != 0 && cursor.position_at_ms > persistence_ms_ && !unsaved_from &&
+                          topic.epoch == persistence_epoch_ && cursor.mark_delete == mark_delete;
+  if (!comparable || cursor.cursor_state != "Open" || cursor.cursor_ledger < 0) return false;
+  // Entry 0 of a cursor ledger repeats the position that the cursor had when the ledger was opened.
+  const auto known_entry = cursor.cursor_ledger == cursor_ledger_ ? cursor_ledger_last_entry_ : 0;
+  const bool may_be_flush = cursor.mark_delete_advanced_ms > persistence_ms_ - kMaxFlushDelayMs;
+  return cursor.cursor_ledger_last_entry > known_entry + (may_be_flush ? 1 : 0);
 }
 
 // Detects advances that the broker has not persisted: the cursor moved while not in state Open and its cursor ledger
@@ -169,6 +230,7 @@ void CursorHistory::observe_position(const model::TopicView& topic, const model:
   if (drained && stats_missing && topic.loaded != model::Loaded::kNo) return;
   const auto before_ms = position_ms;
   position_ms = cursor.position_at_ms;
+  const auto acked_before = std::exchange(acked_entries, individually_acked_entries(topic.ledgers, cursor));
   if (!mark_delete) {
     first_position_ms = frozen_since_ms = position_ms;
   } else {
@@ -178,6 +240,7 @@ void CursorHistory::observe_position(const model::TopicView& topic, const model:
       delayed_entries.reset();
       backlog_at_stop.reset();
     }
+    if (moved == 0 && acked_before && acked_entries > acked_before) record_activity({before_ms, position_ms}, options);
     if (moved < 0) moved_back_ms = position_ms;
     if (moved > 0) moved_forward(topic, cursor, moved, before_ms, options, drains);
     // Moving back is a seek or reset, unless the topic was reloaded: then the broker lost an unpersisted position.
@@ -240,7 +303,9 @@ void CursorHistory::observe_consumers(const model::CursorView& cursor, const His
 void CursorHistory::observe_clocks(const model::TopicView& topic, const model::CursorView& cursor,
                                    const HistoryOptions& options) {
   if (cursor.stats_at_ms <= stats_ms) return;
-  const auto before_ms = stats_ms;
+  // A topic that was unloaded until now has had no stats.
+  const auto unloaded_ms = first_position_ms < cursor.stats_at_ms ? first_position_ms : 0;
+  const auto before_ms = stats_ms != 0 ? stats_ms : unloaded_since_ms.value_or(unloaded_ms);
   stats_ms = cursor.stats_at_ms;
   // lastConsumedFlowTimestamp counts as new consumer activity only if it is later than the previous poll.
   if (before_ms != 0 && cursor.flow_ms && cursor.flow_ms != flow_ms && *cursor.flow_ms > before_ms) {

@@ -15,6 +15,7 @@
 #include "history/series/sample_window.h"
 #include "history/topic/last_finding.h"
 #include "model/position.h"
+#include "model/protection.h"
 #include "model/snapshot.h"
 #include "model/states.h"
 
@@ -152,8 +153,9 @@ struct Inactivity {
 // What Tidemark remembers about one cursor between polls. A timestamp of 0 means never.
 struct CursorHistory {
   // Lifetime of the cursor.
-  TimeMs seen_ms = 0;                // last poll that listed the cursor
-  std::optional<TimeMs> removed_ms;  // first poll that found the cursor deleted
+  std::optional<std::int64_t> identity;  // CursorView::metadata_created_ms, which a new subscription does not share
+  TimeMs seen_ms = 0;                    // last poll that listed the cursor
+  std::optional<TimeMs> removed_ms;      // first poll that found the cursor deleted
   // True if the memory limit is reached and this cursor's history will be discarded after the poll.
   bool untracked = false;
   // True if this poll found an earlier finding for the cursor in Prometheus. Not saved between polls.
@@ -161,11 +163,12 @@ struct CursorHistory {
 
   // Mark-delete position.
   std::optional<model::Position> mark_delete;
-  bool at_end = false;               // mark_delete was the last entry of its ledger when read
-  TimeMs first_position_ms = 0;      // when a position was first read
-  TimeMs position_ms = 0;            // when the position was last read
-  TimeMs frozen_since_ms = 0;        // when the current position was first read
-  std::uint64_t position_epoch = 0;  // topic reload count when the position was last read
+  bool at_end = false;                        // mark_delete was the last entry of its ledger when read
+  TimeMs first_position_ms = 0;               // when a position was first read
+  TimeMs position_ms = 0;                     // when the position was last read
+  TimeMs frozen_since_ms = 0;                 // when the current position was first read
+  std::uint64_t position_epoch = 0;           // topic reload count when the position was last read
+  std::optional<std::int64_t> acked_entries;  // individually acknowledged entries when the position was last read
 
   // Backward moves of the mark-delete position. These fields are cleared when the cursor advances.
   std::optional<TimeMs> moved_back_ms;            // when the cursor last moved backwards
@@ -183,9 +186,13 @@ struct CursorHistory {
   std::optional<TimeMs> flow_ms;           // last value of lastConsumedFlowTimestamp
   TimeMs stats_ms = 0;                     // when the topic stats were last read
   std::uint64_t stats_epoch = 0;           // topic reload count when the topic stats were last read
+  // Since when polls have found the topic unloaded. Set only while the exact position is unknown, as after a crash.
+  std::optional<TimeMs> unloaded_since_ms;
+  TimeMs unobserved_until_ms = 0;  // the end of the last period in which polling could have missed a consumer
 
   // Time range of the cursor's last activity according to broker timestamps or Prometheus. New activity clears it.
-  std::optional<TimeMs> no_activity_since_ms;  // the cursor has not been active after this time
+  std::optional<TimeMs> no_activity_since_ms;  // no timestamp shows activity after this time
+  std::optional<TimeMs> confirmed_since_ms;    // the cursor has not been active after this time
   std::optional<TimeMs> activity_at_ms;        // the cursor was active at or after this time
   bool from_export = false;                    // the last-activity times were restored from Prometheus
   std::optional<Inactivity> inactivity;
@@ -232,7 +239,8 @@ struct CursorHistory {
   std::optional<Leftover> leftover;
   model::OffloadedBytes offloaded;  // the parts of `pin_bytes` and `leftover` that are in tiered storage
   std::optional<SubscriptionAnnotations> annotations;
-  std::vector<LastFinding> last_findings;  // findings of cursor-level rules
+  model::Protection protection = model::Protection::kNone;  // applies after a restart, until topic stats are read
+  std::vector<LastFinding> last_findings;                   // findings of cursor-level rules
 
   // Records the error of the broker's backlog counter once two consecutive checks confirm it. The error must exceed the
   // number of entries published between the checks. If the cursor moved, the error must instead be steady and exceed
@@ -240,7 +248,8 @@ struct CursorHistory {
   void compare_counter(const CounterCheck& check, double in_flight = 0);
 
   // Restarts the cursor's observed idle time after a monitoring gap, because a consumer may have connected unnoticed. A
-  // cursor with a deliverable backlog keeps its idle time, because a consumer would have advanced it.
+  // cursor with a deliverable backlog keeps its idle time as an estimate, because most consumers would have advanced
+  // it.
   void record_monitoring_gap(TimeMs now);
 
   // Updates the cursor's history with the stats and position from this poll. Ignores data that is not newer than in the
@@ -316,6 +325,12 @@ struct CursorHistory {
     archive.number(offloaded.reclaimable);
     archive.number(offloaded.topic_reclaimable);
     archive.part(inactivity);
+    archive.number(identity);
+    archive.number(acked_entries);
+    archive.time(confirmed_since_ms);
+    archive.time(unloaded_since_ms);
+    archive.time(unobserved_until_ms);
+    archive.enumeration(protection, model::Protection::kMaybeReplicated);
   }
 
  private:
@@ -326,6 +341,8 @@ struct CursorHistory {
                         const DrainPolicies& drains);
   void moved_forward(const model::TopicView& topic, const model::CursorView& cursor, std::int64_t entries,
                      TimeMs before_ms, const HistoryOptions& options, const DrainPolicies& drains);
+  void observe_unloaded(const model::TopicView& topic, const model::CursorView& cursor);
+  bool was_written_in_place(const model::TopicView& topic, const model::CursorView& cursor) const;
   void observe_persistence(const model::TopicView& topic, const model::CursorView& cursor);
   void observe_consumers(const model::CursorView& cursor, const HistoryOptions& options);
   void observe_clocks(const model::TopicView& topic, const model::CursorView& cursor, const HistoryOptions& options);

@@ -83,9 +83,9 @@ void restore_activity(CursorHistory& history, const model::TopicView& topic, con
                       std::span<const Exported> newest_first, TimeMs queried_ms) {
   if (!history.mark_delete) return;
   auto known = last_activity(history, topic, cursor);
-  if (known.confirmed_latest) known.latest = known.confirmed_latest;
   // The cursor is known to have been idle since this time. Prometheus samples may move it earlier.
-  auto idle_since = std::min(known.latest.value_or(queried_ms), queried_ms);
+  auto idle_since = std::min(known.confirmed.value_or(queried_ms), queried_ms);
+  TimeMs unobserved_until_ms = 0;
   auto earliest = known.earliest;
   auto frozen_since = history.frozen_since_ms;
   // A Prometheus sample without a cursor position cannot prove that the cursor stayed idle, but it still gives a lower
@@ -104,11 +104,14 @@ void restore_activity(CursorHistory& history, const model::TopicView& topic, con
     if (elsewhere) break;
     if (earliest && exported.latest < *earliest) break;
     if (exported.earliest) earliest = std::max(*exported.earliest, earliest.value_or(*exported.earliest));
-    if (exported.at + kExportGap.count() < idle_since) break;
+    // Unconfirmed broker timestamps can bridge a gap, but the time before it is then an estimate too.
+    const auto covered_ms = exported.at + kExportGap.count();
+    if (covered_ms < std::min(idle_since, known.latest.value_or(idle_since))) break;
+    if (covered_ms < idle_since) unobserved_until_ms = std::max(unobserved_until_ms, idle_since);
     idle_since = std::min(idle_since, exported.latest);
     frozen_since = std::min(frozen_since, exported.at);
   }
-  if (idle_since >= known.latest.value_or(queried_ms)) return;
+  if (idle_since >= known.confirmed.value_or(queried_ms)) return;
   if (history.activity) {
     // This process observed the cursor's last activity itself, so Prometheus data may only make its time more precise.
     if (idle_since < queried_ms && idle_since > history.activity->earliest)
@@ -116,7 +119,8 @@ void restore_activity(CursorHistory& history, const model::TopicView& topic, con
     return;
   }
   history.frozen_since_ms = frozen_since;
-  history.no_activity_since_ms = idle_since;
+  history.confirmed_since_ms = idle_since;
+  history.unobserved_until_ms = unobserved_until_ms;
   if (earliest) history.activity_at_ms = std::min(*earliest, idle_since);
   history.from_export = true;
 }

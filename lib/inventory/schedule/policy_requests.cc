@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "inventory/topics/known_ledgers.h"
+#include "inventory/topics/name_lookup.h"
 #include "model/names.h"
 #include "model/policies.h"
 #include "model/version.h"
@@ -35,11 +36,42 @@ bool is_proven_empty(const TopicCacheEntry& entry, TimeMs now) {
          responses.broker_stats->messages_in == 0;
 }
 
+// Returns the cursors that have no consumer, as far as the topic's latest response shows.
+std::vector<std::string> consumerless_cursors(const TopicCacheEntry& entry, bool loaded) {
+  std::vector<std::string> names;
+  if (!loaded) {
+    for (auto& cursor : entry.info.response.unpack().cursors) names.push_back(std::move(cursor.name));
+    return names;
+  }
+  for (auto& item : entry.stats.response.unpack().subscriptions) {
+    if (item.consumers.empty()) names.push_back(std::move(item.name));
+  }
+  return names;
+}
+
+// Whether the age of a subscription without consumers depends on when its oldest unacknowledged message was published,
+// because the close time of that message's ledger is unknown or after `cutoff_ms`. Times are on the broker's clock.
+bool lacks_backlog_age(const TopicCacheEntry& entry, TimeMs cutoff_ms) {
+  const TopicResponses responses(entry);
+  const auto ledgers = known_ledgers(entry, responses, model::Loaded::kYes);
+  return std::ranges::any_of(responses.stats->subscriptions, [&](const auto& item) {
+    const auto* cursor = find_named(responses.internal->cursors, item.name);
+    if (!item.durable || !item.consumers.empty() || cursor == nullptr || !cursor->mark_delete) return false;
+    if (model::kind_of_cursor(item.name, entry.system, {}) != model::CursorKind::kSubscription) return false;
+    const auto* ledger = ledgers.of_next_entry(*cursor->mark_delete);
+    if (ledger == nullptr) return false;
+    return !ledger->closed_ms ||
+           (ledger->closed_ms > cutoff_ms && std::max(item.flow_ms, item.mark_delete_advanced_ms) <= cutoff_ms);
+  });
+}
+
 }  // namespace
 
 void PolicyRequests::begin_poll() {
   for (auto& [broker, requests] : std::exchange(by_broker_, {}))
     any_broker_.insert(any_broker_.end(), requests.begin(), requests.end());
+  // A stats request would load a topic that has been unloaded since the last poll.
+  std::erase_if(any_broker_, [](const auto& request) { return request.endpoint == pulsar::Endpoint::kStats; });
   // Retry once. After a second failure, wait for the topic's next inspection.
   for (const auto& path : state_.topic_policies.take_failed()) {
     const auto route = pulsar::parse_path(path);
@@ -50,6 +82,7 @@ void PolicyRequests::begin_poll() {
   }
   if (is_recent(pruned_ms_)) return;
   pruned_ms_ = state_.now;
+  std::erase_if(functions_requested_ms_, [&](const auto& item) { return !is_recent(item.second); });
   std::erase_if(requested_, [&](const auto& item) {
     if (!state_.topics.with_partitions(item.first).empty()) return false;
     state_.topic_policies.erase(item.first);
@@ -81,16 +114,50 @@ bool PolicyRequests::should_request(const model::TopicName& name, bool loaded) {
   return version && version->major >= 4;
 }
 
+// This is a second request, so that a failure to read an entry from the bookies does not cost the other statistics.
+void PolicyRequests::queue_backlog_age(TopicCacheEntry& entry, pulsar::Endpoint after, const std::string& broker) {
+  const auto now = state_.now;
+  const bool inspected = entry.stats.at_ms == now && entry.internal.at_ms == now && entry.info.response;
+  if (!inspected || entry.rare().backlog_age_read_ms == now || !state_.topology.reports_backlog_age()) return;
+  if (!lacks_backlog_age(entry, now + (state_.clocks.of(broker) - state_.options.abandoned_after).count())) return;
+  entry.mutable_rare().backlog_age_read_ms = now;
+  const bool from_owner = after == pulsar::Endpoint::kStats;
+  add({pulsar::Endpoint::kStats, model::Target::kBroker, from_owner ? broker : entry.owner.str(),
+       pulsar::stats_with_earliest_path(entry.name)},
+      from_owner);
+}
+
+void PolicyRequests::queue_functions(const std::vector<std::string>& subscriptions, bool loaded,
+                                     const std::string& broker) {
+  for (const auto& name : subscriptions) {
+    const std::string ns(model::function_namespace(name));
+    if (ns.empty() || state_.topology.lacks_namespace(ns.substr(0, ns.find('/')), ns)) continue;
+    if (is_recent(functions_requested_ms_[ns])) continue;
+    functions_requested_ms_[ns] = state_.now;
+    for (const bool sinks : {false, true})
+      add({pulsar::Endpoint::kFunctions, model::Target::kBroker, broker, pulsar::functions_path(ns, sinks)}, loaded);
+  }
+}
+
+void PolicyRequests::add(Request request, bool loaded) {
+  if (!loaded && !state_.access.is_per_topic()) return any_broker_.push_back(std::move(request));
+  auto& queue = by_broker_[request.name];
+  queue.push_back(std::move(request));
+}
+
 void PolicyRequests::queue_after(const pulsar::Route& route, const std::string& broker) {
   using pulsar::Endpoint;
   using pulsar::PolicyQuery;
-  const auto* found = state_.topics.find(route.topic);
+  auto* found = state_.topics.find(route.topic);
   if (found == nullptr) return;
+  queue_backlog_age(*found, route.endpoint, broker);
   const auto& entry = *found;
   const bool loaded = route.endpoint == Endpoint::kStats;
   const bool per_topic = state_.access.is_per_topic();
   const bool unloaded = per_topic ? entry.load_hint != pulsar::LoadHint::kLoaded : entry.missing_since_ms.has_value();
   if (!loaded && (route.endpoint != Endpoint::kInternalInfo || !unloaded)) return;
+  const auto consumerless = consumerless_cursors(entry, loaded);
+  queue_functions(consumerless, loaded, broker);
   const auto name = model::parse_topic(route.topic);
   if (!name || !should_request(*name, loaded)) return;
 
@@ -106,15 +173,11 @@ void PolicyRequests::queue_after(const pulsar::Route& route, const std::string& 
     // The applied value ignores global topic policies, which exist for geo-replication.
     for (const auto query : {PolicyQuery::kApplied, PolicyQuery::kGlobal}) {
       if (query == PolicyQuery::kGlobal && !replicated) continue;
-      const Request request{endpoint, model::Target::kBroker, broker,
-                            pulsar::topic_policy_path(topic, endpoint, query)};
-      if (loaded || per_topic) {
-        by_broker_[broker].push_back(request);
-      } else {
-        any_broker_.push_back(request);
-      }
+      add({endpoint, model::Target::kBroker, broker, pulsar::topic_policy_path(topic, endpoint, query)}, loaded);
     }
   };
+  if (!consumerless.empty() && (!loaded || entry.stats.response.unpack().publishers == 0))
+    queue(Endpoint::kTopicInactivity, requested_[topic].inactivity_ms);
   if (has_closed_data(entry, loaded)) {
     state_.topic_policies.expect_retention(topic);
     queue(Endpoint::kTopicRetention, requested_[topic].retention_ms);
@@ -134,7 +197,7 @@ std::optional<Request> PolicyRequests::take_for_any_broker() {
   if (any_broker_.empty()) return std::nullopt;
   auto request = std::move(any_broker_.front());
   any_broker_.pop_front();
-  request.name = state_.options.seed;
+  if (request.endpoint != pulsar::Endpoint::kStats) request.name = state_.options.seed;
   return request;
 }
 

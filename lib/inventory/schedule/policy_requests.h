@@ -11,8 +11,9 @@
 
 namespace tidemark::inventory {
 
-// Decides when to request a topic's retention and TTL. Pulsar has no bulk request for them, so each is requested only
-// if it can change a result, once for all partitions, and at most once per Options::topology_interval. Not thread-safe.
+// Decides which requests follow a topic's inspection: its policies, the age of its backlogs, and the functions that may
+// own its subscriptions. Pulsar has no bulk request for them, so each is sent only if it can change a result. Policies
+// and functions are requested at most once per Options::topology_interval. Not thread-safe.
 class PolicyRequests {
  public:
   // `state` must outlive this object.
@@ -32,6 +33,7 @@ class PolicyRequests {
   struct Requested {
     TimeMs retention_ms = 0;
     TimeMs ttl_ms = 0;
+    TimeMs inactivity_ms = 0;
     TimeMs retried_ms = 0;
   };
 
@@ -39,9 +41,16 @@ class PolicyRequests {
   // Whether the topic may have topic-level policies, and requesting them will not load other topics. Discards the
   // cached policies if the topic cannot have any.
   bool should_request(const model::TopicName& name, bool loaded);
+  // Requests the publish time of the oldest unacknowledged messages if the topic's ledgers do not show their age.
+  void queue_backlog_age(TopicCacheEntry& entry, pulsar::Endpoint after, const std::string& broker);
+  // Requests the functions and sinks that `subscriptions` are named after.
+  void queue_functions(const std::vector<std::string>& subscriptions, bool loaded, const std::string& broker);
+  // Queues `request` for its broker if that broker's queue is being processed, otherwise for any broker.
+  void add(Request request, bool loaded);
 
   ClusterState& state_;
-  std::map<std::string, Requested> requested_;  // by topic name without "-partition-N"
+  std::map<std::string, Requested> requested_;            // by topic name without "-partition-N"
+  std::map<std::string, TimeMs> functions_requested_ms_;  // by namespace
   std::map<std::string, std::vector<Request>> by_broker_;
   std::deque<Request> any_broker_;
   TimeMs pruned_ms_ = 0;

@@ -131,15 +131,14 @@ void RequestScheduler::queue_ledger_references() {
   });
 }
 
-// The age of the oldest backlog message matters only if a TTL applies. Pulsar 2.10 and later can report it, but must
-// read entries from the bookies to do so. It is therefore requested at most once a day.
+// The TTL rules need the age of every backlog. The broker must read entries from the bookies to report it, so it is
+// requested at most once a day. See also PolicyRequests::queue_backlog_age().
 bool RequestScheduler::needs_backlog_age(const TopicCacheEntry& entry) const {
   const auto read_ms = entry.rare().backlog_age_read_ms;
   if (read_ms != 0 && Duration{state_.now - read_ms} < std::chrono::days{1}) return false;
   const auto& topology = state_.topology;
-  const auto version = model::parse_version(topology.version());
   const auto ns = topology.namespaces().find(entry.ns);
-  if (!version || *version < model::Version{2, 10, 0} || ns == topology.namespaces().end()) return false;
+  if (!topology.reports_backlog_age() || ns == topology.namespaces().end()) return false;
   const auto inherited = model::ttl_seconds_of(ns->second, topology.defaults()).value.value_or(0);
   return state_.topic_policies.ttl_seconds(model::parse_topic(entry.name)->parent).value_or(inherited) > 0;
 }

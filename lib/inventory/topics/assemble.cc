@@ -70,11 +70,40 @@ void fill_internal(const TopicResponses& responses, TopicView& view) {
   view.ledger_open = internal->state == "LedgerOpened";
   view.last_ledger_created_ms = internal->last_ledger_created_ms;
   view.last_ledger_failed = internal->state == "ClosedLedger" && internal->last_ledger_failed_ms.has_value();
-  for (const auto& cursor : internal->cursors) {
-    if (cursor.ledger_switched_ms && (!view.epoch_started_ms || *cursor.ledger_switched_ms < view.epoch_started_ms)) {
-      view.epoch_started_ms = cursor.ledger_switched_ms;
-    }
+}
+
+// Returns a time at or after the topic's last load. A load opens a new ledger and resets entriesAddedCounter, so it
+// happened when the ledger that holds the first counted entry was opened.
+std::optional<TimeMs> load_ms_by_ledgers(const TopicView& view, std::int64_t entries_added) {
+  const auto& ledgers = view.ledgers.list();
+  auto loaded_ms = view.last_ledger_created_ms;
+  for (auto i = ledgers.size(); i-- > 1;) {
+    if (ledgers[i - 1].closed_ms) loaded_ms = ledgers[i - 1].closed_ms;
+    if (entries_added <= ledgers[i].entries.value_or(0)) break;
+    entries_added -= ledgers[i].entries.value_or(0);
   }
+  return loaded_ms;
+}
+
+// A load opens every cursor. Only a cursor without a cursor ledger is certain to keep that time, because a rollover
+// overwrites it.
+void fill_load_time(const TopicResponses& responses, TopicView& view) {
+  constexpr TimeMs kMaxCreationMs = 2000;  // from opening a new cursor to storing its metadata
+  if (responses.internal == nullptr || view.loaded == Loaded::kNo) return;
+  const auto not_after = [&](std::optional<TimeMs> at) {
+    if (at) view.epoch_started_ms = std::min(*at, view.epoch_started_ms.value_or(*at));
+  };
+  bool rolled_over = false;
+  for (const auto& cursor : view.cursors) {
+    not_after(cursor.ledger_switched_ms);
+    rolled_over = rolled_over || (cursor.cursor_state == "Open" && cursor.cursor_ledger_last_entry == 0);
+  }
+  const auto shows_load = [](const model::CursorView& cursor) {
+    return cursor.cursor_state == "NoLedger" &&
+           cursor.created_ms.value_or(0) + kMaxCreationMs < cursor.ledger_switched_ms;
+  };
+  if (rolled_over && std::ranges::none_of(view.cursors, shows_load))
+    not_after(load_ms_by_ledgers(view, responses.internal->entries_added));
 }
 
 // Whether a broker has the topic loaded. Returns kUnknown unless the responses prove one or the other.
@@ -126,6 +155,8 @@ void assemble_into(TopicView& view, const TopicCacheEntry& entry, const TopicRes
   if (responses.info != nullptr) view.modified_ms = responses.info->modified_ms;
   if (responses.info != nullptr) view.metadata_created_ms = responses.info->created_ms;
   if (responses.info != nullptr) view.shadow_source = responses.info->shadow_source;
+  view.terminated = (responses.info != nullptr && responses.info->terminated) ||
+                    (responses.internal != nullptr && responses.internal->state == "Terminated");
   if (view.shadow_source.empty()) view.shadow_source = entry.rare().parent_shadow_source.unpack();
   if (responses.internal != nullptr)
     view.shadow_topics = pulsar::shadow_topics(*responses.internal, context.cursor_names.replicator_prefix);
@@ -134,6 +165,7 @@ void assemble_into(TopicView& view, const TopicCacheEntry& entry, const TopicRes
   fill_counters(entry, responses, view);
   fill_internal(responses, view);
   merge_cursors(entry, responses, context, view);
+  fill_load_time(responses, view);
   const auto offset = context.clocks != nullptr ? context.clocks->of(entry.owner) : Duration{0};
   if (offset != Duration{0}) to_local_time(view, offset);
 }

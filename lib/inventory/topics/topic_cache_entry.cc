@@ -88,11 +88,12 @@ int min_cursor_direction(const pulsar::InternalStats& before, const pulsar::Inte
   return lowest;
 }
 
-// A cursor with a newer ledger switch time but an unchanged position indicates that the topic was reloaded.
+// A cursor with a newer ledger switch time but an unchanged position indicates that the topic was reloaded, unless it
+// has a cursor ledger: those also roll over while the cursor is idle (observed on Pulsar 4.0.7).
 bool cursors_were_reopened(const pulsar::InternalStats& before, const pulsar::InternalStats& now) {
   for (const auto& cursor : now.cursors) {
     const auto* old = find_named(before.cursors, cursor.name);
-    if (old != nullptr && old->mark_delete == cursor.mark_delete && old->ledger_switched_ms &&
+    if (old != nullptr && old->mark_delete == cursor.mark_delete && old->ledger_switched_ms && cursor.state != "Open" &&
         cursor.ledger_switched_ms && *cursor.ledger_switched_ms > *old->ledger_switched_ms) {
       return true;
     }
@@ -101,9 +102,8 @@ bool cursors_were_reopened(const pulsar::InternalStats& before, const pulsar::In
 }
 
 bool all_opened_after(const pulsar::InternalStats& response, TimeMs at) {
-  return !response.cursors.empty() &&
-         std::all_of(response.cursors.begin(), response.cursors.end(),
-                     [at](const auto& cursor) { return cursor.ledger_switched_ms.value_or(0) > at; });
+  return !response.cursors.empty() && std::all_of(response.cursors.begin(), response.cursors.end(),
+                                                  [at](const auto& cursor) { return pulsar::opened_ms(cursor) > at; });
 }
 
 }  // namespace
@@ -185,11 +185,17 @@ void TopicCacheEntry::confirm_broker_stats(const std::string& broker, TimeMs at)
   changed = true;
 }
 
-bool TopicCacheEntry::lacks_creation_time() const {
-  const auto stored = info.response.unpack().cursors;
-  return std::ranges::any_of(stats.response.unpack().subscriptions, [&](const auto& item) {
-    return item.durable && item.consumers.empty() && find_named(stored, item.name) == nullptr;
-  });
+void TopicCacheEntry::schedule_creation_times(Duration clock_offset) {
+  const TopicResponses responses(*this);
+  auto& refresh = mutable_rare().info_schedule;
+  for (const auto& item : responses.stats->subscriptions) {
+    if (!item.durable || !item.consumers.empty()) continue;
+    const bool stored = responses.info != nullptr && find_named(responses.info->cursors, item.name) != nullptr;
+    const auto* cursor = responses.internal != nullptr ? find_named(responses.internal->cursors, item.name) : nullptr;
+    const bool reopened = stored && cursor != nullptr && pulsar::opened_ms(*cursor) > info.at_ms + clock_offset.count();
+    refresh.forced = refresh.forced || !stored || reopened;
+    if (reopened) refresh.interval = Duration{0};
+  }
 }
 
 void TopicCacheEntry::mark_loaded(const std::string& broker, TimeMs at) {

@@ -158,9 +158,10 @@ struct TopicCacheEntry {
     const auto since_ms = rare().not_found_since_ms;
     return rare().not_found_ms > since_ms && since_ms != 0 && metadata_read_ms >= since_ms;
   }
-  // Whether a durable subscription without consumers is missing from the cached internal-info, which is the only source
-  // of its creation time.
-  bool lacks_creation_time() const;
+  // Schedules internal-info, the only source of creation times, if a durable subscription without consumers is missing
+  // from it. Schedules it at once if one was opened later, and may therefore have been deleted and created again. Call
+  // after ingest_stats(). `clock_offset` is the broker's clock minus the local clock.
+  void schedule_creation_times(Duration clock_offset);
   // Stores the topic's broker stats, which can be up to `age` old. Returns true if the topic's stats and internalStats
   // should be requested immediately.
   bool ingest_broker_stats(pulsar::BrokerStatsTopic response, const std::string& broker, TimeMs at,

@@ -12,15 +12,15 @@ namespace {
 // The smallest offset between a broker's clock and the local clock that can be measured.
 constexpr TimeMs kClockToleranceMs = 2000;
 
-// An upper bound for the time of the last topic load, on the broker's clock. A load resets the ledger switch time of
-// every cursor, so the bound is the oldest of these times.
+// Returns the time of the last topic load, on the broker's clock, or 0 if a cursor ledger has rolled over since. A load
+// opens every cursor, so this is the oldest of their opening times.
 std::optional<TimeMs> last_load_ms(const TopicCacheEntry& entry) {
   if (!entry.broker_stats.response) return std::nullopt;
   std::optional<TimeMs> oldest;
   const TopicResponses responses(entry);
   for (const auto& cursor : responses.internal->cursors) {
     if (find_named(responses.broker_stats->subscriptions, cursor.name) == nullptr) continue;
-    const auto switched_ms = cursor.ledger_switched_ms.value_or(0);
+    const auto switched_ms = pulsar::opened_ms(cursor).value_or(0);
     oldest = std::min(oldest.value_or(switched_ms), switched_ms);
   }
   return oldest;
@@ -34,8 +34,7 @@ std::optional<TimeMs> load_after_info_ms(const TopicCacheEntry& entry) {
   const auto internal = entry.internal.response.unpack();
   if (info.ledgers.empty() || internal.ledgers.empty() || internal.cursors.empty()) return std::nullopt;
   if (internal.ledgers.back().id == info.ledgers.back().id) return std::nullopt;
-  return std::ranges::min_element(internal.cursors, {}, &pulsar::InternalCursor::ledger_switched_ms)
-      ->ledger_switched_ms;
+  return pulsar::opened_ms(*std::ranges::min_element(internal.cursors, {}, pulsar::opened_ms));
 }
 
 bool has_durable_consumer(const pulsar::TopicStats& stats) {
@@ -126,13 +125,14 @@ Result<void> TopicIngester::ingest(const model::Exchange& exchange, const pulsar
 Result<void> TopicIngester::ingest_stats(TopicCacheEntry& entry, const model::Exchange& exchange) {
   auto stats = pulsar::decode_topic_stats(exchange.body);
   if (!stats) ++entry.schedule.failures;
-  // Replay needs the refresh interval too, because it determines how long a response counts as fresh.
-  schedule_after_inspection(entry, state_.now, intervals_);
+  // Replay needs the refresh interval too, because it determines how long a response counts as fresh. A second response
+  // in one poll only adds the age of the backlog.
+  if (entry.stats.at_ms != state_.now) schedule_after_inspection(entry, state_.now, intervals_);
   if (!stats) return stats.error();
   if (pulsar::requests_earliest_time(exchange.path)) entry.mutable_rare().backlog_age_read_ms = state_.now;
   entry.ingest_stats(std::move(*stats), state_.now);
   entry.load_hint = pulsar::LoadHint::kLoaded;
-  entry.mutable_rare().info_schedule.forced = entry.lacks_creation_time();
+  entry.schedule_creation_times(state_.clocks.of(exchange.name));
   return {};
 }
 
@@ -197,6 +197,7 @@ void TopicIngester::ingest_failure(TopicCacheEntry& entry, const model::Exchange
   }
   if (state_.options.replay) return;
   if (endpoint == Endpoint::kInternalInfo) return schedule_after_info(entry, state_.now, intervals_);
+  if (endpoint == Endpoint::kStats && entry.stats.at_ms == state_.now) return;  // only the backlog's age is missing
   if (endpoint == Endpoint::kStats) return schedule_after_inspection(entry, state_.now, intervals_);
   // Only a topic's first failure counts toward pausing requests to its broker, so that a permanently broken topic does
   // not block other topics.

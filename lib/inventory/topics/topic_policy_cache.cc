@@ -8,7 +8,7 @@ namespace tidemark::inventory {
 namespace {
 
 bool sets_no_policy(const model::TopicPolicies& own) {
-  return !own.retention && !own.ttl_seconds && !own.compaction_threshold_bytes && !own.quota;
+  return !own.retention && !own.ttl_seconds && !own.compaction_threshold_bytes && !own.quota && !own.inactive_topics;
 }
 
 void fill_unset_policies(model::TopicPolicies& own, const model::TopicPolicies& other) {
@@ -16,6 +16,7 @@ void fill_unset_policies(model::TopicPolicies& own, const model::TopicPolicies& 
   if (!own.ttl_seconds) own.ttl_seconds = other.ttl_seconds;
   if (!own.compaction_threshold_bytes) own.compaction_threshold_bytes = other.compaction_threshold_bytes;
   if (!own.quota) own.quota = other.quota;
+  if (!own.inactive_topics) own.inactive_topics = other.inactive_topics;
 }
 
 }  // namespace
@@ -58,6 +59,8 @@ TopicPolicyCache::Policies TopicPolicyCache::resolve(const Topology& topology) {
     if (ns == topology.namespaces().end()) continue;
     if (own.retention == model::retention_of(ns->second, topology.defaults()).value) own.retention.reset();
     if (own.ttl_seconds == model::ttl_seconds_of(ns->second, topology.defaults()).value) own.ttl_seconds.reset();
+    if (own.inactive_topics == model::inactive_topic_policy_of(ns->second, topology.defaults()).value)
+      own.inactive_topics.reset();
   }
   Policies merged;
   for (auto* policies : {&local_, &applied_, &global_}) {

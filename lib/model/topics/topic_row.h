@@ -21,7 +21,7 @@ struct CursorSummary {
   CursorKind kind = CursorKind::kSubscription;
   State state = State::kUnknown;  // see counted_state()
   Connection connection = Connection::kUnknown;
-  bool silenced = false;
+  bool muted = false;
   bool replicated = false;
   std::int64_t longest_pause_ms = 0;  // see Pause; 0 if unknown
 };

@@ -48,7 +48,7 @@ PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors) {
     sum.include_pinned(cursor);
     sum.offloaded.reclaimable = std::max(sum.offloaded.reclaimable, offloaded_of(cursor).topic_reclaimable);
     sum.reclaimable_bytes = std::max(sum.reclaimable_bytes, cursor.topic_reclaimable_bytes.get());
-    if (cursor.silence || !is_leftover(counted_state(cursor))) continue;
+    if (!is_removable(cursor)) continue;
     has_leftovers = true;
     if (counted_state(cursor) == State::kAbandoned)
       sum.oldest_abandoned_ms = earlier(sum.oldest_abandoned_ms, cursor.since_ms.get());

@@ -68,10 +68,10 @@ struct OffloadedSum {
 // Storage that the cursors of one topic pin, or its sum over several topics. An empty value is unknown.
 struct PinnedTotals {
   std::optional<std::int64_t> pinned_bytes;  // bytes pinned by the slowest cursor
-  // Bytes freed by deleting the abandoned and unused subscriptions that are not silenced.
+  // Bytes freed by deleting the abandoned and unused subscriptions that are neither silenced nor protected.
   std::optional<std::int64_t> reclaimable_bytes;
   OffloadedSum offloaded;
-  std::optional<TimeMs> oldest_abandoned_ms;  // last activity of the oldest abandoned subscription that is not silenced
+  std::optional<TimeMs> oldest_abandoned_ms;  // last activity of the oldest removable abandoned subscription
   bool pinned_complete = true;                // false if the pinned bytes of an unhealthy cursor are unknown
   std::size_t unsized_topics = 0;             // topics with subscriptions to delete but unknown reclaimable bytes
   std::size_t stale_topics = 0;               // topics with a durable cursor whose stats are out of date
@@ -99,7 +99,7 @@ struct ConnectionCounts {
 // Numbers of durable subscriptions in one state.
 struct StateCount {
   std::int64_t subscriptions = 0;  // a subscription on a partitioned topic counts once, in its worst state
-  std::int64_t silenced = 0;       // the part of `subscriptions` that is silenced
+  std::int64_t muted = 0;          // the part of `subscriptions` for which is_muted() holds
   std::int64_t cursors = 0;        // counts every partition
 };
 

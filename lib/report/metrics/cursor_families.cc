@@ -80,13 +80,13 @@ void group_reclaimable(Samples& out, const MetricSource& source) {
   for (const auto& [key, labels] : source.groups) out.add(labels, source.sums.groups.at(key).reclaimable_bytes);
 }
 
-// Counts the abandoned and unused subscriptions that are not silenced, per group of similar names. Groups beyond
+// Counts the abandoned and unused subscriptions that are not muted, per group of similar names. Groups beyond
 // metrics.max_cursor_series are counted without a `group` label, so that totals stay correct.
 void group_subscriptions(Samples& out, const MetricSource& source) {
   std::map<std::tuple<GroupKey, std::string_view, model::State>, int> counts;
   for (const auto& subscription : source.subscriptions) {
     const auto& worst = *subscription.worst;
-    if (worst.kind != model::CursorKind::kSubscription || !is_leftover(subscription.state) || worst.silence) continue;
+    if (worst.kind != model::CursorKind::kSubscription || !is_leftover(subscription.state) || is_muted(worst)) continue;
     GroupKey group{subscription.location.ns, worst.group};
     if (!source.groups.contains(group)) group.second = {};
     ++counts[{group, worst.owner ? std::string_view(*worst.owner) : std::string_view{}, subscription.state}];
@@ -136,7 +136,8 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_group_reclaimable_offloaded_bytes",
      "Part of tidemark_group_reclaimable_bytes that is in tiered storage. Absent if 0.", group_offloaded},
     {"tidemark_group_subscriptions",
-     "Abandoned and unused subscriptions that are not silenced. A subscription on a partitioned topic counts once.",
+     "Abandoned and unused subscriptions, except those in tidemark_subscriptions_muted. A subscription on a "
+     "partitioned topic counts once.",
      group_subscriptions},
 });
 

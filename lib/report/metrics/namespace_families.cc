@@ -29,13 +29,13 @@ StateCounts packed_counts(const MetricSource& source, std::int64_t model::StateC
   return counts;
 }
 
-template <bool only_silenced>
+template <bool only_muted>
 void subscription_counts(Samples& out, const MetricSource& source) {
   using Count = model::StateCount;
-  auto counts = packed_counts(source, only_silenced ? &Count::silenced : &Count::subscriptions, &Count::subscriptions);
+  auto counts = packed_counts(source, only_muted ? &Count::muted : &Count::subscriptions, &Count::subscriptions);
   for (const auto& subscription : source.subscriptions) {
     if (subscription.worst->kind != model::CursorKind::kSubscription) continue;
-    const bool included = !only_silenced || subscription.worst->silence.has_value();
+    const bool included = !only_muted || is_muted(*subscription.worst);
     counts[{subscription.location.ns, model::name_of(subscription.state)}] += included ? 1 : 0;
   }
   add_state_counts(out, source, counts);
@@ -122,7 +122,8 @@ constexpr auto kNamespaceFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_subscriptions",
      "Subscriptions by state. A subscription on a partitioned topic counts once, in its worst state.",
      subscription_counts<false>},
-    {"tidemark_subscriptions_silenced", "Subscriptions in tidemark_subscriptions that match a silence.",
+    {"tidemark_subscriptions_muted",
+     "Subscriptions in tidemark_subscriptions that raise no alert because they are silenced or protected.",
      subscription_counts<true>},
     {"tidemark_subscription_cursors", "Subscriptions by state, counted once per partition.", cursor_counts},
     {"tidemark_subscription_growth_per_second",
@@ -169,7 +170,8 @@ constexpr auto kNamespaceFamilies = std::to_array<FamilyDefinition>({
      "Part of tidemark_namespace_removed_freed_bytes that was in the open ledgers of deleted topics.",
      removed_bytes<&model::RemovedCursor::freed_open_bytes>},
     {"tidemark_oldest_abandoned_timestamp_seconds",
-     "Time of the last activity of the oldest abandoned subscription that is not silenced.", oldest_abandoned},
+     "Time of the last activity of the oldest abandoned subscription that is neither silenced nor protected.",
+     oldest_abandoned},
 });
 
 }  // namespace

@@ -41,8 +41,8 @@ TableRow row_of(const GroupRow& group, const TableOptions& options) {
   row.names = {std::string(group.group), std::string(group.ns)};
   row.values = {std::to_string(group.members), age_text(group), bytes_text(group.pinned_bytes),
                 bytes_text(group.reclaimable_bytes), model::name_of(group.origin)};
-  if (group.counts.size() > 1 || group.topics.size() > 1 || group.silenced > 0 || group.owner ||
-      group.offloaded.pinned > 0)
+  if (group.counts.size() > 1 || group.topics.size() > 1 || group.silenced + group.protected_members > 0 ||
+      group.owner || group.offloaded.pinned > 0)
     row.notes = {members_text(group)};
   row.notes.push_back(group_topics_text(group, options));
   return row;

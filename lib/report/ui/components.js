@@ -32,7 +32,13 @@ export const badge = (tone, text, title) => el(`span.badge.${tone}`, { title }, 
 
 export const stateTone = ({ state, severity }) => ({ ok: "good", unknown: "neutral" })[state] ?? severity;
 
-/** Shows the state of a subscription or cursor, and whether it is stale or silenced. */
+/** Shows why cleanup keeps a subscription. Returns false if it is neither protected nor silenced. */
+export const keptBadge = (cursor) =>
+  cursor.protected != null
+    ? badge("neutral", "protected", cursor.protected)
+    : cursor.silenced != null && badge("neutral", "silenced", cursor.silenced);
+
+/** Shows the state of a subscription or cursor, and whether it is stale, protected or silenced. */
 export const stateBadges = (cursor) =>
   el(
     "span.badges",
@@ -40,12 +46,12 @@ export const stateBadges = (cursor) =>
     cursor.members_in_state < cursor.members &&
       muted(`${format.number(cursor.members_in_state)}\u00a0of\u00a0${format.number(cursor.members)}`),
     cursor.stale && badge("neutral", "stale", "This is the last confirmed state."),
-    cursor.silenced != null && badge("neutral", "silenced", cursor.silenced),
+    keptBadge(cursor),
   );
 
-/** True for an abandoned or unused subscription that is not silenced. A plan may still protect it. */
+/** True for an abandoned or unused subscription that is neither silenced nor protected. A plan may still skip it. */
 export const isRemovable = (cursor) =>
-  (cursor.state === "abandoned" || cursor.state === "unused") && cursor.silenced == null;
+  (cursor.state === "abandoned" || cursor.state === "unused") && cursor.silenced == null && cursor.protected == null;
 
 /** Shows a sentence from the API, in which backticks mark code. */
 export const prose = (text) => text.split("`").map((part, i) => (i % 2 ? el("code", part) : part));
@@ -53,7 +59,8 @@ export const prose = (text) => text.split("`").map((part, i) => (i % 2 ? el("cod
 export const inactiveFor = (row) =>
   row.state === "ok" || !row.age_seconds
     ? format.UNKNOWN
-    : (row.age_is_lower_bound ? "≥\u00a0" : "") + format.duration(row.age_seconds * 1000);
+    : (row.age_is_estimate ? "~\u00a0" : row.age_is_lower_bound ? "≥\u00a0" : "") +
+      format.duration(row.age_seconds * 1000);
 
 export const heading = (title, subtitle, ...actions) =>
   el(

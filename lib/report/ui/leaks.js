@@ -1,9 +1,9 @@
 // The abandoned and unused subscriptions with the most reclaimable storage. A name group counts as one leak.
 import {
-  badge,
   card,
   empty,
   inactiveFor,
+  keptBadge,
   link,
   meter,
   muted,
@@ -62,9 +62,10 @@ export function leakCard(api, { subscriptions: leaks, total_subscriptions: total
       empty("No abandoned subscriptions", "No subscription has been inactive for detect.abandoned_after."),
     );
   const size = (leak) =>
-    leak.silenced != null
-      ? badge("neutral", "silenced", leak.silenced)
-      : [format.bytes(leak.reclaimable_bytes), meter(leak.reclaimable_bytes / leaks[0].reclaimable_bytes, "warning")];
+    keptBadge(leak) || [
+      format.bytes(leak.reclaimable_bytes),
+      meter(leak.reclaimable_bytes / leaks[0].reclaimable_bytes, "warning"),
+    ];
   return card(
     title,
     [

@@ -41,11 +41,11 @@ const entryTable = (title, entries, ...columns) =>
     ),
   ];
 
-/** Lists each distinct warning once, with the subscriptions that it applies to. */
+/** Lists each distinct risk and warning once, with the subscriptions that it applies to. */
 function warningList(entries) {
   const affected = new Map();
   for (const entry of entries) {
-    for (const warning of entry.warnings) {
+    for (const warning of [...entry.risks, ...entry.warnings]) {
       if (!affected.has(warning)) affected.set(warning, []);
       affected.get(warning).push(entry);
     }
@@ -78,18 +78,25 @@ async function preview(api, filter) {
       skippedTable,
     ];
   }
-  const freed = removed.map((entry) => entry.frees_bytes);
+  const tally = (approved) => {
+    const freed = removed.filter((entry) => entry.approved === approved).map((entry) => entry.frees_bytes);
+    return [
+      el("strong", format.count(freed.length, "subscription")),
+      `, freeing ${freed.includes(null) ? "at least " : ""}`,
+      el("strong", format.bytes(sum(freed))),
+    ];
+  };
   const download = (kind, text, file, label) =>
     el(`a.button.${kind}`, { href: URL.createObjectURL(new Blob([text])), download: file }, label);
   return [
     el(
       "p.lead",
-      "The plan removes ",
-      el("strong", format.count(removed.length, "subscription")),
-      ` and frees ${freed.includes(null) ? "at least " : ""}`,
-      el("strong", format.bytes(sum(freed))),
-      ".",
-      skipped.length > 0 && ` It skips ${format.count(skipped.length, "subscription")}.`,
+      "Approved: ",
+      tally(true),
+      ". Waiting for approval: ",
+      tally(false),
+      " more.",
+      skipped.length > 0 && ` Skipped: ${format.number(skipped.length)}.`,
     ),
     warningList(removed),
     el(
@@ -99,12 +106,17 @@ async function preview(api, filter) {
     ),
     el("p", "Downloading changes nothing in Pulsar. Review the file, and check it with a dry run:"),
     command("tidemark-cleanup plan.yaml"),
-    el("p", "Then add --apply to remove the subscriptions. ", el("strong", "An unsubscribe cannot be undone.")),
+    el(
+      "p",
+      "Then add --apply. It asks about each subscription that waits for approval. ",
+      el("strong", "An unsubscribe cannot be undone."),
+    ),
     skippedTable,
     entryTable(
       "To remove",
       removed.sort((a, b) => b.frees_bytes - a.frees_bytes),
       { title: "Owner", cell: (entry) => (entry.owner ? name(entry.owner) : muted("Unknown")) },
+      { title: "Approved", cell: (entry) => (entry.approved ? "Yes" : "No") },
       { title: "Frees", kind: "number", cell: (entry) => format.bytes(entry.frees_bytes) },
     ),
   ];

@@ -112,6 +112,8 @@ void write_cursor(JsonWriter& json, const model::CursorVerdict& cursor) {
   json.member("group", cursor.group.empty() ? cursor.cursor.view() : cursor.group);
   json.member("owner", cursor.owner.get());
   write_silence(json, cursor.silence);
+  const auto protection = descriptor_of(cursor.protection).name;
+  json.member("protection", protection.empty() ? std::nullopt : std::optional(protection));
   json.member("since_ms", cursor.since_ms.get());
   json.member("created_ms", cursor.created_ms.get());
   json.key("age_seconds");
@@ -119,6 +121,7 @@ void write_cursor(JsonWriter& json, const model::CursorVerdict& cursor) {
   json.member("low", seconds(cursor.age_low_ms));
   json.member("high", seconds(cursor.age_high_ms));
   json.end_object();
+  json.member("age_confirmed", cursor.age_confirmed);
   json.member("evidence", model::name_of(cursor.evidence_kind));
   json.member("mark_delete", text_of(cursor.mark_delete));
   json.member("last_confirmed", text_of(cursor.last_confirmed));

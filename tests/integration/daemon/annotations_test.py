@@ -104,13 +104,13 @@ class Annotations(unittest.TestCase):
             self.assertIn(f"until={LAST_YEAR} reason='read once a year'", logged[0])
             abandoned = {"pulsar_namespace": NAMESPACE, "state": "abandoned"}
             self.assertEqual(daemon.total("tidemark_subscriptions", **abandoned), 2)
-            self.assertEqual(daemon.total("tidemark_subscriptions_silenced", **abandoned), 1)
+            self.assertEqual(daemon.total("tidemark_subscriptions_muted", **abandoned), 1)
             self.assertEqual(daemon.total("tidemark_findings", rule="abandoned", severity="warning"), 1)
             # After the silence is extended, the subscription's bytes no longer count as reclaimable.
             self.assertGreater(daemon.total("tidemark_topic_reclaimable_bytes", topic=topic_name("audit")), 0)
             daemon.folder.write("tidemark.yaml", text.replace(str(LAST_YEAR), str(NEXT_YEAR)))
             self.assertEqual(daemon.request("/-/reload", "POST")[0], 202)
-            wait_until(lambda: daemon.total("tidemark_subscriptions_silenced", **abandoned) == 2, "both are silenced")
+            wait_until(lambda: daemon.total("tidemark_subscriptions_muted", **abandoned) == 2, "both are silenced")
             self.assertEqual(daemon.total("tidemark_subscriptions", **abandoned), 2)
             self.assertEqual(daemon.total("tidemark_topic_reclaimable_bytes", topic=topic_name("audit")), 0)
 

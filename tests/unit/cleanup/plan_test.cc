@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cleanup/plan_formats.h"
+#include "cleanup/risks.h"
 #include "support/catch.h"
 #include "unit/report/samples.h"
 
@@ -10,6 +11,7 @@ namespace plan_test {
 
 using namespace tidemark;
 using namespace tidemark::cleanup;
+using model::Protection;
 using model::State;
 
 namespace {
@@ -21,6 +23,7 @@ model::CursorVerdict leftover(const std::string& topic, const std::string& name,
   verdict.mark_delete = model::Position{1, entry};
   verdict.origin = model::Origin::kNamed;
   verdict.group = "group-*";
+  verdict.consumers = 0;
   return verdict;
 }
 
@@ -65,7 +68,91 @@ Names names_of(const Plan& plan) {
   return names;
 }
 
+Names approved_of(const Plan& plan) {
+  Names names;
+  for (const auto& removal : plan.removals) {
+    if (removal.approved) names.push_back(removal.subscription);
+  }
+  return names;
+}
+
+const Names kPods{"web-6tqg7r5tvm-blgsd", "web-6tqg7r5tvm-x2k9p", "web-7f9c8d6b5d-m4wzq"};
+
+// Adds a topic with the leftovers `names`, slowest first, and a live subscription.
+model::TopicView& add_leftovers(Cluster& cluster, const Names& names) {
+  std::vector<model::CursorVerdict> cursors;
+  for (const auto& name : names) {
+    cursors.push_back(leftover(kTopic, name, std::ssize(cursors)));
+    cursors.back().origin = model::Origin::kPerInstance;
+  }
+  cursors.push_back(report_samples::cursor(kTopic, "zz-live", State::kOk));
+  cursors.back().mark_delete = model::Position{4, -1};
+  return cluster.topic(kTopic, cursors);
+}
+
 }  // namespace
+
+TEST_CASE("only a group of three names that cannot come back is approved automatically") {
+  const auto approved = [](const Names& names) {
+    Cluster cluster;
+    add_leftovers(cluster, names);
+    return approved_of(cluster.plan()).size();
+  };
+  const auto numbered = [](const std::string& prefix, const std::string& suffix = "") {
+    return Names{prefix + "1" + suffix, prefix + "2" + suffix, prefix + "3" + suffix};
+  };
+  CHECK(approved(kPods) == 3);
+  CHECK(approved({kPods[0], kPods[1]}) == 0);
+  for (const std::string prefix : {"etl-3f2b8c1e-9a4d-4c6b-8e2f-1a2b3c4d5e6", "export-2026-01-1", "run-176722560000",
+                                   "job-2940480", "reader-8aa60f73f"}) {
+    INFO(prefix);
+    CHECK(approved(numbered(prefix)) == 3);
+  }
+  for (const std::string prefix : {"worker-", "sap-471", "test-", "flink-job-", "customer-90012345", "cache-10.0.13.",
+                                   "payments-2024-0", "build-a1b2c3", "shop/fn/run-176722560000",
+                                   "by-dev-datanode-44912345678901234", "db-3f2b8c1e-9a4d-4c6b-8e2f-1a2b3c4d5e6f-"}) {
+    INFO(prefix);
+    CHECK(approved(numbered(prefix)) == 0);
+  }
+  CHECK(approved(numbered("gke-prod-pool-3f2b8c1", "-x7kq")) == 0);
+}
+
+TEST_CASE("a risk withholds the approval of a disposable name") {
+  Cluster cluster;
+  auto& topic = add_leftovers(cluster, kPods);
+  auto& last = cluster.evaluation.cursors[2];
+  std::string risk;
+  SECTION("unconfirmed age") {
+    last.age_confirmed = false;
+    risk = "The age is an estimate";
+  }
+  SECTION("delayed messages") {
+    last.evidence.emplace_back("delayed_entries", std::int64_t{70});
+    risk = "delayed messages";
+  }
+  SECTION("its consumer has returned before") {
+    last.evidence.emplace_back("longest_pause_seconds", std::int64_t{7200});
+    risk = "may return";
+  }
+  SECTION("the broker would delete the topic") {
+    topic.cursors.pop_back();
+    cluster.snapshot.defaults.inactive_topics = {true, false};
+    risk = "will delete the topic with its schema";
+  }
+  const auto plan = cluster.plan();
+  CHECK(approved_of(plan) == Names{kPods[0], kPods[1]});
+  CHECK(contains(plan.removals.at(2).risks.at(0), risk));
+  // The three pin the same ledger.
+  CHECK(contains(plan_yaml(plan),
+                 "Approved: 2 subscriptions, freeing 0 B. Waiting for approval: 1 subscription, freeing 300 B more."));
+}
+
+TEST_CASE("the bytes of approved removals assume that the unapproved ones stay") {
+  Cluster cluster;
+  add_leftovers(cluster, {"billing", kPods[0], kPods[1], kPods[2]});
+  CHECK(cluster.plan().tally(true).frees.bytes == 0);
+  CHECK(cluster.plan().tally(false).frees.bytes == 300);
+}
 
 TEST_CASE("the slowest cursor is removed first and frees the ledgers before the next cursor") {
   Cluster cluster;
@@ -79,7 +166,7 @@ TEST_CASE("the slowest cursor is removed first and frees the ledgers before the 
   REQUIRE(names_of(plan) == std::vector<std::string>{"slow", "fast"});
   CHECK(plan.removals.at(0).frees().bytes == 200);
   CHECK(plan.removals.at(1).frees().bytes == 100);
-  CHECK(plan.frees() == Freed{300, 0, true});
+  CHECK(plan.tally(false).frees == Freed{300, 0, true});
 }
 
 TEST_CASE("freed bytes are unknown if another cursor's position is unknown") {
@@ -90,12 +177,12 @@ TEST_CASE("freed bytes are unknown if another cursor's position is unknown") {
   const auto plan = cluster.plan();
   CHECK(plan.removals.at(0).frees() == kUnknownSize);
   CHECK(contains(plan_yaml(plan), "frees_bytes: null\n"));
-  CHECK(contains(plan_yaml(plan), "1 subscription and frees an unknown amount"));
+  CHECK(contains(plan_yaml(plan), "1 subscription, freeing an unknown amount"));
 }
 
 TEST_CASE("only subscriptions confirmed as abandoned or unused are removed") {
   Cluster cluster;
-  cluster.options.include = {OptIn::kFreesNothing, OptIn::kReplicated};  // the topic has a replicator
+  cluster.options.include = {Protection::kMaybeReplicated};  // the topic has a replicator
   std::vector<model::CursorVerdict> cursors;
   for (const auto& word : model::kStates) {
     auto candidate = leftover(kTopic, std::string(word.name), 1);
@@ -153,49 +240,42 @@ TEST_CASE("owners, groups and topics are sorted by reclaimable bytes") {
   CHECK(names_of(cluster.plan()) == std::vector<std::string>{"3", "4", "1", "5", "2"});
 }
 
-TEST_CASE("a selection limits the plan, and the other subscriptions keep their ledgers") {
+TEST_CASE("a released subscription is approved at any age, and the others keep their ledgers") {
   Cluster cluster;
   auto fast = leftover(kTopic, "fast", 0);
   fast.mark_delete = model::Position{2, 5};
-  cluster.topic(kTopic, {fast, leftover(kTopic, "slow", 1)});
-  cluster.options.selection.emplace().emplace(kTopic, "slow");
-  const auto plan = cluster.plan();
-  REQUIRE(names_of(plan) == Names{"slow"});
-  CHECK(plan.frees().bytes == 100);
-  CHECK(plan.skipped.empty());
-  CHECK_FALSE(plan.removals[0].cursors[0].last_subscription);
+  auto& topic = cluster.topic(kTopic, {fast, leftover(kTopic, "slow", 1)});
+  auto& slow = cluster.evaluation.cursors[1];
+  slow.state = State::kIdle;
+  cluster.options.released = "slow";
+  REQUIRE(names_of(cluster.plan()) == Names{"slow"});
+  REQUIRE(cluster.plan().tally(true).frees.bytes == 100);
+  SECTION("connected") { slow.consumers = 1; }
+  SECTION("silenced") { topic.cursors[1].properties["tidemark.keep"] = "true"; }
+  SECTION("protected") { topic.dead_letter_producer = true; }
+  SECTION("delayed messages") { slow.evidence.emplace_back("delayed_entries", std::int64_t{70}); }
+  CHECK(approved_of(cluster.plan()).empty());
 }
 
-TEST_CASE("a named subscription is kept if the plan frees the same bytes without it") {
+TEST_CASE("freeing nothing is a risk if the plan frees the same bytes without the subscription") {
   Cluster cluster;
   auto scaled = leftover(kTopic, "scaled-to-zero", 0);
-  auto pod = leftover(kTopic, "pod", 0);
-  scaled.mark_delete = pod.mark_delete = model::Position{3, 9};
-  pod.origin = model::Origin::kPerInstance;
-  cluster.topic(kTopic, {leftover(kTopic, "tied-a", 1), leftover(kTopic, "tied-b", 2), scaled, pod});
-  CHECK(names_of(cluster.plan()) == Names{"tied-a", "tied-b", "pod"});
-  CHECK(cluster.plan().frees().bytes == 300);
-  CHECK(contains(cluster.plan().skipped.at(0).reason, "--include frees-nothing"));
-  cluster.options.include = {OptIn::kFreesNothing};
-  CHECK(cluster.plan().removals.size() == 4);
+  scaled.mark_delete = model::Position{3, 9};
+  cluster.topic(kTopic, {scaled, leftover(kTopic, "tied-a", 1), leftover(kTopic, "tied-b", 2)});
+  const auto plan = cluster.plan();
+  REQUIRE(names_of(plan) == Names{"tied-a", "tied-b", "scaled-to-zero"});
+  for (const auto& removal : plan.removals)
+    CHECK(std::ranges::count(removal.risks, kFreesNothingRisk) == (removal.subscription == "scaled-to-zero" ? 1 : 0));
 }
 
-TEST_CASE("the last subscription of a topic with a producer is kept if it never acknowledged") {
+TEST_CASE("never having acknowledged is a risk") {
   Cluster cluster;
   auto& topic = cluster.topic(kTopic, {leftover(kTopic, "history", 3)});
-  topic.publishers = 1;
   topic.cursors[0].created_ms = 500;
-  CHECK(contains(cluster.plan().skipped.at(0).reason, "--include never-acknowledged"));
-  SECTION("no producer") { topic.publishers = 0; }
+  REQUIRE(contains(plan_yaml(cluster.plan()), std::string(kNeverAcknowledgedRisk)));
   SECTION("acknowledged since the load") { topic.cursors[0].mark_delete_advanced_ms = 600; }
   SECTION("older than its ledger") { topic.cursors[0].created_ms = -86400000; }
-  SECTION("generated name") { cluster.evaluation.cursors[0].origin = model::Origin::kPerInstance; }
-  SECTION("included") { cluster.options.include = {OptIn::kNeverAcknowledged}; }
-  SECTION("another subscription stays") {
-    topic.cursors.emplace_back().name = "live";
-    topic.cursors.back().mark_delete = model::Position{4, -1};
-  }
-  CHECK(names_of(cluster.plan()) == Names{"history"});
+  CHECK_FALSE(contains(plan_yaml(cluster.plan()), std::string(kNeverAcknowledgedRisk)));
 }
 
 TEST_CASE("an unloaded topic is planned only after a lookup of its shadow topics") {
@@ -221,7 +301,7 @@ TEST_CASE("a missing replicated flag is not trusted after a geo-replicated topic
   CHECK(cluster.plan().removals.empty());
   SECTION("a consumer connected since the load") { topic.cursors[0].flow_ms = 3000; }
   SECTION("created since the load") { topic.cursors[0].created_ms = 3000; }
-  SECTION("included") { cluster.options.include = {OptIn::kReplicated}; }
+  SECTION("included") { REQUIRE(add_included("replicated", cluster.options.include).has_value()); }
   CHECK(names_of(cluster.plan()) == Names{"billing"});
 }
 
@@ -239,16 +319,15 @@ TEST_CASE("common custom names of dead-letter topics are protected") {
 TEST_CASE("including one kind does not override the other reasons to keep a subscription") {
   Cluster cluster;
   auto verdict = leftover(kTopic, "billing", 1);
-  verdict.silence = model::Silence{std::string(retention::kReplicatedReason), {}};
+  verdict.protection = Protection::kReplicated;
   auto& topic = cluster.topic(kTopic, {verdict});
   topic.cursors[0].replicated = true;
-  cluster.options.include = {OptIn::kReplicated};
-  CHECK(contains(plan_yaml(cluster.plan()), "Included on request: protected replicated"));
+  cluster.options.include = {Protection::kReplicated};
+  CHECK(contains(plan_yaml(cluster.plan()), "Included on request, although the subscription is replicated"));
   SECTION("shadow topic") { topic.shadow_source = "acme/orders/source"; }
   SECTION("dead letters") { topic.dead_letter_producer = true; }
   SECTION("property") { topic.cursors[0].properties["tidemark.keep"] = "true"; }
   SECTION("silence") { cluster.options.silences = detect::Silences::compile({{"billing", {"audit", {}}}}).value(); }
-  SECTION("estimated age") { cluster.evaluation.cursors[0].age_estimated = true; }
   CHECK(cluster.plan().removals.empty());
 }
 
@@ -256,15 +335,14 @@ TEST_CASE("the plan says whether the broker deletes a topic that loses its last 
   Cluster cluster;
   cluster.topic(kTopic, {leftover(kTopic, "gone", 1)});
   const auto says = [&](const char* text) { return contains(plan_yaml(cluster.plan()), text); };
-  CHECK(says("loses its last subscription. The broker may then delete"));
-  cluster.snapshot.defaults.delete_inactive_topics = true;
+  CHECK(says("loses its last subscription. The broker may delete"));
+  cluster.snapshot.defaults.inactive_topics = {true, false};
   CHECK(says("will delete the topic"));
-  cluster.snapshot.namespaces["acme/orders"].delete_inactive_topics = false;
+  cluster.snapshot.namespaces["acme/orders"].inactive_topics = {false, false};
   CHECK(says("will keep the topic"));
-  cluster.options.lookups[kTopic].delete_while_inactive = true;
+  cluster.snapshot.topic_policies[kTopic].inactive_topics = {true, false};
   CHECK(says("will delete the topic"));
   cluster.snapshot.topic_policies[kTopic].retention = model::Retention{-1, -1};
-  cluster.options.include = {OptIn::kFreesNothing};
   CHECK(says("will keep the topic"));
   CHECK(says("retention: \"unlimited time, unlimited size (topic policy)\""));
 }
@@ -278,7 +356,7 @@ TEST_CASE("data in tiered storage is reported separately") {
   const auto plan = cluster.plan();
   CHECK(contains(plan_json(plan), R"("frees_bytes":300,"frees_bookie_bytes":200,"frees_offloaded_bytes":100)"));
   CHECK(contains(plan_markdown(plan), "Deletes 100 B from tiered storage."));
-  CHECK(parse_plan(plan_yaml(plan), "plan").value().frees() == Freed{300, 100, true});
+  CHECK(parse_plan(plan_yaml(plan), "plan").value().tally(false).frees == Freed{300, 100, true});
 }
 
 TEST_CASE("untrusted text cannot add lines to a plan, and names survive a round trip") {
@@ -318,8 +396,8 @@ TEST_CASE("the recommended expiration time exceeds the longest observed pause") 
   Cluster cluster;
   const auto gone = leftover(kTopic, "gone", 1);
   cluster.topic(kTopic, {gone});
-  cluster.options.min_expiration = std::chrono::days{8};
-  CHECK(contains(plan_yaml(cluster.plan()), "-t 11520 'acme/orders'"));
+  cluster.options.min_expiration = std::chrono::minutes{5};
+  CHECK(contains(plan_yaml(cluster.plan()), "-t 11520 'acme/orders'  # in minutes: 8 days"));
   // 1.5 times this pause rounds up to 11 days.
   cluster.evaluation.pauses.push_back({gone.topic, gone.cursor, Duration{7LL * 86400000 + 1}});
   CHECK(contains(plan_yaml(cluster.plan()), "-t 15840 'acme/orders'"));

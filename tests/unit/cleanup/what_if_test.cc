@@ -146,11 +146,11 @@ TEST_CASE("silenced subscriptions are marked in the result") {
   const auto result = cluster.simulate(7);
   REQUIRE(result.deleted.size() == 1);
   CHECK(result.deleted[0].keep_reason == "read once a year");
-  CHECK(result.silenced == 1);
+  CHECK(result.must_keep == 1);
   const auto text = what_if_text(result);
   CHECK(text.find("Do not set this expiration time: it would delete 1 protected or silenced subscription.\n") !=
         std::string::npos);
-  CHECK(text.find("; must be kept: read once a year\n") != std::string::npos);
+  CHECK(text.find("; silenced: read once a year\n") != std::string::npos);
   CHECK(what_if_json(result).find(R"("exception":"read once a year")") != std::string::npos);
 }
 
@@ -161,7 +161,7 @@ TEST_CASE("the text does not claim that deleting a protected subscription frees 
   cluster.topic->name += "-DLQ";
   cluster.evaluation.cursors[0].topic = report_samples::cursor(cluster.topic->name, "", State::kOk).topic;
   const auto text = what_if_text(cluster.simulate(7));
-  CHECK(text.find("; must be kept: ") != std::string::npos);
+  CHECK(text.find("; protected: ") != std::string::npos);
   CHECK(text.find(", frees ") == std::string::npos);
 }
 
@@ -198,7 +198,7 @@ TEST_CASE("the what-if result is rendered as text and JSON") {
   CHECK(text.find('\x1b') == std::string::npos);
   const auto json = what_if_json(cluster.simulate(10));
   CHECK(json.starts_with(
-      R"({"expire_seconds":864000,"subscriptions":2,"would_go":2,"away_again":1,"silenced":0,"with_rhythm":1,"frees_bytes":200,"frees_bookie_bytes":200,"frees_offloaded_bytes":0,"all_told":true,"hurt":[{"topic":"persistent://acme/orders/events","cursor":"monthly","state":"idle","pause_seconds":2678400,)"));
+      R"({"expire_seconds":864000,"subscriptions":2,"would_go":2,"away_again":1,"protected_or_silenced":0,"with_rhythm":1,"frees_bytes":200,"frees_bookie_bytes":200,"frees_offloaded_bytes":0,"all_told":true,"hurt":[{"topic":"persistent://acme/orders/events","cursor":"monthly","state":"idle","pause_seconds":2678400,)"));
 }
 
 }  // namespace what_if_test

@@ -8,12 +8,52 @@ namespace age_test {
 using namespace tidemark;
 using namespace tidemark::testing;
 
+namespace {
+
+history::LastActivity without_history(const OneCursor& seen) {
+  return history::last_activity({}, seen.topic, seen.cursor);
+}
+
+// A consumer stopped 20 days ago in ledger 101, and the backlog began in the same ledger a day later.
+struct Stopped : OneCursor {
+  history::CursorHistory history;
+
+  Stopped() {
+    topic.ledgers = model::Ledgers{{{101, 100, 1000, kStart - 19 * kDay, false}, {102, 50, 500, {}, false}}};
+    topic.ledger_open = true;
+    at(kStart, {101, 19});
+    cursor.read_position = {101, 20};
+    cursor.flow_ms = cursor.mark_delete_advanced_ms = kStart - 20 * kDay;
+    cursor.ledger_switched_ms = cursor.created_ms = cursor.modified_ms = cursor.metadata_created_ms =
+        kStart - 30 * kDay;
+    cursor.cursor_ledger = 7;
+    cursor.cursor_ledger_last_entry = 5;
+  }
+
+  void close_first_ledger(std::optional<TimeMs> closed_ms) {
+    topic.ledgers = model::Ledgers{{{101, 100, 1000, closed_ms, false}, {102, 50, 500, {}, false}}};
+  }
+
+  history::LastActivity poll(TimeMs now, const history::DrainPolicies& drains = {}) {
+    at(now, *cursor.mark_delete);
+    if (topic.loaded == model::Loaded::kNo) {
+      cursor.stats_at_ms = 0;
+      topic.absent_at_ms = now;
+    }
+    history.observe(topic, cursor, {}, now, drains);
+    history::keep_bounds(history, topic, cursor);
+    return history::last_activity(history, topic, cursor);
+  }
+};
+
+}  // namespace
+
 TEST_CASE("broker timestamps bound the last activity") {
   OneCursor seen;
   seen.at(kStart, {101, 19});
   seen.cursor.flow_ms = kStart - 2 * kDay;
   seen.cursor.mark_delete_advanced_ms = kStart - kDay;
-  const auto bounds = history::bounds_from_responses(seen.topic, seen.cursor);
+  const auto bounds = without_history(seen);
   CHECK(bounds.latest == kStart - kDay);
   CHECK(bounds.latest_source == "lastMarkDeleteAdvancedTimestamp");
   CHECK(bounds.earliest == kStart - kDay);
@@ -25,7 +65,7 @@ TEST_CASE("an advance caused by expiry does not prove client activity") {
   seen.cursor.flow_ms = kStart - 9 * kDay;
   seen.cursor.mark_delete_advanced_ms = kStart - kDay;
   seen.cursor.expired_ms = kStart - kDay + 80;
-  const auto bounds = history::bounds_from_responses(seen.topic, seen.cursor);
+  const auto bounds = without_history(seen);
   CHECK(bounds.latest == kStart - kDay);
   CHECK(bounds.earliest == kStart - 9 * kDay);
 }
@@ -36,15 +76,15 @@ TEST_CASE("without broker timestamps the topic load time bounds the last activit
   seen.topic.epoch_started_ms = kStart - 3 * kDay;
   SECTION("the cursor never moved") {
     seen.cursor.cursor_state = "NoLedger";
-    CHECK(history::bounds_from_responses(seen.topic, seen.cursor).latest == kStart - 3 * kDay);
+    CHECK(without_history(seen).latest == kStart - 3 * kDay);
   }
   SECTION("the cursor ledger has only its initial write") {
     seen.cursor.cursor_ledger_last_entry = 1;
-    CHECK(history::bounds_from_responses(seen.topic, seen.cursor).latest == kStart - 3 * kDay);
+    CHECK(without_history(seen).latest == kStart - 3 * kDay);
   }
   SECTION("later cursor ledger writes remove the bound") {
     seen.cursor.cursor_ledger_last_entry = 2;
-    CHECK_FALSE(history::bounds_from_responses(seen.topic, seen.cursor).latest);
+    CHECK_FALSE(without_history(seen).latest);
   }
 }
 
@@ -55,7 +95,7 @@ TEST_CASE("a subscription that was never used is idle since its creation") {
   seen.cursor.cursor_ledger_last_entry = 0;
   seen.cursor.ledger_switched_ms = kStart - kHour;
   seen.cursor.created_ms = kStart - kHour + 5;  // the two creation timestamps differ slightly
-  const auto bounds = history::bounds_from_responses(seen.topic, seen.cursor);
+  const auto bounds = without_history(seen);
   CHECK(bounds.latest == kStart - kHour + 5);
   CHECK(bounds.earliest == kStart - kHour + 5);
 }
@@ -67,11 +107,11 @@ TEST_CASE("the metadata modification date bounds activity on an unloaded topic")
   seen.cursor.stats_at_ms = 0;
   seen.cursor.modified_ms = kStart - 20 * kDay;
   seen.cursor.created_ms = kStart - 90 * kDay;
-  auto bounds = history::bounds_from_responses(seen.topic, seen.cursor);
+  auto bounds = without_history(seen);
   CHECK(bounds.latest == kStart - 20 * kDay);
   CHECK(bounds.earliest == kStart - 90 * kDay);
   seen.cursor.cursor_ledger = 7;
-  CHECK_FALSE(history::bounds_from_responses(seen.topic, seen.cursor).latest);
+  CHECK_FALSE(without_history(seen).latest);
 }
 
 TEST_CASE("cursor metadata that was never rewritten gives no upper bound") {
@@ -80,7 +120,7 @@ TEST_CASE("cursor metadata that was never rewritten gives no upper bound") {
   seen.at(kStart, {101, -1});
   seen.cursor.stats_at_ms = 0;
   seen.cursor.modified_ms = seen.cursor.created_ms = kStart - 90 * kDay;
-  const auto bounds = history::bounds_from_responses(seen.topic, seen.cursor);
+  const auto bounds = without_history(seen);
   CHECK_FALSE(bounds.latest);
   CHECK(bounds.earliest == kStart - 90 * kDay);
 }
@@ -89,9 +129,9 @@ TEST_CASE("the previous ledger's close time is a lower bound on the last activit
   OneCursor seen;
   seen.topic.ledgers = model::Ledgers{{{101, 100, 1000, kStart - 5 * kDay, false}, {102, 50, 500, {}, false}}};
   seen.at(kStart, {102, 3});
-  CHECK(history::bounds_from_responses(seen.topic, seen.cursor).earliest == kStart - 5 * kDay);
+  CHECK(without_history(seen).earliest == kStart - 5 * kDay);
   seen.at(kStart, {102, -1});
-  CHECK_FALSE(history::bounds_from_responses(seen.topic, seen.cursor).earliest);
+  CHECK_FALSE(without_history(seen).earliest);
 }
 
 TEST_CASE("activity bounds survive a topic reload") {
@@ -135,9 +175,161 @@ TEST_CASE("broker timestamps older than the position give no upper bound") {
   seen.topic.ledgers = model::Ledgers{{{101, 100, 1000, kStart - kMinute, false}, {102, 50, 500, {}, false}}};
   seen.at(kStart, {102, 3});
   seen.cursor.mark_delete_advanced_ms = kStart - 9 * kDay;
-  const auto bounds = history::bounds_from_responses(seen.topic, seen.cursor);
+  const auto bounds = without_history(seen);
   CHECK_FALSE(bounds.latest);
   CHECK(bounds.earliest == kStart - kMinute);
+}
+
+TEST_CASE("timestamps give no age above that of the oldest unacknowledged message") {
+  Stopped seen;
+  auto expected = kStart - 19 * kDay;
+  SECTION("the ledger's close time") {}
+  SECTION("messages arrived after a quiet consumer left") { seen.close_first_ledger(expected = kStart - kMinute); }
+  SECTION("the publish time is more precise than the close time") {
+    seen.close_first_ledger(kStart - kMinute);
+    seen.cursor.earliest_publish_ms = expected = kStart - 10 * kDay;
+  }
+  SECTION("a producer's clock cannot date a message before its ledger") {
+    seen.close_first_ledger(expected = kStart - kHour);
+    seen.at(kStart, {101, 99});
+    seen.cursor.read_position = {102, 0};
+    seen.cursor.earliest_publish_ms = kStart - 15 * kDay;
+  }
+  CHECK(without_history(seen).latest == expected);
+  CHECK(without_history(seen).confirmed == expected);
+}
+
+TEST_CASE("an age from timestamps is unconfirmed without the age of a backlog") {
+  Stopped seen;
+  auto expected = kStart - 20 * kDay;
+  SECTION("no backlog") {
+    seen.close_first_ledger(kStart - 21 * kDay);
+    seen.at(kStart, {102, 49});
+  }
+  SECTION("the broker reports no close times") { seen.close_first_ledger(std::nullopt); }
+  SECTION("the backlog is no older than the open ledger") {
+    seen.close_first_ledger(expected = kStart - kHour);
+    seen.at(kStart, {101, 99});
+  }
+  CHECK(without_history(seen).latest == expected);
+  CHECK_FALSE(without_history(seen).confirmed);
+}
+
+TEST_CASE("an age from timestamps is unconfirmed if something suggests a cursor reset") {
+  Stopped seen;
+  seen.close_first_ledger(kStart - 21 * kDay);
+  seen.cursor.read_position = {102, 50};
+  REQUIRE(without_history(seen).confirmed == kStart - 20 * kDay);
+  SECTION("an old message is marked as never dispatched") { seen.cursor.read_position = {101, 20}; }
+  SECTION("the cursor ledger was written without an acknowledgment") { seen.cursor.mark_delete_advanced_ms.reset(); }
+  SECTION("the cursor ledger was written after a later rollover") { seen.cursor.ledger_switched_ms = kStart - kHour; }
+  SECTION("only a write explains the last rollover") {
+    seen.cursor.ledger_switched_ms = kStart - 2 * kDay;
+    seen.cursor.cursor_ledger_last_entry = 0;
+  }
+  CHECK(without_history(seen).latest == kStart - 20 * kDay);
+  CHECK_FALSE(without_history(seen).confirmed);
+}
+
+TEST_CASE("the rollover of an idle cursor ledger is not activity") {
+  Stopped seen;
+  seen.poll(kStart - 2 * kHour);
+  seen.cursor.ledger_switched_ms = seen.cursor.modified_ms = kStart - kHour;
+  seen.cursor.cursor_ledger = 8;
+  seen.cursor.cursor_ledger_last_entry = 0;
+  CHECK(seen.poll(kStart).confirmed == kStart - 19 * kDay);
+  CHECK(without_history(seen).confirmed == kStart - 19 * kDay);
+  // No consumer has connected since the topic was loaded.
+  seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
+  seen.topic.epoch_started_ms = kStart - 40 * kDay;
+  CHECK(without_history(seen).latest == kStart - 19 * kDay);
+  CHECK_FALSE(without_history(seen).confirmed);
+}
+
+TEST_CASE("a modification date from before the topic's last load proves nothing") {
+  Stopped seen;
+  seen.topic.loaded = model::Loaded::kNo;
+  seen.cursor.cursor_ledger = -1;
+  seen.cursor.modified_ms = kStart - 10 * kDay;
+  seen.topic.modified_ms = kStart - 11 * kDay;
+  CHECK(without_history(seen).confirmed == kStart - 10 * kDay);
+  seen.topic.modified_ms = kStart - 9 * kDay;
+  CHECK_FALSE(without_history(seen).latest);
+}
+
+TEST_CASE("watching a topic stay unloaded after a crash counts as inactivity") {
+  Stopped seen;
+  seen.topic.loaded = model::Loaded::kNo;
+  seen.topic.read_since_absent = seen.cursor.position_is_lower_bound = true;
+  seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
+  seen.poll(kStart);
+  CHECK(seen.poll(kStart + 9 * kDay).confirmed == kStart);
+  const auto later = kStart + 10 * kDay;
+  SECTION("a load that no poll saw restarts it") {
+    seen.topic.modified_ms = later - kHour;
+    CHECK(seen.poll(later).confirmed == later);
+  }
+  SECTION("the topic is loaded") {
+    seen.topic.loaded = model::Loaded::kYes;
+    seen.cursor.position_is_lower_bound = false;
+    seen.cursor.cursor_state = "NoLedger";
+    seen.cursor.ledger_switched_ms = later - kHour;
+    SECTION("without a consumer") { CHECK(seen.poll(later).confirmed == kStart); }
+    SECTION("by a consumer that has left again") {
+      seen.cursor.flow_ms = later - kHour;
+      CHECK(seen.poll(later).latest >= later - kHour);
+    }
+  }
+}
+
+TEST_CASE("polling sees activity that leaves the position unchanged") {
+  Stopped seen;
+  seen.poll(kStart);
+  SECTION("the subscription was created again") {
+    seen.cursor.created_ms = seen.cursor.metadata_created_ms = seen.cursor.ledger_switched_ms = kStart + kMinute;
+    seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
+    seen.cursor.cursor_state = "NoLedger";
+  }
+  SECTION("a reset to the same position") { ++seen.cursor.cursor_ledger_last_entry; }
+  SECTION("acknowledgments behind a hole, and a reload") {
+    seen.cursor.acked = {{{101, 20}, {101, 79}}};
+    seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
+    seen.cursor.cursor_state = "NoLedger";
+    ++seen.topic.epoch;
+  }
+  CHECK(seen.poll(kStart + kHour).latest > kStart);
+}
+
+TEST_CASE("a consumer may have stayed connected until the end of a monitoring gap") {
+  Stopped seen;
+  seen.poll(kStart);
+  const auto end = kStart + 10 * kDay;
+  seen.topic.ledgers = model::Ledgers{{{102, 100, 1000, end - kMinute, false}, {103, 5, 50, {}, false}}};
+  seen.cursor.mark_delete = {102, 49};
+  seen.cursor.read_position = {102, 50};
+  seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = kStart + kHour;
+  seen.history.record_monitoring_gap(end);
+  CHECK(seen.poll(end).latest == end - kMinute);
+}
+
+TEST_CASE("an age stays only as an estimate if a consumer could have come and gone unseen") {
+  Stopped seen;
+  seen.poll(kStart);
+  seen.history.pin_bytes = 1000;
+  const auto end = kStart + 2 * kDay;
+  ++seen.topic.epoch;
+  seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
+  seen.cursor.cursor_state = "NoLedger";
+  seen.cursor.ledger_switched_ms = end - kMinute;
+  SECTION("a monitoring gap and a reload") { seen.history.record_monitoring_gap(end); }
+  SECTION("a TTL and a reload") {
+    seen.cursor.mark_delete = {101, 50};
+    seen.cursor.expired_total = 31;
+    seen.cursor.expired_ms = seen.cursor.mark_delete_advanced_ms = end - kMinute;
+  }
+  const auto bounds = seen.poll(end, {3600, {}, {}});
+  CHECK(bounds.latest == kStart - 19 * kDay);
+  CHECK(bounds.confirmed >= end - kMinute);
 }
 
 }  // namespace age_test

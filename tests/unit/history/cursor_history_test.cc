@@ -32,7 +32,7 @@ TEST_CASE("an advance is dated by the broker timestamp or the interval between p
   seen.cursor.mark_delete_advanced_ms = kStart + kHour + kMinute;
   observe(history, seen.at(kStart + 2 * kHour, {101, 41}));
   CHECK(history.activity->earliest == kStart + kHour + kMinute);
-  CHECK(history.activity->latest == kStart + kHour + kMinute);
+  CHECK(history.activity->latest == kStart + 2 * kHour);  // the consumer may have stayed until this poll
 }
 
 TEST_CASE("an admin reset by a connector that never connects is activity") {
@@ -234,7 +234,7 @@ TEST_CASE("a flow timestamp is activity only if it is later than the previous po
   seen.cursor.flow_ms = kStart + 90 * kMinute;
   observe(history, seen.at(kStart + 2 * kHour, {101, 19}));
   REQUIRE(history.activity);
-  CHECK(history.activity->latest == kStart + 90 * kMinute);
+  CHECK(history.activity->earliest == kStart + 90 * kMinute);
 }
 
 TEST_CASE("the delayed count survives a reload until the cursor moves") {

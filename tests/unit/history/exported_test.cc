@@ -120,6 +120,7 @@ TEST_CASE("only broker timestamps can bridge a monitoring gap") {
     seen.cursor.cursor_state = "NoLedger";
     seen.topic.epoch_started_ms = kStart - 4 * kDay;
     CHECK(after(seen, exports).latest == kStart - 20 * kDay);
+    CHECK(after(seen, exports).confirmed == kStart);  // the age of the backlog is unknown
   }
   SECTION("topic loaded after the export") {
     seen.cursor.cursor_state = "NoLedger";
@@ -266,7 +267,7 @@ TEST_CASE("new cursors without consumers or exports are counted once") {
   // A later query still restores the age of a cursor whose position is already known.
   history.expect(exports_of({{kStart, kPosition, {}, kStart - 20 * kDay}}, kStart + kMinute));
   history.observe(snapshot);
-  CHECK(history.find(seen.topic.name, "sub")->no_activity_since_ms == kStart - 20 * kDay);
+  CHECK(history.find(seen.topic.name, "sub")->confirmed_since_ms == kStart - 20 * kDay);
 }
 
 TEST_CASE("an exported abandoned state is adopted before the position is read") {

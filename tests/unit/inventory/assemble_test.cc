@@ -233,6 +233,27 @@ TEST_CASE("consumer details are kept while broker stats show the same consumers"
   }
 }
 
+// Returns internalStats in which the cursor is unchanged, apart from its state and its ledger switch time.
+pulsar::InternalStats switched_on_day_3(const std::string& state) {
+  auto internal = pulsar::decode_internal_stats(internal_of("7:19", "2025-01-03T00:00:00Z")).value();
+  internal.cursors.at(0).state = state;
+  internal.cursors.at(0).cursor_ledger_last_entry = state == "Open" ? 0 : -1;
+  return internal;
+}
+
+TEST_CASE("a cursor ledger rollover is not a topic load") {
+  auto entry = orders();
+  ingest_all(entry, kStart);
+  auto internal = switched_on_day_3("Open");
+  internal.last_ledger_created_ms = kStart - kHour;
+  entry.ingest_internal(internal, kStart + kMinute);
+  CHECK(entry.epoch == 0);
+  inventory::AssembleContext context;
+  context.now = kStart + kMinute;
+  // Entries added since the load reach back into ledger 7, so the load was before that ledger was closed.
+  CHECK(inventory::assemble(entry, context)->epoch_started_ms == parse_iso8601("2025-01-01T00:00:00Z"));
+}
+
 TEST_CASE("a topic load counts once even if several endpoints show it") {
   auto entry = orders();
   ingest_all(entry, kStart);
@@ -246,8 +267,7 @@ TEST_CASE("a topic load counts once even if several endpoints show it") {
   CHECK(entry.epoch == 1);
   entry.ingest_stats(pulsar::decode_topic_stats(stats_of({"sub", 130, 0}, true, 0)).value(), kStart + 2 * kMinute);
   CHECK(entry.epoch == 1);
-  entry.ingest_internal(pulsar::decode_internal_stats(internal_of("7:19", "2025-01-03T00:00:00Z")).value(),
-                        kStart + 3 * kMinute);
+  entry.ingest_internal(switched_on_day_3("NoLedger"), kStart + 3 * kMinute);
   CHECK(entry.epoch == 2);
 }
 
@@ -293,8 +313,7 @@ TEST_CASE("internalStats reveals a topic load even if it missed the previous one
   REQUIRE(entry.epoch == 1);
   // This response shows no decreased counter, so it does not reveal the first load.
   entry.ingest_internal(pulsar::decode_internal_stats(internal_of("7:19")).value(), kStart + 5 * kMinute);
-  entry.ingest_internal(pulsar::decode_internal_stats(internal_of("7:19", "2025-01-03T00:00:00Z")).value(),
-                        kStart + 9 * kMinute);
+  entry.ingest_internal(switched_on_day_3("NoLedger"), kStart + 9 * kMinute);
   CHECK(entry.epoch == 2);
 }
 

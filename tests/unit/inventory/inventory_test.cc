@@ -126,6 +126,30 @@ TEST_CASE("internal-info is refreshed for a new subscription at most once an hou
   CHECK(minutes == std::vector{0, 60});
 }
 
+TEST_CASE("internal-info is read at once for a subscription that may have been created again") {
+  inventory::Inventory inventory(options());
+  std::vector<int> minutes;
+  for (int minute = 0; minute < 60; ++minute) {
+    const auto at = kStart + minute * kMinute;
+    const bool recreated = minute >= 10;
+    inventory.begin_poll(at);
+    disable_topic_policies(inventory, at);
+    feed_broker_stats(inventory, at, broker_stats_of({{kOrders, {{"sub", 40, 0, recreated ? "None" : "Shared"}}}}));
+    inventory.reconcile();
+    if (const auto requests = inventory.scheduler().next_inspection(kBroker); !requests.empty()) {
+      const auto opened = format_iso8601(kStart + (recreated ? 9 : -1) * kMinute);
+      CHECK(inventory.ingest(from_broker(at, requests[0].path, internal_of("7:19", opened))).has_value());
+      CHECK(inventory.ingest(from_broker(at, requests[1].path, stats_of({"sub", 40, 0}))).has_value());
+    }
+    if (const auto info = inventory.scheduler().next_metadata_request()) {
+      CHECK(inventory.ingest(from_broker(at, info->path, info_of(9))).has_value());
+      minutes.push_back(minute);
+    }
+    inventory.end_poll();
+  }
+  CHECK(minutes == std::vector{0, 11});
+}
+
 TEST_CASE("a topic missing from both the topic list and the broker stats is evicted") {
   inventory::Inventory inventory(options());
   inventory.begin_poll(kStart);
@@ -264,6 +288,7 @@ TEST_CASE("a filter matches its tenant, namespace or topic, including partitions
   CHECK(topic.matches_topic(kOrders));
   CHECK(topic.matches_topic(kOrders + "-partition-3"));
   CHECK_FALSE(topic.matches_topic(kOther));
+  CHECK_FALSE(topic.matches_topic(kOrders + "-partition-archive"));
   CHECK(topic.matches_tenant("acme"));
   CHECK_FALSE(topic.matches_namespace("acme/else"));
   const inventory::Filter ns{"", "acme/shop", ""};

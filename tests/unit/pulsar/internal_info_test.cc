@@ -152,7 +152,7 @@ TEST_CASE("internal-info: ranges beyond the limit are counted but not stored") {
   }
   const auto info =
       decode_internal_info(R"({"ledgers":[],"cursors":{"a":{"individualDeletedMessages":[)" + ranges + "]}}}").value();
-  CHECK(info.cursors.at(0).acked.size() == kMaxAckRanges);
+  CHECK(info.cursors.at(0).acked.size() == model::kMaxAckRanges);
   CHECK(info.cursors[0].acked_ranges == 10000);
 }
 

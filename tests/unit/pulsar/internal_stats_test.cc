@@ -142,7 +142,7 @@ TEST_CASE("internalStats: ranges beyond the limit are counted but not stored") {
       R"({"ledgers":[],"cursors":{"a":{"individuallyDeletedMessages":")" + ranges +
       R"(","totalNonContiguousDeletedMessagesRange":100000,"markDeletePosition":"not:one","readPosition":7}}})";
   const auto stats = decode_internal_stats(text).value();
-  CHECK(stats.cursors.at(0).acked.size() == kMaxAckRanges);
+  CHECK(stats.cursors.at(0).acked.size() == model::kMaxAckRanges);
   CHECK(stats.cursors[0].acked_ranges == 100000);
   CHECK(!stats.cursors[0].mark_delete);
   CHECK(!stats.cursors[0].read_position);
@@ -162,7 +162,7 @@ TEST_CASE("internalStats: 20 MB of ranges are parsed without copying") {
   }
   const auto stats = decode_internal_stats(text).value();
   CHECK(status_kb("VmHWM:") - before < 4096);
-  CHECK(stats.cursors.at(0).acked.size() == kMaxAckRanges);
+  CHECK(stats.cursors.at(0).acked.size() == model::kMaxAckRanges);
   CHECK(stats.cursors[0].mark_delete == Position{5, -1});
   CHECK(stats.total_bytes == 7);
 }

@@ -185,6 +185,7 @@ TEST_CASE("anonymized recordings keep every field that a decoder reads") {
   std::set<std::string> members;
   const std::regex reading(R"re(>\(\s*"(\w+)")re");
   for (const auto& entry : std::filesystem::directory_iterator(TIDEMARK_SOURCE_DIR "/lib/pulsar")) {
+    if (entry.path().stem() == "function_config") continue;  // never recorded
     std::stringstream text;
     text << std::ifstream(entry.path()).rdbuf();
     const auto source = text.str();

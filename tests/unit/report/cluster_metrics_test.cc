@@ -152,9 +152,9 @@ class ExpectedMetrics final : public prometheus::Collectable {
     add("subscriptions", with(jobs, "state", "abandoned"), 1);
     add("subscriptions", with(jobs, "state", "idle"), 1);
     add("subscriptions", with(jobs, "state", "unknown"), 1);
-    for (const auto* state : {"abandoned", "unused"}) add("subscriptions_silenced", with(orders, "state", state), 0);
+    for (const auto* state : {"abandoned", "unused"}) add("subscriptions_muted", with(orders, "state", state), 0);
     for (const auto* state : {"abandoned", "idle", "unknown"})
-      add("subscriptions_silenced", with(jobs, "state", state), 0);
+      add("subscriptions_muted", with(jobs, "state", state), 0);
     for (const auto& [state, count] : {std::pair{"listed", 3}, {"loaded", 2}, {"empty", 1}}) {
       add("topics", with(orders, "state", state), count);
     }
@@ -303,8 +303,8 @@ TEST_CASE("silenced subscriptions keep their state but do not count as the oldes
   };
   const std::string abandoned = R"(,state="abandoned"})";
   CHECK(metrics[of("tidemark_subscriptions", "acme/orders") + abandoned] == 5);
-  CHECK(metrics[of("tidemark_subscriptions_silenced", "acme/orders") + abandoned] == 1);
-  CHECK(metrics[of("tidemark_subscriptions_silenced", "beta/jobs") + abandoned] == 1);
+  CHECK(metrics[of("tidemark_subscriptions_muted", "acme/orders") + abandoned] == 1);
+  CHECK(metrics[of("tidemark_subscriptions_muted", "beta/jobs") + abandoned] == 1);
   CHECK(metrics.has("tidemark_oldest_abandoned_timestamp_seconds"));
   CHECK_FALSE(metrics.samples.contains(of("tidemark_oldest_abandoned_timestamp_seconds", "beta/jobs") + "}"));
 }

@@ -63,14 +63,14 @@ TEST_CASE("CSV has one CRLF-terminated row per cursor") {
   CHECK(csv_rows(evaluation) ==
         "1736467200000,persistent://t/n/x,s,subscription,ack_hole,,1736380800000,warning,none,named,s,,1735689600000,,"
         "777600,777601.5,observed,101,-1,107,3,0,42,42,1000,0,,2,100,15,5,'-consumer,false,\"5 entries, held\",\"kept, "
-        "by law\",1767225600000,400,600,0,0,,\r\n");
+        "by law\",1767225600000,400,600,0,0,,,,true\r\n");
   CHECK(csv_rows({}).empty());
   const auto header = csv_header();
   CHECK(header.starts_with("at_ms,topic,cursor,kind,state,"));
   CHECK(
       header.ends_with(",stale,summary,exception,exception_until_ms,pinned_bookie_bytes,pinned_offloaded_bytes,"
                        "reclaimable_bookie_bytes,reclaimable_offloaded_bytes,topic_reclaimable_bookie_bytes,"
-                       "topic_reclaimable_offloaded_bytes\r\n"));
+                       "topic_reclaimable_offloaded_bytes,protection,age_confirmed\r\n"));
   CHECK(std::ranges::count(header, ',') == std::ranges::count(csv_rows(evaluation), ',') - 2);
 }
 

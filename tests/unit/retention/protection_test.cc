@@ -8,46 +8,104 @@
 namespace protection_test {
 
 using namespace tidemark;
-using model::State;
+using model::Protection;
+using model::ProtectionSet;
 
-// tests/integration/daemon/protection_test.py covers each kind of protection with real broker responses.
+// tests/integration/daemon/protection_test.py covers the protections with real broker responses.
 
-model::Snapshot snapshot_with(const std::string& topic_name) {
-  auto topic = std::make_shared<model::TopicView>();
-  topic->name = topic_name;
-  topic->cursors.emplace_back().name = "billing";
+namespace {
+
+// A topic with three closed ledgers, and the candidate "old" in the first.
+struct Topic {
   model::Snapshot snapshot;
-  snapshot.topics.push_back(topic);
-  return snapshot;
+  std::shared_ptr<model::TopicView> view = std::make_shared<model::TopicView>();
+
+  Topic() {
+    view->name = "persistent://acme/shop/orders";
+    view->ns = "acme/shop";
+    view->loaded = model::Loaded::kYes;
+    view->ledgers =
+        model::Ledgers({{1, 10, 100, 1, false}, {2, 10, 100, 2, false}, {3, 10, 100, 3, false}, {4, 5, 50, {}, false}});
+    snapshot.topics.push_back(view);
+    snapshot.version = "4.0.7";
+    snapshot.namespaces["acme/shop"].policies_known = true;
+    snapshot.defaults.retention = model::Retention{};
+    add("old", {1, 3});
+  }
+
+  model::CursorView& add(const std::string& name, model::Position position, int consumers = 0) const {
+    auto& cursor = view->cursors.emplace_back();
+    cursor.name = name;
+    cursor.mark_delete = position;
+    cursor.consumers = consumers;
+    return cursor;
+  }
+
+  ProtectionSet of_old() const {
+    return retention::Protections(snapshot)
+        .classify(*view, [&](auto i) { return view->cursors[i].name.starts_with("old"); })
+        .at(0);
+  }
+};
+
+}  // namespace
+
+TEST_CASE("a connected reader protects the subscriptions that keep its ledgers") {
+  Topic topic;
+  topic.add("reader-1", {2, 5}, 1).kind = model::CursorKind::kReader;
+  REQUIRE(topic.of_old() == ProtectionSet{Protection::kReader});
+  SECTION("it has passed the closed ledgers") { topic.view->cursors[1].mark_delete = {3, 9}; }
+  SECTION("another subscription keeps them") { topic.add("stays", {2, 0}); }
+  SECTION("retention keeps them") { topic.snapshot.defaults.retention = model::Retention{-1, -1}; }
+  SECTION("the topic was unloaded") { topic.view->loaded = model::Loaded::kNo; }
+  CHECK(topic.of_old().empty());
 }
 
-std::string annotated(const std::string& topic_name, State state, std::string_view previous) {
-  const auto snapshot = snapshot_with(topic_name);
-  const auto& topic = *snapshot.topics.front();
-  std::string reason(previous);
-  retention::Protections(snapshot).annotate(topic, topic.cursors.front(), state, reason);
-  return reason;
+TEST_CASE("the last backlog is protected if the broker deletes caught-up topics") {
+  Topic topic;
+  topic.add("billing", {4, 4});
+  REQUIRE(topic.of_old().empty());
+  const model::InactiveTopicPolicy caught_up{true, true};
+  SECTION("broker") { topic.snapshot.defaults.inactive_topics = caught_up; }
+  SECTION("namespace") { topic.snapshot.namespaces["acme/shop"].inactive_topics = caught_up; }
+  SECTION("topic") { topic.snapshot.topic_policies[topic.view->name].inactive_topics = caught_up; }
+  SECTION("the other backlogs are to be removed or are being consumed") {
+    topic.snapshot.defaults.inactive_topics = caught_up;
+    topic.add("old-2", {2, 0});
+    topic.add("live", {3, 0}, 1);
+  }
+  CHECK(topic.of_old() == ProtectionSet{Protection::kTopicDeletion});
 }
 
-TEST_CASE("protection does not silence the problems of a connected consumer") {
-  const std::string topic = "persistent://acme/shop/orders-RETRY";
-  CHECK(annotated(topic, State::kAbandoned, "") == retention::kDeadLetterReason);
-  CHECK(annotated(topic, State::kStalled, "").empty());
-  CHECK(annotated(topic, State::kStalled, retention::kDeadLetterReason).empty());
-  CHECK(annotated(topic, State::kStalled, "set by a user") == "set by a user");
+TEST_CASE("a backlog is not protected if something else keeps the caught-up topic") {
+  Topic topic;
+  topic.snapshot.defaults.inactive_topics = {true, true};
+  topic.add("billing", {4, 4});
+  SECTION("a producer") { topic.view->publishers = 1; }
+  SECTION("another backlog") { topic.add("stays", {3, 0}); }
+  SECTION("unlimited retention") { topic.snapshot.defaults.retention = model::Retention{-1, -1}; }
+  SECTION("the topic's own policy") { topic.snapshot.topic_policies[topic.view->name].inactive_topics = {false, true}; }
+  CHECK(topic.of_old().empty());
 }
 
-TEST_CASE("a protection restored from history is kept although no response shows its marker") {
-  CHECK(annotated("persistent://acme/shop/orders", State::kAbandoned, retention::kReplicatedReason) ==
-        retention::kReplicatedReason);
+TEST_CASE("a terminated topic is protected from Pulsar 5 on") {
+  Topic topic;
+  topic.view->terminated = true;
+  CHECK(topic.of_old().empty());
+  topic.snapshot.version = "5.0.1";
+  CHECK(topic.of_old() == ProtectionSet{Protection::kMigrated});
 }
 
-TEST_CASE("expiration is unsafe only in the namespace of the protected subscription") {
-  const auto snapshot = snapshot_with("persistent://acme/shop/orders-DLQ");
-  const retention::Protections protections(snapshot);
-  CHECK(protections.expiration_is_unsafe("acme/shop"));
-  CHECK_FALSE(protections.expiration_is_unsafe("acme/sho"));
-  CHECK_FALSE(protections.expiration_is_unsafe("acme/shop2"));
+TEST_CASE("expiration is unsafe for every dead-letter name that cleanup protects") {
+  Topic topic;
+  CHECK_FALSE(retention::Protections(topic.snapshot).expiration_is_unsafe(*topic.view));
+  for (const std::string name : {"orders-DLQ", "orders-dead-letter", "orders.dlq"}) {
+    topic.view->name = "persistent://acme/shop/" + name;
+    CHECK(topic.of_old() == ProtectionSet{Protection::kDeadLetter});
+    CHECK(retention::Protections(topic.snapshot).expiration_is_unsafe(*topic.view));
+  }
+  topic.view->cursors[0].replicated = true;  // never expires
+  CHECK_FALSE(retention::Protections(topic.snapshot).expiration_is_unsafe(*topic.view));
 }
 
 }  // namespace protection_test

@@ -30,7 +30,7 @@ struct Group {
 std::string_view only_group(std::span<const model::CursorVerdict> cursors) {
   std::string_view only;
   for (const auto& cursor : cursors) {
-    if (!is_leftover(counted_state(cursor)) || cursor.silence || cursor.group.empty()) continue;
+    if (!is_removable(cursor) || cursor.group.empty()) continue;
     if (!only.empty() && only != cursor.group) return {};
     only = cursor.group;
   }

@@ -12,7 +12,6 @@
 #include "base/units.h"
 #include "detect/rules/rule.h"
 #include "model/policies.h"
-#include "retention/protection.h"
 
 namespace tidemark::detect::rules::expiration_ineffective {
 namespace {
@@ -69,8 +68,8 @@ bool is_inactive(const model::CursorVerdict& verdict) {
   const auto state = verdict.state;
   const bool inactive =
       state == model::State::kAbandoned || state == model::State::kIdle || state == model::State::kUnused;
-  return inactive && verdict.kind == model::CursorKind::kSubscription && verdict.since_ms &&
-         (!verdict.silence || verdict.silence->reason == retention::kReplicatedReason);
+  return inactive && verdict.kind == model::CursorKind::kSubscription && verdict.since_ms && !verdict.silence &&
+         (!is_muted(verdict) || verdict.protection == model::Protection::kReplicated);
 }
 
 struct Group {

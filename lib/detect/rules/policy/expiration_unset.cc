@@ -14,7 +14,7 @@ namespace {
 std::map<std::string, std::int64_t> count_abandoned(const model::Evaluation& evaluation) {
   std::map<std::string, std::int64_t> counts;
   for (const auto& verdict : evaluation.cursors) {
-    if (counted_state(verdict) != model::State::kAbandoned || verdict.silence) continue;
+    if (counted_state(verdict) != model::State::kAbandoned || !is_removable(verdict)) continue;
     if (const auto name = model::parse_topic(verdict.topic)) ++counts[std::string(name->ns)];
   }
   return counts;

@@ -26,7 +26,7 @@ bool is_still_unused(const CursorContext& context) {
 // Returns the subscription's name pattern, such as "etl-*", or an empty string if the subscription is silenced.
 // Patterns and silences are not precomputed for healthy subscriptions, so they are looked up here.
 std::string group_of(const CursorContext& context, const model::CursorVerdict& verdict, const Patterns& patterns) {
-  if (verdict.state != model::State::kOk) return verdict.silence ? std::string() : verdict.group;
+  if (verdict.state != model::State::kOk) return is_muted(verdict) ? std::string() : verdict.group;
   const auto keep_reason = context.history.annotations ? context.history.annotations->keep_reason : std::string();
   if (patterns.silences.find(keep_reason, Subject(context.topic.name, context.cursor.name), context.now)) return {};
   return patterns.origins.of(context.cursor.name).group;

@@ -24,7 +24,7 @@ bool has_no_producer(const TopicContext& c) {
   return updated_ms != 0 && c.snapshot.at_ms - updated_ms <= allowed && c.topic.publishers == 0 && c.topic.rate_in <= 0;
 }
 
-// Returns true if unsilenced abandoned or unused subscriptions are the only thing preventing topic deletion.
+// Returns true if removable abandoned or unused subscriptions are the only thing preventing topic deletion.
 bool has_only_leftovers(const TopicContext& c) {
   bool kept = false;
   for (std::size_t i = 0; i < c.cursors.size(); ++i) {
@@ -33,7 +33,7 @@ bool has_only_leftovers(const TopicContext& c) {
     if (cursor.kind == CursorKind::kReplicator || cursor.kind == CursorKind::kSystem) return false;
     if (cursor.kind != CursorKind::kSubscription) continue;
     const auto& verdict = c.verdicts[i];
-    if (verdict.silence || !is_leftover(verdict.state)) return false;
+    if (!is_removable(verdict) || !is_leftover(verdict.state)) return false;
     kept = true;
   }
   return kept;
@@ -70,9 +70,9 @@ void check(const TopicContext& c, RuleOutput& out) {
   for (const auto& context : c.cursors) cursors += context.cursor.kind == CursorKind::kSubscription ? 1 : 0;
   auto& finding = out.add_topic(c.topic);
   finding.since_ms = since->at;
-  finding.summary =
-      fmt::format("Topic has had no producer or consumer for at least {}, but cannot be deleted because it has {}.",
-                  format_duration(Duration{c.snapshot.at_ms - since->at}), counted(cursors, "inactive subscription"));
+  finding.summary = fmt::format(
+      "Topic has no clients and has been inactive for at least {}, but cannot be deleted because it has {}.",
+      format_duration(Duration{c.snapshot.at_ms - since->at}), counted(cursors, "inactive subscription"));
   finding.evidence = {
       {"subscriptions", cursors}, {"no_producer_since_ms", since->at}, {"source", std::string(since->source)}};
   if (c.topic.total_bytes) finding.evidence.emplace_back("storage_bytes", *c.topic.total_bytes);

@@ -1,0 +1,42 @@
+#pragma once
+// The reasons why a removal needs a person's approval. See docs/cleanup.md. Does no I/O.
+
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "model/finding.h"
+#include "model/snapshot.h"
+
+namespace tidemark::cleanup {
+
+inline constexpr std::string_view kMayReturnRisk = "A periodic or stopped job may return and need this subscription.";
+inline constexpr std::string_view kUnconfirmedAgeRisk =
+    "The age is an estimate. A consumer or a cursor reset may have gone unnoticed.";
+inline constexpr std::string_view kFreesNothingRisk =
+    "The removal frees nothing, and a consumer that scales to zero may depend on the subscription.";
+inline constexpr std::string_view kNeverAcknowledgedRisk =
+    "It may never have acknowledged a message, so its purpose may be to retain data.";
+
+// Recognizes the subscription names that no client will use again. The snapshot must outlive it. Not thread-safe.
+class DisposableNames {
+ public:
+  explicit DisposableNames(const model::Snapshot& snapshot) : snapshot_(snapshot) {}
+
+  // True if the name has a part that a restart would not reuse, and the subscriptions of its namespace show at least
+  // three different values of that part.
+  bool contains(const model::CursorVerdict& verdict);
+
+ private:
+  using Values = std::map<std::string, std::set<std::string>>;  // the single-use parts of each name group
+
+  const model::Snapshot& snapshot_;
+  std::map<std::string, Values> by_namespace_;
+};
+
+// True if nothing shows that the subscription has ever acknowledged a message.
+bool may_never_have_acknowledged(const model::Snapshot& snapshot, const model::TopicView& topic,
+                                 const model::CursorView& cursor);
+
+}  // namespace tidemark::cleanup

@@ -1,0 +1,58 @@
+#pragma once
+// The reasons why cleanup must keep a subscription that has no consumer. retention::Protections assigns them.
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <set>
+#include <string_view>
+
+namespace tidemark::model {
+
+// If several apply, the first is reported. The state file stores the values, so add new ones at the end.
+enum class Protection : std::uint8_t {
+  kNone,
+  kShadow,
+  kShadowSource,
+  kMigrated,
+  kReplicated,
+  kDeadLetter,
+  kFunction,
+  kReader,
+  kTopicDeletion,
+  kMaybeReplicated,
+};
+using ProtectionSet = std::set<Protection>;  // never contains kNone
+
+struct ProtectionDescriptor {
+  std::string_view name;  // used in JSON and CSV
+  // True if such a subscription normally has no consumer. Its finding then has severity `info` and raises no alert.
+  bool mutes_finding;
+  std::string_view include;  // the value of `plan --include` that waives the protection; empty if there is none
+  std::string_view reason;   // a lowercase clause
+};
+
+// In the order of Protection.
+inline constexpr std::array<ProtectionDescriptor, 10> kProtections{{
+    {"", false, "", ""},
+    {"shadow_topic", true, "", "on a shadow topic, a removal can delete the ledgers of the source topic"},
+    {"shadow_source", true, "", "a removal can delete ledgers that a shadow topic reads"},
+    {"migrated_topic", true, "",
+     "the topic is terminated, so it may have been migrated to a scalable topic that still uses the subscription"},
+    {"replicated", true, "replicated",
+     "the subscription is replicated, and consumers in another cluster need it after a failover"},
+    {"dead_letter", true, "dead-letter", "the subscription keeps the failed messages of a dead-letter or retry topic"},
+    {"function", false, "", "the subscription belongs to a function or sink that is still registered"},
+    {"reader", false, "", "a connected reader still needs the ledgers that a removal would free"},
+    {"topic_deletion", false, "",
+     "without this backlog, the broker would delete the topic and its other subscriptions "
+     "(delete_when_subscriptions_caught_up)"},
+    {"maybe_replicated", false, "replicated",
+     "the subscription may be replicated, because the topic is geo-replicated and an unload can lose the flag"},
+}};
+
+inline const ProtectionDescriptor& descriptor_of(Protection protection) {
+  return kProtections.at(static_cast<std::size_t>(protection));
+}
+
+}  // namespace tidemark::model

@@ -1,0 +1,21 @@
+#include "pulsar/function_config.h"
+
+#include "pulsar/fields.h"
+
+namespace tidemark::pulsar {
+
+Result<FunctionConfig> decode_function_config(std::string_view body) {
+  using F = FunctionConfig;
+  static const auto input = formats::Shape<F::Input>()
+                                .value<&F::Input::is_pattern>("regexPattern")
+                                .value<&F::Input::is_pattern>("isRegexPattern");
+  static const auto shape = formats::Shape<F>()
+                                .value<&F::subscription>("subName")
+                                .value<&F::subscription>("sourceSubscriptionName")
+                                .named<&F::inputs, &F::Input::topic>("inputSpecs", input);
+  F config;
+  if (auto done = read_shape("function configuration", body, shape, config); done.has_error()) return done.error();
+  return config;
+}
+
+}  // namespace tidemark::pulsar
