@@ -43,6 +43,8 @@ class Request {
         parts_(split(path_)) {}
 
   Reply route() {
+    const bool lists_functions = path_.starts_with("/admin/v3/functions/") || path_.starts_with("/admin/v3/sinks/");
+    if (lists_functions && parts_.size() == 5) return json("[]");
     if (parts_.size() < 3 || parts_[0] != "admin" || parts_[1] != "v2") return not_found();
     const std::string& kind = parts_[2];
     if (method_ != "GET" && method_ != "HEAD") return delete_subscription();
@@ -107,7 +109,8 @@ class Request {
     if (parts_[6] == "internal-info") return internal_info(topic);
     if (parts_[6] == "partitions") return partitions(topic);
     // Simulated topics have no policies of their own, as with topicLevelPoliciesEnabled=false.
-    if (parts_[6] == "retention" || parts_[6] == "messageTTL") return reason(405, "Topic level policies is disabled");
+    if (parts_[6] == "retention" || parts_[6] == "messageTTL" || parts_[6] == "inactiveTopicPolicies")
+      return reason(405, "Topic level policies is disabled");
     if (parts_[6] == "stats" || parts_[6] == "internalStats" || parts_[6] == "subscriptions")
       return loaded_topic_endpoint(topic);
     return not_found();
