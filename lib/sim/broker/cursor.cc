@@ -106,22 +106,24 @@ void Cursor::persist(Storage& storage, const CursorLimits& limits, std::int64_t 
   if (!open_) {
     // The first entry of a new cursor ledger repeats the previous position.
     cursor_ledger_ = storage.allocate_id();
-    last_entry_ = writes;
-    ledger_opened_ms_ = now;
+    last_entry_ = 0;
     open_ = true;
     const Position from = stored_.mark_delete;
     store(cursor_ledger_, now);
     // The new position goes only to the cursor ledger. The metadata store keeps the previous mark-delete position.
     stored_.mark_delete = from;
-    return;
   }
   last_entry_ += writes;
-  const bool old = now - ledger_opened_ms_ > limits.rollover.count();
+  roll_over_if_due(storage, limits, now);
+}
+
+void Cursor::roll_over_if_due(Storage& storage, const CursorLimits& limits, TimeMs now) {
+  if (!durable_ || !open_) return;
+  const bool old = now - switched_ms_ > limits.rollover.count();
   if (last_entry_ < limits.max_entries_per_ledger && !old) return;
   ++storage.ledgers_deleted;
   cursor_ledger_ = storage.allocate_id();
   last_entry_ = 0;
-  ledger_opened_ms_ = now;
   switched_ms_ = now;
   store(cursor_ledger_, now);
 }

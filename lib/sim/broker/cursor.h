@@ -66,6 +66,8 @@ class Cursor {
 
   // Appends `writes` position updates to the cursor ledger, creating it or rolling it over as needed.
   void persist(Storage& storage, const CursorLimits& limits, std::int64_t writes, TimeMs now);
+  // Replaces an open cursor ledger that is full or old. Pulsar 4.0 also does this periodically for idle cursors.
+  void roll_over_if_due(Storage& storage, const CursorLimits& limits, TimeMs now);
 
   // Writes the position to the metadata store, as a graceful unload does.
   void close(const ManagedLedger& ledger, const CursorLimits& limits, TimeMs now);
@@ -91,8 +93,7 @@ class Cursor {
   bool open_ = false;
   std::int64_t cursor_ledger_ = -1;
   std::int64_t last_entry_ = -1;
-  TimeMs switched_ms_;           // When the cursor was last created or loaded, or its cursor ledger last rolled over.
-  TimeMs ledger_opened_ms_ = 0;  // Creation time of the current cursor ledger.
+  TimeMs switched_ms_;  // When the cursor was last created or loaded, or its cursor ledger last rolled over.
   StoredCursor stored_;
 };
 

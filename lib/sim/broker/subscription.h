@@ -47,6 +47,14 @@ struct SimConsumer {
   }
 };
 
+// When clients last used a subscription, or 0 if they never did. No response contains these times.
+struct TrueActivity {
+  TimeMs disconnected_ms = 0;
+  TimeMs acked_ms = 0;
+  TimeMs reset_ms = 0;  // Last reset or skip.
+  TimeMs moved_ms = 0;  // Last reset or skip that changed the cursor's position.
+};
+
 struct SimSubscription {
   SimSubscription(Cursor cursor_in, SubscriptionType type_in, TimeMs now)
       : cursor(std::move(cursor_in)), requested_type(type_in), last_active_ms(now) {}
@@ -57,6 +65,7 @@ struct SimSubscription {
   std::vector<SimConsumer> consumers;
   std::map<std::string, std::string> properties;
   bool replicated = false;
+  TrueActivity activity;
 
   // These timestamps and counters are reset when the topic is loaded.
   TimeMs flow_ms = 0;

@@ -92,8 +92,9 @@ void Topic::unload(TimeMs now, bool graceful) {
   if (!loaded_) return;
   loaded_ = false;
   unloaded_ms_ = now;
-  if (graceful) {
-    for (auto& sub : subscriptions_) sub->cursor.close(ledger_, settings_.cursors, now);
+  for (auto& sub : subscriptions_) {
+    if (graceful) sub->cursor.close(ledger_, settings_.cursors, now);
+    if (!sub->consumers.empty()) sub->activity.disconnected_ms = now;
   }
   std::erase_if(subscriptions_, [](const auto& sub) { return !sub->durable() && sub->consumers.empty(); });
 }
@@ -167,6 +168,7 @@ void Topic::disconnect(std::string_view subscription, std::string_view consumer,
   if (s == nullptr) return;
   std::erase_if(s->consumers, [&](const SimConsumer& other) { return other.name == consumer; });
   s->last_active_ms = now;
+  if (loaded_) s->activity.disconnected_ms = now;
   if (!s->durable() && s->consumers.empty()) {
     std::erase_if(subscriptions_, [&](const auto& sub) { return sub.get() == s; });
   }
@@ -204,7 +206,7 @@ void Topic::count_out(SimSubscription& subscription, std::int64_t entries, TimeM
 void Topic::acked(SimSubscription& subscription, std::int64_t entries, std::int64_t writes, bool moved, TimeMs now) {
   if (entries <= 0) return;
   subscription.acked_in_period += entries;
-  subscription.last_active_ms = now;
+  subscription.last_active_ms = subscription.activity.acked_ms = now;
   std::int64_t left = entries;
   for (auto& consumer : subscription.consumers) {
     consumer.acked_ms = now;
@@ -236,6 +238,8 @@ void Topic::reset(std::string_view subscription, std::int64_t index, TimeMs now)
   auto& s = must_find(subscription);
   // A reset into a deleted ledger moves the cursor to the start of the oldest remaining ledger.
   index = std::clamp(index, ledger_.begin_index(), ledger_.end_index());
+  s.activity.reset_ms = now;
+  if (index != s.cursor.index() || !s.cursor.acked().empty()) s.activity.moved_ms = now;
   s.cursor.move(ledger_.position_at(index), index);
   s.held_back = delayed(s, now);
   s.cursor.persist(storage_, settings_.cursors, 1, now);
@@ -245,6 +249,8 @@ void Topic::reset(std::string_view subscription, std::int64_t index, TimeMs now)
 void Topic::skip(std::string_view subscription, std::int64_t entries, TimeMs now) {
   load(now);
   auto& s = must_find(subscription);
+  s.activity.reset_ms = now;
+  if (entries > 0 && s.cursor.backlog(ledger_) > 0) s.activity.moved_ms = now;
   for (const auto& run : s.cursor.next_unacked(ledger_, entries)) s.cursor.ack(ledger_, run.from, run.to);
   s.cursor.persist(storage_, settings_.cursors, 1, now);
   trim_pending_ = true;

@@ -40,7 +40,10 @@ void Topic::step(const EffectivePolicies& policies, TimeMs from, TimeMs now, dou
   }
   run_expiry(policies, from, now);
   if (ledger_.roll_if_old(now)) trim_pending_ = true;
-  if (trim_pending_ || due(settings_.retention_check, from, now)) trim(policies, now);
+  const bool periodic_check = due(settings_.retention_check, from, now);
+  if (trim_pending_ || periodic_check) trim(policies, now);
+  if (!periodic_check) return;
+  for (auto& sub : subscriptions_) sub->cursor.roll_over_if_due(storage_, settings_.cursors, now);
 }
 
 void Topic::run_publishers(TimeMs from, TimeMs now, double day_shape) {

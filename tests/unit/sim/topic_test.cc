@@ -125,6 +125,27 @@ TEST_CASE_METHOD(Fixture, "only a subscription created through the admin API sta
   CHECK(sub("by-admin").cursor.cursor_ledger_last_entry() == 1);
 }
 
+TEST_CASE_METHOD(Fixture, "an idle cursor ledger rolls over only if it is open") {
+  subscribe("client");
+  topic->subscribe("admin", SubscriptionType::kExclusive, Start::kEarliest, now, CreatedBy::kAdmin);
+  minutes(245);
+  const auto& cursor = sub("admin").cursor;
+  CHECK(cursor.ledger_switched_ms() > kStart + 240 * kMinute);
+  CHECK(cursor.stored().modified_ms == cursor.ledger_switched_ms());
+  CHECK(cursor.cursor_ledger_last_entry() == 0);
+  CHECK(sub("client").cursor.ledger_switched_ms() == kStart);
+}
+
+TEST_CASE_METHOD(Fixture, "a consumer on a quiet topic updates no timestamp") {
+  subscribe();
+  connect(AckMode::kAll);
+  minutes(10);
+  topic->disconnect("sub", "c", now);
+  CHECK(sub().flow_ms == kStart);
+  CHECK(sub().mark_delete_advanced_ms == 0);
+  CHECK(sub().activity.disconnected_ms == now);
+}
+
 TEST_CASE_METHOD(Fixture, "TTL expires the backlog of a subscription without consumers") {
   policies.ttl_seconds = 600;
   subscribe();
