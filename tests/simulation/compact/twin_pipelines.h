@@ -14,6 +14,7 @@
 #include "report/overview.h"
 #include "report/web/api_json.h"
 #include "sim/cluster.h"
+#include "simulation/age_check.h"
 #include "support/catch.h"
 
 namespace tidemark::testing {
@@ -77,7 +78,10 @@ class TwinPipelines {
   }
 
   // Polls the simulated cluster. Each pipeline schedules its own requests, and equal requests get the same response.
+  // Fails the test if a confirmed age exceeds the true age.
   void poll(sim::SimulatedCluster& cluster, TimeMs now) {
+    const TimeMs started_ms = cluster.clock().now();
+    const auto faults_before = cluster.faults().hits();
     begin_poll(now);
     std::map<std::string, model::Exchange> responses;
     for (auto* inventory : {&reference.inventory, &compact.inventory}) {
@@ -102,6 +106,10 @@ class TwinPipelines {
       while (const auto request = scheduler.next_metadata_request()) send({*request});
     }
     end_poll();
+    const AgeCheck::Poll finished{started_ms, Duration{now - started_ms}, cluster.faults().hits() > faults_before};
+    const auto reports = age_reports(reference.snapshot, reference.evaluation);
+    for (const auto& violation : ages_.check(cluster.world(), reports, finished))
+      FAIL_CHECK("poll at " << started_ms << ": " << violation.text());
   }
 
   void require_same_results() {
@@ -134,6 +142,7 @@ class TwinPipelines {
     FAIL(what << " differs\nreference: " << expected.substr(from, 600) << "\ncompact:   " << actual.substr(from, 600));
   }
 
+  AgeCheck ages_;
   detect::Patterns patterns_ = *detect::Patterns::compile({});
 };
 

@@ -46,6 +46,9 @@ void DiskSimulation::run(int days, const PollCallback& on_poll) {
     if (leak_ == Leak::kMarkers && leak_started()) add_markers(snapshot);
     const auto evaluation = detect::evaluate(snapshot, history_, patterns_, thresholds_);
     history_.evict_expired(snapshot.at_ms);
+    const auto reports = testing::age_reports(snapshot, evaluation);
+    for (const auto& violation : ages_.check(world_, reports, {at, injected.skew, injected.fails_requests()}))
+      age_violations_.emplace_back(at, violation.text());
     leaked_[snapshot.at_ms] = leaked_bytes();
     on_poll(at, evaluation);
   }

@@ -6,6 +6,8 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <string>
+#include <utility>
 #include <vector>
 
 #include "detect/evaluate.h"
@@ -13,6 +15,7 @@
 #include "disk_scenarios.h"
 #include "fault_injector.h"
 #include "history/history.h"
+#include "simulation/age_check.h"
 
 namespace tidemark::weeks {
 
@@ -27,6 +30,8 @@ class DiskSimulation {
   void run(int days, const PollCallback& on_poll);
 
   std::int64_t polls() const { return polls_; }
+  // Returns the time and description of each confirmed age that exceeded the true age.
+  const std::vector<std::pair<TimeMs, std::string>>& age_violations() const { return age_violations_; }
 
   // Returns the disk space in bytes that the leak actually consumed between two polls.
   std::int64_t leaked(TimeMs from, TimeMs to) const;
@@ -51,6 +56,8 @@ class DiskSimulation {
   std::unique_ptr<DirectSource> source_;
   std::vector<model::ReadCache> caches_;  // One entry per bookie.
   std::map<TimeMs, std::int64_t> leaked_;
+  testing::AgeCheck ages_;
+  std::vector<std::pair<TimeMs, std::string>> age_violations_;
   std::int64_t polls_ = 0;
 };
 

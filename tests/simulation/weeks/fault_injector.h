@@ -36,6 +36,8 @@ struct InjectedFaults {
   bool moves_bundle = false;
   Duration skew{0};   // Tidemark's time minus the cluster's time.
   Duration phase{0};  // Delay of the poll after its scheduled time.
+
+  bool fails_requests() const { return lost || failing_broker || errors > 0 || truncated > 0; }
 };
 
 class FaultInjector {

@@ -198,6 +198,7 @@ void run_year(const Options& options, Checker& checker, Report& report) {
     for (const auto& [rule, label] : now) report.healthy[rule][label].record(at, before);
     before = at;
   });
+  for (const auto& [at, text] : year.age_violations()) checker.fail(at, "healthy", text);
   std::cout << fmt::format("{} days of a healthy cluster, seed {}: {} polls\n", options.days, options.seed,
                            year.polls());
 }
@@ -252,6 +253,7 @@ void run_leak(const Options& options, const Scenario& scenario, Checker& checker
     }
     monitored += kPollInterval;
   });
+  for (const auto& [at, text] : simulation.age_violations()) checker.fail(at, scenario.name, text);
   for (std::size_t i = 0; i < alerts.size(); ++i) {
     const auto& expected = scenario.expected[i];
     const auto observed = after[i] ? format_duration(*after[i]) : "never";
