@@ -1,9 +1,13 @@
-tidemark_test_program(weeks SRCS weeks.cc inventory_source.cc direct_source.cc oracle.cc fault_injector.cc DEPS sim inventory detect)
+tidemark_test_program(weeks SRCS weeks.cc inventory_source.cc direct_source.cc oracle.cc fault_injector.cc age_scenarios.cc
+                      DEPS sim inventory detect)
 
 tidemark_test_program(year SRCS year.cc disk_simulation.cc disk_scenarios.cc direct_source.cc fault_injector.cc DEPS sim inventory detect)
 
 # Short runs for the default test suite.
 add_test(NAME weeks_short COMMAND weeks --size small --hours 3)
+foreach(source inventory direct)
+  add_test(NAME weeks_ages_${source} COMMAND weeks --source ${source} --size ages --start-day 21 --days 10)
+endforeach()
 add_test(NAME weeks_oracle_detects_missing_topic
          COMMAND weeks --source direct --hours 1 --hide-topic persistent://shop/core/payments-0)
 set_tests_properties(weeks_oracle_detects_missing_topic PROPERTIES
@@ -27,4 +31,11 @@ endforeach()
 foreach(seed 1 2 3 4 5 6)
   simulation_test(weeks_inventory_small_${seed} weeks --seed ${seed} --size small --weeks 15)
   simulation_test(weeks_direct_${seed} weeks --seed ${seed} --source direct --weeks 15)
+endforeach()
+# Without history, every age comes from the brokers' timestamps.
+foreach(seed 1 2 3)
+  foreach(source inventory direct)
+    simulation_test(weeks_restarts_${source}_${seed}
+                    weeks --seed ${seed} --source ${source} --size small --start-day 45 --restart-days 10 --days 40)
+  endforeach()
 endforeach()

@@ -4,8 +4,8 @@
 #include <set>
 #include <tuple>
 #include <utility>
-#include <variant>
 
+#include "age_scenarios.h"
 #include "model/lookup.h"
 #include "sim/broker/topic.h"
 
@@ -23,20 +23,6 @@ constexpr int kRunsToLearnPeriod = 3;
 constexpr Duration kFlapWindow = std::chrono::hours{2};
 constexpr std::size_t kMaxAppearances = 6;
 
-template <class... Kinds>
-struct Overloaded : Kinds... {
-  using Kinds::operator()...;
-};
-
-std::string text_of(const model::Fact& fact) {
-  return std::visit(Overloaded{[](std::nullptr_t) { return std::string("null"); },
-                               [](bool flag) { return std::string(flag ? "true" : "false"); },
-                               [](std::int64_t number) { return std::to_string(number); },
-                               [](double number) { return std::to_string(number); },
-                               [](std::string_view text) { return std::string(text); }},
-                    fact);
-}
-
 bool before(const model::CursorVerdict& verdict, const std::pair<std::string_view, std::string_view>& wanted) {
   return std::pair{verdict.topic.view(), verdict.cursor.view()} < wanted;
 }
@@ -50,23 +36,25 @@ const model::CursorVerdict* verdict_of(const model::Evaluation& evaluation, cons
 
 }  // namespace
 
-std::string text_of(const model::CursorVerdict& verdict) {
-  std::string text(model::name_of(verdict.state));
-  if (verdict.last_state) text += "(" + std::string(model::name_of(*verdict.last_state)) + ")";
-  text += " " + std::string(model::name_of(verdict.evidence_kind));
-  if (verdict.since_ms) text += " since=" + std::to_string(*verdict.since_ms);
-  if (verdict.mark_delete) text += " mark_delete=" + model::to_string(*verdict.mark_delete);
-  if (verdict.consumers) text += " consumers=" + std::to_string(*verdict.consumers);
-  if (verdict.pinned_entries) text += " pinned=" + std::to_string(*verdict.pinned_entries);
-  if (verdict.stale) text += " stale";
-  for (const auto& [name, fact] : verdict.evidence) text += " " + std::string(name) + "=" + text_of(fact);
-  return text;
-}
-
 Oracle::Oracle(const sim::World& world, Duration interval, Duration abandoned_after)
     : world_(world), interval_(interval), abandoned_after_(abandoned_after) {}
 
-void Oracle::check(const model::Snapshot& snapshot, const model::Evaluation& evaluation) {
+void Oracle::forget_history() {
+  no_trace_before_ = no_trace_counts();
+  ages_ = {};
+  polls_ = 0;
+  present_.clear();
+  records_.clear();
+}
+
+testing::AgeCheck::NoTraceCounts Oracle::no_trace_counts() const {
+  auto counts = ages_.no_trace_counts();
+  for (std::size_t i = 0; i < counts.size(); ++i) counts.at(i) += no_trace_before_.at(i);
+  return counts;
+}
+
+void Oracle::check(const model::Snapshot& snapshot, const model::Evaluation& evaluation,
+                   const testing::AgeCheck::Poll& poll) {
   now_ = world_.now();
   poll_before_ms_ = std::exchange(poll_ms_, snapshot.at_ms);
   max_topics_ = std::max(max_topics_, snapshot.topics.size());
@@ -77,10 +65,20 @@ void Oracle::check(const model::Snapshot& snapshot, const model::Evaluation& eva
 
   check_topics(snapshot);
   const auto truths = world_.ground_truth();
+  for (const auto& violation : ages_.check(world_, testing::age_reports(snapshot, evaluation), poll)) {
+    const auto truth = std::ranges::find_if(truths, [&](const auto& other) {
+      return other.topic == violation.topic && other.subscription == violation.subscription;
+    });
+    auto subject = truth != truths.end() ? *truth : sim::GroundTruth{};
+    subject.topic = violation.topic;
+    subject.subscription = violation.subscription;
+    violations_.push_back({world_.seed(), now_, violation.reason, subject, violation.verdict});
+  }
   std::set<const model::CursorVerdict*> explained;
   for (const auto& truth : truths) {
     auto [at, fresh] = records_[truth.topic].try_emplace(truth.subscription);
     at->second.seen_ms = now_;
+    if (fresh) at->second.runs_before = truth.runs;
     if (fresh || at->second.scenario != truth.scenario) ++scenarios_[truth.scenario].cursors;
     at->second.scenario = truth.scenario;
     const auto* view = model::find_topic(snapshot, truth.topic);
@@ -137,13 +135,17 @@ void Oracle::check_cursor(CursorCheck& c) {
   if (read) c.record.last_inspection_ms = now_;
   c.record.polls_connected = c.truth.connected ? c.record.polls_connected + (c.fresh ? 1 : 0) : 0;
   if (c.verdict != nullptr && c.verdict->state == State::kAbandoned) check_false_positive(c);
-  if (c.truth.abandoned_since) check_false_negative(c);
+  if (!c.truth.abandoned_since) return;
+  check_false_negative(c);
+  check_unloaded_after_crash(c);
+  check_never_used(c);
 }
 
 void Oracle::check_false_positive(CursorCheck& c) {
   auto& record = c.record;
   if (!std::exchange(record.reported, true)) ++scenarios_[c.truth.scenario].reported;
   if (c.truth.abandoned_since) {
+    if (may_be_reported_early(c.truth.scenario)) return;
     const auto idle = Duration{now_ - *c.truth.abandoned_since};
     if (idle + interval_ + kClockTolerance < abandoned_after_) add_violation(c, "reported as abandoned too early");
     return;
@@ -151,7 +153,7 @@ void Oracle::check_false_positive(CursorCheck& c) {
   // Allow one poll for Tidemark to notice a consumer that has just reconnected.
   if (c.truth.connected && record.polls_connected <= 1) return;
   const bool period_unknown =
-      c.truth.period > abandoned_after_ && c.truth.runs < kRunsToLearnPeriod && !c.truth.connected;
+      c.truth.period > abandoned_after_ && c.truth.runs - record.runs_before < kRunsToLearnPeriod && !c.truth.connected;
   if (!period_unknown) return add_violation(c, "reported as abandoned but still in use");
   if (!std::exchange(record.reported_early, true)) ++scenarios_[c.truth.scenario].reported_early;
 }
@@ -162,6 +164,43 @@ bool Oracle::pins(const sim::GroundTruth& truth) const {
   // No API reports the size of the last ledger of an unloaded topic.
   if (!topic->loaded()) return cursor.index() < topic->ledger().last().first_index;
   return cursor.backlog(topic->ledger()) > 0;
+}
+
+Duration Oracle::idle_threshold(const sim::GroundTruth& truth) const {
+  if (truth.runs < kRunsToLearnPeriod) return abandoned_after_;
+  // Tidemark measures both the longest pause and the last activity to within one refresh interval.
+  return std::max(abandoned_after_, (truth.longest_pause + kMaxRefreshInterval) * 3 / 2 + kMaxRefreshInterval);
+}
+
+void Oracle::check_unloaded_after_crash(CursorCheck& c) {
+  const auto& topic = *world_.find(c.truth.topic);
+  auto& watched_since_ms = c.record.unloaded_since_ms;
+  const bool crashed = topic.find(c.truth.subscription)->cursor.stored().modified_ms < topic.unloaded_ms();
+  if (topic.loaded() || !crashed || watched_since_ms < topic.unloaded_ms()) watched_since_ms = 0;
+  if (topic.loaded() || !crashed || !c.fresh || c.view.loaded != model::Loaded::kNo || !c.view.read_since_absent)
+    return;
+  if (watched_since_ms == 0) watched_since_ms = now_;
+  if (Duration{now_ - watched_since_ms} < idle_threshold(c.truth) + kClockTolerance + interval_) return;
+  const auto state = c.verdict != nullptr ? model::counted_state(*c.verdict) : State::kUnknown;
+  if (state != State::kAbandoned && state != State::kUnused)
+    add_violation(c, "subscription was not reported although its topic stayed unloaded after a crash");
+}
+
+// Needs no history: the broker shows that no consumer has connected since the topic was loaded.
+void Oracle::check_never_used(CursorCheck& c) {
+  const auto& topic = *world_.find(c.truth.topic);
+  const auto& subscription = *topic.find(c.truth.subscription);
+  const auto& cursor = subscription.cursor;
+  const bool used = subscription.activity.disconnected_ms != 0 || subscription.activity.reset_ms != 0;
+  if (used || !topic.loaded() || cursor.backlog(topic.ledger()) == 0) return;
+  const TimeMs since_ms =
+      std::max({topic.loaded_ms(), cursor.stored().created_ms, topic.ledger().published_ms(cursor.index())});
+  // Ledger timestamps date a topic load to within one ledger rollover, which Pulsar delays by up to 5%.
+  const auto precision = world_.settings().ledgers.max_rollover * 21 / 20 + kClockTolerance;
+  if (Duration{c.record.last_inspection_ms - since_ms} < abandoned_after_ + precision) return;
+  if (c.verdict != nullptr && model::counted_state(*c.verdict) == State::kAbandoned) return;
+  if (c.fresh && ++c.record.polls_never_used > kDiscoveryPolls)
+    add_violation(c, "subscription was not reported although it was never used and its backlog is old");
 }
 
 void Oracle::check_false_negative(CursorCheck& c) {
@@ -177,10 +216,7 @@ void Oracle::check_false_negative(CursorCheck& c) {
     record.first_inspection_ms = record.last_inspection_ms;
   if (!c.fresh || !pins(c.truth)) return;
 
-  auto threshold = abandoned_after_;
-  // Tidemark measures both the longest pause and the last activity to within one refresh interval.
-  if (c.truth.runs >= kRunsToLearnPeriod)
-    threshold = std::max(threshold, (c.truth.longest_pause + kMaxRefreshInterval) * 3 / 2 + kMaxRefreshInterval);
+  const auto threshold = idle_threshold(c.truth);
   const TimeMs due = std::max(last_activity, record.first_inspection_ms) + threshold.count() + kClockTolerance.count();
   if (now_ < due) return;
   const bool detected =
@@ -204,7 +240,7 @@ void Oracle::check_false_negative(CursorCheck& c) {
 void Oracle::add_violation(CursorCheck& c, const std::string& reason) {
   if (std::exchange(c.record.has_violation, true)) return;
   violations_.push_back(
-      {world_.seed(), now_, reason, c.truth, c.verdict != nullptr ? text_of(*c.verdict) : "not evaluated"});
+      {world_.seed(), now_, reason, c.truth, c.verdict != nullptr ? testing::text_of(*c.verdict) : "not evaluated"});
 }
 
 std::size_t Oracle::cursors_seen_within(Duration keep) const {

@@ -5,6 +5,9 @@
 // exempt until its third run, when Tidemark has learned the period.
 // - An abandoned subscription that pins data is reported one poll after its idle threshold, or within a day if topic
 // details are unavailable. The threshold is detect.abandoned_after, or 1.5 times a periodic job's longest pause.
+// - A subscription is reported once Tidemark has watched its topic stay unloaded after a crash for the idle threshold.
+// - A subscription that was never used is reported without history if its backlog and the topic load are old enough.
+// - A confirmed age never exceeds the true age (see age_check.h).
 // - Warnings do not flap between polls, which would keep their alerts from firing.
 
 #include <array>
@@ -20,6 +23,7 @@
 #include "model/snapshot.h"
 #include "sim/clients/client.h"
 #include "sim/world.h"
+#include "simulation/age_check.h"
 
 namespace tidemark::weeks {
 
@@ -31,15 +35,14 @@ struct Violation {
   std::string verdict;  // The state and evidence that Tidemark reported.
 };
 
-// Formats a cursor's state, position and evidence on one line.
-std::string text_of(const model::CursorVerdict& verdict);
-
 class Oracle {
  public:
   Oracle(const sim::World& world, Duration interval, Duration abandoned_after);
 
   // Checks the results of one poll and appends any errors to violations().
-  void check(const model::Snapshot& snapshot, const model::Evaluation& evaluation);
+  void check(const model::Snapshot& snapshot, const model::Evaluation& evaluation, const testing::AgeCheck::Poll& poll);
+  // Call when Tidemark restarts without history.
+  void forget_history();
 
   struct ScenarioCounts {
     std::int64_t cursors = 0;
@@ -53,6 +56,7 @@ class Oracle {
   std::size_t max_cursors() const { return max_cursors_; }
   std::size_t max_topics() const { return max_topics_; }
   Duration slowest_detection() const { return slowest_; }
+  testing::AgeCheck::NoTraceCounts no_trace_counts() const;
   // Returns the number of cursors that existed at any time during the last `keep`.
   std::size_t cursors_seen_within(Duration keep) const;
 
@@ -63,9 +67,12 @@ class Oracle {
     TimeMs last_inspection_ms = 0;
     TimeMs last_activity_ms = 0;
     TimeMs seen_ms = 0;
-    int polls_connected = 0;  // Polls with fresh broker stats since the consumer connected.
-    int polls_due = 0;        // Successful polls since the idle threshold passed.
+    int polls_connected = 0;   // Polls with fresh broker stats since the consumer connected.
+    int polls_due = 0;         // Successful polls since the idle threshold passed.
+    int polls_never_used = 0;  // Successful polls that missed a subscription that was never used.
+    int runs_before = 0;       // Runs of a periodic job before Tidemark started.
     TimeMs unconfirmed_since_ms = 0;
+    TimeMs unloaded_since_ms = 0;  // First poll that confirmed that the topic is unloaded after a crash.
     bool reported = false;
     bool reported_early = false;
     bool has_violation = false;  // Whether a violation was already recorded.
@@ -89,6 +96,9 @@ class Oracle {
   void check_cursor(CursorCheck& c);
   void check_false_positive(CursorCheck& c);
   void check_false_negative(CursorCheck& c);
+  void check_unloaded_after_crash(CursorCheck& c);
+  void check_never_used(CursorCheck& c);
+  Duration idle_threshold(const sim::GroundTruth& truth) const;
   bool pins(const sim::GroundTruth& truth) const;
   void add_violation(CursorCheck& c, const std::string& reason);
 
@@ -104,6 +114,8 @@ class Oracle {
   std::map<std::pair<std::string, std::string>, Appearances> appearances_;  // Keyed by rule and subject.
   std::map<std::string, ScenarioCounts> scenarios_;
   std::array<std::int64_t, model::kStates.size()> states_{};
+  testing::AgeCheck ages_;
+  testing::AgeCheck::NoTraceCounts no_trace_before_{};  // Counts from before the last restart.
   std::vector<Violation> violations_;
   std::int64_t cursors_evaluated_ = 0;
   std::size_t max_cursors_ = 0;

@@ -11,6 +11,7 @@
 #include <string>
 #include <string_view>
 
+#include "age_scenarios.h"
 #include "base/units.h"
 #include "detect/evaluate.h"
 #include "direct_source.h"
@@ -27,6 +28,7 @@ constexpr TimeMs kStart = 1'790'000'100'000;  // Aligned to a simulation step.
 constexpr Duration kInterval = std::chrono::minutes{5};
 constexpr Duration kDay = std::chrono::hours{24};
 constexpr Duration kWeek = 7 * kDay;
+constexpr Duration kAgeScenarioStart = 3 * kWeek;  // Used if Tidemark neither starts late nor restarts.
 constexpr Duration kKeepRemoved = history::HistoryOptions{}.keep_removed;
 
 constexpr const char* kUsage = R"(Usage: weeks [OPTION VALUE]...
@@ -34,17 +36,23 @@ constexpr const char* kUsage = R"(Usage: weeks [OPTION VALUE]...
   --seeds N                   Number of consecutive seeds to run (default 1)
   --weeks, --days, --hours N  Simulated time per seed (default 10 weeks)
   --source inventory|direct   Poll through Inventory (default) or read the simulator directly
-  --size full|small           A small cluster has every client type but fewer healthy topics (default full)
+  --size full|small|ages      A small cluster has fewer healthy topics; ages has only the age scenarios (default full)
+  --start-day N               Run the cluster for N days before Tidemark starts and the simulated time begins
+  --restart-days N            Restart Tidemark without history every N days
   --watch "TOPIC CURSOR"      Print the state of one cursor whenever it changes
   --hide-topic TOPIC          Remove a topic from every snapshot, to test the oracle
 )";
+
+enum class Size { kFull, kSmall, kAges };
 
 struct Options {
   std::uint64_t seed = 1;
   int seeds = 1;
   Duration length = 10 * kWeek;
   bool use_inventory = true;
-  bool small = false;
+  Size size = Size::kFull;
+  Duration late_start{0};
+  Duration restart_every{0};  // 0 disables restarts.
   std::string hidden_topic;
   std::string watch;
 };
@@ -60,6 +68,7 @@ struct Totals {
   std::map<std::string, Oracle::ScenarioCounts> scenarios;
   std::array<std::int64_t, model::kStates.size()> states{};
   std::array<std::int64_t, kFaults> faults{};
+  testing::AgeCheck::NoTraceCounts no_trace{};
   std::int64_t polls = 0;
   std::int64_t evaluated = 0;
   std::int64_t failed_requests = 0;
@@ -79,8 +88,8 @@ sim::ClusterOptions cluster_options(const Options& options, std::uint64_t seed) 
   result.world.brokers = 3;
   result.world.cache_broker_stats = options.use_inventory;
   result.world.settings.ledgers.max_rollover = std::chrono::hours{12};
-  result.scenarios = sim::Scenarios::everything();
-  if (options.small) {
+  result.scenarios = options.size == Size::kAges ? sim::Scenarios::none() : sim::Scenarios::everything();
+  if (options.size == Size::kSmall) {
     result.scenarios.healthy_topics = 6;
     result.scenarios.fanouts = 0;
   }
@@ -110,20 +119,24 @@ class Run {
         injector_(seed),
         oracle_(cluster_.world(), kInterval, thresholds_.abandoned_after),
         origins_(*detect::OriginPatterns::compile({})) {
-    if (options.use_inventory) {
-      source_ = std::make_unique<InventorySource>(cluster_, clock_, kInterval);
-    } else {
-      auto result = std::make_unique<DirectSource>(cluster_.world(), kInterval);
-      direct_source_ = result.get();
-      source_ = std::move(result);
-    }
+    const auto late = options.late_start;
+    const bool restarts = options.restart_every.count() > 0;
+    if (late.count() > 0 || !restarts)
+      add_age_scenarios(cluster_.world(), kStart + (late.count() > 0 ? late : kAgeScenarioStart).count());
+    for (auto at = options.restart_every; restarts && at < options.length; at += options.restart_every)
+      add_age_scenarios(cluster_.world(), kStart + (late + at).count());
   }
 
   void run() {
-    const auto polls = options_.length / kInterval;
-    for (std::int64_t i = 1; i <= polls; ++i) {
-      poll(kStart + i * kInterval.count());
-      if (i % (kWeek / kInterval) == 0) end_week(static_cast<int>(i / (kWeek / kInterval)));
+    const TimeMs start_ms = kStart + options_.late_start.count();
+    clock_.set(start_ms);
+    cluster_.advance_to(start_ms);
+    start_tidemark();
+    const bool restarts = options_.restart_every.count() > 0;
+    for (auto elapsed = kInterval; elapsed <= options_.length; elapsed += kInterval) {
+      poll(start_ms + elapsed.count());
+      if (restarts && elapsed % options_.restart_every == Duration{0}) start_tidemark();
+      if (!restarts && elapsed % kWeek == Duration{0}) end_week(static_cast<int>(elapsed / kWeek));
     }
   }
 
@@ -137,9 +150,11 @@ class Run {
     for (std::size_t i = 0; i < totals.states.size(); ++i) totals.states.at(i) += oracle_.states().at(i);
     for (std::size_t i = 0; i < kFaults; ++i) totals.faults.at(i) += injector_.counts().at(i);
     for (const auto& [rule, subjects] : rules_) totals.rules[rule] += subjects.size();
+    for (std::size_t i = 0; i < totals.no_trace.size(); ++i) totals.no_trace.at(i) += oracle_.no_trace_counts().at(i);
     totals.polls += polls_;
     totals.evaluated += oracle_.cursors_evaluated();
-    totals.failed_requests += direct_source_ != nullptr ? direct_source_->failed_requests() : cluster_.faults().hits();
+    totals.failed_requests +=
+        direct_source_ != nullptr ? failed_before_ + direct_source_->failed_requests() : cluster_.faults().hits();
     totals.min_cursors = std::min(totals.min_cursors, oracle_.max_cursors());
     totals.min_topics = std::min(totals.min_topics, oracle_.max_topics());
     totals.max_history_bytes = std::max(totals.max_history_bytes, max_bytes_);
@@ -148,6 +163,20 @@ class Run {
   }
 
  private:
+  // Starts or restarts Tidemark without history.
+  void start_tidemark() {
+    history_.emplace();
+    oracle_.forget_history();
+    if (options_.use_inventory) {
+      source_ = std::make_unique<InventorySource>(cluster_, clock_, kInterval);
+      return;
+    }
+    if (direct_source_ != nullptr) failed_before_ += direct_source_->failed_requests();
+    auto source = std::make_unique<DirectSource>(cluster_.world(), kInterval);
+    direct_source_ = source.get();
+    source_ = std::move(source);
+  }
+
   void poll(TimeMs due) {
     const auto injected = injector_.next(cluster_.world());
     if (injected.outage) {
@@ -155,19 +184,20 @@ class Run {
       return cluster_.advance_to(due);
     }
     ++polls_;
-    auto snapshot = source_->poll(due + injected.phase.count(), injected, injector_);
+    const TimeMs started_ms = due + injected.phase.count();
+    auto snapshot = source_->poll(started_ms, injected, injector_);
     if (!options_.hidden_topic.empty()) {
       auto copy = std::make_shared<model::Snapshot>(*snapshot);
       std::erase_if(copy->topics, [&](const auto& topic) { return topic->name == options_.hidden_topic; });
       snapshot = copy;
     }
-    const auto evaluation = detect::evaluate(*snapshot, history_, origins_, thresholds_);
-    history_.evict_expired(snapshot->at_ms);
-    oracle_.check(*snapshot, evaluation);
+    const auto evaluation = detect::evaluate(*snapshot, *history_, origins_, thresholds_);
+    history_->evict_expired(snapshot->at_ms);
+    oracle_.check(*snapshot, evaluation, {started_ms, injected.skew, injected.fails_requests()});
     count_rules(evaluation);
     for (; printed_ < oracle_.violations().size(); ++printed_) print(oracle_.violations()[printed_]);
     if (!options_.watch.empty()) watch(*snapshot, evaluation);
-    max_bytes_ = std::max(max_bytes_, history_.bytes());
+    max_bytes_ = std::max(max_bytes_, history_->bytes());
   }
 
   void count_rules(const model::Evaluation& evaluation) {
@@ -183,7 +213,7 @@ class Run {
         if (topic->name + ' ' + cursor.name != options_.watch) continue;
         auto text = describe(*topic, cursor);
         for (const auto& verdict : evaluation.cursors) {
-          if (verdict.topic == topic->name && verdict.cursor == cursor.name) text += " " + text_of(verdict);
+          if (verdict.topic == topic->name && verdict.cursor == cursor.name) text += " " + testing::text_of(verdict);
         }
         if (text != watched_) std::cout << snapshot.at_ms << ' ' << text << '\n';
         watched_ = text;
@@ -193,7 +223,7 @@ class Run {
 
   // Checks that deleted cursors are evicted and that history per cursor does not grow.
   void end_week(int week) {
-    const Memory memory{history_.bytes(), history_.cursors()};
+    const Memory memory{history_->bytes(), history_->cursors()};
     const auto known = oracle_.cursors_seen_within(kKeepRemoved + 2 * kInterval);
     const auto others = cluster_.world().namespaces().size();  // One __compaction cursor per namespace has no client.
     if (memory.cursors > known + others)
@@ -232,12 +262,13 @@ class Run {
   sim::SimulatedCluster cluster_;
   FaultInjector injector_;
   Oracle oracle_;
-  history::History history_;
+  std::optional<history::History> history_;
   detect::OriginPatterns origins_;
   std::unique_ptr<SnapshotSource> source_;
   const DirectSource* direct_source_ = nullptr;
   std::map<std::string, std::set<std::string>> rules_;
   std::int64_t polls_ = 0;
+  std::int64_t failed_before_ = 0;  // Failed requests of the direct source before the last restart.
   std::size_t max_bytes_ = 0;
   Memory first_week_;
   std::string watched_;
@@ -256,8 +287,8 @@ std::optional<Options> parse(int count, char** argv) {
       continue;
     }
     if (key == "--size") {
-      options.small = value == "small";
-      if (!options.small && value != "full") return std::nullopt;
+      options.size = value == "small" ? Size::kSmall : value == "ages" ? Size::kAges : Size::kFull;
+      if (options.size == Size::kFull && value != "full") return std::nullopt;
       continue;
     }
     if (key == "--source") {
@@ -276,6 +307,10 @@ std::optional<Options> parse(int count, char** argv) {
       options.length = static_cast<int>(number) * kWeek;
     } else if (key == "--days") {
       options.length = static_cast<int>(number) * kDay;
+    } else if (key == "--start-day") {
+      options.late_start = static_cast<int>(number) * kDay;
+    } else if (key == "--restart-days") {
+      options.restart_every = static_cast<int>(number) * kDay;
     } else if (key == "--hours") {
       options.length = std::chrono::hours{static_cast<int>(number)};
     } else {
@@ -301,6 +336,9 @@ void print(const Options& options, const Totals& totals) {
   std::cout << fmt::format("; failed responses {}\nstates (cursors x polls):", totals.failed_requests);
   for (std::size_t i = 0; i < totals.states.size(); ++i)
     std::cout << fmt::format(" {} {}", model::kStates.at(i).name, totals.states.at(i));
+  std::cout << "\nages too high because activity left no trace:";
+  for (std::size_t i = 0; i < totals.no_trace.size(); ++i)
+    std::cout << fmt::format(" {} {}", testing::kNoTraceNames.at(i), totals.no_trace.at(i));
   std::cout << "\nfindings (subjects):";
   for (const auto& [rule, subjects] : totals.rules) std::cout << fmt::format(" {} {};", rule, subjects);
   std::cout << fmt::format("\nhistory: at most {} bytes; longest detection delay: {}\nviolations: {}\n",
