@@ -263,7 +263,8 @@ void DirectSource::read_positions(const sim::Topic& topic, TrackedTopic& tracked
   view.last_confirmed = topic.ledger().last_confirmed();
   view.ledger_open = true;
   view.internal_at_ms = now_;
-  view.epoch_started_ms.reset();
+  view.epoch_started_ms = topic.loaded_ms();
+  view.last_ledger_created_ms = topic.ledger().last().opened_ms;
   for (const auto& item : topic.subscriptions()) {
     auto& cursor = cursor_of(view, *item);
     if (cursor.mark_delete && *cursor.mark_delete != item->cursor.mark_delete()) tracked.refresh_interval = Duration{0};
@@ -276,10 +277,8 @@ void DirectSource::read_positions(const sim::Topic& topic, TrackedTopic& tracked
     cursor.cursor_ledger_last_entry = item->cursor.cursor_ledger_last_entry();
     cursor.cursor_state = item->cursor.open() ? "Open" : "NoLedger";
     cursor.ledger_switched_ms = item->cursor.ledger_switched_ms();
-    if (!view.epoch_started_ms || *cursor.ledger_switched_ms < *view.epoch_started_ms)
-      view.epoch_started_ms = cursor.ledger_switched_ms;
-    // The creation time comes from the metadata store and is read only once.
-    if (item->durable() && !cursor.created_ms) cursor.created_ms = item->cursor.stored().created_ms;
+    // Inventory reads the creation time from the metadata store for every new or reopened cursor.
+    if (item->durable()) cursor.created_ms = cursor.metadata_created_ms = item->cursor.stored().created_ms;
   }
 }
 
@@ -300,6 +299,9 @@ void DirectSource::read_stats(const sim::Topic& topic, model::TopicView& view) c
     cursor.mark_delete_advanced_ms = nonzero(item->mark_delete_advanced_ms);
     cursor.expired_ms = nonzero(item->expire_ms);
     cursor.expired_total = item->expired_total;
+    cursor.earliest_publish_ms.reset();
+    if (item->cursor.backlog(topic.ledger()) > 0)
+      cursor.earliest_publish_ms = topic.ledger().published_ms(item->cursor.index());
     cursor.stats_at_ms = now_;
     cursor.properties = item->properties;
   }
@@ -335,6 +337,7 @@ void DirectSource::update_missing_topic(const sim::Topic& topic, TrackedTopic& t
 void DirectSource::read_stored(const sim::Topic& topic, TrackedTopic& tracked) const {
   auto& view = *tracked.view;
   view.ledgers = ledgers_of(topic, view, false);
+  view.modified_ms = topic.ledger().modified_ms();
   std::erase_if(view.cursors, [&](const auto& cursor) {
     const auto* found = topic.find(cursor.name);
     return found == nullptr || !found->durable();
@@ -343,7 +346,7 @@ void DirectSource::read_stored(const sim::Topic& topic, TrackedTopic& tracked) c
     if (!item->durable()) continue;
     const auto& stored = item->cursor.stored();
     auto& cursor = cursor_of(view, *item);
-    cursor.created_ms = stored.created_ms;
+    cursor.created_ms = cursor.metadata_created_ms = stored.created_ms;
     cursor.modified_ms = stored.modified_ms;
     const bool exact = stored.cursors_ledger_id == -1;
     const bool known = cursor.mark_delete && !cursor.position_outdated && cursor.consumers.value_or(0) == 0;
