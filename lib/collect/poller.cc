@@ -37,6 +37,11 @@ bool is_metadata(Endpoint endpoint) {
          endpoint == Endpoint::kPartitions;
 }
 
+bool is_topic_policy(Endpoint endpoint) {
+  return endpoint == Endpoint::kTopicRetention || endpoint == Endpoint::kTopicTtl ||
+         endpoint == Endpoint::kTopicInactivity;
+}
+
 // In the per-topic access modes, internal-info is sent together with the topic's other requests.
 std::string queue_of(const inventory::Request& request, const inventory::AccessDetector& access) {
   const bool in_sweep = access.is_per_topic() && request.endpoint == Endpoint::kInternalInfo;
@@ -51,9 +56,7 @@ int normalized_status(Endpoint endpoint, int status) {
 // HTTP 404 is normal for a topic that was just deleted, and for a bookie whose admin API is disabled.
 bool is_expected(const inventory::Request& request, int status) {
   const auto endpoint = request.endpoint;
-  if (endpoint == Endpoint::kTopicRetention || endpoint == Endpoint::kTopicTtl ||
-      endpoint == Endpoint::kTopicInactivity)
-    return status == 200 || inventory::means_no_topic_policy(status);
+  if (is_topic_policy(endpoint)) return status == 200 || inventory::means_no_topic_policy(status);
   if (endpoint == Endpoint::kFunctions) return status == 200 || pulsar::means_no_function_worker(status);
   if (normalized_status(endpoint, status) != 404) return status == 200;
   if (request.target == model::Target::kBookie) return endpoint != Endpoint::kBookieMetrics;
@@ -245,7 +248,8 @@ asio::awaitable<Poller::Outcome> Poller::fetch(Request request, http::BodySink s
     auto outcome = co_await fetch_once(request, sink);
     const auto& exchange = outcome.exchange;
     const bool rejected = exchange.status == 429;
-    if (exchange.took || rejected)
+    // Policies come from the broker's memory, so fast responses would hide that the other requests have slowed down.
+    if ((exchange.took && !(is_topic_policy(request.endpoint) && !outcome.error)) || rejected)
       limiter.on_response(normalized_status(request.endpoint, exchange.status), exchange.took.value_or(Duration{0}));
     if (!rejected || retries == 0 || limiter.is_unresponsive()) co_return outcome;
     co_await wait_for_slot(&limiter);
