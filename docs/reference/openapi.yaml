@@ -171,6 +171,7 @@ paths:
                     severity: warning
                     stale: false
                     silenced: null
+                    protected: null
                     owner: team-checkout
                     origin: per_instance
                     group: checkout-*
@@ -193,6 +194,7 @@ paths:
       description: |
         The plan can cover up to 5,000 subscriptions, counting each partition. It contains the cluster's URL, but no
         credentials. See `docs/cleanup.md` for the formats and the protections. The plan skips unloaded topics.
+        Selecting a subscription does not approve it.
         A filter with an empty value gets a 400 response.
       parameters:
         - $ref: "#/components/parameters/cluster"
@@ -214,9 +216,9 @@ paths:
           schema: {type: array, items: {type: string}}
         - name: include
           in: query
-          description: Also remove these kinds, as `tidemark plan --include` does.
+          description: Also list these protected kinds for approval, as `tidemark plan --include` does.
           explode: false
-          schema: {type: array, items: {enum: [dead-letter, replicated, frees-nothing, never-acknowledged, estimated-age]}}
+          schema: {type: array, items: {enum: [dead-letter, replicated]}}
         - name: format
           in: query
           description: |
@@ -237,9 +239,12 @@ paths:
                     type: object
                     properties: {json: {$ref: "#/components/schemas/Plan"}, yaml: {type: string}, markdown: {type: string}}
               example:
+                approved_bytes: 8000000000
+                unapproved_bytes: 0
                 remove:
                   - topic: persistent://shop/orders/created-partition-0
                     subscription: checkout-7d9f8b6c5d-x2k4q
+                    approved: true
                     state: abandoned
                     owner: team-checkout
                     group: checkout-*
@@ -251,12 +256,13 @@ paths:
                     retention: null
                     last_subscription: false
                     topic_deleted: false
-                    reason: No consumer and no activity for 14d. Pins 175.0 GB.
+                    reason: Inactive for 14d, and no consumer is connected. Pins 175.0 GB.
+                    risks: []
                     warnings: []
                 skipped:
                   - topic: persistent://shop/orders/created-DLQ
                     subscription: hold
-                    reason: "protected dead-letter or retry topic: the subscription keeps failed messages from being deleted"
+                    reason: "protected: the subscription keeps the failed messages of a dead-letter or retry topic; to remove it, plan with --include dead-letter"
         "400": {$ref: "#/components/responses/BadRequest"}
         "409": {$ref: "#/components/responses/Conflict"}
         "503": {$ref: "#/components/responses/NotReady"}
@@ -305,6 +311,7 @@ paths:
                     state: abandoned
                     severity: warning
                     silenced: null
+                    protected: null
                     owner: team-checkout
                     consumers: 0
                     mark_delete: "1041:-1"
@@ -342,7 +349,7 @@ paths:
                 partitions:
                   - {topic: "persistent://shop/orders/created-partition-0", state: abandoned, mark_delete: "1041:77", backlog_entries: 4600000, pinned_bytes: 175000000000}
                 explanation:
-                  summary: No consumer and no activity for 14d. Pins 175.0 GB.
+                  summary: Inactive for 14d, and no consumer is connected. Pins 175.0 GB.
                   evidence:
                     - No consumer is connected. Tidemark last saw one 14d ago.
                     - The mark-delete position is 1041:77 and has not changed for at least 14d.
@@ -738,7 +745,7 @@ components:
         Sizes and counts are sums over the partitions, and the other values are those of the partition in the worst state.
         A collapsed group has the sizes of its matching members, and the other values of the worst one. If only some
         members on a topic match, the topic adds the largest of their `pinned_bytes`. `reclaimable_bytes` is null if only
-        some of the abandoned and unused members on a topic match, not counting silenced ones.
+        some of the abandoned and unused members on a topic match, not counting silenced or protected ones.
       type: object
       properties:
         topic: {type: string, description: The name without `-partition-N`.}
@@ -748,7 +755,8 @@ components:
         state: {$ref: "#/components/schemas/State", description: The last known state.}
         severity: {$ref: "#/components/schemas/Severity"}
         stale: {type: boolean}
-        silenced: {type: [string, "null"], description: The reason of a silence or a built-in protection.}
+        silenced: {type: [string, "null"], description: The reason of the silence that matches the subscription.}
+        protected: {type: [string, "null"], description: Why cleanup must keep the subscription.}
         owner: *text
         origin: {$ref: "#/components/schemas/Origin"}
         group: {type: [string, "null"], description: "The name group, if the subscription is abandoned, unused or idle."}
@@ -764,7 +772,7 @@ components:
         reclaimable_bytes:
           description: |
             The storage freed by removing the subscription together with any that pin the same oldest ledger. Null unless
-            the subscription is abandoned or unused, and not silenced.
+            the subscription is abandoned or unused, and neither silenced nor protected.
           type: [integer, "null"]
 
     SubscriptionDetails:
@@ -836,7 +844,7 @@ components:
               offloaded: {type: boolean}
               part:
                 description: |
-                  `reclaimable`: deleted if the abandoned and unused subscriptions that are not silenced are removed.
+                  `reclaimable`: deleted if the abandoned and unused subscriptions are removed, except silenced and protected ones.
                   `pinned`: needed by a cursor, and not reclaimable. `retained`: needed by no cursor, but not yet deleted.
                   `unknown`: the position of a cursor is unknown.
                 enum: [reclaimable, pinned, retained, unknown]
@@ -853,6 +861,7 @@ components:
               state: {$ref: "#/components/schemas/State"}
               severity: {$ref: "#/components/schemas/Severity"}
               silenced: *text
+              protected: *text
               owner: *text
               consumers: *integer
               mark_delete: *position
@@ -870,6 +879,8 @@ components:
       description: Both arrays have one entry per partition.
       type: object
       properties:
+        approved_bytes: {type: integer, description: The storage that the approved entries free. An unknown size counts as 0.}
+        unapproved_bytes: {type: integer, description: The additional storage that the other entries free once they are approved.}
         remove:
           type: array
           items:
@@ -877,6 +888,7 @@ components:
             properties:
               topic: {type: string}
               subscription: {type: string}
+              approved: {type: boolean, description: "`tidemark-cleanup` removes only approved entries."}
               state: {$ref: "#/components/schemas/State"}
               owner: *text
               group: {type: string}
@@ -889,15 +901,20 @@ components:
               last_subscription: {type: boolean}
               topic_deleted: {type: [boolean, "null"]}
               reason: {type: string}
+              risks: {type: array, items: {type: string}, description: Why the entry needs approval. The same on all partitions.}
               warnings: {type: array, items: {type: string}, description: The same on all partitions of a subscription.}
         skipped:
           description: |
-            The subscriptions that a protection keeps. It also has one entry for each `select` and `select_group` that
-            matches no abandoned or unused subscription. For a group, `topic` is the namespace and `subscription` is the group.
+            The subscriptions that are protected, silenced or cannot be checked. It also has one entry for each `select` and
+            `select_group` that matches no abandoned or unused subscription. For a group, `topic` is the namespace and
+            `subscription` is the group.
           type: array
           items: {type: object, properties: {topic: {type: string}, subscription: {type: string}, reason: {type: string}}}
 
     Facts: {type: object, additionalProperties: {type: [string, number, boolean, "null"]}}
+    Protection:
+      description: Why cleanup must keep a subscription, or null. See `docs/cleanup.md`.
+      enum: [shadow_topic, shadow_source, migrated_topic, replicated, dead_letter, function, reader, topic_deletion, maybe_replicated, null]
     Cursor:
       type: object
       properties:
@@ -913,9 +930,11 @@ components:
         group: {type: string}
         owner: *text
         exception: {type: [object, "null"], properties: {reason: {type: string}, until_ms: *integer}}
+        protection: {$ref: "#/components/schemas/Protection"}
         since_ms: *integer
         created_ms: *integer
         age_seconds: {type: object, properties: {low: {type: [number, "null"]}, high: {type: [number, "null"]}}}
+        age_confirmed: {type: boolean, description: False if any part of the age is an estimate.}
         evidence: {enum: [observed, bounded]}
         mark_delete: *position
         last_confirmed: *position
@@ -992,7 +1011,7 @@ components:
         subscriptions: {type: integer}
         would_go: {type: integer, description: Subscriptions that would expire now or would have expired earlier.}
         away_again: {type: integer, description: Subscriptions that resumed after the expiration time and are inactive again.}
-        silenced: {type: integer}
+        protected_or_silenced: {type: integer, description: Subscriptions in `would_go` that are protected or silenced.}
         with_rhythm: {type: integer, description: Subscriptions whose pauses are known.}
         frees_bytes: {type: integer}
         frees_bookie_bytes: {type: integer}
@@ -1019,3 +1038,4 @@ components:
           frees_offloaded_bytes: *integer
           away_again: {type: boolean}
           exception: *text
+          protection: {$ref: "#/components/schemas/Protection"}

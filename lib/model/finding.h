@@ -70,8 +70,8 @@ struct CursorVerdict {
   bool stale = false;  // true if the cursor's values come from an earlier poll
   // True if this poll restored the cursor's finding from metrics stored in Prometheus.
   bool handed_over = false;
-  // False if `since_ms` is an estimate, and its confirmed part is shorter than detect.abandoned_after.
-  bool age_confirmed = true;
+  // True if `since_ms` is an estimate, and its confirmed part is shorter than detect.abandoned_after.
+  bool relies_on_estimate = false;
   std::optional<int> consumers;
   // Group name shared by subscriptions with similar generated names. Empty if the cursor state is `ok`.
   std::string group;

@@ -71,7 +71,7 @@ void fill_age(const CursorContext& c, model::CursorVerdict& verdict) {
   verdict.since_ms = since;
   if (since && since < c.activity.confirmed.value_or(c.now)) {
     verdict.confirmed_since_ms = c.activity.confirmed.value_or(c.now);
-    verdict.age_confirmed = c.age_is_confirmed();
+    verdict.relies_on_estimate = !c.age_is_confirmed();
   }
   if (c.has_backlog() == false) {
     verdict.age_low_ms = verdict.age_high_ms = 0;
@@ -100,7 +100,6 @@ model::Evidence facts_of(const CursorContext& c, const model::CursorVerdict& ver
   };
   if (c.activity.latest) facts.emplace_back("not_active_after_source", c.activity.latest_source);
   if (c.activity.earliest) facts.emplace_back("active_at_or_after_source", c.activity.earliest_source);
-  if (verdict.confirmed_since_ms) facts.emplace_back("age_confirmed", verdict.age_confirmed);
   time("confirmed_inactive_since_ms", verdict.confirmed_since_ms.get());
   time("consumer_last_seen_ms", c.history.consumer_seen_ms);
   time("position_first_seen_ms",
@@ -158,7 +157,11 @@ void add_lag_facts(const CursorContext& c, model::Evidence& facts) {
 std::string age_text(const model::CursorVerdict& verdict) {
   if (!verdict.age_low_ms) return "an unknown time";
   const auto length = format_duration(Duration{*verdict.age_low_ms});
-  if (verdict.confirmed_since_ms) return "about " + length + (verdict.age_confirmed ? "" : " (unconfirmed)");
+  if (verdict.relies_on_estimate) return "about " + length + " (unconfirmed)";
+  if (verdict.confirmed_since_ms) {
+    const Duration confirmed{*verdict.age_low_ms - (*verdict.confirmed_since_ms - *verdict.since_ms)};
+    return fmt::format("about {} ({} confirmed)", length, format_duration(confirmed));
+  }
   return verdict.evidence_kind == model::EvidenceKind::kObserved ? length : "at least " + length;
 }
 
@@ -200,7 +203,7 @@ std::string summary_of(const model::CursorVerdict& verdict) {
       return fmt::format("Inactive for {}, and no consumer is connected. Pins {}.", last_active_text(verdict), pinned);
     case State::kUnused:
       return fmt::format("Inactive{}, and no consumer is connected. {}",
-                         verdict.age_confirmed ? "" : " for an unconfirmed time",
+                         verdict.relies_on_estimate ? " (age unconfirmed)" : "",
                          verdict.pinned_bytes ? "The backlog is empty, but new messages will be pinned."
                                               : "Pins at most the last ledger of the unloaded topic.");
     case State::kRewound:

@@ -85,23 +85,35 @@ BacklogStart backlog_start(const model::TopicView& topic, const model::CursorVie
   return start;
 }
 
-// True if an admin reset, which sets no timestamp, may have moved the cursor of a loaded topic after `active_ms`.
-bool suggests_reset(const model::TopicView& topic, const model::CursorView& cursor, TimeMs active_ms,
-                    TimeMs backlog_ms) {
-  constexpr TimeMs kMaxWriteDelayMs = 10000;
-  if (topic.loaded == model::Loaded::kNo || cursor.cursor_state != "Open") return false;
+model::Position last_dispatched(const model::CursorView& cursor) {
+  return {cursor.read_position->ledger_id, model::with_bounded_entry(*cursor.read_position).entry_id - 1};
+}
+
+// True if a loaded topic's cursor may have been used after `active_ms` in a way that sets no timestamp: by an admin
+// reset, or by a consumer that receives messages without acknowledging them.
+bool suggests_later_use(const model::TopicView& topic, const model::CursorView& cursor, TimeMs active_ms,
+                        TimeMs backlog_ms) {
+  constexpr TimeMs kMaxDelayMs = 10000;              // from an event to the ledger write that it causes
+  constexpr std::int64_t kReceiverQueueSize = 1000;  // the clients' default
+  if (topic.loaded == model::Loaded::kNo) return false;
+  // A consumer that has filled its queue without ever acknowledging can stay connected without a trace.
+  const bool acknowledged = cursor.mark_delete_advanced_ms || cursor.acked_ranges > 0;
+  if (!acknowledged && cursor.messages_out >= kReceiverQueueSize) return true;
   // The read position stays where dispatch stopped until the next consumer connects, whereas a reset moves it to the
   // first unacknowledged message. A consumer would have received that message if it existed at the time.
-  if (cursor.flow_ms && cursor.read_position && backlog_ms < active_ms) {
-    const model::Position dispatched{cursor.read_position->ledger_id, cursor.read_position->entry_id - 1};
-    if (topic.ledgers.normalise(dispatched) <= topic.ledgers.normalise(*cursor.mark_delete)) return true;
+  if (cursor.flow_ms && cursor.read_position) {
+    const auto dispatched = last_dispatched(cursor);
+    const bool none_pending = topic.ledgers.normalise(dispatched) <= topic.ledgers.normalise(*cursor.mark_delete);
+    if (none_pending && backlog_ms < active_ms && cursor.cursor_state == "Open") return true;
+    if (!none_pending && previous_ledger_close(topic.ledgers, dispatched) > active_ms + kMaxDelayMs) return true;
   }
-  // Writes to the cursor ledger that no acknowledgment explains. Creating a subscription writes up to two entries.
-  const bool acknowledged = cursor.mark_delete_advanced_ms || cursor.acked_ranges > 0;
-  if (!acknowledged && cursor.cursor_ledger_last_entry > 1) return true;
-  // Without a timestamp from a consumer, nothing else would show a reset before a rollover.
+  if (cursor.cursor_state != "Open") return false;
+  // Writes to the cursor ledger that no acknowledgment explains. Creating a subscription writes entries 0 and 1.
+  const bool reopened = cursor.created_ms && cursor.ledger_switched_ms > *cursor.created_ms + kMaxDelayMs;
+  if (!acknowledged && cursor.cursor_ledger_last_entry > (reopened ? 0 : 1)) return true;
+  // Without a consumer since the load, resets are the likely use, so a rollover may hide one.
   if (cursor.flow_ms && may_be_idle_rollover(cursor)) return false;
-  return std::max(cursor.ledger_switched_ms, cursor.modified_ms) > active_ms + kMaxWriteDelayMs;
+  return std::max(cursor.ledger_switched_ms, cursor.modified_ms) > active_ms + kMaxDelayMs;
 }
 
 // Sets a lower bound on the cursor's last activity. The entry at the mark-delete position was written, and therefore
@@ -132,9 +144,14 @@ void bound_by_metrics(LastActivity& bounds, const Inactivity& inactivity, TimeMs
   if (estimate + kClockErrorMs < *bounds.latest) not_after(bounds, estimate, kBrokerMetrics);
 }
 
-// In the result, `latest` is not yet limited by the age of the backlog.
-LastActivity bounds_from_responses(const model::TopicView& topic, const model::CursorView& cursor) {
-  LastActivity bounds;
+// `latest` is not yet limited by the age of the backlog.
+struct ResponseBounds : LastActivity {
+  bool suggests_use = false;  // see suggests_later_use()
+};
+
+ResponseBounds bounds_from_responses(const CursorHistory& history, const model::TopicView& topic,
+                                     const model::CursorView& cursor) {
+  ResponseBounds bounds;
   bound_by_ledgers(bounds, topic, cursor);
   if (topic.loaded == model::Loaded::kNo) {
     if (was_written_at_close(topic, cursor)) not_after(bounds, *cursor.modified_ms, "modificationDate");
@@ -153,15 +170,23 @@ LastActivity bounds_from_responses(const model::TopicView& topic, const model::C
   }
   // The timestamps do not show a consumer that waits on a quiet topic. It would have acknowledged the next message.
   const auto backlog_ms = backlog_start(topic, cursor).latest;
-  if (bounds.latest && backlog_ms && !suggests_reset(topic, cursor, *bounds.latest, *backlog_ms))
+  if (!bounds.latest || !backlog_ms) return bounds;
+  bounds.suggests_use = suggests_later_use(topic, cursor, *bounds.latest, *backlog_ms);
+  if (!bounds.suggests_use && *bounds.latest > history.doubted_until_ms)
     bounds.confirmed = std::max(bounds.latest, backlog_ms);
+  // A consumer that left a hole did not acknowledge the oldest message. It would have received the next one, though.
+  if (bounds.confirmed && cursor.flow_ms && cursor.acked_ranges > 0 && topic.loaded != model::Loaded::kNo) {
+    const auto* unread = cursor.read_position ? topic.ledgers.of_next_entry(last_dispatched(cursor)) : nullptr;
+    bounds.confirmed =
+        unread != nullptr && unread->closed_ms ? std::max(bounds.confirmed, unread->closed_ms) : std::nullopt;
+  }
   return bounds;
 }
 
 // Returns the bounds from broker responses, current and earlier, and from Tidemark's metrics in Prometheus.
 LastActivity bounds_without_polls(const CursorHistory& history, const model::TopicView& topic,
                                   const model::CursorView& cursor, TimeMs unobserved_until_ms) {
-  auto bounds = bounds_from_responses(topic, cursor);
+  LastActivity bounds = bounds_from_responses(history, topic, cursor);
   const std::string_view earlier = history.from_export ? "Prometheus history" : "an earlier broker response";
   if (history.activity_at_ms) not_before(bounds, *history.activity_at_ms, earlier);
   if (history.no_activity_since_ms) not_after(bounds, *history.no_activity_since_ms, earlier);
@@ -183,7 +208,9 @@ LastActivity bounds_without_polls(const CursorHistory& history, const model::Top
 }  // namespace
 
 void keep_bounds(CursorHistory& history, const model::TopicView& topic, const model::CursorView& cursor) {
-  const auto bounds = bounds_from_responses(topic, cursor);
+  const auto bounds = bounds_from_responses(history, topic, cursor);
+  if (bounds.suggests_use && history.doubted_until_ms < *bounds.latest)
+    history.doubted_until_ms = cursor.position_at_ms;
   // A cursor position read before a monitoring gap cannot prove that the cursor is still idle.
   const bool outdated = cursor.position_at_ms != 0 && cursor.position_at_ms < history.first_position_ms;
   const auto keep_earlier = [](std::optional<TimeMs>& kept, TimeMs at) { kept = std::min(at, kept.value_or(at)); };
@@ -200,17 +227,19 @@ void keep_bounds(CursorHistory& history, const model::TopicView& topic, const mo
 
 LastActivity last_activity(const CursorHistory& history, const model::TopicView& topic,
                            const model::CursorView& cursor) {
-  // A consumer may have moved the cursor just before a crash.
-  const auto unobserved_ms = std::max(history.unobserved_until_ms, history.unloaded_since_ms.value_or(0));
+  // After a crash, only the cursor ledger shows whether a client has just moved the cursor.
+  const auto crashed_ms =
+      topic.loaded != model::Loaded::kYes && cursor.cursor_ledger != -1 ? history.unloaded_since_ms : std::nullopt;
+  const auto unobserved_ms = std::max(history.unobserved_until_ms, crashed_ms.value_or(0));
   auto bounds = bounds_without_polls(history, topic, cursor, unobserved_ms);
   if (history.activity) not_before(bounds, history.activity->earliest, kObserved);
   const auto observed_ms = history.activity ? history.activity->latest : history.first_position_ms;
   if (observed_ms != 0) {
     not_after(bounds, observed_ms, kObserved);
     confirm(bounds, std::max(observed_ms, unobserved_ms), kObserved);
-  } else if (history.unloaded_since_ms) {
-    confirm(bounds, *history.unloaded_since_ms, kObserved);
   }
+  if (history.unloaded_since_ms && topic.loaded == model::Loaded::kNo && topic.read_since_absent)
+    confirm(bounds, std::max(*history.unloaded_since_ms, bounds.earliest.value_or(0)), kObserved);
   if (history.inactivity) bound_by_metrics(bounds, *history.inactivity, unobserved_ms);
   // Keep earliest <= latest despite clock skew.
   if (bounds.earliest && bounds.latest && *bounds.earliest > *bounds.latest) bounds.earliest = bounds.latest;

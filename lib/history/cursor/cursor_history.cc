@@ -95,7 +95,7 @@ void CursorHistory::observe(const model::TopicView& topic, const model::CursorVi
   observe_consumers(cursor, options);
   observe_clocks(topic, cursor, options);
   observe_backlog(topic, cursor, options);
-  observe_unloaded(topic, cursor);
+  observe_unloaded(topic);
   // A disconnect sets no timestamp, so a consumer may have stayed until the first poll that counted the consumers.
   if (activity && activity != active_before && consumers_before_ms < activity->latest)
     activity->latest = std::max(activity->latest, consumers_ms);
@@ -156,16 +156,16 @@ void CursorHistory::moved_forward(const model::TopicView& topic, const model::Cu
 
 // An unloaded topic has no consumers, so the time counts as inactivity even if a crash has left the position unknown.
 // Must run after observe_position().
-void CursorHistory::observe_unloaded(const model::TopicView& topic, const model::CursorView& cursor) {
-  const bool unloaded = topic.loaded == model::Loaded::kNo;
-  if (unloaded && cursor.position_is_lower_bound && topic.read_since_absent) {
-    // A newer modification date shows a load that no poll saw.
+void CursorHistory::observe_unloaded(const model::TopicView& topic) {
+  if (topic.loaded == model::Loaded::kNo && topic.read_since_absent) {
+    // A newer modification date shows a load that no poll saw. Without one, a monitoring gap has hidden nothing.
     if (!unloaded_since_ms || topic.modified_ms > unloaded_since_ms) unloaded_since_ms = topic.absent_at_ms;
-  } else if (unloaded_since_ms && position_ms > *unloaded_since_ms) {
-    // If the topic is still loaded, its timestamps show any visit since the load.
-    if (!unloaded && (!activity || activity->latest <= *unloaded_since_ms))
-      confirmed_since_ms = std::min(*unloaded_since_ms, confirmed_since_ms.value_or(*unloaded_since_ms));
-    unloaded_since_ms.reset();
+    unobserved_until_ms = std::min(unobserved_until_ms, *unloaded_since_ms);
+  } else if (topic.loaded == model::Loaded::kYes && unloaded_since_ms && position_ms > *unloaded_since_ms) {
+    // The timestamps of the loaded topic show any visit since the load.
+    const auto since = *std::exchange(unloaded_since_ms, std::nullopt);
+    if (unobserved_until_ms <= since && (!activity || activity->latest <= since))
+      confirmed_since_ms = std::min(since, confirmed_since_ms.value_or(since));
   }
 }
 

@@ -181,13 +181,14 @@ struct CursorHistory {
   // Topic reload count when the cursor was last active or, failing that, first seen.
   std::uint64_t active_epoch = 0;
   ActivityGaps activity_gaps;
-  std::optional<TimeMs> consumer_seen_ms;  // last time a consumer was connected
-  TimeMs consumers_ms = 0;                 // when the consumer count was last read
-  std::optional<TimeMs> flow_ms;           // last value of lastConsumedFlowTimestamp
-  TimeMs stats_ms = 0;                     // when the topic stats were last read
-  std::uint64_t stats_epoch = 0;           // topic reload count when the topic stats were last read
-  // Since when polls have found the topic unloaded. Set only while the exact position is unknown, as after a crash.
-  std::optional<TimeMs> unloaded_since_ms;
+  std::optional<TimeMs> consumer_seen_ms;   // last time a consumer was connected
+  TimeMs consumers_ms = 0;                  // when the consumer count was last read
+  std::optional<TimeMs> flow_ms;            // last value of lastConsumedFlowTimestamp
+  TimeMs stats_ms = 0;                      // when the topic stats were last read
+  std::uint64_t stats_epoch = 0;            // topic reload count when the topic stats were last read
+  std::optional<TimeMs> unloaded_since_ms;  // since when polls have found the topic unloaded
+  // When responses first suggested use after the broker's timestamps. A cursor ledger rollover erases that evidence.
+  TimeMs doubted_until_ms = 0;
   TimeMs unobserved_until_ms = 0;  // the end of the last period in which polling could have missed a consumer
 
   // Time range of the cursor's last activity according to broker timestamps or Prometheus. New activity clears it.
@@ -330,6 +331,7 @@ struct CursorHistory {
     archive.time(confirmed_since_ms);
     archive.time(unloaded_since_ms);
     archive.time(unobserved_until_ms);
+    archive.time(doubted_until_ms);
     archive.enumeration(protection, model::Protection::kMaybeReplicated);
   }
 
@@ -341,7 +343,7 @@ struct CursorHistory {
                         const DrainPolicies& drains);
   void moved_forward(const model::TopicView& topic, const model::CursorView& cursor, std::int64_t entries,
                      TimeMs before_ms, const HistoryOptions& options, const DrainPolicies& drains);
-  void observe_unloaded(const model::TopicView& topic, const model::CursorView& cursor);
+  void observe_unloaded(const model::TopicView& topic);
   bool was_written_in_place(const model::TopicView& topic, const model::CursorView& cursor) const;
   void observe_persistence(const model::TopicView& topic, const model::CursorView& cursor);
   void observe_consumers(const model::CursorView& cursor, const HistoryOptions& options);

@@ -120,6 +120,17 @@ Loaded loaded_state(const TopicCacheEntry& entry, const TopicResponses& response
   return context.broker_stats_complete && long_missing ? Loaded::kNo : Loaded::kUnknown;
 }
 
+// An unloaded topic has no consumers, but its last stats can still list some.
+void disconnect_consumers(TopicView& view) {
+  for (auto& cursor : view.cursors) {
+    if (cursor.consumers.value_or(0) == 0) continue;
+    cursor.consumers = 0;
+    cursor.consumers_at_ms = view.absent_at_ms;
+    cursor.consumer_list.clear();
+    cursor.connected_since_ms.reset();
+  }
+}
+
 // Resets all members except those whose allocations are worth reusing. assemble_into() overwrites them.
 void reset(TopicView& view) {
   TopicView empty;
@@ -165,6 +176,7 @@ void assemble_into(TopicView& view, const TopicCacheEntry& entry, const TopicRes
   fill_counters(entry, responses, view);
   fill_internal(responses, view);
   merge_cursors(entry, responses, context, view);
+  if (view.loaded == Loaded::kNo) disconnect_consumers(view);
   fill_load_time(responses, view);
   const auto offset = context.clocks != nullptr ? context.clocks->of(entry.owner) : Duration{0};
   if (offset != Duration{0}) to_local_time(view, offset);

@@ -250,8 +250,10 @@ class CursorMerger {
     const bool exact = cursor.cursor_ledger == -1;
     const bool read_from_broker = view.mark_delete.has_value();
     if (read_from_broker && (loaded_ != Loaded::kNo || at < topic_.internal.at_ms)) return;
-    if (!exact && read_from_broker && !outdated_.contains(cursor.name) && view.consumers.value_or(0) == 0) {
-      // After an unclean unload, the position last read from the broker still holds if no consumer was connected.
+    view.cursor_ledger = cursor.cursor_ledger;
+    const bool moved = cursor.mark_delete > view.mark_delete;
+    if (!exact && read_from_broker && !moved && !outdated_.contains(cursor.name) && view.consumers.value_or(0) == 0) {
+      // After an unclean unload, the position last read from the broker probably holds if no consumer was connected.
       view.position_at_ms = std::max(view.position_at_ms, at);
       return;
     }
@@ -260,7 +262,6 @@ class CursorMerger {
     view.position_is_lower_bound = !exact;
     view.acked = cursor.acked;
     view.acked_ranges = cursor.acked_ranges;
-    view.cursor_ledger = cursor.cursor_ledger;
     view.position_outdated = false;
   }
 

@@ -192,7 +192,7 @@ void TopicCacheEntry::schedule_creation_times(Duration clock_offset) {
     if (!item.durable || !item.consumers.empty()) continue;
     const bool stored = responses.info != nullptr && find_named(responses.info->cursors, item.name) != nullptr;
     const auto* cursor = responses.internal != nullptr ? find_named(responses.internal->cursors, item.name) : nullptr;
-    const bool reopened = stored && cursor != nullptr && pulsar::opened_ms(*cursor) > info.at_ms + clock_offset.count();
+    const bool reopened = stored && cursor != nullptr && cursor->ledger_switched_ms > info.at_ms + clock_offset.count();
     refresh.forced = refresh.forced || !stored || reopened;
     if (reopened) refresh.interval = Duration{0};
   }

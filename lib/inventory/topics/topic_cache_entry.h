@@ -159,8 +159,8 @@ struct TopicCacheEntry {
     return rare().not_found_ms > since_ms && since_ms != 0 && metadata_read_ms >= since_ms;
   }
   // Schedules internal-info, the only source of creation times, if a durable subscription without consumers is missing
-  // from it. Schedules it at once if one was opened later, and may therefore have been deleted and created again. Call
-  // after ingest_stats(). `clock_offset` is the broker's clock minus the local clock.
+  // from it. Schedules it at once if one switched its ledger later, as it does when it is deleted and created again.
+  // Call after ingest_stats(). `clock_offset` is the broker's clock minus the local clock.
   void schedule_creation_times(Duration clock_offset);
   // Stores the topic's broker stats, which can be up to `age` old. Returns true if the topic's stats and internalStats
   // should be requested immediately.

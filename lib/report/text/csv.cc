@@ -83,7 +83,7 @@ void write_row(std::string& out, TimeMs at, const model::CursorVerdict& cursor, 
   row.split(split_storage(cursor.pinned_bytes, offloaded.pinned));
   row.split(split_storage(cursor.reclaimable_bytes, offloaded.reclaimable));
   row.split(split_storage(cursor.topic_reclaimable_bytes, offloaded.topic_reclaimable));
-  row.raw(descriptor_of(cursor.protection).name).raw(cursor.age_confirmed ? "true" : "false");
+  row.raw(descriptor_of(cursor.protection).name).raw(cursor.confirmed_since_ms ? "false" : "true");
   out += kLineEnd;
 }
 

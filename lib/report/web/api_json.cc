@@ -121,7 +121,7 @@ void write_cursor(JsonWriter& json, const model::CursorVerdict& cursor) {
   json.member("low", seconds(cursor.age_low_ms));
   json.member("high", seconds(cursor.age_high_ms));
   json.end_object();
-  json.member("age_confirmed", cursor.age_confirmed);
+  json.member("age_confirmed", !cursor.confirmed_since_ms);
   json.member("evidence", model::name_of(cursor.evidence_kind));
   json.member("mark_delete", text_of(cursor.mark_delete));
   json.member("last_confirmed", text_of(cursor.last_confirmed));

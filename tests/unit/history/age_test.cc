@@ -223,12 +223,33 @@ TEST_CASE("an age from timestamps is unconfirmed if something suggests a cursor 
   SECTION("an old message is marked as never dispatched") { seen.cursor.read_position = {101, 20}; }
   SECTION("the cursor ledger was written without an acknowledgment") { seen.cursor.mark_delete_advanced_ms.reset(); }
   SECTION("the cursor ledger was written after a later rollover") { seen.cursor.ledger_switched_ms = kStart - kHour; }
+  SECTION("the cursor ledger was written once after a load") {
+    seen.cursor.mark_delete_advanced_ms.reset();
+    seen.cursor.ledger_switched_ms = kStart - 20 * kDay;
+    seen.cursor.cursor_ledger_last_entry = 1;
+  }
   SECTION("only a write explains the last rollover") {
     seen.cursor.ledger_switched_ms = kStart - 2 * kDay;
     seen.cursor.cursor_ledger_last_entry = 0;
   }
   CHECK(without_history(seen).latest == kStart - 20 * kDay);
   CHECK_FALSE(without_history(seen).confirmed);
+}
+
+TEST_CASE("a consumer that left messages unacknowledged may have stayed until the first one that it did not receive") {
+  Stopped seen;
+  seen.topic.ledgers = model::Ledgers{
+      {{101, 100, 1000, kStart - 21 * kDay, false}, {102, 100, 1000, kStart - kDay, false}, {103, 50, 500, {}, false}}};
+  seen.cursor.read_position = {102, 50};
+  REQUIRE(without_history(seen).confirmed == kStart - 20 * kDay);
+  SECTION("it acknowledged later messages") {
+    seen.cursor.acked_ranges = 1;
+    CHECK(without_history(seen).confirmed == kStart - kDay);
+  }
+  SECTION("it received messages long after its last request") {
+    seen.cursor.read_position = {103, 5};
+    CHECK_FALSE(without_history(seen).confirmed);
+  }
 }
 
 TEST_CASE("the rollover of an idle cursor ledger is not activity") {
@@ -280,6 +301,16 @@ TEST_CASE("watching a topic stay unloaded after a crash counts as inactivity") {
       CHECK(seen.poll(later).latest >= later - kHour);
     }
   }
+}
+
+TEST_CASE("a crash can hide an acknowledgment, so the age before it is an estimate") {
+  Stopped seen;
+  seen.poll(kStart);
+  seen.topic.loaded = model::Loaded::kNo;
+  seen.topic.read_since_absent = true;
+  const auto bounds = seen.poll(kStart + kHour);
+  CHECK(bounds.latest == kStart - 19 * kDay);
+  CHECK(bounds.confirmed == kStart + kHour);
 }
 
 TEST_CASE("polling sees activity that leaves the position unchanged") {

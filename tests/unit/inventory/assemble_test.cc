@@ -184,6 +184,17 @@ TEST_CASE("a missing topic counts as unloaded after one stats period or a clean 
   CHECK(view->ledgers.find(8)->bytes == 500);
 }
 
+TEST_CASE("an unloaded topic has no consumers, even if its last stats listed one") {
+  auto entry = orders();
+  entry.ingest_broker_stats(summary_of({{"sub", 80, 1}}), "broker-0:8080", kStart);
+  entry.missing_since_ms = entry.mutable_rare().missing_ms = kStart + kMinute;
+  entry.ingest_info(pulsar::decode_internal_info(info_of(-1)).value(), kStart + kMinute);
+  const auto view = inventory::assemble(entry, at(kStart + kMinute));
+  REQUIRE(view->loaded == Loaded::kNo);
+  CHECK(view->cursors.at(0).consumers == 0);
+  CHECK(view->cursors.at(0).consumers_at_ms == kStart + kMinute);
+}
+
 TEST_CASE("an unloaded topic uses internalStats if internal-info is older") {
   auto entry = orders();
   entry.ingest_info(pulsar::decode_internal_info(info_of(-1)).value(), kStart - kMinute);
