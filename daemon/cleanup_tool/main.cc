@@ -97,9 +97,7 @@ bool confirm(const cleanup::Plan& plan, cleanup::ClusterReader& cluster, const c
   std::cerr << "Remove " << counted(preview.removed, "subscription") << " and free "
             << to_text(preview.storage.predicted())
             << "? Unread messages cannot be recovered. Type 'yes' to continue: " << std::flush;
-  std::string answer;
-  if (!std::getline(std::cin, answer)) std::cerr << "\n";
-  return answer == "yes";
+  return read_confirmation(std::cin, std::cerr);
 }
 
 void report_storage(cleanup::StorageMeter& storage, cleanup::ClusterReader& cluster, Duration wait) {

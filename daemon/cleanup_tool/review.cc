@@ -2,12 +2,25 @@
 
 #include <fmt/format.h>
 
+#include <boost/algorithm/string/case_conv.hpp>
+#include <boost/algorithm/string/trim.hpp>
+#include <optional>
 #include <string>
 
 #include "base/units.h"
 #include "formats/text/escape.h"
 
 namespace tidemark::daemon {
+namespace {
+
+// Returns the next line in lower case and without surrounding spaces, or nullopt at the end of the input.
+std::optional<std::string> read_answer(std::istream& in) {
+  std::string line;
+  if (!std::getline(in, line)) return std::nullopt;
+  return boost::algorithm::to_lower_copy(boost::algorithm::trim_copy(line));
+}
+
+}  // namespace
 
 void review_removals(cleanup::Plan& plan, std::istream& in, std::ostream& out) {
   const auto total = plan.tally(false).subscriptions;
@@ -27,11 +40,22 @@ void review_removals(cleanup::Plan& plan, std::istream& in, std::ostream& out) {
     for (const auto& risk : removal.risks) print("    Risk: " + risk);
     for (const auto& warning : removal.warnings) print("    Warning: " + warning);
     out << "Approve? [y/N/q] " << std::flush;
-    std::string answer;
-    if (!std::getline(in, answer) || answer == "q") break;
-    removal.approved = answer == "y" || answer == "Y" || answer == "yes";
+    const auto answer = read_answer(in);
+    if (!answer || answer == "q") break;
+    removal.approved = answer == "y" || answer == "yes";
   }
   out << "\n";
+}
+
+bool read_confirmation(std::istream& in, std::ostream& out) {
+  auto answer = read_answer(in);
+  // A `y` must not confirm, because it can be a stray answer to the review. It must not discard the review either.
+  while (answer == "y") {
+    out << "Type 'yes' in full to continue, or press Enter to cancel: " << std::flush;
+    answer = read_answer(in);
+  }
+  if (!answer) out << "\n";
+  return answer == "yes";
 }
 
 }  // namespace tidemark::daemon

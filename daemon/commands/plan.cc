@@ -79,7 +79,7 @@ Result<void> add_lookups(const PlanArguments& command, const settings::Settings&
   if (!session) return session.error();
   options.url = (*session)->url();
   auto snapshot = std::make_shared<model::Snapshot>(*input.snapshot);
-  options.lookups = cleanup::look_up_topics(**session, *snapshot, *input.evaluation, options);
+  cleanup::look_up_topics(**session, *snapshot, *input.evaluation, options);
   input.snapshot = std::move(snapshot);
   return {};
 }

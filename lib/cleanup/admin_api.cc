@@ -1,10 +1,17 @@
 #include "cleanup/admin_api.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <cctype>
 #include <memory>
+#include <numeric>
+#include <set>
 #include <utility>
+#include <vector>
 
 #include "base/url.h"
+#include "model/lookup.h"
 #include "pulsar/cluster_responses.h"
 #include "report/logical.h"
 
@@ -21,7 +28,53 @@ bool reads_topic(const pulsar::FunctionConfig& function, std::string_view topic)
   });
 }
 
+// Returns the time in a message's deliver-at header, if it has one.
+std::optional<TimeMs> delivery_time(const std::string& headers) {
+  constexpr std::string_view kHeader = "x-pulsar-deliver-at-time: ";
+  const auto found = std::ranges::search(headers, kHeader, {}, [](unsigned char c) { return std::tolower(c); });
+  if (found.empty()) return std::nullopt;
+  return parse_iso8601(std::string(found.end(), std::find(found.end(), headers.end(), '\n')));
+}
+
+// Returns up to five positions, in order. Omits offloaded ledgers, which are slow to read, unless they hold the newest.
+std::vector<model::Position> sample_positions(const model::Ledgers& ledgers, model::Position from) {
+  constexpr std::size_t kSamples = 5;
+  from = ledgers.normalise(from);
+  std::vector<model::Position> all;  // the first, middle and last backlog entry of each ledger
+  std::optional<model::Position> newest;
+  for (const auto& ledger : ledgers.list()) {
+    const auto last = ledger.entries.value_or(0) - 1;
+    const auto first = ledger.id == from.ledger_id ? from.entry_id + 1 : 0;
+    if (last >= 0) newest = {ledger.id, last};
+    if (ledger.id < from.ledger_id || ledger.offloaded || first > last) continue;
+    for (const auto entry : {first, std::midpoint(first, last), last}) all.push_back({ledger.id, entry});
+  }
+  std::set<model::Position> chosen;
+  for (std::size_t i = 0; i < kSamples && !all.empty(); ++i) chosen.insert(all[(all.size() - 1) * i / (kSamples - 1)]);
+  if (newest) chosen.insert(*newest);
+  return {chosen.begin(), chosen.end()};
+}
+
 }  // namespace
+
+Result<std::optional<model::Position>> sample_messages(AdminApi& api, const model::TopicView& topic,
+                                                       model::Position from, model::ProtectionMarks& marks) {
+  std::optional<model::Position> delayed;
+  Reply reply;
+  reply.status = 404;  // if the topic is empty
+  for (const auto& position : sample_positions(topic.ledgers, from)) {
+    reply = api.get(pulsar::topic_resource_path(
+        topic.name, fmt::format("ledger/{}/entry/{}", position.ledger_id, position.entry_id)));
+    if (reply.status == 0) break;
+    if (delivery_time(reply.message_headers) > SystemClock{}.now()) delayed = position;
+  }
+  if (!reply.ok() && reply.status != 404) return reply.error;
+  // Pulsar's clients add this property to every message that they send to a dead-letter or retry topic. The properties
+  // of a batched message are in the body.
+  if ((reply.message_headers + reply.body).find("REAL_TOPIC") != std::string::npos)
+    marks.all.emplace(model::without_partition(topic.name), model::Protection::kDeadLetter, "");
+  return delayed;
+}
 
 Result<void> read_topic_policy(AdminApi& api, const std::string& topic, pulsar::Endpoint endpoint,
                                model::TopicPolicies& policies) {
@@ -61,9 +114,11 @@ Result<FunctionRegistry::Functions> FunctionRegistry::read(const std::string& ns
     const auto names = pulsar::decode_string_list(reply.body);
     if (!names) return names.error();
     for (const auto& name : *names) {
-      // A configuration that cannot be read leaves the default subscription name protected.
-      const auto config = api_.read(path + "/" + urls::percent_encode(name), pulsar::decode_function_config);
-      functions[ns + "/" + name] = config ? *config : pulsar::FunctionConfig{};
+      const auto details = api_.get(path + "/" + urls::percent_encode(name));
+      if (!details.ok() && details.status != 404) return details.error;
+      const auto config = details.ok() ? pulsar::decode_function_config(details.body) : pulsar::FunctionConfig{};
+      if (!config) return config.error();
+      functions[ns + "/" + name] = *config;
     }
   }
   return functions;
@@ -90,13 +145,14 @@ Result<void> FunctionRegistry::mark(const std::string& topic, const std::string&
   return {};
 }
 
-TopicLookups look_up_topics(AdminApi& api, model::Snapshot& snapshot, const model::Evaluation& evaluation,
-                            PlanOptions options) {
-  options.require_metadata = false;  // The draft must include the topics that lack a lookup.
-  const auto draft = make_plan(snapshot, evaluation, options);
+void look_up_topics(AdminApi& api, model::Snapshot& snapshot, const model::Evaluation& evaluation,
+                    PlanOptions& options) {
+  auto draft_options = options;
+  draft_options.require_metadata = false;  // The draft must include the topics that lack a lookup.
+  const auto draft = make_plan(snapshot, evaluation, draft_options);
   auto marks = std::make_shared<model::ProtectionMarks>(*snapshot.protection_marks);
   FunctionRegistry functions(api);
-  TopicLookups lookups;
+  auto& lookups = options.lookups;
   int timeouts_left = 3;  // a hung broker must not cost one timeout per topic
   const auto send = [&](const auto& requests) {
     Result<void> done = Error{Errc::kTimeout, "not checked, because earlier requests timed out"};
@@ -111,12 +167,25 @@ TopicLookups look_up_topics(AdminApi& api, model::Snapshot& snapshot, const mode
         send([&] { return read_protecting_policies(api, topic, *marks, snapshot.topic_policies[topic]); });
     lookups[topic] = done ? "" : done.error().text();
   }
+  // tidemark-cleanup repeats the remaining checks, and reports their failures.
+  std::map<std::string_view, model::Position> slowest;  // of each loaded partition
   for (const auto& removal : draft.removals) {
-    // tidemark-cleanup repeats this check and reports a failure.
     static_cast<void>(send([&] { return functions.mark(removal.topic, removal.subscription, *marks); }));
+    for (const auto& cursor : removal.cursors) {
+      if (cursor.unloaded) continue;
+      auto& position = slowest.try_emplace(cursor.topic, cursor.mark_delete).first->second;
+      position = std::min(position, cursor.mark_delete);
+    }
+  }
+  for (const auto& entry : slowest) {
+    static_cast<void>(send([&]() -> Result<void> {
+      const auto delayed = sample_messages(api, *model::find_topic(snapshot, entry.first), entry.second, *marks);
+      if (!delayed) return delayed.error();
+      if (*delayed) options.last_delayed.emplace(entry.first, **delayed);
+      return {};
+    }));
   }
   snapshot.protection_marks = std::move(marks);
-  return lookups;
 }
 
 }  // namespace tidemark::cleanup

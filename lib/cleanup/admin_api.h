@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -51,6 +52,13 @@ Result<void> read_protecting_policies(AdminApi& api, const std::string& topic, m
 Result<void> read_topic_policy(AdminApi& api, const std::string& topic, pulsar::Endpoint endpoint,
                                model::TopicPolicies& policies);
 
+// Reads a few messages, spread from the first one after `from` to the newest. Only messages identify a dead-letter
+// topic that has a custom name and no producer, which is added to `marks`. They are also the only sign of delayed
+// messages that no consumer has been offered since the topic was loaded. Returns the newest of them that is not yet
+// due, or an error if the newest message cannot be read. The requests load the topic.
+Result<std::optional<model::Position>> sample_messages(AdminApi& api, const model::TopicView& topic,
+                                                       model::Position from, model::ProtectionMarks& marks);
+
 // Finds the registered functions and sinks that own subscriptions. Not thread-safe.
 class FunctionRegistry {
  public:
@@ -73,9 +81,9 @@ class FunctionRegistry {
   std::map<std::string, Cached> by_namespace_;
 };
 
-// Adds to `snapshot` the evidence for protections that a scan does not read, for the subscriptions that make_plan()
-// would list. Store the result in `options.lookups`.
-TopicLookups look_up_topics(AdminApi& api, model::Snapshot& snapshot, const model::Evaluation& evaluation,
-                            PlanOptions options);
+// Adds to `snapshot` and `options` the evidence that a scan does not read, for the subscriptions that make_plan() would
+// list.
+void look_up_topics(AdminApi& api, model::Snapshot& snapshot, const model::Evaluation& evaluation,
+                    PlanOptions& options);
 
 }  // namespace tidemark::cleanup

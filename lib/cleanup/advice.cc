@@ -78,7 +78,7 @@ std::vector<std::string> expiration_advice(const Plan& plan, const model::Snapsh
     } else if (name.find('\'') == std::string_view::npos) {
       const auto days = advised_expiration(ns.longest_pause, minimum);
       lines.push_back(
-          fmt::format("  pulsar-admin namespaces set-subscription-expiration-time -t {} '{}'  # in minutes: {}",
+          fmt::format("  pulsar-admin namespaces set-subscription-expiration-time -t {} '{}'  # {}, in minutes",
                       std::chrono::minutes{days}.count(), name, counted(days.count(), "day")));
     }
   }

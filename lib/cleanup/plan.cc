@@ -27,7 +27,6 @@ struct Candidate {
   model::ProtectionSet protections;
   std::int64_t topic_reclaimable_bytes = 0;
   bool age_confirmed = true;
-  bool has_delayed_messages = false;
   bool has_acknowledged = false;
 
   void skip(std::string_view reason) {
@@ -122,8 +121,8 @@ class Planner {
     removal.evidence =
         removal.cursors.size() == 1
             ? removal.cursors.front().evidence
-            : fmt::format("Inactive on {} partitions for about {}{}, and no consumer is connected.",
-                          removal.cursors.size(), inactive, candidate.age_confirmed ? "" : " (unconfirmed)");
+            : fmt::format("Inactive for about {}{}, and no consumer is connected to its {} partitions.", inactive,
+                          candidate.age_confirmed ? "" : " (unconfirmed)", removal.cursors.size());
     if (const auto lookup = options_.lookups.find(removal.topic); lookup != options_.lookups.end())
       candidate.skip(lookup->second);
   }
@@ -151,9 +150,12 @@ class Planner {
     check(verdict, *topic, *cursor, candidate);
     planned.acked_entries = history::individually_acked_entries(topic->ledgers, *cursor);
     planned.position_ms = cursor->position_at_ms + snapshot_.clock_offset.count();
-    candidate.age_confirmed = candidate.age_confirmed && verdict.age_confirmed;
+    candidate.age_confirmed = candidate.age_confirmed && !verdict.relies_on_estimate;
     candidate.has_acknowledged = candidate.has_acknowledged || !may_never_have_acknowledged(snapshot_, *topic, *cursor);
-    candidate.has_delayed_messages = candidate.has_delayed_messages || has_fact(verdict, "delayed_entries");
+    const auto delayed = options_.last_delayed.find(planned.topic);
+    if (has_fact(verdict, "delayed_entries") ||
+        (delayed != options_.last_delayed.end() && delayed->second > planned.mark_delete))
+      removal.has_delayed_messages = true;
     if (has_fact(verdict, "longest_pause_seconds")) candidate.add_risk(kMayReturnRisk);
   }
 
@@ -203,7 +205,7 @@ class Planner {
       if (auto reason = protection_objection(candidate.protections, options_.include); !reason.empty())
         candidate.skip_reason = std::move(reason);
       if (!candidate.age_confirmed) candidate.add_risk(kUnconfirmedAgeRisk);
-      if (candidate.has_delayed_messages) candidate.add_risk(kDelayedMessagesRisk);
+      if (candidate.removal.has_delayed_messages) candidate.add_risk(kDelayedMessagesRisk);
       for (const auto protection : candidate.protections)
         candidate.add_risk(fmt::format("Included on request, although {}.", descriptor_of(protection).reason));
     }
@@ -217,7 +219,7 @@ class Planner {
     for (const auto& entry : removals) {
       if (!entry.first->removal.risks.empty()) last = entry;
     }
-    last.second->last_subscription = true;
+    last.second->last_subscription = emptied->last_subscription;
     last.second->topic_deleted = emptied->deleted;
     if (emptied->needs_approval) {
       last.first->add_risk(emptied->warning);
@@ -249,7 +251,7 @@ class Planner {
     for (auto& candidate : candidates_) {
       auto& removal = candidate.removal;
       removal.automatic = removal.risks.empty() && !options_.released;
-      removal.approved = options_.released ? !candidate.has_delayed_messages : removal.automatic;
+      removal.approved = options_.released ? !removal.has_delayed_messages : removal.automatic;
       if (removal.risks.empty()) continue;
       if (!needed.contains(&candidate)) candidate.add_risk(kFreesNothingRisk);
       if (!candidate.has_acknowledged) candidate.add_risk(kNeverAcknowledgedRisk);

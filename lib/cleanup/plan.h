@@ -45,7 +45,8 @@ struct PlannedRemoval {
   std::string topic;  // without "-partition-N"
   std::string subscription;
   bool approved = false;
-  bool automatic = false;              // no person gave the approval, so a risk that appears later withdraws it
+  bool automatic = false;              // no person gave the approval, so it does not cover the deletion of the topic
+  bool has_delayed_messages = false;   // an approval covers delayed messages only if this is set
   TimeMs inactive_since_ms = 0;        // the latest possible time of the last activity
   std::vector<PlannedCursor> cursors;  // never empty
 
@@ -102,6 +103,8 @@ struct PlanOptions {
   // The configured silences. Verdicts lack them in the state `ok`, which a released subscription can have.
   detect::Silences silences;
   TopicLookups lookups;
+  // For each partition or topic, the newest sampled message that is delayed and not yet due.
+  std::map<std::string, model::Position, std::less<>> last_delayed;
   // Skips topics that could be shadow topics or their sources: those whose internal-info was not read, and unloaded
   // topics without an entry in `lookups`.
   bool require_metadata = true;

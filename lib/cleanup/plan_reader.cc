@@ -113,6 +113,7 @@ PlannedRemoval read_removal(const YAML::Node& node) {
   removal.owner = fields.optional("owner", as_text).value_or("");
   removal.approved = fields.required("approved", as_flag);
   removal.automatic = fields.optional("automatic", as_flag).value_or(false) && removal.approved;
+  removal.has_delayed_messages = fields.optional("delayed_messages", as_flag).value_or(false);
   removal.evidence = fields.optional("evidence", as_text).value_or("");
   for (const auto& risk : fields.list("risks")) removal.risks.push_back(risk.Scalar());
   for (const auto& warning : fields.list("warnings")) removal.warnings.insert(warning.Scalar());

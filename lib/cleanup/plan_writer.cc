@@ -63,6 +63,7 @@ std::string yaml_entry(const PlannedRemoval& removal) {
   add("subscription", yaml_string(removal.subscription));
   add("approved", removal.approved ? "true" : "false");
   if (removal.automatic) add("automatic", "true");
+  if (removal.has_delayed_messages) add("delayed_messages", "true");
   add_list("risks", removal.risks);
   add_list("warnings", removal.warnings);
   add("owner", removal.owner.empty() ? "null" : yaml_string(removal.owner));

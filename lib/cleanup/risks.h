@@ -15,7 +15,7 @@ inline constexpr std::string_view kMayReturnRisk = "A periodic or stopped job ma
 inline constexpr std::string_view kUnconfirmedAgeRisk =
     "The age is an estimate. A consumer or a cursor reset may have gone unnoticed.";
 inline constexpr std::string_view kFreesNothingRisk =
-    "The removal frees nothing, and a consumer that scales to zero may depend on the subscription.";
+    "Removing it frees nothing. It may belong to an application that is scaled to zero.";
 inline constexpr std::string_view kNeverAcknowledgedRisk =
     "It may never have acknowledged a message, so its purpose may be to retain data.";
 

@@ -55,14 +55,28 @@ std::optional<EmptiedTopic> emptied_topic(const model::Snapshot& snapshot, const
   const auto stays = [&](const model::CursorView& cursor) {
     return cursor.kind == model::CursorKind::kSubscription && !removed.contains(cursor.name);
   };
-  if (std::ranges::any_of(topic.cursors, stays)) return std::nullopt;
+  const auto policy = model::inactive_topic_policy_of(snapshot, topic).value;
+  const bool has_producer = topic.loaded != model::Loaded::kNo && topic.publishers > 0;
+  if (std::ranges::any_of(topic.cursors, stays)) {
+    // Without a producer, this is Protection::kTopicDeletion.
+    if (!has_producer || policy != model::InactiveTopicPolicy{true, true}) return std::nullopt;
+    bool loses_backlog = false;
+    for (const auto& cursor : topic.cursors) {
+      if (cursor.backlog_entries <= 0 || cursor.consumers > 0) continue;
+      if (stays(cursor)) return std::nullopt;
+      loses_backlog = loses_backlog || removed.contains(cursor.name);
+    }
+    if (!loses_backlog) return std::nullopt;
+    return EmptiedTopic{false, true, true,
+                        "The topic loses its last backlog. Once its producers disconnect, the broker will delete the "
+                        "topic with its other subscriptions, schema, permissions and policies."};
+  }
   EmptiedTopic emptied;
   emptied.warning = "The topic loses its last subscription. ";
   // The compactor's cursor counts as a subscription in PersistentTopic.isActive.
-  if (const auto policy = model::inactive_topic_policy_of(snapshot, topic).value)
+  if (policy)
     emptied.deleted =
         policy->deletes && (policy->when_caught_up || model::find_cursor(topic, "__compaction") == nullptr);
-  const bool has_producer = topic.loaded != model::Loaded::kNo && topic.publishers > 0;
   emptied.needs_approval = emptied.deleted != false && !has_producer;
   if (emptied.deleted == false) {
     emptied.warning += "The broker will keep the topic.";

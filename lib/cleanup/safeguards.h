@@ -27,13 +27,14 @@ std::string silence_objection(const detect::Silences& silences, const model::Top
 // True if the names can be written to a plan, and cannot address another resource when they are part of a URL.
 bool is_addressable(std::string_view topic, std::string_view subscription);
 
-// What happens to a topic that loses its last subscription.
+// What happens to a topic that loses its last subscription, or the last backlog that keeps it from being deleted.
 struct EmptiedTopic {
+  bool last_subscription = true;
   std::optional<bool> deleted;  // whether the broker deletes the topic once it has no producer; empty if unknown
-  bool needs_approval = false;  // the broker may delete it, and no producer is connected
+  bool needs_approval = false;  // false if the topic stays, or if it has a producer and nothing else to lose
   std::string warning;
 };
-// Returns nullopt if the topic has a subscription other than those in `removed`.
+// Returns nullopt if other subscriptions keep the topic after those in `removed` are gone.
 std::optional<EmptiedTopic> emptied_topic(const model::Snapshot& snapshot, const model::TopicView& topic,
                                           const std::set<std::string_view>& removed);
 

@@ -45,7 +45,7 @@ inline constexpr std::array<ProtectionDescriptor, 10> kProtections{{
     {"function", false, "", "the subscription belongs to a function or sink that is still registered"},
     {"reader", false, "", "a connected reader still needs the ledgers that a removal would free"},
     {"topic_deletion", false, "",
-     "without this backlog, the broker would delete the topic and its other subscriptions "
+     "removing it would make the broker delete the topic and its other subscriptions "
      "(delete_when_subscriptions_caught_up)"},
     {"maybe_replicated", false, "replicated",
      "the subscription may be replicated, because the topic is geo-replicated and an unload can lose the flag"},

@@ -116,10 +116,9 @@ class Executor {
       return topic.find(cursor.topic, removal.subscription) != nullptr;
     };
     if (std::ranges::none_of(removal.cursors, exists)) return reject(removal, {Outcome::kGone, {}});
-    // A function worker needs writable bookies. Its outage must not block the cleanup of a full cluster.
+    // No function has a disposable name, so an outage of the function worker need not block those removals.
     const auto functions = topic.check_functions(removal.subscription);
-    if (!functions && !model::function_namespace(removal.subscription).empty())
-      return reject(removal, failure(functions.error()));
+    if (!functions && !removal.automatic) return reject(removal, failure(functions.error()));
     if (const auto read = refresh ? refresh_partitions(removal, topic) : Result<void>{}; !read)
       return reject(removal, failure(read.error()));
     auto [skip_reason, warnings] = recheck(plan_, removal, topic, removing_, options_.silences);

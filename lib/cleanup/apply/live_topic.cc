@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <set>
 #include <thread>
 #include <utility>
@@ -45,14 +44,6 @@ std::shared_ptr<const model::TopicView> merged_view(const std::string& name, con
   if (internal != nullptr) entry.ingest_internal(*internal, context.now);
   if (stats != nullptr) entry.ingest_stats(*stats, context.now);
   return inventory::assemble(entry, context);
-}
-
-// Returns the time in a message's deliver-at header, if it has one.
-std::optional<TimeMs> delivery_time(const std::string& headers) {
-  constexpr std::string_view kHeader = "x-pulsar-deliver-at-time: ";
-  const auto found = std::ranges::search(headers, kHeader, {}, [](unsigned char c) { return std::tolower(c); });
-  if (found.empty()) return std::nullopt;
-  return parse_iso8601(std::string(found.end(), std::find(found.end(), headers.end(), '\n')));
 }
 
 }  // namespace
@@ -112,34 +103,6 @@ Result<void> LiveTopic::read_policies() {
   return read_protecting_policies(api, topic_, marks_, own);
 }
 
-// Only messages identify a dead-letter topic that has a custom name and no producer. They are also the only sign of
-// delayed messages that no consumer has been offered since the topic was loaded.
-Result<void> LiveTopic::sample_messages(const model::TopicView& topic, Partition& partition) {
-  std::set<model::Position> positions;
-  for (const auto& ledger : topic.ledgers.list()) {
-    if (ledger.entries > 0) positions = {{ledger.id, *ledger.entries - 1}};
-  }
-  for (const auto& cursor : topic.cursors) {
-    if (!subscriptions_.contains(cursor.name) || !cursor.mark_delete) continue;
-    const auto* ledger = topic.ledgers.of_next_entry(*cursor.mark_delete);
-    if (ledger != nullptr) positions.insert({ledger->id, topic.ledgers.normalise(*cursor.mark_delete).entry_id + 1});
-  }
-  for (const auto& position : positions) {
-    const auto reply = cluster_->api().get(pulsar::topic_resource_path(
-        topic.name, fmt::format("ledger/{}/entry/{}", position.ledger_id, position.entry_id)));
-    const bool is_newest = position == *positions.rbegin();
-    if (!reply.ok() && reply.status != 404 && is_newest && needs_messages_)
-      return reply.error.at("cannot check for dead letters (`plan --include dead-letter` omits this check)");
-    // Pulsar's clients add this property to every message that they send to a dead-letter or retry topic. The
-    // properties of a batched message are in the body.
-    if (is_newest && (reply.message_headers + reply.body).find("REAL_TOPIC") != std::string::npos)
-      marks_.all.emplace(topic_, model::Protection::kDeadLetter, "");
-    if (delivery_time(reply.message_headers) > SystemClock{}.now()) partition.last_delayed = position;
-  }
-  partition.sampled = true;
-  return {};
-}
-
 Result<void> LiveTopic::refresh(const std::string& name) {
   auto& partition = partitions_.at(name);
   const auto internal = read_internal_stats(cluster_->api(), name);
@@ -147,7 +110,15 @@ Result<void> LiveTopic::refresh(const std::string& name) {
   const auto& cursor_names = policies_.defaults.cursor_names;
   if (!partition.sampled) {
     const auto positions = merged_view(name, shadow_source_, cursor_names, partition.stored, &*internal, nullptr);
-    if (const auto sampled = sample_messages(*positions, partition); !sampled) return sampled.error();
+    auto from = internal->last_confirmed.value_or(model::Position{});
+    for (const auto& cursor : positions->cursors) {
+      if (subscriptions_.contains(cursor.name)) from = std::min(from, cursor.mark_delete.value_or(from));
+    }
+    const auto delayed = sample_messages(cluster_->api(), *positions, from, marks_);
+    if (!delayed && needs_messages_)
+      return delayed.error().at("cannot check for dead letters (`plan --include dead-letter` omits this check)");
+    if (delayed) partition.last_delayed = *delayed;
+    partition.sampled = true;
   }
   // Read the consumers last, as close to the removal as possible.
   const auto stats = cluster_->api().read(pulsar::stats_path(name), pulsar::decode_topic_stats);

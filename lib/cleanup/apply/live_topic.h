@@ -23,7 +23,7 @@ class LiveTopic {
     // from the metadata store to respond.
     pulsar::InternalInfo stored;
     std::shared_ptr<const model::TopicView> view;
-    bool sampled = false;  // whether the newest and the oldest unacknowledged messages have been read
+    bool sampled = false;                         // whether sample_messages() has run
     std::optional<model::Position> last_delayed;  // the newest of those messages that is not yet due
   };
 
@@ -47,7 +47,6 @@ class LiveTopic {
  private:
   explicit LiveTopic(ClusterReader& cluster) : cluster_(&cluster), policies_(cluster.settings()) {}
   Result<void> read_policies();
-  Result<void> sample_messages(const model::TopicView& topic, Partition& partition);
 
   ClusterReader* cluster_;
   std::string topic_;                    // without "-partition-N"

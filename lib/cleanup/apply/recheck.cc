@@ -68,7 +68,7 @@ Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic
   removed.insert(removal.subscription);
   Recheck result;
   model::ProtectionSet protections;
-  std::string new_risk;
+  std::string unapproved_risk;
   for (const auto& [name, partition] : topic.partitions()) {
     const auto* cursor = topic.find(name, removal.subscription);
     if (cursor == nullptr) continue;
@@ -86,15 +86,19 @@ Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic
     protections.merge(found[static_cast<std::size_t>(cursor - view.cursors.data())]);
     if (const auto emptied = emptied_topic(snapshot, view, removed)) {
       result.warnings.insert(emptied->warning);
-      if (emptied->needs_approval) new_risk = emptied->warning;
+      if (emptied->needs_approval && removal.automatic)
+        unapproved_risk = emptied->warning + " To accept that, delete `automatic: true` from its entry.";
     }
-    if (cursor->delayed_entries > 0 || partition.last_delayed > cursor->mark_delete)
-      new_risk = *result.warnings.emplace(kDelayedMessagesRisk).first;
+    if (cursor->delayed_entries > 0 || partition.last_delayed > cursor->mark_delete) {
+      result.warnings.emplace(kDelayedMessagesRisk);
+      if (removal.approved && !removal.has_delayed_messages)
+        unapproved_risk =
+            fmt::format("{} To accept that, add `delayed_messages: true` to its entry.", kDelayedMessagesRisk);
+    }
   }
   result.skip_reason = protection_objection(protections, plan.include);
-  if (result.skip_reason.empty() && removal.automatic && !new_risk.empty())
-    result.skip_reason =
-        "it now needs a person's approval. " + new_risk + " To accept that, delete `automatic: true` from its entry.";
+  if (result.skip_reason.empty() && !unapproved_risk.empty())
+    result.skip_reason = "its approval does not cover a new risk. " + unapproved_risk;
   return result;
 }
 

@@ -60,7 +60,7 @@ Generated find_generated(std::string_view name) {
     }
     found.group += name.substr(at, part.prefix_length);
     add_star(found.group);
-    if (part.single_use) found.single_use += name.substr(at, part.length);
+    found.single_use += name.substr(at, part.single_use);
     at += part.length;
     found.any = true;
     found.run_id = found.run_id || part.kind != PartKind::kInstance;

@@ -19,8 +19,12 @@ struct Part {
   std::size_t length = 0;
   PartKind kind = PartKind::kInstance;
   std::size_t prefix_length = 0;  // length of a fixed prefix to keep, such as "vmss" in vmss00001a
-  bool single_use = false;        // random or taken from the clock, so a restart would generate a different value
+  // The number of leading characters that a restart would change, because they are random or come from the clock. A
+  // part that is only guessed to be random counts kGuessedRandom, so that "srv24" and "srv25" have the same value.
+  std::size_t single_use = 0;
 };
+
+inline constexpr std::size_t kGuessedRandom = 2;
 
 Part timestamp_at(const NameScanner& scanner);
 Part address_at(const NameScanner& scanner);  // matches IPv4, IPv6 and MAC addresses

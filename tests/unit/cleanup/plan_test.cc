@@ -103,13 +103,16 @@ TEST_CASE("only a group of three names that cannot come back is approved automat
   };
   CHECK(approved(kPods) == 3);
   CHECK(approved({kPods[0], kPods[1]}) == 0);
-  for (const std::string prefix : {"etl-3f2b8c1e-9a4d-4c6b-8e2f-1a2b3c4d5e6", "export-2026-01-1", "run-176722560000",
-                                   "job-2940480", "reader-8aa60f73f"}) {
+  CHECK(approved({"reader-8aa60f73f6", "reader-03c1b9e27d", "reader-f41d07a5c2"}) == 3);
+  CHECK(approved({"agent-x2k9p", "agent-m4wzq", "agent-7tqbz"}) == 3);
+  CHECK(approved({"cache-srv24", "cache-srv25", "cache-srv26"}) == 0);
+  for (const std::string prefix :
+       {"etl-3f2b8c1e-9a4d-4c6b-8e2f-1a2b3c4d5e6", "export-2026-01-1", "run-176722560000", "job-2940480"}) {
     INFO(prefix);
     CHECK(approved(numbered(prefix)) == 3);
   }
-  for (const std::string prefix : {"worker-", "sap-471", "test-", "flink-job-", "customer-90012345", "cache-10.0.13.",
-                                   "payments-2024-0", "build-a1b2c3", "shop/fn/run-176722560000",
+  for (const std::string prefix : {"worker-", "agg-r2c4n00", "sap-471", "test-", "flink-job-", "customer-90012345",
+                                   "cache-10.0.13.", "payments-2024-0", "build-a1b2c3", "shop/fn/run-176722560000",
                                    "by-dev-datanode-44912345678901234", "db-3f2b8c1e-9a4d-4c6b-8e2f-1a2b3c4d5e6f-"}) {
     INFO(prefix);
     CHECK(approved(numbered(prefix)) == 0);
@@ -123,7 +126,7 @@ TEST_CASE("a risk withholds the approval of a disposable name") {
   auto& last = cluster.evaluation.cursors[2];
   std::string risk;
   SECTION("unconfirmed age") {
-    last.age_confirmed = false;
+    last.relies_on_estimate = true;
     risk = "The age is an estimate";
   }
   SECTION("delayed messages") {
@@ -133,6 +136,11 @@ TEST_CASE("a risk withholds the approval of a disposable name") {
   SECTION("its consumer has returned before") {
     last.evidence.emplace_back("longest_pause_seconds", std::int64_t{7200});
     risk = "may return";
+  }
+  SECTION("only a producer would keep the caught-up topic") {
+    topic.publishers = topic.cursors[2].backlog_entries = 1;
+    cluster.snapshot.defaults.inactive_topics = {true, true};
+    risk = "will delete the topic with its other subscriptions";
   }
   SECTION("the broker would delete the topic") {
     topic.cursors.pop_back();
@@ -397,7 +405,7 @@ TEST_CASE("the recommended expiration time exceeds the longest observed pause") 
   const auto gone = leftover(kTopic, "gone", 1);
   cluster.topic(kTopic, {gone});
   cluster.options.min_expiration = std::chrono::minutes{5};
-  CHECK(contains(plan_yaml(cluster.plan()), "-t 11520 'acme/orders'  # in minutes: 8 days"));
+  CHECK(contains(plan_yaml(cluster.plan()), "-t 11520 'acme/orders'  # 8 days, in minutes"));
   // 1.5 times this pause rounds up to 11 days.
   cluster.evaluation.pauses.push_back({gone.topic, gone.cursor, Duration{7LL * 86400000 + 1}});
   CHECK(contains(plan_yaml(cluster.plan()), "-t 15840 'acme/orders'"));
