@@ -62,11 +62,11 @@ def seconds_until_full(bound):
 
 
 def leftover_count(by):
-    """Counts abandoned and unused subscriptions that are not silenced."""
+    """Counts abandoned and unused subscriptions, except those that a silence or a protection mutes."""
     findings = selected("finding", 'rule=~"abandoned|unused"')
-    # Silenced findings have no label of their own, but their severity is always info.
-    info, silenced = selected("finding", 'severity="info"'), selected("subscriptions_muted", 'state=~"abandoned|unused"')
-    return count_once(selected("group_subscriptions"), f"{findings} unless ({info} and on ({BY_NAMESPACE}) {silenced} > 0)", by)
+    # Muted findings have no label of their own, but their severity is always info.
+    info, muted = selected("finding", 'severity="info"'), selected("subscriptions_muted", 'state=~"abandoned|unused"')
+    return count_once(selected("group_subscriptions"), f"{findings} unless ({info} and on ({BY_NAMESPACE}) {muted} > 0)", by)
 
 
 # A monitored namespace without abandoned subscriptions counts 0. If monitoring stops, the result is empty instead.
@@ -82,13 +82,13 @@ VARIABLES = [variable("cluster", "tidemark_snapshot_timestamp_seconds", "pulsar_
 
 
 def reclaimable_storage():
-    return stat_panel("Reclaimable storage", "Storage freed by deleting all abandoned and unused subscriptions that are not silenced. "
+    return stat_panel("Reclaimable storage", "Storage freed by deleting all abandoned and unused subscriptions that are neither silenced nor protected. "
                       "Includes tiered storage. Replicas are not counted.", total("namespace_reclaimable_bytes"), "bytes")
 
 
 def abandoned_subscriptions():
     return stat_panel("Abandoned subscriptions", "Subscriptions that pin storage and have been inactive for detect.abandoned_after, "
-                      "including silenced ones. A subscription on a partitioned topic counts once.",
+                      "including silenced and protected ones. A subscription on a partitioned topic counts once.",
                       f"sum({ABANDONED})", "locale", "green", {1: "orange"})
 
 
@@ -156,7 +156,7 @@ def namespace():
         [reclaimable_storage(), abandoned_subscriptions(),
          stat_panel("Pinned storage", "Storage pinned by the slowest cursor of each topic, including active cursors.",
                     total("namespace_pinned_bytes"), "bytes"),
-         stat_panel("Oldest abandoned subscription", "Time since the last activity of the oldest abandoned subscription that is not silenced.",
+         stat_panel("Oldest abandoned subscription", "Time since the last activity of the oldest abandoned subscription that is neither silenced nor protected.",
                     f"time() - min({selected('oldest_abandoned_timestamp_seconds')})", "dtdurations")],
         "Subscriptions",
         [table_panel("Subscriptions by age and bytes", "Cursors with a current or recent finding, one row per partition, up to "
@@ -173,13 +173,13 @@ def namespace():
          subscriptions_and_consumers()],
         "Groups and owners",
         [table_panel("Groups", "Abandoned and unused subscriptions, grouped by name with the generated part replaced by *. "
-                     "Silenced subscriptions are not counted.", {"pulsar_namespace": "Namespace", "group": "Group"},
+                     "Subscriptions that raise no alert because they are silenced or protected are not counted.", {"pulsar_namespace": "Namespace", "group": "Group"},
                      Query("Reclaimable at least", total("group_reclaimable_bytes", BY_GROUP), "bytes"),
                      Query("Of which offloaded", total("group_reclaimable_offloaded_bytes", BY_GROUP) + " or 0 * "
                            + total("group_reclaimable_bytes", BY_GROUP), "bytes"),
                      Query("Subscriptions", leftover_count(BY_GROUP))),
          table_panel("Owners", "Abandoned and unused subscriptions by owner. The owner is empty if it is unknown. "
-                     "Silenced subscriptions are not counted.",
+                     "Subscriptions that raise no alert because they are silenced or protected are not counted.",
                      {"subscription_owner": "Owner", "pulsar_namespace": "Namespace", "group": "Group"},
                      Query("Subscriptions", leftover_count(f"subscription_owner, {BY_GROUP}")))],
         "Cleanup",

@@ -11,7 +11,7 @@ groups:
         expr: sum by (pulsar_cluster, tenant, pulsar_namespace, state) (tidemark_subscriptions)
       - record: namespace:tidemark_subscriptions_muted:sum
         expr: sum by (pulsar_cluster, tenant, pulsar_namespace, state) (tidemark_subscriptions_muted)
-      # Counts a subscription once even if several sidecars report its partitions. Includes silenced subscriptions.
+      # Counts a subscription once even if several sidecars report its partitions. Includes muted subscriptions.
       # Exact while tidemark_series_suppressed is 0.
       - record: namespace:tidemark_subscriptions:abandoned
         expr: |

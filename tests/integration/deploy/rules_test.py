@@ -190,7 +190,7 @@ def test_annotations_name_the_object_and_the_cost(tmp_path):
         series("tidemark_finding", "1x30", severity="warning", **disk),
     ], [
         text("TidemarkSubscriptionAbandoned", GROUP, group_page, summary="143 abandoned subscriptions named pod-* in shop/eu.",
-             description="The backlog uses storage and has had no consumer for at least detect.abandoned_after (8 days by default). "
+             description="The backlog uses storage, and no consumer activity has been seen for detect.abandoned_after (8 days by default). "
                          "Unsubscribing would free 3MiB. Worst topic in the namespace: persistent://shop/eu/orders (2MiB)."),
         text("TidemarkStalled", stalled, cursor_page, summary="Cursor billing on persistent://shop/eu/orders has a backlog but is not advancing.",
              pinned_storage="5MiB"),
@@ -203,7 +203,7 @@ def test_annotations_name_the_object_and_the_cost(tmp_path):
     # Without the byte metrics, the sentences about cost are omitted.
     check(tmp_path, [series("tidemark_group_subscriptions", "1x30", state="abandoned", **GROUP)], [
         text("TidemarkSubscriptionAbandoned", GROUP, group_page, summary="1 abandoned subscription named pod-* in shop/eu.",
-             description="The backlog uses storage and has had no consumer for at least detect.abandoned_after (8 days by default).")])
+             description="The backlog uses storage, and no consumer activity has been seen for detect.abandoned_after (8 days by default).")])
 
 
 @pytest.mark.parametrize("record, labels, expected", [
