@@ -14,7 +14,8 @@ CLUSTER = "fake"
 DAY = 86400
 BROKER_STATS = "/admin/v2/broker-stats/topics"
 LOADED_TOPICS = "/admin/v2/broker-stats/bookieops"
-INHERITED = {"retention": {"retentionTimeInMinutes": 0, "retentionSizeInMB": 0}, "messageTTL": 0}
+INHERITED = {"retention": {"retentionTimeInMinutes": 0, "retentionSizeInMB": 0}, "messageTTL": 0, "inactiveTopicPolicies": None}
+STARTED = time.time()  # Stored metadata is dated from this time, because a new creation date would mean a new subscription.
 
 
 def topic_name(local, ns=NAMESPACE):
@@ -47,11 +48,14 @@ SHORT_TIMEOUTS = {"poll__request_timeout": "300ms", "poll__broker_stats_idle_tim
 
 
 class Subscription:
-    """`idle_days` is the time since the last consumer activity."""
+    """`idle_days` is the time since the last consumer activity.
 
-    def __init__(self, name, consumers=0, backlog=0, idle_days=0.0, properties=None):
+    `extra_stats` and `extra_cursor` replace fields of the subscription's entries in stats and internalStats.
+    """
+
+    def __init__(self, name, consumers=0, backlog=0, idle_days=0.0, properties=None, extra_stats=None, extra_cursor=None):
         self.name, self.consumers, self.backlog, self.idle_days = name, consumers, backlog, idle_days
-        self.properties = properties or {}
+        self.properties, self.extra_stats, self.extra_cursor = properties or {}, extra_stats or {}, extra_cursor or {}
         self.connected = time.time() - 60
 
     def consumer_list(self):
@@ -70,7 +74,7 @@ class Subscription:
                 "blockedSubscriptionOnUnackedMsgs": False, "msgRateExpired": 0.0, "totalMsgExpired": 0, "lastExpireTimestamp": 0,
                 "lastConsumedFlowTimestamp": moved, "lastConsumedTimestamp": moved, "lastAckedTimestamp": moved,
                 "lastMarkDeleteAdvancedTimestamp": moved, "consumers": self.consumer_list(), "isDurable": True, "isReplicated": False,
-                "subscriptionProperties": self.properties}
+                "subscriptionProperties": self.properties, **self.extra_stats}
 
 
 class Topic:
@@ -81,7 +85,8 @@ class Topic:
     def __init__(self, local, *subscriptions, first_ledger=10, ns=NAMESPACE, parked=False):
         self.local, self.first, self.ns, self.parked = local, first_ledger, ns, parked
         self.subscriptions = list(subscriptions)
-        self.policies = {}  # topic-level "retention" and "messageTTL"
+        self.policies = {}  # topic-level policies, with the keys of INHERITED
+        self.extra_info = {}  # replaces fields of internal-info
         self.created = int(time.time()) - 60 * DAY
 
     @property
@@ -114,30 +119,33 @@ class Topic:
         cursors = {}
         for subscription in self.subscriptions:
             ledger, entry = self.mark_delete(subscription)
-            cursors[encoded(subscription.name)] = {"markDeletePosition": f"{ledger}:{entry}", "readPosition": f"{ledger}:{entry + 1}", "waitingReadOp": False,
+            # A consumer that has left had prefetched the backlog. A read position at the start of the backlog would suggest a reset.
+            read = f"{ledger}:{entry + 1}" if subscription.consumers else f"{self.ids[1]}:{self.SIZE}"
+            cursors[encoded(subscription.name)] = {"markDeletePosition": f"{ledger}:{entry}", "readPosition": read, "waitingReadOp": False,
                                  "pendingReadOps": 0, "messagesConsumedCounter": 200 - subscription.backlog, "cursorLedger": 5,
                                  "cursorLedgerLastEntry": 3, "individuallyDeletedMessages": "[]",
-                                 "lastLedgerSwitchTimestamp": iso(time.time() - 40 * DAY), "state": "Open",
+                                 "lastLedgerSwitchTimestamp": iso(STARTED - 40 * DAY), "state": "Open",
                                  "numberOfEntriesSinceFirstNotAckedMessage": subscription.backlog + 1,
-                                 "totalNonContiguousDeletedMessagesRange": 0, "properties": {}}
+                                 "totalNonContiguousDeletedMessagesRange": 0, "properties": {}, **subscription.extra_cursor}
         ledgers = [{"ledgerId": ledger, "entries": self.SIZE, "size": 20000, "offloaded": False} for ledger in self.ids[:2]]
         ledgers.append({"ledgerId": self.ids[2], "entries": 0, "size": 0, "offloaded": False})
         return {"entriesAddedCounter": 200, "numberOfEntries": 200, "totalSize": 40000, "currentLedgerEntries": 0, "currentLedgerSize": 0,
-                "lastLedgerCreatedTimestamp": iso(time.time() - 35 * DAY), "waitingCursorsCount": 0, "pendingAddEntriesCount": 0,
+                "lastLedgerCreatedTimestamp": iso(STARTED - 35 * DAY), "waitingCursorsCount": 0, "pendingAddEntriesCount": 0,
                 "lastConfirmedEntry": f"{self.ids[1]}:{self.SIZE - 1}", "state": "LedgerOpened", "ledgers": ledgers, "cursors": cursors,
                 "schemaLedgers": [], "compactedLedger": {"ledgerId": -1, "entries": -1, "size": -1, "offloaded": False}}
 
     def internal_info(self):
         cursors = {}
+        written = STARTED - (34 if self.parked else 40) * DAY  # A clean unload writes the cursors after the last change to the ledger list.
         for subscription in self.subscriptions:
             ledger, entry = self.mark_delete(subscription)
-            cursors[encoded(subscription.name)] = {"version": 1, "creationDate": iso(time.time() - 60 * DAY), "modificationDate": iso(time.time() - 40 * DAY),
+            cursors[encoded(subscription.name)] = {"version": 1, "creationDate": iso(STARTED - 60 * DAY), "modificationDate": iso(written),
                                  "cursorsLedgerId": -1 if self.parked else 5, "markDelete": {"ledgerId": ledger, "entryId": entry}}
-        closed = [{"ledgerId": ledger, "entries": self.SIZE, "size": 20000, "timestamp": int((time.time() - (38 - i) * DAY) * 1000),
+        closed = [{"ledgerId": ledger, "entries": self.SIZE, "size": 20000, "timestamp": int((STARTED - (38 - i) * DAY) * 1000),
                    "isOffloaded": False} for i, ledger in enumerate(self.ids[:2])]
-        return {"version": 4, "creationDate": iso(self.created), "modificationDate": iso(time.time() - 35 * DAY),
+        return {"version": 4, "creationDate": iso(self.created), "modificationDate": iso(STARTED - 35 * DAY),
                 "ledgers": closed + [{"ledgerId": self.ids[2], "timestamp": int(time.time() * 1000), "isOffloaded": False}],
-                "cursors": cursors}
+                "cursors": cursors, **self.extra_info}
 
 
 def encoded(cursor):
@@ -164,13 +172,15 @@ class Override:
     delay   seconds to wait before responding
     raw     send these bytes instead of an HTTP response, then close the connection
     times   apply to this many requests only
+    query   apply only if the query string contains this text
     """
 
     def __init__(self, status=200, body=None, content_type="application/json", hang=False, delay=0.0, cut=None, chunked=False, location=None,
-                 pieces=None, times=None, raw=None):
+                 pieces=None, times=None, raw=None, query=""):
         self.status, self.content_type, self.hang, self.delay = status, content_type, hang, delay
         self.body = body.encode() if isinstance(body, str) else body
         self.cut, self.chunked, self.location, self.pieces, self.times, self.raw = cut, chunked, location, pieces, times, raw
+        self.query = query
 
 
 class Broker:
@@ -182,6 +192,7 @@ class Broker:
         self.cluster = cluster
         self.brokers = None  # the cluster's brokers as "host:port"; None lists only this broker
         self.loaded = None  # local names of the loaded topics; None means all
+        self.configuration = {}  # additional broker settings
         self.stats_seconds = 60  # statsUpdateFrequencyInSecs
         self.requests = []  # (path, Authorization)
         self.methods = set()  # the HTTP methods of all requests, including unsupported ones
@@ -292,7 +303,7 @@ class Broker:
             "/admin/v2/brokers/configuration/runtime": {"clusterName": self.cluster, "statsUpdateFrequencyInSecs": str(self.stats_seconds),
                                                         "defaultRetentionTimeInMinutes": "0", "defaultRetentionSizeInMB": "0",
                                                         "ttlDurationDefaultInSeconds": "0", "subscriptionExpirationTimeMinutes": "0",
-                                                        "brokerClientAuthenticationParameters": "token:eyCluster.Secret"},
+                                                        "brokerClientAuthenticationParameters": "token:eyCluster.Secret", **self.configuration},
             "/admin/v2/bookies/all": {"bookies": []},
             "/admin/v2/tenants": ["acme"],
             "/admin/v2/namespaces/acme": namespaces,
@@ -330,7 +341,7 @@ class Broker:
             self.requests.append((handler.path, authorization))
             fault = None
             for pattern, override in self._overrides:
-                if pattern.fullmatch(path) and override.times != 0:
+                if pattern.fullmatch(path) and override.query in handler.path.partition("?")[2] and override.times != 0:
                     fault = override
                     if override.times:
                         override.times -= 1

@@ -70,7 +70,7 @@ def test_overview_leads_to_a_plan_for_the_largest_leak(browser, demo):
     assert "team-clicks" in browser.wait_text(".card", "What to do")
     assert browser.run("return Object.values(Chart.instances).map((chart) => chart.data.datasets[0].data.length > 10)") == [True, True]
     browser.click("#plan")
-    assert "could not be read" not in browser.wait_text("dialog", "removes 1 subscription and")
+    assert "could not be read" not in browser.wait_text("dialog", "Waiting for approval: 1 subscription,")
     path = download_plan(browser)
     assert planned(path) == {(LEAK["topic"], LEAK["subscription"])}
     dry_run = run_cleanup(str(path))
@@ -132,7 +132,7 @@ def test_group_expands_and_plan_covers_only_the_selection(browser, demo, axe_vio
     browser.click("input[aria-label='Select report-*']")
     browser.click("input[aria-label='Select dashboard-trial']")
     browser.click("#plan", "2 selected rows")
-    browser.wait_text("dialog", f"removes {count + 1} subscriptions")
+    assert "Waiting for approval: 1 subscription," in browser.wait_text("dialog", f"Approved: {count} subscriptions,")
     assert axe_violations() == []
     assert planned(download_plan(browser)) == members | {(LEAK["topic"], LEAK["subscription"])}
 
@@ -154,7 +154,7 @@ def test_labels_say_what_is_measured(browser, demo):
 
 def test_plan_explains_a_protected_subscription(browser, demo):
     browser.open(demo + fragment("subscriptions", namespace="shop/geo"))
-    assert browser.wait_text("tr", "abandoned silenced") and not browser.all("input[type=checkbox]")
+    assert browser.wait_text("tr", "abandoned protected") and not browser.all("input[type=checkbox]")
     browser.click("#plan")
     assert "replicated" in browser.wait_text("dialog", "Nothing to remove")
     assert not browser.all("dialog a[download]")

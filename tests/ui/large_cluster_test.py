@@ -33,7 +33,7 @@ def url(cluster):
     (fragment(""), "Largest leaks"),
     (fragment("subscriptions"), "Rows 1–50 of"),
     (fragment("subscriptions", sort="age", offset=9000), "Rows 9,001–9,050 of"),
-    (fragment("findings"), "No consumer and no activity"),
+    (fragment("findings"), "and no consumer is connected"),
     (fragment("status"), "100,000 of 100,000 topics"),
 ], ids=["overview", "subscriptions", "deep-page", "findings", "status"])
 def test_page_is_small(browser, url, page, text):

@@ -92,7 +92,7 @@ def test_partitioned_topic_switches_partitions(browser, broker, show):
     browser.click("select[aria-label=Partition] option", "partition-1")
     browser.wait_text(".ledger-range", "Oldest: ledger 20")
     browser.click("#plan")
-    browser.wait_text("dialog", "removes 1 subscription and frees 40.0 kB")
+    browser.wait_text("dialog", "Approved: 0 subscriptions, freeing 0 B. Waiting for approval: 1 subscription, freeing 40.0 kB more.")
 
 
 @pytest.mark.parametrize("backlog, retention, tone, legend, freed", [
@@ -128,12 +128,13 @@ def test_read_only_bookie_comes_first(browser, broker, show, axe_violations):
         assert axe_violations() == []
 
 
-def test_plan_shows_its_warnings_above_the_download(browser, broker, show, axe_violations):
+def test_plan_shows_its_risks_and_warnings_above_the_download(browser, broker, show, axe_violations):
     broker.topics = [Topic(f"orders-{i}", Subscription("gone", backlog=120, idle_days=30)) for i in range(5)]
     show(broker.url, fragment("subscriptions"))
     browser.click("#plan")
     warning = browser.wait_text("dialog .notice:has(+ .actions) li", "The topic loses its last subscription")
     assert warning.count("gone on acme/shop/orders-") == 3 and "and 2 more" in warning
+    browser.wait_text("dialog .notice:has(+ .actions) li", "A periodic or stopped job may return")
     assert axe_violations() == []
 
 
@@ -143,7 +144,7 @@ def test_download_is_the_previewed_plan(browser, broker, show):
     broker.topics = [leaking("previewed")]
     daemon = show(broker.url, fragment("subscriptions"))
     browser.click("#plan")
-    browser.wait_text("dialog", "removes 1 subscription and")
+    browser.wait_text("dialog", "Waiting for approval: 1 subscription,")
     broker.topics = [*broker.topics, leaking("later")]
     browser.wait(lambda: len(json.loads(daemon.get("/api/v1/plan?format=json")[1])["remove"]) == 2, "a new plan has both subscriptions")
     assert planned(download_plan(browser)) == {(broker.topics[0].name, "previewed")}

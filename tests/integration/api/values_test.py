@@ -192,7 +192,7 @@ def test_retained_and_offloaded_ledgers(serve):
 def test_subscription_is_explained(api):
     details = api.get("subscription", topic=topic_name("web"), subscription=WEB[0])
     explanation = details["explanation"]
-    assert explanation["summary"].startswith("No consumer and no activity for ")
+    assert explanation["summary"].startswith("Inactive for at least ")
     assert {"No consumer is connected.", "The backlog has 180 entries.", "It keeps 36.0 kB from being deleted.",
             "Removing it frees nothing while 1 other cursor needs the same ledger. Removing all of them frees 20.0 kB.",
             "Removing all abandoned and unused subscriptions of the topic frees 40.0 kB."} <= set(explanation["evidence"])
@@ -205,11 +205,16 @@ def test_subscription_is_explained(api):
 
 
 @pytest.mark.parametrize("topic, name, reason", [
-    (topic_name("parts-partition-0-DLQ"), "hold", "It keeps the failed messages of a dead-letter or retry topic from being deleted."),
+    (topic_name("parts-partition-0-DLQ"), "hold", "It is protected: the subscription keeps the failed messages of a dead-letter or retry topic."),
     (topic_name("audit", "acme/books"), "yearly", 'Its finding is silenced with the reason "read once a year".'),
 ])
 def test_remedy_says_why_a_subscription_is_kept(api, topic, name, reason):
     assert api.get("subscription", topic=topic, subscription=name)["explanation"]["remedy"] == ["Keep the subscription. " + reason]
+
+
+def test_protected_is_distinct_from_silenced(api):
+    kept = {row["subscription"]: pick(row, "protected", "silenced") for row in api.get("subscriptions")["subscriptions"] if row["protected"] or row["silenced"]}
+    assert kept == {"hold": ("the subscription keeps the failed messages of a dead-letter or retry topic", None), "yearly": (None, "read once a year")}
 
 
 def test_history_follows_a_cursor_and_survives_a_reload(broker, serve):
@@ -241,7 +246,8 @@ def test_findings_search(api):
     pinned = [finding["evidence"]["pinned_bytes"] for finding in api.get("findings/search", rule="abandoned", severity="warning")["findings"]]
     assert pinned == sorted(pinned, reverse=True) and len(set(pinned)) > 2
     page = api.get("findings/search", rule="abandoned", limit=3, offset=6)
-    assert (page["total"], [finding["remedy"] for finding in page["findings"]]) == (8, 2 * ["No action is needed, because the finding is silenced."])
+    assert (page["total"], {finding["subscription"]: finding["remedy"] for finding in page["findings"]}) == (8, {
+        "yearly": "No action is needed, because the finding is silenced.", "hold": "Keep the subscription while the reason for its protection applies."})
 
 
 @pytest.mark.parametrize("include", [[], ["dead-letter"]])
@@ -293,12 +299,14 @@ def test_namespace_with_an_empty_part_is_rejected(api, endpoint, namespace):
     assert status == 400 and "namespace must have the form" in body["error"]
 
 
-def test_bundle_has_the_same_plan_and_warnings_in_each_format(api):
+def test_bundle_has_the_same_plan_and_risks_in_each_format(api):
     bundle = api.get("plan", format="bundle", select=topic_name("parts") + "\nold", select_group="acme/shop\nweb-*")
-    warnings = {entry["subscription"]: entry["warnings"] for entry in bundle["json"]["remove"]}
-    assert warnings == {entry["subscription"]: entry.get("warnings", []) for entry in yaml.safe_load(bundle["yaml"])["remove"]}
-    assert (warnings.keys(), bundle["json"]["skipped"]) == ({"old", *WEB}, [])
-    assert "loses its last subscription" in warnings[WEB[2]][0] and warnings[WEB[2]][0] in bundle["markdown"]
+    in_json, in_yaml = ({entry["subscription"]: (entry["approved"], entry.get("risks", []), entry.get("warnings", [])) for entry in plan["remove"]}
+                        for plan in (bundle["json"], yaml.safe_load(bundle["yaml"])))
+    assert (in_json, in_json.keys(), bundle["json"]["skipped"]) == (in_yaml, {"old", *WEB}, [])
+    [risk] = in_json[WEB[2]][1]
+    assert "loses its last subscription" in risk and risk in bundle["markdown"]
+    assert f"- [x] **{WEB[0]}**" in bundle["markdown"] and f"- [ ] **{WEB[2]}**" in bundle["markdown"]
 
 
 def test_downloaded_plan_is_applied_and_omits_possible_shadow_sources(serve, tmp_path):
@@ -312,7 +320,7 @@ def test_downloaded_plan_is_applied_and_omits_possible_shadow_sources(serve, tmp
         daemon.wait_states(gone="abandoned", source="abandoned", ordinary="abandoned")
         api = Api("http://" + daemon.address)
         wait_until(lambda: api.get("plan", format="json")["remove"], "a plan with a removal")
-        plan = api.get("plan", format="json", include="dead-letter,replicated,frees-nothing,never-acknowledged,estimated-age")
+        plan = api.get("plan", format="json", include="dead-letter,replicated")
         assert [entry["subscription"] for entry in plan["remove"]] == ["gone"]
         assert {entry["subscription"] for entry in plan["skipped"] if "run `tidemark plan`" in entry["reason"]} == {"source", "ordinary"}
         _, headers, text = api.request("plan")
@@ -322,7 +330,7 @@ def test_downloaded_plan_is_applied_and_omits_possible_shadow_sources(serve, tmp
 
         of_command = run("plan", broker.url, "--token-file", str(token), "--json").json()
         assert {entry["subscription"] for entry in of_command["remove"]} == {"gone", "ordinary"}
-        (tmp_path / "plan.yaml").write_text(text)
+        (tmp_path / "plan.yaml").write_text(text.replace("approved: false", "approved: true"))
         result = run_cleanup(tmp_path / "plan.yaml", "--token-file", token, "--apply", "--yes", "--rate", "1000", "--wait", "0s")
         assert (result.code, broker.removed) == (0, [("orders", "gone")]), result
 
@@ -341,7 +349,7 @@ def test_partitioned_topic_is_planned_only_after_its_metadata_is_read(serve):
         wait_plan(set(), {"view", "ordinary"}, "metadata has not been read yet")
         broker.override(topic_path("view", "partitions"), body=json.dumps({"partitions": 1, "properties": {"PULSAR.SHADOW_SOURCE": topic_name("source")}}))
         broker.override(topic_path("ordinary", "partitions"))
-        wait_plan({"ordinary"}, {"view"}, "protected shadow topic")
+        wait_plan({"ordinary"}, {"view"}, "protected: on a shadow topic")
 
 
 def test_a_sidecar_refuses_to_plan(broker, serve):

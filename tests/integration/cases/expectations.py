@@ -15,7 +15,7 @@ ENUMS = {"rule": RULES, "state": STATES, "kind": KINDS, "severity": ("info", "wa
 OPERATORS = ({"min", "max"}, {"about", "tolerance"}, {"any_of"}, {"contains"})
 CURSOR_FIELDS = {"topic", "cursor", "kind", "state", "drain", "origin", "group", "since_ms", "age_seconds", "evidence",
                  "mark_delete", "consumers", "pinned_entries", "pinned_bytes", "reclaimable_bytes",
-                 "topic_reclaimable_bytes", "reclaimable_shared_with", "hole", "stale"}
+                 "topic_reclaimable_bytes", "reclaimable_shared_with", "hole", "stale", "protection", "age_confirmed"}
 FINDING_FIELDS = {"rule", "level", "severity", "subject", "since_ms", "summary", "evidence"}
 LISTS = ("cursors", "findings", "absent_findings", "absent_cursors")
 ALLOWED = {

@@ -86,10 +86,11 @@ def record(request, tmp_path):
     return write
 
 
-@pytest.mark.parametrize("case", [SHADOW, STANDBY, DEAD_LETTERS, "08a-slash-in-topic"])
+@pytest.mark.parametrize("case", [SHADOW, STANDBY, DEAD_LETTERS, "08a-slash-in-topic", "15a-stopped-function"])
 def test_plan_of_field_case(case):
     base = CASES / "field" / case
-    actual = plan(f"{base}.ndjson")
+    arguments = json.loads(pathlib.Path(f"{base}.expect.json").read_text())["args"]
+    actual = run("plan", "--from", f"{base}.ndjson", "--format", "json", *arguments).json()
     expected = json.loads(pathlib.Path(f"{base}.plan.json").read_text())
     for part in ("remove", "skipped"):
         assert [{key: row[key] for key in ("topic", "subscription")} for row in actual[part]] == expected.get(part, [])
@@ -138,7 +139,7 @@ def test_protected_subscription_is_skipped_and_not_reclaimable(record, name):
 
 @pytest.mark.parametrize("name", ORDINARY)
 def test_similar_subscription_is_removed(record, name):
-    actual = plan(record(ORDINARY[name]), "--include", "never-acknowledged")  # the recorded topics have a producer
+    actual = plan(record(ORDINARY[name]))
     assert actual["skipped"] == []
     assert [row["frees_bytes"] > 0 for row in actual["remove"]] == [True]
 
@@ -181,8 +182,8 @@ def test_topic_with_unreadable_metadata_is_skipped(broker):
 
 def test_what_if_warns_about_protected_subscriptions(record):
     result = plan(record(load(DEAD_LETTERS)), "--what-if", "expire=5m")
-    assert result["silenced"] == 1
-    assert "dead-letter" in result["deleted"][0]["exception"]
+    assert result["protected_or_silenced"] == 1
+    assert (result["deleted"][0]["protection"], result["deleted"][0]["exception"]) == ("dead_letter", None)
 
 
 @pytest.mark.parametrize("secret", ["hunter2", "86420975", 86420975])

@@ -39,12 +39,13 @@ class SavedState(State):
 class StateIsUsed(SavedState):
     def test_plan_uses_saved_ages(self):
         without_state = run("plan", self.broker.url, *options(FAST))
-        self.assertIn("0 to remove", without_state.err)
+        self.assertIn("Approved: 0 subscriptions, freeing 0 B. Waiting for approval: 0 subscriptions,", without_state.err)
         self.assertIn("1 idle subscription not included, because 8d of inactivity is not proven. For more history, pass --prometheus", without_state.err)
         result = self.run_command("plan")
         self.assertEqual((result.code, len(result.err.splitlines())), (0, 2), result)
         self.assertRegex(result.err, rf"tidemark: {self.file}: using the history that the daemon saved \S+( \S+)? ago\n")
-        self.assertIn("1 to remove, expected to free 20.0 kB", result.err)
+        self.assertIn("Waiting for approval: 1 subscription, freeing 20.0 kB more.", result.err)
+        self.assertNotIn("age is an estimate", result.out)
         self.assertIn('remove:\n  - topic: "persistent://acme/shop/orders"\n    subscription: "gone"\n', result.out)
 
     def test_scan_reports_the_same_ages_as_the_daemon(self):

@@ -13,6 +13,8 @@ KINDS = {"subscription", "replicator", "dedup", "compaction", "system", "reader"
 LEVELS = {"cursor", "subscription", "topic", "namespace", "tenant", "bookie", "broker", "cluster"}
 SEVERITIES = {"info", "warning", "critical"}
 ORIGINS = {"per_instance", "batch_job", "test_or_dev", "function_or_sink", "reader_like", "named"}
+PROTECTIONS = {"shadow_topic", "shadow_source", "migrated_topic", "replicated", "dead_letter", "function", "reader", "topic_deletion",
+               "maybe_replicated"}
 
 FACTS = {"*": (TEXT, INTEGER, NUMBER, BOOLEAN, NULL)}
 COUNTS = {"listed": (INTEGER,), "evaluated": (INTEGER,), "unknown": (INTEGER,)}
@@ -26,6 +28,7 @@ CURSOR = {
     "state_since_ms": (INTEGER, NULL), "severity": (SEVERITIES,), "drain": ({"none", "ttl", "eviction"},),
     "origin": (ORIGINS,), "group": (TEXT,), "owner": (TEXT, NULL), "exception": (EXCEPTION, NULL), "since_ms": (INTEGER, NULL),
     "created_ms": (INTEGER, NULL), "age_seconds": ({"low": (INTEGER, NUMBER, NULL), "high": (INTEGER, NUMBER, NULL)},),
+    "protection": (PROTECTIONS, NULL), "age_confirmed": (BOOLEAN,),
     "evidence": ({"observed", "bounded"},), "mark_delete": (TEXT, NULL), "last_confirmed": (TEXT, NULL),
     "consumers": (INTEGER, NULL), "backlog_entries": (INTEGER, NULL), "pinned_entries": (INTEGER, NULL),
     "pinned_bytes": (INTEGER, NULL), "reclaimable_bytes": (INTEGER, NULL), "topic_reclaimable_bytes": (INTEGER, NULL),
@@ -115,7 +118,7 @@ def test_csv_matches_json(render):
             assert unescape(row[name]) == text(cursor[name]), (name, row[name], cursor[name])
         for name in ("kind", "state", "last_state", "state_since_ms", "severity", "drain", "origin", "since_ms", "created_ms", "evidence",
                      "consumers", "backlog_entries", "pinned_entries", "pinned_bytes", "reclaimable_bytes", "topic_reclaimable_bytes", "stale",
-                     *SPLIT_BYTES):
+                     "protection", "age_confirmed", *SPLIT_BYTES):
             assert row[name] == text(cursor[name]), (name, row[name], cursor[name])
         for name in ("low", "high"):
             assert float(row[f"age_{name}_seconds"] or -1) == (-1 if cursor["age_seconds"][name] is None else cursor["age_seconds"][name]), row

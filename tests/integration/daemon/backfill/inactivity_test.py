@@ -123,9 +123,9 @@ def test_inactivity_ends_at_the_last_activity_or_an_unsafe_gap(prometheus):
     assert last_active(result.json()) == about(**{name: expected for name, (_, expected) in CASES.items()})
     abandoned = {finding["cursor"]: finding for finding in result.json()["findings"] if finding["rule"] == "abandoned"}
     assert set(abandoned) == {name for name, (_, expected) in CASES.items() if expected > 5 * HOUR}
-    assert "estimated from Prometheus" in abandoned["gone"]["summary"]
-    evidence = abandoned["gone"]["evidence"]
-    assert (evidence["not_active_after_source"], evidence["age_estimated"]) == ("broker metrics in Prometheus", True)
+    assert "(unconfirmed)" in abandoned["gone"]["summary"]
+    assert abandoned["gone"]["evidence"]["not_active_after_source"] == "broker metrics in Prometheus"
+    assert [cursor["age_confirmed"] for cursor in result.json()["cursors"] if cursor["cursor"] == "gone"] == [False]
 
 
 @pytest.mark.parametrize("cluster", LABELS)
@@ -149,7 +149,7 @@ def test_connected_consumer_overrides_an_old_broker_timestamp(prometheus):
     with Broker([Topic(TOPIC, *(Subscription(name, backlog=BACKLOG, idle_days=30) for name in ("connected", "older-than-history")))]) as broker:
         report = scan(broker.url, "--prometheus", prometheus, **SETTINGS).json()
     assert {cursor["cursor"]: cursor["state"] for cursor in report["cursors"]} == {"connected": "idle", "older-than-history": "abandoned"}
-    assert not any("age_estimated" in finding["evidence"] for finding in report["findings"])
+    assert not any("confirmed_inactive_since_ms" in finding["evidence"] for finding in report["findings"])
 
 
 def test_scan_before_the_broker_has_computed_its_stats(prometheus):
@@ -197,17 +197,16 @@ def test_serve_reads_each_subscription_once_if_the_idle_topics_need_several_batc
             assert queries() == before
 
 
-def test_plan_uses_an_estimated_age_only_on_request(prometheus):
+def test_plan_lists_an_estimated_age_as_a_risk(prometheus):
     with restarted_broker() as broker:
         broker.topics.append(Topic("orders.v1-partition-0", first_ledger=20))
 
         def plan(*arguments):
             return run("plan", broker.url, "--prometheus", prometheus, "--format", "json", "--set", "restore.timeout=100s", *arguments).json()
-        default = plan("--abandoned-after", "5h")
-        assert default["remove"] == [] and "estimated-age" in default["skipped"][0]["reason"]
         # The time since the restart is confirmed, and exceeds one minute.
-        for arguments in (["5h", "--include", "estimated-age"], ["1m"]):
-            assert [entry["subscription"] for entry in plan("--abandoned-after", *arguments)["remove"]] == ["gone"]
+        for abandoned_after, estimated in (("5h", True), ("1m", False)):
+            [entry] = plan("--abandoned-after", abandoned_after)["remove"]
+            assert (entry["subscription"], any("age is an estimate" in risk for risk in entry["risks"])) == ("gone", estimated)
 
 
 def test_check_shows_the_labels(prometheus):

@@ -8,63 +8,14 @@ import time
 import pytest
 import yaml
 
+from integration.daemon.cleanup.plan_file import abandoned, partitions
 from support.fake_broker import DAY, TOPOLOGY, Broker, Subscription, Topic, iso, topic_name, topic_path
-from support.program import CLEANUP_BINARY, FAST, options, run, run_cleanup
+from support.program import CLEANUP_BINARY, FAST, options, run
 from support.waiting import TIMEOUT, wait_until
 
 HOSTILE = ["two words", "two\nlines", "a+b", "50%off", "a%2Fb", "team/a", "back\\slash", "\u00e9t\u00e9 \u6f6e", "*", "~", "null", "p?force=true#s",
            "rtl\u202emark", "-f", ".", "..", " blank ", '" quoted "']
 STATISTICS = ".*/(stats|internalStats|entry/.*)"
-
-
-def abandoned(name, backlog=120):
-    return Subscription(name, backlog=backlog, idle_days=30)
-
-
-def partitions(count):
-    return [Topic(f"parts-partition-{i}", abandoned("gone")) for i in range(count)]
-
-
-class Cleanup:
-    """A plan file for a fake broker."""
-
-    def __init__(self, broker, folder):
-        self.broker, self.file, self.log = broker, folder / "plan.yaml", folder / "plan.yaml.audit.jsonl"
-
-    def plan(self, *topics, arguments=()):
-        self.broker.topics = list(topics) or self.broker.topics
-        result = run("plan", self.broker.url, "--out", self.file, *options(FAST), *arguments)
-        assert result.code == 0, result
-        self.broker.requests.clear()
-        return yaml.safe_load(self.file.read_text())
-
-    def edit(self, pattern, replacement):
-        text, count = re.subn(pattern, replacement, self.file.read_text(), count=1)
-        assert count == 1
-        self.file.write_text(text)
-
-    def run(self, *arguments, **keywords):
-        return run_cleanup(self.file, "--rate", "1000", "--wait", "0s", *arguments, **keywords)
-
-    def apply(self, *arguments, removed=0, skipped=0, gone=0, failed=0):
-        result = self.run("--apply", "--yes", *arguments)
-        total = removed + skipped + gone + failed
-        assert f"\n{removed} of {total} removed, {skipped} skipped, {gone} already gone, {failed} failed\n" in result.out, result
-        assert result.code == (1 if failed else 0), result
-        return result.out
-
-    def assert_refused(self, message, *arguments, code=2):
-        result = self.run("--apply", "--yes", *arguments)
-        assert (result.code, len(result.err.splitlines()), self.broker.methods) == (code, 1, {"GET"}), result
-        assert re.search(message, result.err), result
-
-    def events(self):
-        return [json.loads(line)["event"] for line in self.log.read_text().splitlines()]
-
-
-@pytest.fixture
-def cleanup(broker, tmp_path):
-    return Cleanup(broker, tmp_path)
 
 
 def test_tidemark_sends_only_get_requests(broker, serve):
@@ -143,9 +94,12 @@ def test_damaged_plan_changes_nothing(cleanup):
             ("owner: null", "keep: true", r"plan.yaml:\d+: unknown key 'keep'"),
             ('"b"', '"a"', "listed twice"),
             ("shop/orders", "shop/..", "name is invalid"),
-            (r"include: \[", "include: [shadow", "'shadow' is not one of"),
+            (r"include: \[", "include: [shadow", "'shadow' is not dead-letter or replicated"),
             (r"(?s).*", '{"remove": [], "skipped": []}', "--format yaml"),
-            ("tidemark_plan: 1", "tidemark_plan: 2", "another version"),
+            (r"include: \[", "include: [frees-nothing", "'frees-nothing' is not dead-letter or replicated"),
+            (r"    approved: .*\n", "", r"plan.yaml:\d+: 'approved' is missing"),
+            ("approved: true", "approved: yes", r"plan.yaml:\d+: 'approved' has an invalid value"),
+            ("tidemark_plan: 2", "tidemark_plan: 1", "another version"),
             ("created: .*", f"created: {iso(time.time() + DAY)}", "in the future"),
             ("created: .*", f"created: {iso(time.time() - 8 * DAY)}", "raise --max-age")]:
         cleanup.file.write_text(original)
@@ -170,7 +124,7 @@ def test_another_cluster_is_refused(cleanup, broker):
 
 def test_changes_since_the_plan_keep_a_subscription(cleanup, broker):
     subscriptions = [abandoned(name) for name in ("connected", "visited", "moved", "rewound", "marked", "silenced", "racing", "unchanged")]
-    cleanup.plan(Topic("orders", *subscriptions), arguments=["--include", "frees-nothing"])
+    cleanup.plan(Topic("orders", *subscriptions))
     connected, visited, moved, rewound, marked, *_ = subscriptions
     connected.consumers, visited.idle_days, moved.backlog, rewound.backlog = 2, 1, 119, 121
     marked.properties["tidemark.keep"] = "audit"
@@ -184,38 +138,35 @@ def test_changes_since_the_plan_keep_a_subscription(cleanup, broker):
 
 
 def test_protections_are_checked_again(cleanup, broker):
-    topics = [Topic(name, abandoned("old")) for name in ("replicated", "retaining", "source", "failed", "recreated")]
+    topics = [Topic(name, abandoned("old")) for name in ("replicated", "source", "failed", "recreated")]
     cleanup.plan(*topics)
-    replicated, retaining = topics[0].stats(), topics[1].stats()
+    replicated = topics[0].stats()
     replicated["subscriptions"]["old"]["isReplicated"] = True
-    retaining["publishers"] = [{"producerName": "debezium"}]
-    retaining["subscriptions"]["old"].update(lastMarkDeleteAdvancedTimestamp=1000, lastExpireTimestamp=1000)  # moved only by the TTL
     broker.override(topic_path("replicated", "stats"), body=json.dumps(replicated))
-    broker.override(topic_path("retaining", "stats"), body=json.dumps(retaining))
     broker.override(topic_path("source", "shadowTopics"), body=json.dumps([topic_name("view")]))
     broker.override(topic_path("failed", "ledger/11/entry/99"),
                     raw=b'HTTP/1.1 200 OK\r\nX-Pulsar-PROPERTY: {"REAL_TOPIC":"orders"}\r\nContent-Length: 0\r\nConnection: close\r\n\r\n')
-    topics[4].created += 1
-    cleanup.apply(skipped=5)
-    cleanup.edit(r"include: \[", "include: [dead-letter, replicated, never-acknowledged")
-    cleanup.apply(removed=3, skipped=2)
-    assert sorted(topic for topic, _ in broker.removed) == ["failed", "replicated", "retaining"]
+    topics[3].created += 1
+    cleanup.apply(skipped=4)
+    cleanup.edit(r"include: \[", "include: [dead-letter, replicated")
+    cleanup.apply(removed=2, skipped=2)
+    assert sorted(topic for topic, _ in broker.removed) == ["failed", "replicated"]
 
 
 @pytest.mark.parametrize("change", ["entry deleted", "consumer returned"])
-def test_named_subscription_is_kept_once_it_frees_nothing(cleanup, broker, change):
-    pod, slow = "web-6tqg7r5tvm-blgsd", abandoned("slow", 180)
-    plan = cleanup.plan(Topic("orders", abandoned("fast", 50), slow, abandoned(pod, 50)))
-    assert [entry["subscription"] for entry in plan["remove"]] == ["fast", "slow", pod]
-    assert "3 of 3 to be removed" in cleanup.run().out
+def test_prediction_drops_when_the_slowest_subscription_stays(cleanup, broker, change):
+    slow = abandoned("slow", 180)
+    plan = cleanup.plan(Topic("orders", abandoned("fast", 50), slow))
+    assert [entry["subscription"] for entry in plan["remove"]] == ["fast", "slow"]
+    assert "Approved: 2 subscriptions, freeing 40.0 kB." in cleanup.run().out
     if change == "entry deleted":
         del plan["remove"][1]
         cleanup.file.write_text(yaml.safe_dump(plan))
     else:
         slow.consumers = 1
     for out in (cleanup.run().out, cleanup.apply(removed=1, skipped=len(plan["remove"]) - 1)):
-        assert "[fast]: the removal frees nothing" in out
-    assert broker.removed == [("orders", pod)]
+        assert "[fast]: frees 0 B" in out
+    assert broker.removed == [("orders", "fast")]
 
 
 def test_interrupted_removal_finishes_on_partitions_that_free_nothing(cleanup, broker):
@@ -225,20 +176,13 @@ def test_interrupted_removal_finishes_on_partitions_that_free_nothing(cleanup, b
     cleanup.apply(removed=1)
 
 
-def test_every_subscription_that_may_retain_data_is_kept(cleanup, broker):
-    cleanup.plan(Topic("history", abandoned("a"), abandoned("b")), arguments=["--include", "frees-nothing"])
-    stats = broker.topics[0].stats()
-    stats["publishers"] = [{"producerName": "debezium"}]
-    for subscription in stats["subscriptions"].values():
-        subscription.update(lastMarkDeleteAdvancedTimestamp=1000, lastExpireTimestamp=1000)
-    broker.override(topic_path("history", "stats"), body=json.dumps(stats))
-    assert cleanup.apply(skipped=2).count("--include never-acknowledged") == 2
-
-
 def test_protected_kind_is_removed_on_request(cleanup):
     assert cleanup.plan(Topic("orders-DLQ", abandoned("parked")))["remove"] == []
     cleanup.apply()
-    cleanup.plan(arguments=["--include", "replicated,dead-letter"])
+    [entry] = cleanup.plan(arguments=["--include", "replicated,dead-letter"], approve=False)["remove"]
+    assert any(risk.startswith("Included on request") for risk in entry["risks"])
+    cleanup.apply(waiting=1)
+    cleanup.edit("approved: false", "approved: true")
     cleanup.apply(removed=1)
 
 
@@ -264,15 +208,20 @@ def test_start_of_the_next_ledger_is_the_same_position(cleanup, broker):
         assert f"[1/1] {expected}" in cleanup.run().out
 
 
-def test_message_expiry_is_not_activity(cleanup, broker):
+def test_message_expiry_is_not_activity_unless_the_topic_was_reloaded(cleanup, broker):
     cleanup.plan()
-    cleanup.edit("    position:", "    moved_by_ttl: true\n    position:")
+    cleanup.edit("    position:", f"    moved_by_ttl: true\n    position_read: {iso(time.time())}\n    position:")
     broker.topics[0].subscriptions[0].backlog -= 5
     assert "[1/1] skipped" in cleanup.run().out
     stats = broker.topics[0].stats()
     stats["subscriptions"]["gone"]["lastExpireTimestamp"] = stats["subscriptions"]["gone"]["lastMarkDeleteAdvancedTimestamp"]
     broker.override(topic_path("orders", "stats"), body=json.dumps(stats))
     assert "[1/1] would remove" in cleanup.run().out
+    internal = broker.topics[0].internal_stats() | {"entriesAddedCounter": 0, "lastLedgerCreatedTimestamp": iso(time.time())}
+    for cursor in internal["cursors"].values():
+        cursor["lastLedgerSwitchTimestamp"] = iso(time.time())
+    broker.override(topic_path("orders", "internalStats"), body=json.dumps(internal))
+    assert "which would hide a consumer" in cleanup.apply(skipped=1)
 
 
 def test_run_continues_after_failures(cleanup, broker):
@@ -327,6 +276,19 @@ def test_rate_limit_and_interrupt(cleanup, broker):
         finally:
             process.kill()
     assert (process.returncode, cleanup.events()) == (1, ["removing", "removed"])
+
+
+def test_rate_limit_does_not_pause_between_partitions(cleanup, broker):
+    cleanup.plan(*partitions(3))
+    subprocess.run([CLEANUP_BINARY, cleanup.file, "--apply", "--yes", "--rate", "0.001", "--wait", "0s"], check=True, timeout=TIMEOUT)
+    assert len(broker.removed) == 3
+
+
+@pytest.mark.parametrize("topic", ["persistent://acme/shop/parts", "acme/shop/parts-partition-1"])
+def test_entry_under_both_remove_and_skipped_is_rejected(cleanup, topic):
+    cleanup.plan(*partitions(2))
+    cleanup.edit(r"skipped: \[\]", f"skipped: [{{topic: '{topic}', subscription: gone, reason: still needed}}]")
+    cleanup.assert_refused("listed under both 'remove' and 'skipped'")
 
 
 def test_unusual_names(cleanup, broker):

@@ -8,14 +8,11 @@ import unittest
 
 import yaml
 
+from integration.daemon.cleanup.plan_file import abandoned
 from support.fake_broker import BROKER_STATS, DAY, NAMESPACE, Broker, Subscription, Topic, topic_name, topic_path
 from support.program import FAST, ROOT, Folder, options, run
 
 RECORDING = str(ROOT / "tests" / "data" / "pulsar-4.0.7" / "situation.ndjson")
-
-
-def abandoned(name, backlog=120, **more):
-    return Subscription(name, backlog=backlog, idle_days=30, **more)
 
 
 class Case(unittest.TestCase):
@@ -48,13 +45,13 @@ class Contents(Case):
                              Topic("large", abandoned("web-6tqg7r5tvm-blgsd", 180), abandoned("web-6tqg7r5tvm-x2k4p", 150), Subscription("live", consumers=1)),
                              Topic("none", Subscription("idle-one", idle_days=30)))
         config = f"owners: [{{pattern: '{NAMESPACE}/small', owner: team-b}}]\n"
-        plan = yaml.safe_load(self.plan(broker, "--include", "frees-nothing", config=config))
+        plan = yaml.safe_load(self.plan(broker, config=config))
         # The first removal frees nothing, because the second subscription pins the same ledgers.
         self.assertEqual([(entry["subscription"], entry["owner"], entry["frees_bytes"]) for entry in plan["remove"]],
                          [("web-6tqg7r5tvm-blgsd", None, 0), ("web-6tqg7r5tvm-x2k4p", None, 40000), ("idle-one", None, 0), ("job-20250101", "team-b", 20000)])
         markdown = self.plan(broker, "--format", "markdown", config=config)
         self.assertEqual(re.findall(r"(?m)^(?:## |- \[ \] \*\*)([^*\n]+)", markdown),
-                         ["No known owner", "web-6tqg7r5tvm-blgsd", "web-6tqg7r5tvm-x2k4p", "team-b", "job-20250101", "Skipped"])
+                         ["No known owner", "web-6tqg7r5tvm-blgsd", "web-6tqg7r5tvm-x2k4p", "idle-one", "team-b", "job-20250101"])
 
     def test_unloaded_source_of_an_unseen_shadow_topic_is_skipped(self):
         broker = self.broker(Topic("busy"), *[Topic(name, abandoned(name), parked=True) for name in ("source", "unreadable", "ordinary")])
@@ -63,7 +60,14 @@ class Contents(Case):
         broker.override(topic_path("unreadable", "shadowTopics"), status=500)
         plan = yaml.safe_load(self.plan(broker))
         self.assertEqual([entry["subscription"] for entry in plan["remove"]], ["ordinary"])
-        self.assertEqual(["source of a shadow topic" in entry["reason"] for entry in plan["skipped"]], [True, True])
+        reasons = {entry["subscription"]: entry["reason"] for entry in plan["skipped"]}
+        self.assertEqual(reasons.pop("source"), "protected: a removal can delete ledgers that a shadow topic reads")
+        self.assertEqual(["may be the source of a shadow topic" in reason for reason in reasons.values()], [True])
+
+    def test_topic_filter_matches_only_the_topic_and_its_partitions(self):
+        broker = self.broker(*[Topic(name, abandoned("gone")) for name in ("orders-partition-0", "orders-partition-archive")])
+        plan = json.loads(self.plan(broker, "--topic", topic_name("orders"), "--json"))
+        self.assertEqual([entry["topic"] for entry in plan["remove"] + plan["skipped"]], [topic_name("orders-partition-0")])
 
     def test_topic_policy_decides_whether_the_topic_is_deleted(self):
         broker = self.broker(Topic("a", abandoned("inherits")), Topic("b", abandoned("overrides")))
@@ -75,12 +79,14 @@ class Contents(Case):
 
 class Command(Case):
     def test_from_a_recording(self):
-        result = run("plan", "--from", RECORDING, "--set", "detect.abandoned_after=5s", "--json", "--include", "frees-nothing")
-        self.assertIn("to remove, expected to free 89.2 kB; 0 skipped", result.err)
+        result = run("plan", "--from", RECORDING, "--set", "detect.abandoned_after=5s", "--json")
+        self.assertIn("Approved: 0 subscriptions, freeing 0 B. Waiting for approval: 6 subscriptions, freeing 78.9 kB more. Skipped: 3.", result.err)
         cursors = run("replay", RECORDING, "--set", "detect.abandoned_after=5s", "--format", "json").json()["cursors"]
-        expected = {(cursor["topic"], cursor["cursor"], cursor["mark_delete"]) for cursor in cursors if cursor["state"] in ("abandoned", "unused")}
-        entries = result.json()["remove"]
-        self.assertEqual(len(entries), 9)
+        expected = {(cursor["topic"], cursor["cursor"], cursor["mark_delete"]) for cursor in cursors
+                    if cursor["state"] in ("abandoned", "unused") and not cursor["protection"]}
+        entries, skipped = result.json()["remove"], result.json()["skipped"]
+        self.assertEqual(len(entries), 7)
+        self.assertEqual([(entry["topic"], "connected reader" in entry["reason"]) for entry in skipped], [("persistent://acme/live/orders", True)] * 3)
         self.assertEqual({(entry["topic"], entry["subscription"], entry["mark_delete"]) for entry in entries}, expected)
         totals = {cursor["topic"]: cursor["topic_reclaimable_bytes"] for cursor in cursors}
         sums = {topic: sum(entry["frees_bytes"] for entry in entries if entry["topic"] == topic) for topic, _, _ in expected}
@@ -89,7 +95,7 @@ class Command(Case):
     def test_no_expiration_is_suggested_for_a_topic_with_a_slash(self):
         recording = ROOT / "tests" / "integration" / "cases" / "field" / "08a-slash-in-topic.ndjson"
         result = run("plan", "--from", recording, "--abandoned-after", "10m")
-        self.assertIn("1 to remove", result.err)
+        self.assertIn("Waiting for approval: 1 subscription,", result.err)
         self.assertNotIn("expiration", result.out)
 
     def test_dash_is_standard_output(self):
@@ -187,7 +193,12 @@ class WhatIf(Case):
     def test_recommended_expiration_exceeds_the_longest_pause(self):
         text = run("plan", "--from", self.recording()).out
         self.assertIn("the longest pause before a consumer returned was 10d", text)
-        self.assertIn(f"set-subscription-expiration-time -t {15 * 24 * 60} 'acme/shop'", text)
+        self.assertIn(f"set-subscription-expiration-time -t {15 * 24 * 60} 'acme/shop'  # 15 days, in minutes", text)
+
+    def test_recommended_expiration_is_at_least_eight_days(self):
+        broker = self.broker()
+        for abandoned_after, days in (("1h", 8), ("7d", 8), ("9d", 9)):
+            self.assertIn(f"-t {days * 24 * 60} 'acme/shop'  # {days} days, in minutes", self.plan(broker, "--abandoned-after", abandoned_after))
 
     def test_invalid_what_if_arguments(self):
         for given, message in (("7d", "expire=TIME"), ("expire=7", "not a valid duration"), ("expire=5s", "minutes"), ("ttl=7d", "expire=TIME")):

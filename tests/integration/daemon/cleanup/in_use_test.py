@@ -1,0 +1,101 @@
+"""Evidence of use keeps a subscription out of the plan, and keeps an approved one from being removed."""
+import json
+
+import pytest
+
+from integration.daemon.cleanup.plan_file import PODS, abandoned, live
+from support.fake_broker import NAMESPACE, TOPOLOGY, Subscription, Topic, topic_name
+from support.program import FAST, options, run, scan
+
+FUNCTION = f"{NAMESPACE}/enrich"  # the default subscription name of a function or sink
+CAUGHT_UP = "delete_when_subscriptions_caught_up"
+
+
+def reader(backlog):
+    return lambda broker: broker.topics[0].subscriptions.append(Subscription("reader-1", consumers=1, backlog=backlog, extra_stats={"isDurable": False}))
+
+
+def registered(kind, name, input_topic="orders", **config):
+    def change(broker):
+        for listed in ("functions", "sinks"):
+            broker.override(f"/admin/v3/{listed}/{NAMESPACE}", body=json.dumps([name] if listed == kind else []))
+        broker.override(f"/admin/v3/{kind}/{NAMESPACE}/{name}", body=json.dumps({"inputSpecs": {topic_name(input_topic): {}}, **config}))
+    return change
+
+
+def deletion_mode(**modes):
+    """Sets the inactive topic deletion mode at the levels `broker`, `namespace` and `topic`."""
+    def change(broker):
+        policies = {level: {"deleteWhileInactive": True, "inactiveTopicDeleteMode": mode} for level, mode in modes.items()}
+        broker.configuration.update(brokerDeleteInactiveTopicsEnabled="true", brokerDeleteInactiveTopicsMode=modes.get("broker", "delete_when_no_subscriptions"))
+        broker.override(TOPOLOGY["policies"], body=json.dumps({"deleted": False, "inactive_topic_policies": policies.get("namespace")}))
+        broker.topics[0].policies["inactiveTopicPolicies"] = policies.get("topic")
+    return change
+
+
+def terminated(version):
+    def change(broker):
+        broker.override(TOPOLOGY["version"], body=version, content_type="text/plain")
+        broker.topics[0].extra_info["terminatedPosition"] = {"ledgerId": 11, "entryId": 99}
+    return change
+
+
+# The subscription's name, a change to the broker, and a phrase of the protection's reason. None means no protection.
+CASES = {
+    "reader behind": ("gone", reader(150), "connected reader"),
+    "reader at the end": ("gone", reader(0), None),
+    "function": (FUNCTION, registered("functions", "enrich"), "still registered"),
+    "sink": (FUNCTION, registered("sinks", "enrich"), "still registered"),
+    "function with subName": ("gone", registered("functions", "enrich", subName="gone"), "still registered"),
+    "sink with sourceSubscriptionName": ("gone", registered("sinks", "enrich", sourceSubscriptionName="gone"), "still registered"),
+    "subName on another topic": ("gone", registered("functions", "enrich", "payments", subName="gone"), None),
+    "deleted function": (FUNCTION, registered("functions", "other"), None),
+    **{f"caught-up mode of the {level}": ("gone", deletion_mode(**{level: CAUGHT_UP}), CAUGHT_UP) for level in ("broker", "namespace", "topic")},
+    "caught-up mode overridden": ("gone", deletion_mode(broker=CAUGHT_UP, topic="delete_when_no_subscriptions"), None),
+    "terminated on Pulsar 5": ("gone", terminated("5.0.1"), "migrated to a scalable topic"),
+    "terminated on Pulsar 4": ("gone", terminated("4.0.7"), None),
+}
+
+
+@pytest.mark.parametrize("case", CASES)
+def test_protection_applies_to_the_recheck_and_the_plan(cleanup, broker, case):
+    name, change, reason = CASES[case]
+    cleanup.plan(Topic("orders", abandoned(name), live(0)))
+    change(broker)
+    plan = run("plan", broker.url, "--json", *options(FAST)).json()
+    out = cleanup.apply(**{"skipped" if reason else "removed": 1})
+    assert len(plan["remove"]) == len(broker.removed) == (0 if reason else 1)
+    if reason:
+        assert [entry["reason"].startswith("protected: ") and reason in entry["reason"] for entry in plan["skipped"]] == [True]
+        assert f"[{name}]: {plan['skipped'][0]['reason']}" in out
+
+
+def test_unavailable_function_worker_blocks_all_but_disposable_names(cleanup, broker):
+    broker.override("/admin/v3/.*", status=503, body='{"reason":"Function worker service is not done initializing."}')
+    cleanup.plan(Topic("orders", *map(abandoned, [FUNCTION, "custom", *PODS]), live()))
+    out = cleanup.apply(removed=3, failed=2)
+    assert out.count("cannot check whether a function or sink uses the subscription") == 5  # two failures and three warnings
+    assert sorted(broker.removed) == [("orders", pod) for pod in sorted(PODS)]
+
+
+@pytest.mark.parametrize("before, after, kept", [("", "(10:85..10:86]", True), ("(10:85..10:86]", "(10:85..10:87]", True),
+                                                 ("(10:85..10:86]", "(10:85..10:86]", False)])
+def test_changed_acknowledged_ranges_keep_a_subscription(cleanup, before, after, kept):
+    def acknowledged(ranges):
+        return {"individuallyDeletedMessages": f"[{ranges}]", "totalNonContiguousDeletedMessagesRange": len(ranges.split())}
+    gone = abandoned("gone", extra_cursor=acknowledged(before))
+    cleanup.plan(Topic("orders", gone, live()))
+    gone.extra_cursor = acknowledged(after)
+    assert ("the acknowledged ranges changed" in cleanup.apply(**{"skipped" if kept else "removed": 1})) == kept
+
+
+@pytest.mark.parametrize("local, protection", [("orders-dead-letter", "dead_letter"), ("orders", None)])
+def test_scan_plan_preview_and_advice_agree(cleanup, broker, local, protection):
+    plan = cleanup.plan(Topic(local, abandoned("parked")), Topic("other", abandoned("gone")))
+    report = scan(broker.url).json()
+    preview = run("plan", broker.url, "--what-if", "expire=7d", "--json", *options(FAST)).json()
+    for rows in (report["cursors"], preview["deleted"]):
+        assert {row["cursor"]: (row["protection"], row["exception"]) for row in rows} == {"parked": (protection, None), "gone": (None, None)}
+    assert [entry["subscription"] for entry in plan["skipped"]] == (["parked"] if protection else [])
+    assert ("expiration_unset" in {finding["rule"] for finding in report["findings"]}) == (not protection)
+    assert ("set-subscription-expiration-time" in cleanup.file.read_text()) == (not protection)
