@@ -12,6 +12,7 @@ from compare import Comparison
 START_MS = 1_790_000_100_000  # Aligned to a simulation step.
 INTERVAL_MS = 900_000
 POLLS_PER_DAY = 86_400_000 // INTERVAL_MS
+MAX_INSPECTION_DELAY_MS = 45 * 60_000 + 2 * INTERVAL_MS  # A backlog is inspected every abandoned_after / 32.
 SETTINGS = {
     "listen": "127.0.0.1:0",
     "clusters.0.name": "soak",
@@ -74,6 +75,7 @@ class Soak:
         self.samples = []  # Resource usage of the reference daemon in each poll.
         self.states = collections.Counter()
         self.violations = []
+        self.true_activity = {}  # The time of the last activity, by topic and subscription.
         self.comparison = Comparison()
 
     def run_day(self, day):
@@ -104,6 +106,8 @@ class Soak:
         """Advances the cluster to the current time and returns its total request count."""
         self.cluster.set_time(self.now)
         _topics, _subscriptions, requests, _loads, avoidable_loads = map(int, self.cluster.read_fields())
+        fields = self.cluster.read_fields()
+        self.true_activity = dict(zip(zip(fields[::3], fields[1::3]), map(int, fields[2::3])))
         assert avoidable_loads == 0, f"A request loaded a topic that no broker listed (time {self.now})"
         return requests
 
@@ -120,7 +124,20 @@ class Soak:
         _, restarted_pending, restarted = self._start_poll("restarted").read_poll()
         self.states.update(cursor["state"] for cursor in reference["cursors"])
         differences = self.comparison.differences(reference, restarted, (reference_pending, restarted_pending), polls_since_restart)
+        for report in reference, restarted:
+            differences = [*differences, *excessive_ages(report, self.true_activity, self.now)]
         self.violations += [f"time={self.now} polls_since_restart={polls_since_restart}: {line}" for line in differences]
+
+
+def excessive_ages(report, true_activity, now):
+    """Yields a message for each confirmed age that exceeds the true age. Activity counts once a topic inspection must have seen it."""
+    for cursor in report["cursors"]:
+        active_ms = true_activity.get((cursor["topic"], cursor["cursor"]))
+        if cursor["state"] not in ("abandoned", "idle", "unused") or None in (active_ms, cursor["since_ms"]):
+            continue
+        confirmed_ms = cursor["evidence_facts"].get("confirmed_inactive_since_ms", cursor["since_ms"])
+        if confirmed_ms + INTERVAL_MS < active_ms < now - MAX_INSPECTION_DELAY_MS:
+            yield f"{cursor['topic']} [{cursor['cursor']}]: confirmed inactive since {confirmed_ms}, but active at {active_ms}"
 
 
 def growth_violations(samples):

@@ -101,6 +101,20 @@ std::size_t subscriptions_in(const sim::World& world) {
   return count;
 }
 
+// Returns the topic, name and time of the last activity of every subscription, separated by spaces.
+std::string true_activity(const sim::World& world) {
+  std::string text;
+  for (const auto* topic : world.topics()) {
+    for (const auto& subscription : topic->subscriptions()) {
+      const auto& activity = subscription->activity;
+      const auto last_ms = std::max(
+          {activity.disconnected_ms, activity.acked_ms, activity.reset_ms, subscription->cursor.stored().created_ms});
+      text += fmt::format("{} {} {} ", topic->name(), subscription->name(), last_ms);
+    }
+  }
+  return text;
+}
+
 int run_cluster(std::uint64_t seed, TimeMs start) {
   boost::asio::io_context io(1);
   sim::VirtualClock clock(start);
@@ -130,7 +144,7 @@ int run_cluster(std::uint64_t seed, TimeMs start) {
       churn.advance();
       std::cout << fmt::format("{} {} {} {} {}\n", cluster.world().topics().size(), subscriptions_in(cluster.world()),
                                (*front)->requests(), cluster.loads_by_get(), cluster.loads_of_unlisted())
-                << std::flush;
+                << true_activity(cluster.world()) << std::endl;
       read();
     });
   };

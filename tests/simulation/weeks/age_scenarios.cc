@@ -130,7 +130,8 @@ void add_age_scenarios(sim::World& world, TimeMs start_ms) {
 }
 
 bool may_be_reported_early(std::string_view scenario) {
-  return scenario.starts_with("visit") || scenario.starts_with("reset") || scenario.starts_with("recreated");
+  return scenario.starts_with("visit") || scenario.starts_with("ack") || scenario.starts_with("reset") ||
+         scenario.starts_with("recreated");
 }
 
 }  // namespace tidemark::weeks

@@ -351,11 +351,11 @@ void DirectSource::read_stored(const sim::Topic& topic, TrackedTopic& tracked) c
     const bool exact = stored.cursors_ledger_id == -1;
     const bool known = cursor.mark_delete && !cursor.position_outdated && cursor.consumers.value_or(0) == 0;
     cursor.position_at_ms = now_;
-    if (!exact && known) continue;
+    cursor.cursor_ledger = stored.cursors_ledger_id;
+    if (!exact && known && stored.mark_delete <= cursor.mark_delete) continue;
     cursor.mark_delete = stored.mark_delete;
     cursor.position_is_lower_bound = !exact;
     cursor.position_outdated = false;
-    cursor.cursor_ledger = stored.cursors_ledger_id;
     cursor.acked.clear();
     for (const auto& range : stored.acked) cursor.acked.push_back({range.after, range.through});
     cursor.acked_ranges = static_cast<std::int64_t>(cursor.acked.size());
