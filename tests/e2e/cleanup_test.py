@@ -1,23 +1,24 @@
-"""Applies a default plan to ordinary leftovers and every protected kind, directly and through pulsar-proxy."""
+"""Approves and applies a plan with ordinary leftovers and every protected kind, directly and through pulsar-proxy."""
 import contextlib
-import re
 import subprocess
 import sys
 
 import pulsar
 import pytest
-import yaml
 
 from e2e.infra.client import Admin, Clients, consume_and_disconnect, path_of, path_of_subscription, receive
 from e2e.infra.cluster import Cluster
 from e2e.infra.jvm import version_tuple
 from e2e.infra.network import only_route_to
+from e2e.infra.plan import Plan, predicted_and_freed
 from support.program import run, run_cleanup
 from support.waiting import wait_until
 
 ENTRIES = 45  # two closed ledgers and an open one
 NAMES = ["plain", "two\nlines", "a+b", "a b", "50%off", "team/a", "été", "-f", "v1.2"]
 POD = "web-6tqg7r5tvm-blgsd"
+# The subscriptions that the reviewer does not approve, and the risk that the plan must list for each.
+UNAPPROVED = {("staggered", "scaled-to-zero"): "frees nothing", ("history", "old"): "never have acknowledged"}
 
 
 class Scenario:
@@ -27,8 +28,8 @@ class Scenario:
         self.broker, admin = brokers[0], Admin(brokers[0])
         self.admin, self.clients, self.namespace = admin, clients, f"{tenant}/app"
         self.ordinary = {*(("names$1", name) for name in names), ("staggered", "slow"), ("staggered", "fast"), ("parts", "old"), ("parked", "old")}
-        self.skipped_by_plan = {("orders-DLQ", "old"), ("orders-RETRY", "old"), ("history", "old"), ("replicated", "old")}
-        self.skipped_by_cleanup = {("returning", "old"), ("visited", "old"), ("failures", "old")}
+        self.skipped_by_plan = {("orders-DLQ", "old"), ("orders-RETRY", "old"), ("failures", "old"), ("replicated", "old")}
+        self.skipped_by_cleanup = {("returning", "old"), ("visited", "old"), ("late-failures", "old")}
         self.unloaded = ["parked"]
         self.modern = version_tuple(admin.version) >= (3,)  # has shadow topics, and topic-level policies by default
         admin.make_namespace(self.namespace)
@@ -39,7 +40,7 @@ class Scenario:
             self.skipped_by_plan.add(("source", "old"))
             self.skipped_by_cleanup.add(("marked", "old"))
             self.unloaded.append("source")
-        subscriptions = self.ordinary | self.skipped_by_plan | self.skipped_by_cleanup
+        subscriptions = self.ordinary | self.skipped_by_plan | self.skipped_by_cleanup | {("history", "old")}
         for local, name in subscriptions - {("replicated", "old")}:
             clients.subscribe(self.topic(local), name).close()
         if self.modern:
@@ -97,10 +98,6 @@ class Scenario:
         return {local: size(local) for local in {local for local, _ in self.ordinary} - {"parked"}}
 
 
-def keys(entries):
-    return {(entry["topic"].rpartition("/")[2], entry["subscription"]) for entry in entries}
-
-
 def check_cleanup(scenario, folder, route, *credentials):
     """`route()` returns a context manager that yields the cluster's URL."""
     admin, clients, topic, file = scenario.admin, scenario.clients, scenario.topic, folder / "plan.yaml"
@@ -110,8 +107,8 @@ def check_cleanup(scenario, folder, route, *credentials):
             with route() as url:
                 result = run("plan", url, "--namespace", namespace, "--set", "detect.abandoned_after=3s", "--out", file, *credentials)
             assert result.code == 0, result
-            plan = yaml.safe_load(file.read_text())
-            return plan if expected <= keys(plan["remove"] + plan["skipped"]) else None
+            plan = Plan(file)
+            return plan if expected <= {*plan.entries, *plan.skipped} else None
         return wait_until(complete, lambda: f"a plan with {expected}: {file.read_text()}", 60, every=1)
 
     def cleanup(*arguments):
@@ -123,13 +120,18 @@ def check_cleanup(scenario, folder, route, *credentials):
 
     planned = scenario.ordinary | scenario.skipped_by_cleanup
     if scenario.modern:
-        assert plan_of(scenario.shadow.split("//")[1].rpartition("/")[0], {("view", "old")})["remove"] == []
-    plan = plan_of(scenario.namespace, planned | scenario.skipped_by_plan | {("staggered", "scaled-to-zero")})
+        assert plan_of(scenario.shadow.split("//")[1].rpartition("/")[0], {("view", "old")}).entries == {}
+    plan = plan_of(scenario.namespace, planned | scenario.skipped_by_plan | UNAPPROVED.keys())
     print(file.read_text())
-    assert keys(plan["remove"]) == planned
+    assert plan.entries.keys() == planned | UNAPPROVED.keys()
+    assert not plan.approved  # one pod name is not a group
+    assert all(risk in plan.risks(key) for key, risk in UNAPPROVED.items())
+    plan.approve(planned)
 
+    with contextlib.closing(clients.producer(topic("late-failures"))) as producer:  # the first dead letter arrives after the plan
+        producer.send(b"failed", properties={"REAL_TOPIC": topic("jobs")})
     parked = admin.internal_info(topic("parked"))["version"]  # a load changes the version
-    assert f"{len(planned) - 1} of {len(planned)} to be removed, 1 skipped" in cleanup()
+    assert f"{len(planned) - 1} of {len(plan.entries)} to be removed, 1 skipped" in cleanup()
     assert admin.internal_info(topic("parked"))["version"] == parked
 
     returned = clients.subscribe(topic("returning"), "old")
@@ -137,20 +139,20 @@ def check_cleanup(scenario, folder, route, *credentials):
     if scenario.modern:
         admin.call("PUT", f"{path_of_subscription(topic('marked'), 'old')}/properties", {"tidemark.keep": "audit"})
     expected = scenario.stored_bytes()
-    for entry in plan["remove"]:
-        if (local := entry["topic"].rpartition("/")[2]) in expected:
+    for (local, name), entry in plan.entries.items():
+        if local in expected and (local, name) in planned:
             expected[local] -= sum(part["frees_bytes"] for part in entry.get("partitions", [entry]))
 
     out = cleanup("--apply", "--yes")
-    assert f"{len(scenario.ordinary)} of {len(planned)} removed, {len(scenario.skipped_by_cleanup)} skipped" in out
-    predicted, freed = map(int, re.findall(r"(?m)^(?:Predicted|Freed): +(\d+)", out))
+    assert f"{len(scenario.ordinary)} of {len(plan.entries)} removed, {len(scenario.skipped_by_cleanup)} skipped" in out
+    predicted, freed = predicted_and_freed(out)
     assert predicted == freed > 0
     assert scenario.stored_bytes() == expected
     assert {name for local, _ in scenario.ordinary for name in admin.subscriptions(topic(local))} == {"scaled-to-zero"}
     assert f"{len(scenario.ordinary)} already gone" in cleanup("--apply", "--yes")
 
     returned.close()
-    for local, name in scenario.skipped_by_plan | scenario.skipped_by_cleanup:
+    for local, name in scenario.skipped_by_plan | scenario.skipped_by_cleanup | {("history", "old")}:
         assert name in admin.subscriptions(topic(local))
         with contextlib.closing(clients.subscribe(topic(local), name)) as consumer:
             receive(consumer, ENTRIES)
@@ -161,6 +163,16 @@ def check_cleanup(scenario, folder, route, *credentials):
 def test_cleanup(standalone, admin, clients, tmp_path):
     names = NAMES + ([".."] if version_tuple(admin.version) >= (2, 11) else [])  # ZooKeeper rejects this name
     check_cleanup(Scenario([standalone], clients, "cleaned", names), tmp_path, lambda: contextlib.nullcontext(standalone.url))
+
+
+def wait_for_plan(file, count, *arguments):
+    """Returns the first plan that lists `count` subscriptions."""
+    def complete():
+        result = run("plan", *arguments, "--out", file)
+        assert result.code == 0, result
+        plan = Plan(file)
+        return plan if len(plan.entries) + len(plan.skipped) == count else None
+    return wait_until(complete, lambda: f"a complete plan: {file.read_text()}", 60, every=1)
 
 
 def test_unusual_topics(standalone, admin, clients, tmp_path):
@@ -178,14 +190,16 @@ def test_unusual_topics(standalone, admin, clients, tmp_path):
                 producer.send(b"x" * size)
     admin.call("POST", f"persistent/{namespace}/terminated/terminate")
 
-    count = len(producers)
-    wait_until(lambda: f"{count} to remove" in run("plan", standalone.url, "--tenant", "unusual", "--abandoned-after", "3s", "--out", file).err,
-               lambda: f"a complete plan: {file.read_text()}", 60, every=1)
-    planned = sum(entry["frees_bytes"] for entry in yaml.safe_load(file.read_text())["remove"])
+    migrated = version_tuple(admin.version) >= (5,)  # Pulsar 5 terminates a topic when it migrates it
+    count = len(producers) - migrated
+    plan = wait_for_plan(file, len(producers), standalone.url, "--tenant", "unusual", "--abandoned-after", "3s")
+    assert {local: "migrated" in reason for (local, _), reason in plan.skipped.items()} == ({"terminated": True} if migrated else {})
+    plan.approve_all()
+    planned = sum(entry["frees_bytes"] for entry in plan.entries.values())
     result = run_cleanup(file, "--apply", "--yes")
     print(file.read_text(), result.out)
     assert f"{count} of {count} removed" in result.out, result
-    assert re.findall(r"(?m)^(?:Predicted|Freed): +(\d+)", result.out) == [str(planned)] * 2
+    assert predicted_and_freed(result.out) == (planned, planned)
     assert f"{count} already gone" in run_cleanup(file).out
 
 
@@ -196,7 +210,7 @@ def test_dry_run_loads_no_topic_of_an_unloaded_namespace(standalone, admin, clie
     for topic in topics:
         clients.subscribe(topic, POD).close()
         clients.publish(topic, 1)
-    wait_until(lambda: "8 to remove" in run("plan", standalone.url, "--namespace", namespace, "--abandoned-after", "1s", "--out", file).err, "a complete plan", every=1)
+    wait_for_plan(file, len(topics), standalone.url, "--namespace", namespace, "--abandoned-after", "1s").approve_all()
 
     def loaded():
         return set(admin.call("GET", "broker-stats/bookieops").get(namespace, {}))

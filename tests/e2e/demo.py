@@ -40,7 +40,7 @@ MESSAGES = {PAYMENTS: 6300, CLICKS: 3200, DEAD_LETTERS: 100}  # of about 10 kB e
 LIVE = [(PAYMENTS, "billing"), (CLICKS, "analytics")]
 # (topic, subscription) -> messages that its consumer acknowledges before it disconnects
 LEAKED = {(PAYMENTS, "fraud-check-v1"): 100, (CLICKS, "cache-6tqg7r5tvm-blgsd"): 100, (CLICKS, "cache-6tqg7r5tvm-x2k9p"): 300,
-          (DEAD_LETTERS, "review"): 10}
+          (CLICKS, "cache-6tqg7r5tvm-q7wzn"): 500, (DEAD_LETTERS, "review"): 10}
 
 
 def port(text):
@@ -72,11 +72,19 @@ def leak_subscriptions(admin, clients):
         admin.call("PUT", f"namespaces/{namespace}/properties", {"owner": owner})
     for topic, name in [*LIVE, *LEAKED]:
         clients.subscribe(topic, name, shared=True).close()
-    for topic, count in MESSAGES.items():
-        for sent in range(0, count, 500):  # a producer queues at most 1,000 messages
+    published = dict.fromkeys(MESSAGES, 0)
+
+    def publish_until(topic, count):
+        for sent in range(published[topic], count, 500):  # a producer queues at most 1,000 messages
             clients.publish(topic, min(500, count - sent), size=10_000)
+        published[topic] = count
+
+    # Each consumer has caught up when it disconnects. One that leaves in the middle of a backlog can look like a cursor reset.
     for (topic, name), count in LEAKED.items():
+        publish_until(topic, count)
         consume_and_disconnect(clients, topic, name, count)
+    for topic, count in MESSAGES.items():
+        publish_until(topic, count)
 
 
 class Monitor:

@@ -2,6 +2,7 @@
 import contextlib
 import os
 import pathlib
+import pty
 import re
 import signal
 import socket
@@ -11,6 +12,7 @@ import types
 import pytest
 
 from e2e.infra.client import Admin, get
+from e2e.infra.plan import predicted_and_freed
 from support.processes import free_ports, kill_group, start_process
 from support.program import BUILD_DIR, ROOT
 from support.waiting import wait_until
@@ -88,10 +90,13 @@ def running_demo(command, log, until):
 
 
 def run_in_one_shell(commands, folder):
-    """Returns (output, exit status) of each command block. The shell's standard input answers one prompt with "yes"."""
+    """Returns (output, exit status) of each command block. Standard input is a terminal that approves one removal and confirms."""
     script = "".join(f'{block}\necho "<exit $?>"\n' for block in commands)
-    output = subprocess.run(["bash", "-o", "pipefail", "-c", script], cwd=ROOT, env={**os.environ, "TMPDIR": str(folder)}, input="yes\n",
-                            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=600).stdout
+    controller, terminal = pty.openpty()
+    with open(controller, "wb", buffering=0) as keyboard, open(terminal, "rb") as stdin:
+        keyboard.write(b"y\nyes\n" + b"\n" * 10)  # declines unexpected questions, so that they do not block the test
+        output = subprocess.run(["bash", "-o", "pipefail", "-c", script], cwd=ROOT, env={**os.environ, "TMPDIR": str(folder)}, stdin=stdin,
+                                stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=600).stdout
     print(output)
     return [(text, int(status)) for text, status in re.findall(r"(.*?)<exit (\d+)>\n", output, re.S)]
 
@@ -127,9 +132,9 @@ def test_tutorial(tmp_path):
         assert len(results) == len(steps)
         for (commands, documented), (output, status) in zip(steps, results):
             assert missing_lines(documented, output) == [], commands
-            assert status == (1 if "4 abandoned" in documented else 0), commands
+            assert status == (1 if "5 abandoned" in documented else 0), commands
 
-        assert re.findall(r"(?m)^(?:Predicted|Freed): +(\d+)", "".join(output for output, _ in results)) == [str(sum(pinned.values()))] * 2
+        assert predicted_and_freed("".join(output for output, _ in results)) == (sum(pinned.values()),) * 2
         assert closed_ledgers() == {}
         assert sum(admin.stats(topic)["storageSize"] for topic in LIVE) < 5e6
         assert {topic: admin.subscriptions(topic) for topic in (*LIVE, DEAD_LETTERS)} == {
