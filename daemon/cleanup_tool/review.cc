@@ -2,8 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <boost/algorithm/string/case_conv.hpp>
-#include <boost/algorithm/string/trim.hpp>
+#include <cctype>
 #include <optional>
 #include <string>
 
@@ -13,11 +12,12 @@
 namespace tidemark::daemon {
 namespace {
 
-// Returns the next line in lower case and without surrounding spaces, or nullopt at the end of the input.
+// Returns the next line in lower case, or nullopt at the end of the input.
 std::optional<std::string> read_answer(std::istream& in) {
   std::string line;
   if (!std::getline(in, line)) return std::nullopt;
-  return boost::algorithm::to_lower_copy(boost::algorithm::trim_copy(line));
+  for (auto& c : line) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  return line;
 }
 
 }  // namespace
