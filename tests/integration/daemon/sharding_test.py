@@ -122,7 +122,9 @@ class Shards(SplitMonitoring):
             self.cluster.move(local, to)
         for daemon in daemons:
             daemon.wait_polls(4)
-        self.wait_without_gaps(daemons, lambda counts, states: states == self.states and set(counts.values()) == {1})
+        # The unload disconnects the consumer, which leaves a backlog.
+        expected = self.states | {("persistent://acme/ns-2/orders-2", "live"): "idle"}
+        self.wait_without_gaps(daemons, lambda counts, states: states == expected and set(counts.values()) == {1})
         for daemon in daemons:
             for cursor in daemon.findings()["cursors"]:
                 if cursor["cursor"] == "gone":
