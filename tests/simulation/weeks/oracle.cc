@@ -18,6 +18,7 @@ constexpr Duration kMaxRefreshInterval = std::chrono::hours{6};
 constexpr Duration kMaxUnconfirmed = std::chrono::hours{24};
 // Covers a clock skew of up to 90 seconds in either direction at both ends of an idle period.
 constexpr Duration kClockTolerance = std::chrono::minutes{4};
+constexpr Duration kMinMonitoringGap = std::chrono::minutes{15};
 constexpr int kDiscoveryPolls = 6;  // Injected faults can delay topic discovery at startup.
 constexpr int kRunsToLearnPeriod = 3;
 constexpr Duration kFlapWindow = std::chrono::hours{2};
@@ -214,6 +215,12 @@ void Oracle::check_false_negative(CursorCheck& c) {
   }
   if (record.first_inspection_ms == 0 && record.last_inspection_ms >= last_activity + interval_.count())
     record.first_inspection_ms = record.last_inspection_ms;
+  if (c.fresh) {
+    // A consumer on a quiet topic could have been connected throughout the gap.
+    const bool had_gap = record.empty_at_ms != 0 && now_ - record.empty_at_ms > kMinMonitoringGap.count();
+    if (had_gap && record.first_inspection_ms != 0) record.first_inspection_ms = now_;
+    record.empty_at_ms = pins(c.truth) ? 0 : now_;
+  }
   if (!c.fresh || !pins(c.truth)) return;
 
   const auto threshold = idle_threshold(c.truth);

@@ -5,6 +5,7 @@
 // exempt until its third run, when Tidemark has learned the period.
 // - An abandoned subscription that pins data is reported one poll after its idle threshold, or within a day if topic
 // details are unavailable. The threshold is detect.abandoned_after, or 1.5 times a periodic job's longest pause.
+// A monitoring gap that begins with an empty backlog restarts that time (see docs/detection.md).
 // - A subscription is reported once Tidemark has watched its topic stay unloaded after a crash for the idle threshold.
 // - A subscription that was never used is reported without history if its backlog and the topic load are old enough.
 // - A confirmed age never exceeds the true age (see age_check.h).
@@ -67,6 +68,7 @@ class Oracle {
     TimeMs last_inspection_ms = 0;
     TimeMs last_activity_ms = 0;
     TimeMs seen_ms = 0;
+    TimeMs empty_at_ms = 0;    // Last poll with fresh broker stats, if the backlog was empty then.
     int polls_connected = 0;   // Polls with fresh broker stats since the consumer connected.
     int polls_due = 0;         // Successful polls since the idle threshold passed.
     int polls_never_used = 0;  // Successful polls that missed a subscription that was never used.
