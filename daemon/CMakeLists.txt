@@ -4,6 +4,17 @@ list(REMOVE_ITEM sources main.cc cleanup_tool/main.cc)
 tidemark_library(daemon PCH asio SRCS ${sources} DEPS cleanup collect detect recording report restore settings sim storage LIBS CLI11::CLI11)
 target_compile_definitions(tidemark_daemon PUBLIC TIDEMARK_VERSION="${PROJECT_VERSION}")
 
+file(GLOB ui_files CONFIGURE_DEPENDS web/ui/[a-z]*[a-z])
+set(embed_ui ${PROJECT_SOURCE_DIR}/cmake/embed_ui.cmake)
+add_custom_command(
+  OUTPUT ui_files.cc
+  COMMAND ${CMAKE_COMMAND} "-DFILES=${ui_files}" -DCHART_JS=${CHART_JS} -DOUTPUT=ui_files.cc -P ${embed_ui}
+  DEPENDS ${ui_files} ${CHART_JS} ${embed_ui}
+  VERBATIM)
+target_sources(tidemark_daemon PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/ui_files.cc)
+set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/ui_files.cc PROPERTIES COMPILE_OPTIONS -Wno-overlength-strings
+                                                                               SKIP_PRECOMPILE_HEADERS ON)
+
 add_executable(tidemark main.cc)
 target_link_libraries(tidemark PRIVATE tidemark_daemon tidemark_flags)
 

@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "report/text/csv.h"
+#include "report/text/json.h"
 #include "report/text/nagios.h"
 #include "report/text/tables.h"
-#include "report/web/api_json.h"
 
 namespace tidemark::daemon {
 

@@ -6,11 +6,11 @@
 #include <vector>
 
 #include "base/log.h"
-#include "daemon/api/subscriptions.h"
 #include "daemon/cli/options.h"
 #include "daemon/cli/output.h"
 #include "daemon/cli/single_scan.h"
 #include "daemon/commands/commands.h"
+#include "daemon/web/subscriptions.h"
 #include "report/explanation.h"
 #include "report/text/display_text.h"
 #include "report/text/table_layout.h"
@@ -25,7 +25,7 @@ std::string plan_command_of(const ReusableArguments& reusable) {
   return command;
 }
 
-void print_explanation(const api::FoundSubscription& found, const report::Explanation& explanation) {
+void print_explanation(const web::FoundSubscription& found, const report::Explanation& explanation) {
   const auto width = terminal_options().width;
   const auto print_list = [&](const char* title, const std::vector<std::string>& sentences) {
     if (!sentences.empty()) std::cout << "\n" << title << "\n";
@@ -71,7 +71,7 @@ int run(const ExplainArguments& arguments) {
   drop_bookie_problems(*result);
   for (const auto& line : result->problem_lines())
     std::cerr << "tidemark: " << report::escape_unprintable(line) << "\n";
-  const auto found = api::find_subscription(*result->evaluation, topic, arguments.subscription);
+  const auto found = web::find_subscription(*result->evaluation, topic, arguments.subscription);
   if (!found) {
     result->problems.erase(kRestoreProblem);  // Only a failed broker request can hide a subscription.
     return fail(

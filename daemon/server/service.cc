@@ -12,7 +12,7 @@
 
 #include "base/log.h"
 #include "base/url.h"
-#include "daemon/server/routes.h"
+#include "daemon/web/routes.h"
 
 namespace tidemark::daemon {
 namespace {

@@ -12,7 +12,7 @@
 
 #include "base/time.h"
 #include "base/url.h"
-#include "daemon/server/page_cache.h"
+#include "daemon/web/page_cache.h"
 #include "report/metrics/self_metrics.h"
 #include "settings/settings.h"
 #include "storage/state_folder.h"

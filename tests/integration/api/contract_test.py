@@ -124,7 +124,7 @@ def test_status_remembers_an_outage(broker, serve):
 
 def test_ui_files_are_served_unchanged_with_a_strict_policy(daemon):
     types = {".html": "text/html", ".css": "text/css", ".js": "text/javascript", ".svg": "image/svg+xml"}
-    folder = ROOT / "lib/report/ui"
+    folder = ROOT / "daemon/web/ui"
     for url, file in {"/": folder / "index.html", **{"/ui/" + file.name: file for file in folder.iterdir()}}.items():
         status, headers, body = daemon.request(url)
         assert (status, headers["content-type"].split(";")[0], body) == (200, types[file.suffix], file.read_bytes()), url

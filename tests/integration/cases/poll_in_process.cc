@@ -10,7 +10,7 @@
 #include "inventory/inventory.h"
 #include "polling.h"
 #include "pulsar/broker_stats_reader.h"
-#include "report/web/api_json.h"
+#include "report/text/json.h"
 
 namespace tidemark::cases {
 namespace {

@@ -12,7 +12,7 @@
 #include "inventory/inventory.h"
 #include "report/metrics/cluster_metrics.h"
 #include "report/overview.h"
-#include "report/web/api_json.h"
+#include "report/text/json.h"
 #include "sim/cluster.h"
 #include "simulation/age_check.h"
 #include "support/catch.h"

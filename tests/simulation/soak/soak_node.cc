@@ -26,7 +26,7 @@
 #include "daemon/cli/options.h"
 #include "daemon/server/service.h"
 #include "report/metrics/process_stats.h"
-#include "report/web/api_json.h"
+#include "report/text/json.h"
 #include "sim/clock.h"
 #include "sim/http_front.h"
 

@@ -5,7 +5,7 @@
 
 #include "report/metrics/cluster_metrics.h"
 #include "report/text/csv.h"
-#include "report/web/api_json.h"
+#include "report/text/json.h"
 #include "unit/report/samples.h"
 
 using namespace tidemark;

@@ -9,7 +9,7 @@
 #include "formats/json/json_writer.h"
 #include "model/finding.h"
 
-namespace tidemark::daemon::api {
+namespace tidemark::daemon::web {
 
 using formats::JsonWriter;
 
@@ -62,4 +62,4 @@ inline void write_identity(JsonWriter& json, const model::CursorVerdict& cursor)
   json.member("owner", cursor.owner.get());
 }
 
-}  // namespace tidemark::daemon::api
+}  // namespace tidemark::daemon::web

@@ -4,10 +4,10 @@
 #include <utility>
 
 #include "cleanup/what_if.h"
-#include "daemon/api/endpoints.h"
-#include "report/web/api_json.h"
+#include "daemon/web/endpoints.h"
+#include "report/text/json.h"
 
-namespace tidemark::daemon::api {
+namespace tidemark::daemon::web {
 namespace {
 
 constexpr std::size_t kMaxWhatIfEntries = 1000;
@@ -53,4 +53,4 @@ http::ServerResponse get_what_if(const PollResult& poll, Query& query) {
       cleanup::what_if_json(cleanup::what_if(*poll.snapshot, *poll.evaluation, *expire, kMaxWhatIfEntries)));
 }
 
-}  // namespace tidemark::daemon::api
+}  // namespace tidemark::daemon::web

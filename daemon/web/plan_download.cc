@@ -7,11 +7,11 @@
 #include <utility>
 
 #include "cleanup/plan_formats.h"
-#include "daemon/api/endpoints.h"
-#include "daemon/api/subscriptions.h"
+#include "daemon/web/endpoints.h"
+#include "daemon/web/subscriptions.h"
 #include "formats/json/json_writer.h"
 
-namespace tidemark::daemon::api {
+namespace tidemark::daemon::web {
 namespace {
 
 constexpr std::int64_t kMaxPlannedCursors = 5000;  // bounds the memory of a request
@@ -170,4 +170,4 @@ http::ServerResponse get_plan(const PollResult& poll, Query& query) {
   return plan_response(plan, format);
 }
 
-}  // namespace tidemark::daemon::api
+}  // namespace tidemark::daemon::web

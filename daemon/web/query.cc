@@ -1,4 +1,4 @@
-#include "daemon/api/query.h"
+#include "daemon/web/query.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -11,7 +11,7 @@
 #include "model/names.h"
 #include "model/namespace_name.h"
 
-namespace tidemark::daemon::api {
+namespace tidemark::daemon::web {
 
 Query::Query(std::string_view encoded) : parameters_(urls::parse_query(encoded)) {}
 
@@ -101,4 +101,4 @@ std::optional<std::string> Query::error() const {
   return error_;
 }
 
-}  // namespace tidemark::daemon::api
+}  // namespace tidemark::daemon::web

@@ -1,4 +1,4 @@
-#include "daemon/api/router.h"
+#include "daemon/web/router.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -7,11 +7,11 @@
 #include <array>
 #include <utility>
 
-#include "daemon/api/endpoints.h"
+#include "daemon/web/endpoints.h"
+#include "daemon/web/ui_files.h"
 #include "formats/json/json_writer.h"
-#include "report/web/ui_files.h"
 
-namespace tidemark::daemon::api {
+namespace tidemark::daemon::web {
 namespace {
 
 struct Endpoint {
@@ -43,8 +43,8 @@ http::ServerResponse with_security_headers(http::ServerResponse response) {
 }
 
 std::optional<http::ServerResponse> ui_file(std::string_view name) {
-  const auto files = report::ui_files();
-  const auto file = std::ranges::find(files, name, &report::UiFile::name);
+  const auto files = ui_files();
+  const auto file = std::ranges::find(files, name, &UiFile::name);
   if (file == files.end()) return std::nullopt;
   http::ServerResponse response;
   response.content_type = file->content_type;
@@ -114,4 +114,4 @@ std::optional<http::ServerResponse> route(const PageCache& cache, const http::Se
   return response;
 }
 
-}  // namespace tidemark::daemon::api
+}  // namespace tidemark::daemon::web

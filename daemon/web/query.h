@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-namespace tidemark::daemon::api {
+namespace tidemark::daemon::web {
 
 // Reads and validates the parameters of a request. Each accessor returns a default for an invalid value and remembers
 // the first error, so check error() after reading all parameters. An empty value counts as absent. Not thread-safe.
@@ -45,4 +45,4 @@ class Query {
   std::optional<std::string> error_;
 };
 
-}  // namespace tidemark::daemon::api
+}  // namespace tidemark::daemon::web

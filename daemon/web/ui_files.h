@@ -3,7 +3,7 @@
 #include <span>
 #include <string_view>
 
-namespace tidemark::report {
+namespace tidemark::daemon::web {
 
 struct UiFile {
   std::string_view name;
@@ -11,8 +11,8 @@ struct UiFile {
   std::string_view content;
 };
 
-// Returns the files in lib/report/ui, and Chart.js as "chart.js". They have static lifetime. cmake/embed_ui.cmake
+// Returns the files in daemon/web/ui, and Chart.js as "chart.js". They have static lifetime. cmake/embed_ui.cmake
 // generates the definition.
 std::span<const UiFile> ui_files();
 
-}  // namespace tidemark::report
+}  // namespace tidemark::daemon::web

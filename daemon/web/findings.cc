@@ -6,14 +6,14 @@
 #include <variant>
 #include <vector>
 
-#include "daemon/api/endpoints.h"
-#include "daemon/api/json_values.h"
+#include "daemon/web/endpoints.h"
+#include "daemon/web/json_values.h"
 #include "detect/rules/registry.h"
 #include "report/explanation.h"
 #include "report/summaries.h"
-#include "report/web/api_json.h"
+#include "report/text/json.h"
 
-namespace tidemark::daemon::api {
+namespace tidemark::daemon::web {
 namespace {
 
 // Reads a value of an enumeration whose values run from 0 to `last`.
@@ -103,4 +103,4 @@ http::ServerResponse search_findings(const PollResult& poll, Query& query) {
   return json_response(json.take());
 }
 
-}  // namespace tidemark::daemon::api
+}  // namespace tidemark::daemon::web

@@ -2,13 +2,13 @@
 
 #include <optional>
 
-#include "daemon/server/page_cache.h"
+#include "daemon/web/page_cache.h"
 #include "http/server/server.h"
 
-namespace tidemark::daemon::api {
+namespace tidemark::daemon::web {
 
 // Handles a GET request for a file of the web UI or for one of the endpoints in endpoints.h. Returns nullopt for any
 // other path. Call on the I/O thread; the work is deferred to the API thread.
 std::optional<http::ServerResponse> route(const PageCache& cache, const http::ServerRequest& request);
 
-}  // namespace tidemark::daemon::api
+}  // namespace tidemark::daemon::web

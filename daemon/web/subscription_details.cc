@@ -1,10 +1,10 @@
 // GET /api/v1/subscription
-#include "daemon/api/endpoints.h"
-#include "daemon/api/json_values.h"
-#include "daemon/api/subscriptions.h"
+#include "daemon/web/endpoints.h"
+#include "daemon/web/json_values.h"
+#include "daemon/web/subscriptions.h"
 #include "report/explanation.h"
 
-namespace tidemark::daemon::api {
+namespace tidemark::daemon::web {
 namespace {
 
 void write_explanation(JsonWriter& json, const report::Explanation& explanation) {
@@ -58,4 +58,4 @@ http::ServerResponse get_subscription(const PollResult& poll, Query& query) {
   return json_response(json.take());
 }
 
-}  // namespace tidemark::daemon::api
+}  // namespace tidemark::daemon::web

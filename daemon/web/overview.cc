@@ -4,13 +4,13 @@
 #include <map>
 #include <vector>
 
-#include "daemon/api/disks.h"
-#include "daemon/api/endpoints.h"
-#include "daemon/api/json_values.h"
-#include "daemon/api/subscriptions.h"
+#include "daemon/web/disks.h"
+#include "daemon/web/endpoints.h"
+#include "daemon/web/json_values.h"
+#include "daemon/web/subscriptions.h"
 #include "report/logical.h"
 
-namespace tidemark::daemon::api {
+namespace tidemark::daemon::web {
 namespace {
 
 constexpr std::size_t kMaxFilterValues = 1000;
@@ -134,4 +134,4 @@ http::ServerResponse get_overview(const PollResult& poll, Query& query) {
   return json_response(json.take());
 }
 
-}  // namespace tidemark::daemon::api
+}  // namespace tidemark::daemon::web

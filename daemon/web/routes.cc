@@ -1,10 +1,10 @@
-#include "daemon/server/routes.h"
+#include "daemon/web/routes.h"
 
 #include <memory>
 #include <string>
 #include <utility>
 
-#include "daemon/api/router.h"
+#include "daemon/web/router.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -55,7 +55,7 @@ http::ServerResponse respond(const RouteContext& context, const http::ServerRequ
   if (request.path == "/-/healthy") return text(200, "ok\n");
   if (request.path == "/-/ready")
     return context.cache.pages() ? text(200, "ok\n") : text(503, "the first poll has not completed yet\n");
-  if (auto response = api::route(context.cache, request)) return std::move(*response);
+  if (auto response = web::route(context.cache, request)) return std::move(*response);
   return text(404, "Not found. The web UI is at /.\n");
 }
 

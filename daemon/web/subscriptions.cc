@@ -1,4 +1,4 @@
-#include "daemon/api/subscriptions.h"
+#include "daemon/web/subscriptions.h"
 
 #include <algorithm>
 #include <map>
@@ -6,11 +6,11 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/api/json_values.h"
+#include "daemon/web/json_values.h"
 #include "report/logical.h"
 #include "report/overview_text.h"
 
-namespace tidemark::daemon::api {
+namespace tidemark::daemon::web {
 namespace {
 
 // Returns the row's verdicts. `buffer` holds them if the row is packed.
@@ -212,4 +212,4 @@ void write_subscription(formats::JsonWriter& json, const Subscription& subscript
   json.end_object();
 }
 
-}  // namespace tidemark::daemon::api
+}  // namespace tidemark::daemon::web

@@ -9,14 +9,14 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/api/endpoints.h"
-#include "daemon/api/json_values.h"
-#include "daemon/api/subscriptions.h"
+#include "daemon/web/endpoints.h"
+#include "daemon/web/json_values.h"
+#include "daemon/web/subscriptions.h"
 #include "report/logical.h"
 #include "report/overview_text.h"
 #include "report/sums.h"
 
-namespace tidemark::daemon::api {
+namespace tidemark::daemon::web {
 namespace {
 
 // These limits bound the memory of a request. Each row and each group takes less than 1 kB.
@@ -269,4 +269,4 @@ http::ServerResponse get_subscriptions(const PollResult& poll, Query& query) {
   return json_response(json.take());
 }
 
-}  // namespace tidemark::daemon::api
+}  // namespace tidemark::daemon::web

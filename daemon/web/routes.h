@@ -2,7 +2,7 @@
 
 #include <functional>
 
-#include "daemon/server/page_cache.h"
+#include "daemon/web/page_cache.h"
 #include "http/server/server.h"
 #include "report/metrics/self_metrics.h"
 

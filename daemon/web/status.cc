@@ -1,11 +1,11 @@
 // GET /api/v1/status
 #include <chrono>
 
-#include "daemon/api/endpoints.h"
-#include "daemon/api/json_values.h"
-#include "daemon/server/page_cache.h"
+#include "daemon/web/endpoints.h"
+#include "daemon/web/json_values.h"
+#include "daemon/web/page_cache.h"
 
-namespace tidemark::daemon::api {
+namespace tidemark::daemon::web {
 namespace {
 
 const char* mode_name(model::DeploymentMode mode) {
@@ -79,4 +79,4 @@ http::ServerResponse get_status(std::span<const PublishedCluster> clusters, cons
   return json_response(json.take());
 }
 
-}  // namespace tidemark::daemon::api
+}  // namespace tidemark::daemon::web

@@ -1,16 +1,16 @@
 // GET /api/v1/bookies, and the disk trends of the overview.
-#include "daemon/api/disks.h"
+#include "daemon/web/disks.h"
 
 #include <algorithm>
 
-#include "daemon/api/endpoints.h"
-#include "daemon/api/json_values.h"
+#include "daemon/web/endpoints.h"
+#include "daemon/web/json_values.h"
 #include "detect/rules/constants.h"
 #include "detect/rules/disk/disks.h"
 #include "detect/rules/disk/write_stop.h"
 #include "detect/trend/traffic.h"
 
-namespace tidemark::daemon::api {
+namespace tidemark::daemon::web {
 namespace {
 
 void write_series(JsonWriter& json, std::string_view name, std::span<const history::Point> points, double divisor) {
@@ -117,4 +117,4 @@ http::ServerResponse get_bookies(const PollResult& poll, Query& query) {
   return json_response(json.take());
 }
 
-}  // namespace tidemark::daemon::api
+}  // namespace tidemark::daemon::web

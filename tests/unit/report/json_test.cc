@@ -1,4 +1,4 @@
-#include "report/web/api_json.h"
+#include "report/text/json.h"
 
 #include <rapidjson/document.h>
 

@@ -1,4 +1,4 @@
-#include "daemon/server/page_cache.h"
+#include "daemon/web/page_cache.h"
 
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>

@@ -11,11 +11,11 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/api/query.h"
+#include "daemon/web/query.h"
 #include "formats/json/json_writer.h"
 #include "model/finding.h"
 
-namespace tidemark::daemon::api {
+namespace tidemark::daemon::web {
 
 // A durable cursor, merged across the partitions of its topic. The counts are sums.
 struct Subscription {
@@ -77,4 +77,4 @@ std::optional<FoundSubscription> find_subscription(const model::Evaluation& eval
 // Writes the `Subscription` object of docs/reference/openapi.yaml.
 void write_subscription(formats::JsonWriter& json, const Subscription& subscription, TimeMs now);
 
-}  // namespace tidemark::daemon::api
+}  // namespace tidemark::daemon::web

@@ -7,15 +7,15 @@
 #include <string>
 #include <vector>
 
-#include "daemon/api/query.h"
 #include "daemon/monitor/cluster_monitor.h"
+#include "daemon/web/query.h"
 #include "http/server/server.h"
 
 namespace tidemark::daemon {
 struct PublishedCluster;
 }
 
-namespace tidemark::daemon::api {
+namespace tidemark::daemon::web {
 
 // Page sizes.
 inline constexpr std::size_t kDefaultLimit = 50;
@@ -39,4 +39,4 @@ http::ServerResponse get_status(std::span<const PublishedCluster> clusters, cons
 http::ServerResponse json_response(std::string json);
 http::ServerResponse error_response(int status, const std::string& message);
 
-}  // namespace tidemark::daemon::api
+}  // namespace tidemark::daemon::web

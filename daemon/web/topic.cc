@@ -6,16 +6,16 @@
 #include <vector>
 
 #include "cleanup/topic_trim.h"
-#include "daemon/api/endpoints.h"
-#include "daemon/api/json_values.h"
-#include "daemon/api/subscriptions.h"
+#include "daemon/web/endpoints.h"
+#include "daemon/web/json_values.h"
+#include "daemon/web/subscriptions.h"
 #include "model/lookup.h"
 #include "model/policies.h"
 #include "report/logical.h"
 #include "retention/pins.h"
 #include "retention/view.h"
 
-namespace tidemark::daemon::api {
+namespace tidemark::daemon::web {
 namespace {
 
 constexpr std::size_t kMaxTopicCursors = 1000;
@@ -217,4 +217,4 @@ http::ServerResponse get_topic(const PollResult& poll, Query& query) {
   return json_response(json.take());
 }
 
-}  // namespace tidemark::daemon::api
+}  // namespace tidemark::daemon::web
