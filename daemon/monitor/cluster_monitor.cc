@@ -14,7 +14,7 @@
 
 #include "async/offload.h"
 #include "detect/rules/bookie/bookie_status.h"
-#include "restore/trend_queries.h"
+#include "prometheus_reader/trend_queries.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -164,7 +164,7 @@ void ClusterMonitor::add_bookies_problem(std::map<std::string, std::string>& pro
 }
 
 asio::awaitable<void> ClusterMonitor::restore(std::shared_ptr<const model::Snapshot> snapshot,
-                                              restore::Deadline deadline) {
+                                              prometheus_reader::Deadline deadline) {
   const auto at = snapshot->at_ms;
   const bool due = !last_restore_ms_ || at - *last_restore_ms_ >= restore_interval_.count();
   if (restore_needed_ && due) {
@@ -185,7 +185,7 @@ asio::awaitable<void> ClusterMonitor::restore(std::shared_ptr<const model::Snaps
 }
 
 asio::awaitable<std::shared_ptr<const model::Snapshot>> ClusterMonitor::backfill(
-    std::shared_ptr<const model::Snapshot> snapshot, restore::Deadline deadline) {
+    std::shared_ptr<const model::Snapshot> snapshot, prometheus_reader::Deadline deadline) {
   const bool due = !last_backfill_ms_ || snapshot->at_ms - *last_backfill_ms_ >= restore_interval_.count();
   // Older samples are joined to those of the current poll, so wait for a poll that has data.
   const auto has_data = [](const auto& broker) { return broker.reachable && (!broker.partial || broker.topics > 0); };
@@ -204,8 +204,8 @@ asio::awaitable<std::shared_ptr<const model::Snapshot>> ClusterMonitor::backfill
   const bool expected = response.no_metrics && exported_cursors_.value_or(0) > 0;
   backfill_error_ = is_reportable(response.problem) && !expected ? response.problem->text() : "";
   if (response.backfill.trends && inventory_.options().single_scan) {
-    snapshot =
-        std::make_shared<const model::Snapshot>(restore::with_scraped_disks(*snapshot, *response.backfill.trends));
+    snapshot = std::make_shared<const model::Snapshot>(
+        prometheus_reader::with_scraped_disks(*snapshot, *response.backfill.trends));
   }
   history_.set_backfill(std::move(response.backfill));
   co_return snapshot;

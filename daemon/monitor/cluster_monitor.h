@@ -19,8 +19,8 @@
 #include "inventory/inventory.h"
 #include "model/finding.h"
 #include "model/snapshot.h"
-#include "restore/backfill_reader.h"
-#include "restore/prometheus_history_client.h"
+#include "prometheus_reader/backfill_reader.h"
+#include "prometheus_reader/prometheus_history_client.h"
 
 namespace tidemark::daemon {
 
@@ -112,7 +112,7 @@ class ClusterMonitor {
   struct Clients {
     std::unique_ptr<http::Client> client;
     // Reads cursor history back from Prometheus. Null if restore.prometheus_url is not configured.
-    std::unique_ptr<restore::PrometheusHistoryClient> prometheus;
+    std::unique_ptr<prometheus_reader::PrometheusHistoryClient> prometheus;
   };
   ClusterMonitor(const boost::asio::any_io_executor& io, boost::asio::thread_pool& pool,
                  const settings::Settings& settings, const settings::Cluster& cluster, report::SelfMetrics& metrics,
@@ -124,11 +124,12 @@ class ClusterMonitor {
   void add_bookies_problem(std::map<std::string, std::string>& problems) const;
   // Restores the history of newly discovered cursors from the metrics that Tidemark exported to Prometheus earlier. The
   // restore.interval setting limits how often Prometheus is queried.
-  boost::asio::awaitable<void> restore(std::shared_ptr<const model::Snapshot> snapshot, restore::Deadline deadline);
+  boost::asio::awaitable<void> restore(std::shared_ptr<const model::Snapshot> snapshot,
+                                       prometheus_reader::Deadline deadline);
   // Reads idle times and trends from the broker and bookie metrics in Prometheus, at most once per restore.interval.
   // Returns the snapshot to evaluate.
   boost::asio::awaitable<std::shared_ptr<const model::Snapshot>> backfill(
-      std::shared_ptr<const model::Snapshot> snapshot, restore::Deadline deadline);
+      std::shared_ptr<const model::Snapshot> snapshot, prometheus_reader::Deadline deadline);
 
   boost::asio::thread_pool& pool_;
   std::string address_;
@@ -141,13 +142,13 @@ class ClusterMonitor {
   std::shared_ptr<const PollDetails> details_ = std::make_shared<const PollDetails>();
   report::HistoryUsage history_use_;
   std::unique_ptr<http::Client> client_;
-  std::unique_ptr<restore::PrometheusHistoryClient> prometheus_;
+  std::unique_ptr<prometheus_reader::PrometheusHistoryClient> prometheus_;
   Duration restore_interval_;
   bool restore_needed_ = true;  // True if Prometheus may have history for cursors that are new to this monitor.
   std::optional<TimeMs> last_restore_ms_;
   std::optional<std::size_t> exported_cursors_;
   std::string restore_error_;
-  std::optional<restore::BackfillReader> backfill_;  // Set if `prometheus_` is.
+  std::optional<prometheus_reader::BackfillReader> backfill_;  // Set if `prometheus_` is.
   std::optional<TimeMs> last_backfill_ms_;
   std::string backfill_error_;
   collect::Fetcher fetcher_;

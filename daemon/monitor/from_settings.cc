@@ -178,19 +178,19 @@ Result<Connection> connection_of(const settings::Settings& settings, const setti
   return connection;
 }
 
-Result<std::unique_ptr<restore::PrometheusHistoryClient>> history_client_of(boost::asio::any_io_executor io,
-                                                                            const settings::Restore& restore) {
-  if (restore.prometheus_url.empty()) return std::unique_ptr<restore::PrometheusHistoryClient>{};
+Result<std::unique_ptr<prometheus_reader::PrometheusHistoryClient>> history_client_of(
+    boost::asio::any_io_executor io, const settings::Restore& restore) {
+  if (restore.prometheus_url.empty()) return std::unique_ptr<prometheus_reader::PrometheusHistoryClient>{};
   auto base = urls::parse_url(restore.prometheus_url);
   if (!base) return base.error().at("restore.prometheus_url");
-  restore::ExportOptions options;
+  prometheus_reader::ExportOptions options;
   options.base = *base;
   options.credentials = credentials_of(restore.auth, restore.tls);
   options.tls = tls_of(restore.tls);
   options.tls.ca_advice = "pass --set restore.tls.ca_file=ca.crt";
   options.lookback = restore.lookback;
   options.timeout = restore.timeout;
-  return restore::PrometheusHistoryClient::create(std::move(io), std::move(options));
+  return prometheus_reader::PrometheusHistoryClient::create(std::move(io), std::move(options));
 }
 
 inventory::Options inventory_options_of(const settings::Settings& settings, const settings::Cluster& cluster,

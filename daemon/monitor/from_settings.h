@@ -10,8 +10,8 @@
 #include "http/client/credentials.h"
 #include "inventory/options.h"
 #include "model/monitoring_scope.h"
+#include "prometheus_reader/prometheus_history_client.h"
 #include "report/metrics/cluster_metrics.h"
-#include "restore/prometheus_history_client.h"
 #include "settings/settings.h"
 
 namespace tidemark::daemon {
@@ -37,8 +37,8 @@ Result<Connection> connection_of(const settings::Settings& settings, const setti
 
 // Creates the client that restores cursor history from Prometheus. Returns nullptr if restore.prometheus_url is not
 // set.
-Result<std::unique_ptr<restore::PrometheusHistoryClient>> history_client_of(boost::asio::any_io_executor io,
-                                                                            const settings::Restore& restore);
+Result<std::unique_ptr<prometheus_reader::PrometheusHistoryClient>> history_client_of(boost::asio::any_io_executor io,
+                                                                                      const settings::Restore& restore);
 
 inventory::Options inventory_options_of(const settings::Settings& settings, const settings::Cluster& cluster,
                                         const Connection& connection);

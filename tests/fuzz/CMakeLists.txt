@@ -19,7 +19,7 @@ endif()
 
 fuzz_target(splitter DEPS formats)
 fuzz_target(broker_stats DEPS pulsar)
-fuzz_target(responses DEPS bookie pulsar restore)
+fuzz_target(responses DEPS bookie pulsar prometheus_reader)
 fuzz_target(metrics_text DEPS bookie)
 fuzz_target(paths DEPS pulsar)
 fuzz_target(plan_file DEPS cleanup)

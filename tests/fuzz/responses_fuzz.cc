@@ -5,6 +5,8 @@
 #include "bookie/registered.h"
 #include "bookie/suspension.h"
 #include "fuzz/fuzz.h"
+#include "prometheus_reader/history_query.h"
+#include "prometheus_reader/promql.h"
 #include "pulsar/cluster_responses.h"
 #include "pulsar/function_config.h"
 #include "pulsar/internal_info.h"
@@ -12,8 +14,6 @@
 #include "pulsar/schema_metadata.h"
 #include "pulsar/topic_stats.h"
 #include "pulsar/web_ports.h"
-#include "restore/history_query.h"
-#include "restore/promql.h"
 
 namespace {
 
@@ -63,10 +63,10 @@ void decode_bookie_responses(std::string_view text) {
 
 void decode_prometheus_responses(std::string_view text) {
   constexpr TimeMs kNow = 1'800'000'000'000;
-  check(restore::parse_query_result("prometheus", text));
-  check(restore::parse_exporter_end_times("prometheus", text, kNow));
-  restore::ExportResponses responses;
-  using enum restore::ExportQuery;
+  check(prometheus_reader::parse_query_result("prometheus", text));
+  check(prometheus_reader::parse_exporter_end_times("prometheus", text, kNow));
+  prometheus_reader::ExportResponses responses;
+  using enum prometheus_reader::ExportQuery;
   for (const auto query : {kActivity, kActivityTime, kLedger, kEntry, kState})
     check(responses.ingest(query, "prometheus", text));
   responses.cursors(kNow);

@@ -14,14 +14,14 @@ LAYERS = [
     {"pulsar", "bookie", "history", "retention", "sim"},
     {"inventory", "recording", "storage", "detect"},
     {"collect", "report"},
-    {"restore", "cleanup"},
+    {"prometheus_reader", "cleanup"},
     {"daemon"},
 ]
 LAYER_OF = {module: layer for layer, modules in enumerate(LAYERS) for module in modules}
 ALL = set(LAYER_OF)
 
 # Only these modules and files may use Asio and coroutines.
-NETWORK = {"async", "http", "collect", "restore", "daemon"}
+NETWORK = {"async", "http", "collect", "prometheus_reader", "daemon"}
 NETWORK_FILES = ("lib/sim/http_",)
 RESTRICTED_MODULES = {"async": NETWORK | {"sim"}, "http": NETWORK | {"sim"}, "sim": {"daemon"}}
 

@@ -1,13 +1,13 @@
-#include "restore/inactivity_tracer.h"
+#include "prometheus_reader/inactivity_tracer.h"
 
 #include <algorithm>
 #include <cmath>
 #include <functional>
 
 #include "base/rounded.h"
-#include "restore/cluster_labels.h"
+#include "prometheus_reader/cluster_labels.h"
 
-namespace tidemark::restore {
+namespace tidemark::prometheus_reader {
 namespace {
 
 // Prometheus considers a series absent after five minutes without a sample.
@@ -148,4 +148,4 @@ bool InactivityTracer::cross_gap(const Sample& before) {
   return true;
 }
 
-}  // namespace tidemark::restore
+}  // namespace tidemark::prometheus_reader

@@ -1,4 +1,4 @@
-#include "restore/backfill_reader.h"
+#include "prometheus_reader/backfill_reader.h"
 
 #include <fmt/format.h>
 
@@ -10,9 +10,9 @@
 
 #include "base/units.h"
 #include "collect/one_line.h"
-#include "restore/trend_queries.h"
+#include "prometheus_reader/trend_queries.h"
 
-namespace tidemark::restore {
+namespace tidemark::prometheus_reader {
 namespace {
 
 Result<void> require_subscription_metrics(const ClusterLabels& labels) {
@@ -142,4 +142,4 @@ boost::asio::awaitable<Result<void>> BackfillReader::read_inactivity(const model
   co_return Result<void>{};
 }
 
-}  // namespace tidemark::restore
+}  // namespace tidemark::prometheus_reader

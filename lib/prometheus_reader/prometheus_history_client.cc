@@ -1,4 +1,4 @@
-#include "restore/prometheus_history_client.h"
+#include "prometheus_reader/prometheus_history_client.h"
 
 #include <fmt/format.h>
 
@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "collect/one_line.h"
-#include "restore/history_query.h"
+#include "prometheus_reader/history_query.h"
 
-namespace tidemark::restore {
+namespace tidemark::prometheus_reader {
 namespace {
 
 namespace asio = boost::asio;
@@ -160,4 +160,4 @@ asio::awaitable<Result<std::string>> PrometheusHistoryClient::send_query(Query r
   co_return std::move(response->body);
 }
 
-}  // namespace tidemark::restore
+}  // namespace tidemark::prometheus_reader

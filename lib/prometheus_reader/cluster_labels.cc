@@ -1,4 +1,4 @@
-#include "restore/cluster_labels.h"
+#include "prometheus_reader/cluster_labels.h"
 
 #include <fmt/format.h>
 
@@ -7,7 +7,7 @@
 #include "base/url.h"
 #include "model/names.h"
 
-namespace tidemark::restore {
+namespace tidemark::prometheus_reader {
 namespace {
 
 // A Pulsar namespace is "tenant/namespace". A Kubernetes namespace cannot contain a slash.
@@ -87,4 +87,4 @@ std::string topic_matchers(const std::set<std::string>& topics) {
 
 bool fits_in_url(const std::string& matchers) { return urls::percent_encode(matchers).size() <= 1400; }
 
-}  // namespace tidemark::restore
+}  // namespace tidemark::prometheus_reader

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "base/result.h"
-#include "restore/promql.h"
+#include "prometheus_reader/promql.h"
 
-namespace tidemark::restore {
+namespace tidemark::prometheus_reader {
 
 inline constexpr const char* kBacklogMetric = "pulsar_subscription_back_log";
 inline constexpr const char* kFlowMetric = "pulsar_subscription_last_consumed_flow_timestamp";
@@ -58,4 +58,4 @@ std::string topic_matchers(const std::set<std::string>& topics);
 // True if a query that repeats `matchers` five times fits the 8 KB URL limit of common reverse proxies.
 bool fits_in_url(const std::string& matchers);
 
-}  // namespace tidemark::restore
+}  // namespace tidemark::prometheus_reader

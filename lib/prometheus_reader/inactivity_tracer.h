@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "history/cursor/cursor_history.h"
-#include "restore/promql.h"
+#include "prometheus_reader/promql.h"
 
-namespace tidemark::restore {
+namespace tidemark::prometheus_reader {
 
 // What the admin API reports about a subscription that has no consumer. Times use the brokers' clock.
 struct CurrentState {
@@ -71,4 +71,4 @@ class InactivityTracer {
   bool blocked_ = false;  // true if the search stopped because older samples cannot prove inactivity
 };
 
-}  // namespace tidemark::restore
+}  // namespace tidemark::prometheus_reader

@@ -1,4 +1,4 @@
-#include "restore/history_query.h"
+#include "prometheus_reader/history_query.h"
 
 #include <fstream>
 #include <iterator>
@@ -26,13 +26,13 @@ std::string read_data(const std::string& name) {
 }  // namespace
 
 TEST_CASE("the cluster name is escaped in PromQL") {
-  const auto queries = restore::export_queries("a\"b\\c\nd", Duration{90000});
+  const auto queries = prometheus_reader::export_queries("a\"b\\c\nd", Duration{90000});
   CHECK(queries[2] ==
         "last_over_time(tidemark_cursor_mark_delete_ledger_id{pulsar_cluster=\"a\\\"b\\\\\\\\c\\\\nd\"}[90s])");
 }
 
 TEST_CASE("exporters that stopped at about the same time share one query") {
-  CHECK(restore::exporters_query("blue", Duration{7 * kDay}) ==
+  CHECK(prometheus_reader::exporters_query("blue", Duration{7 * kDay}) ==
         "max_over_time((time() + 0 * tidemark_inspection_queue_length{pulsar_cluster=\"blue\"})[604800s:5m])");
   std::string rows;
   const auto ended = [&](TimeMs at) {
@@ -44,15 +44,15 @@ TEST_CASE("exporters that stopped at about the same time share one query") {
   ended(kStart - 2 * kHour - 10 * kMinute);
   ended(kStart - 2 * kHour);
   const auto response = R"({"status":"success","data":{"resultType":"vector","result":[)" + rows + "]}}";
-  const auto moments = restore::parse_exporter_end_times("p", response, kStart);
+  const auto moments = prometheus_reader::parse_exporter_end_times("p", response, kStart);
   REQUIRE(moments.has_value());
   CHECK(*moments == std::vector<TimeMs>{kStart - 2 * kHour + 5 * kMinute, kStart - 3 * kDay + 5 * kMinute});
-  CHECK(restore::parse_exporter_end_times("p", "{}", kStart).has_error());
+  CHECK(prometheus_reader::parse_exporter_end_times("p", "{}", kStart).has_error());
 }
 
 TEST_CASE("real Prometheus responses yield one sample per cursor and exporter") {
-  restore::ExportResponses responses;
-  using Query = restore::ExportQuery;
+  prometheus_reader::ExportResponses responses;
+  using Query = prometheus_reader::ExportQuery;
   const auto ingest = [&](Query query, const std::string& name) {
     return responses.ingest(query, name, read_data("prometheus-2.42.0/" + name));
   };
@@ -70,7 +70,7 @@ TEST_CASE("real Prometheus responses yield one sample per cursor and exporter") 
 }
 
 TEST_CASE("escaped topic and subscription labels are decoded") {
-  restore::ExportResponses responses;
+  prometheus_reader::ExportResponses responses;
   const auto row = [](const char* bound, const char* value) {
     return std::string(R"({"metric":{)") + bound +
            R"("topic":"persistent://acme/shop/a\\\\b","subscription":"c\\x00d"},"value":[1,")" + value + R"("]})";
@@ -78,7 +78,7 @@ TEST_CASE("escaped topic and subscription labels are decoded") {
   const auto response = [](const std::string& rows) {
     return R"({"status":"success","data":{"resultType":"vector","result":[)" + rows + "]}}";
   };
-  using restore::ExportQuery;
+  using prometheus_reader::ExportQuery;
   const auto latest = response(row(R"("bound":"latest",)", "1735776000"));
   REQUIRE(responses.ingest(ExportQuery::kActivity, "p", latest).has_value());
   REQUIRE(responses.ingest(ExportQuery::kActivityTime, "p", latest).has_value());
@@ -98,9 +98,11 @@ TEST_CASE("escaped topic and subscription labels are decoded") {
 }
 
 TEST_CASE("an invalid Prometheus response produces an error with the URL") {
-  restore::ExportResponses responses;
+  prometheus_reader::ExportResponses responses;
   const auto error = [&](std::string_view json) {
-    return responses.ingest(restore::ExportQuery::kLedger, "GET http://prom:9090/api/v1/query", json).error().text();
+    return responses.ingest(prometheus_reader::ExportQuery::kLedger, "GET http://prom:9090/api/v1/query", json)
+        .error()
+        .text();
   };
   CHECK(error("{}") ==
         "GET http://prom:9090/api/v1/query: not a Prometheus query response; check restore.prometheus_url");

@@ -13,7 +13,7 @@
 #include "base/time.h"
 #include "history/cursor/exported.h"
 
-namespace tidemark::restore {
+namespace tidemark::prometheus_reader {
 
 // Names each PromQL query by its index in the array that export_queries() returns.
 enum class ExportQuery : std::uint8_t { kActivity, kActivityTime, kLedger, kEntry, kState };
@@ -53,4 +53,4 @@ class ExportResponses {
   std::map<std::string, Part> parts_;
 };
 
-}  // namespace tidemark::restore
+}  // namespace tidemark::prometheus_reader

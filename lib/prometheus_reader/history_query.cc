@@ -1,4 +1,4 @@
-#include "restore/history_query.h"
+#include "prometheus_reader/history_query.h"
 
 #include <algorithm>
 #include <functional>
@@ -9,9 +9,9 @@
 
 #include "base/rounded.h"
 #include "formats/text/escape.h"
-#include "restore/promql.h"
+#include "prometheus_reader/promql.h"
 
-namespace tidemark::restore {
+namespace tidemark::prometheus_reader {
 namespace {
 
 // Returns a label selector for the cluster without the closing brace, so that callers can add matchers.
@@ -129,4 +129,4 @@ history::ExportedCursors ExportResponses::cursors(TimeMs now) const {
   return found;
 }
 
-}  // namespace tidemark::restore
+}  // namespace tidemark::prometheus_reader

@@ -1,4 +1,4 @@
-#include "restore/inactivity_search.h"
+#include "prometheus_reader/inactivity_search.h"
 
 #include <fmt/format.h>
 
@@ -7,7 +7,7 @@
 #include <functional>
 #include <set>
 
-namespace tidemark::restore {
+namespace tidemark::prometheus_reader {
 namespace {
 
 // Windows overlap by several scrape intervals, so that every pair of consecutive samples lies within one window.
@@ -164,4 +164,4 @@ void InactivitySearch::add_results(history::Backfill& backfill, Duration clock_o
   }
 }
 
-}  // namespace tidemark::restore
+}  // namespace tidemark::prometheus_reader

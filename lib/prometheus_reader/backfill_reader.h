@@ -12,11 +12,11 @@
 #include "history/backfill.h"
 #include "inventory/options.h"
 #include "model/snapshot.h"
-#include "restore/cluster_labels.h"
-#include "restore/inactivity_search.h"
-#include "restore/prometheus_history_client.h"
+#include "prometheus_reader/cluster_labels.h"
+#include "prometheus_reader/inactivity_search.h"
+#include "prometheus_reader/prometheus_history_client.h"
 
-namespace tidemark::restore {
+namespace tidemark::prometheus_reader {
 
 class BackfillReader {
  public:
@@ -58,4 +58,4 @@ class BackfillReader {
   std::unordered_map<std::size_t, TimeMs> searched_;
 };
 
-}  // namespace tidemark::restore
+}  // namespace tidemark::prometheus_reader

@@ -1,4 +1,4 @@
-#include "restore/trend_queries.h"
+#include "prometheus_reader/trend_queries.h"
 
 #include <fmt/format.h>
 
@@ -15,7 +15,7 @@
 #include "detect/rules/constants.h"
 #include "detect/rules/subscription/count_series.h"
 
-namespace tidemark::restore {
+namespace tidemark::prometheus_reader {
 namespace {
 
 using history::TrendBackfill;
@@ -245,4 +245,4 @@ model::Snapshot with_scraped_disks(model::Snapshot snapshot, const TrendBackfill
   return snapshot;
 }
 
-}  // namespace tidemark::restore
+}  // namespace tidemark::prometheus_reader

@@ -10,7 +10,7 @@
 #include "base/result.h"
 #include "base/time.h"
 
-namespace tidemark::restore {
+namespace tidemark::prometheus_reader {
 
 // A query that is evaluated at every `step` from `start` to `end`. If `step` is 0, it is evaluated only at `end`, and
 // an `end` of 0 means now.
@@ -47,4 +47,4 @@ std::string promql_any_of(const std::set<std::string>& values);
 // Returns a PromQL duration of at least one second, such as "90s".
 std::string promql_duration(Duration length);
 
-}  // namespace tidemark::restore
+}  // namespace tidemark::prometheus_reader

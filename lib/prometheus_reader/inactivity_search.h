@@ -13,10 +13,10 @@
 
 #include "history/backfill.h"
 #include "model/snapshot.h"
-#include "restore/cluster_labels.h"
-#include "restore/inactivity_tracer.h"
+#include "prometheus_reader/cluster_labels.h"
+#include "prometheus_reader/inactivity_tracer.h"
 
-namespace tidemark::restore {
+namespace tidemark::prometheus_reader {
 
 // A topic name and a subscription name.
 using SubscriptionKey = std::pair<std::string, std::string>;
@@ -67,4 +67,4 @@ class InactivitySearch {
   std::vector<SubscriptionKey> requested_;  // the subscriptions of the current query
 };
 
-}  // namespace tidemark::restore
+}  // namespace tidemark::prometheus_reader

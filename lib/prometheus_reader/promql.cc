@@ -1,4 +1,4 @@
-#include "restore/promql.h"
+#include "prometheus_reader/promql.h"
 
 #include <algorithm>
 #include <cmath>
@@ -8,7 +8,7 @@
 #include "base/text.h"
 #include "formats/json/sax_reader.h"
 
-namespace tidemark::restore {
+namespace tidemark::prometheus_reader {
 namespace {
 
 // Decodes {"status": ..., "data": {"resultType": ..., "result": [{"metric": {...}, "values": [[TIME, "VALUE"]]}]}}.
@@ -117,4 +117,4 @@ std::string promql_duration(Duration length) {
   return std::to_string(std::max<std::int64_t>(1, length.count() / 1000)) + "s";
 }
 
-}  // namespace tidemark::restore
+}  // namespace tidemark::prometheus_reader

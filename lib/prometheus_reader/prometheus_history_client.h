@@ -14,9 +14,9 @@
 #include "history/cursor/exported.h"
 #include "http/client/client.h"
 #include "http/client/credentials.h"
-#include "restore/promql.h"
+#include "prometheus_reader/promql.h"
 
-namespace tidemark::restore {
+namespace tidemark::prometheus_reader {
 
 using Deadline = std::chrono::steady_clock::time_point;
 
@@ -79,4 +79,4 @@ class PrometheusHistoryClient {
   TimeMs failed_ms_ = 0;  // time of the first failed fetch() since the last success; 0 if none
 };
 
-}  // namespace tidemark::restore
+}  // namespace tidemark::prometheus_reader

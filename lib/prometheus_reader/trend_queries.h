@@ -8,9 +8,9 @@
 #include "history/backfill.h"
 #include "inventory/options.h"
 #include "model/snapshot.h"
-#include "restore/cluster_labels.h"
+#include "prometheus_reader/cluster_labels.h"
 
-namespace tidemark::restore {
+namespace tidemark::prometheus_reader {
 
 struct TrendQuery {
   Query query;
@@ -27,4 +27,4 @@ std::vector<TrendQuery> trend_queries(const ClusterLabels& labels, const model::
 // This gives a scan through a proxy or port forward a disk forecast.
 model::Snapshot with_scraped_disks(model::Snapshot snapshot, const history::TrendBackfill& trends);
 
-}  // namespace tidemark::restore
+}  // namespace tidemark::prometheus_reader

@@ -1,1 +1,0 @@
-tidemark_library(restore PCH asio DEPS base collect detect formats history http inventory model)

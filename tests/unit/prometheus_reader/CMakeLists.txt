@@ -1,0 +1,1 @@
+tidemark_unit_test(prometheus_reader DEPS prometheus_reader)
