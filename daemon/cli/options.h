@@ -37,10 +37,6 @@ struct OutputArguments {
   std::string format = "table";
   std::string fail_on = "warning";
   bool strict = false;
-
-  bool is_nagios() const { return format == "nagios"; }
-  // Returns true if the output format lists failed requests. Other formats print the failures to stderr.
-  bool shows_problems() const { return is_nagios() || format == "table"; }
 };
 
 struct Recording {

@@ -9,7 +9,6 @@
 
 #include "report/text/csv.h"
 #include "report/text/json.h"
-#include "report/text/nagios.h"
 #include "report/text/tables.h"
 
 namespace tidemark::daemon {
@@ -42,15 +41,6 @@ std::string metrics(const PrintablePoll& printable) {
   return report::render_cluster_metrics(printable.snapshot, printable.evaluation, printable.limits, limiter);
 }
 
-report::CheckOptions check_options(const PrintablePoll& printable, const OutputArguments& output) {
-  return {model::severity_named(output.fail_on), output.strict && printable.partial, printable.problems};
-}
-
-int print_nagios_unknown(const Error& error) {
-  std::cout << report::check_unknown(error.text()) << std::flush;
-  return static_cast<int>(report::CheckStatus::kUnknown);
-}
-
 }  // namespace
 
 void print_findings(const PrintablePoll& printable, const OutputArguments& output) {
@@ -60,8 +50,6 @@ void print_findings(const PrintablePoll& printable, const OutputArguments& outpu
     std::cout << (printable.continuation ? "" : report::csv_header()) << report::csv_rows(printable.evaluation);
   } else if (output.format == "prometheus") {
     std::cout << metrics(printable);
-  } else if (output.format == "nagios") {
-    std::cout << report::check_text(printable.evaluation, check_options(printable, output));
   } else {
     std::cout << table(printable);
   }
@@ -69,9 +57,8 @@ void print_findings(const PrintablePoll& printable, const OutputArguments& outpu
 }
 
 int exit_status(const PrintablePoll& printable, const OutputArguments& output) {
-  if (!std::cout) return fail(Error{Errc::kIo, "standard output: write failed; check for a full disk"}, output);
+  if (!std::cout) return fail(Error{Errc::kIo, "standard output: write failed; check for a full disk"});
   if (printable.interrupted) return kUnreachable;
-  if (output.is_nagios()) return static_cast<int>(check_status(printable.evaluation, check_options(printable, output)));
   // "never" is not a severity, so with `--fail-on never` no finding affects the exit code.
   const auto min_severity = model::severity_named(output.fail_on);
   const bool found =
@@ -81,12 +68,6 @@ int exit_status(const PrintablePoll& printable, const OutputArguments& output) {
   return output.strict && printable.partial ? kPartial : kClean;
 }
 
-int fail(const Error& error, const OutputArguments& output) {
-  return output.is_nagios() ? print_nagios_unknown(error) : fail(error);
-}
-
-int fail_recording(const Error& error, const OutputArguments& output) {
-  return error.code() == Errc::kNetwork || output.is_nagios() ? fail(error, output) : fail_input(error);
-}
+int fail_recording(const Error& error) { return error.code() == Errc::kNetwork ? fail(error) : fail_input(error); }
 
 }  // namespace tidemark::daemon

@@ -32,14 +32,11 @@ report::TableOptions terminal_options();
 void print_findings(const PrintablePoll& printable, const OutputArguments& output);
 
 // Returns the first exit code that applies: kUsage if writing to stdout failed, kUnreachable if interrupted, kFindings
-// if a finding reaches
-// --fail-on, kPartial for a partial result with --strict, or kClean. The nagios format uses the Nagios plugin codes.
+// if a finding reaches --fail-on, kPartial for a partial result with --strict, or kClean.
 int exit_status(const PrintablePoll& printable, const OutputArguments& output);
 
-// Prints the error and returns the exit code. The nagios format reports UNKNOWN on stdout.
-int fail(const Error& error, const OutputArguments& output);
 // Prints an error from replaying a recording and returns the exit code. The code is kUnreachable if the recorded
 // cluster did not respond, otherwise kUsage.
-int fail_recording(const Error& error, const OutputArguments& output = {});
+int fail_recording(const Error& error);
 
 }  // namespace tidemark::daemon

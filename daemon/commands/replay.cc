@@ -1,7 +1,6 @@
 // `tidemark replay` analyzes a recording offline.
 #include <algorithm>
 #include <iostream>
-#include <optional>
 
 #include "daemon/cli/options.h"
 #include "daemon/cli/output.h"
@@ -12,13 +11,6 @@
 namespace tidemark::daemon {
 namespace {
 
-// The nagios and prometheus formats cannot represent more than one poll.
-std::optional<Error> validate_format(const ReplayArguments& arguments) {
-  const auto& format = arguments.output.format;
-  if (!arguments.each || (format != "nagios" && format != "prometheus")) return std::nullopt;
-  return Error{Errc::kConfig, "--each: the format " + format + " supports only one poll; select it with --until"};
-}
-
 bool has_held_threshold(const ConfigArguments& common) {
   const auto sets_threshold = [](const auto& assignment) { return assignment.starts_with("detect.held_min_bytes="); };
   return !common.config.empty() || std::ranges::any_of(common.sets, sets_threshold);
@@ -28,11 +20,12 @@ bool has_held_threshold(const ConfigArguments& common) {
 
 int run(const ReplayArguments& arguments) {
   const auto& output = arguments.output;
-  if (const auto error = validate_format(arguments)) return fail(*error, output);
+  if (arguments.each && output.format == "prometheus")
+    return fail(Error{Errc::kConfig, "--each: the format prometheus supports only one poll; select it with --until"});
   auto settings = load_settings(arguments.common, false);
-  if (!settings) return fail(settings.error(), output);
+  if (!settings) return fail(settings.error());
   auto filter = parse_filter(arguments.filter);
-  if (!filter) return fail(filter.error(), output);
+  if (!filter) return fail(filter.error());
   const auto printable = [&](const ReplayResult& played) {
     return PrintablePoll{
         *played.snapshot,           played.evaluation, {}, played.partial(), arguments.each && played.polls > 1,
@@ -43,7 +36,7 @@ int run(const ReplayArguments& arguments) {
   const auto played = play(recording, *settings, *filter, [&](const ReplayResult& poll) {
     if (arguments.each) print_findings(printable(poll), output);
   });
-  if (!played) return fail_recording(played.error(), output);
+  if (!played) return fail_recording(played.error());
   if (!arguments.each) print_findings(printable(*played), output);
   const auto is_held = [](const auto& finding) { return finding.rule == "held_without_cursor"; };
   if (recording.report_all_held && output.format == "table" &&

@@ -13,19 +13,19 @@ namespace tidemark::daemon {
 
 int run(const ScanArguments& arguments) {
   auto settings = load_settings(arguments.common);
-  if (!settings) return fail(settings.error(), arguments.output);
+  if (!settings) return fail(settings.error());
   auto cluster = chosen_cluster(*settings, arguments.common);
-  if (!cluster) return fail(cluster.error(), arguments.output);
+  if (!cluster) return fail(cluster.error());
   auto filter = parse_filter(arguments.filter);
-  if (!filter) return fail(filter.error(), arguments.output);
+  if (!filter) return fail(filter.error());
   log::set_level(settings->log.level);
-  // Nagios and Prometheus would take the findings that a partial result lacks as resolved.
-  const bool needs_all = arguments.output.is_nagios() || arguments.output.format == "prometheus";
+  // Prometheus would take the findings that a partial result lacks as resolved.
+  const bool needs_all = arguments.output.format == "prometheus";
   const auto result =
       scan_once(*settings, *cluster, *filter, needs_all ? OnInterrupt::kFail : OnInterrupt::kReturnPartial);
-  if (!result) return fail(result.error(), arguments.output);
+  if (!result) return fail(result.error());
   const auto problems = result->problem_lines();
-  if (!arguments.output.shows_problems()) {
+  if (arguments.output.format != "table") {
     for (const auto& line : problems) std::cerr << "tidemark: " << report::escape_unprintable(line) << "\n";
   }
   const PrintablePoll printable{

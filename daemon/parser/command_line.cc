@@ -87,7 +87,7 @@ void add_abandoned_after(CLI::App& command, ConfigArguments& common) {
 
 void add_output(CLI::App& command, OutputArguments& output) {
   command.add_option("--format", output.format, "Output format (default: table)")
-      ->check(CLI::IsMember({"table", "json", "csv", "prometheus", "nagios"}));
+      ->check(CLI::IsMember({"table", "json", "csv", "prometheus"}));
   command
       .add_option("--fail-on", output.fail_on, "Exit with 1 if a finding has at least this severity (default: warning)")
       ->check(CLI::IsMember({"info", "warning", "critical", "never"}));
@@ -266,16 +266,6 @@ void add_command(CLI::App& app, int& status, const char* name, const char* help)
   });
 }
 
-// Detects --format nagios in a command line that failed to parse, so that the error can be reported as UNKNOWN.
-bool requests_nagios(int argc, const char* const* argv) {
-  for (int i = 1; i < argc; ++i) {
-    const std::string_view argument = argv[i];
-    if (argument == "--format=nagios") return true;
-    if (argument == "nagios" && std::string_view(argv[i - 1]) == "--format") return true;
-  }
-  return false;
-}
-
 // Parses like CLI::App::parse(), but keeps secrets out of the errors that quote an argument.
 void parse_without_echoing_secrets(CLI::App& app, int argc, const char* const* argv) {
   for (int i = 1; i < argc; ++i) {
@@ -322,10 +312,8 @@ int run_command_line(int argc, const char* const* argv) {
   } catch (const CLI::ParseError& error) {
     const bool unknown = app.parsed() && app.get_subcommands().empty() && argc > 1 && *argv[1] != '-';
     const auto message = unknown ? std::string("unknown command '") + argv[1] + "'" : error.what();
-    OutputArguments output;
-    if (requests_nagios(argc, argv)) output.format = "nagios";
     const auto command = app.get_subcommands().empty() ? "" : app.get_subcommands().front()->get_name() + " ";
-    return fail(Error{Errc::kConfig, message + "; see tidemark " + command + "--help"}, output);
+    return fail(Error{Errc::kConfig, message + "; see tidemark " + command + "--help"});
   } catch (const std::exception& error) {
     std::cerr << "tidemark: internal error: " << error.what() << std::endl;
     return kUnreachable;

@@ -83,10 +83,9 @@ def test_every_format_separates_offloaded_bytes(replay):
                 "pinned_bookie_bytes": 25800, "pinned_offloaded_bytes": 103200}
     row, = (row for row in csv.DictReader(replay("06a-off", output="csv").splitlines()) if row["cursor"] == "old-loader")
     metrics = {name: value for name, _, value in parse_metrics(replay("06a-off", output="prometheus"))}
-    fields, nagios = cursor(replay("06a-off"), "old-loader"), replay("06a-off", output="nagios")
+    fields = cursor(replay("06a-off"), "old-loader")
     for name, value in expected.items():
         assert fields[name] == int(row[name]) == metrics[f"tidemark_namespace_{name}"] == value
-        assert f"'{name}'={value}B" in nagios
     assert {metrics[f"tidemark_{level}_reclaimable_offloaded_bytes"] for level in ("cursor", "topic", "group")} == {103200}
     assert replay("06a-off", output="table").count("(20.6 kB on bookies, 103.2 kB offloaded)") == 2
 
@@ -110,4 +109,5 @@ def test_totals_count_the_ledgers_of_a_shadow_topic_once(replay):
     report = replay("01a-shadow")
     source = max(row["pinned_bytes"] or 0 for row in report["cursors"] if row["topic"].endswith("/quotes"))
     assert source > 0 and cursor(report, "old-dashboard")["pinned_bytes"] > 0
-    assert f"'pinned_bytes'={source}B" in replay("01a-shadow", output="nagios")
+    metrics = parse_metrics(replay("01a-shadow", output="prometheus"))
+    assert sum(value for name, _, value in metrics if name == "tidemark_namespace_pinned_bytes") == source

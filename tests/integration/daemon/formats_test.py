@@ -1,4 +1,4 @@
-"""The CSV, Prometheus and Nagios output formats, and the options and errors of `replay`."""
+"""The CSV and Prometheus output formats, and the options and errors of `replay`."""
 import csv
 import io
 import json
@@ -7,13 +7,12 @@ import re
 import subprocess
 import unittest
 
-from support.fake_broker import BROKER_STATS, Broker, Subscription, Topic, refusing_url
+from support.fake_broker import BROKER_STATS, Broker, Subscription, Topic
 from support.program import BINARY, FAST, Daemon, Folder, options, parse_metrics, run
 
 DATA = pathlib.Path(__file__).resolve().parents[2] / "data"
 RECORDING = str(DATA / "pulsar-4.0.7" / "situation.ndjson")
 SHORT = ("--set", "detect.abandoned_after=5s")
-PERFORMANCE = re.compile(r"'([a-z_]+)'=(U|-?[0-9]+)(B?);;;0")
 
 
 def as_bytes(*arguments):
@@ -26,16 +25,6 @@ def rows_of(text):
 
 def series_of(samples):
     return {(name, tuple(sorted(labels.items()))) for name, labels, _ in samples}
-
-
-def parse_nagios(text):
-    """Parses Nagios output into (status, summary, performance data, detail lines)."""
-    first, *details = text.splitlines()
-    summary, bar, performance = first.partition(" | ")
-    head = re.fullmatch(r"TIDEMARK (OK|WARNING|CRITICAL|UNKNOWN) - (.+)", summary)
-    assert head, first
-    data = dict(PERFORMANCE.fullmatch(item).group(1, 2) for item in performance.split()) if bar else {}
-    return head.group(1), head.group(2), data, details
 
 
 class Csv(unittest.TestCase):
@@ -98,55 +87,6 @@ class Prometheus(unittest.TestCase):
         self.assertGreater(abandoned, 0)
         capped = run("replay", RECORDING, "--format", "prometheus", "--set", "metrics.max_cursor_series=0", *SHORT)
         self.assertNotIn("tidemark_cursor_pinned_bytes{", capped.out)
-
-
-class Nagios(unittest.TestCase):
-    def run_nagios(self, *arguments, status, code):
-        result = run(*arguments, "--format", "nagios")
-        self.assertEqual((result.code, result.err), (code, ""), result)
-        self.assertLessEqual(len(result.out.encode()), 4096)
-        word, *rest = parse_nagios(result.out)
-        self.assertEqual(word, status, result)
-        return rest
-
-    def test_a_recording(self):
-        summary, data, details = self.run_nagios("replay", RECORDING, *SHORT, status="WARNING", code=1)
-        self.assertRegex(summary, r"\d+ abandoned")
-        report = run("replay", RECORDING, "--format", "json", *SHORT).json()
-        warnings = [finding for finding in report["findings"] if finding["severity"] == "warning"]
-        self.assertEqual(int(data["findings_warning"]), len(warnings))
-        self.assertGreater(int(data["pinned_bytes"]), 0)
-        self.assertTrue(details)
-        for line in details:
-            self.assertNotIn("|", line)
-        self.run_nagios("replay", RECORDING, *SHORT, "--fail-on", "critical", status="OK", code=0)
-        self.run_nagios("replay", RECORDING, *SHORT, "--fail-on", "never", status="OK", code=0)
-
-    def test_statuses_of_a_scan(self):
-        with Broker() as broker:
-            _, _, details = self.run_nagios("scan", broker.url, *options(FAST), status="WARNING", code=1)
-            self.assertTrue(any("acme/shop/orders [gone]" in line for line in details), details)
-            broker.override(BROKER_STATS, cut=len(json.dumps(broker.broker_stats())) - 5)
-            self.run_nagios("scan", broker.url, *options(FAST), "--strict", "--fail-on", "never", status="UNKNOWN", code=3)
-        with Broker(topics=[Topic("orders", Subscription("live", consumers=1))]) as broker:
-            _, data, details = self.run_nagios("scan", broker.url, *options(FAST), status="OK", code=0)
-            self.assertEqual((details, data["abandoned"], data["ok"]), ([], "0", "1"))
-
-    def test_every_error_gives_status_unknown(self):
-        url = refusing_url()
-        summary, _, _ = self.run_nagios("scan", url, status="UNKNOWN", code=3)
-        self.assertIn(url.removeprefix("http://"), summary)
-        with Broker(token="t") as broker:
-            self.run_nagios("scan", broker.url, status="UNKNOWN", code=3)
-        for arguments in (("scan",), ("scan", "ftp://x"), ("scan", url, "--colour"), ("scan", url, "--set", "detect.x=1"),
-                          ("replay", "/nowhere"), ("replay", RECORDING, "--until", "1"), ("replay", RECORDING, "--each")):
-            with self.subTest(arguments):
-                self.run_nagios(*arguments, status="UNKNOWN", code=3)
-
-    def test_pipe_character_is_escaped(self):
-        with Broker(topics=[Topic("orders", Subscription("a|b=1B;;", backlog=50, idle_days=30))]) as broker:
-            _, _, details = self.run_nagios("scan", broker.url, *options(FAST), status="WARNING", code=1)
-        self.assertIn("[a\\x7cb=1B;;]", "\n".join(details))
 
 
 class Replay(unittest.TestCase):
