@@ -205,7 +205,7 @@ void Checkpointer::log_disk_recovery() {
 
 void Checkpointer::record_write(const std::string& cluster, const Result<void>& saved) {
   if (saved) {
-    context_.metrics.state_written(cluster, file_->bytes(), context_.clock.now());
+    context_.metrics.state_written(cluster, context_.clock.now());
     if (const auto backup = file_->release_backup_path(); !backup.empty())
       log::warning("state", fmt::format("Replaced an existing state file. path={} backup={}", file_->path(), backup));
     if (!std::exchange(logged_error_, {}).empty())

@@ -107,9 +107,7 @@ boost::asio::awaitable<void> ClusterSet::poll_loop(Cluster* cluster) {
 
 void ClusterSet::record_poll(Cluster& cluster, PollResult result) {
   const auto& name = cluster.monitor->name();
-  const auto is_partial = [](const auto& broker) { return broker.partial; };
-  context_.metrics.poll_done(name, result.took, result.reached(), context_.clock.now());
-  context_.metrics.set_brokers_partial(name, std::ranges::count_if(result.snapshot->brokers, is_partial));
+  context_.metrics.poll_done(name, result.took, result.reached());
   context_.metrics.history_used(name, cluster.monitor->history_use());
   cluster.log.update(*cluster.monitor, result, settings_);
   cluster.published.result = std::move(result);

@@ -23,7 +23,7 @@ void Reloader::reload() {
   if (stopped_ || !context_.options.reload) return;
   const auto settings = context_.options.reload();
   const auto replaced = settings ? replace(*settings) : Result<void>(settings.error());
-  context_.metrics.config_loaded(replaced.has_value(), context_.clock.now());
+  context_.metrics.config_loaded(replaced.has_value());
   if (!replaced) {
     return log::error("reload", fmt::format("Reload failed; keeping the previous configuration. error=\"{}\"",
                                             replaced.error().text()));

@@ -59,7 +59,7 @@ Result<void> Service::start() {
   auto clusters = ClusterSet::create(context_, initial_settings_);
   if (!clusters) return clusters.error();
   if (auto listening = listen(); !listening) return listening;
-  context_.metrics.config_loaded(true, context_.clock.now());
+  context_.metrics.config_loaded(true);
   reloader_.start(std::move(*clusters));
   async::spawn(context_.io, "signals", supervise(handle_signals()));
   async::spawn(context_.io, "expiry", supervise(expire_series()));

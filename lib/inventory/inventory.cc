@@ -171,7 +171,6 @@ std::shared_ptr<const model::Snapshot> Inventory::end_poll() {
   state_.bookies.retain(state_.topology.bookies());
   auto snapshot = build_snapshot(state_);
   snapshot->inspection_queue_length = static_cast<std::int64_t>(scheduler_->inspection_queue_length());
-  snapshot->oldest_queued_ms = scheduler_->oldest_queued_ms();
   return snapshot;
 }
 

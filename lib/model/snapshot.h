@@ -362,7 +362,6 @@ struct Snapshot {
   // Values for Tidemark's self-monitoring metrics.
   std::int64_t triggered_topic_loads = 0;  // topic loads caused by Tidemark's requests since it started
   std::int64_t inspection_queue_length = 0;
-  std::optional<TimeMs> oldest_queued_ms;
   std::int64_t deferred_inspections = 0;  // unhealthy topics that are not inspected because of memory.max_bytes
 };
 

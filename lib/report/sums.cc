@@ -67,8 +67,7 @@ void add_topic(Sums& sums, Cursors cursors) {
 
 TopicSum sum_of_topic(Cursors cursors) {
   const auto topic = cursors.front().topic.view();
-  const auto subscriptions = std::ranges::count(cursors, model::CursorKind::kSubscription, &model::CursorVerdict::kind);
-  return {model::PinnedTotals::of_topic(cursors), topic, location_of(topic), static_cast<std::size_t>(subscriptions)};
+  return {model::PinnedTotals::of_topic(cursors), topic, location_of(topic)};
 }
 
 std::map<GroupKey, GroupSum> group_sums_of_topic(Cursors cursors) {

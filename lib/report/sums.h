@@ -20,7 +20,6 @@ namespace tidemark::report {
 struct TopicSum : model::PinnedTotals {
   std::string_view topic;
   TopicLocation location;
-  std::size_t subscriptions = 0;  // Durable subscriptions, excluding internal cursors.
 };
 
 // `cursors` are the verdicts of one topic. They must not be empty and must outlive the result.

@@ -235,16 +235,4 @@ std::size_t RequestScheduler::inspection_queue_length(const std::string& broker)
   return queue == inspections_.end() ? 0 : queue->second.size();
 }
 
-std::optional<TimeMs> RequestScheduler::oldest_queued_ms() const {
-  std::optional<TimeMs> oldest;
-  for (const auto& [broker, queue] : inspections_) {
-    for (const auto* entry : queue) {
-      // Sampled healthy topics and topics queued by poll.load_topics have no due time.
-      const auto due_ms = entry->schedule.due_ms != 0 ? entry->schedule.due_ms : state_.now;
-      oldest = std::min(oldest.value_or(due_ms), due_ms);
-    }
-  }
-  return oldest;
-}
-
 }  // namespace tidemark::inventory

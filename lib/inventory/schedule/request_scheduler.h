@@ -57,8 +57,6 @@ class RequestScheduler {
   std::size_t metadata_queue_length() const {
     return infos_.size() + ledger_scan_infos_.size() + schemas_.size() + partitions_.size();
   }
-  // The earliest due time of any queued topic stats request. Empty if none is queued.
-  std::optional<TimeMs> oldest_queued_ms() const;
 
  private:
   void queue_candidates();

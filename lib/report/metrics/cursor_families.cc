@@ -21,9 +21,8 @@ void mark_delete(Samples& out, const MetricSource& source) {
   }
 }
 
-template <auto field>
-void per_topic(Samples& out, const MetricSource& source) {
-  for (const auto& [topic, labels] : source.topics) out.add(labels, topic.*field);
+void topic_reclaimable(Samples& out, const MetricSource& source) {
+  for (const auto& [topic, labels] : source.topics) out.add(labels, topic.reclaimable_bytes);
 }
 
 // Zero is not exported, so that clusters without tiered storage do not pay for these series.
@@ -31,13 +30,8 @@ void add_offloaded(Samples& out, const LabelSet& labels, std::int64_t bytes) {
   if (bytes > 0) out.add(labels, bytes);
 }
 
-template <auto field>
 void cursor_offloaded(Samples& out, const MetricSource& source) {
-  for (const auto& [cursor, labels] : source.cursors) add_offloaded(out, labels, offloaded_of(*cursor).*field);
-}
-
-void topic_offloaded(Samples& out, const MetricSource& source) {
-  for (const auto& [topic, labels] : source.topics) add_offloaded(out, labels, topic.offloaded.reclaimable);
+  for (const auto& [cursor, labels] : source.cursors) add_offloaded(out, labels, offloaded_of(*cursor).reclaimable);
 }
 
 void group_offloaded(Samples& out, const MetricSource& source) {
@@ -110,26 +104,18 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_cursor_pinned_bytes",
      "Bytes stored after the cursor's mark-delete position. Other cursors may pin the same bytes.",
      per_cursor<&model::CursorVerdict::pinned_bytes>},
-    {"tidemark_cursor_pinned_offloaded_bytes",
-     "Part of tidemark_cursor_pinned_bytes that is in tiered storage. Absent if 0.",
-     cursor_offloaded<&model::OffloadedBytes::pinned>},
     {"tidemark_cursor_reclaimable_bytes",
      "Bytes freed by deleting this cursor. Cursors that must be deleted together all report the same bytes.",
      per_cursor<&model::CursorVerdict::reclaimable_bytes>},
     {"tidemark_cursor_reclaimable_offloaded_bytes",
-     "Part of tidemark_cursor_reclaimable_bytes that is in tiered storage. Absent if 0.",
-     cursor_offloaded<&model::OffloadedBytes::reclaimable>},
+     "Part of tidemark_cursor_reclaimable_bytes that is in tiered storage. Absent if 0.", cursor_offloaded},
     {"tidemark_cursor_mark_delete_ledger_id", "Ledger ID of the cursor's mark-delete position.",
      mark_delete<&model::Position::ledger_id>},
     {"tidemark_cursor_mark_delete_entry_id",
      "Entry ID of the cursor's mark-delete position; -1 means the start of the ledger.",
      mark_delete<&model::Position::entry_id>},
     {"tidemark_topic_reclaimable_bytes", "Bytes freed by deleting all abandoned and unused subscriptions of the topic.",
-     per_topic<&TopicSum::reclaimable_bytes>},
-    {"tidemark_topic_reclaimable_offloaded_bytes",
-     "Part of tidemark_topic_reclaimable_bytes that is in tiered storage. Absent if 0.", topic_offloaded},
-    {"tidemark_topic_subscriptions", "Number of durable subscriptions on a topic that has findings.",
-     per_topic<&TopicSum::subscriptions>},
+     topic_reclaimable},
     {"tidemark_group_reclaimable_bytes",
      "Lower bound on the bytes freed by deleting all abandoned and unused subscriptions of the group.",
      group_reclaimable},

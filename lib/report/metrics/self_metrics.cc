@@ -72,8 +72,6 @@ struct SelfMetrics::Impl {
                                      "Version of the running binary. The value is always 1.");
   Family<Histogram>& poll_duration =
       family(registry, prometheus::BuildHistogram(), "tidemark_poll_duration_seconds", "Duration of polls.");
-  Family<Gauge>& last_success = family(registry, prometheus::BuildGauge(), "tidemark_last_success_timestamp_seconds",
-                                       "End time of the last poll in which a broker responded.");
   Family<Counter>& requests =
       family(registry, prometheus::BuildCounter(), "tidemark_requests_total",
              "Requests sent to the cluster. The code label is the HTTP status or the kind of error.");
@@ -83,27 +81,17 @@ struct SelfMetrics::Impl {
   Family<Counter>& decode_errors =
       family(registry, prometheus::BuildCounter(), "tidemark_decode_errors_total",
              "Responses, or topics within a response, that were malformed, truncated or too large.");
-  Family<Gauge>& brokers_partial = family(registry, prometheus::BuildGauge(), "tidemark_brokers_partial",
-                                          "Brokers whose topic stats were missing or incomplete in the last poll.");
   Family<Gauge>& history_bytes =
       family(registry, prometheus::BuildGauge(), "tidemark_history_bytes", "Memory used by the cursor history.");
   Family<Gauge>& untracked =
       family(registry, prometheus::BuildGauge(), "tidemark_history_untracked",
              "Cursors, topics and series that have no history because of history.max_bytes or history.max_series.");
-  Family<Counter>& evicted =
-      family(registry, prometheus::BuildCounter(), "tidemark_history_evictions_total",
-             "Deleted cursors and topics evicted early from the history because of history.max_removed.");
-  Family<Gauge>& state_bytes =
-      family(registry, prometheus::BuildGauge(), "tidemark_state_bytes", "Size of the cluster's state file.");
   Family<Gauge>& state_time = family(registry, prometheus::BuildGauge(), "tidemark_state_last_write_timestamp_seconds",
                                      "Time of the last successful write of the state file.");
   Family<Counter>& state_errors = family(registry, prometheus::BuildCounter(), "tidemark_state_write_errors_total",
                                          "Failed writes of the state file.");
   Family<Gauge>& reload_success = family(registry, prometheus::BuildGauge(), "tidemark_config_reload_success",
                                          "1 if the last configuration load succeeded, 0 if it failed.");
-  Family<Gauge>& reload_time =
-      family(registry, prometheus::BuildGauge(), "tidemark_config_last_reload_success_timestamp_seconds",
-             "Time of the last successful configuration load.");
 
   void count_request(const std::string& cluster, const std::string& endpoint, std::string code, Duration duration) {
     auto labels = endpoint_labels(cluster, endpoint);
@@ -124,7 +112,6 @@ SelfMetrics::~SelfMetrics() = default;
 void SelfMetrics::add_cluster(const std::string& cluster) {
   const auto labels = cluster_labels(cluster);
   impl_->up.Add(labels);
-  impl_->brokers_partial.Add(labels);
   impl_->poll_duration.Add(labels, kPollBounds);
 }
 
@@ -141,19 +128,16 @@ void SelfMetrics::retain_clusters(const std::set<std::string>& clusters) {
     }
   };
   auto& m = *impl_;
-  for (auto* gauges :
-       {&m.up, &m.last_success, &m.brokers_partial, &m.history_bytes, &m.untracked, &m.state_bytes, &m.state_time})
-    prune(*gauges);
-  for (auto* counters : {&m.requests, &m.decode_errors, &m.evicted, &m.state_errors}) prune(*counters);
+  for (auto* gauges : {&m.up, &m.history_bytes, &m.untracked, &m.state_time}) prune(*gauges);
+  for (auto* counters : {&m.requests, &m.decode_errors, &m.state_errors}) prune(*counters);
   prune(m.poll_duration, kPollBounds);
   prune(m.request_duration, kRequestBounds);
 }
 
-void SelfMetrics::poll_done(const std::string& cluster, Duration duration, bool reached, TimeMs now) {
+void SelfMetrics::poll_done(const std::string& cluster, Duration duration, bool reached) {
   const auto labels = cluster_labels(cluster);
   impl_->up.Add(labels).Set(reached ? 1 : 0);
   impl_->poll_duration.Add(labels, kPollBounds).Observe(to_seconds(duration));
-  if (reached) impl_->last_success.Add(labels).Set(to_seconds(now));
 }
 
 void SelfMetrics::request_done(const std::string& cluster, const std::string& endpoint, int status, Duration duration) {
@@ -172,10 +156,6 @@ void SelfMetrics::decode_failed(const std::string& cluster, const std::string& e
   impl_->decode_errors.Add(labels).Increment(static_cast<double>(count));
 }
 
-void SelfMetrics::set_brokers_partial(const std::string& cluster, std::int64_t brokers) {
-  impl_->brokers_partial.Add(cluster_labels(cluster)).Set(static_cast<double>(brokers));
-}
-
 void SelfMetrics::history_used(const std::string& cluster, const HistoryUsage& use) {
   const auto labels = cluster_labels(cluster);
   impl_->history_bytes.Add(labels).Set(static_cast<double>(use.bytes));
@@ -187,12 +167,10 @@ void SelfMetrics::history_used(const std::string& cluster, const HistoryUsage& u
   set_untracked("cursors", use.untracked_cursors);
   set_untracked("topics", use.untracked_topics);
   set_untracked("series", use.untracked_series);
-  impl_->evicted.Add(labels).Increment(static_cast<double>(use.evicted));
 }
 
-void SelfMetrics::state_written(const std::string& cluster, std::int64_t bytes, TimeMs now) {
+void SelfMetrics::state_written(const std::string& cluster, TimeMs now) {
   const auto labels = cluster_labels(cluster);
-  impl_->state_bytes.Add(labels).Set(static_cast<double>(bytes));
   impl_->state_time.Add(labels).Set(to_seconds(now));
   impl_->state_errors.Add(labels);
 }
@@ -201,10 +179,7 @@ void SelfMetrics::state_failed(const std::string& cluster) {
   impl_->state_errors.Add(cluster_labels(cluster)).Increment();
 }
 
-void SelfMetrics::config_loaded(bool succeeded, TimeMs now) {
-  impl_->reload_success.Add({}).Set(succeeded ? 1 : 0);
-  if (succeeded) impl_->reload_time.Add({}).Set(to_seconds(now));
-}
+void SelfMetrics::config_loaded(bool succeeded) { impl_->reload_success.Add({}).Set(succeeded ? 1 : 0); }
 
 std::string SelfMetrics::serialize() const {
   auto families = impl_->registry.Collect();

@@ -34,7 +34,7 @@ class SelfMetrics {
   void add_cluster(const std::string& cluster);
 
   // Records a completed poll. `reached` is true if at least one broker responded.
-  void poll_done(const std::string& cluster, Duration duration, bool reached, TimeMs now);
+  void poll_done(const std::string& cluster, Duration duration, bool reached);
 
   // Record a request with its HTTP status or its error. To limit cardinality, `endpoint` must be an endpoint name such
   // as "internalStats", never a full path.
@@ -47,15 +47,14 @@ class SelfMetrics {
   // Removes the series of all clusters that are not in `clusters`. Must not run concurrently with updates.
   void retain_clusters(const std::set<std::string>& clusters);
 
-  void set_brokers_partial(const std::string& cluster, std::int64_t brokers);
   void history_used(const std::string& cluster, const HistoryUsage& use);
 
   // Record a successful or a failed write of the state file.
-  void state_written(const std::string& cluster, std::int64_t bytes, TimeMs now);
+  void state_written(const std::string& cluster, TimeMs now);
   void state_failed(const std::string& cluster);
 
   // Records the result of loading the configuration, at startup and on every reload.
-  void config_loaded(bool succeeded, TimeMs now);
+  void config_loaded(bool succeeded);
 
   // Returns all metrics in the Prometheus text format. Reads /proc for the process_* metrics.
   std::string serialize() const;

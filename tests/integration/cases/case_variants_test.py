@@ -86,7 +86,7 @@ def test_every_format_separates_offloaded_bytes(replay):
     fields = cursor(replay("06a-off"), "old-loader")
     for name, value in expected.items():
         assert fields[name] == int(row[name]) == metrics[f"tidemark_namespace_{name}"] == value
-    assert {metrics[f"tidemark_{level}_reclaimable_offloaded_bytes"] for level in ("cursor", "topic", "group")} == {103200}
+    assert {metrics[f"tidemark_{level}_reclaimable_offloaded_bytes"] for level in ("cursor", "group")} == {103200}
     assert replay("06a-off", output="table").count("(20.6 kB on bookies, 103.2 kB offloaded)") == 2
 
 

@@ -95,7 +95,7 @@ class ClockSteps(unittest.TestCase):
                     self.wait_evaluated(daemon)
                     wait_until(lambda: daemon.log_lines("correcting its timestamps"), "the offset is logged")
                     self.check_young(daemon)
-                    wait_until(lambda: daemon.total("tidemark_state_bytes") > 0, "the state is written")
+                    wait_until(lambda: daemon.total("tidemark_state_last_write_timestamp_seconds") > 0, "the state is written")
                 self.clock.set(0)
                 with self.daemon() as daemon:
                     self.wait_evaluated(daemon)

@@ -83,7 +83,6 @@ class Limits(unittest.TestCase):
             wait_until(lambda: not self.cursors(daemon, "wave"), "the last wave is gone")
             daemon.wait_polls(2)
             self.assertLessEqual(len(daemon.findings()["removed"]), 100)
-            self.assertGreater(daemon.total("tidemark_history_evictions_total"), 500)
             self.assertLess(daemon.total("tidemark_history_bytes"), 300 * 300)
             self.assertEqual(len(daemon.log_lines("history.max_removed (100) reached")), 1)
             daemon.wait_states(gone="abandoned")

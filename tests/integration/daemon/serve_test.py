@@ -97,8 +97,8 @@ class Metrics(WithDaemon):
 
     def test_self_metrics(self):
         found = {name for name, _, _ in self.daemon.samples()}
-        for name in ("tidemark_up", "tidemark_build_info", "tidemark_poll_duration_seconds_count", "tidemark_last_success_timestamp_seconds",
-                     "tidemark_requests_total", "tidemark_brokers_partial", "tidemark_history_bytes", "tidemark_config_reload_success",
+        for name in ("tidemark_up", "tidemark_build_info", "tidemark_poll_duration_seconds_count",
+                     "tidemark_requests_total", "tidemark_history_bytes", "tidemark_config_reload_success",
                      "process_resident_memory_bytes"):
             self.assertIn(name, found)
         self.assertEqual(self.daemon.total("tidemark_up"), 1)

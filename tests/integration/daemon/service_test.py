@@ -64,7 +64,7 @@ def test_reload_removes_all_series_of_a_removed_cluster(broker, tmp_path):
     with Broker() as other, Daemon(broker.url, config=config(state, kept=broker, removed=other)) as daemon:
         wait_for_findings(daemon, "removed")
         other.override(BROKER_STATS, body="{")
-        wait_until(lambda: {"tidemark_decode_errors_total", "tidemark_state_bytes"} <= metric_names(daemon, "removed"), "all self metrics")
+        wait_until(lambda: {"tidemark_decode_errors_total", "tidemark_state_last_write_timestamp_seconds"} <= metric_names(daemon, "removed"), "all self metrics")
         daemon.config.write_text(config(state, kept=broker))
         daemon.process.send_signal(signal.SIGHUP)
         wait_until(lambda: not metric_names(daemon, "removed"), lambda: f"removal of {metric_names(daemon, 'removed')}")

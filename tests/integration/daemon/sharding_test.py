@@ -135,7 +135,7 @@ class Shards(SplitMonitoring):
         others = [self.enterContext(shard(self.cluster, index, 3)) for index in (0, 1)]
         with shard(self.cluster, 2, 3, state__path=folder.path) as first:
             self.wait_complete([*others, first])
-            wait_until(lambda: sums([first], "tidemark_state_bytes"), "its state is written")
+            wait_until(lambda: sums([first], "tidemark_state_last_write_timestamp_seconds"), "its state is written")
             first.wait_polls(2)
         for topic in self.cluster.topics:
             self.cluster.reset_timestamps(topic)

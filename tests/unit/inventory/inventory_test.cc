@@ -477,11 +477,4 @@ TEST_CASE("the backlog quota in topic stats applies until the namespace quota ch
   CHECK(quota_at(kStart + 5 * kMinute, 200, 5000) == 5000);
 }
 
-TEST_CASE("the queue time of a sampled healthy topic is the start of the poll") {
-  inventory::Inventory inventory(options());
-  inventory.begin_poll(kStart);
-  feed_broker_stats(inventory, kStart, broker_stats_of({{kOrders, {{"live", 50, 1}}}}));
-  CHECK(inventory.end_poll()->oldest_queued_ms == kStart);
-}
-
 }  // namespace inventory_test

@@ -84,19 +84,18 @@ class ExpectedMetrics final : public prometheus::Collectable {
     add("cursor_mark_delete_entry_id", labels, -1);
   }
 
-  void add_topic(const std::string& ns, const std::string& topic, std::optional<double> reclaimable, double count) {
+  void add_topic(const std::string& ns, const std::string& topic, std::optional<double> reclaimable) {
     const Labels labels{{"tenant", ns.substr(0, ns.find('/'))}, {"pulsar_namespace", ns}, {"topic", topic}};
     if (reclaimable) add("topic_reclaimable_bytes", labels, *reclaimable);
-    add("topic_subscriptions", labels, count);
   }
 
   void add_topics() {
-    add_topic("acme/orders", "persistent://acme/orders/audit", 900, 3);
-    add_topic("acme/orders", "persistent://acme/orders/events-partition-0", 4000, 1);
-    add_topic("acme/orders", "persistent://acme/orders/events-partition-1", 0, 1);  // Has a topic finding.
-    add_topic("acme/orders", "persistent://acme/orders/other", 700, 2);
-    add_topic("beta/jobs", report_samples::hostile_topic(), std::nullopt, 1);
-    add_topic("beta/jobs", "persistent://beta/jobs/kept", std::nullopt, 2);
+    add_topic("acme/orders", "persistent://acme/orders/audit", 900);
+    add_topic("acme/orders", "persistent://acme/orders/events-partition-0", 4000);
+    add_topic("acme/orders", "persistent://acme/orders/events-partition-1", 0);  // Has a topic finding.
+    add_topic("acme/orders", "persistent://acme/orders/other", 700);
+    add_topic("beta/jobs", report_samples::hostile_topic(), std::nullopt);
+    add_topic("beta/jobs", "persistent://beta/jobs/kept", std::nullopt);
   }
 
   void add_namespaces() {
@@ -119,7 +118,6 @@ class ExpectedMetrics final : public prometheus::Collectable {
     add("subscription_growth_per_second", orders, 2.5 / 86400);
     for (const auto& [ns, loaded_topics] : {std::pair{orders, 2}, {quiet, 0}}) {
       add("namespace_consumers", ns, 3 * loaded_topics);
-      add("namespace_publish_messages_per_second", ns, 2.5 * loaded_topics);
       add("namespace_publish_bytes_per_second", ns, 1000 * loaded_topics);
     }
     add("subscription_cursors", with(orders, "state", "abandoned"), 5);
@@ -132,7 +130,6 @@ class ExpectedMetrics final : public prometheus::Collectable {
     add("namespace_held_bytes", with(orders, "cause", "retention"), 300);
     add("namespace_removed_reclaimable_bytes", orders, 807);
     add("namespace_removed_freed_bytes", orders, 500);
-    add("namespace_removed_freed_open_bytes", orders, 40);
     add("oldest_abandoned_timestamp_seconds", orders, static_cast<double>(kNow - 9 * kDay) / 1000);
     add("oldest_abandoned_timestamp_seconds", jobs, static_cast<double>(kNow - 9 * kDay) / 1000);
     add("group_reclaimable_bytes", with(orders, "group", "billing"), 4000);
@@ -201,7 +198,6 @@ class ExpectedMetrics final : public prometheus::Collectable {
     add("broker_up", {{"broker", "broker-1:8080"}}, 0);
     add("shards", {{"shard", "0"}}, 1);
     add("inspection_queue_length", {}, 17);
-    add("inspection_queue_oldest_timestamp_seconds", {}, static_cast<double>(kNow - 4500) / 1000);
     add("snapshot_timestamp_seconds", {}, static_cast<double>(kNow) / 1000);
     add("poll_interval_seconds", {}, 60);
     add("clock_offset_seconds", {}, 0);
@@ -336,7 +332,7 @@ TEST_CASE("cursor series are limited and suppressed cursors are counted") {
                                  [&](const auto& sample) { return sample.first.starts_with(family + "{"); });
   };
   CHECK(count("tidemark_cursor_pinned_bytes") == 2);
-  CHECK(count("tidemark_topic_subscriptions") == 2);
+  CHECK(count("tidemark_topic_reclaimable_bytes") == 2);
   CHECK(count("tidemark_group_reclaimable_bytes") == 2);
   CHECK(metrics[R"(tidemark_series_suppressed{pulsar_cluster="prod \"eu\""})"] == 7);
   CHECK(text.find(R"(subscription="billing")") != std::string::npos);

@@ -37,7 +37,6 @@ Tidemark serves these metrics at `/metrics`.
 | Namespace counts, bytes and rates; `tidemark_group_reclaimable_bytes` | Use `sum`. |
 | `tidemark_finding`; cursor, topic and bookie metrics | Use `max by` the labels of the object. |
 | `tidemark_oldest_abandoned_timestamp_seconds` | Use `min`. |
-| `tidemark_brokers_partial` | Use `max`, because every shard polls every broker. |
 
 Sidecars count a subscription on a partitioned topic once per broker in `tidemark_subscriptions` and
 `tidemark_group_subscriptions`. The sum of `tidemark_subscription_cursors` is the same in every mode. While a topic

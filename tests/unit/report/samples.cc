@@ -242,7 +242,6 @@ model::Snapshot snapshot() {
   out.bookies = {bookie, read_only};
   out.triggered_topic_loads = 3;
   out.inspection_queue_length = 17;
-  out.oldest_queued_ms = kNow - 4500;
   return out;
 }
 
@@ -250,12 +249,12 @@ std::string self_metrics() {
   const auto cluster = snapshot().cluster;
   report::SelfMetrics metrics("0.1.0", "abc");
   metrics.add_cluster(cluster);
-  metrics.poll_done(cluster, Duration{1500}, true, kNow);
+  metrics.poll_done(cluster, Duration{1500}, true);
   metrics.request_done(cluster, "stats", 200, Duration{30});
   metrics.decode_failed(cluster, "stats", Errc::kMalformed);
   metrics.history_used(cluster, {4096, 1, 2, 3, 4});
-  metrics.state_written(cluster, 900, kNow);
-  metrics.config_loaded(true, kNow);
+  metrics.state_written(cluster, kNow);
+  metrics.config_loaded(true);
   return metrics.serialize();
 }
 

@@ -17,49 +17,42 @@ TEST_CASE("a cluster has self metrics before its first poll") {
   CHECK(text[R"(tidemark_build_info{version="0.1.0"})"] == 1);
   CHECK(text[R"(tidemark_up{pulsar_cluster="c"})"] == 0);
   CHECK(text[R"(tidemark_poll_duration_seconds_count{pulsar_cluster="c"})"] == 0);
-  CHECK_FALSE(text.has("tidemark_last_success_timestamp_seconds"));
 }
 
 TEST_CASE("self metrics record polls, requests, decode errors, state writes and reloads") {
   SelfMetrics metrics("0.1.0", "abc");
-  metrics.poll_done("c", Duration{1500}, true, 1736467200000);
-  metrics.poll_done("c", Duration{20}, false, 1736467260000);
+  metrics.poll_done("c", Duration{1500}, true);
+  metrics.poll_done("c", Duration{20}, false);
   metrics.request_done("c", "stats", 200, Duration{30});
   metrics.request_done("c", "stats", 200, Duration{300});
   metrics.request_failed("c", "stats", Errc::kTimeout, Duration{30000});
   metrics.decode_failed("c", "broker-stats/topics", Errc::kTooLarge, 3);
   metrics.decode_failed("c", "broker-stats/topics", Errc::kMalformed);
-  metrics.set_brokers_partial("c", 2);
   metrics.history_used("c", {4000, 7, 8, 9, 10});
   metrics.history_used("c", {4096, 2, 3, 0, 5});
-  metrics.state_written("c", 900, 1736467200000);
+  metrics.state_written("c", 1736467200000);
   metrics.state_failed("c");
   metrics.state_failed("c");
-  metrics.config_loaded(true, 1736467200000);
-  metrics.config_loaded(false, 1736467300000);
+  metrics.config_loaded(true);
+  metrics.config_loaded(false);
   const MetricsText text(metrics.serialize());
   CHECK(text[R"(tidemark_build_info{revision="abc",version="0.1.0"})"] == 1);
   CHECK(text[R"(tidemark_up{pulsar_cluster="c"})"] == 0);
   CHECK(text[R"(tidemark_poll_duration_seconds_count{pulsar_cluster="c"})"] == 2);
   CHECK(text[R"(tidemark_poll_duration_seconds_bucket{pulsar_cluster="c",le="0.1"})"] == 1);
-  CHECK(text[R"(tidemark_last_success_timestamp_seconds{pulsar_cluster="c"})"] == 1736467200);
   CHECK(text[R"(tidemark_requests_total{code="200",endpoint="stats",pulsar_cluster="c"})"] == 2);
   CHECK(text[R"(tidemark_requests_total{code="timeout",endpoint="stats",pulsar_cluster="c"})"] == 1);
   CHECK(text[R"(tidemark_request_duration_seconds_count{endpoint="stats",pulsar_cluster="c"})"] == 3);
   const std::string rejected = R"(tidemark_decode_errors_total{endpoint="broker-stats/topics",pulsar_cluster="c",)";
   CHECK(text[rejected + R"(reason="too_large"})"] == 3);
   CHECK(text[rejected + R"(reason="malformed"})"] == 1);
-  CHECK(text[R"(tidemark_brokers_partial{pulsar_cluster="c"})"] == 2);
   CHECK(text[R"(tidemark_history_bytes{pulsar_cluster="c"})"] == 4096);
   CHECK(text[R"(tidemark_history_untracked{kind="topics",pulsar_cluster="c"})"] == 2);
   CHECK(text[R"(tidemark_history_untracked{kind="cursors",pulsar_cluster="c"})"] == 3);
   CHECK(text[R"(tidemark_history_untracked{kind="series",pulsar_cluster="c"})"] == 0);
-  CHECK(text[R"(tidemark_history_evictions_total{pulsar_cluster="c"})"] == 15);
-  CHECK(text[R"(tidemark_state_bytes{pulsar_cluster="c"})"] == 900);
   CHECK(text[R"(tidemark_state_last_write_timestamp_seconds{pulsar_cluster="c"})"] == 1736467200);
   CHECK(text[R"(tidemark_state_write_errors_total{pulsar_cluster="c"})"] == 2);
   CHECK(text["tidemark_config_reload_success"] == 0);
-  CHECK(text["tidemark_config_last_reload_success_timestamp_seconds"] == 1736467200);
 }
 
 TEST_CASE("process metrics have plausible values") {

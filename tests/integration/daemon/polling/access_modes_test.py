@@ -64,7 +64,7 @@ def test_every_command_detects_the_mode(broker, serve, tmp_path, mode):
     daemon = serve(broker.url, arguments=tenant, poll__topology_interval="300ms")
     daemon.wait_states(gone="abandoned", old="abandoned", live="ok")
     daemon.wait_polls(2)
-    wait_until(lambda: (daemon.total("tidemark_up"), daemon.total("tidemark_brokers_partial")) == (1, 0), "a complete poll")
+    wait_until(lambda: (daemon.total("tidemark_up"), daemon.values("tidemark_broker_up").count(0)) == (1, 0), "a complete poll")
     assert daemon.log_lines(" warning ") == []
     assert len(daemon.log_lines(f"mode={mode}")) == (mode != "direct")
     assert broker.requests_to(topic_path("archive", STATS)) == []

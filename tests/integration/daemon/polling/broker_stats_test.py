@@ -40,7 +40,7 @@ class WithBroker(unittest.TestCase):
         with Daemon(self.broker.url) as daemon:
             daemon.wait_states(gone="abandoned", live="ok", billing="ok")
             daemon.wait_polls(2)
-            self.assertEqual(daemon.total("tidemark_brokers_partial"), 1)
+            self.assertEqual(daemon.values("tidemark_broker_up").count(0), 1)
             self.assertEqual(daemon.total("tidemark_up"), 1)
             self.assertGreater(daemon.total("tidemark_decode_errors_total", endpoint="broker_stats", reason=reason), 0)
             self.assertEqual(len(daemon.log_lines(" warning ")), 1)
@@ -124,7 +124,7 @@ class Truncated(WithBroker):
                     self.broker.override(BROKER_STATS, cut=60, chunked=chunked)
                     daemon.wait_states(gone="unknown", live="unknown", billing="unknown")
                     daemon.wait_polls(2)
-                    self.assertEqual(daemon.total("tidemark_brokers_partial"), 1)
+                    self.assertEqual(daemon.values("tidemark_broker_up").count(0), 1)
                     self.assertGreater(daemon.total("tidemark_decode_errors_total", endpoint="broker_stats", reason="truncated"), 0)
                     self.assert_findings_kept(daemon)
                     self.broker.clear_overrides()
@@ -145,7 +145,7 @@ class Empty(WithBroker):
                     daemon.wait_states(gone="unknown", live="unknown", billing="unknown")
                     daemon.wait_polls(3)
                     self.assert_findings_kept(daemon)
-                    self.assertEqual(daemon.total("tidemark_brokers_partial"), 1)
+                    self.assertEqual(daemon.values("tidemark_broker_up").count(0), 1)
                     self.broker.clear_overrides()
                     daemon.wait_states(gone="abandoned", live="ok", billing="ok")
                 self.assertEqual(recorder.ever["live"], {"ok", "unknown"})
@@ -164,7 +164,7 @@ class Empty(WithBroker):
             self.broker.loaded = ["orders", "payments"]
             daemon.wait_polls(3)
             daemon.wait_states(gone="abandoned", live="ok", billing="ok")
-            self.assertEqual(daemon.total("tidemark_brokers_partial"), 0)
+            self.assertEqual(daemon.values("tidemark_broker_up").count(0), 0)
 
 
 class Huge(WithBroker):
@@ -187,7 +187,7 @@ class Huge(WithBroker):
             with Daemon(broker.url, poll__interval="1h", poll__topic_requests_per_second="1000") as daemon:
                 daemon.wait_states(gone="abandoned", live="ok", billing="ok")
                 if fault:
-                    self.assertEqual(daemon.total("tidemark_brokers_partial"), 1)
+                    self.assertEqual(daemon.values("tidemark_broker_up").count(0), 1)
                     self.assertGreater(daemon.total("tidemark_decode_errors_total", endpoint="broker_stats"), 0)
                 return daemon.peak_kb()
 

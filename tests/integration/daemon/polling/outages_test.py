@@ -35,7 +35,7 @@ class Serve(WithBroker):
                     self.assertEqual(len(daemon.log_lines(line)), 1)
                     self.assertEqual(daemon.log_lines(f" {endpoint}"), [])
                     self.assertGreater(daemon.total("tidemark_requests_total", endpoint=endpoint, code="403"), 0)
-                    self.assertEqual(daemon.total("tidemark_brokers_partial"), 1 if endpoint == "broker_stats" else 0)
+                    self.assertEqual(daemon.values("tidemark_broker_up").count(0), 1 if endpoint == "broker_stats" else 0)
                     self.broker.clear_overrides()
                     wait_until(lambda e=endpoint: daemon.log_lines(f" {e}"), "the recovery is logged")
                     self.assertIn("Request recovered", daemon.log_lines(f" {endpoint}")[0])
@@ -109,7 +109,7 @@ class Serve(WithBroker):
             dead.override(".*", status=503)
             with Daemon(self.broker.url) as daemon:
                 daemon.wait_states(gone="abandoned", live="ok", billing="ok")
-                self.assertEqual(daemon.total("tidemark_brokers_partial"), 1)
+                self.assertEqual(daemon.values("tidemark_broker_up").count(0), 1)
                 self.assertEqual(daemon.total("tidemark_up"), 1)
                 wait_until(lambda: len(daemon.log_lines(dead.authority + BROKER_STATS)) == 1, "one line")
                 daemon.wait_polls(3)
