@@ -111,8 +111,6 @@ detect:
   rhythm_merge: 1h
   # Period over which to measure growth in subscriptions without consumers.
   growth_window: 7d
-  # Time after which unused subscriptions that were created together are reported as creation_burst.
-  burst_after: 1d
   # How long a bookie's read-ahead cache must be ineffective before read_cache_thrash is reported.
   thrash_after: 10m
   # Disk forecasts use two weeks of history so that weekly cycles are not mistaken for growth.

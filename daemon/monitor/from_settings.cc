@@ -94,7 +94,6 @@ detect::Thresholds thresholds_of(const settings::Settings& settings) {
   limits.lag_window = settings.detect.lag_window;
   limits.lag_floor = settings.detect.lag_floor;
   limits.growth_window = settings.detect.growth_window;
-  limits.burst_after = settings.detect.burst_after;
   limits.thrash_after = settings.detect.thrash_after;
   limits.disk_window = settings.detect.disk_window;
   limits.disk_min_history = settings.detect.disk_min_history;

@@ -100,21 +100,6 @@ groups:
           runbook_url: https://runbooks.example.com/tidemark/abandoned.md#subscription_count_growth
           ui_url: https://tidemark.example.com/#/subscriptions?cluster={{ urlquery $labels.pulsar_cluster }}&namespace={{ urlquery $labels.pulsar_namespace }}&topic={{ urlquery $labels.topic }}&state=abandoned,unused,idle
 
-      - alert: TidemarkCreationBurst
-        expr: object:tidemark_finding:recent{rule="creation_burst", severity="warning"}
-        for: 15m
-        keep_firing_for: 30m
-        labels:
-          severity: warning
-        annotations:
-          summary: >-
-            Subscriptions named {{ $labels.group }} on {{ $labels.topic }} were created in a burst and are now inactive.
-          description: >-
-            At least five subscriptions were created within ten minutes and then left without a consumer. They
-            retain every new message on the topic.
-          runbook_url: https://runbooks.example.com/tidemark/abandoned.md#creation_burst
-          ui_url: https://tidemark.example.com/#/topic?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}
-
       - alert: TidemarkAckHole
         expr: object:tidemark_finding:recent{rule="ack_hole", severity="warning"}
         for: 15m

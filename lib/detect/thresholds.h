@@ -39,7 +39,6 @@ struct Thresholds {
   Duration lag_window{30LL * 60000};
   Duration lag_floor{10LL * 60000};
   Duration growth_window{7LL * 86400000};
-  Duration burst_after{24LL * 3600000};
   Duration thrash_after{10LL * 60000};
   Duration disk_window{14LL * 86400000};
   Duration disk_min_history{3LL * 86400000};  // history required before a disk trend is reported

@@ -211,8 +211,7 @@ bool TopicEvaluator::run_rules(const history::Topic& topic_history) {
     if (verdict.silence) apply_silence(out_.findings.back(), *verdict.silence);
   }
   const auto* trim = slowest_ ? &trim_ : nullptr;
-  const TopicContext context{snapshot_,  *topic_, thresholds_,   patterns_, cursors_,
-                             verdicts(), trim,    topic_history, store_};
+  const TopicContext context{snapshot_, *topic_, thresholds_, cursors_, verdicts(), trim, topic_history, store_};
   for (const auto* rule : all_rules()) {
     RuleOutput output{*rule, findings_, out_};
     if (rule->check_topic != nullptr) rule->check_topic(context, output);

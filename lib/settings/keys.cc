@@ -119,7 +119,6 @@ std::vector<Key> other_rows() {
       row("detect.lag_floor", at(&Settings::detect, &Detect::lag_floor), kWindow, "Minimum backlog that counts as lag, measured as the time producers take to publish it."),
       row("detect.rhythm_merge", at(&Settings::detect, &Detect::rhythm_merge), DurationRange{0s, 24h * 365}, "Activity separated by less than this counts as one run when learning a periodic job's schedule."),
       row("detect.growth_window", at(&Settings::detect, &Detect::growth_window), kWindow, "Period over which to measure growth in subscriptions without consumers; needs history for half of the period."),
-      row("detect.burst_after", at(&Settings::detect, &Detect::burst_after), kWindow, "Time after which unused subscriptions that were created together are reported as `creation_burst`."),
       row("detect.thrash_after", at(&Settings::detect, &Detect::thrash_after), kWindow, "How long a bookie's read-ahead cache must be ineffective before `read_cache_thrash` is reported."),
       row("detect.disk_window", at(&Settings::detect, &Detect::disk_window), kWindow, "Period of disk usage history used for forecasts, and the maximum forecast horizon."),
       row("detect.disk_min_history", at(&Settings::detect, &Detect::disk_min_history), kWindow, "History required for a disk forecast, and the period of the recent growth rate; at least 1/20 of `detect.disk_window`."),

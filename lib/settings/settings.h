@@ -120,7 +120,6 @@ struct Detect {
   Duration lag_floor = std::chrono::minutes{10};
   Duration rhythm_merge = std::chrono::hours{1};
   Duration growth_window = std::chrono::hours{7 * 24};
-  Duration burst_after = std::chrono::hours{24};
   Duration thrash_after = std::chrono::minutes{10};
   Duration disk_window = std::chrono::hours{14 * 24};
   Duration disk_min_history = std::chrono::hours{3 * 24};

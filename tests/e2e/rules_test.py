@@ -7,7 +7,7 @@ import pytest
 from e2e.infra.client import Clients
 from e2e.infra.cluster import Cluster
 from e2e.infra.standalone import Standalone
-from e2e.rules.counts import CountGrowth, CreationBurst
+from e2e.rules.counts import CountGrowth
 from e2e.rules.expiry import TtlOverdue, TtlRaisedInTime, UnloadedOutlivesTtl
 from e2e.rules.read_cache import ReadCacheThrash
 from e2e.rules.replication import LeftoverReplicator, Markers, connect_clusters
@@ -15,14 +15,14 @@ from e2e.states.scenario import run_scenarios
 
 pytestmark = pytest.mark.cluster
 
-ALL = [CountGrowth, CreationBurst, TtlOverdue, TtlRaisedInTime, UnloadedOutlivesTtl, LeftoverReplicator, Markers, ReadCacheThrash]
+ALL = [CountGrowth, TtlOverdue, TtlRaisedInTime, UnloadedOutlivesTtl, LeftoverReplicator, Markers, ReadCacheThrash]
 
 # The broker cache is off, so every entry is read from the bookie. The bookie's read-ahead cache holds two batches.
 CLUSTER = {"disks_mb": (1024,), "brokers": 1, "copies": 1,
            "bookie_config": {"dbStorage_readAheadCacheMaxSizeMb": 1},
            "broker_config": {"managedLedgerCacheSizeMB": 0, "dispatcherMaxReadBatchSize": 1, "messageExpiryCheckIntervalInMinutes": 1}}
 WINDOWS = {"poll.interval": "1s", "poll.topology_interval": "5s", "poll.topic_requests_per_second": 100, "detect.abandoned_after": "10m",
-           "detect.growth_window": "90s", "detect.burst_after": "10s", "detect.thrash_after": "5s", "detect.lag_window": "10s"}
+           "detect.growth_window": "90s", "detect.thrash_after": "5s", "detect.lag_window": "10s"}
 
 
 @pytest.fixture(scope="module")

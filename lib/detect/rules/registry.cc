@@ -15,7 +15,6 @@
   RULE(growth_without_publishers) \
   RULE(leftover_replicator)       \
   RULE(expiration_at_risk)        \
-  RULE(creation_burst)            \
   RULE(quota_forecast)            \
   RULE(policy_audit)              \
   RULE(ttl_retention)             \

@@ -62,7 +62,6 @@ struct TopicContext {
   const model::Snapshot& snapshot;
   const model::TopicView& topic;
   const Thresholds& thresholds;
-  const Patterns& patterns;
   std::span<const CursorContext> cursors;
   std::span<const model::CursorVerdict> verdicts;
   // The topic's ledgers and cursor positions. Null if the position of any durable cursor is unknown.

@@ -36,7 +36,7 @@ LabelSet object_labels(const model::Finding& finding, const MetricSource& source
     return source.cluster.with(model::name_of(finding.level), finding.subject.substr(0, finding.subject.find(" (")));
   }
   if (!finding.topic) return source.namespace_labels(finding.ns.value_or(""));
-  auto group = evidence_text(finding, "group");
+  std::string_view group;
   auto owner = evidence_text(finding, "owner");
   if (const auto* cursor = cursor_of(finding, *source.evaluation)) {
     group = cursor->group.empty() ? cursor->cursor.view() : std::string_view(cursor->group);

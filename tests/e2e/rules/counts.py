@@ -30,21 +30,3 @@ class CountGrowth(Scenario):
     def close(self):
         if self.starts:
             self.starts.stop()
-
-
-class CreationBurst(Scenario):
-    """The burst must be detected even if the topic's metadata is cached and the subscriptions have no backlog."""
-
-    def play(self):
-        left, used = self.new_topic("left", ["older"]), self.new_topic("used")
-        self.expect([Finding("creation_burst", left, present=False)], polls=10)
-
-        names = [instance() for _ in range(6)]
-        self.workers = [self.clients.live(used, name) for name in names]
-        for name in names:
-            self.clients.subscribe(left, name).close()
-        self.expect([Finding("creation_burst", left, subscriptions=6), Finding("creation_burst", used, present=False)], polls=5)
-
-        for name in names:
-            self.admin.remove_subscription(left, name)
-        self.expect([Finding("creation_burst", left, present=False)], polls=5)

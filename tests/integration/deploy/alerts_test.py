@@ -18,7 +18,6 @@ from support.program import options, parse_metrics
 
 pytestmark = pytest.mark.slow
 
-# At a higher speed, polls on a busy machine could be over a simulated day apart, which is too coarse to detect a creation burst.
 DEMO_COMMAND = ["demo", "--days-per-second", "0.3", *options({
     "poll.interval": "1600ms", "poll.request_timeout": "1100ms", "poll.broker_stats_idle_timeout": "1100ms", "detect.growth_window": "30d"})]
 
@@ -144,13 +143,6 @@ def test_abandoned_subscriptions_resolve_after_cleanup(stack):
     assert "would free" in annotations["description"] and "Worst topic" in annotations["description"]
     stack.wait(lambda: unsubscribe(stack, "analytics/archive", "loader") == 0, "all loader subscriptions are deleted")
     stack.wait_resolved("TidemarkSubscriptionAbandoned", **group)
-
-
-def test_creation_burst_names_its_topic(stack):
-    stack.wait_firing("team-shop", "TidemarkCreationBurst")
-    assert {alert["labels"]["topic"] for alert in stack.alerts("TidemarkCreationBurst")} == {"persistent://shop/loadtest/checkout-0"}
-    unsubscribe(stack, "shop/loadtest", "load-test-")
-    stack.wait_resolved("TidemarkCreationBurst")
 
 
 def test_orphan_ledgers_resolve_after_deletion(stack, clusters):

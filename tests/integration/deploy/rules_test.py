@@ -24,7 +24,6 @@ DAY = 1440
 # Alert: rule, severity, object, minutes until the alert fires, minutes that it outlasts the finding.
 FINDING_ALERTS = {
     "TidemarkSubscriptionCountGrowth": ("subscription_count_growth", "warning", TOPIC, 60, DAY + 5),
-    "TidemarkCreationBurst": ("creation_burst", "warning", TOPIC | GROUP, 15, 35),
     "TidemarkAckHole": ("ack_hole", "warning", CURSOR, 15, 15),
     "TidemarkUnackedBlocked": ("unacked_blocked", "warning", CURSOR, 15, 15),
     "TidemarkLagging": ("lagging", "warning", CURSOR, 30, 20),

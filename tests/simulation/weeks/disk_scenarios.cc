@@ -40,7 +40,6 @@ class DiskScenarioBuilder : private sim::ScenarioBuilder {
       case Leak::kUnexplained:
         return unexplained();
       case Leak::kGarbage:
-        burst();
         return at(kLeakDay, [](sim::World& world) {
           for (auto& bookie : world.bookies().list()) bookie.suspend_compaction(true);
         });
@@ -210,16 +209,6 @@ class DiskScenarioBuilder : private sim::ScenarioBuilder {
     });
   }
 
-  // Creates six subscriptions at once and abandons them.
-  void burst() {
-    for (int i = 0; i < 6; ++i) {
-      const sim::OneShotPlan plan{.at = on_day(kLeakDay), .duration = minutes{30}};
-      add(sim::one_shot_consumer(
-          {topic_of("shop/core", "payments-1"), std::string("load-7f9c4d5b6-x2x4") + "bcdfgh"[i], "test"}, plan,
-          random_.next()));
-    }
-  }
-
   // Adds a subscription without consumers to a topic that has a backlog quota.
   void quota() {
     at(kLeakDay, [](sim::World& world) {
@@ -272,10 +261,7 @@ std::vector<Scenario> leaks() {
        "lagging",
        15,
        {{"disk_growth_flat_traffic", "lagging", kInfo, 8 * day}, {"disk_full_forecast", "", kWarning, 10 * day}}},
-      {Leak::kGarbage,
-       "garbage",
-       15,
-       {{"disk_growth_flat_traffic", "garbage", kWarning, 8 * day}, {"creation_burst", "", kWarning, 2 * day}}},
+      {Leak::kGarbage, "garbage", 15, {{"disk_growth_flat_traffic", "garbage", kWarning, 8 * day}}},
       {Leak::kReplication,
        "replication",
        15,

@@ -32,8 +32,7 @@ constexpr double kTolerance = 0.1;  // Allowed relative error of the disk growth
 constexpr TimeMs kLeakBegins = kYearBegins + kLeakDay * kDayMs;
 
 // The rules that this simulation tests.
-constexpr std::array<std::string_view, 17> kRules{"subscription_count_growth",
-                                                  "creation_burst",
+constexpr std::array<std::string_view, 16> kRules{"subscription_count_growth",
                                                   "disk_growth_flat_traffic",
                                                   "disk_full_forecast",
                                                   "bookie_read_only",
@@ -57,13 +56,12 @@ struct KeepsFiring {
   Duration length;
 };
 constexpr Duration kHour{3'600'000};
-constexpr std::array<KeepsFiring, 13> kKeepsFiring{{
+constexpr std::array<KeepsFiring, 12> kKeepsFiring{{
     {"disk_full_forecast", model::Severity::kWarning, 96 * kHour},
     {"disk_growth_flat_traffic", model::Severity::kWarning, 168 * kHour},
     {"subscription_count_growth", model::Severity::kWarning, 24 * kHour},
     {"writable_bookies_low", model::Severity::kWarning, 6 * kHour},
     {"quota_forecast", model::Severity::kWarning, 2 * kHour},
-    {"creation_burst", model::Severity::kWarning, kHour / 2},
     {"read_cache_thrash", model::Severity::kWarning, kHour / 2},
     {"ttl_overdue", model::Severity::kWarning, kHour / 6},
     {"delayed_outlives_ttl", model::Severity::kWarning, kHour / 6},

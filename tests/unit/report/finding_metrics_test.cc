@@ -31,15 +31,14 @@ TEST_CASE("tidemark_finding has the labels of the affected object") {
   ns.evidence = {{"cause", std::string_view("unloaded")}};
   auto topic = finding(Level::kTopic, "persistent://t/n/x");
   topic.topic = topic.subject;
-  topic.evidence = {{"group", std::string("pod-*")}, {"owner", std::string("team")}};
+  topic.evidence = {{"owner", std::string("team")}};
   const std::vector<std::pair<model::Finding, std::string>> cases{
       {finding(Level::kCluster, "prod"), ""},
       {finding(Level::kBroker, "broker-0:8080"), R"(broker="broker-0:8080",)"},
       {finding(Level::kBookie, "bookie-0:8000"), R"(bookie="bookie-0:8000",)"},
       {finding(Level::kTenant, "t (shard 1 of 3)"), R"(tenant="t",)"},
       {ns, R"(tenant="t",pulsar_namespace="t/n",cause="unloaded",)"},
-      {topic,
-       R"(tenant="t",pulsar_namespace="t/n",topic="persistent://t/n/x",group="pod-*",subscription_owner="team",)"},
+      {topic, R"(tenant="t",pulsar_namespace="t/n",topic="persistent://t/n/x",subscription_owner="team",)"},
   };
   for (const auto& [input, labels] : cases) {
     INFO(labels);

@@ -14,7 +14,6 @@ detect.lag_window: {min: 1s, max: 3650d, default: 30m}
 detect.lag_floor: {min: 1s, max: 3650d, default: 10m}
 detect.rhythm_merge: {min: 0s, max: 365d, default: 1h}
 detect.growth_window: {min: 1s, max: 3650d, default: 7d}
-detect.burst_after: {min: 1s, max: 3650d, default: 1d}
 detect.thrash_after: {min: 1s, max: 3650d, default: 10m}
 detect.disk_window: {min: 1s, max: 3650d, default: 14d}
 detect.disk_min_history: {min: 1s, max: 3650d, default: 3d}
