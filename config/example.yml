@@ -78,14 +78,11 @@ poll:
   # Broker stats can be hundreds of megabytes, so they have separate idle and total timeouts.
   broker_stats_idle_timeout: 30s
   broker_stats_timeout: 5m
-  # Limits memory use. Topics and subscriptions beyond this total are counted but not analyzed.
-  max_tracked_objects: 5000000
-  # A topic with larger stats (about 20,000 consumers) is reported as unknown.
-  max_topic_bytes: 8MiB
   # How often to list all ledgers to find orphans. 0s disables it; 1d is usually enough. Listing can exhaust the memory
   # of a small bookie.
   ledger_list_interval: 0s
-  # Maximum size of a response other than broker stats.
+  # Maximum size of a response other than broker stats. In broker stats, a topic that exceeds an eighth of this size
+  # (about 20,000 consumers) is reported as unknown.
   max_response_bytes: 64MiB
   # gzip saves bandwidth but costs broker CPU. It requires Pulsar 3.0 or later.
   compression: none
@@ -111,8 +108,6 @@ detect:
   rhythm_merge: 1h
   # Period over which to measure growth in subscriptions without consumers.
   growth_window: 7d
-  # How long a bookie's read-ahead cache must be ineffective before read_cache_thrash is reported.
-  thrash_after: 10m
   # Disk forecasts use two weeks of history so that weekly cycles are not mistaken for growth.
   disk_window: 14d
   disk_min_history: 3d
@@ -146,27 +141,14 @@ memory:
   # Approximate limit for the whole daemon. At the limit, it keeps the largest leaks and reports what it leaves out.
   max_bytes: 4GiB
 
-# Limits on the in-memory history of each cluster.
-history:
-  # Each subscription needs about 100 bytes. At the limit, new subscriptions get no history.
-  max_bytes: 1GiB
-  # Maximum number of deleted subscriptions and topics to keep.
-  max_removed: 100000
-  # Maximum number of internal time series for subscription counts, storage and disk usage.
-  max_series: 20000
-
 # Saves history across restarts. Disabled unless path is set.
 state:
   # A directory on a persistent volume, created if missing. Instances cannot share it.
   path: /var/lib/tidemark
-  # Maximum size of one cluster's state file. At the limit, saving fails and the previous file is kept.
-  max_bytes: 1GiB
 
 # Reads idle times and trends from Prometheus. Disabled unless prometheus_url is set. See docs/prometheus-history.md.
 restore:
   prometheus_url: http://prometheus.monitoring:9090
-  # Maximum age of the samples for idle times. Broker metrics are read for at least twice detect.abandoned_after.
-  lookback: 7d
   # Maximum time that a poll waits for Prometheus.
   timeout: 15s
   # Minimum time between restore attempts.

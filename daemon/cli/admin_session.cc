@@ -18,7 +18,7 @@ Result<std::unique_ptr<AdminSession>> AdminSession::create(const settings::Setti
   session->seed_ = connection->seed;
   session->client_ = std::move(*client);
   session->fetcher_.emplace(*session->client_, connection->credentials, connection->seed, connection->bookies,
-                            connection->fetch);
+                            settings.poll);
   session->fetcher_->follow_owner_redirects(true);
   return session;
 }

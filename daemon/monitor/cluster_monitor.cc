@@ -72,14 +72,6 @@ inventory::Options with_overrides(inventory::Options options, const MonitorOptio
   return options;
 }
 
-collect::PollOptions with_overrides(collect::PollOptions options, const MonitorOptions& overrides,
-                                    asio::thread_pool& pool) {
-  if (overrides.compact) options.worker = pool.get_executor();
-  options.time_scale = overrides.time_scale;
-  if (overrides.time_scale > 1) options.topic_requests_per_second = options.metadata_requests_per_second = 0;
-  return options;
-}
-
 }  // namespace
 
 bool PollResult::reached() const {
@@ -144,11 +136,13 @@ ClusterMonitor::ClusterMonitor(const asio::any_io_executor& io, asio::thread_poo
       client_(std::move(clients.client)),
       prometheus_(std::move(clients.prometheus)),
       restore_interval_(settings.restore.interval),
-      fetcher_(*client_, connection.credentials, connection.seed, connection.bookies, connection.fetch),
+      fetcher_(*client_, connection.credentials, connection.seed, connection.bookies, settings.poll),
       inventory_(with_overrides(inventory_options_of(settings, cluster, connection), options)),
       observer_(metrics, options.observer),
       poller_(io, fetcher_, inventory_, observer_,
-              with_overrides(poll_options_of(settings, cluster, options.single_scan), options, pool)) {
+              {.time_budget = settings.poll.interval * 9 / 10,
+               .time_scale = options.time_scale,
+               .worker = options.compact ? pool.get_executor() : asio::any_io_executor{}}) {
   if (!cluster.name.empty()) observer_.set_cluster(cluster.name);
   if (prometheus_)
     backfill_.emplace(*prometheus_, cluster.prometheus_selector, inventory_.options().filter, thresholds_);

@@ -105,7 +105,7 @@ class ClusterMonitor {
   // Returns one message for each configured silence that has expired.
   std::vector<std::string> expired_silences(TimeMs now) const { return patterns_.silences.ended(now); }
   // Returns the history's memory usage after the latest poll, and how many cursors, topics and series it could not keep
-  // because of the history.max_* limits.
+  // because of memory.max_bytes.
   const report::HistoryUsage& history_use() const { return history_use_; }
 
  private:

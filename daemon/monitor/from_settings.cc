@@ -17,12 +17,6 @@
 namespace tidemark::daemon {
 namespace {
 
-// The request rates per second that "auto" stands for. A daemon runs all the time and can spread its requests. In a
-// one-time scan a user is waiting, and the broker's latency usually limits the rate before kScanRate does.
-constexpr double kServeTopicRate = 5;
-constexpr double kServeMetadataRate = 20;
-constexpr double kScanRate = 500;
-
 http::Credentials credentials_of(const settings::Auth& auth, const settings::Tls& tls) {
   const auto& secrets = auth.inline_secrets;
   if (auth.uses_oauth2()) {
@@ -84,24 +78,19 @@ std::optional<TimeMs> end_of_day(const std::string& date) {
   return start ? std::optional(*start + Duration{std::chrono::hours{24}}.count()) : std::nullopt;
 }
 
+inventory::MemoryBudget budget_of(const settings::Settings& settings) {
+  return {static_cast<std::size_t>(settings.memory.max_bytes), settings.clusters.size()};
+}
+
 }  // namespace
 
 detect::Thresholds thresholds_of(const settings::Settings& settings) {
   detect::Thresholds limits;
-  limits.abandoned_after = settings.detect.abandoned_after;
-  limits.stuck_after = settings.detect.stuck_after;
-  limits.internal_stuck_after = settings.detect.internal_stuck_after;
-  limits.lag_window = settings.detect.lag_window;
-  limits.lag_floor = settings.detect.lag_floor;
-  limits.growth_window = settings.detect.growth_window;
-  limits.thrash_after = settings.detect.thrash_after;
-  limits.disk_window = settings.detect.disk_window;
-  limits.disk_min_history = settings.detect.disk_min_history;
-  limits.held_min_bytes = settings.detect.held_min_bytes;
+  static_cast<settings::Detect&>(limits) = settings.detect;
+  limits.owners = settings.owners;
   for (const auto& origin : settings.origins) {
     limits.origins.push_back({origin.pattern, model::origin_named(origin.origin).value_or(model::Origin::kNamed)});
   }
-  for (const auto& [pattern, owner] : settings.owners) limits.owners.push_back({pattern, owner});
   for (const auto& [pattern, until, reason] : settings.silences) {
     limits.silences.push_back({pattern, {reason, end_of_day(until)}});
   }
@@ -109,12 +98,13 @@ detect::Thresholds thresholds_of(const settings::Settings& settings) {
 }
 
 history::HistoryOptions history_options_of(const settings::Settings& settings) {
+  const auto budget = budget_of(settings);
   history::HistoryOptions options;
   options.rhythm_merge = settings.detect.rhythm_merge;
   options.lag_window = settings.detect.lag_window;
-  options.max_bytes = static_cast<std::size_t>(settings.history.max_bytes);
-  options.max_removed = static_cast<std::size_t>(settings.history.max_removed);
-  options.max_series = static_cast<std::size_t>(settings.history.max_series);
+  options.max_bytes = budget.max_history_bytes();
+  options.max_removed = budget.max_removed();
+  options.max_series = budget.max_series();
   return options;
 }
 
@@ -169,11 +159,6 @@ Result<Connection> connection_of(const settings::Settings& settings, const setti
     connection.tls.hostname_advice =
         fmt::format(", or for a port forward pass --set clusters.{}.tls.verify_hostname=false", index);
   }
-  connection.fetch.request_timeout = settings.poll.request_timeout;
-  connection.fetch.broker_stats_idle_timeout = settings.poll.broker_stats_idle_timeout;
-  connection.fetch.broker_stats_timeout = settings.poll.broker_stats_timeout;
-  connection.fetch.max_response_bytes = static_cast<std::size_t>(settings.poll.max_response_bytes);
-  connection.fetch.accept_gzip = settings.poll.compression == settings::Compression::kGzip;
   return connection;
 }
 
@@ -187,7 +172,6 @@ Result<std::unique_ptr<prometheus_reader::PrometheusHistoryClient>> history_clie
   options.credentials = credentials_of(restore.auth, restore.tls);
   options.tls = tls_of(restore.tls);
   options.tls.ca_advice = "pass --set restore.tls.ca_file=ca.crt";
-  options.lookback = restore.lookback;
   options.timeout = restore.timeout;
   return prometheus_reader::PrometheusHistoryClient::create(std::move(io), std::move(options));
 }
@@ -195,43 +179,17 @@ Result<std::unique_ptr<prometheus_reader::PrometheusHistoryClient>> history_clie
 inventory::Options inventory_options_of(const settings::Settings& settings, const settings::Cluster& cluster,
                                         const Connection& connection) {
   inventory::Options options;
+  static_cast<settings::Poll&>(options) = settings.poll;
   options.seed = connection.seed.authority();
   options.cluster = cluster.name;
-  options.interval = settings.poll.interval;
-  options.topology_interval = settings.poll.topology_interval;
   options.abandoned_after = settings.detect.abandoned_after;
   options.stuck_after = settings.detect.stuck_after;
-  options.topic_requests_per_second =
-      settings.poll.topic_requests_per_second.value_or(kServeTopicRate) / cluster.shards;
-  options.metadata_requests_per_second =
-      settings.poll.metadata_requests_per_second.value_or(kServeMetadataRate) / cluster.shards;
-  options.healthy_sample_ratio = settings.poll.healthy_sample_ratio;
-  options.max_tracked_objects = static_cast<std::size_t>(settings.poll.max_tracked_objects);
   options.has_prometheus = !settings.restore.prometheus_url.empty();
-  options.memory = {static_cast<std::size_t>(settings.memory.max_bytes), settings.clusters.size()};
-  options.load_topics = settings.poll.load_topics;
-  options.skip_unloaded_namespaces = settings.poll.skip_unloaded_namespaces;
+  options.memory = budget_of(settings);
   options.filter.tenant = cluster.tenant;
   options.scope = connection.scope;
   for (const auto& [authority, origin] : connection.bookies) options.bookies.push_back(authority);
-  options.ledger_list_interval = settings.poll.ledger_list_interval;
   options.bookie_metrics_port = cluster.bookies.metrics_port;
-  return options;
-}
-
-collect::PollOptions poll_options_of(const settings::Settings& settings, const settings::Cluster& cluster,
-                                     bool single_scan) {
-  collect::PollOptions options;
-  // The configured request rates apply to the whole cluster, so divide them among the Tidemark processes (shards) that
-  // monitor it.
-  options.topic_requests_per_second =
-      settings.poll.topic_requests_per_second.value_or(single_scan ? kScanRate : kServeTopicRate) / cluster.shards;
-  options.metadata_requests_per_second =
-      settings.poll.metadata_requests_per_second.value_or(single_scan ? kScanRate : kServeMetadataRate) /
-      cluster.shards;
-  options.requests_in_flight = settings.poll.requests_in_flight;
-  options.max_topic_bytes = static_cast<std::size_t>(settings.poll.max_topic_bytes);
-  options.time_budget = settings.poll.interval * 9 / 10;
   return options;
 }
 

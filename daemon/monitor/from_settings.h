@@ -2,8 +2,6 @@
 // Converts the configuration into the option structs of the library modules.
 
 #include "base/result.h"
-#include "collect/fetch.h"
-#include "collect/poller.h"
 #include "detect/thresholds.h"
 #include "history/cursor/cursor_history.h"
 #include "http/client/client.h"
@@ -20,14 +18,13 @@ detect::Thresholds thresholds_of(const settings::Settings& settings);
 history::HistoryOptions history_options_of(const settings::Settings& settings);
 report::MetricLimits metric_limits_of(const settings::Settings& settings);
 
-// The addresses, credentials and request limits for one cluster.
+// The addresses and credentials for one cluster.
 struct Connection {
   urls::Origin seed;
   model::MonitoringScope scope;                 // The part of the cluster that this process monitors.
   std::map<std::string, urls::Origin> bookies;  // Bookie HTTP addresses, keyed by host:port.
   http::Credentials credentials;
   http::TlsOptions tls;
-  collect::FetchOptions fetch;
 };
 std::string host_name();
 // Returns which shard of the cluster this process monitors: the configured index, or else the ordinal of a StatefulSet
@@ -42,7 +39,5 @@ Result<std::unique_ptr<prometheus_reader::PrometheusHistoryClient>> history_clie
 
 inventory::Options inventory_options_of(const settings::Settings& settings, const settings::Cluster& cluster,
                                         const Connection& connection);
-collect::PollOptions poll_options_of(const settings::Settings& settings, const settings::Cluster& cluster,
-                                     bool single_scan);
 
 }  // namespace tidemark::daemon

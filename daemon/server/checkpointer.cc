@@ -105,7 +105,7 @@ Checkpointer::Checkpointer(ServiceContext& context, const settings::Settings& se
                            bool named)
     : context_(context),
       file_(std::make_shared<storage::StateFile>(storage::StateFile::Options{
-          context.state_folder->file_of(cluster), cluster, TIDEMARK_VERSION, settings.state.max_bytes})),
+          context.state_folder->file_of(cluster), cluster, TIDEMARK_VERSION, settings.memory.max_bytes / 2})),
       named_(named),
       io_timeout_(std::max(settings.poll.interval, kMinIoTimeout)),
       disk_tasks_(context.io) {}

@@ -109,7 +109,7 @@ void ClusterSet::record_poll(Cluster& cluster, PollResult result) {
   const auto& name = cluster.monitor->name();
   context_.metrics.poll_done(name, result.took, result.reached());
   context_.metrics.history_used(name, cluster.monitor->history_use());
-  cluster.log.update(*cluster.monitor, result, settings_);
+  cluster.log.update(*cluster.monitor, result);
   cluster.published.result = std::move(result);
   cluster.published.poll_end_ms = context_.clock.steady();
 }

@@ -11,9 +11,9 @@
 
 namespace tidemark::daemon {
 
-void PollLog::update(const ClusterMonitor& monitor, const PollResult& result, const settings::Settings& settings) {
+void PollLog::update(const ClusterMonitor& monitor, const PollResult& result) {
   cluster_ = monitor.name();
-  log_limits(monitor.history_use(), result, settings);
+  log_limits(monitor.history_use(), result);
   log_problems(result.problems);
   log_access(result);
   log_clocks(result);
@@ -22,40 +22,32 @@ void PollLog::update(const ClusterMonitor& monitor, const PollResult& result, co
   }
 }
 
-void PollLog::log_limits(const report::HistoryUsage& use, const PollResult& result,
-                         const settings::Settings& settings) {
+void PollLog::log_limits(const report::HistoryUsage& use, const PollResult& result) {
   const auto& snapshot = *result.snapshot;
-  const auto log_limit = [&](const char* key, std::int64_t limit, std::int64_t affected, const char* effect) {
-    const auto reached = limits_reached_.find(key);
+  const auto log_limit = [&](const char* limit, std::int64_t affected, const char* effect) {
+    const auto reached = limits_reached_.find(limit);
     const bool logged = reached != limits_reached_.end();
     if (affected > 0) {
-      limits_reached_[key] = snapshot.at_ms;
+      limits_reached_[limit] = snapshot.at_ms;
       if (logged) return;
-      log::warning("limits", fmt::format("{} ({}) reached; {}. Raise the limit. affected={} cluster={}", key, limit,
-                                         effect, affected, cluster_));
+      log::warning("limits",
+                   fmt::format("Memory limit reached; {}. Raise memory.max_bytes. limit={} affected={} cluster={}",
+                               effect, limit, affected, cluster_));
     } else if (logged && Duration{snapshot.at_ms - reached->second} > std::chrono::hours{1}) {
-      log::info("limits", fmt::format("Usage has been below {} for an hour. cluster={}", key, cluster_));
+      log::info("limits",
+                fmt::format("Usage has been below the memory limit for an hour. limit={} cluster={}", limit, cluster_));
       limits_reached_.erase(reached);
     }
   };
-  log_limit("history.max_bytes", settings.history.max_bytes, use.untracked_cursors + use.untracked_topics,
+  log_limit("history", use.untracked_cursors + use.untracked_topics,
             "new subscriptions and topics are evaluated without history");
-  // Both history.max_bytes and history.max_removed evict the history of deleted subscriptions. If max_bytes is reached,
-  // do not warn about max_removed, because raising it would not help.
-  const auto evicted = limits_reached_.contains("history.max_bytes") ? 0 : use.evicted;
-  log_limit("history.max_removed", settings.history.max_removed, evicted, "evicting the oldest deleted subscriptions");
-  log_limit("history.max_series", settings.history.max_series, use.untracked_series,
-            "trends of new topics, namespaces and disks are not tracked");
+  log_limit("removed", use.evicted, "evicting the oldest deleted subscriptions");
+  log_limit("series", use.untracked_series, "trends of new topics, namespaces and disks are not tracked");
   std::int64_t topics = 0;
   for (const auto& [name, ns] : snapshot.namespaces) topics += ns.untracked_topics + ns.oversized_topics;
-  // Both settings limit the number of monitored topics. Name the lower one.
-  const inventory::MemoryBudget memory(static_cast<std::size_t>(settings.memory.max_bytes), settings.clusters.size());
-  const bool by_memory = topics > 0 && std::cmp_less(memory.max_objects(), settings.poll.max_tracked_objects);
-  const auto* unmonitored = "new topics and topics with new subscriptions are not monitored";
-  log_limit("poll.max_tracked_objects", settings.poll.max_tracked_objects, by_memory ? 0 : topics, unmonitored);
-  const auto reduced = std::max(result.evaluation->omitted.topics, snapshot.deferred_inspections);
-  log_limit("memory.max_bytes", settings.memory.max_bytes, by_memory ? topics : reduced,
-            by_memory ? unmonitored : "only the topics with the largest leaks are inspected and listed");
+  log_limit("topics", topics, "new topics and topics with new subscriptions are not monitored");
+  log_limit("findings", std::max(result.evaluation->omitted.topics, snapshot.deferred_inspections),
+            "only the topics with the largest leaks are inspected and listed");
 }
 
 void PollLog::log_problems(const std::map<std::string, std::string>& problems) {

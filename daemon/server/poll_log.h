@@ -15,17 +15,17 @@ class PollLog {
  public:
   // Logs the request errors, size limit warnings and clock problems that started or ended in a poll, and newly expired
   // silences. Call after each poll of `monitor`.
-  void update(const ClusterMonitor& monitor, const PollResult& result, const settings::Settings& settings);
+  void update(const ClusterMonitor& monitor, const PollResult& result);
 
  private:
-  void log_limits(const report::HistoryUsage& use, const PollResult& result, const settings::Settings& settings);
+  void log_limits(const report::HistoryUsage& use, const PollResult& result);
   void log_problems(const std::map<std::string, std::string>& problems);
   void log_access(const PollResult& result);
   void log_clocks(const PollResult& result);
 
   std::string cluster_;
   std::set<std::string> problems_;  // Keys of the PollResult::problems that have been logged.
-  // When each configured size limit, such as "history.max_bytes", was last reached. Prevents repeated warnings.
+  // When each memory limit, such as "history", was last reached. Prevents repeated warnings.
   std::map<std::string, TimeMs> limits_reached_;
   std::set<std::string> expired_silences_;
   inventory::AccessMode access_ = inventory::AccessMode::kDirect;

@@ -58,7 +58,7 @@ def config_keys():
     """Returns (key, default, type) for each configuration key that the chart does not set itself."""
     reference = (ROOT / "docs/reference/configuration.md").read_text()
     rows = re.findall(r"^\| `(\S+)` \| `?(.+?)`? \| (.+?) \|", reference, re.M)
-    return [row for row in rows if not row[0].startswith(("clusters", "listen", "web.", "state.path"))]
+    return [row for row in rows if not row[0].startswith(("clusters", "listen", "web.", "state."))]
 
 
 def key_schema(name, kind):

@@ -15,12 +15,9 @@ data:
         shards: 3
         bookies:
           metrics_port: 8000
-    history:
-      max_bytes: 128MiB
     memory:
       max_bytes: 400MiB
     state:
-      max_bytes: 256MiB
       path: /var/lib/tidemark
 ---
 apiVersion: v1

@@ -15,12 +15,9 @@ data:
         mode: sidecar_companion
         bookies:
           metrics_port: 8000
-    history:
-      max_bytes: 128MiB
     memory:
       max_bytes: 400MiB
     state:
-      max_bytes: 256MiB
       path: /var/lib/tidemark
 ---
 apiVersion: v1
@@ -36,12 +33,9 @@ data:
     clusters:
       - url: http://localhost:8080
         mode: sidecar
-    history:
-      max_bytes: 128MiB
     memory:
       max_bytes: 400MiB
     state:
-      max_bytes: 256MiB
       path: /var/lib/tidemark
 ---
 apiVersion: v1

@@ -14,12 +14,9 @@ data:
       - url: "http://pulsar-broker:8080"
         bookies:
           metrics_port: 8000
-    history:
-      max_bytes: 128MiB
     memory:
       max_bytes: 400MiB
     state:
-      max_bytes: 256MiB
       path: /var/lib/tidemark
 ---
 apiVersion: v1

@@ -655,8 +655,7 @@ groups:
           summary: >-
             Tidemark instance {{ $labels.instance }} cannot fully monitor {{ $value }} {{ or $labels.kind "topics" }} in cluster {{ $labels.pulsar_cluster }}.
           description: >-
-            It has reached memory.max_bytes, poll.max_tracked_objects, history.max_bytes or history.max_series.
-            Abandoned subscriptions and other problems may raise no alert.
+            It has reached memory.max_bytes. Abandoned subscriptions and other problems may raise no alert.
           runbook_url: https://runbooks.example.com/tidemark/daemon.md#tidemarkhistoryfull
           ui_url: https://tidemark.example.com/#/status?cluster={{ urlquery $labels.pulsar_cluster }}
 

@@ -53,7 +53,7 @@ http::BodySink append_to(std::string& body) {
 }
 
 Fetcher::Fetcher(http::Client& client, http::Credentials credentials, urls::Origin seed,
-                 std::map<std::string, urls::Origin> bookies, FetchOptions options)
+                 std::map<std::string, urls::Origin> bookies, settings::Poll options)
     : client_(client),
       credentials_(std::move(credentials)),
       brokers_(client, std::move(seed)),
@@ -115,12 +115,12 @@ asio::awaitable<Result<http::GetOptions>> Fetcher::options_for(inventory::Reques
   options.mask_credentials = request.path == pulsar::runtime_configuration_path();
   options.total = options.idle = options_.request_timeout;
   options.connect = std::min(options.connect, options_.request_timeout);
-  options.max_body = options_.max_response_bytes;
+  options.max_body = static_cast<std::size_t>(options_.max_response_bytes);
   if (inventory::is_streamed(request.endpoint)) {
     options.idle = options_.broker_stats_idle_timeout;
     options.total = options_.broker_stats_timeout;
     options.max_body = kMaxStreamedBytes;
-    options.accept_gzip = options_.accept_gzip;
+    options.accept_gzip = options_.compression == settings::Compression::kGzip;
   }
   if (request.target == model::Target::kBroker) {
     auto authorization = co_await credentials_.authorization();

@@ -13,17 +13,9 @@
 #include "http/client/client.h"
 #include "http/client/credentials.h"
 #include "inventory/schedule/request.h"
+#include "settings/settings.h"
 
 namespace tidemark::collect {
-
-// Timeouts and size limits, from the poll.* settings. The broker stats options also apply to topic lists.
-struct FetchOptions {
-  Duration request_timeout{30000};
-  Duration broker_stats_idle_timeout{30000};
-  Duration broker_stats_timeout{300000};
-  std::size_t max_response_bytes = std::size_t{64} << 20;
-  bool accept_gzip = false;
-};
 
 // Returns a sink that appends to `body`, which must outlive the request.
 http::BodySink append_to(std::string& body);
@@ -34,7 +26,7 @@ class Fetcher {
  public:
   // `client` must outlive the fetcher. `seed` is the configured URL. `bookies` maps "host:port" to configured URLs.
   Fetcher(http::Client& client, http::Credentials credentials, urls::Origin seed,
-          std::map<std::string, urls::Origin> bookies, FetchOptions options);
+          std::map<std::string, urls::Origin> bookies, settings::Poll options);
 
   // Sets the broker IDs of the Pulsar cluster and discovers their TLS ports if needed. Calls must not overlap.
   boost::asio::awaitable<void> update_brokers(std::string cluster, std::vector<std::string> brokers);
@@ -78,7 +70,7 @@ class Fetcher {
   http::Credentials credentials_;
   BrokerDirectory brokers_;
   std::map<std::string, urls::Origin> bookies_;
-  FetchOptions options_;
+  settings::Poll options_;
   bool follow_owners_ = false;
   UnreachableBrokers unreachable_;  // brokers that accept no connection at their advertised address
   // Unreachable brokers that the load balancer behind the configured URL never selected, even after many retries.

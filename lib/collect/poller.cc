@@ -158,7 +158,7 @@ asio::awaitable<void> Poller::poll_topology() {
     co_await fetcher_.update_brokers(topology.pulsar_name(), topology.brokers());
     auto requests = inventory_.scheduler().topology_requests();
     if (requests.empty()) break;
-    co_await send_all(std::move(requests), options_.requests_in_flight);
+    co_await send_all(std::move(requests), inventory_.options().requests_in_flight);
   }
 }
 
@@ -166,7 +166,7 @@ asio::awaitable<void> Poller::poll_bookies() {
   while (!stopped_) {
     auto requests = inventory_.scheduler().bookie_requests();
     if (requests.empty()) break;
-    co_await send_all(std::move(requests), options_.requests_in_flight);
+    co_await send_all(std::move(requests), inventory_.options().requests_in_flight);
   }
   // Request the ledger list one page at a time, because the bookie's HTTP port also serves health probes.
   while (!should_stop()) {
@@ -182,11 +182,11 @@ asio::awaitable<void> Poller::poll_topics() {
   async::Tasks tasks(executor_);
   // In the per-topic access modes, a scan's topic queue also does the work of the metadata queue.
   const bool both = inventory_.options().single_scan && inventory_.state().access.is_per_topic();
-  const int in_flight = (both ? 2 : 1) * options_.requests_in_flight;
+  const int in_flight = (both ? 2 : 1) * inventory_.options().requests_in_flight;
   for (const auto& broker : inventory_.scheduler().inspection_servers()) {
     for (int i = 0; i < in_flight; ++i) tasks.spawn("topic requests", drain_queue(broker));
   }
-  const int metadata_in_flight = inventory_.options().single_scan ? options_.requests_in_flight : 1;
+  const int metadata_in_flight = inventory_.options().single_scan ? inventory_.options().requests_in_flight : 1;
   for (int i = 0; i < metadata_in_flight; ++i) tasks.spawn("metadata requests", drain_queue(kMetadataQueue));
   co_await tasks.idle(kForever);
 }
@@ -322,7 +322,7 @@ asio::awaitable<void> Poller::stream_broker_stats(Request request) {
   const bool names_only = request.endpoint == Endpoint::kLoadedTopics;
   inventory_.begin_broker_stats(request.name);
   pulsar::BrokerStatsReader reader(
-      options_.max_topic_bytes,
+      static_cast<std::size_t>(inventory_.options().max_response_bytes) / 8,
       [&](pulsar::BrokerStatsTopic&& topic) { inventory_.ingest_loaded_topic(request.name, std::move(topic)); },
       [this](std::span<const std::string> path, std::string_view object, const std::string& topic) {
         if (observer_.is_recording() && inventory_.options().filter.matches_topic(topic))
@@ -356,9 +356,14 @@ bool Poller::should_stop() const {
 }
 
 AdaptiveRateLimiter& Poller::limiter_of(const std::string& queue) {
-  auto rate = queue == kMetadataQueue ? options_.metadata_requests_per_second : options_.topic_requests_per_second;
-  return limiters_.try_emplace(queue, rate, std::hash<std::string>{}(queue), inventory_.options().single_scan)
-      .first->second;
+  // In a one-time scan a user is waiting, and the broker's latency usually limits the rate before kScanRate does.
+  constexpr double kScanRate = 500;
+  const auto& options = inventory_.options();
+  auto rate = queue == kMetadataQueue ? options.metadata_rate() : options.topic_rate();
+  if (options.single_scan)
+    rate = queue == kMetadataQueue ? options.metadata_rate(kScanRate) : options.topic_rate(kScanRate);
+  if (options_.time_scale > 1) rate = 0;
+  return limiters_.try_emplace(queue, rate, std::hash<std::string>{}(queue), options.single_scan).first->second;
 }
 
 std::optional<Error> Poller::with_url(const Request& request, const Result<void>& result) const {

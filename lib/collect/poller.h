@@ -22,14 +22,8 @@
 namespace tidemark::collect {
 
 struct PollOptions {
-  // Rate limit for stats and internalStats requests, per broker. 0 means unlimited.
-  double topic_requests_per_second = 5;
-  // Rate limit for metadata requests, per cluster. 0 means unlimited.
-  double metadata_requests_per_second = 20;
-  int requests_in_flight = 2;  // concurrent requests per broker
-  std::size_t max_topic_bytes = std::size_t{8} << 20;
-  Duration time_budget{54000};  // topic requests still queued after this time wait for the next poll
-  double time_scale = 1;        // simulated seconds per real second, for the demo
+  Duration time_budget{0};  // topic requests still queued after this time wait for the next poll
+  double time_scale = 1;    // simulated seconds per real second, for the demo; above 1, no rate limit applies
   // If set, the steps that visit every topic run here. Other code must then not use the inventory during a poll.
   boost::asio::any_io_executor worker = {};
 };

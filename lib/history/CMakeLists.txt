@@ -1,1 +1,1 @@
-tidemark_library(history DEPS base model)
+tidemark_library(history DEPS base model settings)

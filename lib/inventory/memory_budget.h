@@ -13,16 +13,23 @@ namespace tidemark::inventory {
 // inspected topics, and the other half holds findings.
 class MemoryBudget {
  public:
-  MemoryBudget() = default;  // no limit
+  MemoryBudget() = default;  // limits only the number of objects
   // Each of the `clusters` that the process monitors gets an equal share.
   MemoryBudget(std::size_t process_bytes, std::size_t clusters)
       : bytes_((process_bytes - std::min(process_bytes, kBaseBytes)) / std::max<std::size_t>(1, clusters)) {}
 
   // Leaves at least a fifth of the memory for inspections and findings.
-  std::size_t max_objects() const { return bytes_ / 5 * 4 / kBytesPerObject; }
+  std::size_t max_objects() const { return bytes_ == SIZE_MAX ? 5'000'000 : bytes_ / 5 * 4 / kBytesPerObject; }
   // The limits for inspected objects and for the memory of findings, given the number of monitored `objects`.
   std::size_t max_inspected_objects(std::size_t objects) const { return spare(objects) / 2 / kBytesPerInspectedObject; }
   std::size_t max_detail_bytes(std::size_t objects) const { return spare(objects) / 2 / kDetailCopies; }
+
+  // The history is part of the fixed cost of an object, so only long names reach this limit before max_objects().
+  std::size_t max_history_bytes() const { return bytes_ / 4; }
+  // The limit for deleted topics and cursors that stay in the history.
+  std::size_t max_removed() const { return bytes_ / (32 << 10); }
+  // The limit for time series. The first 20,000 are part of kBaseBytes.
+  std::size_t max_series() const { return 20'000 + bytes_ / (200 << 10); }
 
  private:
   static constexpr std::size_t kBaseBytes = std::size_t{40} << 20;  // code, buffers and time series

@@ -43,7 +43,7 @@ Topology::Topology(const Options& options) : options_(options), brokers_{options
 
 void Topology::begin_poll(TimeMs now) {
   const auto seconds = static_cast<double>(options_.interval.count()) / 1000;
-  const auto per_poll = static_cast<std::size_t>(options_.metadata_requests_per_second * seconds);
+  const auto per_poll = static_cast<std::size_t>(options_.metadata_rate() * seconds);
   budget_ = options_.single_scan ? std::numeric_limits<std::size_t>::max() : std::max(kMinRequestsPerPoll, per_poll);
   probing_ = false;
   if (in_round_) return;

@@ -202,10 +202,10 @@ struct NamespaceView {
   bool policies_known = false;
   TimeMs policies_at_ms = 0;  // when the namespace policies were read
   bool deleted = false;
-  // Number of topics whose subscriptions do not fit within the poll.max_tracked_objects limit.
+  // Number of topics whose subscriptions do not fit within the memory.max_bytes limit.
   std::int32_t oversized_topics = 0;
   std::int64_t evaluated_elsewhere = 0;  // topics of this namespace that other Tidemark instances monitor
-  std::int64_t untracked_topics = 0;     // topics not monitored because poll.max_tracked_objects is reached
+  std::int64_t untracked_topics = 0;     // topics not monitored because memory.max_bytes is reached
   // Namespace-level policies. Each is empty unless the namespace sets it.
   std::optional<Retention> retention;
   std::optional<std::int64_t> ttl_seconds;

@@ -40,7 +40,7 @@ BackfillReader::BackfillReader(PrometheusHistoryClient& client, std::string sele
 }
 
 // Look back further than detect.abandoned_after. A shorter history cannot show that a subscription is abandoned.
-Duration BackfillReader::lookback() const { return std::max(client_.lookback(), 2 * thresholds_.abandoned_after); }
+Duration BackfillReader::lookback() const { return std::max(kLookback, 2 * thresholds_.abandoned_after); }
 
 boost::asio::awaitable<BackfillReader::Response> BackfillReader::read(std::shared_ptr<const model::Snapshot> snapshot,
                                                                       std::string cluster, Deadline deadline) {

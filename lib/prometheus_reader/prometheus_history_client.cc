@@ -24,7 +24,7 @@ Error with_hint(const Error& error) {
     return {error.code(), error.text() + "; increase restore.timeout"};
   }
   if (error.code() != Errc::kTooLarge) return error;
-  return {error.code(), error.text() + "; reduce restore.lookback or metrics.max_cursor_series"};
+  return {error.code(), error.text() + "; reduce metrics.max_cursor_series"};
 }
 
 const char* endpoint_of(const Query& request) {
@@ -57,7 +57,7 @@ Error status_error(const std::string& url, const http::Head& head) {
       Errc::kHttpStatus,
       "GET " + url + ": status " + std::to_string(head.status) +
           (overloaded ? "; Prometheus is starting or the query exceeded its limits. Raise its query.max-samples and "
-                        "query.timeout, or reduce restore.lookback"
+                        "query.timeout"
                       : "; check that restore.prometheus_url is the Prometheus base URL")};
 }
 
@@ -108,16 +108,14 @@ asio::awaitable<Result<PrometheusHistoryClient::Response>> PrometheusHistoryClie
   auto exported = co_await fetch_at(task, until);
   if (!exported) co_return exported.error();
   Response result{std::move(*exported), {}};
-  if (options_.lookback > kExportWindow) {
-    const auto earlier = co_await fetch_earlier(task, until, &result.exported);
-    if (!earlier) result.problem = earlier.error();
-  }
+  const auto earlier = co_await fetch_earlier(task, until, &result.exported);
+  if (!earlier) result.problem = earlier.error();
   co_return result;
 }
 
 asio::awaitable<Result<void>> PrometheusHistoryClient::fetch_earlier(Task task, TimeMs until,
                                                                      history::ExportedCursors* exported) {
-  const Query request{.promql = exporters_query(task.cluster, options_.lookback), .end = until};
+  const Query request{.promql = exporters_query(task.cluster, kLookback), .end = until};
   auto exporters = co_await send_query(request, task.end);
   if (!exporters) co_return exporters.error();
   const auto moments = parse_exporter_end_times("GET " + url(request), *exporters, until != 0 ? until : task.now);
@@ -132,7 +130,7 @@ asio::awaitable<Result<void>> PrometheusHistoryClient::fetch_earlier(Task task, 
 
 asio::awaitable<Result<history::ExportedCursors>> PrometheusHistoryClient::fetch_at(Task task, TimeMs moment) {
   ExportResponses responses;
-  const auto queries = export_queries(task.cluster, std::min(options_.lookback, kExportWindow));
+  const auto queries = export_queries(task.cluster, kExportWindow);
   for (std::size_t i = 0; i < queries.size(); ++i) {
     const Query request{.promql = queries[i], .end = moment};
     auto body = co_await send_query(request, task.end);

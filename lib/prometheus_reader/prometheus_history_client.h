@@ -20,11 +20,13 @@ namespace tidemark::prometheus_reader {
 
 using Deadline = std::chrono::steady_clock::time_point;
 
+// The maximum age of the samples that are read from Tidemark's own metrics.
+inline constexpr Duration kLookback = std::chrono::days{7};
+
 struct ExportOptions {
   urls::Url base;  // Prometheus base URL, without "/api/v1/query"
   http::Credentials credentials;
   http::TlsOptions tls;
-  Duration lookback{0};
   Duration timeout{0};  // total timeout for all queries of one restore attempt
 };
 
@@ -40,7 +42,7 @@ class PrometheusHistoryClient {
     std::optional<Error> problem;
   };
 
-  // Fetches the last samples of every Tidemark instance within the lookback period. `cluster` is the pulsar_cluster
+  // Fetches the last samples of every Tidemark instance within kLookback. `cluster` is the pulsar_cluster
   // label value. Errors include the URL.
   boost::asio::awaitable<Result<Response>> fetch(std::string cluster, TimeMs now, Deadline deadline);
 
@@ -49,7 +51,6 @@ class PrometheusHistoryClient {
 
   // Returns the deadline for a restore attempt that starts now.
   Deadline new_deadline() const { return std::chrono::steady_clock::now() + options_.timeout; }
-  Duration lookback() const { return options_.lookback; }
   std::string base_url() const { return options_.base.origin.url() + path_; }
 
   // Cancels any request in progress.

@@ -15,7 +15,6 @@ constexpr DurationRange kDeadline{100ms, 1h};
 constexpr DurationRange kPeriod{100ms, 24h};
 constexpr DurationRange kWindow{1s, 24h * 3650};
 constexpr Real kRequestRate{0.01, 10000};
-constexpr Size kCap{64LL << 10, 1LL << 30};
 constexpr Text kFile{is_file_name};
 constexpr Text kOptionalText{is_any_text};
 
@@ -79,7 +78,6 @@ std::vector<Key> restore_rows() {
   const auto in = kInRestore;
   return {
       row("restore.prometheus_url", in(&Restore::prometheus_url), Text{is_prometheus_url}, "Base URL, without `/api/v1/query`, of a Prometheus-compatible server from which to read idle times and trends; same as `--prometheus`."),
-      row("restore.lookback", in(&Restore::lookback), kWindow, "Maximum age of the samples from which idle times are read; broker metrics are read for at least twice `detect.abandoned_after`."),
       row("restore.timeout", in(&Restore::timeout), kDeadline, "Timeout for all queries of one restore attempt, after which the poll continues without them."),
       row("restore.interval", in(&Restore::interval), kPeriod, "Minimum time between restore attempts."),
   };
@@ -96,9 +94,7 @@ std::vector<Key> poll_rows() {
       row("poll.request_timeout", in(&Poll::request_timeout), kDeadline, "Timeout for each request other than broker stats."),
       row("poll.broker_stats_idle_timeout", in(&Poll::broker_stats_idle_timeout), kDeadline, "Maximum time without receiving data during a broker stats request."),
       row("poll.broker_stats_timeout", in(&Poll::broker_stats_timeout), kDeadline, "Timeout for a complete broker stats request."),
-      row("poll.max_tracked_objects", in(&Poll::max_tracked_objects), IntegerRange{1, 1000000000}, "Maximum number of topics plus subscriptions per cluster; topics beyond the limit are reported as unknown."),
-      row("poll.max_topic_bytes", in(&Poll::max_topic_bytes), kCap, "Maximum size of one topic's entry in broker stats; larger topics are reported as unknown."),
-      row("poll.max_response_bytes", in(&Poll::max_response_bytes), kCap, "Maximum size of a response other than broker stats."),
+      row("poll.max_response_bytes", in(&Poll::max_response_bytes), Size{64LL << 10, 8LL << 30}, "Maximum size of a response other than broker stats; each topic in broker stats may use an eighth of this size."),
       row("poll.compression", in(&Poll::compression), kCompression, "Compression of broker stats; `gzip` (Pulsar 3.0 or later) saves bandwidth but costs broker CPU."),
       row("poll.load_topics", in(&Poll::load_topics), Flag{}, "Load unloaded topics to get exact stats, which writes metadata and resets their last-activity timestamps."),
       row("poll.skip_unloaded_namespaces", in(&Poll::skip_unloaded_namespaces), Flag{}, "Report namespaces without a loaded topic as unknown, because reading them makes Pulsar 4 load their `__change_events` topic."),
@@ -119,7 +115,6 @@ std::vector<Key> other_rows() {
       row("detect.lag_floor", at(&Settings::detect, &Detect::lag_floor), kWindow, "Minimum backlog that counts as lag, measured as the time producers take to publish it."),
       row("detect.rhythm_merge", at(&Settings::detect, &Detect::rhythm_merge), DurationRange{0s, 24h * 365}, "Activity separated by less than this counts as one run when learning a periodic job's schedule."),
       row("detect.growth_window", at(&Settings::detect, &Detect::growth_window), kWindow, "Period over which to measure growth in subscriptions without consumers; needs history for half of the period."),
-      row("detect.thrash_after", at(&Settings::detect, &Detect::thrash_after), kWindow, "How long a bookie's read-ahead cache must be ineffective before `read_cache_thrash` is reported."),
       row("detect.disk_window", at(&Settings::detect, &Detect::disk_window), kWindow, "Period of disk usage history used for forecasts, and the maximum forecast horizon."),
       row("detect.disk_min_history", at(&Settings::detect, &Detect::disk_min_history), kWindow, "History required for a disk forecast, and the period of the recent growth rate; at least 1/20 of `detect.disk_window`."),
       row("detect.held_min_bytes", at(&Settings::detect, &Detect::held_min_bytes), Size{0, 1LL << 60}, "Minimum size at which to report topic storage that no cursor pins."),
@@ -132,12 +127,8 @@ std::vector<Key> other_rows() {
       row("silences[].reason", at(&Settings::silences, &Silence::reason), Text{is_any_text, true}, "Explanation shown with each silenced finding."),
       row("metrics.max_cursor_series", at(&Settings::metrics, &Metrics::max_cursor_series), IntegerRange{0, 1000000}, "Maximum number of cursors exported as individual series; topics with the most reclaimable storage come first."),
       row("metrics.max_finding_series", at(&Settings::metrics, &Metrics::max_finding_series), IntegerRange{0, 1000000}, "Maximum number of findings per rule exported as individual series; the most severe come first."),
-      row("memory.max_bytes", at(&Settings::memory, &Memory::max_bytes), Size{64LL << 20, 1LL << 50}, "Approximate memory limit of the daemon; once reached, it keeps the largest leaks and reports what it leaves out."),
-      row("history.max_bytes", at(&Settings::history, &History::max_bytes), Size{64LL << 10, 1LL << 50}, "Memory limit for one cluster's history (about 100 bytes per subscription); once reached, new subscriptions get no history."),
-      row("history.max_removed", at(&Settings::history, &History::max_removed), IntegerRange{0, 100000000}, "Maximum number of deleted subscriptions and topics kept in history; the oldest are evicted first."),
-      row("history.max_series", at(&Settings::history, &History::max_series), IntegerRange{1, 10000000}, "Maximum number of internal time series for subscription counts, storage and disk usage."),
+      row("memory.max_bytes", at(&Settings::memory, &Memory::max_bytes), Size{41LL << 20, 1LL << 50}, "Approximate memory limit of the daemon, from which the limits on topics, findings, history and the state file are derived."),
       row("state.path", at(&Settings::state, &State::path), kFile, "Directory in which history is saved, one file per cluster; if omitted, history is lost on restart."),
-      row("state.max_bytes", at(&Settings::state, &State::max_bytes), Size{1LL << 20, 1LL << 50}, "Maximum size of one cluster's state file; a larger state is not saved and the failure is logged."),
       row("log.level", at(&Settings::log, &Log::level), kLevel, "Minimum severity of the log messages written to stderr."),
   };
 }

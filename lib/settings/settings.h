@@ -96,14 +96,12 @@ struct Cluster {
 struct Poll {
   Duration interval = std::chrono::seconds{60};
   Duration topology_interval = std::chrono::minutes{10};
-  std::optional<double> topic_requests_per_second;  // Rate limit per broker. Empty means "auto".
-  int max_tracked_objects = 5000000;
+  std::optional<double> topic_requests_per_second;     // Rate limit per broker. Empty means "auto".
   std::optional<double> metadata_requests_per_second;  // Rate limit per cluster. Empty means "auto".
   int requests_in_flight = 2;                          // Concurrency limit per broker.
   Duration request_timeout = std::chrono::seconds{30};
   Duration broker_stats_idle_timeout = std::chrono::seconds{30};
   Duration broker_stats_timeout = std::chrono::minutes{5};
-  std::int64_t max_topic_bytes = 8LL << 20;
   std::int64_t max_response_bytes = 64LL << 20;
   Compression compression = Compression::kNone;
   bool load_topics = false;
@@ -120,7 +118,6 @@ struct Detect {
   Duration lag_floor = std::chrono::minutes{10};
   Duration rhythm_merge = std::chrono::hours{1};
   Duration growth_window = std::chrono::hours{7 * 24};
-  Duration thrash_after = std::chrono::minutes{10};
   Duration disk_window = std::chrono::hours{14 * 24};
   Duration disk_min_history = std::chrono::hours{3 * 24};
   std::int64_t held_min_bytes = 1LL << 30;
@@ -153,18 +150,10 @@ struct Metrics {
 // Restores idle times from metrics previously exported to Prometheus. Disabled if the URL is empty.
 struct Restore {
   std::string prometheus_url;
-  Duration lookback = std::chrono::hours{7 * 24};
   Duration timeout = std::chrono::seconds{15};
   Duration interval = std::chrono::minutes{5};
   Auth auth;  // Cluster credentials are never sent to Prometheus.
   Tls tls;
-};
-
-// Limits on the in-memory history of each cluster.
-struct History {
-  std::int64_t max_bytes = 1LL << 30;
-  int max_removed = 100000;
-  int max_series = 20000;
 };
 
 struct Memory {
@@ -174,7 +163,6 @@ struct Memory {
 // Saves history to disk across restarts. Disabled if the path is empty.
 struct State {
   std::string path;
-  std::int64_t max_bytes = 1LL << 30;
 };
 
 // Protection of Tidemark's own port.
@@ -200,7 +188,6 @@ struct Settings {
   std::vector<Silence> silences;
   Metrics metrics;
   Memory memory;
-  History history;
   State state;
   Restore restore;
   Log log;

@@ -328,14 +328,14 @@ Result<void> StateFile::pack(TimeMs at, std::uint64_t topics, const Fill& change
   if (needs_rewrite_) {
     packed_ = {};
     replace_ = false;
-    return Error{Errc::kTooLarge, fmt::format("{}: the history exceeds state.max_bytes ({}); raise the limit",
+    return Error{Errc::kTooLarge, fmt::format("{}: the history exceeds the size limit of {}; raise memory.max_bytes",
                                               options_.path, format_bytes(options_.max_bytes))};
   }
   last_ms_ = at;
   return {};
 }
 
-// Encodes one poll into the write buffer. Returns false if the file would exceed state.max_bytes.
+// Encodes one poll into the write buffer. Returns false if the file would exceed Options::max_bytes.
 bool StateFile::add(TimeMs at, std::uint64_t topics, const Fill& fill) {
   const auto capacity = options_.max_bytes - (replace_ ? 0 : end_);
   FrameSink sink({at, frames_, options_.cluster, options_.version},

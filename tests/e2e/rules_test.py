@@ -22,7 +22,7 @@ CLUSTER = {"disks_mb": (1024,), "brokers": 1, "copies": 1,
            "bookie_config": {"dbStorage_readAheadCacheMaxSizeMb": 1},
            "broker_config": {"managedLedgerCacheSizeMB": 0, "dispatcherMaxReadBatchSize": 1, "messageExpiryCheckIntervalInMinutes": 1}}
 WINDOWS = {"poll.interval": "1s", "poll.topology_interval": "5s", "poll.topic_requests_per_second": 100, "detect.abandoned_after": "10m",
-           "detect.growth_window": "90s", "detect.thrash_after": "5s", "detect.lag_window": "10s"}
+           "detect.growth_window": "90s", "detect.lag_window": "10s"}
 
 
 @pytest.fixture(scope="module")

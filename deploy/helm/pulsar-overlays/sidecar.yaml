@@ -70,6 +70,6 @@ broker:
               name: tidemark-tls
               optional: true
               items: [{key: tls.crt, path: tls.crt}, {key: tls.key, path: tls.key}, {key: ca.crt, path: client-ca.crt}]
-    # Do not set sizeLimit: exceeding it evicts the broker pod. Tidemark's state.max_bytes limits the size instead.
+    # Do not set sizeLimit: exceeding it evicts the broker pod. Tidemark limits the file to half of memory.max_bytes.
     - name: tidemark-state
       emptyDir: {}

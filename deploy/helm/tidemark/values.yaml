@@ -69,20 +69,16 @@ sidecar:
   podLabels:
     component: broker
 
-# Any key of docs/reference/configuration.md except clusters, listen, web and state.path. Also applies to the sidecars.
+# Any key of docs/reference/configuration.md except clusters, listen, web and state. Also applies to the sidecars.
 config:
   # Recommended: read history from the Prometheus that scrapes Pulsar. This is the URL in the official Pulsar chart.
   # restore:
   #   prometheus_url: http://vmsingle-pulsar-victoria-metrics-k8s-stack:8428
 
   # Enough for about 150,000 topics with three subscriptions each. Keep memory.max_bytes at 80% of
-  # resources.limits.memory, and raise the other limits in proportion. See docs/performance.md.
+  # resources.limits.memory. See docs/performance.md.
   memory:
     max_bytes: 400MiB
-  history:
-    max_bytes: 128MiB
-  state:
-    max_bytes: 256MiB
 
 resources:
   requests:

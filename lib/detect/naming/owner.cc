@@ -7,7 +7,7 @@ constexpr std::size_t kMaxOwnerLength = 200;  // longer `owner` properties are t
 
 }  // namespace
 
-Result<Owners> Owners::compile(const std::vector<OwnerPattern>& patterns) {
+Result<Owners> Owners::compile(const std::vector<settings::Owner>& patterns) {
   Owners owners;
   for (const auto& [text, owner] : patterns) {
     auto pattern = CursorPattern::compile(text);

@@ -20,7 +20,7 @@ using Properties = std::map<std::string, std::string>;
 class Owners {
  public:
   // Compiles the patterns that assign owners to cursors and topics. Returns a kConfig error if one is invalid.
-  static Result<Owners> compile(const std::vector<OwnerPattern>& patterns);
+  static Result<Owners> compile(const std::vector<settings::Owner>& patterns);
 
   // Returns the first non-empty `owner` property. Either argument may be null.
   static std::optional<std::string> by_property(const Properties* subscription, const Properties* ns);

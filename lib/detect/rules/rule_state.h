@@ -1,6 +1,6 @@
 #pragma once
 // State that detection rules keep between polls. SeriesTable and StateTable access it in the TimeSeriesStore. It is
-// therefore saved in the state file, follows clock corrections, counts toward history.max_series and expires when it is
+// therefore saved in the state file, follows clock corrections, counts toward memory.max_bytes and expires when it is
 // no longer updated. Writing requires exclusive access to the store.
 
 #include <cstdint>

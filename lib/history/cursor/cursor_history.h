@@ -18,6 +18,7 @@
 #include "model/protection.h"
 #include "model/snapshot.h"
 #include "model/states.h"
+#include "settings/settings.h"
 
 namespace tidemark::history {
 
@@ -66,7 +67,7 @@ class ActivityGaps {
 
 struct HistoryOptions {
   Duration rhythm_merge{3600000};  // pauses in a cursor's activity up to this length are ignored
-  Duration lag_window{30LL * 60000};
+  Duration lag_window = settings::Detect{}.lag_window;
   Duration keep_removed{30LL * 24 * 3600000};
 
   // Memory limit for topic and cursor history. New topics and cursors are not tracked while it is reached.

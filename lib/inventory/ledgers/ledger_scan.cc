@@ -27,7 +27,7 @@ void LedgerScan::begin_poll(TimeMs now) {
   now_ = now;
   if (!running_) drop_before(now);
   const auto seconds = static_cast<double>(options_.interval.count()) / 1000;
-  const auto pages = static_cast<std::size_t>(options_.metadata_requests_per_second * seconds / kLedgersPerPage);
+  const auto pages = static_cast<std::size_t>(options_.metadata_rate() * seconds / kLedgersPerPage);
   budget_ = options_.single_scan ? std::numeric_limits<std::size_t>::max() : std::max<std::size_t>(1, pages);
   // A ledger scan must know every topic, so it does not run on an instance that monitors only part of the cluster.
   const bool monitors_all_topics = options_.scope == model::MonitoringScope{};

@@ -78,7 +78,7 @@ void RequestScheduler::queue_healthy_samples() {
   const auto& options = state_.options;
   if (options.healthy_sample_ratio == 0) return;
   const auto seconds = static_cast<double>(options.interval.count()) / 1000;
-  auto budget = std::max(1L, std::lround(options.healthy_sample_ratio * options.topic_requests_per_second * seconds));
+  auto budget = std::max(1L, std::lround(options.healthy_sample_ratio * options.topic_rate() * seconds));
   const auto entries = state_.topics.entries();
   auto it = std::ranges::upper_bound(entries, last_sampled_topic_, {}, &TopicCacheEntry::name);
   for (std::size_t visited = 0; visited < entries.size() && budget > 0; ++visited, ++it) {

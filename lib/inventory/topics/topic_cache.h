@@ -17,7 +17,7 @@
 namespace tidemark::inventory {
 
 // The table of monitored topics. Decides which topics are admitted and when they are evicted, and keeps the number of
-// topics and subscriptions within Options::max_tracked_objects. Pointers to an entry are valid until it is evicted.
+// topics and subscriptions within Options::memory. Pointers to an entry are valid until it is evicted.
 class TopicCache {
  public:
   // The kind of response that mentioned a topic.
@@ -82,7 +82,7 @@ class TopicCache {
   };
 
   std::vector<TopicCacheEntry*> with_prefix(const std::string& prefix);
-  std::size_t capacity() const { return std::min(options_.max_tracked_objects, options_.memory.max_objects()); }
+  std::size_t capacity() const { return options_.memory.max_objects(); }
   bool should_evict(const TopicCacheEntry& entry, TimeMs metadata_read_ms) const;
   bool hand_over_elapsed(TimeMs since_ms) const;
 

@@ -83,9 +83,8 @@ struct SelfMetrics::Impl {
              "Responses, or topics within a response, that were malformed, truncated or too large.");
   Family<Gauge>& history_bytes =
       family(registry, prometheus::BuildGauge(), "tidemark_history_bytes", "Memory used by the cursor history.");
-  Family<Gauge>& untracked =
-      family(registry, prometheus::BuildGauge(), "tidemark_history_untracked",
-             "Cursors, topics and series that have no history because of history.max_bytes or history.max_series.");
+  Family<Gauge>& untracked = family(registry, prometheus::BuildGauge(), "tidemark_history_untracked",
+                                    "Cursors, topics and series that have no history because of memory.max_bytes.");
   Family<Gauge>& state_time = family(registry, prometheus::BuildGauge(), "tidemark_state_last_write_timestamp_seconds",
                                      "Time of the last successful write of the state file.");
   Family<Counter>& state_errors = family(registry, prometheus::BuildCounter(), "tidemark_state_write_errors_total",

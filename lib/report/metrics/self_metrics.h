@@ -12,13 +12,13 @@
 
 namespace tidemark::report {
 
-// Memory used to track a cluster across polls, and counts of what did not fit the history.* limits in the last poll.
+// Memory used to track a cluster across polls, and counts of what did not fit memory.max_bytes in the last poll.
 struct HistoryUsage {
   std::int64_t bytes = 0;
   std::int64_t untracked_topics = 0;
   std::int64_t untracked_cursors = 0;
   std::int64_t untracked_series = 0;
-  // Number of deleted cursors and topics forgotten since the previous poll to stay within history.max_removed.
+  // Number of deleted cursors and topics forgotten since the previous poll to stay within memory.max_bytes.
   std::int64_t evicted = 0;
 };
 

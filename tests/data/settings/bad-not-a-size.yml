@@ -1,3 +1,3 @@
 clusters: [{url: http://broker:8080}]
 poll:
-  max_topic_bytes: big
+  max_response_bytes: big

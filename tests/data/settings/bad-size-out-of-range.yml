@@ -1,3 +1,3 @@
 clusters: [{url: http://broker:8080}]
 poll:
-  max_topic_bytes: 1KiB
+  max_response_bytes: 1KiB

@@ -5,13 +5,14 @@ from support.fake_broker import Broker, Subscription, Topic, default_topics
 from support.program import Daemon
 from support.waiting import wait_until
 
-LIMIT = 64 << 10
-NAMES = sum(1 + len(topic.subscriptions) for topic in default_topics())
+# The smallest limit leaves 1 MiB for the cluster: 256 KiB of history, 32 deleted subscriptions and fewer than OBJECTS objects.
+SMALLEST = {"memory__max_bytes": "41MiB"}
+HISTORY_BYTES, OBJECTS = 256 << 10, 4000
 
 
-def flood(prefix, count):
-    """Returns a topic with `count` newly idle subscriptions whose names have 100 characters."""
-    return Topic("zz-flood", *(Subscription(f"{prefix}-{i}-".ljust(100, "x"), backlog=10) for i in range(count)), first_ledger=50)
+def flood(prefix, count, length=100):
+    """Returns a topic with `count` newly idle subscriptions whose names have `length` characters."""
+    return Topic("zz-flood", *(Subscription(f"{prefix}-{i}-".ljust(length, "x"), backlog=10) for i in range(count)), first_ledger=50)
 
 
 class Limits(unittest.TestCase):
@@ -22,17 +23,17 @@ class Limits(unittest.TestCase):
         return [cursor for cursor in daemon.findings()["cursors"] if cursor["cursor"].startswith(prefix)]
 
     def test_full_history_does_not_track_new_cursors(self):
-        with Daemon(self.broker.url, history__max_bytes="64KiB") as daemon:
+        with Daemon(self.broker.url, **SMALLEST) as daemon:
             before = next(cursor for cursor in daemon.wait_states(gone="abandoned")["cursors"] if cursor["cursor"] == "gone")
             for limit in ("cursors", "topics", "series"):
                 self.assertEqual(daemon.total("tidemark_history_untracked", kind=limit), 0)
-            self.broker.topics = default_topics() + [flood("many", 1000)]
+            self.broker.topics = default_topics() + [flood("many", 600, length=800)]
             daemon.wait_total(100, "tidemark_history_untracked", kind="cursors")
             daemon.wait_polls(3)
-            self.assertLess(daemon.total("tidemark_history_bytes"), LIMIT * 1.5)
-            self.assertEqual(len(daemon.log_lines("history.max_bytes (65536) reached")), 1)
+            self.assertLess(daemon.total("tidemark_history_bytes"), HISTORY_BYTES * 1.5)
+            self.assertEqual(len(daemon.log_lines("limit=history ")), 1)
             found = self.cursors(daemon, "many")
-            self.assertEqual(len(found), 1000)
+            self.assertEqual(len(found), 600)
             self.assertEqual({item["state"] for item in found}, {"idle"})
             after = next(cursor for cursor in daemon.findings()["cursors"] if cursor["cursor"] == "gone")
             for key in ("state", "since_ms", "state_since_ms", "evidence"):
@@ -47,24 +48,28 @@ class Limits(unittest.TestCase):
             wait_until(lambda: daemon.total("tidemark_history_untracked", kind="cursors") == 0, "all cursors are tracked")
 
     def test_topics_over_the_limit_are_counted_but_not_evaluated(self):
-        with Daemon(self.broker.url, poll__max_tracked_objects=NAMES) as daemon:
+        with Daemon(self.broker.url, **SMALLEST) as daemon:
             before = daemon.wait_states(gone="abandoned")
             self.assertEqual(daemon.total("tidemark_topics", state="untracked"), 0)
-            self.broker.topics = default_topics() + [Topic(f"aa-{i}", Subscription("new", backlog=10)) for i in range(50)]
-            daemon.wait_total(49, "tidemark_topics", state="untracked")
+            added = [Topic(f"aa-{i}", *(Subscription(f"new-{j}") for j in range(19))) for i in range(OBJECTS // 20)]
+            self.broker.topics = default_topics() + added
+            daemon.wait_total(0, "tidemark_topics", state="untracked")
+            daemon.wait_polls(2)
+            untracked = daemon.total("tidemark_topics", state="untracked")
             self.assertEqual(daemon.total("tidemark_topics", state="listed"), len(self.broker.topics))
-            after = daemon.findings()
-            self.assertEqual({cursor["topic"] for cursor in after["cursors"]}, {cursor["topic"] for cursor in before["cursors"]})
-            self.assertEqual(after["coverage"]["unknown"], 50)
-            self.assertEqual(len(daemon.log_lines("are not monitored. Raise the limit. affected=50 ")), 1)
+            after = daemon.wait_states(gone="abandoned")
+            known, evaluated = ({cursor["topic"] for cursor in report["cursors"]} for report in (before, after))
+            self.assertLessEqual(known, evaluated)
+            self.assertEqual((len(evaluated), after["coverage"]["unknown"]), (len(self.broker.topics) - untracked, untracked))
+            self.assertEqual(len(daemon.log_lines("are not monitored. Raise memory.max_bytes. limit=topics ")), 1)
             self.broker.topics = default_topics()
             wait_until(lambda: daemon.total("tidemark_topics", state="untracked") == 0, "all topics are tracked")
 
     def test_topic_with_too_many_subscriptions_is_unknown(self):
-        with Daemon(self.broker.url, poll__max_tracked_objects=NAMES + 10) as daemon:
+        with Daemon(self.broker.url, **SMALLEST) as daemon:
             daemon.wait_states(gone="abandoned")
             few = self.broker.topics[0].subscriptions
-            self.broker.topics[0].subscriptions = few + [Subscription(f"new-{i}", backlog=10) for i in range(50)]
+            self.broker.topics[0].subscriptions = few + [Subscription(f"new-{i}", backlog=10) for i in range(OBJECTS)]
             daemon.wait_total(0, "tidemark_topics", state="untracked")
             after = daemon.wait_states(gone="unknown", billing="ok")
             self.assertEqual(self.cursors(daemon, "gone")[0]["last_state"], "abandoned")
@@ -74,7 +79,7 @@ class Limits(unittest.TestCase):
             self.assertEqual(daemon.total("tidemark_topics", state="untracked"), 0)
 
     def test_subscription_churn_does_not_grow_memory(self):
-        with Daemon(self.broker.url, history__max_removed="100") as daemon:
+        with Daemon(self.broker.url, **SMALLEST) as daemon:
             daemon.wait_states(gone="abandoned")
             for i in range(8):
                 self.broker.topics = default_topics() + [flood(f"wave{i}", 100)]
@@ -82,7 +87,7 @@ class Limits(unittest.TestCase):
             self.broker.topics = default_topics() + [flood("last", 1)]
             wait_until(lambda: not self.cursors(daemon, "wave"), "the last wave is gone")
             daemon.wait_polls(2)
-            self.assertLessEqual(len(daemon.findings()["removed"]), 100)
+            self.assertLessEqual(len(daemon.findings()["removed"]), 32)
             self.assertLess(daemon.total("tidemark_history_bytes"), 300 * 300)
-            self.assertEqual(len(daemon.log_lines("history.max_removed (100) reached")), 1)
+            self.assertEqual(len(daemon.log_lines("limit=removed ")), 1)
             daemon.wait_states(gone="abandoned")

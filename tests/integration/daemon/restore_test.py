@@ -243,7 +243,7 @@ class PrometheusErrors(unittest.TestCase):
         with Broker() as other:
             other.override(".*", body='{"status":"success",' + " " * (64 << 20))
             line = self.problem(other.url)
-        self.assertIn(f"GET {other.url}/api/v1/query: response body exceeds the limit of 67108864 bytes; reduce restore.lookback", line)
+        self.assertIn(f"GET {other.url}/api/v1/query: response body exceeds the limit of 67108864 bytes; reduce metrics.max_cursor_series", line)
 
     def test_prometheus_and_cluster_tokens_are_kept_separate(self):
         with Folder() as folder, Broker(token="of-prometheus") as prometheus, broker_with() as broker:

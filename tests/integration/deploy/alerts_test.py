@@ -13,7 +13,7 @@ import pytest
 
 from alert_rules import ALERTS
 from alerts_stack import Stack, request
-from faulty_cluster import FaultyCluster
+from faulty_cluster import FaultyCluster, crowded_topic
 from support.program import options, parse_metrics
 
 pytestmark = pytest.mark.slow
@@ -154,11 +154,13 @@ def test_orphan_ledgers_resolve_after_deletion(stack, clusters):
 def test_degraded_shards_raise_health_alerts(stack, clusters):
     """Shard 1 freezes. Shard 0 exceeds its limits and loses its state directory."""
     names = ("TidemarkHistoryFull", "TidemarkFindingsOverflow", "TidemarkStateNotWritten", "TidemarkShardsIncomplete")
+    clusters.healthy.topics.append(crowded_topic())
     moved = clusters.state.rename(clusters.folder.path / "moved")
     stack.processes["shard-1"].send_signal(signal.SIGSTOP)
     for name in names:
         stack.wait_firing("platform", name, pulsar_cluster="healthy")
     stack.wait_firing("platform", "TidemarkDown", instance=stack.addresses["shard-1"])
+    clusters.healthy.topics.pop()
     clusters.configure_shard(0)
     stack.processes["shard-0"].send_signal(signal.SIGHUP)
     moved.rename(clusters.state)

@@ -85,6 +85,11 @@ def faulty_topics():
     ]
 
 
+def crowded_topic():
+    """Returns a topic with more subscriptions than the smallest memory limit allows. Shard 0 monitors it."""
+    return Topic("crowded", *(Subscription(f"live-{i}", consumers=1) for i in range(3000)), first_ledger=50)
+
+
 def repaired(topic):
     """Returns a loaded copy of the topic with a consumer on every subscription."""
     return Topic(topic.local, *(Subscription(old.name, consumers=1, backlog=1) for old in topic.subscriptions), first_ledger=topic.first, ns=topic.ns)
@@ -153,7 +158,7 @@ class FaultyCluster(contextlib.ExitStack):
                 clusters__0__bookies__urls__0=self.bookie.url, clusters__0__bookies__urls__1=self.unreadable.url,
                 poll__interval="300ms", poll__topology_interval="1s", poll__topic_requests_per_second=1000,
                 detect__abandoned_after="1m", detect__rhythm_merge="1s", detect__disk_window="2m", detect__disk_min_history="15s", detect__held_min_bytes=1)],
-            "shard-0": ["serve", "--config", self.configure_shard(0, history={"max_series": 1}, metrics={"max_finding_series": 0})],
+            "shard-0": ["serve", "--config", self.configure_shard(0, memory={"max_bytes": "41MiB"}, metrics={"max_finding_series": 0})],
             "long-timeouts": ["serve", self.healthy.url, *overrides(
                 clusters__0__name="long-timeouts", poll__interval="1s", poll__request_timeout="5m", poll__broker_stats_idle_timeout="5m")],
             "shard-1": ["serve", "--config", self.configure_shard(1)],

@@ -23,7 +23,8 @@ SETTINGS = {
     "poll.healthy_sample_ratio": "0",
     # A short threshold makes subscriptions become abandoned early in the run.
     "detect.abandoned_after": "1d",
-    "history.max_removed": "300",
+    # This limit keeps 320 deleted subscriptions.
+    "memory.max_bytes": "50MiB",
     "log.level": "warning",
 }
 # Memory grows during the first days, until the history of deleted cursors reaches its limit.

@@ -79,9 +79,16 @@ TEST_CASE("a broker is degraded from its first failure until it recovers") {
   CHECK(degraded_since(4, 0) == kStart + 4 * kMinute);
 }
 
+// Returns the smallest memory budget that holds `objects` topics and subscriptions.
+static inventory::MemoryBudget budget_for(std::size_t objects) {
+  std::size_t bytes = 0;
+  while (inventory::MemoryBudget(bytes, 1).max_objects() < objects) bytes += 64;
+  return {bytes, 1};
+}
+
 TEST_CASE("a full cache keeps its topics and counts the rejected ones") {
   auto small = options();
-  small.max_tracked_objects = 4;
+  small.memory = budget_for(4);
   inventory::Inventory inventory(small);
   const auto poll = [&](TimeMs now, const std::vector<std::string>& listed, const std::vector<std::string>& loaded) {
     inventory.begin_poll(now);
@@ -114,7 +121,7 @@ TEST_CASE("a full cache keeps its topics and counts the rejected ones") {
 
 TEST_CASE("a topic keeps its previous state if its new subscriptions do not fit in the cache") {
   auto small = options();
-  small.max_tracked_objects = 6;
+  small.memory = budget_for(6);
   inventory::Inventory inventory(small);
   const auto poll = [&](TimeMs now, int others) {
     std::vector<Sub> subs{{"gone", 40, 0}};

@@ -66,7 +66,7 @@ clusters:
     tls: {ca_file: ca.pem, verify: false, cert_file: a.crt, key_file: a.key}
     bookies: {urls: [http://bookie-0:8000, 'http://[::1]:8001'], metrics_port: 8001}
   - {name: green, url: http://green, auth: {token_file: /run/token}}
-poll: {interval: 1m30s, topic_requests_per_second: 0.5, requests_in_flight: 3, max_topic_bytes: 1MiB, compression: gzip}
+poll: {interval: 1m30s, topic_requests_per_second: 0.5, requests_in_flight: 3, max_response_bytes: 1MiB, compression: gzip}
 detect: {abandoned_after: 2w, held_min_bytes: 0}
 origins: [{pattern: "^spark-", origin: batch_job}]
 owners: [{pattern: "^persistent://shop/", owner: team-shop}]
@@ -92,7 +92,7 @@ log: {level: off}
   CHECK(loaded->poll.interval == std::chrono::seconds{90});
   CHECK(loaded->poll.topic_requests_per_second == 0.5);
   CHECK(loaded->poll.requests_in_flight == 3);
-  CHECK(loaded->poll.max_topic_bytes == 1 << 20);
+  CHECK(loaded->poll.max_response_bytes == 1 << 20);
   CHECK(loaded->poll.compression == Compression::kGzip);
   CHECK(loaded->poll.topology_interval == std::chrono::minutes{10});
   CHECK(loaded->detect.abandoned_after == std::chrono::hours{14 * 24});

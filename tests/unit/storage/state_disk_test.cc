@@ -38,7 +38,7 @@ TEST_CASE("exceeding the size limit leaves the file unchanged") {
   const auto written = storage::save(limited, larger, kStart + kMinute);
   REQUIRE_FALSE(written.has_value());
   CHECK(written.error().code() == Errc::kTooLarge);
-  CHECK(written.error().text().find("state.max_bytes") != std::string::npos);
+  CHECK(written.error().text().find("memory.max_bytes") != std::string::npos);
   CHECK(bytes_of(path) == good);
   CHECK(folder.files() == std::set<std::string>{"blue.state"});
 }

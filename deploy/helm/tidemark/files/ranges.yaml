@@ -4,8 +4,7 @@ poll.topology_interval: {min: 100ms, max: 1d, default: 10m}
 poll.request_timeout: {min: 100ms, max: 1h, default: 30s}
 poll.broker_stats_idle_timeout: {min: 100ms, max: 1h, default: 30s}
 poll.broker_stats_timeout: {min: 100ms, max: 1h, default: 5m}
-poll.max_topic_bytes: {min: 64KiB, max: 1GiB, default: 8MiB}
-poll.max_response_bytes: {min: 64KiB, max: 1GiB, default: 64MiB}
+poll.max_response_bytes: {min: 64KiB, max: 8GiB, default: 64MiB}
 poll.ledger_list_interval: {min: 0s, max: 30d, default: 0s}
 detect.abandoned_after: {min: 1s, max: 3650d, default: 8d}
 detect.stuck_after: {min: 1s, max: 3650d, default: 30m}
@@ -14,13 +13,9 @@ detect.lag_window: {min: 1s, max: 3650d, default: 30m}
 detect.lag_floor: {min: 1s, max: 3650d, default: 10m}
 detect.rhythm_merge: {min: 0s, max: 365d, default: 1h}
 detect.growth_window: {min: 1s, max: 3650d, default: 7d}
-detect.thrash_after: {min: 1s, max: 3650d, default: 10m}
 detect.disk_window: {min: 1s, max: 3650d, default: 14d}
 detect.disk_min_history: {min: 1s, max: 3650d, default: 3d}
 detect.held_min_bytes: {min: 0, max: 1048576TiB, default: 1GiB}
-memory.max_bytes: {min: 64MiB, max: 1024TiB, default: 4GiB}
-history.max_bytes: {min: 64KiB, max: 1024TiB, default: 1GiB}
-state.max_bytes: {min: 1MiB, max: 1024TiB, default: 1GiB}
-restore.lookback: {min: 1s, max: 3650d, default: 7d}
+memory.max_bytes: {min: 41MiB, max: 1024TiB, default: 4GiB}
 restore.timeout: {min: 100ms, max: 1h, default: 15s}
 restore.interval: {min: 100ms, max: 1d, default: 5m}

@@ -63,12 +63,12 @@ void update(const UpdateContext& c) {
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {
+  // Thrashing makes consumers lag, so report it no later than the lag.
+  const auto min_duration = std::min<Duration>(std::chrono::minutes{10}, c.thresholds.lag_window);
   for (const auto& bookie : c.snapshot.bookies) {
     const auto state = kState.load(c.store, bookie.name);
     const auto since = state.thrashing_since.ms;
-    if (state.updated_ms != c.snapshot.at_ms || since == 0 ||
-        c.snapshot.at_ms - since < c.thresholds.thrash_after.count())
-      continue;
+    if (state.updated_ms != c.snapshot.at_ms || since == 0 || c.snapshot.at_ms - since < min_duration.count()) continue;
     const auto hits = state.hits.increase;
     const auto misses_per_second = static_cast<double>(state.misses.increase) / ratio(state.interval_ms, 1000);
     const auto batch = ratio(state.entries.increase, state.fills.increase);

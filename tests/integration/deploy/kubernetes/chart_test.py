@@ -247,7 +247,7 @@ def test_chart_and_program_accept_every_config_key_with_its_default(broker, tmp_
                 parent = parent.setdefault(section, {})
             parent[name] = yaml.safe_load(default)
     objects = render("--set", f"pulsar.url={broker.url}", config=config)
-    config["state"]["path"] = "/var/lib/tidemark"
+    config["state"] = {"path": "/var/lib/tidemark"}
     assert config.items() <= yaml.safe_load(objects["ConfigMap/tidemark"]["data"]["tidemark.yml"]).items()
     assert run_test_pod(objects, tmp_path).code == 0
 
