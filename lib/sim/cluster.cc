@@ -3,7 +3,7 @@
 namespace tidemark::sim {
 
 SimulatedCluster::SimulatedCluster(const ClusterOptions& options, const Clock& clock)
-    : clock_(clock), world_(options.world), faults_(options.world.seed) {
+    : clock_(clock), world_(options.world) {
   add_scenarios(world_, options.scenarios);
 }
 
@@ -23,14 +23,12 @@ Reply SimulatedCluster::reply(model::Target target, std::string_view name, const
       if (bookies[i].address() == name) reply = bookie_reply(world_, i, query);
     }
   }
-  if (reply.status != 0) faults_.apply(target, name, query.path, world_.now(), reply);
   return reply;
 }
 
 model::Exchange SimulatedCluster::get(model::Target target, std::string_view name, std::string_view path) {
   auto response = reply(target, name, Query{path});
   if (response.lost) response = {};
-  if (response.cut_after && *response.cut_after < response.body.size()) response.body.resize(*response.cut_after);
   return {world_.now(), target, std::string(name), std::string(path), response.status, std::move(response.body)};
 }
 

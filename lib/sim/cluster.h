@@ -11,7 +11,6 @@
 
 #include "base/time.h"
 #include "model/exchange.h"
-#include "sim/faults.h"
 #include "sim/responses/request_handler.h"
 #include "sim/scenarios/scenarios.h"
 #include "sim/world.h"
@@ -22,6 +21,7 @@ class SimulatedCluster {
  public:
   // The clock must outlive the cluster and start at or after options.world.start_ms.
   SimulatedCluster(const ClusterOptions& options, const Clock& clock);
+  virtual ~SimulatedCluster() = default;
 
   // Advances the simulation. Every request also advances it to the time of the clock.
   void advance_to(TimeMs now) { world_.advance_to(now); }
@@ -30,9 +30,8 @@ class SimulatedCluster {
   std::vector<GroundTruth> truth() const { return world_.ground_truth(); }
 
   // Send a request to the broker or bookie `name`, such as "broker-0:8080". The status is 0 if that node is down or
-  // unknown. reply() describes injected network faults in its result for the caller to apply. get() drops or truncates
-  // the response itself.
-  Reply reply(model::Target target, std::string_view name, const Query& query);
+  // unknown. get() also returns 0 if the broker hangs. Tests override reply() to inject faults.
+  virtual Reply reply(model::Target target, std::string_view name, const Query& query);
   model::Exchange get(model::Target target, std::string_view name, std::string_view path);
   // Sends a GET request to the first running broker, or to the first bookie.
   model::Exchange get(model::Target target, std::string_view path);
@@ -46,9 +45,6 @@ class SimulatedCluster {
   std::int64_t loads_by_get() const { return world_.loads_by_get(); }
   std::int64_t loads_of_unlisted() const { return world_.loads_of_unlisted(); }
 
-  Faults& faults() { return faults_; }
-  const Faults& faults() const { return faults_; }
-
   World& world() { return world_; }
   const World& world() const { return world_; }
   const Clock& clock() const { return clock_; }
@@ -56,7 +52,6 @@ class SimulatedCluster {
  private:
   const Clock& clock_;
   World world_;
-  Faults faults_;
 };
 
 }  // namespace tidemark::sim

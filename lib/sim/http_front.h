@@ -9,15 +9,13 @@
 #include <vector>
 
 #include "base/result.h"
-#include "http/server/server.h"
 #include "sim/clock.h"
 #include "sim/cluster.h"
+#include "sim/http_server.h"
 
 namespace tidemark::sim {
 
 struct FrontOptions {
-  std::string address = "127.0.0.1";
-  std::string token;                      // If set, brokers require this bearer token.
   ScaledClock* clock_to_pause = nullptr;  // Optional clock to pause while the simulation catches up. Not owned.
   bool keep_bookie_names = false;         // If true, bookies keep names such as "bookie-0:8000", which do not resolve.
 };
@@ -44,14 +42,14 @@ class HttpFront {
   struct Node {
     std::uint16_t port = 0;
     // Null while the simulated broker is down, so that its port refuses connections.
-    std::unique_ptr<http::Server> server;
+    std::unique_ptr<HttpServer> server;
   };
 
   HttpFront(boost::asio::any_io_executor executor, SimulatedCluster& cluster, FrontOptions options);
   Result<void> listen(Node& node, model::Target target, std::size_t index);
-  http::ServerResponse handle(model::Target target, std::size_t index, const http::ServerRequest& request);
+  Reply handle(model::Target target, std::size_t index, const HttpServer::Request& request);
   void sync_broker_ports(std::size_t except);
-  std::string name_of(const Node& node) const;
+  static std::string name_of(const Node& node);
 
   boost::asio::any_io_executor executor_;
   SimulatedCluster& cluster_;

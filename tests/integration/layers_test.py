@@ -23,7 +23,7 @@ ALL = set(LAYER_OF)
 # Only these modules and files may use Asio and coroutines.
 NETWORK = {"async", "http", "collect", "prometheus_reader", "daemon"}
 NETWORK_FILES = ("lib/sim/http_",)
-RESTRICTED_MODULES = {"async": NETWORK | {"sim"}, "http": NETWORK | {"sim"}, "sim": {"daemon"}}
+RESTRICTED_MODULES = {"async": NETWORK | {"sim"}, "http": NETWORK, "sim": {"daemon"}}
 
 # Header prefix -> the modules that may include it.
 HEADERS = {
@@ -31,7 +31,7 @@ HEADERS = {
     "fmt/": ALL,
     "sys/": ALL,
     "boost/asio": NETWORK,
-    "boost/beast": {"async", "http"},
+    "boost/beast": {"async", "http", "sim"},
     "boost/crc.hpp": {"storage"},
     "boost/container/": {"formats"},
     "boost/endian/": {"storage"},

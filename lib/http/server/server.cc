@@ -90,7 +90,7 @@ bool accepts_gzip(beast::string_view value) {
   return false;
 }
 
-ServerRequest to_request(RequestParser::value_type& message) {
+ServerRequest to_request(const RequestParser::value_type& message) {
   std::string target(message.target());
   // A proxy sends an absolute URL as the request target.
   if (const auto url = urls::parse_url(target)) target = url->path;
@@ -100,8 +100,7 @@ ServerRequest to_request(RequestParser::value_type& message) {
           .query = query == std::string::npos ? "" : target.substr(query + 1),
           .accepts_gzip = accepts_gzip(message[field::accept_encoding]),
           .accept = message[field::accept],
-          .authorization = message[field::authorization],
-          .body = std::move(message.body())};
+          .authorization = message[field::authorization]};
 }
 
 template <class T>
@@ -170,7 +169,6 @@ int Session::parse_buffered(RequestParser& parser) {
   if (ec && ec != beast::http::error::need_more) return 400;
   if (!parser.is_done()) return buffer.full() ? 431 : 0;
   const auto method = parser.get().method();
-  if (method == verb::delete_ && limits.allow_delete) return 0;
   return method == verb::get || method == verb::head || method == verb::post || method == verb::put ? 0 : 405;
 }
 
@@ -199,10 +197,6 @@ asio::awaitable<std::optional<ServerRequest>> Session::read_request() {
 
 // Sends a response. Returns false if the connection is no longer usable.
 asio::awaitable<bool> Session::send(ServerResponse response, bool header_only) {
-  if (response.custom_writer && !header_only) {
-    close_on_stop = true;
-    co_return co_await response.custom_writer(stream.socket());
-  }
   for (const auto& configured : policy->config().headers) {
     std::erase_if(response.headers, [&](const auto& own) { return own.first == configured.first; });
     response.headers.emplace_back(configured);

@@ -3,7 +3,6 @@
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
-#include <boost/asio/ip/tcp.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -27,7 +26,6 @@ struct ServerRequest {
   bool accepts_gzip = false;
   std::string accept;
   std::string authorization;  // Value of the Authorization header. Never log it.
-  std::string body;
 };
 
 struct ServerResponse {
@@ -44,11 +42,6 @@ struct ServerResponse {
   bool gzip_body = false;  // True if the body is already gzip-compressed.
   std::vector<std::pair<std::string, std::string>> headers;
 
-  // An optional callback that writes the whole response directly to the socket. It returns true if the connection can
-  // be reused. It is not called for HEAD requests. Server::stop() closes the socket without waiting for it.
-  // It bypasses TLS, so only the simulator uses it.
-  std::function<boost::asio::awaitable<bool>(boost::asio::ip::tcp::socket&)> custom_writer;
-
   bool allows_body() const { return status >= 200 && status != 204 && status != 304; }
   std::string_view payload() const { return body && allows_body() ? std::string_view(*body) : std::string_view(); }
 };
@@ -60,7 +53,6 @@ struct ServerLimits {
   std::size_t connections = 512;  // Connections beyond this limit are closed immediately.
   std::size_t head_bytes = std::size_t{16} << 10;
   std::size_t body_bytes = std::size_t{64} << 10;
-  bool allow_delete = false;  // Accepts DELETE in addition to GET, HEAD, POST and PUT.
   // The executor that builds responses with make_response and next_piece. The default is the I/O thread. Join the
   // executor's threads before destroying the io_context.
   boost::asio::any_io_executor workers = {};

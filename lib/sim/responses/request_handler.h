@@ -19,11 +19,7 @@ struct Reply {
   std::string content_type = "application/json";
   std::string body = {};
   std::string location = {};  // Location header of a redirect.
-
-  // Injected network faults; see sim/faults.h.
-  bool lost = false;
-  std::optional<std::size_t> cut_after = {};
-  Duration delay{0};
+  bool lost = false;          // True if the broker hangs and never sends the response.
 };
 
 // An HTTP request. `path` includes the query string. The supported writes are deleting a subscription, setting a bookie

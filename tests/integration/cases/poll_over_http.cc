@@ -14,7 +14,7 @@
 #include "http/server/server.h"
 #include "polling.h"
 #include "sim/clock.h"
-#include "sim/http_faults.h"
+#include "support/faulty_server.h"
 
 namespace tidemark::cases {
 namespace {
@@ -34,11 +34,10 @@ class FakeServers {
       for (const auto& name : names) {
         // Addresses sort in the same order as the names, so the order of findings is preserved.
         const auto host = "127.0.1." + std::to_string(100 + servers->nodes_.size());
-        auto server = http::Server::listen(io, host, 0, [&cluster, target, name, chunk_bytes](const auto& request) {
-          return respond(
-              cluster.respond(target, name, request.path + (request.query.empty() ? "" : '?' + request.query)),
-              chunk_bytes);
-        });
+        auto server = sim::HttpServer::listen(
+            io, host, 0, [&cluster, target, name, chunk_bytes](const auto& request, auto* socket) {
+              return respond(socket, cluster.respond(target, name, std::string(request.target())), chunk_bytes);
+            });
         if (!server) return server.error();
         const auto address = host + ':' + std::to_string((*server)->port());
         if (target == model::Target::kBroker) cluster.publish(name, address);
@@ -68,7 +67,7 @@ class FakeServers {
   }
 
   void stop() {
-    for (auto& node : nodes_) node.server->stop();
+    for (auto& node : nodes_) node.server.reset();
   }
 
  private:
@@ -76,21 +75,22 @@ class FakeServers {
     model::Target target;
     std::string name;
     std::string address;
-    std::unique_ptr<http::Server> server;
+    std::unique_ptr<sim::HttpServer> server;
   };
 
-  static http::ServerResponse respond(const model::Exchange& exchange, std::size_t chunk_bytes) {
+  static boost::asio::awaitable<bool> respond(sim::HttpServer::Socket* socket, const model::Exchange& exchange,
+                                              std::size_t chunk_bytes) {
     http::ServerResponse response;
     response.status = exchange.status;
     response.content_type = "application/json";
     response.body = std::make_shared<const std::string>(exchange.body);
-    sim::HttpFaults faults;
+    test::HttpFaults faults;
     faults.chunk_bytes = chunk_bytes;
     if (exchange.status == 0) {
       response.status = 200;
       faults.cut_after = 0;
     }
-    return sim::with_faults(response, faults);
+    return test::send_with_faults(socket, response, faults);
   }
 
   std::vector<Node> nodes_;

@@ -165,7 +165,7 @@ class Simulation {
   }
 
   void inject_fault() {
-    sim::FaultRule rule;
+    test::FaultRule rule;
     switch (random_.next() % 7) {
       case 0:
         return clock_.advance(std::chrono::minutes{random_.between(1, 90)});  // Tidemark misses polls.
@@ -179,7 +179,7 @@ class Simulation {
         rule.name = cluster_.broker_names().back();
         break;
       case 4:
-        rule.kind = sim::FaultKind::kTruncated;
+        rule.kind = test::FaultKind::kTruncated;
         rule.probability = 0.5;
         break;
       case 5:
@@ -194,7 +194,7 @@ class Simulation {
 
   sim::Random random_;
   sim::VirtualClock clock_{kStart};
-  sim::SimulatedCluster cluster_;
+  test::FaultyCluster cluster_;
   sim::World& world_ = cluster_.world();
   TwinPipelines twins_;
   std::vector<std::string> topics_;

@@ -59,7 +59,7 @@ struct LeakingCluster {
   }
 
   sim::VirtualClock clock{kStart};
-  sim::SimulatedCluster cluster{empty_cluster(), clock};
+  test::FaultyCluster cluster{empty_cluster(), clock};
   inventory::Options options;
 };
 

@@ -13,9 +13,9 @@
 #include "report/metrics/cluster_metrics.h"
 #include "report/overview.h"
 #include "report/text/json.h"
-#include "sim/cluster.h"
 #include "simulation/age_check.h"
 #include "support/catch.h"
+#include "support/faulty_cluster.h"
 
 namespace tidemark::testing {
 
@@ -79,7 +79,7 @@ class TwinPipelines {
 
   // Polls the simulated cluster. Each pipeline schedules its own requests, and equal requests get the same response.
   // Fails the test if a confirmed age exceeds the true age.
-  void poll(sim::SimulatedCluster& cluster, TimeMs now) {
+  void poll(test::FaultyCluster& cluster, TimeMs now) {
     const TimeMs started_ms = cluster.clock().now();
     const auto faults_before = cluster.faults().hits();
     begin_poll(now);

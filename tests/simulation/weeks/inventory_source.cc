@@ -19,7 +19,7 @@ inventory::Options options_of(Duration interval) {
 
 }  // namespace
 
-InventorySource::InventorySource(sim::SimulatedCluster& cluster, sim::VirtualClock& clock, Duration interval)
+InventorySource::InventorySource(test::FaultyCluster& cluster, sim::VirtualClock& clock, Duration interval)
     : cluster_(cluster), clock_(clock), inventory_(options_of(interval)) {}
 
 std::shared_ptr<const model::Snapshot> InventorySource::poll(TimeMs at, const InjectedFaults& injected,
@@ -44,20 +44,20 @@ void InventorySource::set_faults(const InjectedFaults& injected) {
   auto& faults = cluster_.faults();
   faults.clear();
   if (injected.failing_broker) {
-    sim::FaultRule rule;
+    test::FaultRule rule;
     rule.name = cluster_.world().brokers()[*injected.failing_broker].address();
     faults.add(rule);
   }
   if (injected.errors > 0) {
-    sim::FaultRule rule;
+    test::FaultRule rule;
     rule.status = 500;
     rule.path_contains = "/admin/v2/persistent/";
     rule.probability = injected.errors;
     faults.add(rule);
   }
   if (injected.truncated > 0) {
-    sim::FaultRule rule;
-    rule.kind = sim::FaultKind::kTruncated;
+    test::FaultRule rule;
+    rule.kind = test::FaultKind::kTruncated;
     rule.probability = injected.truncated;
     faults.add(rule);
   }

@@ -4,15 +4,15 @@
 
 #include "inventory/inventory.h"
 #include "sim/clock.h"
-#include "sim/cluster.h"
 #include "snapshot_source.h"
+#include "support/faulty_cluster.h"
 
 namespace tidemark::weeks {
 
 class InventorySource final : public SnapshotSource {
  public:
   // `cluster` and its `clock` must outlive the source. poll() advances the clock.
-  InventorySource(sim::SimulatedCluster& cluster, sim::VirtualClock& clock, Duration interval);
+  InventorySource(test::FaultyCluster& cluster, sim::VirtualClock& clock, Duration interval);
   std::shared_ptr<const model::Snapshot> poll(TimeMs at, const InjectedFaults& injected,
                                               FaultInjector& injector) override;
 
@@ -23,7 +23,7 @@ class InventorySource final : public SnapshotSource {
   void fetch_broker_stats(const InjectedFaults& injected, FaultInjector& injector);
   void inspect_topics();
 
-  sim::SimulatedCluster& cluster_;
+  test::FaultyCluster& cluster_;
   sim::VirtualClock& clock_;
   inventory::Inventory inventory_;
   TimeMs now_ = 0;  // Poll time on Tidemark's skewed clock.

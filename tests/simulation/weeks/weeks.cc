@@ -17,7 +17,7 @@
 #include "direct_source.h"
 #include "inventory_source.h"
 #include "oracle.h"
-#include "sim/cluster.h"
+#include "support/faulty_cluster.h"
 
 using namespace tidemark;
 using namespace tidemark::weeks;
@@ -259,7 +259,7 @@ class Run {
   std::uint64_t seed_;
   detect::Thresholds thresholds_;
   sim::VirtualClock clock_;
-  sim::SimulatedCluster cluster_;
+  test::FaultyCluster cluster_;
   FaultInjector injector_;
   Oracle oracle_;
   std::optional<history::History> history_;

@@ -4,8 +4,8 @@
 
 #include "http/client/client.h"
 #include "http/server/server.h"
-#include "sim/http_faults.h"
 #include "support/catch.h"
+#include "support/faulty_server.h"
 #include "unit/http/io_run.h"
 #include "unit/http/samples.h"
 #include "unit/http/scripted_server.h"
@@ -22,8 +22,9 @@ using Sizes = std::initializer_list<std::size_t>;
 
 struct Pair {
   Pair()
-      : server(Server::listen(io.executor(), "127.0.0.1", 0,
-                              [this](const ServerRequest&) { return sim::with_faults(response, faults); })
+      : server(sim::HttpServer::listen(
+                   io.executor(), "127.0.0.1", 0,
+                   [this](const auto&, auto* socket) { return send_with_faults(socket, response, faults); })
                    .value()),
         client(Client::create(io.executor(), TlsOptions{}).value()) {}
 
@@ -37,8 +38,8 @@ struct Pair {
 
   Io io;
   ServerResponse response;
-  sim::HttpFaults faults;
-  std::unique_ptr<Server> server;
+  HttpFaults faults;
+  std::unique_ptr<sim::HttpServer> server;
   std::unique_ptr<Client> client;
 };
 
@@ -53,6 +54,14 @@ GetOptions within(int connect, int idle, int total) {
 bool has(const Error& error, const std::string& text) { return error.text().find(text) != std::string::npos; }
 
 }  // namespace
+
+TEST_CASE("injected faults chunk and truncate the body") {
+  CHECK(encode_body("hello", {0, {}}) == "hello");
+  CHECK(encode_body("hello", {0, 2}) == "he");
+  CHECK(encode_body("hello", {3, 2}) == "3\r\nhe");
+  CHECK(encode_body("hello", {3, 5}) == "3\r\nhel\r\n2\r\nlo\r\n");
+  CHECK(encode_body("hello", {3, {}}) == "3\r\nhel\r\n2\r\nlo\r\n0\r\n\r\n");
+}
 
 TEST_CASE("a request times out if the server never responds") {
   Pair pair;

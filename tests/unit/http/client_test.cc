@@ -6,8 +6,8 @@
 #include <boost/asio/post.hpp>
 
 #include "http/server/server.h"
-#include "sim/http_faults.h"
 #include "support/catch.h"
+#include "support/faulty_server.h"
 #include "unit/http/io_run.h"
 #include "unit/http/samples.h"
 #include "unit/http/scripted_server.h"
@@ -25,11 +25,11 @@ using Sizes = std::initializer_list<std::size_t>;
 // A client and a server that returns `response` for every path.
 struct Pair {
   Pair()
-      : server(Server::listen(io.executor(), "127.0.0.1", 0,
-                              [this](const ServerRequest& request) {
-                                requests.push_back(request);
-                                return faults ? sim::with_faults(response, *faults) : response;
-                              })
+      : server(sim::HttpServer::listen(io.executor(), "127.0.0.1", 0,
+                                       [this](const auto& request, auto* socket) {
+                                         requests.push_back(request);
+                                         return send_with_faults(socket, response, faults);
+                                       })
                    .value()),
         client(Client::create(io.executor(), TlsOptions{}).value()) {}
 
@@ -40,9 +40,9 @@ struct Pair {
 
   Io io;
   ServerResponse response;
-  std::optional<sim::HttpFaults> faults;
-  std::vector<ServerRequest> requests;
-  std::unique_ptr<Server> server;
+  HttpFaults faults;
+  std::vector<sim::HttpServer::Request> requests;
+  std::unique_ptr<sim::HttpServer> server;
   std::unique_ptr<Client> client;
 };
 
@@ -76,6 +76,7 @@ TEST_CASE("other handlers run between the large reads of concurrent responses") 
 
 TEST_CASE("get returns the status, headers and body") {
   Pair pair;
+  pair.response.headers.emplace_back("Date", "Thu, 01 Jan 2026 00:00:00 GMT");
   pair.response.body = shared("{}");
   pair.response.content_type = "application/json";
   pair.response.headers.emplace_back("Location", "/elsewhere");
@@ -90,11 +91,10 @@ TEST_CASE("get returns the status, headers and body") {
   CHECK(got->head.date.has_value());
   CHECK(got->body == "{}");
   REQUIRE(pair.requests.size() == 1);
-  CHECK(pair.requests[0].method == "GET");
-  CHECK(pair.requests[0].path == "/admin/v2/clusters");
-  CHECK(pair.requests[0].query == "a=b");
-  CHECK(pair.requests[0].authorization == "Bearer secret");
-  CHECK_FALSE(pair.requests[0].accepts_gzip);
+  CHECK(pair.requests[0].method_string() == "GET");
+  CHECK(pair.requests[0].target() == "/admin/v2/clusters?a=b");
+  CHECK(pair.requests[0]["Authorization"] == "Bearer secret");
+  CHECK(pair.requests[0]["Accept-Encoding"] == "identity");
 }
 
 TEST_CASE("a non-2xx response succeeds and keeps the start of its body") {
@@ -117,7 +117,7 @@ TEST_CASE("stream handles chunks of any size") {
     INFO("chunks of " << chunk);
     const auto body = sample_text(chunk < 16 ? 20'000 : 300'000);
     pair.response.body = shared(body);
-    pair.faults.emplace().chunk_bytes = chunk;
+    pair.faults.chunk_bytes = chunk;
     std::string got;
     BodySink sink = [&got](std::string_view bytes) -> Result<void> {
       got += bytes;
@@ -134,7 +134,7 @@ TEST_CASE("stream handles chunks of any size") {
 TEST_CASE("mask_credentials hides echoed credentials instead of rejecting the response") {
   Pair pair;
   pair.response.body = shared("token:hunter22,hunter22");
-  pair.faults.emplace().chunk_bytes = 3;
+  pair.faults.chunk_bytes = 3;
   GetOptions options;
   options.authorization = "Bearer hunter22";
   CHECK(pair.get("/", options).error().code() == Errc::kMalformed);
@@ -159,12 +159,12 @@ TEST_CASE("gzip responses are decompressed") {
   GetOptions options;
   options.accept_gzip = true;
   for (const auto chunk : Sizes{0, 1000}) {
-    pair.faults.emplace().chunk_bytes = chunk;
+    pair.faults.chunk_bytes = chunk;
     const auto got = pair.get("/", options);
     REQUIRE(got.has_value());
     CHECK((got->body == body));
     CHECK(got->head.body_bytes == body.size());
-    CHECK(pair.requests.back().accepts_gzip);
+    CHECK(pair.requests.back()["Accept-Encoding"] == "gzip");
   }
 }
 
@@ -179,7 +179,7 @@ TEST_CASE("connections are reused but not shared by concurrent requests") {
     const auto got = co_await pair.client->get(pair.origin(), std::move(path), GetOptions{});
     if (got) ++ended;
   };
-  pair.faults.emplace().delay = Duration{20};
+  pair.faults.delay = Duration{20};
   for (int i = 0; i < 10; ++i) async::spawn(pair.io.executor(), "one", send_request());
   REQUIRE(pair.io.until([&] { return ended == 10; }));
   CHECK(pair.io.until([&] { return pair.server->connections() == 4; }));  // The pool keeps four idle connections.

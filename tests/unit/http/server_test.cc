@@ -13,7 +13,6 @@
 #include "async/spawn.h"
 #include "base/log.h"
 #include "http/client/client.h"
-#include "sim/http_faults.h"
 #include "support/catch.h"
 #include "unit/http/io_run.h"
 #include "unit/http/samples.h"
@@ -38,7 +37,7 @@ struct Fixture {
     requests.push_back(request);
     if (request.path == "/throw") throw std::runtime_error("a bug");
     if (request.path == "/throw-int") throw 7;
-    return faults ? sim::with_faults(response, *faults) : response;
+    return response;
   }
 
   tcp::socket connect() {
@@ -67,7 +66,6 @@ struct Fixture {
 
   Io io;
   ServerResponse response;
-  std::optional<sim::HttpFaults> faults;
   std::vector<ServerRequest> requests;
   std::unique_ptr<Server> server;
 };
@@ -102,7 +100,6 @@ TEST_CASE("a request is parsed wherever the input is split") {
     CHECK(request.accept == "text/plain");
     CHECK(request.authorization == "Bearer t");
     CHECK(request.accepts_gzip);
-    CHECK(request.body == (body.empty() ? "" : "abcd"));
   }
 }
 
@@ -121,26 +118,6 @@ TEST_CASE("an absolute URL is accepted as the request target") {
   f.round_trip("POST http://h:1/-/reload?x HTTP/1.1\r\nContent-Length: 3\r\n\r\nabcGET /next HTTP/1.0\r\n\r\n");
   CHECK(f.requests.at(0).path == "/-/reload");
   CHECK(f.requests.at(1).path == "/next");
-}
-
-TEST_CASE("allow_delete permits DELETE but not unknown methods") {
-  Fixture f({.allow_delete = true});
-  CHECK(status_of(f.round_trip("DELETE / HTTP/1.0\r\n\r\n")) == "HTTP/1.1 200 OK");
-  CHECK(status_of(f.round_trip("BREW / HTTP/1.0\r\n\r\n")) == "HTTP/1.1 405 Method Not Allowed");
-}
-
-TEST_CASE("injected faults chunk and truncate the body") {
-  const auto wire = [](std::size_t chunk_bytes, std::optional<std::size_t> cut_after) {
-    Fixture f;
-    f.response.body = shared("hello");
-    f.faults = sim::HttpFaults{chunk_bytes, cut_after};
-    return body_of(f.round_trip(std::string("GET / HTTP/1.1\r\n") + (cut_after ? "\r\n" : kClose)));
-  };
-  CHECK(wire(0, {}) == "hello");
-  CHECK(wire(0, 2) == "he");
-  CHECK(wire(3, 2) == "3\r\nhe");
-  CHECK(wire(3, 5) == "3\r\nhel\r\n2\r\nlo\r\n");
-  CHECK(wire(3, {}) == "3\r\nhel\r\n2\r\nlo\r\n0\r\n\r\n");
 }
 
 TEST_CASE("make_response runs on a worker and its exceptions produce HTTP 500") {
@@ -230,11 +207,11 @@ TEST_CASE("HEAD has the headers of GET and no body") {
   CHECK(body_of(head).empty());
   CHECK(head.find("Content-Length: 5\r\n") != std::string::npos);
   CHECK(status_of(head) == "HTTP/1.1 200 OK");
-  f.faults.emplace().chunk_bytes = 2;
+  f.response.next_piece = [] { return std::string("piece"); };
   CHECK(body_of(f.round_trip(std::string("HEAD / HTTP/1.1\r\n") + kClose)).empty());
 }
 
-TEST_CASE("POST and PUT are accepted and DELETE is rejected by default") {
+TEST_CASE("POST and PUT are accepted and DELETE is rejected") {
   Fixture f;
   CHECK(status_of(f.round_trip(std::string("POST /-/reload HTTP/1.1\r\nContent-Length: 3\r\n") + kClose + "abc")) ==
         "HTTP/1.1 200 OK");
@@ -412,13 +389,13 @@ TEST_CASE("a client that stops reading is disconnected") {
 
 TEST_CASE("destroying the server closes open connections") {
   Fixture f;
-  f.faults.emplace().hang = true;
+  f.response.body = shared(std::string(std::size_t{32} << 20, 'x'));
   auto hanging = f.connect();
   auto idle = f.connect();
   asio::write(hanging, asio::buffer(std::string("GET / HTTP/1.1\r\nHost: h\r\n\r\n")));
   REQUIRE(f.io.until([&] { return f.requests.size() == 1 && f.server->connections() == 2; }));
   f.server.reset();
-  CHECK(f.rest(hanging).empty());
+  CHECK(f.rest(hanging).size() < f.response.body->size());
   CHECK(f.rest(idle).empty());
 }
 

@@ -1,12 +1,12 @@
 
-#include "sim/faults.h"
-
 #include "support/catch.h"
+#include "support/faulty_cluster.h"
 
 namespace faults_test {
 
 using namespace tidemark;
 using namespace tidemark::sim;
+using namespace tidemark::test;
 
 namespace {
 
@@ -57,20 +57,14 @@ TEST_CASE("each fault kind modifies the response") {
     faults.add(rule);
     faults.apply(model::Target::kBroker, "b", "/", 0, reply);
     CHECK(reply.status == 429);
-    CHECK(reply.body.find("Too Many Requests") != std::string::npos);
+    CHECK(reply.body.find("Injected fault") != std::string::npos);
   }
   SECTION("truncated response") {
     rule.kind = FaultKind::kTruncated;
     rule.bytes = 4;
     faults.add(rule);
     faults.apply(model::Target::kBroker, "b", "/", 0, reply);
-    CHECK(reply.cut_after == 4);
-  }
-  SECTION("delayed response") {
-    rule.kind = FaultKind::kSlow;
-    faults.add(rule);
-    faults.apply(model::Target::kBroker, "b", "/", 0, reply);
-    CHECK(reply.delay == Duration{1000});
+    CHECK(reply.body == "0123");
   }
 }
 

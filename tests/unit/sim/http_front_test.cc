@@ -5,6 +5,7 @@
 #include "http/client/client.h"
 #include "sim/clock.h"
 #include "support/catch.h"
+#include "support/faulty_cluster.h"
 #include "unit/http/io_run.h"
 
 namespace front_test {
@@ -23,8 +24,8 @@ struct Fixture {
     result.scenarios.incidents = false;
     return result;
   }
-  explicit Fixture(FrontOptions front_options = {}) : cluster(options(), clock) {
-    front = HttpFront::open(io.executor(), cluster, std::move(front_options)).value();
+  Fixture() : cluster(options(), clock) {
+    front = HttpFront::open(io.executor(), cluster).value();
     client = http::Client::create(io.executor(), {}).value();
     clock.advance(std::chrono::hours{48});
   }
@@ -38,13 +39,9 @@ struct Fixture {
 
   test::Io io;
   VirtualClock clock{kStart};
-  SimulatedCluster cluster;
+  test::FaultyCluster cluster;
   std::unique_ptr<HttpFront> front;
   std::unique_ptr<http::Client> client;
-};
-
-struct WithToken : Fixture {
-  WithToken() : Fixture({"127.0.0.1", "s3cret", nullptr}) {}
 };
 
 }  // namespace
@@ -66,13 +63,11 @@ TEST_CASE_METHOD(Fixture, "the whole cluster can be discovered from one URL") {
   }
 }
 
-TEST_CASE_METHOD(Fixture, "a large response has the same body with and without gzip") {
-  http::GetOptions zipped;
-  zipped.accept_gzip = true;
-  const std::string url = front->url();
-  const auto plain = get(url, "/admin/v2/broker-stats/topics").value();
-  CHECK(plain.body.size() > 32'768);
-  CHECK(get(url, "/admin/v2/broker-stats/topics", zipped).value().body == plain.body);
+TEST_CASE_METHOD(Fixture, "a large response arrives completely") {
+  const std::string path = "/admin/v2/broker-stats/topics";
+  const auto received = body(front->url(), path);
+  CHECK(received.size() > 32'768);
+  CHECK(received == cluster.get(model::Target::kBroker, path).body);
 }
 
 TEST_CASE_METHOD(Fixture, "a broker redirects to the topic owner") {
@@ -90,33 +85,20 @@ TEST_CASE_METHOD(Fixture, "a broker redirects to the topic owner") {
   CHECK(cluster.loads_by_get() == 0);
 }
 
-TEST_CASE_METHOD(WithToken, "a wrong or missing token is rejected") {
-  http::GetOptions right;
-  right.authorization = "Bearer s3cret";
-  http::GetOptions wrong;
-  wrong.authorization = "Bearer other";
-  CHECK(get(front->url(), "/admin/v2/clusters", right).value().head.status == 200);
-  CHECK(get(front->url(), "/admin/v2/clusters", wrong).value().head.status == 401);
-  CHECK(get(front->url(), "/admin/v2/clusters").value().head.status == 401);
-  CHECK(get(front->bookie_urls()[0], "/metrics").value().head.status == 200);
+TEST_CASE_METHOD(Fixture, "responses have no Date header") {
   // A Date header with simulated time would look like years of clock skew.
   CHECK_FALSE(get(front->bookie_urls()[0], "/metrics").value().head.date);
 }
 
 TEST_CASE_METHOD(Fixture, "injected faults reach the HTTP client") {
-  FaultRule rule;
+  test::FaultRule rule;
   SECTION("error status") {
     rule.status = 429;
     cluster.faults().add(rule);
     CHECK(get(front->url(), "/admin/v2/clusters").value().head.status == 429);
   }
-  SECTION("truncated response") {
-    rule.kind = FaultKind::kTruncated;
-    cluster.faults().add(rule);
-    CHECK(get(front->url(), "/admin/v2/broker-stats/topics").error().code() == Errc::kTruncated);
-  }
   SECTION("lost response") {
-    rule.kind = FaultKind::kLost;
+    rule.kind = test::FaultKind::kLost;
     cluster.faults().add(rule);
     http::GetOptions short_timeout;
     short_timeout.total = Duration{200};
