@@ -4,8 +4,11 @@
 #include <string_view>
 
 #include "formats/text/gzip.h"
+#include "formats/text/gzip_prefix.h"
 
 namespace tidemark::formats {
+
+inline std::string gzip(std::string_view text) { return GzipPrefix(text).with_suffix(""); }
 
 // Decompresses a complete gzip stream. Returns kMalformed, kTruncated, or kTooLarge if the output exceeds `max_bytes`.
 inline Result<std::string> gunzip(std::string_view bytes, std::size_t max_bytes) {

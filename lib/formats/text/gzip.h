@@ -11,9 +11,6 @@ struct z_stream_s;  // NOLINT(readability-identifier-naming): declared by zlib
 
 namespace tidemark::formats {
 
-// Compresses `text`, which must be smaller than 4 GiB, at zlib's default level.
-std::string gzip(std::string_view text);
-
 // Streaming gzip decompressor. Emits at most 64 KiB at a time, so the caller can enforce a size limit. Not thread-safe.
 class Inflater {
  public:

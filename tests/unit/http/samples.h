@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "formats/text/gzip.h"
+#include "support/gunzip.h"
 
 namespace tidemark::test {
 
