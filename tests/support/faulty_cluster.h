@@ -76,6 +76,7 @@ class FaultyCluster : public sim::SimulatedCluster {
       : SimulatedCluster(options, clock), faults_(options.world.seed) {}
 
   Faults& faults() { return faults_; }
+  const Faults& faults() const { return faults_; }
 
   sim::Reply reply(model::Target target, std::string_view name, const sim::Query& query) override {
     auto response = SimulatedCluster::reply(target, name, query);

@@ -1,92 +1,12 @@
 #include "sim/clients/clients.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <utility>
 #include <vector>
 
-#include "sim/random.h"
-#include "sim/world.h"
+#include "sim/clients/client_context.h"
 
 namespace tidemark::sim {
-namespace {
-
-// Each kind of simulated consumer has its own subnet. These values are the second octet of its IP address.
-constexpr int kServiceSubnet = 20;
-constexpr int kTemporarySubnet = 30;
-constexpr int kRemoteSubnet = 40;
-constexpr int kFaultySubnet = 50;
-
-// The data passed to a simulated client each time it runs. Changes to `spec` and `random` persist between runs.
-struct ClientContext {
-  World& world;
-  Topic& topic;
-  SubscriptionSpec& spec;
-  Random& random;
-  TimeMs now = world.now();     // Current simulated time, used to schedule the client's next run.
-  TimeMs at = world.at(topic);  // Timestamp for the client's operations: `now` with per-topic jitter.
-
-  SimSubscription* subscription() const { return topic.find(spec.subscription); }
-  GroundTruth& truth() const { return world.truth_of(spec.topic, spec.subscription); }
-  bool connected() const { return subscription() != nullptr && !subscription()->consumers.empty(); }
-
-  // Returns a random time between 0.5 and 1.5 intervals from now.
-  TimeMs after_about(Duration interval) const {
-    return now + interval.count() / 2 + random.between(0, interval.count());
-  }
-
-  void subscribe(Start start = Start::kLatest, CreatedBy by = CreatedBy::kClient, bool durable = true) const {
-    topic.subscribe(spec.subscription, spec.type, start, at, by, durable);
-    truth().scenario = spec.scenario;
-  }
-
-  // Connects a consumer with a random address, creating the subscription if needed.
-  void connect(const std::string& name, int subnet, AckMode mode = AckMode::kAll, std::int64_t per_minute = 0) const {
-    subscribe();
-    const auto block = random.between(0, 31);
-    const auto host = random.between(1, 254);
-    const auto address = fmt::format("/10.{}.{}.{}:{}", subnet, block, host, random.between(32'768, 60'999));
-    topic.connect(spec.subscription,
-                  {.name = name, .address = address, .ack_mode = mode, .entries_per_minute = per_minute}, at);
-    truth().next_run_ms.reset();
-  }
-
-  void connect_many(int consumers, int subnet, AckMode mode = AckMode::kAll) const {
-    for (int i = 0; i < consumers; ++i) connect(random.letters(5, kHexDigits), subnet, mode);
-  }
-
-  void disconnect() const {
-    while (connected()) topic.disconnect(spec.subscription, std::string(subscription()->consumers.front().name), at);
-  }
-
-  // Disconnects all consumers and marks the subscription as abandoned. Returns kNever, so the client never runs again.
-  TimeMs abandon() const {
-    disconnect();
-    truth().abandoned_since = at;
-    truth().next_run_ms.reset();
-    return kNever;
-  }
-
-  // Disconnects all consumers and returns `next` as the client's next run time. If `next` is at or after the client's
-  // end time `stops`, abandons the subscription and returns kNever.
-  TimeMs return_at(TimeMs next, std::optional<TimeMs> stops = {}) const {
-    if (next >= stops.value_or(kNever)) return abandon();
-    disconnect();
-    truth().next_run_ms = next;
-    return next;
-  }
-};
-
-// Returns a client that calls `run` for as long as its topic exists.
-Client on_topic(SubscriptionSpec spec, std::uint64_t seed, const std::function<TimeMs(const ClientContext&)>& run) {
-  return [run, current = std::move(spec), random = Random(seed)](World& world) mutable {
-    auto* topic = world.find(current.topic);
-    return topic == nullptr ? kNever : run({world, *topic, current, random});
-  };
-}
-
-}  // namespace
 
 Client run_once(TimeMs at, const std::function<void(World&)>& action) {
   return [=](World& world) {
@@ -198,26 +118,6 @@ Client slow_key_service(const SubscriptionSpec& spec, int consumers, Duration sl
   });
 }
 
-Client retired_service(const SubscriptionSpec& spec, const RetirementPlan& plan, std::uint64_t seed) {
-  return on_topic(spec, seed, [=](const ClientContext& c) {
-    if (!c.connected()) {
-      c.connect_many(plan.consumers, kFaultySubnet);
-      return plan.at;
-    }
-    const std::int64_t from = c.subscription()->cursor.index() + 1;
-    if (plan.leaves_ack_hole && c.topic.loaded()) c.topic.ack_range(c.spec.subscription, from, from + 3, c.at);
-    return c.abandon();
-  });
-}
-
-Client unused_subscription(const SubscriptionSpec& spec, TimeMs at) {
-  return on_topic(spec, 0, [=](const ClientContext& c) {
-    if (c.now < at) return at;
-    c.subscribe(Start::kEarliest, CreatedBy::kAdmin);
-    return c.abandon();
-  });
-}
-
 Client geo_replicator(const std::string& topic, const std::string& remote_cluster, Duration up_for, Duration down_for,
                       std::uint64_t seed) {
   const auto cursor = std::string(SimSubscription::kReplicatorPrefix) + remote_cluster;
@@ -226,17 +126,6 @@ Client geo_replicator(const std::string& topic, const std::string& remote_cluste
     if (c.connected()) return c.return_at(c.now + down_for.count());
     c.connect("remote", kRemoteSubnet);
     return c.after_about(up_for);
-  });
-}
-
-Client system_cursor(const SubscriptionSpec& spec, Duration every, std::int64_t min_entries) {
-  return on_topic(spec, 0, [=](const ClientContext& c) {
-    if (c.topic.loaded()) {
-      c.subscribe(Start::kEarliest);
-      const bool due = c.subscription()->cursor.backlog(c.topic.ledger()) >= min_entries;
-      if (due) c.topic.ack_range(c.spec.subscription, 0, c.topic.ledger().end_index(), c.at);
-    }
-    return c.now + every.count();
   });
 }
 
@@ -252,13 +141,6 @@ Client stop_publishers(const std::string& topic, TimeMs at, std::optional<Durati
   });
 }
 
-Client offloader(const std::string& topic, Duration every, Duration min_age) {
-  return on_topic({topic}, 0, [=](const ClientContext& c) {
-    if (c.topic.loaded()) c.topic.offload(c.now - min_age.count());
-    return c.now + every.count();
-  });
-}
-
 Client marker_writer(const std::string& topic, const std::string& subscription, TimeMs begins, TimeMs ends) {
   return on_topic({topic, subscription}, 0, [=, written_ms = TimeMs{0}](const ClientContext& c) mutable {
     constexpr std::int64_t kMarkerBytes = 60;
@@ -268,17 +150,6 @@ Client marker_writer(const std::string& topic, const std::string& subscription, 
     if (written_ms != 0) c.topic.write_markers((c.now - written_ms) / 1000, kMarkerBytes, written_ms, c.at);
     written_ms = c.now;
     return c.now + c.world.step_length().count();
-  });
-}
-
-Client transaction_owner(const std::string& topic, Duration every, Duration duration, std::uint64_t seed) {
-  return on_topic({topic}, seed, [=](const ClientContext& c) {
-    if (c.topic.open_transaction()) {
-      c.topic.end_transaction();
-      return c.after_about(every);
-    }
-    c.topic.begin_transaction();
-    return c.now + duration.count();
   });
 }
 

@@ -23,12 +23,6 @@ struct OneShotPlan {
   std::optional<Duration> repeat_every = {};
 };
 
-struct RetirementPlan {
-  TimeMs at = 0;  // Time at which the consumers disconnect.
-  int consumers = 1;
-  bool leaves_ack_hole = false;
-};
-
 // Runs `action` once at the given time.
 Client run_once(TimeMs at, const std::function<void(World&)>& action);
 
@@ -58,30 +52,15 @@ Client pausing_service(const SubscriptionSpec& spec, int consumers, Duration wor
 // A service that leaves the messages of one key unacknowledged for `slow_for` and acknowledges all others.
 Client slow_key_service(const SubscriptionSpec& spec, int consumers, Duration slow_for, std::uint64_t seed);
 
-// A service that is shut down permanently without unsubscribing.
-Client retired_service(const SubscriptionSpec& spec, const RetirementPlan& plan, std::uint64_t seed);
-
-// A subscription that is created through the admin API at time `at` and never used.
-Client unused_subscription(const SubscriptionSpec& spec, TimeMs at);
-
 // A geo-replicator whose connection to the remote cluster fails periodically.
 Client geo_replicator(const std::string& topic, const std::string& remote_cluster, Duration up_for, Duration down_for,
                       std::uint64_t seed);
 
-// A compaction or deduplication cursor that catches up periodically if its backlog has reached `min_entries`.
-Client system_cursor(const SubscriptionSpec& spec, Duration every, std::int64_t min_entries);
-
 // Removes the topic's publishers at time `at`, and optionally unloads the topic later.
 Client stop_publishers(const std::string& topic, TimeMs at, std::optional<Duration> unload_after);
 
-// Periodically moves ledgers older than `min_age` to tiered storage.
-Client offloader(const std::string& topic, Duration every, Duration min_age);
-
 // Marks a subscription as replicated and writes one marker per second between the times `begins` and `ends`.
 Client marker_writer(const std::string& topic, const std::string& subscription, TimeMs begins, TimeMs ends);
-
-// Periodically opens a transaction and keeps it open for `duration`.
-Client transaction_owner(const std::string& topic, Duration every, Duration duration, std::uint64_t seed);
 
 // Performs rolling broker restarts and unloads random bundles. An interval of 0 disables that operation.
 Client cluster_operator(Duration restart_every, Duration unload_every, std::uint64_t seed);

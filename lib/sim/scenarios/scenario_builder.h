@@ -14,9 +14,6 @@
 
 namespace tidemark::sim {
 
-// Adds less common workloads, such as replication, transactions and offloading.
-void add_rare_scenarios(World& world, int fanouts);
-
 // Adds clients that create many subscriptions, with and without unsubscribing.
 void add_leak_scenarios(World& world);
 

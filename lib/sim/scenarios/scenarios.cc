@@ -34,7 +34,7 @@ class CommonScenarios : private ScenarioBuilder {
     for (int i = 0; i < scenarios_.archives; ++i) archive(i);
     for (int i = 0; i < scenarios_.unused; ++i) unused(i);
     for (int i = 0; i < scenarios_.ci_jobs; ++i) ci_job(i);
-    if (scenarios_.rare) add_rare_scenarios(world_, scenarios_.fanouts);
+    if (scenarios_.add_more) scenarios_.add_more(world_);
     if (scenarios_.subscription_leaks) add_leak_scenarios(world_);
     if (scenarios_.incidents) add_incident_scenarios(world_, scenarios_.hung_broker);
     policies();
@@ -171,19 +171,6 @@ class CommonScenarios : private ScenarioBuilder {
 };
 
 }  // namespace
-
-Scenarios Scenarios::everything() {
-  Scenarios all;
-  all.rare = true;
-  all.healthy_topics = 120;
-  all.pod_deployments = 4;
-  all.tests = all.ci_jobs = all.readers = 6;
-  all.nightly = 8;
-  all.weekly = all.nightly_ended = all.archives = all.unused = all.ttl = 4;
-  all.restart_every = hours{24};
-  all.unload_every = hours{24 * 3};
-  return all;
-}
 
 void add_scenarios(World& world, const Scenarios& scenarios) {
   if (scenarios.enabled) CommonScenarios(world, scenarios).build();

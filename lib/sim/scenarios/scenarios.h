@@ -3,6 +3,7 @@
 // cluster with a few abandoned subscriptions.
 
 #include <cstdint>
+#include <functional>
 
 #include "base/time.h"
 #include "sim/world.h"
@@ -27,19 +28,15 @@ struct Scenarios {
   int ci_jobs = 2;        // Jobs that create and delete a subscription every day.
 
   bool enabled = true;              // If false, the cluster has no topics or clients.
-  bool rare = false;                // Adds replication, transactions, offloading and other less common workloads.
-  int fanouts = 8;                  // Topics with 30 active subscriptions. Used only if `rare` is set.
   bool subscription_leaks = false;  // Adds load tests and jobs that leak subscriptions.
   bool incidents = false;           // Adds disk, bookie, broker and policy incidents.
   bool hung_broker = true;          // Whether the fault scenarios include a broker whose admin API hangs.
 
   Duration restart_every{std::chrono::hours{24 * 30}};  // Rolling broker restart interval; 0 disables it.
   Duration unload_every{std::chrono::hours{24 * 9}};    // Bundle unload interval; 0 disables it.
+  std::function<void(World&)> add_more = {};            // Adds further workloads, for tests.
 
   static Scenarios none() { return {.enabled = false}; }
-
-  // Returns a workload with every client type, at least 200 topics and 600 cursors, and daily broker restarts.
-  static Scenarios everything();
 };
 
 struct ClusterOptions {

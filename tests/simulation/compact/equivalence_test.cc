@@ -10,6 +10,7 @@
 #include "sim/clock.h"
 #include "sim/random.h"
 #include "simulation/compact/twin_pipelines.h"
+#include "support/rare_scenarios.h"
 
 namespace equivalence_test {
 
@@ -276,7 +277,7 @@ TEST_CASE("compact evaluation equals full evaluation under faults") { Simulation
 TEST_CASE("compact evaluation equals full evaluation for many seeds and all workloads", "[.][long][slow]") {
   for (std::uint64_t seed = 1; seed <= 42; ++seed) {
     INFO("seed " << seed);
-    Simulation(seed, seed <= 40 ? sim::Scenarios::none() : sim::Scenarios::everything()).run(1000);
+    Simulation(seed, seed <= 40 ? sim::Scenarios::none() : sim::all_scenarios()).run(1000);
   }
 }
 

@@ -29,6 +29,7 @@
 #include "report/text/json.h"
 #include "sim/clock.h"
 #include "sim/http_front.h"
+#include "support/rare_scenarios.h"
 
 using namespace tidemark;
 
@@ -124,7 +125,7 @@ int run_cluster(std::uint64_t seed, TimeMs start) {
   options.world.step = std::chrono::minutes{5};
   options.world.brokers = 3;
   options.world.settings.ledgers.max_rollover = std::chrono::hours{12};
-  options.scenarios = sim::Scenarios::everything();
+  options.scenarios = sim::all_scenarios();
   sim::SimulatedCluster cluster(options, clock);
   auto front = sim::HttpFront::open(io.get_executor(), cluster);
   if (!front) return daemon::fail(front.error());

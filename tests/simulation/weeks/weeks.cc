@@ -18,6 +18,7 @@
 #include "inventory_source.h"
 #include "oracle.h"
 #include "support/faulty_cluster.h"
+#include "support/rare_scenarios.h"
 
 using namespace tidemark;
 using namespace tidemark::weeks;
@@ -88,10 +89,10 @@ sim::ClusterOptions cluster_options(const Options& options, std::uint64_t seed) 
   result.world.brokers = 3;
   result.world.cache_broker_stats = options.use_inventory;
   result.world.settings.ledgers.max_rollover = std::chrono::hours{12};
-  result.scenarios = options.size == Size::kAges ? sim::Scenarios::none() : sim::Scenarios::everything();
+  result.scenarios = options.size == Size::kAges ? sim::Scenarios::none() : sim::all_scenarios();
   if (options.size == Size::kSmall) {
+    result.scenarios = sim::all_scenarios(/*fanouts=*/0);
     result.scenarios.healthy_topics = 6;
-    result.scenarios.fanouts = 0;
   }
   return result;
 }

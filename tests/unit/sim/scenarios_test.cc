@@ -9,6 +9,7 @@
 #include "sim/clock.h"
 #include "sim/cluster.h"
 #include "support/catch.h"
+#include "support/rare_scenarios.h"
 
 namespace scenarios_test {
 
@@ -286,10 +287,10 @@ TEST_CASE("system topics appear in broker stats, and in topic lists only on requ
   CHECK(listed(list + "?includeSystemTopic=true").find("__change_events") != std::string::npos);
 }
 
-TEST_CASE("Scenarios::everything has 200 topics, 600 cursors and every client type", "[slow]") {
+TEST_CASE("all_scenarios has 200 topics, 600 cursors and every client type", "[slow]") {
   VirtualClock clock(kStart);
   auto options = coarse();
-  options.scenarios = Scenarios::everything();
+  options.scenarios = all_scenarios();
   SimulatedCluster cluster(options, clock);
   std::set<std::string> seen_scenarios;
   std::size_t cursors = 0;

@@ -1,15 +1,73 @@
+#pragma once
 // Less common workloads: healthy clients that are easy to misclassify, and more kinds of abandoned subscriptions.
+
 #include <string>
 #include <utility>
 
-#include "sim/clients/clients.h"
+#include "sim/clients/client_context.h"
 #include "sim/scenarios/scenario_builder.h"
 
 namespace tidemark::sim {
-namespace {
 
-using std::chrono::hours;
-using std::chrono::minutes;
+struct RetirementPlan {
+  TimeMs at = 0;  // Time at which the consumers disconnect.
+  int consumers = 1;
+  bool leaves_ack_hole = false;
+};
+
+// A service that is shut down permanently without unsubscribing.
+inline Client retired_service(const SubscriptionSpec& spec, const RetirementPlan& plan, std::uint64_t seed) {
+  return on_topic(spec, seed, [=](const ClientContext& c) {
+    if (!c.connected()) {
+      c.connect_many(plan.consumers, kFaultySubnet);
+      return plan.at;
+    }
+    const std::int64_t from = c.subscription()->cursor.index() + 1;
+    if (plan.leaves_ack_hole && c.topic.loaded()) c.topic.ack_range(c.spec.subscription, from, from + 3, c.at);
+    return c.abandon();
+  });
+}
+
+// A subscription that is created through the admin API at time `at` and never used.
+inline Client unused_subscription(const SubscriptionSpec& spec, TimeMs at) {
+  return on_topic(spec, 0, [=](const ClientContext& c) {
+    if (c.now < at) return at;
+    c.subscribe(Start::kEarliest, CreatedBy::kAdmin);
+    return c.abandon();
+  });
+}
+
+// A compaction or deduplication cursor that catches up periodically if its backlog has reached `min_entries`.
+inline Client system_cursor(const SubscriptionSpec& spec, Duration every, std::int64_t min_entries) {
+  return on_topic(spec, 0, [=](const ClientContext& c) {
+    if (c.topic.loaded()) {
+      c.subscribe(Start::kEarliest);
+      const bool due = c.subscription()->cursor.backlog(c.topic.ledger()) >= min_entries;
+      if (due) c.topic.ack_range(c.spec.subscription, 0, c.topic.ledger().end_index(), c.at);
+    }
+    return c.now + every.count();
+  });
+}
+
+// Periodically moves ledgers older than `min_age` to tiered storage.
+inline Client offloader(const std::string& topic, Duration every, Duration min_age) {
+  return on_topic({topic}, 0, [=](const ClientContext& c) {
+    if (c.topic.loaded()) c.topic.offload(c.now - min_age.count());
+    return c.now + every.count();
+  });
+}
+
+// Periodically opens a transaction and keeps it open for `duration`.
+inline Client transaction_owner(const std::string& topic, Duration every, Duration duration, std::uint64_t seed) {
+  return on_topic({topic}, seed, [=](const ClientContext& c) {
+    if (c.topic.open_transaction()) {
+      c.topic.end_transaction();
+      return c.after_about(every);
+    }
+    c.topic.begin_transaction();
+    return c.now + duration.count();
+  });
+}
 
 class RareScenarios : private ScenarioBuilder {
  public:
@@ -37,6 +95,9 @@ class RareScenarios : private ScenarioBuilder {
   }
 
  private:
+  using hours = std::chrono::hours;
+  using minutes = std::chrono::minutes;
+
   void repeat(int times, void (RareScenarios::*scenario)(int)) {
     for (int i = 0; i < times; ++i) (this->*scenario)(i);
   }
@@ -157,8 +218,19 @@ class RareScenarios : private ScenarioBuilder {
   }
 };
 
-}  // namespace
-
-void add_rare_scenarios(World& world, int fanouts) { RareScenarios(world).build(fanouts); }
+// Returns a workload with every client type, at least 200 topics and 600 cursors, and daily broker restarts. `fanouts`
+// is the number of topics with 30 active subscriptions.
+inline Scenarios all_scenarios(int fanouts = 8) {
+  Scenarios all;
+  all.add_more = [fanouts](World& world) { RareScenarios(world).build(fanouts); };
+  all.healthy_topics = 120;
+  all.pod_deployments = 4;
+  all.tests = all.ci_jobs = all.readers = 6;
+  all.nightly = 8;
+  all.weekly = all.nightly_ended = all.archives = all.unused = all.ttl = 4;
+  all.restart_every = std::chrono::hours{24};
+  all.unload_every = std::chrono::hours{24 * 3};
+  return all;
+}
 
 }  // namespace tidemark::sim
