@@ -92,13 +92,10 @@ void write_retention(JsonWriter& json, const std::optional<model::Retention>& po
 
 // Returns the bytes up to and including `position`. Ledgers of unknown size count as empty.
 std::int64_t bytes_through(const model::Ledgers& ledgers, const model::Position& position) {
-  std::int64_t bytes = 0;
-  for (const auto& ledger : ledgers.list()) {
-    if (ledger.id < position.ledger_id) bytes += ledger.bytes.value_or(0);
-    if (ledger.id != position.ledger_id || !ledger.bytes) continue;
-    bytes += *ledger.bytes - retention::pinned(model::Ledgers({ledger}), position).bytes.value_or(*ledger.bytes);
-  }
-  return bytes;
+  const auto earlier = ledgers.sums().bytes - ledgers.sums_from(position.ledger_id).bytes;
+  const auto* own = ledgers.find(position.ledger_id);
+  if (own == nullptr || !own->bytes) return earlier;
+  return earlier + *own->bytes - retention::pinned(model::Ledgers({*own}), position).bytes.value_or(*own->bytes);
 }
 
 void write_cursors(JsonWriter& json, const model::TopicView* view, Cursors cursors) {

@@ -12,8 +12,16 @@ namespace tidemark::history {
 namespace {
 
 DrainPolicies drains_of(const model::Snapshot& snapshot, const model::TopicView& topic) {
-  return {model::ttl_seconds_of(snapshot, topic).value.value_or(0), model::quota_of(snapshot, topic).limits,
-          model::expiry_check(snapshot.defaults)};
+  DrainPolicies drains{model::ttl_seconds_of(snapshot, topic).value.value_or(0),
+                       model::quota_of(snapshot, topic).limits, model::expiry_check(snapshot.defaults)};
+  for (const auto& cursor : topic.cursors) {
+    if (!drains.quota || cursor.kind == model::CursorKind::kReader || !cursor.mark_delete ||
+        cursor.position_is_lower_bound)
+      continue;
+    const auto position = topic.ledgers.normalise(*cursor.mark_delete);
+    drains.slowest = std::min(position, drains.slowest.value_or(position));
+  }
+  return drains;
 }
 
 using Named = std::pair<std::string, CursorHistory>;

@@ -16,10 +16,7 @@ std::int64_t entries_across(const Ledgers& ledgers, const Position& from, bool f
   } else if (!from_was_at_end) {
     sum += 1;  // the length of `from`'s ledger is unknown, but at least one entry followed `from`
   }
-  for (const auto& ledger : ledgers.list()) {
-    if (ledger.id > from.ledger_id && ledger.id < to.ledger_id) sum += ledger.entries.value_or(0);
-  }
-  return sum;
+  return sum + (ledgers.sums_from(from.ledger_id + 1).entries - ledgers.sums_from(to.ledger_id).entries);
 }
 
 }  // namespace
@@ -29,16 +26,31 @@ Ledgers::Ledgers(std::vector<Ledger> list) : list_(std::move(list)) {
   const auto bound = [limit](std::optional<std::int64_t>& value) {
     if (value) value = std::clamp<std::int64_t>(*value, 0, limit);
   };
-  for (auto& ledger : list_) {
-    bound(ledger.entries);
-    bound(ledger.bytes);
+  std::ranges::sort(list_, {}, &Ledger::id);
+  sums_.reserve(list_.size());
+  for (auto ledger = list_.rbegin(); ledger != list_.rend(); ++ledger) {
+    bound(ledger->entries);
+    bound(ledger->bytes);
+    const auto newer = sums();
+    const auto bytes = ledger->entries == 0 ? 0 : ledger->bytes.value_or(0);
+    sums_.push_back({newer.entries + ledger->entries.value_or(0), newer.bytes + bytes,
+                     newer.offloaded_bytes + (ledger->offloaded ? bytes : 0),
+                     newer.known && ledger->entries && ledger->bytes});
   }
-  std::sort(list_.begin(), list_.end(), [](const Ledger& a, const Ledger& b) { return a.id < b.id; });
+}
+
+std::span<const Ledger> Ledgers::from(std::int64_t id) const {
+  return {std::ranges::lower_bound(list_, id, {}, &Ledger::id), list_.end()};
+}
+
+LedgerSums Ledgers::sums_from(std::int64_t id) const {
+  const auto count = from(id).size();
+  return count == 0 ? LedgerSums{} : sums_[count - 1];
 }
 
 const Ledger* Ledgers::find(std::int64_t id) const {
-  const auto at = std::ranges::lower_bound(list_, id, {}, &Ledger::id);
-  return at != list_.end() && at->id == id ? &*at : nullptr;
+  const auto rest = from(id);
+  return !rest.empty() && rest.front().id == id ? rest.data() : nullptr;
 }
 
 Position Ledgers::normalise(const Position& position) const {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "base/time.h"
@@ -29,8 +30,17 @@ struct OffloadedBytes {
   bool operator==(const OffloadedBytes&) const = default;
 };
 
+// The totals of consecutive ledgers. Unknown counts add nothing, and neither does the size of a ledger without entries.
+struct LedgerSums {
+  std::int64_t entries = 0;
+  std::int64_t bytes = 0;
+  std::int64_t offloaded_bytes = 0;
+  bool known = true;  // false if an entry count or size is unknown
+};
+
 // Ledgers sorted by ID. The broker never trims the last one. Entry and byte counts are clamped so that they are
-// non-negative and their sum cannot exceed 2^62.
+// non-negative and their sum cannot exceed 2^62. A topic can have tens of thousands of ledgers, so code that runs per
+// cursor must use the lookups here instead of a loop over list().
 class Ledgers {
  public:
   Ledgers() = default;
@@ -39,6 +49,10 @@ class Ledgers {
   const std::vector<Ledger>& list() const { return list_; }
   bool empty() const { return list_.empty(); }
   const Ledger* find(std::int64_t id) const;
+  // Return the ledgers whose ID is at least `id`, and their totals.
+  std::span<const Ledger> from(std::int64_t id) const;
+  LedgerSums sums_from(std::int64_t id) const;
+  LedgerSums sums() const { return sums_.empty() ? LedgerSums{} : sums_.back(); }
 
   // Returns the canonical form of `position`. The end of a ledger, or any position in a deleted ledger, becomes entry
   // -1 of the next ledger, if there is one.
@@ -48,6 +62,7 @@ class Ledgers {
 
  private:
   std::vector<Ledger> list_;
+  std::vector<LedgerSums> sums_;  // sums_[i] covers the newest i + 1 ledgers
 };
 
 // Returns the number of entries that a cursor advanced between two positions, or a negative number if it moved back.

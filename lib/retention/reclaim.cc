@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <limits>
-#include <map>
 #include <set>
 #include <utility>
 
@@ -22,13 +21,8 @@ std::int64_t total_bytes(const Topic& topic) {
   return total;
 }
 
-bool all_sizes_known(const Topic& topic) {
-  const auto& list = topic.ledgers->list();
-  return std::all_of(list.begin(), list.end(), [](const auto& ledger) { return ledger.bytes.has_value(); });
-}
-
 // Returns whether the retention size limit allows a deletion, or nothing if that depends on an unknown ledger size.
-std::optional<bool> over_size(const Topic& topic, std::int64_t total, std::int64_t passed) {
+std::optional<bool> over_size(const Topic& topic, std::int64_t total, bool sizes_known, std::int64_t passed) {
   const auto limit = topic.retention->megabytes;
   if (limit < 0) return false;
   const bool whole = topic.behavior.compares_whole_size;
@@ -36,7 +30,7 @@ std::optional<bool> over_size(const Topic& topic, std::int64_t total, std::int64
   // the total size of this ledger and all older ones.
   const bool over =
       whole ? total / kMebibyte >= limit && total > limit * kMebibyte : (total - passed) / kMebibyte >= limit;
-  if (over || all_sizes_known(topic)) return over;
+  if (over || sizes_known) return over;
   return std::nullopt;
 }
 
@@ -55,11 +49,9 @@ std::optional<bool> too_old(const Topic& topic, const model::Ledger& ledger) {
   return topic.now - *ledger.closed_ms > std::min(minutes, kMaxMinutes) * 60000;
 }
 
-// Returns whether the retention size or time limit allows deleting `ledger`, or nothing if that is unknown. `passed` is
-// the total size of the ledgers up to and including `ledger`.
-std::optional<bool> retention_allows_deletion(const Topic& topic, const model::Ledger& ledger, std::int64_t total,
-                                              std::int64_t passed) {
-  const auto by_size = over_size(topic, total, passed);
+// Returns whether the retention size or time limit allows deleting `ledger`, or nothing if that is unknown.
+std::optional<bool> retention_allows_deletion(const Topic& topic, const model::Ledger& ledger,
+                                              std::optional<bool> by_size) {
   const auto by_age = too_old(topic, ledger);
   if (by_size == true || by_age == true) return true;
   if (!by_size || !by_age) return std::nullopt;
@@ -71,13 +63,16 @@ std::optional<bool> retention_allows_deletion(const Topic& topic, const model::L
 template <class Visitor>
 void walk(const Topic& topic, std::int64_t bound, Visitor visit) {
   const auto total = total_bytes(topic);
+  const bool sizes_known =
+      std::ranges::all_of(topic.ledgers->list(), [](const auto& ledger) { return ledger.bytes.has_value(); });
   const auto end = std::min(bound, first_undeletable(topic));
   std::int64_t passed = 0;
   bool ended = false;
   for (const auto& ledger : topic.ledgers->list()) {
     if (ledger.id >= end) break;
     passed += ledger.bytes.value_or(0);
-    auto deletable = ended ? std::optional(false) : retention_allows_deletion(topic, ledger, total, passed);
+    const auto by_size = over_size(topic, total, sizes_known, passed);
+    auto deletable = ended ? std::optional(false) : retention_allows_deletion(topic, ledger, by_size);
     if (deletable == true && !ledger.bytes) deletable.reset();
     visit(ledger, deletable);
     if (!deletable) break;
@@ -85,33 +80,39 @@ void walk(const Topic& topic, std::int64_t bound, Visitor visit) {
   }
 }
 
-// Returns the bytes that the broker would delete by trimming ledgers with IDs below `bound`. Ledger sizes are
-// multiplied by the replica count `copies`, except for offloaded ledgers.
-std::optional<std::int64_t> trimmed(const Topic& topic, std::int64_t bound, std::int64_t copies) {
-  if (!topic.retention || topic.ledgers->empty() || total_bytes(topic) > kNoCursor / copies) return std::nullopt;
-  std::optional<std::int64_t> deleted = 0;
-  walk(topic, bound, [&](const model::Ledger& ledger, std::optional<bool> deletable) {
-    if (!deletable) {
-      deleted.reset();
-    } else if (*deletable && (ledger.offloaded || !topic.offloaded_only)) {
-      *deleted += *ledger.bytes * (ledger.offloaded ? 1 : copies);
-    }
-  });
-  return deleted;
-}
+// Predicts the bytes that the broker deletes when the slowest cursor position moves. Walks the ledgers at most once.
+// Ledger sizes are multiplied by the replica count `copies`, except for offloaded ledgers.
+class TrimForecast {
+ public:
+  explicit TrimForecast(const Topic& topic, std::int64_t copies = 1) : topic_(topic), copies_(copies) {}
 
-// Returns the bytes freed when the slowest cursor position moves from ledger `from` to ledger `to`. If it passes no
-// closed ledger, the result is 0 even when the retention policy is unknown.
-std::optional<std::int64_t> freed(const Topic& topic, std::int64_t from, std::int64_t to, std::int64_t copies = 1) {
-  if (topic.ledgers->empty()) return std::nullopt;
-  const auto next = std::find_if(topic.ledgers->list().begin(), topic.ledgers->list().end(),
-                                 [&](const auto& ledger) { return ledger.id >= from; });
-  if (next == topic.ledgers->list().end() || next->id >= std::min(to, first_undeletable(topic))) return 0;
-  const auto after = trimmed(topic, to, copies);
-  const auto before = trimmed(topic, from, copies);
-  if (!after || !before) return std::nullopt;
-  return *after - *before;
-}
+  // Returns the bytes freed by a move from ledger `from` to ledger `to`. If the move passes no closed ledger, the
+  // result is 0 even when the retention policy is unknown.
+  std::optional<std::int64_t> freed(std::int64_t from, std::int64_t to) {
+    const auto& ledgers = *topic_.ledgers;
+    if (ledgers.empty()) return std::nullopt;
+    const auto first = ledgers.list().size() - ledgers.from(from).size();
+    const auto end = ledgers.list().size() - ledgers.from(std::min(to, first_undeletable(topic_))).size();
+    if (first >= end) return 0;
+    if (deleted_.empty()) fill();
+    return end < deleted_.size() ? std::optional(deleted_[end] - deleted_[first]) : std::nullopt;
+  }
+
+ private:
+  void fill() {
+    deleted_.push_back(0);
+    if (!topic_.retention || total_bytes(topic_) > kNoCursor / copies_) return;
+    walk(topic_, kNoCursor, [this](const model::Ledger& ledger, std::optional<bool> deletable) {
+      if (!deletable) return;
+      const bool counts = *deletable && (ledger.offloaded || !topic_.offloaded_only);
+      deleted_.push_back(deleted_.back() + (counts ? *ledger.bytes * (ledger.offloaded ? 1 : copies_) : 0));
+    });
+  }
+
+  const Topic& topic_;
+  std::int64_t copies_;
+  std::vector<std::int64_t> deleted_;  // deleted_[i] covers the oldest i ledgers; ends where the result is unknown
+};
 
 bool all_caught_up(const Topic& topic) {
   return std::all_of(topic.durable.begin(), topic.durable.end(),
@@ -162,7 +163,7 @@ Slowest slowest(const Topic& topic) {
     if (bound == lowest) found.cursors.push_back(i);
   }
   found.bound = lowest;
-  found.bytes = freed(topic, lowest, next);
+  found.bytes = TrimForecast(topic).freed(lowest, next);
   return found;
 }
 
@@ -182,18 +183,19 @@ std::int64_t bound_without(const Topic& topic, const std::vector<std::size_t>& r
 std::optional<std::int64_t> reclaimable_together(const Topic& topic, const std::vector<std::size_t>& removed,
                                                  std::int64_t copies) {
   if (removed.empty() && !topic.ledgers->empty()) return 0;
-  return freed(topic, slowest_bound(topic), bound_without(topic, removed), copies);
+  return TrimForecast(topic, copies).freed(slowest_bound(topic), bound_without(topic, removed));
 }
 
 std::vector<std::optional<std::int64_t>> freed_in_order(const Topic& topic, const std::vector<std::size_t>& order) {
   std::multiset<std::int64_t> bounds;
   for (const auto& position : topic.durable) bounds.insert(bound_of(topic, position));
   const auto bound = [&bounds] { return bounds.empty() ? kNoCursor : *bounds.begin(); };
+  TrimForecast forecast(topic);
   std::vector<std::optional<std::int64_t>> sizes;
   for (const auto index : order) {
     const auto before = bound();
     bounds.erase(bounds.find(bound_of(topic, topic.durable[index])));
-    sizes.push_back(freed(topic, before, bound()));
+    sizes.push_back(forecast.freed(before, bound()));
   }
   return sizes;
 }
@@ -201,13 +203,10 @@ std::vector<std::optional<std::int64_t>> freed_in_order(const Topic& topic, cons
 std::vector<std::optional<std::int64_t>> freed_by_slower_cursors(const Topic& topic,
                                                                  const std::vector<std::size_t>& cursors) {
   const auto slowest = slowest_bound(topic);
-  std::map<std::int64_t, std::optional<std::int64_t>> by_bound;
+  TrimForecast forecast(topic);
   std::vector<std::optional<std::int64_t>> sizes;
-  for (const auto index : cursors) {
-    const auto [at, is_new] = by_bound.try_emplace(bound_of(topic, topic.durable[index]));
-    if (is_new) at->second = freed(topic, slowest, at->first);
-    sizes.push_back(at->second);
-  }
+  sizes.reserve(cursors.size());
+  for (const auto index : cursors) sizes.push_back(forecast.freed(slowest, bound_of(topic, topic.durable[index])));
   return sizes;
 }
 

@@ -2,44 +2,29 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <utility>
+#include <iterator>
 
 namespace tidemark::detect {
 namespace {
 
-// Numbers the entries of all ledgers consecutively. The entry count of the last ledger may be unknown.
-class EntryIndex {
- public:
-  explicit EntryIndex(const model::Ledgers& ledgers) {
-    std::int64_t start = 0;
-    for (const auto& ledger : ledgers.list()) {
-      starts_.emplace_back(start, ledger.id);
-      start += ledger.entries.value_or(0);
-    }
-  }
+std::int64_t entries_before(const model::Ledgers& ledgers, std::int64_t id) {
+  return ledgers.sums().entries - ledgers.sums_from(id).entries;
+}
 
-  // Returns the index of the entry at `position`. A position in a deleted ledger maps to the index just before the next
-  // ledger.
-  std::int64_t number_of(const model::Position& position) const {
-    for (const auto& [start, id] : starts_) {
-      if (id == position.ledger_id) return start + position.entry_id;
-      if (id > position.ledger_id) return start - 1;
-    }
-    return starts_.empty() ? -1 : starts_.back().first - 1;
-  }
+// Returns the index of the entry at `position` among the entries of all ledgers. A position in a deleted ledger maps to
+// the index just before the next ledger.
+std::int64_t number_of(const model::Ledgers& ledgers, const model::Position& position) {
+  if (ledgers.empty()) return -1;
+  const auto start = entries_before(ledgers, std::min(position.ledger_id, ledgers.list().back().id));
+  return start + (ledgers.find(position.ledger_id) != nullptr ? position.entry_id : -1);
+}
 
-  model::Position position_of(std::int64_t number) const {
-    const auto next = std::upper_bound(starts_.begin(), starts_.end(), number,
-                                       [](std::int64_t n, const auto& start) { return n < start.first; });
-    if (next == starts_.begin()) return {};
-    const auto& [start, id] = *std::prev(next);
-    return {id, number - start};
-  }
-
- private:
-  // One pair per ledger: the topic-wide index of its first entry, and its ledger ID.
-  std::vector<std::pair<std::int64_t, std::int64_t>> starts_;
-};
+model::Position position_of(const model::Ledgers& ledgers, std::int64_t number) {
+  const auto start_of = [&](const model::Ledger& ledger) { return entries_before(ledgers, ledger.id); };
+  const auto next = std::ranges::upper_bound(ledgers.list(), number, {}, start_of);
+  if (next == ledgers.list().begin()) return {};
+  return {std::prev(next)->id, number - start_of(*std::prev(next))};
+}
 
 struct Run {
   std::int64_t first = 0;
@@ -47,11 +32,11 @@ struct Run {
 };
 
 // Returns the acknowledged ranges after index `mark`, sorted, with adjacent ranges merged.
-std::vector<Run> acked_runs_after(const EntryIndex& index, std::int64_t mark,
+std::vector<Run> acked_runs_after(const model::Ledgers& ledgers, std::int64_t mark,
                                   const std::vector<model::AckRange>& acked) {
   std::vector<Run> runs;
   for (const auto& range : acked) {
-    const Run run{std::max(index.number_of(range.after), mark) + 1, index.number_of(range.through)};
+    const Run run{std::max(number_of(ledgers, range.after), mark) + 1, number_of(ledgers, range.through)};
     if (run.last >= run.first) runs.push_back(run);
   }
   std::sort(runs.begin(), runs.end(), [](const Run& a, const Run& b) { return a.first < b.first; });
@@ -71,15 +56,14 @@ std::vector<Run> acked_runs_after(const EntryIndex& index, std::int64_t mark,
 std::optional<model::Hole> find_hole(const model::Ledgers& ledgers, const model::Position& mark_delete,
                                      const std::vector<model::AckRange>& acked) {
   if (acked.empty()) return std::nullopt;
-  const EntryIndex index(ledgers);
-  const auto mark = index.number_of(mark_delete);
+  const auto mark = number_of(ledgers, mark_delete);
   model::Hole hole;
   auto reached = mark;
-  for (const auto& run : acked_runs_after(index, mark, acked)) {
+  for (const auto& run : acked_runs_after(ledgers, mark, acked)) {
     const auto gap = run.first - reached - 1;
     if (gap > 0 && hole.holes++ == 0) {
-      hole.first = index.position_of(reached + 1);
-      hole.last = index.position_of(run.first - 1);
+      hole.first = position_of(ledgers, reached + 1);
+      hole.last = position_of(ledgers, run.first - 1);
     }
     hole.entries += std::max<std::int64_t>(0, gap);
     hole.acked_entries_behind += run.last - run.first + 1;

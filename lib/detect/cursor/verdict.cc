@@ -113,12 +113,8 @@ model::Evidence facts_of(const CursorContext& c, const model::CursorVerdict& ver
   if (c.history.rewound_from) facts.emplace_back("rewound_from", model::to_string(*c.history.rewound_from));
   if (c.history.delayed_entries) facts.emplace_back("delayed_entries", *c.history.delayed_entries);
   if (c.topic.loaded == model::Loaded::kNo) facts.emplace_back("topic_loaded", false);
-  if (c.cursor.position_is_lower_bound && c.cursor.mark_delete) {
-    std::int64_t bytes = 0;
-    for (const auto& ledger : c.topic.ledgers.list())
-      bytes += ledger.id >= c.cursor.mark_delete->ledger_id ? ledger.bytes.value_or(0) : 0;
-    facts.emplace_back(kMaxPinnedBytes, bytes);
-  }
+  if (c.cursor.position_is_lower_bound && c.cursor.mark_delete)
+    facts.emplace_back(kMaxPinnedBytes, c.topic.ledgers.sums_from(c.cursor.mark_delete->ledger_id).bytes);
   return facts;
 }
 

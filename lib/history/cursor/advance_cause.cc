@@ -42,25 +42,17 @@ bool expired(const PreviousObservation& before, const model::TopicView& topic, c
   return !younger_than(topic.ledgers, *cursor.mark_delete, cursor.position_at_ms, drains.ttl_seconds * 1000);
 }
 
-bool is_slowest(const model::TopicView& topic, const model::CursorView& cursor) {
-  const auto here = topic.ledgers.normalise(*cursor.mark_delete);
-  return std::all_of(topic.cursors.begin(), topic.cursors.end(), [&](const model::CursorView& other) {
-    const bool pins = other.kind != model::CursorKind::kReader && other.mark_delete && !other.position_is_lower_bound;
-    return !pins || topic.ledgers.normalise(*other.mark_delete) >= here;
-  });
-}
-
 // True if backlog eviction explains the advance. The broker evicts only from the slowest cursor: down to 90% of a size
 // quota, or by whole ledgers for a time quota.
 bool evicted(const model::TopicView& topic, const model::CursorView& cursor, const DrainPolicies& drains) {
-  if (!drains.quota || !is_slowest(topic, cursor)) return false;
+  const auto position = topic.ledgers.normalise(*cursor.mark_delete);
+  if (!drains.quota || position > drains.slowest.value_or(position)) return false;
   const auto& quota = *drains.quota;
   if (quota.evicts_by_size && quota.bytes && topic.backlog_bytes &&
       static_cast<double>(*topic.backlog_bytes) >= kEvictedDownTo * static_cast<double>(*quota.bytes)) {
     return true;
   }
   if (!quota.evicts_by_age || !quota.seconds) return false;
-  const auto position = topic.ledgers.normalise(*cursor.mark_delete);
   const auto closed = previous_ledger_close(topic.ledgers, position);
   return position.entry_id < 0 && closed && cursor.position_at_ms - *closed >= *quota.seconds * 1000;
 }

@@ -14,7 +14,8 @@ namespace tidemark::history {
 struct DrainPolicies {
   std::int64_t ttl_seconds = 0;  // 0 if there is no TTL
   std::optional<model::BacklogQuota> quota;
-  Duration expiry_check{0};  // interval between the broker's message expiry checks
+  Duration expiry_check{0};                     // interval between the broker's message expiry checks
+  std::optional<model::Position> slowest = {};  // normalised position of the slowest durable cursor; set if `quota` is
 };
 
 // Values recorded for the cursor before it advanced.

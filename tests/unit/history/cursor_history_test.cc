@@ -328,8 +328,9 @@ TEST_CASE("backlog quota eviction is not activity") {
   model::BacklogQuota quota;
   quota.bytes = 2400;
   quota.evicts_by_size = true;
+  std::optional<model::Position> slowest;
   const auto poll = [&](TimeMs now, model::Position position, int consumers = 0) {
-    history.observe(seen.topic, seen.at(now, position, consumers).cursor, {}, now, {0, quota});
+    history.observe(seen.topic, seen.at(now, position, consumers).cursor, {}, now, {0, quota, Duration{0}, slowest});
   };
   seen.topic.cursors = {seen.cursor};
   poll(kStart, {101, 9});
@@ -345,10 +346,7 @@ TEST_CASE("backlog quota eviction is not activity") {
     CHECK(history.activity);
   }
   SECTION("another cursor is slower") {
-    model::CursorView other;
-    other.name = "other";
-    other.mark_delete = model::Position{101, 3};
-    seen.topic.cursors.push_back(other);
+    slowest = model::Position{101, 3};
     poll(kStart + kHour, {101, 29});
     CHECK(history.activity);
   }

@@ -231,4 +231,24 @@ TEST_CASE("a cursor before the first ledger pins everything and a cursor after t
   CHECK(retention::pins_entries(ledgers(), {9, 2}) == false);
 }
 
+// Code that visits every ledger per ledger or per cursor needs many minutes for this test.
+TEST_CASE("predictions scale to a topic with many ledgers and cursors") {
+  constexpr std::int64_t kCount = 100'000;
+  std::vector<model::Ledger> list;
+  std::vector<std::size_t> order;
+  auto t = topic({}, Retention{1, 2 * kCount});
+  for (std::int64_t id = 0; id < kCount; ++id) {
+    list.push_back({id, 10, kMb, 1000, false});
+    order.push_back(t.durable.size());
+    t.durable.push_back({id, -1});
+  }
+  const Ledgers many(std::move(list));
+  t.ledgers = &many;
+  CHECK(retention::freed_in_order(t, order)[kCount / 2] == kMb);
+  CHECK(retention::freed_by_slower_cursors(t, order).back() == (kCount - 1) * kMb);
+  std::int64_t pinned = 0;
+  for (const auto& position : t.durable) pinned += retention::pinned(many, position).entries.value_or(0);
+  CHECK(pinned == 10 * kCount * (kCount + 1) / 2);
+}
+
 }  // namespace reclaim_test

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <numeric>
 #include <string>
 #include <utility>
 
@@ -145,20 +146,21 @@ bool released_recently(const TopicContext& c, std::int64_t ledger) {
 }
 
 void released(const TopicContext& c, const retention::Unpinned& held, RuleOutput& out) {
-  std::int64_t by_reader = 0;
-  std::int64_t recent = 0;
-  std::string reader;
-  for (const auto id : held.deletable_ids) {
-    const auto bytes = c.trim->topic.ledgers->find(id)->bytes.value_or(0);
-    const auto* behind = c.trim->topic.behavior.readers_pin ? reader_behind(c, id) : nullptr;
-    if (behind != nullptr) {
-      by_reader += bytes;
-      reader = behind->name;
-    } else if (c.topic.loaded == model::Loaded::kYes && released_recently(c, id)) {
-      recent += bytes;
-    }
-  }
-  report(c, kReader, by_reader, [&](model::Evidence& evidence) { evidence.emplace_back("reader", reader); }, out);
+  // If a condition holds for a ledger, it holds for all newer ones. A binary search avoids visiting every cursor per
+  // ledger.
+  const auto& ids = held.deletable_ids;
+  const auto first_unread = std::ranges::partition_point(
+      ids, [&](auto id) { return !c.trim->topic.behavior.readers_pin || reader_behind(c, id) == nullptr; });
+  const auto first_recent = std::partition_point(ids.begin(), first_unread, [&](auto id) {
+    return c.topic.loaded != model::Loaded::kYes || !released_recently(c, id);
+  });
+  const auto add_size = [&](std::int64_t sum, auto id) {
+    return sum + c.trim->topic.ledgers->find(id)->bytes.value_or(0);
+  };
+  const auto recent = std::accumulate(first_recent, first_unread, std::int64_t{0}, add_size);
+  const auto reader = first_unread != ids.end() ? reader_behind(c, ids.back())->name : std::string{};
+  const auto name_reader = [&](model::Evidence& evidence) { evidence.emplace_back("reader", reader); };
+  report(c, kReader, std::accumulate(first_unread, ids.end(), std::int64_t{0}, add_size), name_reader, out);
   const auto seconds = retention_check_seconds(c.snapshot);
   const auto when = [&](model::Evidence& evidence) { evidence.emplace_back("retention_check_seconds", seconds); };
   report(c, kPendingTrim, recent, when, out);
