@@ -21,9 +21,8 @@ enum class Reference { kUnknown, kAbsent, kCursorAbsent, kPresent };
 
 Reference present_if(bool present) { return present ? Reference::kPresent : Reference::kAbsent; }
 
-template <class Ledgers>
-Reference find_ledger(const Ledgers& ledgers, std::int64_t id) {
-  return present_if(std::ranges::any_of(ledgers, [&](const auto& ledger) { return ledger.id == id; }));
+Reference find_ledger(const std::vector<model::Ledger>& sorted, std::int64_t id) {
+  return present_if(std::ranges::binary_search(sorted, id, {}, &model::Ledger::id));
 }
 
 Reference find_reference(const StoredLedger& ledger, const pulsar::InternalInfo& info) {
@@ -45,12 +44,15 @@ Reference find_reference(const StoredLedger& ledger, const pulsar::InternalStats
     case LedgerUse::kData:
       return find_ledger(internal.ledgers, ledger.id);
     case LedgerUse::kCursor:
+      if (const auto* own = find_named(internal.cursors, ledger.cursor); own != nullptr && uses_ledger(*own))
+        return Reference::kPresent;
       // A cursor ledger that is missing from internalStats may still be referenced in the metadata store.
       return std::ranges::any_of(internal.cursors, uses_ledger) ? Reference::kPresent : Reference::kUnknown;
     case LedgerUse::kCompacted:
       return internal.compacted_ledger ? present_if(internal.compacted_ledger->id == ledger.id) : Reference::kUnknown;
     case LedgerUse::kSchema:
-      return internal.schema_ledgers.empty() ? Reference::kUnknown : find_ledger(internal.schema_ledgers, ledger.id);
+      if (internal.schema_ledgers.empty()) return Reference::kUnknown;
+      return present_if(std::ranges::count(internal.schema_ledgers, ledger.id, &model::Ledger::id) > 0);
     default:
       return Reference::kUnknown;
   }

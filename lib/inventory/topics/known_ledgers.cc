@@ -51,8 +51,8 @@ model::Ledgers known_ledgers(const TopicCacheEntry& entry, const TopicResponses&
   fill_open_ledger(ledgers, *internal);
   if (info != nullptr) {
     for (const auto& stored : info->ledgers) {
-      const auto ledger = std::ranges::find(ledgers, stored.id, &model::Ledger::id);
-      if (ledger != ledgers.end()) ledger->closed_ms = stored.closed_ms;
+      const auto ledger = std::ranges::lower_bound(ledgers, stored.id, {}, &model::Ledger::id);
+      if (ledger != ledgers.end() && ledger->id == stored.id) ledger->closed_ms = stored.closed_ms;
     }
   }
   return model::Ledgers(std::move(ledgers));

@@ -229,27 +229,23 @@ model::Ledgers ledgers_before(const TopicCacheEntry& entry, TimeMs at) {
   return known_ledgers(entry, TopicResponses(entry), by_metadata ? model::Loaded::kNo : model::Loaded::kYes);
 }
 
+// The ledger lists in these two functions are sorted by ID.
 std::vector<model::Ledger> deleted_since(const model::Ledgers& before, const std::vector<model::Ledger>& now) {
-  std::vector<std::int64_t> listed;
-  listed.reserve(now.size());
-  for (const auto& ledger : now) listed.push_back(ledger.id);
-  std::sort(listed.begin(), listed.end());
-  std::vector<model::Ledger> deleted_ledgers;
-  std::copy_if(before.list().begin(), before.list().end(), std::back_inserter(deleted_ledgers),
-               [&](const auto& ledger) { return !std::binary_search(listed.begin(), listed.end(), ledger.id); });
-  return deleted_ledgers;
+  std::vector<model::Ledger> deleted;
+  std::ranges::set_difference(before.list(), now, std::back_inserter(deleted), {}, &model::Ledger::id,
+                              &model::Ledger::id);
+  return deleted;
 }
 
 void add_new(std::vector<model::Ledger>& all, const std::vector<model::Ledger>& more) {
-  for (const auto& item : more) {
-    if (std::none_of(all.begin(), all.end(), [&](const auto& known) { return known.id == item.id; }))
-      all.push_back(item);
-  }
+  const auto known = std::exchange(all, {});
+  std::ranges::set_union(known, more, std::back_inserter(all), {}, &model::Ledger::id, &model::Ledger::id);
 }
 
 }  // namespace
 
 void TopicCacheEntry::ingest_internal(pulsar::InternalStats response, TimeMs at) {
+  std::ranges::sort(response.ledgers, {}, &model::Ledger::id);
   sort_by_name(response.cursors);
   const auto before = internal.response.unpack();
   if (internal.response && (response.entries_added < before.entries_added || cursors_were_reopened(before, response))) {
@@ -277,6 +273,7 @@ void TopicCacheEntry::ingest_internal(pulsar::InternalStats response, TimeMs at)
 }
 
 void TopicCacheEntry::ingest_info(pulsar::InternalInfo response, TimeMs at) {
+  std::ranges::sort(response.ledgers, {}, &model::Ledger::id);
   sort_by_name(response.cursors);
   // A ledger can disappear from internal-info before internalStats is read again. Remember such ledgers so that their
   // bytes are counted as freed.

@@ -1,0 +1,39 @@
+#include "inventory/topics/known_ledgers.h"
+
+#include "support/catch.h"
+
+namespace known_ledgers_test {
+
+using namespace tidemark;
+
+// A linear search per ledger needs many minutes for this test.
+TEST_CASE("close times are merged into a very long ledger list") {
+  constexpr std::int64_t kCount = 500'000;
+  pulsar::InternalStats internal;
+  pulsar::InternalInfo info;
+  for (std::int64_t id = 0; id < kCount; ++id) {
+    internal.ledgers.push_back({id, 10, 100, {}, false});
+    info.ledgers.push_back({id, 10, 100, 1000 + id, false});
+  }
+  const inventory::TopicCacheEntry entry;
+  inventory::TopicResponses responses(entry);
+  responses.internal = &internal;
+  responses.info = &info;
+  const auto ledgers = inventory::known_ledgers(entry, responses, model::Loaded::kYes);
+  CHECK(ledgers.list()[kCount - 2].closed_ms == 1000 + kCount - 2);
+}
+
+TEST_CASE("ledgers that a broker lists out of order get their close times") {
+  pulsar::InternalStats internal;
+  internal.ledgers = {{9, 0, 0, {}, false}, {8, 10, 100, {}, false}, {6, 10, 100, {}, false}};
+  pulsar::InternalInfo info;
+  info.ledgers = {{7, 10, 100, 7000, false}, {6, 10, 100, 6000, false}};
+  inventory::TopicCacheEntry entry;
+  entry.ingest_internal(internal, 1);
+  entry.ingest_info(info, 1);
+  const auto ledgers = inventory::known_ledgers(entry, inventory::TopicResponses(entry), model::Loaded::kYes);
+  CHECK(ledgers.find(6)->closed_ms == 6000);
+  CHECK(!ledgers.find(8)->closed_ms);
+}
+
+}  // namespace known_ledgers_test
