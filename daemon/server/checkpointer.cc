@@ -111,8 +111,7 @@ Checkpointer::Checkpointer(ServiceContext& context, const settings::Settings& se
       disk_tasks_(context.io) {}
 
 asio::awaitable<void> Checkpointer::restore(ClusterMonitor* monitor) {
-  if (restored_) co_return;
-  disk_tasks_.spawn("state", read(shared_from_this(), monitor->history_options()));
+  if (!restored_) disk_tasks_.spawn("state", read(shared_from_this(), monitor->history_options()));
   co_await wait_for_disk();
   apply_restored(*monitor);
 }
@@ -124,8 +123,9 @@ bool Checkpointer::apply_restored(ClusterMonitor& monitor) {
   return true;
 }
 
-void Checkpointer::inherit(const Checkpointer& previous) {
+void Checkpointer::inherit(Checkpointer& previous) {
   restored_ = previous.restored_;
+  pending_history_ = std::exchange(previous.pending_history_, std::nullopt);
   // Keep the StateFile object that last read or wrote the file, because only it knows the file contents. That object
   // may be several configuration reloads old.
   if (restored_) previous_file_ = previous.previous_file_ ? previous.previous_file_ : previous.file_;

@@ -22,15 +22,16 @@ class Checkpointer : public std::enable_shared_from_this<Checkpointer> {
   // false if it was derived from the URL.
   Checkpointer(ServiceContext& context, const settings::Settings& settings, const std::string& cluster, bool named);
 
-  // Loads the state file into the monitor's history. Does nothing if the file was loaded before a configuration reload.
+  // Loads the state file into the monitor's history. Does not read it again after a configuration reload.
   boost::asio::awaitable<void> restore(ClusterMonitor* monitor);
 
   // Replaces the monitor's history with the result of a state file read that finished in the background. Returns false
   // if no such result is waiting. Call between polls.
   bool apply_restored(ClusterMonitor& monitor);
 
-  // Takes over the cluster's state file from `previous` after a configuration reload.
-  void inherit(const Checkpointer& previous);
+  // Takes over the cluster's state file from `previous` after a configuration reload, with any history that `previous`
+  // has read but not applied.
+  void inherit(Checkpointer& previous);
 
   // Writes the history after the poll that started at `at`. Skips the write if an earlier one is still running.
   boost::asio::awaitable<void> save(ClusterMonitor* monitor, TimeMs at);

@@ -16,9 +16,9 @@ class HangingDisk(unittest.TestCase):
         self.flag_file = self.folder.path / "hangs"
         self.broker = self.enterContext(Broker())
 
-    def daemon(self):
+    def daemon(self, **settings):
         environment = {"LD_PRELOAD": str(BUILD_DIR / "bin" / "libhanging_disk.so"), "TIDEMARK_HANGING_DISK": str(self.flag_file)}
-        return Daemon(self.broker.url, url_settings="    name: fake", state__path=self.folder.path / "state", environment=environment)
+        return Daemon(self.broker.url, url_settings="    name: fake", state__path=self.folder.path / "state", environment=environment, **settings)
 
     def hang(self, daemon):
         wait_until(lambda: daemon.total(WRITTEN), "the state is written")
@@ -56,6 +56,19 @@ class HangingDisk(unittest.TestCase):
             self.assertEqual(len(daemon.log_lines("monitoring continues without the file")), 2, daemon.log_text())
         with self.daemon() as daemon:
             daemon.wait_states(gone="abandoned", live="ok")
+
+    def test_reload_keeps_history_that_a_slow_read_has_not_applied_yet(self):
+        with self.daemon() as daemon:
+            daemon.wait_states(gone="abandoned")
+            wait_until(lambda: daemon.total(WRITTEN), "the state is written")
+        reset_timestamps(self.broker)
+        self.flag_file.touch()
+        with self.daemon(poll__interval="5s") as daemon:
+            daemon.wait_states(gone="idle")
+            self.flag_file.unlink()
+            wait_until(lambda: daemon.log_lines("Restored history"), "the read ends")
+            daemon.request("/-/reload", "POST")  # before the next poll, which would apply the history
+            daemon.wait_states(gone="abandoned")
 
     def test_shutdown_does_not_wait_for_the_disk(self):
         with self.daemon() as daemon:
