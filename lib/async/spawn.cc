@@ -2,14 +2,12 @@
 
 #include "async/spawn.h"
 
-#include <atomic>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <exception>
-#include <functional>
 #include <set>
 #include <utility>
 
@@ -20,22 +18,10 @@ namespace {
 
 namespace asio = boost::asio;
 
-std::atomic<std::uint64_t> failures{0};
-
-void report(const std::string& name, const std::exception_ptr& thrown) {
+void log_exception(const std::string& name, const std::exception_ptr& thrown) {
   if (!thrown) return;
-  ++failures;
   log::error("async",
              "Task failed with an exception task=\"" + name + "\" error=\"" + exception_message(thrown) + "\"");
-}
-
-void start(const asio::any_io_executor& executor, std::string name, asio::awaitable<void> task,
-           std::function<void()> ended) {
-  asio::co_spawn(executor, std::move(task),
-                 [name = std::move(name), ended = std::move(ended)](const std::exception_ptr& thrown) {
-                   report(name, thrown);
-                   if (ended) ended();
-                 });
 }
 
 // A timer that is registered in a list for its whole lifetime, so that the list's owner can cancel it.
@@ -67,7 +53,8 @@ class ListedTimer {
 
 // NOLINTNEXTLINE(performance-unnecessary-value-param): Asio passes executors by value
 void spawn(asio::any_io_executor executor, std::string name, asio::awaitable<void> task) {
-  start(executor, std::move(name), std::move(task), {});
+  asio::co_spawn(executor, std::move(task),
+                 [name = std::move(name)](const std::exception_ptr& thrown) { log_exception(name, thrown); });
 }
 
 std::string exception_message(const std::exception_ptr& thrown) {
@@ -80,8 +67,6 @@ std::string exception_message(const std::exception_ptr& thrown) {
   }
 }
 
-std::uint64_t failed_tasks() { return failures; }
-
 asio::awaitable<void> sleep_for(Duration length) {
   boost::system::error_code ec;
   asio::steady_timer timer(co_await asio::this_coro::executor, length);
@@ -93,10 +78,12 @@ struct Tasks::State {
 
   asio::any_io_executor executor;
   std::size_t running = 0;
+  std::exception_ptr first_exception;
   // The timers on which Tasks::idle() calls are waiting. They are cancelled when the last task ends.
   ListedTimer::List waiters;
 
-  void ended() {
+  void ended(const std::exception_ptr& thrown) {
+    if (!first_exception) first_exception = thrown;
     if (--running > 0) return;
     for (auto* waiter : waiters) waiter->cancel();
   }
@@ -107,7 +94,11 @@ Tasks::~Tasks() = default;
 
 void Tasks::spawn(std::string name, asio::awaitable<void> task) {
   ++state_->running;
-  start(state_->executor, std::move(name), std::move(task), [state = state_] { state->ended(); });
+  asio::co_spawn(state_->executor, std::move(task),
+                 [name = std::move(name), state = state_](const std::exception_ptr& thrown) {
+                   log_exception(name, thrown);
+                   state->ended(thrown);
+                 });
 }
 
 std::size_t Tasks::running() const { return state_->running; }
@@ -122,6 +113,12 @@ asio::awaitable<bool> Tasks::idle(Duration deadline) {
     late = co_await timer.wait_until(until);
   }
   co_return state->running == 0;
+}
+
+asio::awaitable<void> Tasks::join() {
+  const auto state = state_;
+  while (state->running > 0) co_await idle(std::chrono::hours{1});
+  if (state->first_exception) std::rethrow_exception(state->first_exception);
 }
 
 struct Timers::State {

@@ -5,7 +5,6 @@
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
 #include <cstddef>
-#include <cstdint>
 #include <exception>
 #include <memory>
 #include <string>
@@ -19,9 +18,6 @@ void spawn(boost::asio::any_io_executor executor, std::string name, boost::asio:
 
 // Returns the message of an exception of any type. `thrown` must not be null. Thread-safe.
 std::string exception_message(const std::exception_ptr& thrown);
-
-// Returns the number of spawned coroutines that ended with an exception. Thread-safe.
-std::uint64_t failed_tasks();
 
 // Suspends the calling coroutine. The sleep cannot be cancelled; use Timers if shutdown must interrupt it.
 boost::asio::awaitable<void> sleep_for(Duration length);
@@ -37,6 +33,8 @@ class Tasks {
 
   // Waits until all tasks have finished. Returns false on timeout. Do not await this from a task in the group.
   boost::asio::awaitable<bool> idle(Duration deadline);
+  // Like idle() without a timeout, but then rethrows the first exception that ended a task.
+  boost::asio::awaitable<void> join();
 
  private:
   struct State;

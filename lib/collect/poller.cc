@@ -20,7 +20,6 @@ using pulsar::Endpoint;
 
 // Each broker has a request queue, named by its ID. Metadata requests share this cluster-wide queue.
 constexpr const char* kMetadataQueue = "metadata";
-constexpr Duration kForever = std::chrono::hours{24 * 365};
 // The growing pauses between this many retries outlast the one-second window of a broker's rate limit.
 constexpr int kMaxRetries = 7;
 
@@ -188,7 +187,7 @@ asio::awaitable<void> Poller::poll_topics() {
   }
   const int metadata_in_flight = inventory_.options().single_scan ? inventory_.options().requests_in_flight : 1;
   for (int i = 0; i < metadata_in_flight; ++i) tasks.spawn("metadata requests", drain_queue(kMetadataQueue));
-  co_await tasks.idle(kForever);
+  co_await tasks.join();
 }
 
 asio::awaitable<void> Poller::drain_queue(std::string queue) {
@@ -224,7 +223,7 @@ asio::awaitable<void> Poller::send_all(std::vector<Request> requests, std::int64
   async::Tasks tasks(executor_);
   const auto queue = std::make_shared<std::deque<Request>>(requests.begin(), requests.end());
   for (std::int64_t i = 0; i < concurrency; ++i) tasks.spawn("requests", send_from(queue));
-  co_await tasks.idle(kForever);
+  co_await tasks.join();
 }
 
 asio::awaitable<void> Poller::send_from(std::shared_ptr<std::deque<Request>> requests) {

@@ -37,7 +37,8 @@ class Poller {
   Poller(const boost::asio::any_io_executor& executor, Fetcher& fetcher, inventory::Inventory& inventory,
          Observer& observer, PollOptions options);
 
-  // Runs the poll that starts at `at`. Always returns a snapshot; failed requests are listed by problems().
+  // Runs the poll that starts at `at`. Failed requests are listed by problems(). An exception may leave the inventory
+  // half updated, so it is passed to the caller.
   boost::asio::awaitable<std::shared_ptr<const model::Snapshot>> poll(TimeMs at);
 
   // Stops sending requests. Close the HTTP client to cancel requests in flight.

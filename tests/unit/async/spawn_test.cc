@@ -27,16 +27,16 @@ asio::awaitable<void> sleep_then_count(Duration length, int& ended) {
 
 }  // namespace
 
-TEST_CASE("task exceptions are caught and counted") {
+TEST_CASE("join rethrows a task's exception after all tasks have ended") {
   log::set_level(log::Level::kOff);
   Io io;
-  const auto before = failed_tasks();
+  int ended = 0;
   spawn(io.executor(), "throws", throws());
-  REQUIRE(io.until([&] { return failed_tasks() == before + 1; }));
   Tasks tasks(io.executor());
   tasks.spawn("throws", throws());
-  REQUIRE(io.until([&] { return tasks.running() == 0; }));
-  CHECK(failed_tasks() == before + 2);
+  tasks.spawn("sleeps", sleep_then_count(Duration{10}, ended));
+  CHECK_THROWS_WITH(io.run(tasks.join()), "a bug");
+  CHECK(ended == 1);
   log::set_level(log::Level::kInfo);
 }
 
