@@ -20,9 +20,8 @@ namespace {
 std::optional<std::string> discovery_error(const PollResult& result) {
   using pulsar::Endpoint;
   for (const auto& [key, text] : result.problems) {
-    const auto kind = key.substr(key.rfind(' ') + 1);
     for (const auto list : {Endpoint::kTenants, Endpoint::kNamespaces, Endpoint::kTopics, Endpoint::kBrokerStats}) {
-      if (kind == pulsar::name_of(list) || kind == "connection") return text;
+      if (!key.endpoint || key.endpoint == list) return text;
     }
   }
   return std::nullopt;
@@ -62,7 +61,7 @@ boost::asio::awaitable<PollResult> resume_and_poll(ClusterMonitor* monitor) {
 std::string first_problem(const PollResult& result) {
   // For a tenant admin, a wrong tenant name explains more than the denied broker stats.
   for (const auto& [key, text] : result.problems) {
-    if (key.ends_with(std::string(" ") + pulsar::name_of(pulsar::Endpoint::kNamespaces))) return text;
+    if (key.endpoint == pulsar::Endpoint::kNamespaces) return text;
   }
   for (const auto& broker : result.snapshot->brokers) {
     if (!broker.problem.empty()) return broker.problem;
@@ -72,9 +71,9 @@ std::string first_problem(const PollResult& result) {
 
 void drop_bookie_problems(PollResult& result) {
   std::erase_if(result.problems, [&](const auto& problem) {
-    const std::string_view key = problem.first;
-    const auto is_host = [&](const auto& server) { return server.name == key.substr(0, key.rfind(' ')); };
-    return key == kBookiesProblem || key.substr(key.rfind(' ') + 1) == pulsar::name_of(pulsar::Endpoint::kBookies) ||
+    const auto& key = problem.first;
+    const auto is_host = [&](const auto& server) { return server.name == key.server; };
+    return key == kBookiesProblem || key.endpoint == pulsar::Endpoint::kBookies ||
            (std::ranges::any_of(result.snapshot->bookies, is_host) &&
             std::ranges::none_of(result.snapshot->brokers, is_host));
   });

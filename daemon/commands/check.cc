@@ -130,7 +130,7 @@ void print_first_denial(const PollResult& result, const EndpointObserver& observ
     const auto* responses = observer.find(info.endpoint);
     if (responses == nullptr || responses->denials == 0) continue;
     for (const auto& [key, text] : result.problems) {
-      if (!key.ends_with(std::string(" ") + pulsar::name_of(info.endpoint))) continue;
+      if (key.endpoint != info.endpoint) continue;
       std::cout << "  first denial: " << text << "\n";
       return;
     }

@@ -93,7 +93,7 @@ std::vector<std::string> PollResult::problem_lines() const {
   for (const auto& [key, text] : problems) lines.push_back(text);
   for (const auto& broker : snapshot->brokers) {
     if (broker.reachable && broker.partial && !broker.problem.empty() &&
-        !problems.contains(broker.name + " " + pulsar::name_of(pulsar::Endpoint::kBrokerStats))) {
+        !problems.contains({broker.name, pulsar::Endpoint::kBrokerStats})) {
       lines.push_back(broker.name + ": " + broker.problem);
     }
   }
@@ -148,7 +148,7 @@ ClusterMonitor::ClusterMonitor(const asio::any_io_executor& io, asio::thread_poo
     backfill_.emplace(*prometheus_, cluster.prometheus_selector, inventory_.options().filter, thresholds_);
 }
 
-void ClusterMonitor::add_bookies_problem(std::map<std::string, std::string>& problems) const {
+void ClusterMonitor::add_bookies_problem(collect::Problems& problems) const {
   const auto& host = inventory_.state().topology.shared_bookie_host();
   if (host.empty()) return;
   problems[kBookiesProblem] = fmt::format(

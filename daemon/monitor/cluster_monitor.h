@@ -25,16 +25,16 @@
 namespace tidemark::daemon {
 
 // Keys in PollResult::problems for errors that do not come from a broker request.
-inline constexpr const char* kBookiesProblem = "bookies";
-inline constexpr const char* kRestoreProblem = "restore";
+inline const collect::ProblemKey kBookiesProblem{"bookies", pulsar::Endpoint::kOther};
+inline const collect::ProblemKey kRestoreProblem{"restore", pulsar::Endpoint::kOther};
 
 // The result of one poll. `snapshot` (the collected cluster data) and `evaluation` (the results of the detection rules)
 // are immutable and can be shared between threads.
 struct PollResult {
   std::shared_ptr<const model::Snapshot> snapshot;
   std::shared_ptr<const model::Evaluation> evaluation;
-  std::shared_ptr<const PollDetails> details;   // Null unless MonitorOptions::compact is set.
-  std::map<std::string, std::string> problems;  // Error messages, keyed by "HOST ENDPOINT".
+  std::shared_ptr<const PollDetails> details;  // Null unless MonitorOptions::compact is set.
+  collect::Problems problems;
   inventory::AccessMode access = inventory::AccessMode::kDirect;
   Duration took{0};
   Duration clock_shift{0};   // How far stored timestamps were shifted after a system clock change.
@@ -121,7 +121,7 @@ class ClusterMonitor {
 
   // Evaluates `snapshot`, stores the outcome in `result` and evicts expired history. Runs on the worker thread.
   void evaluate(const model::Snapshot& snapshot, PollResult& result);
-  void add_bookies_problem(std::map<std::string, std::string>& problems) const;
+  void add_bookies_problem(collect::Problems& problems) const;
   // Restores the history of newly discovered cursors from the metrics that Tidemark exported to Prometheus earlier. The
   // restore.interval setting limits how often Prometheus is queried.
   boost::asio::awaitable<void> restore(std::shared_ptr<const model::Snapshot> snapshot,

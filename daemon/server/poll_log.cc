@@ -8,6 +8,7 @@
 
 #include "base/log.h"
 #include "base/units.h"
+#include "collect/one_line.h"
 
 namespace tidemark::daemon {
 
@@ -50,13 +51,14 @@ void PollLog::log_limits(const report::HistoryUsage& use, const PollResult& resu
             "only the topics with the largest leaks are inspected and listed");
 }
 
-void PollLog::log_problems(const std::map<std::string, std::string>& problems) {
+void PollLog::log_problems(const collect::Problems& problems) {
   for (const auto& [key, message] : problems) {
     if (problems_.insert(key).second) log::warning("poll", message + " cluster=" + cluster_);
   }
-  std::erase_if(problems_, [&](const std::string& key) {
+  std::erase_if(problems_, [&](const auto& key) {
     if (problems.contains(key)) return false;
-    log::info("poll", fmt::format("Request recovered. cluster={} request=\"{}\"", cluster_, key));
+    log::info("poll", fmt::format("Request recovered. cluster={} request=\"{} {}\"", cluster_,
+                                  collect::one_line(key.server), key.kind()));
     return true;
   });
 }

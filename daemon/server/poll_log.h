@@ -19,12 +19,12 @@ class PollLog {
 
  private:
   void log_limits(const report::HistoryUsage& use, const PollResult& result);
-  void log_problems(const std::map<std::string, std::string>& problems);
+  void log_problems(const collect::Problems& problems);
   void log_access(const PollResult& result);
   void log_clocks(const PollResult& result);
 
   std::string cluster_;
-  std::set<std::string> problems_;  // Keys of the PollResult::problems that have been logged.
+  std::set<collect::ProblemKey> problems_;  // Keys of the PollResult::problems that have been logged.
   // When each memory limit, such as "history", was last reached. Prevents repeated warnings.
   std::map<std::string, TimeMs> limits_reached_;
   std::set<std::string> expired_silences_;

@@ -62,10 +62,6 @@ bool is_expected(const inventory::Request& request, int status) {
   return endpoint == Endpoint::kStats || endpoint == Endpoint::kInternalStats || is_metadata(endpoint);
 }
 
-std::string problem_key(const inventory::Request& request, bool unreachable) {
-  return one_line(request.name) + ' ' + (unreachable ? "connection" : pulsar::name_of(request.endpoint));
-}
-
 std::vector<inventory::Request> next_requests(inventory::RequestScheduler& scheduler, const std::string& queue) {
   if (queue != kMetadataQueue) return scheduler.next_inspection(queue);
   if (auto request = scheduler.next_metadata_request()) return {std::move(*request)};
@@ -125,12 +121,11 @@ void Poller::apply_access_mode() {
   fetcher_.follow_owner_redirects(state.access.is_per_topic());
   if (!state.access.is_per_topic()) return;
   const auto is_normal = [&](const auto& problem) {
-    const auto& key = problem.first;
-    for (const auto endpoint : {Endpoint::kBrokerStats, Endpoint::kBrokers, Endpoint::kRuntimeConfiguration,
-                                Endpoint::kBookies, Endpoint::kTenants}) {
-      if (key.substr(key.rfind(' ') + 1) == pulsar::name_of(endpoint)) return state.access.lacks(endpoint);
+    const auto& [server, endpoint] = problem.first;
+    for (const auto restricted : {Endpoint::kBrokerStats, Endpoint::kBrokers, Endpoint::kRuntimeConfiguration,
+                                  Endpoint::kBookies, Endpoint::kTenants}) {
+      if (endpoint == restricted) return state.access.lacks(restricted);
     }
-    const auto server = key.substr(0, key.rfind(' '));
     return server != state.options.seed && std::ranges::count(state.topology.brokers(), server) > 0;
   };
   std::erase_if(problems_, is_normal);
@@ -257,8 +252,8 @@ asio::awaitable<Poller::Outcome> Poller::fetch(Request request, http::BodySink s
 }
 
 asio::awaitable<Poller::Outcome> Poller::fetch_once(Request request, http::BodySink sink) {
-  attempted_.insert(problem_key(request, /*unreachable=*/false));
-  attempted_.insert(problem_key(request, /*unreachable=*/true));
+  attempted_.insert({request.name, request.endpoint});
+  attempted_.insert({request.name, std::nullopt});
   const auto start = steady_ms();
   const auto elapsed = start - started_ms_;
   inventory_.on_request_sent(request, at_ + static_cast<TimeMs>(static_cast<double>(elapsed) * options_.time_scale));
@@ -380,20 +375,21 @@ void Poller::report(const Request& request, const std::optional<Error>& error, s
   // Network, TLS and credentials file errors affect every request to a server, so they are reported once per server.
   const bool unreachable =
       error->code() == Errc::kNetwork || error->code() == Errc::kTls || error->code() == Errc::kConfig;
-  new_problems_.try_emplace(problem_key(request, unreachable), one_line(error->text()));
+  new_problems_.try_emplace({request.name, unreachable ? std::nullopt : std::optional(request.endpoint)},
+                            one_line(error->text()));
 }
 
 // Updates problems() after a poll: adds new request errors and clears those of requests that now succeed. Also drops
 // the errors and rate limiters of servers that left the cluster.
 void Poller::update_problems() {
-  std::set<std::string> current{one_line(inventory_.options().seed), kMetadataQueue};
-  for (const auto& name : inventory_.state().topology.brokers()) current.insert(one_line(name));
-  for (const auto& name : inventory_.state().topology.bookies()) current.insert(one_line(name));
+  const auto& topology = inventory_.state().topology;
+  std::set<std::string> current{inventory_.options().seed, kMetadataQueue};
+  for (const auto* names : {&topology.brokers(), &topology.bookies()}) current.insert(names->begin(), names->end());
   std::erase_if(problems_, [&](const auto& item) {
-    return attempted_.contains(item.first) || !current.contains(item.first.substr(0, item.first.rfind(' ')));
+    return attempted_.contains(item.first) || !current.contains(item.first.server);
   });
   problems_.insert(new_problems_.begin(), new_problems_.end());
-  std::erase_if(limiters_, [&](const auto& item) { return !current.contains(one_line(item.first)); });
+  std::erase_if(limiters_, [&](const auto& item) { return !current.contains(item.first); });
 }
 
 }  // namespace tidemark::collect

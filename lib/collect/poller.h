@@ -28,6 +28,19 @@ struct PollOptions {
   boost::asio::any_io_executor worker = {};
 };
 
+// Identifies a recurring request error.
+struct ProblemKey {
+  std::string server;                        // "host:port"
+  std::optional<pulsar::Endpoint> endpoint;  // empty if the server is unreachable
+
+  std::string_view kind() const { return endpoint ? pulsar::name_of(*endpoint) : "connection"; }
+  bool operator==(const ProblemKey&) const = default;
+  bool operator<(const ProblemKey& other) const {
+    return server != other.server ? server < other.server : kind() < other.kind();
+  }
+};
+using Problems = std::map<ProblemKey, std::string>;  // The values are error messages.
+
 // Polls one Pulsar cluster: sends the requests that inventory::Inventory schedules, within limits on rate, concurrency
 // and time. A poll reads topology, broker stats, bookies, the ledger list and individual topics, in that order. I/O
 // thread only.
@@ -44,9 +57,8 @@ class Poller {
   // Stops sending requests. Close the HTTP client to cancel requests in flight.
   void stop();
 
-  // Current request errors, keyed by "host:port endpoint", or by "host:port connection" for an unreachable server. An
-  // error remains until that kind of request succeeds or the server leaves the cluster.
-  const std::map<std::string, std::string>& problems() const { return problems_; }
+  // Current request errors. An error remains until that kind of request succeeds or the server leaves the cluster.
+  const Problems& problems() const { return problems_; }
 
  private:
   using Request = inventory::Request;
@@ -83,10 +95,9 @@ class Poller {
   PollOptions options_;
   async::Timers timers_;
   std::map<std::string, AdaptiveRateLimiter> limiters_;
-  std::map<std::string, std::string> problems_;
-  std::map<std::string, std::string> new_problems_;
-  // The servers and endpoints contacted in this poll, in the key format of problems().
-  std::set<std::string> attempted_;
+  Problems problems_;
+  Problems new_problems_;
+  std::set<ProblemKey> attempted_;  // the servers and endpoints contacted in this poll
   TimeMs at_ = 0;
   std::int64_t started_ms_ = 0;   // start of the poll on the steady clock
   std::int64_t deadline_ms_ = 0;  // end of the time budget on the steady clock
