@@ -136,6 +136,7 @@ struct Finding {
   std::optional<TimeMs> since_ms;
   std::string summary;  // one line of text for the operator
   Evidence evidence;
+  std::string tenant = {};  // set at the tenant level, where `subject` may also name the monitored part
 };
 
 // A cursor that had a finding and has since been deleted. The reclaimable and freed byte counts are set only for

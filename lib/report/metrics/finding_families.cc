@@ -30,11 +30,9 @@ const model::CursorVerdict* cursor_of(const model::Finding& finding, const model
 
 LabelSet object_labels(const model::Finding& finding, const MetricSource& source) {
   using model::Level;
-  if (finding.level == Level::kBookie || finding.level == Level::kBroker || finding.level == Level::kTenant) {
-    // Remove the suffix from a tenant name such as "acme (shard 1 of 3)". Tidemark adds it when monitoring only part of
-    // a cluster.
-    return source.cluster.with(model::name_of(finding.level), finding.subject.substr(0, finding.subject.find(" (")));
-  }
+  if (finding.level == Level::kTenant) return source.cluster.with("tenant", finding.tenant);
+  if (finding.level == Level::kBookie || finding.level == Level::kBroker)
+    return source.cluster.with(model::name_of(finding.level), finding.subject);
   if (!finding.topic) return source.namespace_labels(finding.ns.value_or(""));
   std::string_view group;
   auto owner = evidence_text(finding, "owner");

@@ -173,6 +173,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
     finding.level = growth.level;
     if (growth.level == model::Level::kTopic) finding.topic = growth.name;
     if (growth.level == model::Level::kNamespace) finding.ns = growth.name;
+    if (growth.level == model::Level::kTenant) finding.tenant = growth.name;
     finding.since_ms = growth.from_ms;
     finding.summary = fmt::format("Found {} without a consumer. The count is increasing by about {:.1f} per day.",
                                   counted(growth.count, "subscription"), growth.per_day);
