@@ -24,10 +24,7 @@ Result<std::unique_ptr<AdminSession>> AdminSession::create(const settings::Setti
 }
 
 cleanup::Reply AdminSession::send(http::Method method, const std::string& path) {
-  inventory::Request request;
-  request.endpoint = pulsar::parse_path(path).endpoint;
-  request.name = seed_.authority();
-  request.path = path;
+  const inventory::Request request{pulsar::parse_path(path), model::Target::kBroker, seed_.authority(), path};
   cleanup::Reply reply;
   // run_blocking() would replace the caller's signal handlers, which let a removal finish after Ctrl-C.
   std::optional<Result<http::Head>> head;

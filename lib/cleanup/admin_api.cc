@@ -81,7 +81,7 @@ Result<void> read_topic_policy(AdminApi& api, const std::string& topic, pulsar::
   using pulsar::PolicyQuery;
   // The applied policy ignores the global one.
   for (const auto query : {PolicyQuery::kLocal, PolicyQuery::kGlobal, PolicyQuery::kApplied}) {
-    const auto reply = api.get(pulsar::topic_policy_path(topic, endpoint, query));
+    const auto reply = api.get(pulsar::topic_path(topic, endpoint, query));
     if (has_no_policies(reply)) break;
     if (!reply.ok()) return reply.error;
     if (!reply.body.empty() && reply.body != "null") return pulsar::decode_topic_policy(endpoint, reply.body, policies);

@@ -18,12 +18,11 @@ bool is_redirect(int status) { return status == 301 || status == 302 || status =
 
 // Recognizes Pulsar's redirect to the owner of a topic, as opposed to one to a login page or another cluster.
 bool is_owner_redirect(const inventory::Request& request, const urls::Url& target) {
-  const auto from = pulsar::parse_path(request.path);
   const auto to = pulsar::parse_path(target.path);
   // The broker can encode the topic name differently.
   const auto decoded = [](std::string_view path) { return urls::form_decode(path.substr(0, path.find('?'))); };
   const bool same_path = decoded(request.path) == decoded(target.path);
-  const bool same_route = !from.topic.empty() && from.topic == to.topic && from.endpoint == to.endpoint;
+  const bool same_route = !request.topic.empty() && request.topic == to.topic && request.endpoint == to.endpoint;
   return request.target == model::Target::kBroker && (same_path || same_route) &&
          target.path.find("authoritative=", target.path.find('?')) != std::string::npos;
 }

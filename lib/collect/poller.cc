@@ -140,7 +140,7 @@ asio::awaitable<void> Poller::send_preloads(Request next) {
     auto sink = append_to(body);
     auto outcome = co_await fetch(request, std::move(sink));
     outcome.exchange.body = std::move(body);
-    inventory_.ingest_preload(outcome.exchange);
+    inventory_.ingest_preload(outcome.exchange, request);
     if (!inventory_.scheduler().should_send(next)) report(request, outcome.error);
   }
 }
@@ -286,7 +286,7 @@ asio::awaitable<void> Poller::send_buffered(Request request) {
     auto& exchange = outcome.exchange;
     if (exchange.status != 0) exchange.body = std::move(body);
     report(request, outcome.error);
-    const auto ingested = inventory_.ingest(exchange);
+    const auto ingested = inventory_.ingest(exchange, request);
     if (ingested || ingested.error().code() != Errc::kTruncated || retries == 0) {
       observer_.on_exchange(exchange);
       report(request, with_url(request, ingested));
@@ -307,7 +307,7 @@ asio::awaitable<void> Poller::stream_topic_list(Request request) {
   auto outcome = co_await fetch(request, std::move(sink));
   if (!outcome.error) outcome.error = with_url(request, reader.finish());
   report(request, outcome.error);
-  inventory_.end_topic_list(outcome.exchange, !outcome.error);
+  inventory_.end_topic_list(outcome.exchange, request, !outcome.error);
   outcome.exchange.body = std::move(body);
   if (outcome.exchange.status != 0) observer_.on_exchange(outcome.exchange);
 }

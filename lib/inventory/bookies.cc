@@ -105,7 +105,7 @@ std::vector<Request> Bookies::due(const std::vector<std::string>& names) {
       if (endpoint != Endpoint::kBookieMetrics && !bookie.view.reachable) break;
       if (!is_due(bookie, endpoint)) continue;
       bookie.requested_ms[endpoint] = now_;
-      requests.push_back({endpoint, model::Target::kBookie, name, path()});
+      requests.push_back({{endpoint}, model::Target::kBookie, name, path()});
     }
   }
   if (requests.empty()) add_registrations(requests, names);
@@ -124,7 +124,7 @@ void Bookies::add_registrations(std::vector<Request>& requests, const std::vecto
     registrations_requested_ms_ = now_;
     for (const bool read_only : {false, true}) {
       requests.push_back(
-          {Endpoint::kBookiesRegistered, model::Target::kBookie, name, pulsar::bookies_registered_path(read_only)});
+          {{Endpoint::kBookiesRegistered}, model::Target::kBookie, name, pulsar::bookies_registered_path(read_only)});
     }
     return;
   }

@@ -44,10 +44,11 @@ Result<void> ingest_buffered_broker_stats(Inventory& inventory, const model::Exc
   return result;
 }
 
-Result<void> ingest_buffered_topic_list(Inventory& inventory, const model::Exchange& exchange) {
+Result<void> ingest_buffered_topic_list(Inventory& inventory, const model::Exchange& exchange,
+                                        const pulsar::Route& route) {
   pulsar::StringListReader reader([&](const std::string& topic) { inventory.ingest_listed_topic(topic); });
   auto result = read_body(reader, exchange);
-  inventory.end_topic_list(exchange, result.has_value());
+  inventory.end_topic_list(exchange, route, result.has_value());
   return result;
 }
 
@@ -174,8 +175,7 @@ std::shared_ptr<const model::Snapshot> Inventory::end_poll() {
   return snapshot;
 }
 
-Result<void> Inventory::ingest(const model::Exchange& exchange) {
-  const auto route = pulsar::parse_path(exchange.path);
+Result<void> Inventory::ingest(const model::Exchange& exchange, const pulsar::Route& route) {
   if (!scheduler_) state_.access.replay(exchange.per_topic);
   if (route.endpoint == Endpoint::kLedgerList) {
     return if_decoded(state_.ledger_scan.ingest_page(exchange), [&](bool last_page) {
@@ -184,7 +184,7 @@ Result<void> Inventory::ingest(const model::Exchange& exchange) {
     });
   }
   if (exchange.target == model::Target::kBookie) return state_.bookies.ingest(exchange, route.endpoint);
-  if (route.endpoint == Endpoint::kTopics) return ingest_buffered_topic_list(*this, exchange);
+  if (route.endpoint == Endpoint::kTopics) return ingest_buffered_topic_list(*this, exchange, route);
   if (is_streamed(route.endpoint)) return ingest_buffered_broker_stats(*this, exchange);
   state_.brokers.record_timing(exchange, /*streamed=*/false);
   switch (route.endpoint) {
@@ -214,7 +214,7 @@ Result<void> Inventory::ingest(const model::Exchange& exchange) {
       return state_.topic_policies.ingest(exchange, route);
     default: {
       auto result = ingest_topology(state_, exchange, route);
-      state_.topology.on_result(exchange, result.has_value());
+      state_.topology.on_result(exchange, route, result.has_value());
       return result;
     }
   }
@@ -239,23 +239,22 @@ void Inventory::ingest_listed_topic(const std::string& topic) {
   if (entry != nullptr && std::exchange(entry->listed_ms, state_.now) == 0) entry->changed = true;
 }
 
-void Inventory::end_topic_list(const model::Exchange& exchange, bool valid) {
-  const auto ns = pulsar::parse_path(exchange.path).ns;
+void Inventory::end_topic_list(const model::Exchange& exchange, const pulsar::Route& route, bool valid) {
   const bool complete = valid && exchange.status == 200;
-  state_.topics.end_list(ns, complete);
-  if (complete) state_.list_check.ingest_topics(ns, state_.now);
-  state_.topology.on_result(exchange, valid);
+  state_.topics.end_list(route.ns, complete);
+  if (complete) state_.list_check.ingest_topics(route.ns, state_.now);
+  state_.topology.on_result(exchange, route, valid);
   state_.brokers.record_timing(exchange, /*streamed=*/true);
 }
 
-void Inventory::ingest_preload(const model::Exchange& exchange) {
+void Inventory::ingest_preload(const model::Exchange& exchange, const pulsar::Route& route) {
   const auto poll_start_ms = state_.now + state_.clocks.of(exchange.name).count();
-  if (state_.namespace_loads.on_preload(exchange, poll_start_ms)) ++state_.triggered_topic_loads;
+  if (state_.namespace_loads.on_preload(exchange, route, poll_start_ms)) ++state_.triggered_topic_loads;
 }
 
 void Inventory::on_request_sent(const Request& request, TimeMs sent) {
   if (request.endpoint != Endpoint::kStats && request.endpoint != Endpoint::kInternalStats) return;
-  auto* entry = state_.topics.find(pulsar::parse_path(request.path).topic);
+  auto* entry = state_.topics.find(request.topic);
   if (entry != nullptr && entry->rare().requested_ms < state_.now) entry->mutable_rare().requested_ms = sent;
 }
 

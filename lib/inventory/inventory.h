@@ -37,7 +37,9 @@ class Inventory {
   TopicViews& topics() { return state_.views; }
 
   // Ingests a buffered response or a failed request. Returns an error if the body is invalid; the poll can continue.
-  Result<void> ingest(const model::Exchange& exchange);
+  Result<void> ingest(const model::Exchange& exchange, const pulsar::Route& route);
+  // The same for a recorded response, whose route is known only from its path.
+  Result<void> ingest(const model::Exchange& exchange) { return ingest(exchange, pulsar::parse_path(exchange.path)); }
 
   // Call these methods to ingest a broker stats response one topic at a time. `skipped` describes topics that were
   // invalid or too large.
@@ -59,10 +61,10 @@ class Inventory {
   // Call the first method for each name in a topic list, and the second at its end. `valid` is false if the body could
   // not be decoded completely.
   void ingest_listed_topic(const std::string& topic);
-  void end_topic_list(const model::Exchange& exchange, bool valid);
+  void end_topic_list(const model::Exchange& exchange, const pulsar::Route& route, bool valid);
 
   // Ingests the response to a request that loaded a namespace's __change_events topic; see NamespaceLoads.
-  void ingest_preload(const model::Exchange& exchange);
+  void ingest_preload(const model::Exchange& exchange, const pulsar::Route& route);
   // Records when a request was sent, to detect topic loads that it caused.
   void on_request_sent(const Request& request, TimeMs sent);
   // Records the Date header of a response, to measure the broker's clock offset.

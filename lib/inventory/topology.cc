@@ -7,6 +7,8 @@
 namespace tidemark::inventory {
 namespace {
 
+using pulsar::Endpoint;
+
 constexpr std::size_t kMinRequestsPerPoll = 200;
 constexpr Duration kPartitionedListInterval{3600000};
 
@@ -68,16 +70,13 @@ void Topology::begin_poll(TimeMs now) {
   failed_.erase(probe);
 }
 
-void Topology::on_result(const model::Exchange& exchange, bool valid) {
+void Topology::on_result(const model::Exchange& exchange, const pulsar::Route& route, bool valid) {
   const auto status = exchange.status;
-  if (exchange.path == pulsar::tenants_path()) tenants_denied_ = status == 401 || status == 403;
-  if (status == 404) {
-    // A sidecar does not list namespaces. HTTP 404 for the policies shows that the namespace does not exist, so the
-    // broker defaults apply.
-    const auto route = pulsar::parse_path(exchange.path);
-    if (route.endpoint == pulsar::Endpoint::kPolicies && is_v1_namespace(route.ns) && !lists(route.ns))
-      ingest_policies(route.ns, {});
-  }
+  if (route.endpoint == Endpoint::kTenants) tenants_denied_ = status == 401 || status == 403;
+  // A sidecar does not list namespaces. HTTP 404 for the policies shows that the namespace does not exist, so the
+  // broker defaults apply.
+  if (status == 404 && route.endpoint == Endpoint::kPolicies && is_v1_namespace(route.ns) && !lists(route.ns))
+    ingest_policies(route.ns, {});
   if (status == 0 || status == 429 || status >= 500 || (status == 200 && !valid)) {
     failed_.insert(exchange.path);
   } else if (std::exchange(probing_, false)) {
@@ -86,10 +85,10 @@ void Topology::on_result(const model::Exchange& exchange, bool valid) {
   }
 }
 
-void Topology::add_request(std::vector<Request>& requests, pulsar::Endpoint endpoint, std::string path) {
+void Topology::add_request(std::vector<Request>& requests, pulsar::Route route, std::string path) {
   if (budget_ == 0 || !requested_.insert(path).second) return;
   --budget_;
-  requests.push_back({endpoint, model::Target::kBroker, options_.seed, std::move(path)});
+  requests.push_back({std::move(route), model::Target::kBroker, options_.seed, std::move(path)});
 }
 
 bool Topology::is_monitored(const std::string& ns) const {
@@ -102,15 +101,15 @@ void Topology::add_namespace_requests(std::vector<Request>& requests, const std:
   const auto& scope = options_.scope;
   // The instance that reports cluster-wide findings needs every namespace policy to find the largest ensemble size.
   const bool owned = scope.owns_namespace(ns);
-  if (owned || scope.reports_cluster()) add_request(requests, pulsar::Endpoint::kPolicies, pulsar::policies_path(ns));
-  if (owned && scope.discovers()) add_request(requests, pulsar::Endpoint::kTopics, pulsar::topics_path(ns));
+  if (owned || scope.reports_cluster()) add_request(requests, {Endpoint::kPolicies, {}, ns}, pulsar::policies_path(ns));
+  if (owned && scope.discovers()) add_request(requests, {Endpoint::kTopics, {}, ns}, pulsar::topics_path(ns));
 }
 
 void Topology::add_partitioned_requests(std::vector<Request>& requests) {
   for (const auto& [tenant, namespaces] : namespaces_of_) {
     for (const auto& ns : namespaces) {
       if (is_monitored(ns) && options_.scope.owns_namespace(ns))
-        add_request(requests, pulsar::Endpoint::kPartitionedTopics, pulsar::partitioned_topics_path(ns));
+        add_request(requests, {Endpoint::kPartitionedTopics, {}, ns}, pulsar::partitioned_topics_path(ns));
     }
   }
 }
@@ -126,27 +125,27 @@ std::vector<Request> Topology::due() {
 std::vector<Request> Topology::next_requests() {
   std::vector<Request> requests;
   const bool name_requested = requested_.contains(pulsar::clusters_path());
-  add_request(requests, pulsar::Endpoint::kVersion, pulsar::version_path());
-  add_request(requests, pulsar::Endpoint::kRuntimeConfiguration, pulsar::runtime_configuration_path());
-  add_request(requests, pulsar::Endpoint::kClusters, pulsar::clusters_path());
+  add_request(requests, {Endpoint::kVersion}, pulsar::version_path());
+  add_request(requests, {Endpoint::kRuntimeConfiguration}, pulsar::runtime_configuration_path());
+  add_request(requests, {Endpoint::kClusters}, pulsar::clusters_path());
   const auto& scope = options_.scope;
   // With authorization enabled, the path must contain the real cluster name. The configured label is a last resort.
   const auto& name = reported_name_.empty() && name_requested ? options_.cluster : reported_name_;
-  if (scope.discovers() && !name.empty()) add_request(requests, pulsar::Endpoint::kBrokers, pulsar::brokers_path(name));
+  if (scope.discovers() && !name.empty()) add_request(requests, {Endpoint::kBrokers}, pulsar::brokers_path(name));
   if (options_.bookies.empty() && scope.reports_cluster()) {
-    add_request(requests, pulsar::Endpoint::kBookies, pulsar::bookies_path());
+    add_request(requests, {Endpoint::kBookies}, pulsar::bookies_path());
   }
   if (!scope.discovers()) {
     for (const auto& ns : active_namespaces_) add_namespace_requests(requests, ns);
     return requests;
   }
-  add_request(requests, pulsar::Endpoint::kTenants, pulsar::tenants_path());
+  add_request(requests, {Endpoint::kTenants}, pulsar::tenants_path());
   // A tenant admin cannot list tenants, but can read the one that the user names.
   if (const auto named = options_.filter.tenant_name(); tenants_denied_ && !named.empty())
-    add_request(requests, pulsar::Endpoint::kNamespaces, pulsar::namespaces_path(named));
+    add_request(requests, {Endpoint::kNamespaces, named}, pulsar::namespaces_path(named));
   for (const auto& tenant : tenants_) {
     if (options_.filter.matches_tenant(tenant))
-      add_request(requests, pulsar::Endpoint::kNamespaces, pulsar::namespaces_path(tenant));
+      add_request(requests, {Endpoint::kNamespaces, tenant}, pulsar::namespaces_path(tenant));
   }
   for (const auto& [tenant, namespaces] : namespaces_of_) {
     for (const auto& ns : namespaces) add_namespace_requests(requests, ns);

@@ -34,7 +34,7 @@ class Topology {
   std::vector<Request> due();
 
   // Records the result of a topology request, to retry transient failures. `valid` is whether the body was decoded.
-  void on_result(const model::Exchange& exchange, bool valid);
+  void on_result(const model::Exchange& exchange, const pulsar::Route& route, bool valid);
 
   // Each ingest method stores the decoded response of one admin API endpoint, replacing the previous one.
   void ingest_brokers(std::vector<std::string> brokers);
@@ -85,7 +85,7 @@ class Topology {
 
  private:
   std::vector<Request> next_requests();
-  void add_request(std::vector<Request>& requests, pulsar::Endpoint endpoint, std::string path);
+  void add_request(std::vector<Request>& requests, pulsar::Route route, std::string path);
   bool is_monitored(const std::string& ns) const;
   void add_namespace_requests(std::vector<Request>& requests, const std::string& ns);
   void add_partitioned_requests(std::vector<Request>& requests);

@@ -47,7 +47,7 @@ std::string namespace_path(std::string_view kind, std::string_view ns) {
   return path;
 }
 
-std::string topic_path(std::string_view topic, std::string_view kind, std::string_view resource) {
+std::string path_under(std::string_view topic, std::string_view kind, std::string_view resource) {
   const auto name = model::parse_topic(topic);
   if (!name) return {};
   std::string path(kV2);
@@ -58,10 +58,6 @@ std::string topic_path(std::string_view topic, std::string_view kind, std::strin
   for (const auto part : {name->tenant, rest.substr(0, slash), rest.substr(slash + 1)})
     path.append("/").append(encode(part));
   return path.append("/").append(resource);
-}
-
-std::string topic_path(std::string_view topic, std::string_view resource) {
-  return topic_path(topic, topic.starts_with("non-") ? "non-persistent" : "persistent", resource);
 }
 
 using Parts = std::vector<std::string_view>;
@@ -77,26 +73,50 @@ std::string join(const Parts& parts, std::size_t from, std::size_t to) {
 }
 
 Route in_namespace(Endpoint endpoint, const Parts& parts, std::size_t to) {
-  return {endpoint, model::decode_cursor_name(parts[1]), join(parts, 1, to), {}};
+  return {endpoint, model::decode_cursor_name(parts[1]), join(parts, 1, to)};
 }
 
-constexpr std::array<std::pair<Endpoint, std::string_view>, 5> kTopicPolicies{{
-    {Endpoint::kTopicRetention, "retention"},
-    {Endpoint::kTopicTtl, "messageTTL"},
-    {Endpoint::kTopicInactivity, "inactiveTopicPolicies"},
-    {Endpoint::kTopicQuotas, "backlogQuotaMap"},
-    {Endpoint::kTopicCompaction, "compactionThreshold"},
-}};
+struct EndpointNames {
+  Endpoint endpoint;
+  const char* name;
+  std::string_view topic_resource = {};  // the path segment that follows the topic name
+};
+constexpr auto kEndpoints = std::to_array<EndpointNames>({
+    {Endpoint::kClusters, "clusters"},
+    {Endpoint::kBrokers, "brokers"},
+    {Endpoint::kVersion, "version"},
+    {Endpoint::kRuntimeConfiguration, "runtime_configuration"},
+    {Endpoint::kTenants, "tenants"},
+    {Endpoint::kNamespaces, "namespaces"},
+    {Endpoint::kPolicies, "policies"},
+    {Endpoint::kTopics, "topics"},
+    {Endpoint::kPartitionedTopics, "partitioned_topics"},
+    {Endpoint::kBrokerStats, "broker_stats"},
+    {Endpoint::kLoadedTopics, "loaded_topics"},
+    {Endpoint::kStats, "stats", "stats"},
+    {Endpoint::kInternalStats, "internal_stats", "internalStats"},
+    {Endpoint::kInternalInfo, "internal_info", "internal-info"},
+    {Endpoint::kPartitions, "partitions", "partitions"},
+    {Endpoint::kSchemaMetadata, "schema_metadata"},
+    {Endpoint::kFunctions, "functions"},
+    {Endpoint::kTopicRetention, "topic_retention", "retention"},
+    {Endpoint::kTopicTtl, "topic_ttl", "messageTTL"},
+    {Endpoint::kTopicInactivity, "topic_inactivity", "inactiveTopicPolicies"},
+    {Endpoint::kTopicQuotas, "topic_quotas", "backlogQuotaMap"},
+    {Endpoint::kTopicCompaction, "topic_compaction", "compactionThreshold"},
+    {Endpoint::kBookies, "bookies"},
+    {Endpoint::kBookieMetrics, "bookie_metrics"},
+    {Endpoint::kBookieConfiguration, "bookie_configuration"},
+    {Endpoint::kBookieInfo, "bookie_info"},
+    {Endpoint::kBookieSuspension, "bookie_suspension"},
+    {Endpoint::kLedgerList, "ledger_list"},
+    {Endpoint::kBookiesRegistered, "bookies_registered"},
+    {Endpoint::kOther, "other"},
+});
+static_assert(kEndpoints.size() == static_cast<std::size_t>(Endpoint::kOther) + 1);
 
-std::optional<Endpoint> topic_endpoint(std::string_view name) {
-  if (name == "stats") return Endpoint::kStats;
-  if (name == "internalStats") return Endpoint::kInternalStats;
-  if (name == "internal-info") return Endpoint::kInternalInfo;
-  if (name == "partitions") return Endpoint::kPartitions;
-  for (const auto& [endpoint, resource] : kTopicPolicies) {
-    if (name == resource) return endpoint;
-  }
-  return std::nullopt;
+const EndpointNames& names_of(Endpoint endpoint) {
+  return *std::ranges::find(kEndpoints, endpoint, &EndpointNames::endpoint);
 }
 
 // Parses topic list paths and per-topic paths. `ns_parts` is the number of namespace segments: 2, or 3 for V1.
@@ -108,26 +128,23 @@ Route parse_domain(const Parts& parts, std::size_t ns_parts) {
     return in_namespace(Endpoint::kPartitionedTopics, parts, ns_end);
   }
   if (parts.size() < ns_end + 2) return {};
-  const auto resource = topic_endpoint(parts.back());
-  if (!resource) return {};
-  const std::string topic = std::string(parts[0]) + "://" + join(parts, 1, parts.size() - 1);
-  const auto name = model::parse_topic(topic);
-  if (!name) return {};
-  return {*resource, std::string(name->tenant), std::string(name->ns), topic};
+  const auto found = std::ranges::find(kEndpoints, parts.back(), &EndpointNames::topic_resource);
+  if (parts.back().empty() || found == kEndpoints.end()) return {};
+  return topic_route(found->endpoint, std::string(parts[0]) + "://" + join(parts, 1, parts.size() - 1));
 }
 
 Route parse_brokers(const Parts& parts) {
-  if (parts.size() == 1) return {Endpoint::kBrokers, {}, {}, {}};
+  if (parts.size() == 1) return {Endpoint::kBrokers};
   if (parts.size() == 3 && parts[1] == "configuration" && parts[2] == "runtime") {
-    return {Endpoint::kRuntimeConfiguration, {}, {}, {}};
+    return {Endpoint::kRuntimeConfiguration};
   }
   if (parts.size() != 2) return {};
-  if (parts[1] == "version") return {Endpoint::kVersion, {}, {}, {}};
+  if (parts[1] == "version") return {Endpoint::kVersion};
   // These paths under /brokers are separate endpoints, not cluster names.
   constexpr std::array<std::string_view, 6> kOtherEndpoints = {
       "health", "ready", "leaderBroker", "configuration", "internal-configuration", "backlog-quota-check"};
   if (std::find(kOtherEndpoints.begin(), kOtherEndpoints.end(), parts[1]) != kOtherEndpoints.end()) return {};
-  return {Endpoint::kBrokers, {}, {}, {}};
+  return {Endpoint::kBrokers};
 }
 
 // Parses "schemas/<tenant>/<namespace>/<topic>/metadata".
@@ -143,19 +160,19 @@ Route parse_v2(const Parts& parts) {
   if (kind == "persistent" || kind == "non-persistent") return parse_domain(parts, 2);
   if (kind == "brokers") return parse_brokers(parts);
   if (kind == "namespaces") {
-    if (parts.size() == 2) return {Endpoint::kNamespaces, model::decode_cursor_name(parts[1]), {}, {}};
+    if (parts.size() == 2) return {Endpoint::kNamespaces, model::decode_cursor_name(parts[1])};
     if (parts.size() == 3) return in_namespace(Endpoint::kPolicies, parts, 3);
     return {};
   }
   if (kind == "schemas") return parse_schemas(parts);
   if (parts.size() == 1) {
-    if (kind == "clusters") return {Endpoint::kClusters, {}, {}, {}};
-    if (kind == "tenants") return {Endpoint::kTenants, {}, {}, {}};
+    if (kind == "clusters") return {Endpoint::kClusters};
+    if (kind == "tenants") return {Endpoint::kTenants};
   }
   if (parts.size() == 2) {
-    if (kind == "broker-stats" && parts[1] == "topics") return {Endpoint::kBrokerStats, {}, {}, {}};
-    if (kind == "broker-stats" && parts[1] == "bookieops") return {Endpoint::kLoadedTopics, {}, {}, {}};
-    if (kind == "bookies" && parts[1] == "all") return {Endpoint::kBookies, {}, {}, {}};
+    if (kind == "broker-stats" && parts[1] == "topics") return {Endpoint::kBrokerStats};
+    if (kind == "broker-stats" && parts[1] == "bookieops") return {Endpoint::kLoadedTopics};
+    if (kind == "bookies" && parts[1] == "all") return {Endpoint::kBookies};
   }
   return {};
 }
@@ -168,80 +185,21 @@ Route parse_v1(const Parts& parts) {
 
 }  // namespace
 
-const char* name_of(Endpoint endpoint) {
-  switch (endpoint) {
-    case Endpoint::kClusters:
-      return "clusters";
-    case Endpoint::kBrokers:
-      return "brokers";
-    case Endpoint::kVersion:
-      return "version";
-    case Endpoint::kRuntimeConfiguration:
-      return "runtime_configuration";
-    case Endpoint::kTenants:
-      return "tenants";
-    case Endpoint::kNamespaces:
-      return "namespaces";
-    case Endpoint::kPolicies:
-      return "policies";
-    case Endpoint::kTopics:
-      return "topics";
-    case Endpoint::kPartitionedTopics:
-      return "partitioned_topics";
-    case Endpoint::kBrokerStats:
-      return "broker_stats";
-    case Endpoint::kLoadedTopics:
-      return "loaded_topics";
-    case Endpoint::kStats:
-      return "stats";
-    case Endpoint::kInternalStats:
-      return "internal_stats";
-    case Endpoint::kInternalInfo:
-      return "internal_info";
-    case Endpoint::kPartitions:
-      return "partitions";
-    case Endpoint::kSchemaMetadata:
-      return "schema_metadata";
-    case Endpoint::kTopicRetention:
-      return "topic_retention";
-    case Endpoint::kTopicTtl:
-      return "topic_ttl";
-    case Endpoint::kTopicInactivity:
-      return "topic_inactivity";
-    case Endpoint::kFunctions:
-      return "functions";
-    case Endpoint::kTopicQuotas:
-      return "topic_quotas";
-    case Endpoint::kTopicCompaction:
-      return "topic_compaction";
-    case Endpoint::kBookies:
-      return "bookies";
-    case Endpoint::kBookieMetrics:
-      return "bookie_metrics";
-    case Endpoint::kBookieConfiguration:
-      return "bookie_configuration";
-    case Endpoint::kBookieInfo:
-      return "bookie_info";
-    case Endpoint::kBookieSuspension:
-      return "bookie_suspension";
-    case Endpoint::kLedgerList:
-      return "ledger_list";
-    case Endpoint::kBookiesRegistered:
-      return "bookies_registered";
-    case Endpoint::kOther:
-      break;
-  }
-  return "other";
+const char* name_of(Endpoint endpoint) { return names_of(endpoint).name; }
+
+Route topic_route(Endpoint endpoint, std::string_view topic) {
+  const auto name = model::parse_topic(topic);
+  return name ? Route{endpoint, std::string(name->tenant), std::string(name->ns), std::string(topic)} : Route{};
 }
 
 Route parse_path(std::string_view path) {
   path = path.substr(0, path.find_first_of("?#"));
-  if (path == "/metrics" || path == "/metrics/") return {Endpoint::kBookieMetrics, {}, {}, {}};
-  if (path == bookie_configuration_path()) return {Endpoint::kBookieConfiguration, {}, {}, {}};
-  if (path == bookie_info_path()) return {Endpoint::kBookieInfo, {}, {}, {}};
-  if (path == bookie_suspension_path()) return {Endpoint::kBookieSuspension, {}, {}, {}};
-  if (path == kLedgerList) return {Endpoint::kLedgerList, {}, {}, {}};
-  if (path == kRegistered) return {Endpoint::kBookiesRegistered, {}, {}, {}};
+  if (path == "/metrics" || path == "/metrics/") return {Endpoint::kBookieMetrics};
+  if (path == bookie_configuration_path()) return {Endpoint::kBookieConfiguration};
+  if (path == bookie_info_path()) return {Endpoint::kBookieInfo};
+  if (path == bookie_suspension_path()) return {Endpoint::kBookieSuspension};
+  if (path == kLedgerList) return {Endpoint::kLedgerList};
+  if (path == kRegistered) return {Endpoint::kBookiesRegistered};
   if (path.starts_with(kFunctions) || requests_sinks(path)) {
     const auto parts = split(path.substr(std::string_view("/admin/v3/").size()));
     return parts.size() == 3 ? in_namespace(Endpoint::kFunctions, parts, 3) : Route{};
@@ -269,33 +227,31 @@ std::string partitioned_topics_path(std::string_view ns) {
 }
 std::string broker_stats_path() { return "/admin/v2/broker-stats/topics"; }
 std::string loaded_topics_path() { return "/admin/v2/broker-stats/bookieops"; }
-std::string stats_path(std::string_view topic) { return topic_path(topic, "stats"); }
+std::string stats_path(std::string_view topic) { return topic_path(topic, Endpoint::kStats); }
 std::string stats_with_earliest_path(std::string_view topic) {
-  return topic_path(topic, "stats").append("?").append(kEarliest);
+  return topic_path(topic, Endpoint::kStats).append("?").append(kEarliest);
 }
 bool requests_earliest_time(std::string_view path) { return path.find(kEarliest) != std::string_view::npos; }
-std::string internal_stats_path(std::string_view topic) { return topic_path(topic, "internalStats"); }
-std::string internal_info_path(std::string_view topic) { return topic_path(topic, "internal-info"); }
-std::string partitions_path(std::string_view topic) { return topic_path(topic, "partitions"); }
+std::string internal_stats_path(std::string_view topic) { return topic_path(topic, Endpoint::kInternalStats); }
+std::string internal_info_path(std::string_view topic) { return topic_path(topic, Endpoint::kInternalInfo); }
+std::string partitions_path(std::string_view topic) { return topic_path(topic, Endpoint::kPartitions); }
 PolicyQuery policy_query_of(std::string_view path) {
   if (path.find("isGlobal=true") != std::string_view::npos) return PolicyQuery::kGlobal;
   return path.find("applied=true") != std::string_view::npos ? PolicyQuery::kApplied : PolicyQuery::kLocal;
 }
-std::string topic_policy_path(std::string_view topic, Endpoint policy, PolicyQuery query) {
+std::string topic_path(std::string_view topic, Endpoint endpoint, PolicyQuery query) {
   constexpr std::array kQueries{"", "?applied=true", "?isGlobal=true"};
-  for (const auto& [endpoint, resource] : kTopicPolicies) {
-    if (policy == endpoint) return topic_path(topic, resource) + kQueries.at(static_cast<std::size_t>(query));
-  }
-  return {};
+  if (endpoint == Endpoint::kSchemaMetadata) return schema_metadata_path(topic);
+  return topic_resource_path(topic, names_of(endpoint).topic_resource) + kQueries.at(static_cast<std::size_t>(query));
 }
 std::string functions_path(std::string_view ns, bool sinks) {
   const auto slash = ns.find('/');
   return std::string(sinks ? kSinks : kFunctions) + encode(ns.substr(0, slash)) + "/" + encode(ns.substr(slash + 1));
 }
 bool requests_sinks(std::string_view functions_path) { return functions_path.starts_with(kSinks); }
-std::string schema_metadata_path(std::string_view topic) { return topic_path(topic, "schemas", "metadata"); }
+std::string schema_metadata_path(std::string_view topic) { return path_under(topic, "schemas", "metadata"); }
 std::string topic_resource_path(std::string_view topic, std::string_view resource) {
-  return topic_path(topic, resource);
+  return path_under(topic, topic.starts_with("non-") ? "non-persistent" : "persistent", resource);
 }
 std::string bookies_path() { return "/admin/v2/bookies/all"; }
 std::string bookie_metrics_path() { return "/metrics"; }

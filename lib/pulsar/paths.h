@@ -45,15 +45,18 @@ enum class Endpoint {
 // Returns the endpoint's name for metric labels and messages, such as "internal_stats".
 const char* name_of(Endpoint endpoint);
 
-// A parsed request path. `ns` is "tenant/namespace" and `topic` is the full topic name. Unused fields are empty.
+// What a request is about. `ns` is "tenant/namespace" and `topic` is the full topic name. Unused fields are empty.
 struct Route {
   Endpoint endpoint = Endpoint::kOther;
-  std::string tenant;
-  std::string ns;
-  std::string topic;
+  std::string tenant = {};
+  std::string ns = {};
+  std::string topic = {};
 };
 
-// Parses a request path and ignores its query. Names are decoded as by Java's URLDecoder.
+// Returns the route of a request about `topic`. Its endpoint is kOther if the name is invalid.
+Route topic_route(Endpoint endpoint, std::string_view topic);
+// Parses the path of a recorded request or a redirect, and ignores its query. Names are decoded as by Java's
+// URLDecoder.
 Route parse_path(std::string_view path);
 
 std::string clusters_path();
@@ -85,8 +88,8 @@ enum class PolicyQuery {
   kGlobal,   // the topic's policy for all replicated clusters, if any
 };
 PolicyQuery policy_query_of(std::string_view path);
-// Path of the topic-level policy that `policy` selects. For a partition, pass the name of the partitioned topic.
-std::string topic_policy_path(std::string_view topic, Endpoint policy, PolicyQuery query = PolicyQuery::kLocal);
+// Path of a per-topic endpoint. For the policy of a partition, pass the name of the partitioned topic.
+std::string topic_path(std::string_view topic, Endpoint endpoint, PolicyQuery query = PolicyQuery::kLocal);
 // Path that lists a namespace's sinks if `sinks` is true, otherwise its functions.
 std::string functions_path(std::string_view ns, bool sinks);
 bool requests_sinks(std::string_view functions_path);

@@ -117,7 +117,7 @@ std::string Anonymizer::path(std::string_view path) {
     case Endpoint::kTopicInactivity:
     case Endpoint::kTopicQuotas:
     case Endpoint::kTopicCompaction:
-      return pulsar::topic_policy_path(topic(), route.endpoint, pulsar::policy_query_of(path));
+      return pulsar::topic_path(topic(), route.endpoint, pulsar::policy_query_of(path));
     case Endpoint::kFunctions:  // the namespace must still match the names of the functions' subscriptions
       return pulsar::functions_path(names_.replace(NameKind::kCursor, route.ns), pulsar::requests_sinks(path));
     case Endpoint::kBookies:

@@ -64,8 +64,7 @@ std::vector<std::string> NamespaceLoads::pending_preloads(const std::string& ns)
   return topics;
 }
 
-bool NamespaceLoads::on_preload(const model::Exchange& exchange, TimeMs sent_ms) {
-  const auto route = pulsar::parse_path(exchange.path);
+bool NamespaceLoads::on_preload(const model::Exchange& exchange, const pulsar::Route& route, TimeMs sent_ms) {
   auto& known = namespaces_[route.ns];
   auto& preload = known.events[route.topic];
   preload.poll_ms = now_;

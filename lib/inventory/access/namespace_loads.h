@@ -9,6 +9,7 @@
 #include "base/time.h"
 #include "model/exchange.h"
 #include "pulsar/internal_info.h"
+#include "pulsar/paths.h"
 
 namespace tidemark::inventory {
 
@@ -39,7 +40,7 @@ class NamespaceLoads {
   std::vector<std::string> pending_preloads(const std::string& ns) const;
   // Records the internalStats response of __change_events. Returns true if the request loaded that topic. `sent_ms` is
   // when the request was sent, on the broker's clock.
-  bool on_preload(const model::Exchange& exchange, TimeMs sent_ms);
+  bool on_preload(const model::Exchange& exchange, const pulsar::Route& route, TimeMs sent_ms);
   // Whether an internalStats request for __change_events failed in this poll, so that its bundle may still have no
   // owner.
   bool preload_failed(const std::string& ns) const { return find(ns).preload_failed_ms == now_; }

@@ -68,7 +68,9 @@ void LedgerScan::add(Page page) {
 std::optional<Request> LedgerScan::next_page(const std::vector<std::string>& bookies) {
   if (!running_ || list_complete_ || budget_ == 0 || bookies.empty()) return std::nullopt;
   --budget_;
-  return Request{pulsar::Endpoint::kLedgerList, model::Target::kBookie, bookies[bookie_ % bookies.size()],
+  return Request{{pulsar::Endpoint::kLedgerList},
+                 model::Target::kBookie,
+                 bookies[bookie_ % bookies.size()],
                  pulsar::ledger_list_path(next_page_)};
 }
 

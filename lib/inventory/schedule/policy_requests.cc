@@ -73,12 +73,11 @@ void PolicyRequests::begin_poll() {
   // A stats request would load a topic that has been unloaded since the last poll.
   std::erase_if(any_broker_, [](const auto& request) { return request.endpoint == pulsar::Endpoint::kStats; });
   // Retry once. After a second failure, wait for the topic's next inspection.
-  for (const auto& path : state_.topic_policies.take_failed()) {
-    const auto route = pulsar::parse_path(path);
+  for (const auto& [path, route] : state_.topic_policies.take_failed()) {
     auto& retried_ms = requested_[route.topic].retried_ms;
     if (retried_ms != state_.now && is_recent(retried_ms)) continue;
     retried_ms = state_.now;
-    any_broker_.push_back({route.endpoint, model::Target::kBroker, {}, path});
+    any_broker_.push_back({route, model::Target::kBroker, {}, path});
   }
   if (is_recent(pruned_ms_)) return;
   pruned_ms_ = state_.now;
@@ -122,8 +121,8 @@ void PolicyRequests::queue_backlog_age(TopicCacheEntry& entry, pulsar::Endpoint 
   if (!lacks_backlog_age(entry, now + (state_.clocks.of(broker) - state_.options.abandoned_after).count())) return;
   entry.mutable_rare().backlog_age_read_ms = now;
   const bool from_owner = after == pulsar::Endpoint::kStats;
-  add({pulsar::Endpoint::kStats, model::Target::kBroker, from_owner ? broker : entry.owner.str(),
-       pulsar::stats_with_earliest_path(entry.name)},
+  add({pulsar::topic_route(pulsar::Endpoint::kStats, entry.name), model::Target::kBroker,
+       from_owner ? broker : entry.owner.str(), pulsar::stats_with_earliest_path(entry.name)},
       from_owner);
 }
 
@@ -135,7 +134,8 @@ void PolicyRequests::queue_functions(const std::vector<std::string>& subscriptio
     if (is_recent(functions_requested_ms_[ns])) continue;
     functions_requested_ms_[ns] = state_.now;
     for (const bool sinks : {false, true})
-      add({pulsar::Endpoint::kFunctions, model::Target::kBroker, broker, pulsar::functions_path(ns, sinks)}, loaded);
+      add({{pulsar::Endpoint::kFunctions, {}, ns}, model::Target::kBroker, broker, pulsar::functions_path(ns, sinks)},
+          loaded);
   }
 }
 
@@ -173,7 +173,7 @@ void PolicyRequests::queue_after(const pulsar::Route& route, const std::string& 
     // The applied value ignores global topic policies, which exist for geo-replication.
     for (const auto query : {PolicyQuery::kApplied, PolicyQuery::kGlobal}) {
       if (query == PolicyQuery::kGlobal && !replicated) continue;
-      add({endpoint, model::Target::kBroker, broker, pulsar::topic_policy_path(topic, endpoint, query)}, loaded);
+      add(topic_request(endpoint, broker, topic, query), loaded);
     }
   };
   if (!consumerless.empty() && (!loaded || entry.stats.response.unpack().publishers == 0))

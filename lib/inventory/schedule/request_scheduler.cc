@@ -20,7 +20,7 @@ std::vector<Request> RequestScheduler::broker_stats_requests() const {
   const auto endpoint = names_only ? Endpoint::kLoadedTopics : Endpoint::kBrokerStats;
   const auto path = names_only ? pulsar::loaded_topics_path() : pulsar::broker_stats_path();
   std::vector<Request> requests;
-  for (const auto& id : state_.topology.brokers()) requests.push_back({endpoint, model::Target::kBroker, id, path});
+  for (const auto& id : state_.topology.brokers()) requests.push_back({{endpoint}, model::Target::kBroker, id, path});
   return requests;
 }
 
@@ -132,8 +132,9 @@ void RequestScheduler::queue_ledger_references() {
 }
 
 // The TTL rules need the age of every backlog. The broker must read entries from the bookies to report it, so it is
-// requested at most once a day. See also PolicyRequests::queue_backlog_age().
-bool RequestScheduler::needs_backlog_age(const TopicCacheEntry& entry) const {
+// requested at most once a day. PolicyRequests::queue_backlog_age() requests it to decide whether a subscription is
+// abandoned.
+bool RequestScheduler::ttl_needs_backlog_age(const TopicCacheEntry& entry) const {
   const auto read_ms = entry.rare().backlog_age_read_ms;
   if (read_ms != 0 && Duration{state_.now - read_ms} < std::chrono::days{1}) return false;
   const auto& topology = state_.topology;
@@ -159,13 +160,11 @@ std::vector<Request> RequestScheduler::next_in_sweep() {
   if (!topic) return {};
   const auto& server = state_.options.seed;
   std::vector<Request> requests;
-  const auto add_info = [&](const std::string& name) {
-    requests.push_back({Endpoint::kInternalInfo, model::Target::kBroker, server, pulsar::internal_info_path(name)});
-  };
   const std::string ns{model::parse_topic(*topic)->ns};
   const auto events = state_.namespace_loads.events_topic(ns);
-  if (!events.empty() && events != *topic && !state_.namespace_loads.has_read_events(ns)) add_info(events);
-  add_info(*topic);
+  if (!events.empty() && events != *topic && !state_.namespace_loads.has_read_events(ns))
+    requests.push_back(topic_request(Endpoint::kInternalInfo, server, events));
+  requests.push_back(topic_request(Endpoint::kInternalInfo, server, *topic));
   if (const auto* entry = state_.topics.find(*topic))
     std::ranges::move(inspection_of(*entry, server), std::back_inserter(requests));
   return requests;
@@ -177,49 +176,45 @@ std::vector<std::string> RequestScheduler::inspection_servers() const {
 
 bool RequestScheduler::should_send(const Request& request) const {
   const bool per_topic = state_.access.is_per_topic();
-  const auto route = pulsar::parse_path(request.path);
   const auto& loads = state_.namespace_loads;
-  const bool skips = state_.options.skip_unloaded_namespaces || loads.preload_failed(route.ns);
-  if (skips && loads.is_unloaded(route.ns, per_topic))
-    return route.endpoint == Endpoint::kInternalInfo && route.topic == loads.events_topic(route.ns);
-  const bool loads_topic = route.endpoint == Endpoint::kStats || route.endpoint == Endpoint::kInternalStats;
-  return !per_topic || !loads_topic || sweep_.should_request(route);
+  const bool skips = state_.options.skip_unloaded_namespaces || loads.preload_failed(request.ns);
+  if (skips && loads.is_unloaded(request.ns, per_topic))
+    return request.endpoint == Endpoint::kInternalInfo && request.topic == loads.events_topic(request.ns);
+  const bool loads_topic = request.endpoint == Endpoint::kStats || request.endpoint == Endpoint::kInternalStats;
+  return !per_topic || !loads_topic || sweep_.should_request(request);
 }
 
 std::vector<Request> RequestScheduler::preloads_before(const Request& request) const {
   if (request.endpoint != Endpoint::kInternalInfo || !should_send(request)) return {};
   const auto version = model::parse_version(state_.topology.version());
   if (version && version->major < 4) return {};
-  const auto route = pulsar::parse_path(request.path);
   const auto& loads = state_.namespace_loads;
   // Without broker stats, the topics of a crashed broker look loaded. Treat every namespace as possibly unloaded.
-  const bool may_be_unloaded = state_.access.is_per_topic() || loads.is_unloaded(route.ns, /*per_topic=*/false);
-  if (!may_be_unloaded || route.topic == loads.events_topic(route.ns)) return {};
+  const bool may_be_unloaded = state_.access.is_per_topic() || loads.is_unloaded(request.ns, /*per_topic=*/false);
+  if (!may_be_unloaded || request.topic == loads.events_topic(request.ns)) return {};
   std::vector<Request> requests;
-  for (const auto& topic : loads.pending_preloads(route.ns))
-    requests.push_back(
-        {Endpoint::kInternalStats, model::Target::kBroker, request.name, pulsar::internal_stats_path(topic)});
+  for (const auto& topic : loads.pending_preloads(request.ns))
+    requests.push_back(topic_request(Endpoint::kInternalStats, request.name, topic));
   return requests;
 }
 
 std::vector<Request> RequestScheduler::inspection_of(const TopicCacheEntry& entry, const std::string& server) const {
-  const auto stats_path = needs_backlog_age(entry) ? pulsar::stats_with_earliest_path : pulsar::stats_path;
-  return {{Endpoint::kInternalStats, model::Target::kBroker, server, pulsar::internal_stats_path(entry.name)},
-          {Endpoint::kStats, model::Target::kBroker, server, stats_path(entry.name)}};
+  auto stats = topic_request(Endpoint::kStats, server, entry.name);
+  if (ttl_needs_backlog_age(entry)) stats.path = pulsar::stats_with_earliest_path(entry.name);
+  return {topic_request(Endpoint::kInternalStats, server, entry.name), std::move(stats)};
 }
 
 std::optional<Request> RequestScheduler::next_metadata_request() {
   if (auto policy = policies_.take_for_any_broker()) return policy;
-  const auto pop = [&](auto& topics, Endpoint endpoint, auto path_of) {
-    Request request{endpoint, model::Target::kBroker, state_.options.seed, path_of(topics.front())};
-    topics.pop_front();
+  const auto pop = [&](auto& queue, Endpoint endpoint, std::string_view topic) {
+    auto request = topic_request(endpoint, state_.options.seed, topic);
+    queue.pop_front();
     return request;
   };
-  const auto info_path_of_entry = [](const auto* entry) { return pulsar::internal_info_path(entry->name); };
-  if (!infos_.empty()) return pop(infos_, Endpoint::kInternalInfo, info_path_of_entry);
-  if (!ledger_scan_infos_.empty()) return pop(ledger_scan_infos_, Endpoint::kInternalInfo, pulsar::internal_info_path);
-  if (!schemas_.empty()) return pop(schemas_, Endpoint::kSchemaMetadata, pulsar::schema_metadata_path);
-  if (!partitions_.empty()) return pop(partitions_, Endpoint::kPartitions, pulsar::partitions_path);
+  if (!infos_.empty()) return pop(infos_, Endpoint::kInternalInfo, infos_.front()->name);
+  if (!ledger_scan_infos_.empty()) return pop(ledger_scan_infos_, Endpoint::kInternalInfo, ledger_scan_infos_.front());
+  if (!schemas_.empty()) return pop(schemas_, Endpoint::kSchemaMetadata, schemas_.front());
+  if (!partitions_.empty()) return pop(partitions_, Endpoint::kPartitions, partitions_.front());
   return std::nullopt;
 }
 

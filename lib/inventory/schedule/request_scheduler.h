@@ -67,7 +67,7 @@ class RequestScheduler {
   bool is_paused(const std::string& broker) const {
     return !state_.options.single_scan && state_.brokers.is_backing_off(broker);
   }
-  bool needs_backlog_age(const TopicCacheEntry& entry) const;
+  bool ttl_needs_backlog_age(const TopicCacheEntry& entry) const;
 
   ClusterState& state_;
   PolicyRequests policies_{state_};

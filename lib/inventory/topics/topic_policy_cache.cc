@@ -39,7 +39,7 @@ Result<void> TopicPolicyCache::ingest(const model::Exchange& exchange, const pul
   if (valid) {
     stored = updated;
   } else {
-    failed_.insert(exchange.path);
+    failed_.emplace(exchange.path, route);
   }
   if (route.endpoint == pulsar::Endpoint::kTopicRetention && query != pulsar::PolicyQuery::kGlobal)
     retention_read_[topic] |= valid;

@@ -4,7 +4,6 @@
 #include <functional>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -36,8 +35,8 @@ class TopicPolicyCache {
   Policies resolve(const Topology& topology);
   std::optional<std::int64_t> ttl_seconds(std::string_view topic) const;
 
-  // Returns the paths of the requests that failed since the last call.
-  std::set<std::string> take_failed() { return std::exchange(failed_, {}); }
+  // Returns the requests that failed since the last call, by path.
+  std::map<std::string, pulsar::Route> take_failed() { return std::exchange(failed_, {}); }
   // The last poll in which a broker replied that topic-level policies are disabled, or 0.
   TimeMs disabled_ms() const { return disabled_ms_; }
 
@@ -48,7 +47,7 @@ class TopicPolicyCache {
   Policies applied_;
   Policies global_;
   std::map<std::string, bool> retention_read_;
-  std::set<std::string> failed_;
+  std::map<std::string, pulsar::Route> failed_;
   TimeMs disabled_ms_ = 0;
 };
 

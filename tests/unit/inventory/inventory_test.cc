@@ -177,9 +177,7 @@ TEST_CASE("only topic loads caused by Tidemark's requests are counted") {
   }
   // The two-second clock tolerance must not include loads from before the poll.
   SECTION("the topic was loaded just before the poll") {
-    inventory.on_request_sent(
-        {pulsar::Endpoint::kStats, model::Target::kBroker, "broker-0:8080", pulsar::stats_path(kOrders)},
-        kStart + 1000);
+    inventory.on_request_sent(inventory::topic_request(pulsar::Endpoint::kStats, kBroker, kOrders), kStart + 1000);
     REQUIRE(inventory
                 .ingest(from_broker(kStart, pulsar::internal_stats_path(kOrders),
                                     internal_of("7:19", "2025-01-01T23:59:59.500Z")))
@@ -188,8 +186,7 @@ TEST_CASE("only topic loads caused by Tidemark's requests are counted") {
   }
   // In a long poll, a client can load the topic before Tidemark's request is sent.
   SECTION("the load counts only if it follows the request") {
-    const inventory::Request request{pulsar::Endpoint::kStats, model::Target::kBroker, "broker-0:8080",
-                                     pulsar::stats_path(kOrders)};
+    const auto request = inventory::topic_request(pulsar::Endpoint::kStats, kBroker, kOrders);
     const bool caused_by_request = GENERATE(false, true);
     inventory.on_request_sent(request, kStart + (caused_by_request ? 20'000 : 40'000));
     inventory.on_request_sent(request, kStart + 50'000);  // the second request of the inspection
@@ -200,8 +197,7 @@ TEST_CASE("only topic loads caused by Tidemark's requests are counted") {
     CHECK(inventory.end_poll()->triggered_topic_loads == (caused_by_request ? 1 : 0));
   }
   SECTION("a load counts once even if polls are one second apart") {
-    const inventory::Request request{pulsar::Endpoint::kStats, model::Target::kBroker, "broker-0:8080",
-                                     pulsar::stats_path(kOrders)};
+    const auto request = inventory::topic_request(pulsar::Endpoint::kStats, kBroker, kOrders);
     for (const TimeMs now : {kStart, kStart + 1000}) {
       if (now > kStart) inventory.begin_poll(now);
       feed_broker_stats(inventory, now, broker_stats_of({{kOrders, {{"sub", 40, 0}}}}));

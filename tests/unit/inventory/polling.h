@@ -67,7 +67,7 @@ inline void feed_broker_stats(inventory::Inventory& inventory, TimeMs at, const 
 
 // Makes the inventory stop requesting topic policies, as a broker does that has them disabled.
 inline void disable_topic_policies(inventory::Inventory& inventory, TimeMs at) {
-  const auto path = pulsar::topic_policy_path(kOther, pulsar::Endpoint::kTopicTtl);
+  const auto path = pulsar::topic_path(kOther, pulsar::Endpoint::kTopicTtl);
   REQUIRE(inventory.ingest(from_broker(at, path, "", 405)).has_value());
 }
 
