@@ -116,7 +116,8 @@ class Executor {
       return topic.find(cursor.topic, removal.subscription) != nullptr;
     };
     if (std::ranges::none_of(removal.cursors, exists)) return reject(removal, {Outcome::kGone, {}});
-    // No function has a disposable name, so an outage of the function worker need not block those removals.
+    // A plan approves a removal automatically only if the subscription has a generated, single-use name. Pulsar
+    // Functions do not use such names, so that removal can proceed even if the list of functions cannot be read.
     const auto functions = topic.check_functions(removal.subscription);
     if (!functions && !removal.automatic) return reject(removal, failure(functions.error()));
     if (const auto read = refresh ? refresh_partitions(removal, topic) : Result<void>{}; !read)

@@ -249,9 +249,9 @@ struct CursorHistory {
   // `in_flight`, the number of entries that can arrive or be acknowledged between the two requests of one check.
   void compare_counter(const CounterCheck& check, double in_flight = 0);
 
-  // Restarts the cursor's observed idle time after a monitoring gap, because a consumer may have connected unnoticed. A
-  // cursor with a deliverable backlog keeps its idle time as an estimate, because most consumers would have advanced
-  // it.
+  // Call after a period without polls, during which a consumer may have connected unnoticed. This restarts the idle
+  // time, unless the cursor had a backlog that was not only delayed messages. A consumer would probably have
+  // acknowledged some of that backlog, so the idle time is then kept as an estimate.
   void record_monitoring_gap(TimeMs now);
 
   // Updates the cursor's history with the stats and position from this poll. Ignores data that is not newer than in the
