@@ -17,7 +17,6 @@
 #include <system_error>
 #include <thread>
 
-#include "base/log.h"
 #include "base/units.h"
 #include "cleanup/apply/executor.h"
 #include "cleanup/plan_formats.h"
@@ -147,7 +146,6 @@ Result<int> run_cleanup(const CleanupArguments& arguments) {
   if (!plan) return plan.error();
   const auto settings = settings_for(arguments.common, *plan);
   if (!settings) return settings.error();
-  log::set_level(settings->log.level);
   const auto target = chosen_cluster(*settings, arguments.common);
   if (!target) return target.error();
   const auto silences = detect::Silences::compile(thresholds_of(*settings).silences);

@@ -3,6 +3,7 @@
 #include <iostream>
 #include <utility>
 
+#include "base/log.h"
 #include "base/url.h"
 #include "daemon/monitor/from_settings.h"
 #include "model/names.h"
@@ -144,6 +145,7 @@ Result<settings::Settings> load_settings(const ConfigArguments& common, bool nee
   if (auto done = settings::validate(settings, errors); !done) add(done.error());
   if (need_cluster) validate_shards(settings, common, errors, add);
   if (!errors.empty()) return errors.all();
+  log::set_level(settings.log.level);
   return settings;
 }
 

@@ -47,7 +47,8 @@ struct Recording {
 };
 
 // Loads the configuration file, applies the URL, --client-conf, each --set and the credential flags in this order, and
-// validates the result. The error lists all invalid keys. Commands that read a recording pass false for `need_cluster`.
+// validates the result. Sets the log level. The error lists all invalid keys. Commands that read a recording pass false
+// for `need_cluster`.
 Result<settings::Settings> load_settings(const ConfigArguments& common, bool need_cluster = true);
 
 // Returns the cluster selected by --cluster, which is optional if only one cluster is configured.

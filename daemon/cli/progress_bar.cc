@@ -7,6 +7,7 @@
 #include <chrono>
 #include <iostream>
 
+#include "base/log.h"
 #include "base/units.h"
 #include "daemon/cli/output.h"
 #include "report/text/display_text.h"
@@ -25,7 +26,7 @@ Duration steady_time() {
 }  // namespace
 
 void ProgressBar::show() {
-  if (isatty(STDERR_FILENO) == 0) return;
+  if (isatty(STDERR_FILENO) == 0 || log::debug_enabled()) return;
   visible_ = true;
   // A line that reaches the last column would wrap, and could then not be overwritten.
   const auto width = terminal_width(STDERR_FILENO) - 1;

@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/log.h"
 #include "daemon/monitor/from_settings.h"
 #include "detect/evaluate.h"
 #include "report/text/display_text.h"
@@ -45,6 +46,11 @@ class Player {
     if (!first_poll_ms_) first_poll_ms_ = exchange.at_ms;
     if (recording_.until && exchange.at_ms > *recording_.until) return false;
     record_status(exchange);
+    if (log::debug_enabled()) {
+      log::debug("replay", fmt::format("Replaying response. request=\"{}\" status={} poll_ms={}",
+                                       report::escape_unprintable(exchange.name + exchange.path), exchange.status,
+                                       exchange.at_ms));
+    }
     if (current_poll_ms_ != exchange.at_ms) {
       end_poll();
       current_poll_ms_ = exchange.at_ms;

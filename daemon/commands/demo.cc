@@ -15,7 +15,6 @@
 #include <string>
 #include <vector>
 
-#include "base/log.h"
 #include "base/units.h"
 #include "base/url.h"
 #include "daemon/cli/options.h"
@@ -114,7 +113,6 @@ class Demo {
   Result<void> start_service(const sim::HttpFront& front) {
     auto settings = demo_settings(arguments_, front);
     if (!settings) return settings.error();
-    log::set_level(settings->log.level);
     ServiceOptions options;
     const auto names = cluster_->bookie_names();
     const auto addresses = front.bookie_urls();

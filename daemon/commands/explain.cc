@@ -5,7 +5,6 @@
 #include <string>
 #include <vector>
 
-#include "base/log.h"
 #include "daemon/cli/options.h"
 #include "daemon/cli/output.h"
 #include "daemon/cli/single_scan.h"
@@ -60,7 +59,6 @@ int run(const ExplainArguments& arguments) {
   if (!filter)
     return fail(
         Error{Errc::kConfig, "'" + arguments.topic + "' is not a persistent topic; use TENANT/NAMESPACE/TOPIC"});
-  log::set_level(settings->log.level);
   auto result = scan_once(*settings, *cluster, *filter);
   if (!result) {
     // The scan reports a missing topic as an error in --topic, an option that this command does not have.

@@ -9,7 +9,6 @@
 #include <string>
 #include <string_view>
 
-#include "base/log.h"
 #include "base/units.h"
 #include "cleanup/plan_formats.h"
 #include "cleanup/what_if.h"
@@ -144,7 +143,6 @@ int run(const PlanArguments& command) {
   if (!options) return fail(options.error());
   if (auto writable = OutputFile::check(command.out, {command.from.file, command.common.config}); !writable)
     return fail(writable.error());
-  log::set_level(settings->log.level);
   auto input = recorded ? replay_recording(command, *settings, *filter) : scan_cluster(command, *settings, *filter);
   if (!input) return recorded ? fail_recording(input.error()) : fail(input.error());
 

@@ -6,7 +6,6 @@
 #include <memory>
 
 #include "async/spawn.h"
-#include "base/log.h"
 #include "base/units.h"
 #include "daemon/cli/options.h"
 #include "daemon/cli/output_file.h"
@@ -138,7 +137,6 @@ int run(const RecordArguments& arguments) {
   if (!filter) return fail(filter.error());
   auto duration = parse_duration(arguments.duration);
   if (!duration) return fail(duration.error().at("--for"));
-  log::set_level(settings->log.level);
   if (auto writable = OutputFile::check(arguments.out, {arguments.common.config}); !writable)
     return fail(writable.error());
 

@@ -1,7 +1,6 @@
 // `tidemark scan` polls a cluster once and prints the findings.
 #include <iostream>
 
-#include "base/log.h"
 #include "daemon/cli/next_step.h"
 #include "daemon/cli/options.h"
 #include "daemon/cli/output.h"
@@ -18,7 +17,6 @@ int run(const ScanArguments& arguments) {
   if (!cluster) return fail(cluster.error());
   auto filter = parse_filter(arguments.filter);
   if (!filter) return fail(filter.error());
-  log::set_level(settings->log.level);
   // Prometheus would take the findings that a partial result lacks as resolved.
   const bool needs_all = arguments.output.format == "prometheus";
   const auto result =

@@ -3,7 +3,6 @@
 #include <cstdio>
 #include <cstdlib>
 
-#include "base/log.h"
 #include "daemon/cli/options.h"
 #include "daemon/commands/commands.h"
 #include "daemon/server/service.h"
@@ -15,7 +14,6 @@ int run(const ServeArguments& arguments) {
   if (!arguments.web_config_file.empty()) common.sets.push_back("web.config_file=" + arguments.web_config_file);
   auto settings = load_settings(common);
   if (!settings) return fail(settings.error());
-  log::set_level(settings->log.level);
   boost::asio::io_context io(1);
   const SystemClock clock;
   ServiceOptions options;

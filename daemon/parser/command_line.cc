@@ -65,6 +65,9 @@ void add_config(CLI::App& command, ConfigArguments& common) {
       ->type_name("KEY=VALUE")
       ->allow_extra_args(false)  // Take one value per --set, so that a URL after it stays positional.
       ->take_all();
+  command.add_flag_callback(
+      "--verbose,-v", [&common] { common.sets.emplace_back("log.level=debug"); },
+      "Log every request and state change to standard error");
 }
 
 void add_filter(CLI::App& command, FilterArguments& filter) {

@@ -25,6 +25,7 @@ void Reloader::reload() {
   const auto replaced = settings ? replace(*settings) : Result<void>(settings.error());
   context_.metrics.config_loaded(replaced.has_value());
   if (!replaced) {
+    log::set_level(current_->settings().log.level);
     return log::error("reload", fmt::format("Reload failed; keeping the previous configuration. error=\"{}\"",
                                             replaced.error().text()));
   }
@@ -33,7 +34,6 @@ void Reloader::reload() {
   if (settings->web != previous.web)
     log::warning("reload", "Changing web.config_file or web.probe_listen requires a restart.");
   if (settings->state.path != previous.state.path) log::warning("reload", "Changing state.path requires a restart.");
-  log::set_level(settings->log.level);
 }
 
 Result<void> Reloader::replace(settings::Settings settings) {

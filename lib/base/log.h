@@ -9,8 +9,10 @@ namespace tidemark::log {
 
 enum class Level { kDebug, kInfo, kWarning, kError, kOff };
 
-// Sets the minimum level that is logged. Call before other threads start logging.
+// Sets the minimum level that is logged. Thread-safe.
 void set_level(Level level);
+// Check this before formatting a debug message. Thread-safe.
+bool debug_enabled();
 
 // Each function writes one log line tagged with the module name. Thread-safe.
 void debug(std::string_view module_name, std::string_view text);

@@ -1,16 +1,20 @@
 #include "detect/topic_evaluator.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <cmath>
 #include <utility>
 
+#include "base/log.h"
 #include "detect/cursor/states.h"
 #include "detect/cursor/verdict.h"
 #include "detect/removed.h"
 #include "detect/retained_findings.h"
 #include "detect/rules/disk/disks.h"
 #include "detect/rules/registry.h"
+#include "formats/text/escape.h"
 #include "model/lookup.h"
 #include "model/policies.h"
 #include "retention/reclaim.h"
@@ -146,6 +150,12 @@ void store_verdict(const CursorContext& c, const model::CursorVerdict& verdict, 
     history.pinned_bytes.add({c.snapshot.at_ms, *c.pin.bytes}, c.thresholds.abandoned_after);
   }
   if (verdict.state == State::kUnknown) return;
+  if (log::debug_enabled() && (!history.evaluated || history.state != verdict.state)) {
+    log::debug("detect",
+               formats::escape_unprintable(fmt::format(
+                   "Cursor state changed. topic=\"{}\" cursor=\"{}\" from={} to={}", c.topic.name, c.cursor.name,
+                   history.evaluated ? name_of(history.state) : "none", name_of(verdict.state))));
+  }
   history.evaluated = true;
   history.state = verdict.state;
   history.state_since_ms = *verdict.state_since_ms;

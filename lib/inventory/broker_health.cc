@@ -1,6 +1,10 @@
 #include "inventory/broker_health.h"
 
 #include <algorithm>
+#include <utility>
+
+#include "base/log.h"
+#include "formats/text/escape.h"
 
 namespace tidemark::inventory {
 namespace {
@@ -13,13 +17,17 @@ bool exceeds_percent(std::int64_t count, std::int64_t topics, int percent) {
   return count > std::max<std::int64_t>(1, topics * percent / 100);
 }
 
+void log_change(const std::string& broker, const char* state) {
+  log::debug("poll", "Broker state changed. broker=" + formats::escape_unprintable(broker) + " state=" + state);
+}
+
 }  // namespace
 
 void BrokerHealth::begin_poll(TimeMs now) {
   now_ = now;
   for (auto& [name, broker] : brokers_) {
     broker.poll = {};
-    if (broker.backoff_polls > 0) --broker.backoff_polls;
+    if (broker.backoff_polls > 0 && --broker.backoff_polls == 0) log_change(name, "resumed");
     broker.latency.begin_poll(now);
   }
 }
@@ -54,16 +62,18 @@ void BrokerHealth::end_stats(const std::string& name, const std::optional<Error>
 void BrokerHealth::assess() {
   for (auto& [name, broker] : brokers_) {
     const auto& poll = broker.poll;
+    if (poll.trusted != (broker.degraded_since_ms == 0)) log_change(name, poll.trusted ? "healthy" : "degraded");
     if (poll.trusted || broker.degraded_since_ms == 0) broker.degraded_since_ms = poll.trusted ? 0 : now_;
     const bool moving_topics = poll.shrunk || exceeds_percent(poll.reloads, poll.topics, 1);
-    if (poll.finished && moving_topics) broker.backoff_polls = kBackoffPolls;
+    if (poll.finished && moving_topics && std::exchange(broker.backoff_polls, kBackoffPolls) == 0)
+      log_change(name, "paused");
   }
 }
 
 void BrokerHealth::count_failure(const std::string& name) {
   auto& broker = brokers_[name];
-  if (++broker.poll.failures > std::max(kToleratedFailures, broker.poll.successes))
-    broker.backoff_polls = kBackoffPolls;
+  if (++broker.poll.failures <= std::max(kToleratedFailures, broker.poll.successes)) return;
+  if (std::exchange(broker.backoff_polls, kBackoffPolls) == 0) log_change(name, "paused");
 }
 
 void BrokerHealth::record_timing(const model::Exchange& exchange, bool streamed) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "base/log.h"
 #include "inventory/ledgers/ledger_audit.h"
 #include "inventory/snapshot_builder.h"
 #include "pulsar/broker_stats_reader.h"
@@ -147,7 +148,10 @@ void Inventory::begin_poll(TimeMs now) {
 void Inventory::reconcile() {
   if (std::exchange(reconciled_, true)) return;
   if (scheduler_) drop_unlisted(state_);
+  const auto mode = state_.access.mode();
   state_.access.decide(state_.now, state_.brokers.reached_ms() == state_.now, state_.brokers.all_stats_empty());
+  if (state_.access.mode() != mode)
+    log::debug("poll", std::string("Access mode changed. mode=") + name_of(state_.access.mode()));
   state_.topology.add_implicit_namespaces();
   ingester_.resolve_owners();
   state_.brokers.assess();

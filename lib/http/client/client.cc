@@ -1,5 +1,7 @@
 #include "http/client/client.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <atomic>
 #include <boost/asio/experimental/channel.hpp>
@@ -11,6 +13,7 @@
 #include "base/log.h"
 #include "base/text.h"
 #include "base/units.h"
+#include "formats/text/escape.h"
 #include "http/client/connection.h"
 #include "http/client/connection_pool.h"
 #include "http/client/echo_guard.h"
@@ -93,6 +96,13 @@ struct Call {
     return {Errc::kTimeout, "timed out: no data received for " + format_duration(options.idle)};
   }
 };
+
+void log_request(const Call& call, const Result<Head>& head, Duration elapsed) {
+  const auto outcome = head ? fmt::format("status={} bytes={}", head->status, head->body_bytes)
+                            : fmt::format("error=\"{}\"", formats::escape_unprintable(head.error().text()));
+  log::debug("http",
+             fmt::format("Request ended. request=\"{}\" {} duration_ms={}", call.where(), outcome, elapsed.count()));
+}
 
 using CallPointer = std::shared_ptr<const Call>;
 
@@ -232,11 +242,13 @@ asio::awaitable<Result<Head>> Client::State::run(std::shared_ptr<State> self, Ca
   if (outcome.no_response) {
     auto fresh = co_await self->connect(call);
     if (!fresh && call->options.on_connect_failure) call->options.on_connect_failure();
-    if (!fresh) co_return fresh.error().at(call->where());
-    outcome = co_await self->exchange(std::move(*fresh), call);
+    if (!fresh) outcome.result = fresh.error();
+    if (fresh) outcome = co_await self->exchange(std::move(*fresh), call);
   }
+  const auto elapsed = std::chrono::duration_cast<Duration>(Clock::now() - call->started);
+  if (log::debug_enabled()) log_request(*call, outcome.result, elapsed);
   if (!outcome.result) co_return outcome.result.error().at(call->where());
-  outcome.result->elapsed = std::chrono::duration_cast<Duration>(Clock::now() - call->started);
+  outcome.result->elapsed = elapsed;
   co_return std::move(outcome.result);
 }
 

@@ -6,11 +6,31 @@
 #include <set>
 #include <utility>
 
+#include "base/log.h"
+#include "formats/text/escape.h"
 #include "model/names.h"
 #include "model/policies.h"
 #include "model/version.h"
 
 namespace tidemark::inventory {
+namespace {
+
+void log_inspection(std::string_view topic, const char* reason) {
+  if (!log::debug_enabled()) return;
+  log::debug("schedule", "Inspecting topic. topic=\"" + formats::escape_unprintable(topic) + "\" reason=" + reason);
+}
+
+// Returns why a topic is in a broker's queue. docs/troubleshooting.md lists the values.
+const char* queue_reason(const TopicCacheEntry& entry) {
+  if (entry.missing_since_ms) return "load_topics";
+  if (entry.schedule.reason == InspectionReason::kNoConsumer) return "no_consumer";
+  if (entry.schedule.reason == InspectionReason::kUnconsumedBacklog) return "unconsumed_backlog";
+  if (entry.schedule.reason == InspectionReason::kAnomaly) return "anomaly";
+  if (entry.schedule.forced) return "changed";
+  return entry.schedule.due_ms == 0 ? "healthy_sample" : "ledger_scan";
+}
+
+}  // namespace
 
 using pulsar::Endpoint;
 
@@ -151,6 +171,7 @@ std::vector<Request> RequestScheduler::next_inspection(const std::string& broker
   if (queue.empty() || is_paused(broker)) return {};
   const auto& entry = *queue.front();
   queue.pop_front();
+  log_inspection(entry.name, queue_reason(entry));
   return inspection_of(entry, broker);
 }
 
@@ -158,6 +179,7 @@ std::vector<Request> RequestScheduler::next_inspection(const std::string& broker
 std::vector<Request> RequestScheduler::next_in_sweep() {
   const auto topic = sweep_.next();
   if (!topic) return {};
+  log_inspection(*topic, "rotation");
   const auto& server = state_.options.seed;
   std::vector<Request> requests;
   const std::string ns{model::parse_topic(*topic)->ns};
@@ -211,6 +233,7 @@ std::optional<Request> RequestScheduler::next_metadata_request() {
     queue.pop_front();
     return request;
   };
+  if (!infos_.empty() && infos_.front()->missing_since_ms) log_inspection(infos_.front()->name, "unloaded");
   if (!infos_.empty()) return pop(infos_, Endpoint::kInternalInfo, infos_.front()->name);
   if (!ledger_scan_infos_.empty()) return pop(ledger_scan_infos_, Endpoint::kInternalInfo, ledger_scan_infos_.front());
   if (!schemas_.empty()) return pop(schemas_, Endpoint::kSchemaMetadata, schemas_.front());

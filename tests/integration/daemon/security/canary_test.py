@@ -85,6 +85,9 @@ def test_no_secret_reaches_an_output_or_another_server(kind, tmp_path, monkeypat
             "clusters.0.tls.cert_file": client_cert, "clusters.0.tls.key_file": client_key})]
         texts = run_commands(arguments, output)
         assert "abandoned" in texts[0] and "orders" in (output / "recording").read_text()
+        for server in (broker, prometheus, bookie):
+            assert f'Request ended. request="GET {server.url}/' in texts[0]
+        assert ('Request ended. request="POST ' in texts[0]) == ("oauth2" in kind)
 
         with Daemon(broker.url, arguments=arguments, web__config_file=web, state__path=tmp_path / "state") as daemon:
             def pages(password=WEB):
