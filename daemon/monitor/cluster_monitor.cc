@@ -216,6 +216,7 @@ asio::awaitable<void> ClusterMonitor::seed_inventory() {
 }
 
 void ClusterMonitor::evaluate(const model::Snapshot& snapshot, PollResult& result) {
+  assert(polling_ && pool_.get_executor().running_in_this_thread());
   if (inventory_.options().compact) {
     const auto max_bytes = inventory_.options().memory.max_detail_bytes(inventory_.state().topics.objects());
     auto selected = std::make_shared<model::Snapshot>(snapshot);
@@ -236,6 +237,8 @@ void ClusterMonitor::evaluate(const model::Snapshot& snapshot, PollResult& resul
 }
 
 asio::awaitable<PollResult> ClusterMonitor::poll(TimeMs at) {
+  assert(!polling_);
+  polling_ = true;
   const auto before = std::chrono::steady_clock::now();
   PollResult result;
   result.snapshot = co_await poller_.poll(at);
@@ -257,6 +260,7 @@ asio::awaitable<PollResult> ClusterMonitor::poll(TimeMs at) {
   if (!restore_error_.empty()) result.problems[kRestoreProblem] = restore_error_;
   const std::function<void()> job = [&] { evaluate(*evaluated, result); };
   co_await async::offload(pool_.get_executor(), job);
+  polling_ = false;
   if (history_.release_unrestored_count() > 0) restore_needed_ = true;
   history_use_ = history_usage(history_);
   result.clock_shift = history_.release_clock_shift();

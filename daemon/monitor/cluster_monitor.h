@@ -3,6 +3,7 @@
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/thread_pool.hpp>
+#include <cassert>
 #include <map>
 #include <memory>
 #include <optional>
@@ -86,9 +87,13 @@ class ClusterMonitor {
   const std::string& name() const { return observer_.cluster().empty() ? address_ : observer_.cluster(); }
   inventory::Inventory& inventory() { return inventory_; }
   collect::Fetcher& fetcher() { return fetcher_; }
-  history::History& history() { return history_; }
-  history::History release_history() { return std::move(history_); }
+  history::History& history() {
+    assert(!polling_);
+    return history_;
+  }
+  history::History release_history() { return std::move(history()); }
   void set_history(history::History history) {
+    assert(!polling_);
     previous_ = {};
     history_ = std::move(history);
     history_.set_options(history_options_);
@@ -138,7 +143,8 @@ class ClusterMonitor {
   history::HistoryOptions history_options_;
   detect::Patterns patterns_;
   history::History history_;
-  PollResult previous_;  // The last compact result, whose rows the next poll can reuse.
+  bool polling_ = false;  // While true, the worker thread may be using the history and the inventory.
+  PollResult previous_;   // The last compact result, whose rows the next poll can reuse.
   std::shared_ptr<const PollDetails> details_ = std::make_shared<const PollDetails>();
   report::HistoryUsage history_use_;
   std::unique_ptr<http::Client> client_;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/use_awaitable.hpp>
+#include <cassert>
 #include <chrono>
 #include <filesystem>
 #include <optional>
@@ -144,6 +145,7 @@ asio::awaitable<void> Checkpointer::save(ClusterMonitor* monitor, TimeMs at) {
     co_return;
   }
   if (!writable_) co_return;
+  assert(restored_ && disk_tasks_.running() == 0);
   saved_poll_ms_ = at;
   auto job = pack_job(file_, &monitor->history(), at);
   const auto packed = co_await asio::co_spawn(context_.worker, std::move(job), asio::use_awaitable);
@@ -187,6 +189,7 @@ asio::awaitable<void> Checkpointer::flush(Self self, std::string cluster) {
 
 // Waits for pending state file I/O to finish. Returns false on timeout.
 asio::awaitable<bool> Checkpointer::wait_for_disk() {
+  assert(io_thread_.is_owner());
   const bool done = co_await disk_tasks_.idle(io_timeout_);
   if (!done && !std::exchange(logged_timeout_, true)) {
     log::warning(
@@ -199,6 +202,7 @@ asio::awaitable<bool> Checkpointer::wait_for_disk() {
 }
 
 void Checkpointer::log_disk_recovery() {
+  assert(io_thread_.is_owner());
   if (std::exchange(logged_timeout_, false))
     log::info("state", "State file I/O is responding again. path=" + file_->path());
 }

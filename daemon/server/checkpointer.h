@@ -6,6 +6,7 @@
 #include <string>
 
 #include "async/spawn.h"
+#include "base/thread_checker.h"
 #include "base/time.h"
 #include "daemon/monitor/cluster_monitor.h"
 #include "daemon/server/service_context.h"
@@ -64,6 +65,7 @@ class Checkpointer : public std::enable_shared_from_this<Checkpointer> {
   TimeMs saved_poll_ms_ = 0;  // Start time of the latest poll after which a state file write was attempted.
   bool logged_timeout_ = false;
   std::string logged_error_;
+  ThreadChecker io_thread_;
 };
 
 }  // namespace tidemark::daemon

@@ -45,6 +45,7 @@ asio::awaitable<void> PageCache::publish(std::vector<PublishedCluster> clusters,
   for (auto& cluster : clusters_) cluster.expired = is_expired(cluster);
   auto job = render(clusters_, limits_, pages_ ? pages_->metrics.size() : 0);
   auto rendered = co_await asio::co_spawn(worker_, std::move(job), asio::use_awaitable);
+  assert(io_thread_.is_owner());
   pending_ = std::move(pending);
   // Freeing the results of a large cluster takes too long for the I/O thread.
   asio::post(worker_, [previous = std::exchange(pages_, std::move(rendered))] {});

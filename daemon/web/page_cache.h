@@ -2,10 +2,12 @@
 
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/thread_pool.hpp>
+#include <cassert>
 #include <memory>
 #include <string>
 #include <vector>
 
+#include "base/thread_checker.h"
 #include "base/time.h"
 #include "daemon/monitor/cluster_monitor.h"
 #include "formats/text/gzip_prefix.h"
@@ -37,7 +39,10 @@ class PageCache {
   PageCache(boost::asio::thread_pool& worker, const Clock& clock) : worker_(worker), clock_(clock) {}
 
   // Returns the latest data for HTTP responses, or nullptr if no cluster has completed a poll.
-  std::shared_ptr<const Pages> pages() const { return pages_; }
+  std::shared_ptr<const Pages> pages() const {
+    assert(io_thread_.is_owner());
+    return pages_;
+  }
 
   // The names of the configured clusters that pages() lacks, because their first poll has not ended.
   const std::vector<std::string>& pending_clusters() const { return pending_; }
@@ -60,6 +65,7 @@ class PageCache {
   report::MetricLimits limits_;
   std::shared_ptr<const Pages> pages_;
   std::vector<std::string> pending_;
+  ThreadChecker io_thread_;
 };
 
 }  // namespace tidemark::daemon

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cassert>
 #include <chrono>
 #include <functional>
 #include <utility>
@@ -91,6 +92,7 @@ void Poller::stop() {
 }
 
 asio::awaitable<std::shared_ptr<const model::Snapshot>> Poller::poll(TimeMs at) {
+  assert(io_thread_.is_owner());
   at_ = at;
   started_ms_ = steady_ms();
   deadline_ms_ = started_ms_ + options_.time_budget.count();
@@ -252,6 +254,7 @@ asio::awaitable<Poller::Outcome> Poller::fetch(Request request, http::BodySink s
 }
 
 asio::awaitable<Poller::Outcome> Poller::fetch_once(Request request, http::BodySink sink) {
+  assert(io_thread_.is_owner());
   attempted_.insert({request.name, request.endpoint});
   attempted_.insert({request.name, std::nullopt});
   const auto start = steady_ms();

@@ -13,6 +13,7 @@
 
 #include "async/spawn.h"
 #include "base/result.h"
+#include "base/thread_checker.h"
 #include "collect/adaptive_rate_limiter.h"
 #include "collect/fetch.h"
 #include "collect/observer.h"
@@ -102,6 +103,7 @@ class Poller {
   std::int64_t started_ms_ = 0;   // start of the poll on the steady clock
   std::int64_t deadline_ms_ = 0;  // end of the time budget on the steady clock
   bool stopped_ = false;
+  ThreadChecker io_thread_;
 };
 
 }  // namespace tidemark::collect

@@ -1,6 +1,7 @@
 #include "inventory/snapshot_builder.h"
 
 #include <algorithm>
+#include <cassert>
 
 #include "inventory/topics/assemble.h"
 
@@ -22,7 +23,9 @@ void add_topics(ClusterState& state, model::Snapshot& snapshot) {
     for (const auto& name : subscriptions) marks->all.emplace("", model::Protection::kFunction, name);
   }
   auto found = snapshot.namespaces.end();
-  for (auto* entry : state.topics.entries()) {
+  const auto entries = state.topics.entries();
+  assert(std::ranges::is_sorted(entries, {}, &TopicCacheEntry::name));
+  for (auto* entry : entries) {
     if (clocks_changed) entry->changed = true;
     if (found == snapshot.namespaces.end() || entry->ns != found->first) found = snapshot.namespaces.find(entry->ns);
     if (found != snapshot.namespaces.end()) {

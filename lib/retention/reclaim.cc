@@ -1,6 +1,7 @@
 #include "retention/reclaim.h"
 
 #include <algorithm>
+#include <cassert>
 #include <limits>
 #include <set>
 #include <utility>
@@ -168,6 +169,7 @@ Slowest slowest(const Topic& topic) {
 }
 
 std::int64_t bound_without(const Topic& topic, const std::vector<std::size_t>& removed) {
+  assert(std::ranges::is_sorted(removed));
   auto remaining = kNoCursor;
   auto next_removed = removed.begin();
   for (std::size_t i = 0; i < topic.durable.size(); ++i) {

@@ -1,6 +1,7 @@
 #include "inventory/topics/cursor_merge.h"
 
 #include <algorithm>
+#include <cassert>
 #include <forward_list>
 #include <map>
 #include <string>
@@ -280,6 +281,7 @@ class CursorMerger {
 void merge_cursors(const TopicCacheEntry& topic, const TopicResponses& responses, const AssembleContext& context,
                    model::TopicView& view) {
   CursorMerger(topic, responses, view.loaded, context).run(view.cursors);
+  assert(std::ranges::is_sorted(view.cursors, {}, &CursorView::name));
 }
 
 }  // namespace tidemark::inventory

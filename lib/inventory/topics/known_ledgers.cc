@@ -1,6 +1,7 @@
 #include "inventory/topics/known_ledgers.h"
 
 #include <algorithm>
+#include <cassert>
 #include <utility>
 #include <vector>
 
@@ -48,6 +49,7 @@ model::Ledgers known_ledgers(const TopicCacheEntry& entry, const TopicResponses&
     return model::Ledgers(std::move(ledgers));
   }
   auto ledgers = internal->ledgers;
+  assert(std::ranges::is_sorted(ledgers, {}, &model::Ledger::id));
   fill_open_ledger(ledgers, *internal);
   if (info != nullptr) {
     for (const auto& stored : info->ledgers) {
