@@ -73,7 +73,8 @@ asio::awaitable<bool> BrokerDirectory::look_up_by_redirect(urls::Origin server, 
 // and assumes that brokers with the same HTTP port also have the same TLS port.
 asio::awaitable<void> BrokerDirectory::look_up_in_configuration(http::GetOptions options) {
   options.mask_credentials = true;
-  const auto response = co_await client_.get(seed_, pulsar::runtime_configuration_path(), options);
+  const auto response =
+      co_await client_.get(seed_, pulsar::fixed_path(pulsar::Endpoint::kRuntimeConfiguration), options);
   if (!response) co_return;
   const auto ports = pulsar::decode_web_ports(response->body);
   if (!ports || ports->tls == 0) co_return;

@@ -111,7 +111,7 @@ Error Fetcher::status_error(const inventory::Request& request, const http::Head&
 asio::awaitable<Result<http::GetOptions>> Fetcher::options_for(inventory::Request request) {
   http::GetOptions options;
   // The broker's configuration includes its own client token, which may be the same token that Tidemark uses.
-  options.mask_credentials = request.path == pulsar::runtime_configuration_path();
+  options.mask_credentials = request.endpoint == pulsar::Endpoint::kRuntimeConfiguration;
   options.total = options.idle = options_.request_timeout;
   options.connect = std::min(options.connect, options_.request_timeout);
   options.max_body = static_cast<std::size_t>(options_.max_response_bytes);

@@ -56,18 +56,10 @@ Result<void> check_metrics(const bookie::Metrics& metrics) {
                            counted(metrics.ignored_dirs, "ledger directory", "ledger directories"), bookie::kMaxDirs)};
 }
 
-struct BookieEndpoint {
-  Endpoint endpoint;
-  std::string (*path)();
-};
 // The endpoints to request from each bookie, in order. The admin API is used only after valid metrics show that the
 // server is a bookie.
-constexpr std::array kBookieEndpoints{
-    BookieEndpoint{Endpoint::kBookieMetrics, pulsar::bookie_metrics_path},
-    BookieEndpoint{Endpoint::kBookieConfiguration, pulsar::bookie_configuration_path},
-    BookieEndpoint{Endpoint::kBookieInfo, pulsar::bookie_info_path},
-    BookieEndpoint{Endpoint::kBookieSuspension, pulsar::bookie_suspension_path},
-};
+constexpr std::array kBookieEndpoints{Endpoint::kBookieMetrics, Endpoint::kBookieConfiguration, Endpoint::kBookieInfo,
+                                      Endpoint::kBookieSuspension};
 
 }  // namespace
 
@@ -101,11 +93,11 @@ std::vector<Request> Bookies::due(const std::vector<std::string>& names) {
   for (const auto& name : names) {
     auto& bookie = bookies_[name];
     bookie.view.name = name;
-    for (const auto& [endpoint, path] : kBookieEndpoints) {
+    for (const auto endpoint : kBookieEndpoints) {
       if (endpoint != Endpoint::kBookieMetrics && !bookie.view.reachable) break;
       if (!is_due(bookie, endpoint)) continue;
       bookie.requested_ms[endpoint] = now_;
-      requests.push_back({{endpoint}, model::Target::kBookie, name, path()});
+      requests.push_back({{endpoint}, model::Target::kBookie, name, pulsar::fixed_path(endpoint)});
     }
   }
   if (requests.empty()) add_registrations(requests, names);
@@ -140,8 +132,7 @@ Result<void> Bookies::ingest_registered(const model::Exchange& exchange) {
 
 Result<void> Bookies::ingest(const model::Exchange& exchange, Endpoint endpoint) {
   if (endpoint == Endpoint::kBookiesRegistered) return ingest_registered(exchange);
-  const auto is_this = [&](const BookieEndpoint& candidate) { return candidate.endpoint == endpoint; };
-  if (std::none_of(kBookieEndpoints.begin(), kBookieEndpoints.end(), is_this)) return {};
+  if (std::ranges::count(kBookieEndpoints, endpoint) == 0) return {};
   auto& bookie = bookies_[exchange.name];
   bookie.view.name = exchange.name;
   if (endpoint == Endpoint::kBookieMetrics) return ingest_metrics(bookie, exchange);

@@ -86,6 +86,7 @@ void Topology::on_result(const model::Exchange& exchange, const pulsar::Route& r
 }
 
 void Topology::add_request(std::vector<Request>& requests, pulsar::Route route, std::string path) {
+  if (path.empty()) path = pulsar::fixed_path(route.endpoint);
   if (budget_ == 0 || !requested_.insert(path).second) return;
   --budget_;
   requests.push_back({std::move(route), model::Target::kBroker, options_.seed, std::move(path)});
@@ -124,22 +125,22 @@ std::vector<Request> Topology::due() {
 
 std::vector<Request> Topology::next_requests() {
   std::vector<Request> requests;
-  const bool name_requested = requested_.contains(pulsar::clusters_path());
-  add_request(requests, {Endpoint::kVersion}, pulsar::version_path());
-  add_request(requests, {Endpoint::kRuntimeConfiguration}, pulsar::runtime_configuration_path());
-  add_request(requests, {Endpoint::kClusters}, pulsar::clusters_path());
+  const bool name_requested = requested_.contains(pulsar::fixed_path(pulsar::Endpoint::kClusters));
+  add_request(requests, {Endpoint::kVersion});
+  add_request(requests, {Endpoint::kRuntimeConfiguration});
+  add_request(requests, {Endpoint::kClusters});
   const auto& scope = options_.scope;
   // With authorization enabled, the path must contain the real cluster name. The configured label is a last resort.
   const auto& name = reported_name_.empty() && name_requested ? options_.cluster : reported_name_;
   if (scope.discovers() && !name.empty()) add_request(requests, {Endpoint::kBrokers}, pulsar::brokers_path(name));
   if (options_.bookies.empty() && scope.reports_cluster()) {
-    add_request(requests, {Endpoint::kBookies}, pulsar::bookies_path());
+    add_request(requests, {Endpoint::kBookies});
   }
   if (!scope.discovers()) {
     for (const auto& ns : active_namespaces_) add_namespace_requests(requests, ns);
     return requests;
   }
-  add_request(requests, {Endpoint::kTenants}, pulsar::tenants_path());
+  add_request(requests, {Endpoint::kTenants});
   // A tenant admin cannot list tenants, but can read the one that the user names.
   if (const auto named = options_.filter.tenant_name(); tenants_denied_ && !named.empty())
     add_request(requests, {Endpoint::kNamespaces, named}, pulsar::namespaces_path(named));

@@ -85,7 +85,7 @@ class Topology {
 
  private:
   std::vector<Request> next_requests();
-  void add_request(std::vector<Request>& requests, pulsar::Route route, std::string path);
+  void add_request(std::vector<Request>& requests, pulsar::Route route, std::string path = {});
   bool is_monitored(const std::string& ns) const;
   void add_namespace_requests(std::vector<Request>& requests, const std::string& ns);
   void add_partitioned_requests(std::vector<Request>& requests);

@@ -79,36 +79,37 @@ Route in_namespace(Endpoint endpoint, const Parts& parts, std::size_t to) {
 struct EndpointNames {
   Endpoint endpoint;
   const char* name;
+  std::string_view fixed_path = {};
   std::string_view topic_resource = {};  // the path segment that follows the topic name
 };
 constexpr auto kEndpoints = std::to_array<EndpointNames>({
-    {Endpoint::kClusters, "clusters"},
+    {Endpoint::kClusters, "clusters", "/admin/v2/clusters"},
     {Endpoint::kBrokers, "brokers"},
-    {Endpoint::kVersion, "version"},
-    {Endpoint::kRuntimeConfiguration, "runtime_configuration"},
-    {Endpoint::kTenants, "tenants"},
+    {Endpoint::kVersion, "version", "/admin/v2/brokers/version"},
+    {Endpoint::kRuntimeConfiguration, "runtime_configuration", "/admin/v2/brokers/configuration/runtime"},
+    {Endpoint::kTenants, "tenants", "/admin/v2/tenants"},
     {Endpoint::kNamespaces, "namespaces"},
     {Endpoint::kPolicies, "policies"},
     {Endpoint::kTopics, "topics"},
     {Endpoint::kPartitionedTopics, "partitioned_topics"},
-    {Endpoint::kBrokerStats, "broker_stats"},
-    {Endpoint::kLoadedTopics, "loaded_topics"},
-    {Endpoint::kStats, "stats", "stats"},
-    {Endpoint::kInternalStats, "internal_stats", "internalStats"},
-    {Endpoint::kInternalInfo, "internal_info", "internal-info"},
-    {Endpoint::kPartitions, "partitions", "partitions"},
+    {Endpoint::kBrokerStats, "broker_stats", "/admin/v2/broker-stats/topics"},
+    {Endpoint::kLoadedTopics, "loaded_topics", "/admin/v2/broker-stats/bookieops"},
+    {Endpoint::kStats, "stats", {}, "stats"},
+    {Endpoint::kInternalStats, "internal_stats", {}, "internalStats"},
+    {Endpoint::kInternalInfo, "internal_info", {}, "internal-info"},
+    {Endpoint::kPartitions, "partitions", {}, "partitions"},
     {Endpoint::kSchemaMetadata, "schema_metadata"},
     {Endpoint::kFunctions, "functions"},
-    {Endpoint::kTopicRetention, "topic_retention", "retention"},
-    {Endpoint::kTopicTtl, "topic_ttl", "messageTTL"},
-    {Endpoint::kTopicInactivity, "topic_inactivity", "inactiveTopicPolicies"},
-    {Endpoint::kTopicQuotas, "topic_quotas", "backlogQuotaMap"},
-    {Endpoint::kTopicCompaction, "topic_compaction", "compactionThreshold"},
-    {Endpoint::kBookies, "bookies"},
-    {Endpoint::kBookieMetrics, "bookie_metrics"},
-    {Endpoint::kBookieConfiguration, "bookie_configuration"},
-    {Endpoint::kBookieInfo, "bookie_info"},
-    {Endpoint::kBookieSuspension, "bookie_suspension"},
+    {Endpoint::kTopicRetention, "topic_retention", {}, "retention"},
+    {Endpoint::kTopicTtl, "topic_ttl", {}, "messageTTL"},
+    {Endpoint::kTopicInactivity, "topic_inactivity", {}, "inactiveTopicPolicies"},
+    {Endpoint::kTopicQuotas, "topic_quotas", {}, "backlogQuotaMap"},
+    {Endpoint::kTopicCompaction, "topic_compaction", {}, "compactionThreshold"},
+    {Endpoint::kBookies, "bookies", "/admin/v2/bookies/all"},
+    {Endpoint::kBookieMetrics, "bookie_metrics", "/metrics"},
+    {Endpoint::kBookieConfiguration, "bookie_configuration", "/api/v1/config/server_config"},
+    {Endpoint::kBookieInfo, "bookie_info", "/api/v1/bookie/info"},
+    {Endpoint::kBookieSuspension, "bookie_suspension", "/api/v1/bookie/gc/suspend_compaction"},
     {Endpoint::kLedgerList, "ledger_list"},
     {Endpoint::kBookiesRegistered, "bookies_registered"},
     {Endpoint::kOther, "other"},
@@ -135,11 +136,7 @@ Route parse_domain(const Parts& parts, std::size_t ns_parts) {
 
 Route parse_brokers(const Parts& parts) {
   if (parts.size() == 1) return {Endpoint::kBrokers};
-  if (parts.size() == 3 && parts[1] == "configuration" && parts[2] == "runtime") {
-    return {Endpoint::kRuntimeConfiguration};
-  }
   if (parts.size() != 2) return {};
-  if (parts[1] == "version") return {Endpoint::kVersion};
   // These paths under /brokers are separate endpoints, not cluster names.
   constexpr std::array<std::string_view, 6> kOtherEndpoints = {
       "health", "ready", "leaderBroker", "configuration", "internal-configuration", "backlog-quota-check"};
@@ -164,17 +161,7 @@ Route parse_v2(const Parts& parts) {
     if (parts.size() == 3) return in_namespace(Endpoint::kPolicies, parts, 3);
     return {};
   }
-  if (kind == "schemas") return parse_schemas(parts);
-  if (parts.size() == 1) {
-    if (kind == "clusters") return {Endpoint::kClusters};
-    if (kind == "tenants") return {Endpoint::kTenants};
-  }
-  if (parts.size() == 2) {
-    if (kind == "broker-stats" && parts[1] == "topics") return {Endpoint::kBrokerStats};
-    if (kind == "broker-stats" && parts[1] == "bookieops") return {Endpoint::kLoadedTopics};
-    if (kind == "bookies" && parts[1] == "all") return {Endpoint::kBookies};
-  }
-  return {};
+  return kind == "schemas" ? parse_schemas(parts) : Route{};
 }
 
 Route parse_v1(const Parts& parts) {
@@ -194,10 +181,9 @@ Route topic_route(Endpoint endpoint, std::string_view topic) {
 
 Route parse_path(std::string_view path) {
   path = path.substr(0, path.find_first_of("?#"));
-  if (path == "/metrics" || path == "/metrics/") return {Endpoint::kBookieMetrics};
-  if (path == bookie_configuration_path()) return {Endpoint::kBookieConfiguration};
-  if (path == bookie_info_path()) return {Endpoint::kBookieInfo};
-  if (path == bookie_suspension_path()) return {Endpoint::kBookieSuspension};
+  const auto fixed = std::ranges::find(kEndpoints, path, &EndpointNames::fixed_path);
+  if (!path.empty() && fixed != kEndpoints.end()) return {fixed->endpoint};
+  if (path == "/metrics/") return {Endpoint::kBookieMetrics};
   if (path == kLedgerList) return {Endpoint::kLedgerList};
   if (path == kRegistered) return {Endpoint::kBookiesRegistered};
   if (path.starts_with(kFunctions) || requests_sinks(path)) {
@@ -211,22 +197,17 @@ Route parse_path(std::string_view path) {
   return {};
 }
 
-std::string clusters_path() { return "/admin/v2/clusters"; }
+std::string fixed_path(Endpoint endpoint) { return std::string(names_of(endpoint).fixed_path); }
 std::string brokers_path(std::string_view cluster) { return "/admin/v2/brokers/" + encode(cluster); }
 std::string owned_namespaces_path(std::string_view cluster, std::string_view broker) {
   return brokers_path(cluster) + "/" + encode(broker) + "/ownedNamespaces";
 }
-std::string version_path() { return "/admin/v2/brokers/version"; }
-std::string runtime_configuration_path() { return "/admin/v2/brokers/configuration/runtime"; }
-std::string tenants_path() { return "/admin/v2/tenants"; }
 std::string namespaces_path(std::string_view tenant) { return "/admin/v2/namespaces/" + encode(tenant); }
 std::string policies_path(std::string_view ns) { return namespace_path("namespaces", ns); }
 std::string topics_path(std::string_view ns) { return namespace_path("persistent", ns) + "?includeSystemTopic=true"; }
 std::string partitioned_topics_path(std::string_view ns) {
   return namespace_path("persistent", ns) + "/partitioned?includeSystemTopic=true";
 }
-std::string broker_stats_path() { return "/admin/v2/broker-stats/topics"; }
-std::string loaded_topics_path() { return "/admin/v2/broker-stats/bookieops"; }
 std::string stats_path(std::string_view topic) { return topic_path(topic, Endpoint::kStats); }
 std::string stats_with_earliest_path(std::string_view topic) {
   return topic_path(topic, Endpoint::kStats).append("?").append(kEarliest);
@@ -253,11 +234,6 @@ std::string schema_metadata_path(std::string_view topic) { return path_under(top
 std::string topic_resource_path(std::string_view topic, std::string_view resource) {
   return path_under(topic, topic.starts_with("non-") ? "non-persistent" : "persistent", resource);
 }
-std::string bookies_path() { return "/admin/v2/bookies/all"; }
-std::string bookie_metrics_path() { return "/metrics"; }
-std::string bookie_configuration_path() { return "/api/v1/config/server_config"; }
-std::string bookie_suspension_path() { return "/api/v1/bookie/gc/suspend_compaction"; }
-std::string bookie_info_path() { return "/api/v1/bookie/info"; }
 std::string ledger_list_path() { return std::string(kLedgerList) + "?print_metadata=true&decode_meta=true"; }
 std::string ledger_list_path(int page) { return ledger_list_path() + "&page=" + std::to_string(page); }
 std::optional<int> page_of(std::string_view path) {

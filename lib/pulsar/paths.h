@@ -19,7 +19,7 @@ enum class Endpoint {
   kTopics,             // topics of a namespace
   kPartitionedTopics,  // partitioned topics of a namespace
   kBrokerStats,
-  kLoadedTopics,  // names of the topics that a broker has loaded
+  kLoadedTopics,  // pending BookKeeper operations per topic; a cheap list of the topics that a broker has loaded
   kStats,
   kInternalStats,
   kInternalInfo,
@@ -59,20 +59,15 @@ Route topic_route(Endpoint endpoint, std::string_view topic);
 // URLDecoder.
 Route parse_path(std::string_view path);
 
-std::string clusters_path();
+// Path of an endpoint that takes no arguments. Empty for any other endpoint.
+std::string fixed_path(Endpoint endpoint);
 std::string brokers_path(std::string_view cluster);
 std::string owned_namespaces_path(std::string_view cluster, std::string_view broker);
-std::string version_path();
-std::string runtime_configuration_path();
-std::string tenants_path();
 std::string namespaces_path(std::string_view tenant);
 std::string policies_path(std::string_view ns);
 // Path that lists a namespace's topics, including system topics.
 std::string topics_path(std::string_view ns);
 std::string partitioned_topics_path(std::string_view ns);
-std::string broker_stats_path();
-// Path of the pending BookKeeper operations per topic, which Tidemark uses as a cheap list of loaded topics.
-std::string loaded_topics_path();
 std::string stats_path(std::string_view topic);
 // Path of topic stats with getEarliestTimeInBacklog=true (Pulsar 2.10+). The broker reads one entry per subscription.
 std::string stats_with_earliest_path(std::string_view topic);
@@ -98,11 +93,6 @@ inline bool means_no_function_worker(int status) { return status == 404 || statu
 std::string schema_metadata_path(std::string_view topic);
 // Path of any other resource of a topic. `resource` must be percent-encoded.
 std::string topic_resource_path(std::string_view topic, std::string_view resource);
-std::string bookies_path();
-std::string bookie_metrics_path();
-std::string bookie_configuration_path();
-std::string bookie_info_path();
-std::string bookie_suspension_path();
 // Paths of the bookie endpoint that lists all ledgers. Pages start at 1. The unpaged path can overload a bookie, so it
 // appears only in recordings.
 std::string ledger_list_path();

@@ -77,8 +77,6 @@ std::string Anonymizer::path(std::string_view path) {
   const auto topic = [&] { return names_.replace(NameKind::kTopic, route.topic); };
   const auto ns = [&] { return names_.replace(NameKind::kNamespace, route.ns); };
   switch (route.endpoint) {
-    case Endpoint::kClusters:
-      return pulsar::clusters_path();
     case Endpoint::kBrokers: {
       constexpr std::string_view kBrokers = "/brokers/";
       path = path.substr(0, path.find_first_of("?#"));
@@ -86,12 +84,6 @@ std::string Anonymizer::path(std::string_view path) {
       if (at == std::string_view::npos) return "/admin/v2/brokers";
       return pulsar::brokers_path(cluster(model::decode_cursor_name(path.substr(at + kBrokers.size()))));
     }
-    case Endpoint::kVersion:
-      return pulsar::version_path();
-    case Endpoint::kRuntimeConfiguration:
-      return pulsar::runtime_configuration_path();
-    case Endpoint::kTenants:
-      return pulsar::tenants_path();
     case Endpoint::kNamespaces:
       return pulsar::namespaces_path(names_.replace(NameKind::kTenant, route.tenant));
     case Endpoint::kPolicies:
@@ -100,18 +92,6 @@ std::string Anonymizer::path(std::string_view path) {
       return pulsar::topics_path(ns());
     case Endpoint::kPartitionedTopics:
       return pulsar::partitioned_topics_path(ns());
-    case Endpoint::kBrokerStats:
-      return pulsar::broker_stats_path();
-    case Endpoint::kLoadedTopics:
-      return pulsar::loaded_topics_path();
-    case Endpoint::kStats:
-      return pulsar::stats_path(topic());
-    case Endpoint::kInternalStats:
-      return pulsar::internal_stats_path(topic());
-    case Endpoint::kInternalInfo:
-      return pulsar::internal_info_path(topic());
-    case Endpoint::kPartitions:
-      return pulsar::partitions_path(topic());
     case Endpoint::kTopicRetention:
     case Endpoint::kTopicTtl:
     case Endpoint::kTopicInactivity:
@@ -120,28 +100,17 @@ std::string Anonymizer::path(std::string_view path) {
       return pulsar::topic_path(topic(), route.endpoint, pulsar::policy_query_of(path));
     case Endpoint::kFunctions:  // the namespace must still match the names of the functions' subscriptions
       return pulsar::functions_path(names_.replace(NameKind::kCursor, route.ns), pulsar::requests_sinks(path));
-    case Endpoint::kBookies:
-      return pulsar::bookies_path();
-    case Endpoint::kBookieMetrics:
-      return pulsar::bookie_metrics_path();
-    case Endpoint::kSchemaMetadata:
-      return pulsar::schema_metadata_path(topic());
-    case Endpoint::kBookieConfiguration:
-      return pulsar::bookie_configuration_path();
     case Endpoint::kLedgerList: {
       const auto page = pulsar::page_of(path);
       return page ? pulsar::ledger_list_path(*page) : pulsar::ledger_list_path();
     }
-    case Endpoint::kBookieSuspension:
-      return pulsar::bookie_suspension_path();
-    case Endpoint::kBookieInfo:
-      return pulsar::bookie_info_path();
     case Endpoint::kBookiesRegistered:
       return pulsar::bookies_registered_path(pulsar::requests_read_only(path));
     case Endpoint::kOther:
-      break;
+      return "/other";
+    default:
+      return route.topic.empty() ? pulsar::fixed_path(route.endpoint) : pulsar::topic_path(topic(), route.endpoint);
   }
-  return "/other";
 }
 
 std::string Anonymizer::body(const model::Exchange& exchange) {

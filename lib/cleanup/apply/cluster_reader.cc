@@ -13,11 +13,13 @@ namespace tidemark::cleanup {
 Result<void> ClusterReader::connect(const Plan& plan) {
   // Every role may list the clusters, so this tests the URL and the credentials. The list includes replication peers,
   // and therefore does not identify the cluster.
-  if (const auto clusters = api_.read(pulsar::clusters_path(), pulsar::decode_string_list); !clusters)
+  if (const auto clusters = api_.read(pulsar::fixed_path(pulsar::Endpoint::kClusters), pulsar::decode_string_list);
+      !clusters)
     return clusters.error();
-  if (const auto version = api_.get(pulsar::version_path()); version.ok())
+  if (const auto version = api_.get(pulsar::fixed_path(pulsar::Endpoint::kVersion)); version.ok())
     settings_.version = pulsar::decode_version(version.body);
-  if (auto defaults = api_.read(pulsar::runtime_configuration_path(), pulsar::decode_runtime_configuration))
+  if (auto defaults =
+          api_.read(pulsar::fixed_path(pulsar::Endpoint::kRuntimeConfiguration), pulsar::decode_runtime_configuration))
     settings_.defaults = std::move(*defaults);
   const auto& name = settings_.defaults.cluster;
   const bool names_known = !name.empty() && !plan.cluster.empty();

@@ -38,7 +38,7 @@ std::vector<Request> RequestScheduler::broker_stats_requests() const {
   if (!state_.access.wants_broker_stats(state_.now)) return {};
   const bool names_only = !state_.options.scope.sees_loaded_topics();
   const auto endpoint = names_only ? Endpoint::kLoadedTopics : Endpoint::kBrokerStats;
-  const auto path = names_only ? pulsar::loaded_topics_path() : pulsar::broker_stats_path();
+  const auto path = pulsar::fixed_path(endpoint);
   std::vector<Request> requests;
   for (const auto& id : state_.topology.brokers()) requests.push_back({{endpoint}, model::Target::kBroker, id, path});
   return requests;

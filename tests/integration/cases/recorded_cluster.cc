@@ -229,7 +229,7 @@ bool RecordedCluster::merge_topic_stats(const std::string& broker, std::map<std:
 RecordedCluster::Reply RecordedCluster::broker_stats_of(const std::string& broker) const {
   std::map<std::string, std::string> topics;
   const RecordedResponse* recorded = nullptr;
-  const auto responses = responses_.find(key_of(Target::kBroker, pulsar::broker_stats_path()));
+  const auto responses = responses_.find(key_of(Target::kBroker, pulsar::fixed_path(pulsar::Endpoint::kBrokerStats)));
   if (responses != responses_.end()) {
     for (const auto& response : responses->second) {
       if (response.at_ms <= now_ && response.name == broker) recorded = &response;

@@ -183,7 +183,7 @@ TEST_CASE("a bookie that was down before Tidemark started is reported as unregis
   inventory::Inventory inventory(options());
   inventory.begin_poll(kStart);
   const std::string both = R"({"bookies":[{"bookieId":"b-0:3181"},{"bookieId":"b-1:3181"}]})";
-  REQUIRE(inventory.ingest(from_broker(kStart, pulsar::bookies_path(), both)).has_value());
+  REQUIRE(inventory.ingest(from_broker(kStart, pulsar::fixed_path(pulsar::Endpoint::kBookies), both)).has_value());
   for (auto requests = inventory.scheduler().bookie_requests(); !requests.empty();
        requests = inventory.scheduler().bookie_requests()) {
     for (const auto& request : requests) {
@@ -206,7 +206,10 @@ TEST_CASE("a host with several bookies is reported") {
   inventory::Inventory inventory(options());
   inventory.begin_poll(kStart);
   const auto ingest = [&](const std::string& list) {
-    REQUIRE(inventory.ingest(from_broker(kStart, pulsar::bookies_path(), R"({"bookies":[)" + list + "]}")).has_value());
+    REQUIRE(inventory
+                .ingest(from_broker(kStart, pulsar::fixed_path(pulsar::Endpoint::kBookies),
+                                    R"({"bookies":[)" + list + "]}"))
+                .has_value());
     return inventory.state().topology.shared_bookie_host();
   };
   const std::string two = R"({"bookieId":"b-0:3181"},{"bookieId":"b-1:3181"})";

@@ -329,7 +329,7 @@ TEST_CASE("topic views are rebuilt when the broker's system cursor names change"
   CHECK(find(*inventory.end_poll(), kOrders)->cursors.at(0).kind == model::CursorKind::kSubscription);
   inventory.begin_poll(kStart + kMinute);
   REQUIRE(inventory
-              .ingest(from_broker(kStart + kMinute, pulsar::runtime_configuration_path(),
+              .ingest(from_broker(kStart + kMinute, pulsar::fixed_path(pulsar::Endpoint::kRuntimeConfiguration),
                                   R"({"additionalSystemCursorNames":"[auditor]"})"))
               .has_value());
   CHECK(find(*inventory.end_poll(), kOrders)->cursors.at(0).kind == model::CursorKind::kSystem);
@@ -345,7 +345,8 @@ TEST_CASE("a topic reported by two brokers belongs to the newer owner") {
     const bool is_old = broker == old_broker;
     const auto body =
         broker_stats_of({{kOrders, {{"sub", 40, is_old ? 1 : 0}}}}, is_old ? 5000 : 10 + (now - kStart) / kMinute);
-    REQUIRE(inventory.ingest(from_broker(now, pulsar::broker_stats_path(), body, 200, broker)).has_value());
+    REQUIRE(inventory.ingest(from_broker(now, pulsar::fixed_path(pulsar::Endpoint::kBrokerStats), body, 200, broker))
+                .has_value());
   };
   const auto poll = [&](const std::vector<std::string>& brokers) {
     inventory.begin_poll(now);
@@ -392,8 +393,9 @@ TEST_CASE("the backlog age is requested once a day if a TTL applies") {
       inventory.begin_poll(at);
       feed_topology(inventory, at, "[\"" + kOrders + "\"]");
       for (const auto& [path, body] :
-           {std::pair(pulsar::version_path(), row.version), std::pair(pulsar::policies_path("acme/shop"), row.policies),
-            std::pair(pulsar::runtime_configuration_path(), row.configuration)}) {
+           {std::pair(pulsar::fixed_path(pulsar::Endpoint::kVersion), row.version),
+            std::pair(pulsar::policies_path("acme/shop"), row.policies),
+            std::pair(pulsar::fixed_path(pulsar::Endpoint::kRuntimeConfiguration), row.configuration)}) {
         REQUIRE(inventory.ingest(from_broker(at, path, body)).has_value());
       }
       feed_broker_stats(inventory, at, broker_stats_of({{kOrders, {{.name = "sub", .backlog = 5}}}}));

@@ -64,7 +64,7 @@ struct Cluster {
         {"/admin/v2/namespaces/acme", {200, R"(["acme/shop"])"}},
         {"/admin/v2/namespaces/acme/shop", {200, "{}"}},
         {"/admin/v2/persistent/acme/shop?includeSystemTopic=true", {200, "[\"" + kOrders + "\"]"}},
-        {pulsar::broker_stats_path(), {200, broker_stats_of({{kOrders, {{"sub", 0, 1}}}})}},
+        {pulsar::fixed_path(pulsar::Endpoint::kBrokerStats), {200, broker_stats_of({{kOrders, {{"sub", 0, 1}}}})}},
         {pulsar::internal_info_path(kOrders), {200, info_of(9)}},
         {pulsar::internal_info_path(kLost), {500, "<html>"}},
         {pulsar::schema_metadata_path(kOrders), {200, R"({"info":{"ledgerId":30},"index":[{"ledgerId":30}]})"}}};

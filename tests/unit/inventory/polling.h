@@ -62,7 +62,7 @@ inline void feed_topology(inventory::Inventory& inventory, TimeMs at, const std:
 }
 
 inline void feed_broker_stats(inventory::Inventory& inventory, TimeMs at, const std::string& body, int status = 200) {
-  (void)inventory.ingest(from_broker(at, pulsar::broker_stats_path(), body, status));
+  (void)inventory.ingest(from_broker(at, pulsar::fixed_path(pulsar::Endpoint::kBrokerStats), body, status));
 }
 
 // Makes the inventory stop requesting topic policies, as a broker does that has them disabled.

@@ -30,14 +30,15 @@ TEST_CASE("streamed responses count for timeouts but not for latency") {
   options.replay = true;
   inventory::Inventory inventory(options);
   const auto ingest = [&](const std::string& path, std::optional<Duration> took, bool timed_out = false) {
-    auto exchange = from_broker(kStart, path, path == pulsar::broker_stats_path() ? broker_stats_of({}) : "{}",
+    auto exchange = from_broker(kStart, path,
+                                path == pulsar::fixed_path(pulsar::Endpoint::kBrokerStats) ? broker_stats_of({}) : "{}",
                                 timed_out ? 0 : 200);
     exchange.took = took;
     exchange.timed_out = timed_out;
     (void)inventory.ingest(exchange);
   };
   inventory.begin_poll(kStart);
-  ingest(pulsar::broker_stats_path(), Duration{90000});
+  ingest(pulsar::fixed_path(pulsar::Endpoint::kBrokerStats), Duration{90000});
   for (int i = 0; i < 5; ++i) ingest(pulsar::stats_path(kOrders), Duration{20});
   ingest(pulsar::stats_path(kOrders), {});
   auto brokers = inventory.end_poll()->brokers;
@@ -47,7 +48,7 @@ TEST_CASE("streamed responses count for timeouts but not for latency") {
 
   inventory.begin_poll(kStart + kMinute);
   ingest(pulsar::stats_path(kOrders), Duration{30000}, true);
-  ingest(pulsar::broker_stats_path(), Duration{30000}, true);
+  ingest(pulsar::fixed_path(pulsar::Endpoint::kBrokerStats), Duration{30000}, true);
   brokers = inventory.end_poll()->brokers;
   CHECK(brokers.front().request_timeouts == 2);
   CHECK(brokers.front().latency_p90_ms == 20);

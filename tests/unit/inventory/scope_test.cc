@@ -90,7 +90,7 @@ std::shared_ptr<const model::Snapshot> poll_companion(inventory::Inventory& inve
   feed_topology(inventory, now, "[\"" + kOrders + "\",\"" + kOther + "\"]");
   const auto requests = inventory.scheduler().broker_stats_requests();
   REQUIRE(requests.size() == 1);
-  CHECK(requests[0].path == pulsar::loaded_topics_path());
+  CHECK(requests[0].path == pulsar::fixed_path(pulsar::Endpoint::kLoadedTopics));
   REQUIRE(inventory.ingest(from_broker(now, requests[0].path, names_of(loaded))).has_value());
   inventory.reconcile();
   CHECK(inspected_topics(inventory).empty());
@@ -152,7 +152,8 @@ TEST_CASE("a sidecar companion takes over no topics while a broker is failing") 
   for (int poll = 1; poll < 6; ++poll) {
     const auto now = kStart + poll * kMinute;
     inventory.begin_poll(now);
-    REQUIRE(inventory.ingest(from_broker(now, pulsar::loaded_topics_path(), "", 503)).has_value());
+    REQUIRE(
+        inventory.ingest(from_broker(now, pulsar::fixed_path(pulsar::Endpoint::kLoadedTopics), "", 503)).has_value());
     CHECK(inventory.end_poll()->topics.empty());
   }
 }

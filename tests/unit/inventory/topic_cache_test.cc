@@ -174,7 +174,7 @@ TEST_CASE("a topic with a slash in its name gets the policies of its three-part 
     REQUIRE(inventory.ingest(from_broker(kStart, path, body, status)).has_value());
   };
   inventory.begin_poll(kStart);
-  feed(pulsar::runtime_configuration_path(), R"({"ttlDurationDefaultInSeconds":"10"})");
+  feed(pulsar::fixed_path(pulsar::Endpoint::kRuntimeConfiguration), R"({"ttlDurationDefaultInSeconds":"10"})");
   std::optional<std::int64_t> ttl = 10;
   SECTION("only the two-part namespace exists") {
     feed(pulsar::namespaces_path("acme"), R"(["acme/shop"])");
