@@ -26,7 +26,7 @@ Ledgers::Ledgers(std::vector<Ledger> list) : list_(std::move(list)) {
   const auto bound = [limit](std::optional<std::int64_t>& value) {
     if (value) value = std::clamp<std::int64_t>(*value, 0, limit);
   };
-  std::ranges::sort(list_, {}, &Ledger::id);
+  if (!std::ranges::is_sorted(list_, {}, &Ledger::id)) std::ranges::sort(list_, {}, &Ledger::id);
   sums_.reserve(list_.size());
   for (auto ledger = list_.rbegin(); ledger != list_.rend(); ++ledger) {
     bound(ledger->entries);

@@ -52,8 +52,10 @@ model::Ledgers known_ledgers(const TopicCacheEntry& entry, const TopicResponses&
   assert(std::ranges::is_sorted(ledgers, {}, &model::Ledger::id));
   fill_open_ledger(ledgers, *internal);
   if (info != nullptr) {
+    assert(std::ranges::is_sorted(info->ledgers, {}, &model::Ledger::id));
+    auto ledger = ledgers.begin();
     for (const auto& stored : info->ledgers) {
-      const auto ledger = std::ranges::lower_bound(ledgers, stored.id, {}, &model::Ledger::id);
+      while (ledger != ledgers.end() && ledger->id < stored.id) ++ledger;
       if (ledger != ledgers.end() && ledger->id == stored.id) ledger->closed_ms = stored.closed_ms;
     }
   }
