@@ -74,7 +74,7 @@ void PolicyRequests::begin_poll() {
   std::erase_if(any_broker_, [](const auto& request) { return request.endpoint == pulsar::Endpoint::kStats; });
   // Retry once. After a second failure, wait for the topic's next inspection.
   for (const auto& [path, route] : state_.topic_policies.take_failed()) {
-    auto& retried_ms = requested_[route.topic].retried_ms;
+    auto& retried_ms = requested_ms_[key_of(route.topic, Purpose::kRetry)];
     if (retried_ms != state_.now && is_recent(retried_ms)) continue;
     retried_ms = state_.now;
     any_broker_.push_back({route, model::Target::kBroker, {}, path});
@@ -82,11 +82,16 @@ void PolicyRequests::begin_poll() {
   if (is_recent(pruned_ms_)) return;
   pruned_ms_ = state_.now;
   std::erase_if(functions_requested_ms_, [&](const auto& item) { return !is_recent(item.second); });
-  std::erase_if(requested_, [&](const auto& item) {
-    if (!state_.topics.with_partitions(item.first).empty()) return false;
-    state_.topic_policies.erase(item.first);
-    return true;
-  });
+  boost::unordered::erase_if(requested_ms_, [&](const auto& item) { return !is_recent(item.second); });
+  for (const auto& topic : state_.topic_policies.topics()) {
+    if (state_.topics.with_partitions(topic).empty()) forget(topic);
+  }
+}
+
+void PolicyRequests::forget(const std::string& topic) {
+  state_.topic_policies.erase(topic);
+  for (const auto purpose : {Purpose::kRetention, Purpose::kTtl, Purpose::kInactivity, Purpose::kRetry})
+    requested_ms_.erase(key_of(topic, purpose));
 }
 
 bool PolicyRequests::should_request(const model::TopicName& name, bool loaded) {
@@ -101,9 +106,7 @@ bool PolicyRequests::should_request(const model::TopicName& name, bool loaded) {
   // For a tenant admin, a topic's applied policy is the only source of the brokers' default retention.
   const bool needs_defaults = state_.access.lacks(pulsar::Endpoint::kRuntimeConfiguration);
   if (!needs_defaults && logs.size() == 1 && logs[0]->name == log_name && is_proven_empty(*logs[0], state_.now)) {
-    const std::string topic(name.parent);
-    state_.topic_policies.erase(topic);
-    requested_.erase(topic);
+    forget(std::string(name.parent));
     return false;
   }
   if (loaded || !state_.namespace_loads.is_unloaded(std::string(name.ns), state_.access.is_per_topic())) return true;
@@ -167,7 +170,8 @@ void PolicyRequests::queue_after(const pulsar::Route& route, const std::string& 
   const bool inherits_ttl =
       ns != namespaces.end() && model::ttl_seconds_of(ns->second, state_.topology.defaults()).value > 0;
   const std::string topic(name->parent);
-  const auto queue = [&](Endpoint endpoint, TimeMs& requested_ms) {
+  const auto queue = [&](Endpoint endpoint, Purpose purpose) {
+    auto& requested_ms = requested_ms_[key_of(topic, purpose)];
     if (is_recent(requested_ms)) return;
     requested_ms = state_.now;
     // The applied value ignores global topic policies, which exist for geo-replication.
@@ -177,15 +181,15 @@ void PolicyRequests::queue_after(const pulsar::Route& route, const std::string& 
     }
   };
   if (!consumerless.empty() && (!loaded || entry.stats.response.unpack().publishers == 0))
-    queue(Endpoint::kTopicInactivity, requested_[topic].inactivity_ms);
+    queue(Endpoint::kTopicInactivity, Purpose::kInactivity);
   if (has_closed_data(entry, loaded)) {
     state_.topic_policies.expect_retention(topic);
-    queue(Endpoint::kTopicRetention, requested_[topic].retention_ms);
+    queue(Endpoint::kTopicRetention, Purpose::kRetention);
   }
   // The TTL is used to distinguish expired from consumed messages, which takes several polls. A one-time scan therefore
   // requests it only if the topic has expired or delayed messages.
   if (inherits_ttl || (loaded && (!state_.options.single_scan || has_expired_or_delayed_messages(entry))))
-    queue(Endpoint::kTopicTtl, requested_[topic].ttl_ms);
+    queue(Endpoint::kTopicTtl, Purpose::kTtl);
 }
 
 std::vector<Request> PolicyRequests::take_for(const std::string& broker) {

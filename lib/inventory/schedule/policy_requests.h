@@ -1,9 +1,12 @@
 #pragma once
 
+#include <boost/unordered/unordered_flat_map.hpp>
+#include <cstdint>
 #include <deque>
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "inventory/cluster_state.h"
@@ -30,13 +33,15 @@ class PolicyRequests {
   std::optional<Request> take_for_any_broker();
 
  private:
-  struct Requested {
-    TimeMs retention_ms = 0;
-    TimeMs ttl_ms = 0;
-    TimeMs inactivity_ms = 0;
-    TimeMs retried_ms = 0;
-  };
+  enum class Purpose : std::uint8_t { kRetention, kTtl, kInactivity, kRetry };
 
+  // Returns a key for `requested_ms_`. `topic` is a name without "-partition-N". The key is a hash, because the name
+  // would take eight times the memory. A collision only postpones a request until the topic's next inspection.
+  static std::size_t key_of(std::string_view topic, Purpose purpose) {
+    return std::hash<std::string_view>{}(topic) + static_cast<std::size_t>(purpose);
+  }
+  // Discards a topic's cached policies and request times.
+  void forget(const std::string& topic);
   bool is_recent(TimeMs at) const { return at != 0 && state_.now - at < state_.options.topology_interval.count(); }
   // Whether the topic may have topic-level policies, and requesting them will not load other topics. Discards the
   // cached policies if the topic cannot have any.
@@ -49,8 +54,8 @@ class PolicyRequests {
   void add(Request request, bool loaded);
 
   ClusterState& state_;
-  std::map<std::string, Requested> requested_;            // by topic name without "-partition-N"
-  std::map<std::string, TimeMs> functions_requested_ms_;  // by namespace
+  boost::unordered_flat_map<std::size_t, TimeMs> requested_ms_;  // recent policy requests, by key_of()
+  std::map<std::string, TimeMs> functions_requested_ms_;         // by namespace
   std::map<std::string, std::vector<Request>> by_broker_;
   std::deque<Request> any_broker_;
   TimeMs pruned_ms_ = 0;

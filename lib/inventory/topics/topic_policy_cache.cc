@@ -52,6 +52,15 @@ void TopicPolicyCache::erase(const std::string& topic) {
   retention_read_.erase(topic);
 }
 
+std::set<std::string> TopicPolicyCache::topics() const {
+  std::set<std::string> names;
+  for (const auto* policies : {&local_, &applied_, &global_}) {
+    for (const auto& [topic, own] : *policies) names.insert(topic);
+  }
+  for (const auto& [topic, read] : retention_read_) names.insert(topic);
+  return names;
+}
+
 TopicPolicyCache::Policies TopicPolicyCache::resolve(const Topology& topology) {
   for (auto& [topic, own] : applied_) {
     const auto name = model::parse_topic(topic);

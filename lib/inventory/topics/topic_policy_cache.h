@@ -29,6 +29,8 @@ class TopicPolicyCache {
   // Stores a topic policy response. A failed request or an invalid body keeps the previous value.
   Result<void> ingest(const model::Exchange& exchange, const pulsar::Route& route);
   void erase(const std::string& topic);
+  // Returns the names of the topics for which anything is stored.
+  std::set<std::string> topics() const;
 
   // Returns the policies of the topics that override their namespace or whose retention is unknown. Discards applied
   // values that equal the inherited ones, so that those topics follow later changes of their namespace.
