@@ -40,8 +40,6 @@ const Shape<InternalStats>& stats_shape() {
     fields.value<&S::entries_added>("entriesAddedCounter")
         .value<&S::entries>("numberOfEntries")
         .value<&S::total_bytes>("totalSize")
-        .value<&S::current_ledger_entries>("currentLedgerEntries")
-        .value<&S::current_ledger_bytes>("currentLedgerSize")
         .set<set_position<&S::last_confirmed, S>>("lastConfirmedEntry")
         .value<&S::state>("state")
         .set<set_iso<&S::last_ledger_created_ms, S>>("lastLedgerCreatedTimestamp")

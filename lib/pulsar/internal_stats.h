@@ -39,8 +39,6 @@ struct InternalStats {
   std::int64_t entries_added = 0;  // entries written since the topic was loaded
   std::int64_t entries = 0;
   std::int64_t total_bytes = 0;
-  std::int64_t current_ledger_entries = 0;
-  std::int64_t current_ledger_bytes = 0;
   std::optional<model::Position> last_confirmed;
   std::string state;  // managed ledger state, such as "LedgerOpened"
   std::optional<TimeMs> last_ledger_created_ms;

@@ -22,12 +22,6 @@ const Shape<StatsConsumer>& consumer_shape() {
   return shape;
 }
 
-// The broker reports backlogSize as -1 if it was not requested.
-void set_backlog_bytes(StatsSubscription& self, const Scalar& value) {
-  const auto bytes = value.as_integer();
-  self.backlog_bytes = bytes && *bytes >= 0 ? bytes : std::nullopt;
-}
-
 const Shape<StatsSubscription>& subscription_shape() {
   static const auto shape = [] {
     using S = StatsSubscription;
@@ -39,7 +33,6 @@ const Shape<StatsSubscription>& subscription_shape() {
         .value<&S::type>("type")
         .list<&S::consumers>("consumers", consumer_shape())
         .value<&S::backlog_entries>("msgBacklog")
-        .set<set_backlog_bytes>("backlogSize")
         .value<&S::delayed_entries>("msgDelayed")
         .value<&S::unacked_messages>("unackedMessages")
         .value<&S::blocked_on_unacked>("blockedSubscriptionOnUnackedMsgs")
@@ -78,7 +71,6 @@ const Shape<TopicStats>& topic_shape() {
         .value<&T::open_transactions>("ongoingTxnCount")
         .value<&T::committed_transactions>("committedTxnCount")
         .value<&T::aborted_transactions>("abortedTxnCount")
-        .value<&T::owner_broker>("ownerBroker")
         .value<&T::quota_bytes>("backlogQuotaLimitSize")
         .value<&T::quota_seconds>("backlogQuotaLimitTime")
         .named<&T::subscriptions, &StatsSubscription::name>("subscriptions", subscription_shape())

@@ -31,8 +31,6 @@ struct StatsSubscription {
   std::string type;
   std::vector<StatsConsumer> consumers;
   std::int64_t backlog_entries = 0;  // the broker's msgBacklog counter, which can be negative
-  // Backlog size, or empty if not reported. Pulsar 2.x reports 0 by default.
-  std::optional<std::int64_t> backlog_bytes;
   std::int64_t delayed_entries = 0;
   std::int64_t unacked_messages = 0;
   bool blocked_on_unacked = false;
@@ -57,7 +55,6 @@ struct TopicStats {
   std::int64_t open_transactions = 0;       // number of open transactions (Pulsar 3.0 and later)
   std::int64_t committed_transactions = 0;  // since the topic was loaded
   std::int64_t aborted_transactions = 0;    // since the topic was loaded
-  std::string owner_broker;                 // broker that owns the topic (Pulsar 3.0 and later)
   // Effective backlog quotas, reported by Pulsar 3.0 and later. -1 means unlimited.
   std::optional<std::int64_t> quota_bytes;
   std::optional<std::int64_t> quota_seconds;

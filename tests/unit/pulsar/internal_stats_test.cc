@@ -39,7 +39,7 @@ InternalStats read(const std::string& version, const std::string& name) {
 TEST_CASE("internalStats of a cursor with ack holes") {
   struct Want {
     const char* version;
-    std::int64_t total, current_entries, current_bytes;
+    std::int64_t total;
     Position last_confirmed;
     const char* state;
     TimeMs created;
@@ -49,10 +49,10 @@ TEST_CASE("internalStats of a cursor with ack holes") {
     TimeMs switched;
   };
   const Want kWants[] = {
-      {"2.10.5", 24986, 20, 4974, {172, 19}, "ClosedLedger", 1795989324863, 5, 140, 5032, 145, 1795989321813},
-      {"3.0.7", 23698, 0, 0, {338, 19}, "LedgerOpened", 1795989380682, 6, 334, 4648, 341, 1795989380051},
-      {"4.0.7", 22273, 0, 0, {334, 19}, "LedgerOpened", 1795988744999, 6, 326, 4834, 338, 1795988743807},
-      {"5.0.1", 23347, 0, 0, {321, 19}, "LedgerOpened", 1795988744835, 6, 313, 4651, 326, 1795988743693},
+      {"2.10.5", 24986, {172, 19}, "ClosedLedger", 1795989324863, 5, 140, 5032, 145, 1795989321813},
+      {"3.0.7", 23698, {338, 19}, "LedgerOpened", 1795989380682, 6, 334, 4648, 341, 1795989380051},
+      {"4.0.7", 22273, {334, 19}, "LedgerOpened", 1795988744999, 6, 326, 4834, 338, 1795988743807},
+      {"5.0.1", 23347, {321, 19}, "LedgerOpened", 1795988744835, 6, 313, 4651, 326, 1795988743693},
   };
   for (const auto& want : kWants) {
     INFO(want.version);
@@ -60,8 +60,6 @@ TEST_CASE("internalStats of a cursor with ack holes") {
     CHECK(stats.entries_added == 100);
     CHECK(stats.entries == 100);
     CHECK(stats.total_bytes == want.total);
-    CHECK(stats.current_ledger_entries == want.current_entries);
-    CHECK(stats.current_ledger_bytes == want.current_bytes);
     CHECK(stats.last_confirmed == want.last_confirmed);
     CHECK(stats.state == want.state);
     CHECK(stats.last_ledger_created_ms == want.created);

@@ -30,21 +30,19 @@ TEST_CASE("stats of a live and an abandoned subscription") {
     const char* version;
     std::int64_t storage, backlog, bytes_in;
     double rate_in;
-    const char* owner;
     double live_rate_out;
     TimeMs live_flow, live_advanced, abandoned_flow, abandoned_advanced;
     const char* consumer;
-    std::int64_t abandoned_bytes;  // Pulsar 2.x reports 0 by default
   };
   const Want kWants[] = {
-      {"2.10.5", 25492, 23342, 30465, 7.866804852526704, "", 7.867803296078625, 1795989303331, 1795989322382,
-       1795989304446, 1795989322382, "43fc30d2d8", 0},
-      {"3.0.7", 25810, 23190, 30350, 6.0159828746461645, "127.0.0.1:8104", 5.7243246485009145, 1795989228887,
-       1795989243279, 1795989229240, 1795989243223, "80b8afe9a1", 23190},
-      {"4.0.7", 24384, 22204, 29311, 6.434908112778903, "127.0.0.1:8100", 6.538724319732372, 1795988573817,
-       1795988597034, 1795988574989, 1795988597079, "cf981a278f", 22204},
-      {"5.0.1", 25129, 22869, 29753, 4.719754372079411, "127.0.0.1:8101", 4.133927602145582, 1795988576175,
-       1795988597191, 1795988576592, 1795988597144, "27d3d0c8d2", 22869},
+      {"2.10.5", 25492, 23342, 30465, 7.866804852526704, 7.867803296078625, 1795989303331, 1795989322382, 1795989304446,
+       1795989322382, "43fc30d2d8"},
+      {"3.0.7", 25810, 23190, 30350, 6.0159828746461645, 5.7243246485009145, 1795989228887, 1795989243279,
+       1795989229240, 1795989243223, "80b8afe9a1"},
+      {"4.0.7", 24384, 22204, 29311, 6.434908112778903, 6.538724319732372, 1795988573817, 1795988597034, 1795988574989,
+       1795988597079, "cf981a278f"},
+      {"5.0.1", 25129, 22869, 29753, 4.719754372079411, 4.133927602145582, 1795988576175, 1795988597191, 1795988576592,
+       1795988597144, "27d3d0c8d2"},
   };
   for (const auto& want : kWants) {
     INFO(want.version);
@@ -56,7 +54,6 @@ TEST_CASE("stats of a live and an abandoned subscription") {
     CHECK(stats.publishers == 1);
     CHECK(near(stats.rate_in, want.rate_in));
     CHECK(stats.open_transactions == 0);
-    CHECK(stats.owner_broker == want.owner);
     CHECK(stats.replicators.empty());
     const auto no_limit = std::string_view(want.version) == "2.10.5" ? std::nullopt : std::optional<std::int64_t>(-1);
     CHECK(stats.quota_bytes == no_limit);
@@ -70,7 +67,6 @@ TEST_CASE("stats of a live and an abandoned subscription") {
     CHECK(live.durable);
     CHECK(!live.replicated);
     CHECK(live.backlog_entries == 0);
-    CHECK(live.backlog_bytes == 0);
     CHECK(near(live.rate_out, want.live_rate_out));
     CHECK(live.messages_out == 130);
     CHECK(live.flow_ms == want.live_flow);
@@ -87,7 +83,6 @@ TEST_CASE("stats of a live and an abandoned subscription") {
     const auto& abandoned = named(stats.subscriptions, "gone");
     CHECK(abandoned.consumers.empty());
     CHECK(abandoned.backlog_entries == 100);
-    CHECK(abandoned.backlog_bytes == want.abandoned_bytes);
     CHECK(abandoned.flow_ms == want.abandoned_flow);
     CHECK(abandoned.mark_delete_advanced_ms == want.abandoned_advanced);
     CHECK(abandoned.rate_out == 0);
@@ -187,10 +182,8 @@ TEST_CASE("stats: alternative flag names and placeholder values") {
     CHECK(!named(stats.subscriptions, name).durable);
     CHECK(named(stats.subscriptions, name).replicated);
   }
-  CHECK(!named(stats.subscriptions, "a").backlog_bytes);
   CHECK(!named(stats.subscriptions, "a").earliest_publish_ms);
   CHECK(named(stats.subscriptions, "c").durable);
-  CHECK(!named(stats.subscriptions, "c").backlog_bytes);
   CHECK(decode_topic_stats(R"({"subscriptions":{}})").value().subscriptions.empty());
   CHECK(decode_topic_stats("<html>").error().text() == "stats: byte 0: Invalid value.");
 }
@@ -210,7 +203,6 @@ TEST_CASE("stats: numeric fields with a wrong type or an overflowing value") {
     CHECK(stats.replicators.at(0).backlog_entries == 0);
     const auto& a = stats.subscriptions.at(0);
     CHECK(a.backlog_entries == 0);
-    CHECK(!a.backlog_bytes);
     CHECK(!a.flow_ms);
     CHECK(a.durable);
     CHECK(a.type == "Shared");
