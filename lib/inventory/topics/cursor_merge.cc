@@ -254,7 +254,9 @@ class CursorMerger {
     view.cursor_ledger = cursor.cursor_ledger;
     const bool moved = cursor.mark_delete > view.mark_delete;
     if (!exact && read_from_broker && !moved && !outdated_.contains(cursor.name) && view.consumers.value_or(0) == 0) {
-      // After an unclean unload, the position last read from the broker probably holds if no consumer was connected.
+      // The topic was unloaded without saving this cursor's position to the metadata store, for example in a broker
+      // crash. The stored position can therefore be older than the one from the last internalStats. Keep the latter and
+      // treat it as current: the subscription had no consumer when last seen, so the cursor is unlikely to have moved.
       view.position_at_ms = std::max(view.position_at_ms, at);
       return;
     }
