@@ -259,7 +259,7 @@ void Inventory::ingest_preload(const model::Exchange& exchange, const pulsar::Ro
 void Inventory::on_request_sent(const Request& request, TimeMs sent) {
   if (request.endpoint != Endpoint::kStats && request.endpoint != Endpoint::kInternalStats) return;
   auto* entry = state_.topics.find(request.topic);
-  if (entry != nullptr && entry->rare().requested_ms < state_.now) entry->mutable_rare().requested_ms = sent;
+  if (entry != nullptr && entry->inspection_sent_ms < state_.now) entry->inspection_sent_ms = sent;
 }
 
 }  // namespace tidemark::inventory

@@ -1,10 +1,12 @@
 #pragma once
 
+#include <cstdint>
+
 #include "pulsar/internal_info.h"
 
 namespace tidemark::pulsar {
 
-enum class LoadHint { kLoaded, kUnloaded, kUnknown };
+enum class LoadHint : std::uint8_t { kLoaded, kUnloaded, kUnknown };
 
 // Infers from stored metadata whether a broker has the topic loaded. A load rewrites the topic's metadata, and a clean
 // unload rewrites the metadata of every cursor (observed on Pulsar 2.10, 3.0 and 4.x). Thread-safe.

@@ -187,12 +187,12 @@ void TopicCacheEntry::confirm_broker_stats(const std::string& broker, TimeMs at)
 
 void TopicCacheEntry::schedule_creation_times(Duration clock_offset) {
   const TopicResponses responses(*this);
-  auto& refresh = mutable_rare().info_schedule;
   for (const auto& item : responses.stats->subscriptions) {
     if (!item.durable || !item.consumers.empty()) continue;
     const bool stored = responses.info != nullptr && find_named(responses.info->cursors, item.name) != nullptr;
     const auto* cursor = responses.internal != nullptr ? find_named(responses.internal->cursors, item.name) : nullptr;
     const bool reopened = stored && cursor != nullptr && cursor->ledger_switched_ms > info.at_ms + clock_offset.count();
+    auto& refresh = mutable_rare().info_schedule;
     refresh.forced = refresh.forced || !stored || reopened;
     if (reopened) refresh.interval = Duration{0};
   }
@@ -262,13 +262,15 @@ void TopicCacheEntry::ingest_internal(pulsar::InternalStats response, TimeMs at)
   }
   auto deleted = deleted_since(ledgers_before(*this, at), response.ledgers);
   add_new(deleted, rare().pending_deleted_ledgers.unpack());
-  mutable_rare().pending_deleted_ledgers.reset();
-  mutable_rare().deleted_ledgers = deleted;
+  if (rare_ || !deleted.empty()) {
+    mutable_rare().deleted_ledgers = deleted;
+    rare_->pending_deleted_ledgers.reset();
+    rare_->outdated_positions.reset();
+  }
   may_need_protection |= has_replicated(response.cursors);
   internal.response = response;
   internal.at_ms = at;
   restored.modify([](RestoredTopic& saved) { saved.cursors.clear(); });
-  mutable_rare().outdated_positions.reset();
   changed = true;
 }
 

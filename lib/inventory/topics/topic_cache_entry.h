@@ -68,7 +68,7 @@ struct RestoredTopic {
   bool has_delayed_messages = false;
 };
 
-// The part of a cache entry that a topic needs only after it is inspected, unloaded, reloaded or moved.
+// The part of a cache entry that a healthy topic needs only after it is unloaded, reloaded, moved or trimmed.
 struct RareTopicState {
   Schedule info_schedule;
   model::InternedName previous_owner;
@@ -86,7 +86,6 @@ struct RareTopicState {
   TimeMs seen_loaded_ms = 0;       // last poll in which the topic was loaded but its broker stats were not stored
   TimeMs loaded_since_ms = 0;      // last poll in which mark_loaded() saw the topic change from unloaded to loaded
   TimeMs load_counted_ms = 0;      // last poll in which a topic load increased `epoch`
-  TimeMs requested_ms = 0;         // when the latest pair of internalStats and stats requests began
   TimeMs backlog_age_read_ms = 0;  // when the age of the oldest backlog message was last read
   model::OptionalInt64 triggered_load_ms;  // broker time of the last topic load that Tidemark caused
 };
@@ -122,6 +121,7 @@ struct TopicCacheEntry {
   TimeMs listed_ms = 0;       // last poll in which a topic list contained the topic
   model::InternedName owner;  // the broker that last reported the topic as loaded
   Schedule schedule;
+  TimeMs inspection_sent_ms = 0;  // when the latest pair of internalStats and stats requests began
   // First of the consecutive polls in which no broker had the topic loaded.
   model::OptionalInt64 missing_since_ms;
 

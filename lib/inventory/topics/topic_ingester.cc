@@ -148,7 +148,7 @@ Result<void> TopicIngester::ingest_internal(TopicCacheEntry& entry, const model:
   if (state_.options.replay || (!per_topic && entry.broker_stats.at_ms != state_.now)) return {};
 
   // If the topic was loaded after the request was sent, the request caused the load. Count each load once.
-  const auto sent_ms = std::max(state_.now, entry.rare().requested_ms - kClockToleranceMs);
+  const auto sent_ms = std::max(state_.now, entry.inspection_sent_ms - kClockToleranceMs);
   const auto load_ms = per_topic ? load_after_info_ms(entry) : last_load_ms(entry);
   if (load_ms >= sent_ms + state_.clocks.of(exchange.name).count() && load_ms > entry.rare().triggered_load_ms.get()) {
     entry.mutable_rare().triggered_load_ms = load_ms;
