@@ -3,6 +3,7 @@
 Broker stats have the fields of Pulsar 4.0 and use chunked encoding. Half of the topics are partitions. Names, counters and rates vary.
 """
 import json
+import multiprocessing
 import re
 import time
 import zlib
@@ -51,6 +52,7 @@ class LargeCluster:
     def __init__(self, loaded, unloaded, changing, abandoned, whole_topics, in_flight, polls):
         self.whole_topics, self.in_flight, self.polls = whole_topics, in_flight, polls
         self.loaded, self.total, self.changing, self.abandoned = loaded, loaded + unloaded, changing, abandoned
+        self.inspected = multiprocessing.RawArray("B", self.total)  # 1 once a topic's stats were requested; shared between processes
         self.connect_times = [iso(time.time() - 600 - 97.3 * i) for i in range(1000)]
         self.namespaces = [f"team-{n // 25}/{WORDS[n % len(WORDS)]}-{n}" for n in range(-(-self.total // PER_NAMESPACE))]
         self.brokers = [LargeBroker(self, i) for i in range(max(4, loaded // 50_000))]
@@ -164,6 +166,8 @@ class LargeBroker(Broker):
 
     def topic_body(self, number, local, endpoint):
         loaded = number < self.large.loaded
+        if endpoint == "stats":
+            self.large.inspected[number] = 1
         subscriptions = [Subscription(name, consumers=int(loaded and not backlog), backlog=backlog, idle_days=30 if backlog else 0)
                          for name, backlog in self.large.subscriptions(number, self.poll)]
         topic = Topic(local, *subscriptions, first_ledger=10 + 3 * number, parked=not loaded)

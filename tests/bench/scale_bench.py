@@ -7,6 +7,7 @@ With --memory-limit-mb, it may miss some if it reports that, but must stay withi
 import argparse
 import contextlib
 import http.client
+import math
 import multiprocessing
 import os
 import pathlib
@@ -22,6 +23,7 @@ from bench.large_cluster import LargeCluster  # noqa: E402
 from support.program import Daemon  # noqa: E402
 
 WARM_UP_POLLS = 3
+INSPECTIONS_PER_SECOND = 200  # with --inspect-all; the fake brokers cannot serve many more
 API_PATHS = ["/metrics", "/api/v1/findings", "/api/v1/findings?include=healthy", "/api/v1/cursors?state=abandoned&limit=100000000",
              "/api/v1/what-if?expire=1d", "/api/v1/overview", "/api/v1/subscriptions?collapse=true&sort=age&offset=9000&limit=1000",
              "/api/v1/findings/search"]
@@ -56,20 +58,23 @@ def serving(cluster):
         child.kill()
 
 
-def watch(daemon, poll_started, polls):
-    """Returns the CPU seconds of each poll and the longest /-/healthy response time in seconds."""
+def watch(daemon, poll_started, polls, is_warm):
+    """Returns the CPU seconds of `polls` polls after the warm-up, and the longest /-/healthy response time in seconds."""
     used, previous, longest = [], None, 0
-    while len(used) < polls:
+    warm_up = WARM_UP_POLLS
+    while len(used) < warm_up + polls:
         if poll_started.acquire(timeout=0.05):
             now = cpu_seconds(daemon.process.pid)
             if previous is not None:
                 used.append(now - previous)
                 print(f"poll {len(used)}: {used[-1]:.2f} s CPU, RSS {memory_bytes(daemon.process.pid, 'VmRSS') / 1e6:.0f} MB", flush=True)
+                if not is_warm():
+                    warm_up = max(warm_up, len(used) + 1)
             previous = now
         began = time.monotonic()
         daemon.request("/-/healthy")
         longest = max(longest, time.monotonic() - began)
-    return used, longest
+    return used[warm_up:], longest
 
 
 def extra_memory(daemon):
@@ -110,30 +115,34 @@ def main():
     parser.add_argument("--in-flight", action="store_true", help="give the consumers of those topics a small, varying backlog")
     parser.add_argument("--abandoned", type=float, default=0.02, help="share of the topics with an abandoned subscription")
     parser.add_argument("--whole-topics", action="store_true", help="abandon all subscriptions of those topics")
+    parser.add_argument("--inspect-all", action="store_true", help="warm up until 99%% of the loaded topics have been inspected; takes minutes")
     parser.add_argument("--memory-limit-mb", type=int, help="sets memory.max_bytes")
     parser.add_argument("--polls", type=int, default=3, help=f"polls to measure after {WARM_UP_POLLS} warm-up polls")
     parser.add_argument("--set", action="append", default=[], metavar="KEY=VALUE", help="a Tidemark setting")
     args = parser.parse_args()
 
-    cluster = LargeCluster(args.topics, args.unloaded, args.changing, args.abandoned, args.whole_topics, args.in_flight, WARM_UP_POLLS + args.polls)
+    polls = math.inf if args.inspect_all else WARM_UP_POLLS + args.polls
+    cluster = LargeCluster(args.topics, args.unloaded, args.changing, args.abandoned, args.whole_topics, args.in_flight, polls)
     cursors = sum(len(cluster.subscriptions(number, 0)) for number in range(cluster.total))
     leaking = {cluster.parent(number) for number in range(cluster.total) if cluster.has_leak(number)}  # partitions count once
     expected = sum(backlog > 0 for number in leaking for _, backlog in cluster.subscriptions(number, 0))
     # High request rates shorten the warm-up. The sample ratio keeps the number of inspected healthy topics at its default.
     settings = {"poll.interval": f"{max(2, cluster.total // 10_000)}s", "poll.topic_requests_per_second": 10_000,
-                "poll.metadata_requests_per_second": 10_000, "poll.healthy_sample_ratio": "0.00001",
+                "poll.metadata_requests_per_second": 10_000,
+                "poll.healthy_sample_ratio": INSPECTIONS_PER_SECOND / 10_000 if args.inspect_all else "0.00001",
                 **dict(assignment.split("=", 1) for assignment in args.set)}
     if args.memory_limit_mb:
         settings["memory.max_bytes"] = args.memory_limit_mb * 10**6
     with (serving(cluster) as poll_started, tempfile.TemporaryDirectory() as state,
           Daemon(cluster.brokers[0].url, defaults={**settings, "state.path": state}) as daemon):
-        used, longest_wait = watch(daemon, poll_started, WARM_UP_POLLS + args.polls)
+        # Not 100%: if the brokers are busy, the daemon skips some healthy topics until its next rotation.
+        used, longest_wait = watch(daemon, poll_started, args.polls, lambda: not args.inspect_all or sum(cluster.inspected) >= 0.99 * cluster.loaded)
         peak = memory_bytes(daemon.process.pid, "VmHWM")
         found = int(sum(daemon.values("tidemark_subscriptions", state="abandoned")))
         omitted, skipped = (int(daemon.total("tidemark_memory_limited_topics", effect=effect)) for effect in ("findings_omitted", "not_inspected"))
         api_memory = extra_memory(daemon)
         print(*(line for line in daemon.log_text().splitlines() if "max_bytes" in line), sep="\n")
-    cpu = statistics.median(used[WARM_UP_POLLS:])
+    cpu = statistics.median(used)
     print(f"{cluster.total} topics, {cursors} cursors, {args.changing:.0%} of the loaded topics changing\n"
           f"CPU per poll:              {cpu:.2f} s, {cpu / cluster.total * 1e6:.1f} us per topic, {jq_seconds(cluster) / cpu:.1f} times as fast as jq\n"
           f"Peak RSS:                  {peak / 1e6:.0f} MB, {peak / cursors:.0f} B per cursor\n"
