@@ -52,7 +52,7 @@ HEADERS = {
     "simdjson.h": {"formats"},
     "xxhash.h": {"pulsar"},
     "xxh_x86dispatch.h": {"pulsar"},
-    "zstd.h": {"storage"},
+    "zstd.h": {"model", "storage"},
 }
 
 INCLUDE = re.compile(r'^\s*#\s*include\s*([<"])([^>"]+)', re.M)

@@ -24,9 +24,9 @@
 namespace tidemark::inventory {
 
 // A packed response and the start of the poll that read it.
-template <class T>
+template <class T, class Bytes = model::SharedBytes>
 struct Cached {
-  model::Packed<T> response;
+  model::Packed<T, Bytes> response;
   TimeMs at_ms = 0;
 };
 
@@ -126,8 +126,9 @@ struct TopicCacheEntry {
   model::OptionalInt64 missing_since_ms;
 
   Cached<pulsar::BrokerStatsTopic> broker_stats;
-  Cached<pulsar::TopicStats> stats;
-  Cached<pulsar::InternalStats> internal;
+  // Topics are inspected in name order, and neighbors such as partitions have similar responses.
+  Cached<pulsar::TopicStats, model::DeltaBytes> stats;
+  Cached<pulsar::InternalStats, model::DeltaBytes> internal;
   Cached<pulsar::InternalInfo> info;
   // A counter that increases each time a broker is seen to reload the topic.
   std::uint64_t epoch = 0;

@@ -1,15 +1,20 @@
 #pragma once
 
+#include <concepts>
 #include <cstddef>
 
 #include "model/compact/byte_codec.h"
+#include "model/compact/delta_bytes.h"
 #include "model/compact/shared_bytes.h"
 
 namespace tidemark::model {
 
 // An optional T that is stored in encoded form, typically in a quarter of the memory. It takes 8 bytes when empty. An
 // empty container is stored as no value.
-template <class T>
+//
+// With DeltaBytes as `Bytes`, it takes 16 bytes when empty, and a value is compressed against a T that this thread
+// stored earlier. That suits values that are rarely unpacked.
+template <class T, class Bytes = SharedBytes>
 class Packed {
  public:
   Packed& operator=(const T& value) {
@@ -26,7 +31,12 @@ class Packed {
     writer.clear();
     writer.write(value);
     if (writer.bytes() == bytes_.view()) return false;
-    bytes_.assign(writer.bytes());
+    if constexpr (std::same_as<Bytes, DeltaBytes>) {
+      thread_local SharedBytes base;
+      bytes_ = DeltaBytes(writer.bytes(), base);
+    } else {
+      bytes_.assign(writer.bytes());
+    }
     return true;
   }
   void reset() { bytes_ = {}; }
@@ -56,7 +66,7 @@ class Packed {
  private:
   static constexpr std::size_t kTypicalBytes = 192;
 
-  SharedBytes bytes_;
+  Bytes bytes_;
 };
 
 }  // namespace tidemark::model

@@ -42,6 +42,8 @@ class SharedBytes {
   }
 
   explicit operator bool() const { return header_ != nullptr; }
+  // The number of handles that share the string. Another thread may change it at any time.
+  std::uint32_t use_count() const { return header_ != nullptr ? header_->references.load() : 0; }
   std::string_view view() const {
     return header_ != nullptr ? std::string_view(data(), header_->size) : std::string_view();
   }
