@@ -31,8 +31,6 @@ bool by_name(const Named& a, const Named& b) {
          std::tuple(std::string_view(b.first), b.second.removed_ms);
 }
 
-constexpr std::size_t kMinCompactionGain = 1 << 20;
-
 // Estimated packed size of a new topic or cursor, in bytes.
 std::size_t estimated_size(std::string_view name) { return 64 + name.size(); }
 
@@ -58,7 +56,7 @@ History::Walk::Walk(History& history, const model::Snapshot& snapshot, model::To
 }
 
 PackedTopic* History::Walk::seek(std::string_view topic) {
-  auto& topics = history_.store_->topics;
+  auto& topics = history_.topics_;
   if (at_ + kPrefetchDistance < topics.size()) topics[at_ + kPrefetchDistance].prefetch();
   if (at_ + 1 < topics.size() && topics[at_ + 1].name() == topic) return &topics[++at_];
   if (at_ > 0 && topics[at_ - 1].name() >= topic) at_ = 0;  // restart the search if topics arrive out of order
@@ -104,7 +102,7 @@ void History::Walk::open(const model::TopicView& topic) {
       ++history_.overflow_.topics;
       history_.memory_full_ = true;
     } else {
-      current_ = &added_.emplace_back(history_.pool(), topic.name);
+      current_ = &added_.emplace_back(topic.name);
       history_.count(*current_, 1);
     }
   }
@@ -123,7 +121,7 @@ PackedTopic::Change History::Walk::store_current() {
 
 History::Walk::~Walk() {
   store_current();
-  merge_into(history_.store_->topics, added_);
+  merge_into(history_.topics_, added_);
 }
 
 void History::Walk::find_cursors(const model::TopicView& topic) {
@@ -269,7 +267,7 @@ PackedTopic::Change History::repack(PackedTopic& packed, Topic& topic) {
 void History::shift(Duration by) {
   series_.shift(by);
   Topic open;
-  for (auto& topic : store_->topics) {
+  for (auto& topic : topics_) {
     topic.unpack(open, by);
     repack(topic, open);
     // Save the topic again: its last-seen time has shifted, even if its encoded history is unchanged.
@@ -289,7 +287,7 @@ History::Overflow History::release_overflow() {
 }
 
 const PackedTopic* History::packed(std::string_view topic) const {
-  const auto& topics = store_->topics;
+  const auto& topics = topics_;
   const auto at = std::ranges::lower_bound(topics, topic, {}, &PackedTopic::name);
   return at != topics.end() && at->name() == topic ? &*at : nullptr;
 }
@@ -325,7 +323,7 @@ void History::drop_cursors(std::vector<Named>& cursors, TimeMs now) {
 
 void History::for_each_missing(TimeMs now, const std::function<void(std::string_view, Topic&)>& visit) {
   Topic open;
-  for (auto& topic : store_->topics) {
+  for (auto& topic : topics_) {
     if (topic.seen_ms() == now || now - topic.seen_ms() >= kShowRemoved.count()) continue;
     topic.unpack(open);
     visit(topic.name(), open);
@@ -336,13 +334,12 @@ void History::for_each_missing(TimeMs now, const std::function<void(std::string_
 
 void History::evict_expired(TimeMs now) {
   series_.evict_expired(now, options_.keep_removed);
-  std::erase_if(store_->topics, [&](const PackedTopic& topic) {
+  std::erase_if(topics_, [&](const PackedTopic& topic) {
     const bool evict = topic.seen_ms() != now && should_evict(topic, now);
     if (evict) count(topic, -1);
     return evict;
   });
   evictor_.end_poll(options_.max_removed, std::exchange(memory_full_, false));
-  compact();
 }
 
 // Returns true if the history of a topic that the current poll did not find should be dropped.
@@ -354,18 +351,8 @@ bool History::should_evict(const PackedTopic& topic, TimeMs now) {
                           topic.cursors() + TombstoneEvictor::weight_of(topic.name()));
 }
 
-// Releases memory by copying all topic histories into a new allocator pool once over 20% of the old pool is unused.
-void History::compact() {
-  const auto& pool = store_->pool;
-  if (pool.reserved_bytes() <= pool.allocated_bytes() * 5 / 4 + kMinCompactionGain) return;
-  auto fresh = std::make_unique<Store>();
-  fresh->topics.reserve(store_->topics.size());
-  for (const auto& topic : store_->topics) fresh->topics.emplace_back(fresh->pool, topic);
-  store_ = std::move(fresh);
-}
-
 void History::for_each_packed(const std::function<void(PackedTopic&)>& visit) {
-  auto& topics = store_->topics;
+  auto& topics = topics_;
   for (std::size_t i = 0; i < topics.size(); ++i) {
     if (i + kPrefetchDistance < topics.size()) topics[i + kPrefetchDistance].prefetch();
     visit(topics[i]);
@@ -374,7 +361,7 @@ void History::for_each_packed(const std::function<void(PackedTopic&)>& visit) {
 
 void History::put_packed(PackedTopic topic) {
   count(topic, 1);
-  auto& topics = store_->topics;
+  auto& topics = topics_;
   const auto at = topics.empty() || by_topic(topics.back(), topic)
                       ? topics.end()
                       : std::lower_bound(topics.begin(), topics.end(), topic, by_topic);
@@ -388,7 +375,7 @@ void History::put_packed(PackedTopic topic) {
 
 void History::add_packed(std::vector<PackedTopic> topics) {
   for (const auto& topic : topics) count(topic, 1);
-  merge_into(store_->topics, topics);
+  merge_into(topics_, topics);
 }
 
 void History::count(const PackedTopic& topic, int sign) {

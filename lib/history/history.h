@@ -5,7 +5,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -27,8 +26,7 @@ namespace tidemark::history {
 
 class History {
  public:
-  explicit History(HistoryOptions options = {})
-      : options_(options), store_(std::make_unique<Store>()), series_(options.max_series) {}
+  explicit History(HistoryOptions options = {}) : options_(options), series_(options.max_series) {}
 
   // Changes the history's size and retention limits, starting with the next poll.
   void set_options(HistoryOptions options) {
@@ -145,28 +143,20 @@ class History {
   // Evicts topics and time series that have expired or exceed the limits. Call at the end of each poll.
   void evict_expired(TimeMs now);
 
-  // These give access to the encoded topic histories, to save and load the state file. Topics passed in must be
-  // allocated from pool().
+  // These give access to the encoded topic histories, to save and load the state file.
   void for_each_packed(const std::function<void(PackedTopic&)>& visit);
   void put_packed(PackedTopic topic);
   // Inserts topics that are not yet in the history. Faster than calling put_packed() for each.
   void add_packed(std::vector<PackedTopic> topics);
   bool contains(std::string_view topic) const { return packed(topic) != nullptr; }
-  SizeClassPool& pool() { return store_->pool; }
 
-  std::size_t topics() const { return store_->topics.size(); }
+  std::size_t topics() const { return topics_.size(); }
   std::size_t cursors() const { return cursors_; }
   std::size_t bytes() const { return bytes_; }  // approximate memory use, excluding time series
 
  private:
-  struct Store {
-    SizeClassPool pool;
-    std::vector<PackedTopic> topics;  // sorted by name
-  };
-
   const PackedTopic* packed(std::string_view topic) const;
   PackedTopic::Change repack(PackedTopic& packed, Topic& topic);
-  void compact();
   void count(const PackedTopic& topic, int sign);
   std::size_t available_bytes() const { return options_.max_bytes > bytes_ ? options_.max_bytes - bytes_ : 0; }
   void shift(Duration by);
@@ -176,7 +166,7 @@ class History {
   HistoryOptions options_;
   ClockSample clock_;
   Duration clock_shift_{0};
-  std::unique_ptr<Store> store_;
+  std::vector<PackedTopic> topics_;  // sorted by name
   ExportedCursors exported_;
   Backfill backfill_;
   std::size_t unrestored_ = 0;

@@ -69,7 +69,7 @@ class Restorer final : public StateVisitor {
     TopicHead head;
     unpacker.first_record(head, info.at_ms);
     const auto packed = unpacker.rest();
-    history::PackedTopic topic(history_.pool(), record.key, head.seen_ms, head.cursors, packed);
+    history::PackedTopic topic(record.key, head.seen_ms, head.cursors, packed);
     if (unpacker.failed() || !topic.unpack(open_)) {
       ++unreadable_;
       return;

@@ -105,7 +105,7 @@ void change(history::History& history, const Arguments& arguments, TimeMs now) {
     const bool change = arguments.spread ? generator() % 2 == 0 : generator() % 10 == 0;
     if (!change) return topic.seen_again(now);
     const auto generated = make_topic(static_cast<std::size_t>(generator() % 1000000), now);
-    topic = {history.pool(), topic.name(), now, generated.cursors, generated.packed};
+    topic = {topic.name(), now, generated.cursors, generated.packed};
   });
 }
 
@@ -159,7 +159,7 @@ Measured measure(const Strategy& strategy, const Arguments& arguments) {
   history::History history;
   for (std::size_t i = 0; i < arguments.cursors / kCursorsPerTopic; ++i) {
     const auto generated = make_topic(i, kStart);
-    history.put_packed({history.pool(), topic_name(i), kStart, generated.cursors, generated.packed});
+    history.put_packed({topic_name(i), kStart, generated.cursors, generated.packed});
   }
   Measured measured;
   measured.first = seconds([&] { strategy.save(history, kStart); });

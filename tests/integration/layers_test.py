@@ -36,7 +36,6 @@ HEADERS = {
     "boost/container/": {"formats"},
     "boost/endian/": {"storage"},
     "boost/pfr/": {"model"},
-    "boost/pool/": {"history"},
     "boost/unordered/": {"inventory"},
     "boost/url": {"base"},
     "spdlog/": {"base"},

@@ -17,19 +17,15 @@ void PackedTopic::assign(std::string_view name, Head head, std::string_view pack
   head.packed = static_cast<std::uint32_t>(packed.size());
   const auto size = size_of(head);
   if (!buffer_ || bytes() != size) {
-    const auto& deleter = buffer_.get_deleter();
-    std::unique_ptr<char[], Deleter> buffer(deleter.pool->allocate(size), deleter);
+    auto buffer = std::make_unique_for_overwrite<char[]>(size);
     std::copy(name.begin(), name.end(), buffer.get() + sizeof head);
-    std::memcpy(buffer.get(), &head, sizeof head);
     buffer_ = std::move(buffer);
   }
   std::memcpy(buffer_.get(), &head, sizeof head);
   std::copy(packed.begin(), packed.end(), buffer_.get() + sizeof head + head.name);
 }
 
-PackedTopic::PackedTopic(SizeClassPool& pool, std::string_view name, TimeMs seen_ms, std::size_t cursors,
-                         std::string_view packed)
-    : buffer_(nullptr, {&pool}) {
+PackedTopic::PackedTopic(std::string_view name, TimeMs seen_ms, std::size_t cursors, std::string_view packed) {
   assign(name, {seen_ms, 0, 0, static_cast<std::uint32_t>(cursors)}, packed);
 }
 

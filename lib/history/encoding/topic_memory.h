@@ -14,7 +14,6 @@
 #include "base/time.h"
 #include "history/cursor/cursor_history.h"
 #include "history/encoding/packing.h"
-#include "history/encoding/size_class_pool.h"
 #include "history/topic/topic_history.h"
 
 namespace tidemark::history {
@@ -28,15 +27,12 @@ struct Topic {
   const CursorHistory* find(std::string_view cursor) const;
 };
 
-// A topic's name and encoded history in one buffer. Must not outlive the pool it was allocated from.
+// A topic's name and encoded history in one buffer.
 class PackedTopic {
  public:
-  PackedTopic(SizeClassPool& pool, std::string_view name) : buffer_(nullptr, {&pool}) { assign(name, {}, {}); }
-  PackedTopic(SizeClassPool& pool, const PackedTopic& other) : buffer_(nullptr, {&pool}) {
-    assign(other.name(), other.head(), other.packed());
-  }
+  explicit PackedTopic(std::string_view name) { assign(name, {}, {}); }
   // Recreates a topic from bytes previously returned by packed().
-  PackedTopic(SizeClassPool& pool, std::string_view name, TimeMs seen_ms, std::size_t cursors, std::string_view packed);
+  PackedTopic(std::string_view name, TimeMs seen_ms, std::size_t cursors, std::string_view packed);
 
   std::string_view name() const { return {buffer_.get() + sizeof(Head), head().name}; }
   TimeMs seen_ms() const { return head().seen_ms; }
@@ -85,24 +81,20 @@ class PackedTopic {
     Saved saved = Saved::kDirty;
   };
 
-  struct Deleter {
-    SizeClassPool* pool;
-    void operator()(char* buffer) const { pool->deallocate(buffer, size_of(head_of(buffer))); }
-  };
+  // Returns the buffer size. It is rounded up so that a small change needs no new buffer, and so that the allocator's
+  // 8-byte header completes a multiple of 16 bytes.
+  static std::size_t size_of(const Head& head) { return (sizeof head + head.name + head.packed + 7) / 16 * 16 + 8; }
 
-  static Head head_of(const char* buffer) {
-    Head head;
-    std::memcpy(&head, buffer, sizeof head);
-    return head;
+  Head head() const {
+    Head copy;
+    std::memcpy(&copy, buffer_.get(), sizeof copy);
+    return copy;
   }
-  static std::size_t size_of(const Head& head) { return SizeClassPool::size_of(sizeof head + head.name + head.packed); }
-
-  Head head() const { return head_of(buffer_.get()); }
   void assign(std::string_view name, Head head, std::string_view packed);
   // Stores `encoded`, whose cursor records start at the offset `cursors_offset`.
   Change replace(TimeMs poll_ms, std::size_t cursor_count, std::string_view encoded, std::size_t cursors_offset);
 
-  std::unique_ptr<char[], Deleter> buffer_;
+  std::unique_ptr<char[]> buffer_;
 };
 
 }  // namespace tidemark::history

@@ -129,7 +129,7 @@ struct Recorded {
       REQUIRE(storage::save(file, history, now).has_value());
       history::History copy;
       history.for_each_packed([&](history::PackedTopic& topic) {
-        copy.put_packed({copy.pool(), topic.name(), topic.seen_ms(), topic.cursors(), topic.packed()});
+        copy.put_packed({topic.name(), topic.seen_ms(), topic.cursors(), topic.packed()});
       });
       after.push_back(std::move(copy));
     }
