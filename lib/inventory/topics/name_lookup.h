@@ -3,22 +3,12 @@
 
 #include <algorithm>
 #include <string_view>
-#include <utility>
 
 namespace tidemark::inventory {
 
 template <class List>
 void sort_by_name(List& list) {
-  const auto by_name = [](const auto& a, const auto& b) { return a.name < b.name; };
-  constexpr std::size_t kMaxInsertionSort = 8;  // std::stable_sort allocates even for the shortest lists
-  if (list.size() > kMaxInsertionSort) return std::stable_sort(list.begin(), list.end(), by_name);
-  for (auto item = list.begin(); item != list.end(); ++item) {
-    const auto place = std::upper_bound(list.begin(), item, *item, by_name);
-    if (place == item) continue;
-    auto moved = std::move(*item);
-    std::move_backward(place, item, item + 1);
-    *place = std::move(moved);
-  }
+  std::stable_sort(list.begin(), list.end(), [](const auto& a, const auto& b) { return a.name < b.name; });
 }
 
 // Returns the item with this name, or nullptr. The list must be sorted by name.

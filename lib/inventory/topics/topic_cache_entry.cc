@@ -140,7 +140,7 @@ bool TopicCacheEntry::ingest_broker_stats(pulsar::BrokerStatsTopic response, con
   sort_by_name(response.subscriptions);
   const auto is_listed = [&](const auto& cursor) { return find_named(response.subscriptions, cursor) != nullptr; };
   restored.modify([&](RestoredTopic& saved) { std::erase_if(saved.cursors, is_listed); });
-  thread_local pulsar::BrokerStatsTopic buffer;
+  pulsar::BrokerStatsTopic buffer;
   const auto* before = broker_stats.response.unpack(buffer);
   if (before != nullptr) {
     const bool reloaded = response.bytes_in < before->bytes_in || response.messages_in < before->messages_in;
