@@ -78,7 +78,7 @@ std::vector<std::string> ListCheck::due() const {
   return names;
 }
 
-void ListCheck::compare(const std::string& ns, const std::vector<TopicCacheEntry*>& topics, TimeMs at,
+void ListCheck::compare(const std::string& ns, std::span<TopicCacheEntry* const> topics, TimeMs at,
                         TimeMs metadata_read_ms) {
   auto& known = namespaces_[ns];
   auto pass = std::make_shared<ListCheckResult>();

@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -33,7 +34,7 @@ class ListCheck {
   std::vector<std::string> due() const;
   // Records inconsistencies (ListFault) between a namespace's topic list, its partitioned topic list and its cached
   // `topics`, such as a missing partition. Ignores system topics. `at` is the start of the current poll.
-  void compare(const std::string& ns, const std::vector<TopicCacheEntry*>& topics, TimeMs at, TimeMs metadata_read_ms);
+  void compare(const std::string& ns, std::span<TopicCacheEntry* const> topics, TimeMs at, TimeMs metadata_read_ms);
 
   void retain(const std::function<bool(const std::string& ns)>& keep);
   // Copies each namespace's last two compare() results into `namespaces`.

@@ -151,19 +151,17 @@ std::size_t TopicCache::hand_over() {
   return adopted;
 }
 
-std::vector<TopicCacheEntry*> TopicCache::with_prefix(const std::string& prefix) {
-  std::vector<TopicCacheEntry*> found;
-  const auto all = entries();
-  for (auto it = std::ranges::lower_bound(all, prefix, {}, &TopicCacheEntry::name);
-       it != all.end() && (*it)->name.starts_with(prefix); ++it)
-    found.push_back(*it);
-  return found;
+std::span<TopicCacheEntry* const> TopicCache::with_prefix(std::string_view prefix) {
+  const auto start_of_name = [&](const auto* entry) { return std::string_view(entry->name).substr(0, prefix.size()); };
+  return std::ranges::equal_range(entries(), prefix, {}, start_of_name);
 }
 
 std::vector<TopicCacheEntry*> TopicCache::with_partitions(const std::string& topic) {
-  auto found = with_prefix(topic + "-partition-");
-  std::erase_if(found, [&](const auto* entry) { return model::parse_topic(entry->name)->parent != topic; });
-  if (auto* exact = find(topic)) found.insert(found.begin(), exact);
+  std::vector<TopicCacheEntry*> found;
+  if (auto* exact = find(topic)) found.push_back(exact);
+  for (auto* entry : with_prefix(topic + "-partition-")) {
+    if (model::parse_topic(entry->name)->parent == topic) found.push_back(entry);
+  }
   return found;
 }
 

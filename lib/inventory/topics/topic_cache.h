@@ -7,6 +7,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "inventory/options.h"
@@ -62,7 +63,9 @@ class TopicCache {
   }  // see TopicTable
   // All entries in name order. The span is valid until a topic is added or evicted.
   std::span<TopicCacheEntry* const> entries() { return entries_.sorted(); }
-  std::vector<TopicCacheEntry*> in_namespace(const std::string& ns) { return with_prefix("persistent://" + ns + '/'); }
+  std::span<TopicCacheEntry* const> in_namespace(const std::string& ns) {
+    return with_prefix("persistent://" + ns + '/');
+  }
   // Returns the cached state of a topic and of each of its partitions.
   std::vector<TopicCacheEntry*> with_partitions(const std::string& topic);
   // When the namespace's topic list was last read completely.
@@ -81,7 +84,7 @@ class TopicCache {
     std::int64_t in_current_list = 0;
   };
 
-  std::vector<TopicCacheEntry*> with_prefix(const std::string& prefix);
+  std::span<TopicCacheEntry* const> with_prefix(std::string_view prefix);
   std::size_t capacity() const { return options_.memory.max_objects(); }
   bool should_evict(const TopicCacheEntry& entry, TimeMs metadata_read_ms) const;
   bool hand_over_elapsed(TimeMs since_ms) const;
